@@ -108,7 +108,11 @@ export class SimGuest {
   start(): void {
     if (this.running) return
     const { random, engineOptions } = this.#deps
-    this.#engine = createGuestEngine({ ...engineOptions, self: this.id }, { hardState: emptyHardState, snapshot: emptyMark, entries: [], mayVote: true }, random.fork())
+    this.#engine = createGuestEngine(
+      { ...engineOptions, self: this.id },
+      { hardState: emptyHardState, snapshot: emptyMark, entries: [], mayVote: true },
+      random.fork(),
+    )
     this.#ticks = new Ticks(this.#engine, this.clock)
     this.#ticks.tick()
     this.#tell()
@@ -149,7 +153,9 @@ export class SimGuest {
       if (random.chance(0.5)) this.#standsUntilUs = Math.max(this.#standsUntilUs, world.nowUs + forUs)
       else {
         this.crash()
-        world.after(forUs, () => { if (!this.#calm) this.start() })
+        world.after(forUs, () => {
+          if (!this.#calm) this.start()
+        })
       }
       this.#trouble()
     })

@@ -22,7 +22,13 @@ export interface LargeOptions {
   readonly watcher?: Watcher
 }
 
-function runOptions({ machines, holders = usualHolders, seed = 1, roundTripUs = 200, loss = 0 }: LargeOptions): RunOptions {
+function runOptions({
+  machines,
+  holders = usualHolders,
+  seed = 1,
+  roundTripUs = 200,
+  loss = 0,
+}: LargeOptions): RunOptions {
   const peers = Math.min(machines, holders)
   return {
     ...swarmOptions(seed, seededRandom(seed), peers, 0),
@@ -30,9 +36,21 @@ function runOptions({ machines, holders = usualHolders, seed = 1, roundTripUs = 
     guests: { count: machines - peers, troubleUs: 0, areFollowers: true },
     network: { leastLatencyUs: roundTripUs / 2, meanLatencyUs: 500, loss, duplication: 0, ordered: true },
     disk: { meanSyncUs: 2_000, tornShare: 0 },
-    maxVoters: 5, keptEntries: 10_000, saveStateUs: 5_000_000, wire: false,
-    faults: noFaults, schedule: [], core: false, fullDisks: false, spares: 0, slowDisk: 1, drift: 0, wallSpreadMs: 0,
-    clients: 0, watches: 0, holderWriteUs: 0,
+    maxVoters: 5,
+    keptEntries: 10_000,
+    saveStateUs: 5_000_000,
+    wire: false,
+    faults: noFaults,
+    schedule: [],
+    core: false,
+    fullDisks: false,
+    spares: 0,
+    slowDisk: 1,
+    drift: 0,
+    wallSpreadMs: 0,
+    clients: 0,
+    watches: 0,
+    holderWriteUs: 0,
   }
 }
 

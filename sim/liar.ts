@@ -38,8 +38,14 @@ export interface LiarDeps {
 }
 
 /** What the agreed table says of a liar. A witness is on its way out, so that nobody lets it vote: Raft believes whoever does. */
-export const liarRecord = (id: PeerId, role: LiarRole): { readonly [field: string]: unknown } =>
-  ({ peer: id, name: `node-${id}`, role, addresses: ['/ip4/10.0.0.99/tcp/7447'], zone: '', ...(role === 'witness' ? { leaving: true } : {}) })
+export const liarRecord = (id: PeerId, role: LiarRole): { readonly [field: string]: unknown } => ({
+  peer: id,
+  name: `node-${id}`,
+  role,
+  addresses: ['/ip4/10.0.0.99/tcp/7447'],
+  zone: '',
+  ...(role === 'witness' ? { leaving: true } : {}),
+})
 
 export class Liar {
   readonly id: PeerId
@@ -91,10 +97,23 @@ export class Liar {
     const { random, isLarge } = this.#deps
     if (isLarge && random.chance(0.4)) return this.#ofLargeClusters()
     switch (random.integer(6)) {
-      case 0: return { zone: 'membership', body: this.#membership() }
-      case 1: return { zone: 'ownership', body: random.chance(0.5) ? { kind: 'leaseGrant', sequence: random.integer(100), term: this.#aTerm() } : { kind: 'leaseAsk', sequence: this.#number(9), reports: [{ work: 'scheduler', epoch: this.#number(2), progress: this.#number(2) }] } }
-      case 2: return { zone: 'spreading', body: this.#spreading() }
-      default: return { zone: 'consensus', body: this.#consensus() }
+      case 0:
+        return { zone: 'membership', body: this.#membership() }
+      case 1:
+        return {
+          zone: 'ownership',
+          body: random.chance(0.5)
+            ? { kind: 'leaseGrant', sequence: random.integer(100), term: this.#aTerm() }
+            : {
+                kind: 'leaseAsk',
+                sequence: this.#number(9),
+                reports: [{ work: 'scheduler', epoch: this.#number(2), progress: this.#number(2) }],
+              },
+        }
+      case 2:
+        return { zone: 'spreading', body: this.#spreading() }
+      default:
+        return { zone: 'consensus', body: this.#consensus() }
     }
   }
 
@@ -104,7 +123,10 @@ export class Liar {
     const term = this.#aTerm()
     return random.pick<Message>([
       { zone: 'spreading', body: { kind: 'subscribe', applied: this.#anIndex() } },
-      { zone: 'spreading', body: { kind: 'pushed', entries: this.#entries(), upTo: this.#anIndex(), leadership: { peer: this.id, term } } },
+      {
+        zone: 'spreading',
+        body: { kind: 'pushed', entries: this.#entries(), upTo: this.#anIndex(), leadership: { peer: this.id, term } },
+      },
       { zone: 'ownership', body: { kind: 'relayAsk', sequence } },
       { zone: 'ownership', body: { kind: 'relayGrant', sequence, term, leader: this.id } },
       { zone: 'ownership', body: { kind: 'bulkAsk', sequence, peers: others() } },
@@ -117,33 +139,83 @@ export class Liar {
     const term = this.#aTerm()
     const index = this.#anIndex()
     switch (random.integer(11)) {
-      case 0: return { kind: random.chance(0.5) ? 'vote' : 'preVote', term, lastIndex: index, lastTerm: this.#aTerm(), transfer: random.chance(0.5) }
-      case 1: return { kind: random.chance(0.5) ? 'voteReply' : 'preVoteReply', term, granted: random.chance(0.7) }
+      case 0:
+        return {
+          kind: random.chance(0.5) ? 'vote' : 'preVote',
+          term,
+          lastIndex: index,
+          lastTerm: this.#aTerm(),
+          transfer: random.chance(0.5),
+        }
+      case 1:
+        return { kind: random.chance(0.5) ? 'voteReply' : 'preVoteReply', term, granted: random.chance(0.7) }
       case 2:
       case 3: {
         const entries = this.#entries()
-        return { kind: 'append', term, previousIndex: Math.max(0, (entries[0]?.index ?? index) - 1), previousTerm: this.#term, entries, commit: index, round: this.#number(9) }
+        return {
+          kind: 'append',
+          term,
+          previousIndex: Math.max(0, (entries[0]?.index ?? index) - 1),
+          previousTerm: this.#term,
+          entries,
+          commit: index,
+          round: this.#number(9),
+        }
       }
-      case 4: return { kind: 'appendReply', term, accepted: random.chance(0.7), match: index, matchTerm: this.#aTerm(), round: this.#number(9) }
-      case 5: return { kind: 'needSnapshot', term, index, from: [this.id] }
-      case 6: return { kind: 'timeoutNow', term }
+      case 4:
+        return {
+          kind: 'appendReply',
+          term,
+          accepted: random.chance(0.7),
+          match: index,
+          matchTerm: this.#aTerm(),
+          round: this.#number(9),
+        }
+      case 5:
+        return { kind: 'needSnapshot', term, index, from: [this.id] }
+      case 6:
+        return { kind: 'timeoutNow', term }
       case 7:
       case 8: {
         // A number that the other will use soon: its own write would count as a repetition.
-        const proposal = random.chance(0.6) ? { peer: this.id, counter: ++this.#counter } : { peer: random.pick(others()), counter: random.integer(300) }
+        const proposal = random.chance(0.6)
+          ? { peer: this.id, counter: ++this.#counter }
+          : { peer: random.pick(others()), counter: random.integer(300) }
         return { kind: 'propose', proposal, command: this.#command() }
       }
-      case 9: return { kind: 'proposed', proposal: { peer: random.pick(others()), counter: this.#number(20) }, outcome: random.pick(['committed', 'notLeader', 'overloaded']), index, entries: this.#entries() }
-      default: return { kind: 'readReply', context: this.#context + random.integer(5), outcome: random.pick(['confirmed', 'notLeader']), index, entries: this.#entries() }
+      case 9:
+        return {
+          kind: 'proposed',
+          proposal: { peer: random.pick(others()), counter: this.#number(20) },
+          outcome: random.pick(['committed', 'notLeader', 'overloaded']),
+          index,
+          entries: this.#entries(),
+        }
+      default:
+        return {
+          kind: 'readReply',
+          context: this.#context + random.integer(5),
+          outcome: random.pick(['confirmed', 'notLeader']),
+          index,
+          entries: this.#entries(),
+        }
     }
   }
 
   #spreading(): SpreadingMessage {
     const { random } = this.#deps
     switch (random.integer(3)) {
-      case 0: return { kind: 'fetch', from: this.#anIndex(), to: this.#anIndex() }
-      case 1: return { kind: 'digest', applied: this.#anIndex(), firstKept: this.#anIndex() }
-      default: return { kind: 'fetched', entries: random.chance(0.8) ? this.#entries() : [], commit: this.#anIndex(), firstKept: this.#anIndex() }
+      case 0:
+        return { kind: 'fetch', from: this.#anIndex(), to: this.#anIndex() }
+      case 1:
+        return { kind: 'digest', applied: this.#anIndex(), firstKept: this.#anIndex() }
+      default:
+        return {
+          kind: 'fetched',
+          entries: random.chance(0.8) ? this.#entries() : [],
+          commit: this.#anIndex(),
+          firstKept: this.#anIndex(),
+        }
     }
   }
 
@@ -152,15 +224,32 @@ export class Liar {
     const { random, others } = this.#deps
     const state = random.pick(['alive', 'suspect', 'dead', 'left'] as const)
     const peer = this.role === 'guest' && random.chance(0.8) ? random.pick(others()) : this.id
-    const rumour: Rumour = { peer, state, incarnation: this.#number(3), by: this.id, addresses: [], addressSequence: this.#number(3) }
+    const rumour: Rumour = {
+      peer,
+      state,
+      incarnation: this.#number(3),
+      by: this.id,
+      addresses: [],
+      addressSequence: this.#number(3),
+    }
     const kind = random.pick(['ping', 'ack', 'nack', 'news'] as const)
-    return random.chance(0.2) ? { kind: 'pingReq', sequence: this.#number(9), target: random.pick(others()), rumours: [rumour] } : { kind, sequence: this.#number(9), rumours: [rumour] }
+    return random.chance(0.2)
+      ? { kind: 'pingReq', sequence: this.#number(9), target: random.pick(others()), rumours: [rumour] }
+      : { kind, sequence: this.#number(9), rumours: [rumour] }
   }
 
   #batch(): GossipBatch {
     const entries = this.#entries()
     const chain = this.#deps.random.chance(0.9) ? chainOf(entries) : 'none'
-    return { cluster: this.#deps.cluster, leader: this.id, term: this.#aTerm(), first: entries[0]?.index ?? 1, last: entries.at(-1)?.index ?? 1, chain, entries }
+    return {
+      cluster: this.#deps.cluster,
+      leader: this.id,
+      term: this.#aTerm(),
+      first: entries[0]?.index ?? 1,
+      last: entries.at(-1)?.index ?? 1,
+      chain,
+      entries,
+    }
   }
 
   /** A run that could come next somewhere. */
@@ -168,19 +257,34 @@ export class Liar {
     const { random } = this.#deps
     const first = Math.max(1, this.#last - 2 + random.integer(5))
     const term = Math.max(1, this.#term + random.integer(2))
-    return Array.from({ length: 1 + random.integer(3) }, (_, at) => ({ term, index: first + at, timeMs: this.#number(9), body: this.#body() }))
+    return Array.from({ length: 1 + random.integer(3) }, (_, at) => ({
+      term,
+      index: first + at,
+      timeMs: this.#number(9),
+      body: this.#body(),
+    }))
   }
 
   #body(): EntryBody {
     const { random, others } = this.#deps
     if (random.chance(0.2)) return { kind: 'noop' }
-    if (random.chance(0.2)) return { kind: 'configuration', configuration: { voters: [this.id], learners: [], witnesses: [this.id] } }
-    return { kind: 'command', proposal: { peer: random.pick([this.id, ...others()]), counter: ++this.#counter }, command: this.#command() }
+    if (random.chance(0.2))
+      return { kind: 'configuration', configuration: { voters: [this.id], learners: [], witnesses: [this.id] } }
+    return {
+      kind: 'command',
+      proposal: { peer: random.pick([this.id, ...others()]), counter: ++this.#counter },
+      command: this.#command(),
+    }
   }
 
   #command(): Uint8Array {
     const { random, others } = this.#deps
-    const put = (key: string, value: unknown): Write => ({ kind: 'put', key, value: encodeJson(value), terminating: false })
+    const put = (key: string, value: unknown): Write => ({
+      kind: 'put',
+      key,
+      value: encodeJson(value),
+      terminating: false,
+    })
     const writes = random.pick<readonly Write[]>([
       [put(`${forgedPrefix}${random.integer(5)}`, 'a lie')],
       [put(levelsPrefix + this.id, random.integer(9))],
@@ -202,7 +306,18 @@ export class Liar {
   }
 
   #near(value: number): number {
-    return this.#deps.random.pick([0, 1, Math.max(0, value - 1), value, value, value + 1, value + 1, value + 1000, 2 ** 40, Number.MAX_SAFE_INTEGER])
+    return this.#deps.random.pick([
+      0,
+      1,
+      Math.max(0, value - 1),
+      value,
+      value,
+      value + 1,
+      value + 1,
+      value + 1000,
+      2 ** 40,
+      Number.MAX_SAFE_INTEGER,
+    ])
   }
 
   #number(usual: number): number {

@@ -103,7 +103,13 @@ export class Times {
   #view(peer: SimPeer): TimeView {
     const { clock, machine, engine } = peer
     const counted = this.#cluster.joined().map(({ id }) => id)
-    return { bootMs: clock.bootMs(), machineMs: clock.wallMs(), agreedMs: machine.timeMs, leader: engine.status().leader, counted }
+    return {
+      bootMs: clock.bootMs(),
+      machineMs: clock.wallMs(),
+      agreedMs: machine.timeMs,
+      leader: engine.status().leader,
+      counted,
+    }
   }
 
   #look(peer: SimPeer): void {

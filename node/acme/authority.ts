@@ -21,8 +21,11 @@ export interface Directory {
 /** Asks the directory; this needs no account. */
 export async function readDirectory(settings: AccountSettings, signal: AbortSignal): Promise<Directory> {
   const { axios } = await library()
-  const { value: { data } } = await asking(settings.ca, signal, () => axios.get<JsonObject>(settings.directory))
-  if (stringIn(data, 'newOrder') === '') throw authorityFailed.make({ type: '', detail: `${settings.directory} is no ACME directory`, isOutage: false })
+  const {
+    value: { data },
+  } = await asking(settings.ca, signal, () => axios.get<JsonObject>(settings.directory))
+  if (stringIn(data, 'newOrder') === '')
+    throw authorityFailed.make({ type: '', detail: `${settings.directory} is no ACME directory`, isOutage: false })
   return {
     terms: stringIn(data, 'meta', 'termsOfService'),
     profiles: Object.keys(objectIn(data, 'meta', 'profiles')),
@@ -52,17 +55,28 @@ export class Authority {
   }
 
   /** `url` is the account's; undefined if that is still to be found out by `register`. */
-  static async of(settings: AccountSettings, key: string, url: string | undefined, signal: AbortSignal): Promise<Authority> {
+  static async of(
+    settings: AccountSettings,
+    key: string,
+    url: string | undefined,
+    signal: AbortSignal,
+  ): Promise<Authority> {
     const acme = await library()
     const externalAccountBinding = { kid: settings.eabKeyId, hmacKey: settings.eabHmacKey }
     const account = url === undefined ? {} : { accountUrl: url }
-    return new Authority(settings, new acme.Client({ directoryUrl: settings.directory, accountKey: key, externalAccountBinding, ...account }), signal)
+    return new Authority(
+      settings,
+      new acme.Client({ directoryUrl: settings.directory, accountKey: key, externalAccountBinding, ...account }),
+      signal,
+    )
   }
 
   /** Makes the account, or finds the one of this key and brings its address for mail up to date. Answers its URL. */
   async register(): Promise<string> {
     const { email } = this.#settings
-    await this.#ask(() => this.#client.createAccount({ termsOfServiceAgreed: true, contact: email === '' ? [] : [`mailto:${email}`] }))
+    await this.#ask(() =>
+      this.#client.createAccount({ termsOfServiceAgreed: true, contact: email === '' ? [] : [`mailto:${email}`] }),
+    )
     return this.#client.getAccountUrl()
   }
 
@@ -75,16 +89,23 @@ export class Authority {
 
   /** The order as it stands now. */
   look(url: string): Promise<Answered<Order>> {
-    return this.#ask(() => this.#client.getOrder({ url, status: 'pending', identifiers: [], authorizations: [], finalize: '' }))
+    return this.#ask(() =>
+      this.#client.getOrder({ url, status: 'pending', identifiers: [], authorizations: [], finalize: '' }),
+    )
   }
 
   /** Has the authority try each HTTP-01 challenge that it has not begun with. */
   async answerChallenges(order: Order): Promise<void> {
     const { value: authorizations } = await this.#ask(() => this.#client.getAuthorizations(order))
-    for (const { status, challenges, identifier: { value: host } } of authorizations) {
+    for (const {
+      status,
+      challenges,
+      identifier: { value: host },
+    } of authorizations) {
       if (status !== 'pending') continue
       const challenge = challenges.find(({ type }) => type === 'http-01')
-      if (challenge === undefined) throw authorityFailed.make({ type: '', detail: `it offers no HTTP-01 challenge for ${host}`, isOutage: false })
+      if (challenge === undefined)
+        throw authorityFailed.make({ type: '', detail: `it offers no HTTP-01 challenge for ${host}`, isOutage: false })
       if (challenge.status === 'pending') await this.#ask(() => this.#client.completeChallenge(challenge))
     }
   }
@@ -92,10 +113,12 @@ export class Authority {
   /** The names of an order that the authority could not validate, each with its words. */
   async failedNames(order: Order): Promise<readonly { readonly host: string; readonly detail: string }[]> {
     const { value: authorizations } = await this.#ask(() => this.#client.getAuthorizations(order))
-    return authorizations.filter(({ status }) => status === 'invalid').map(({ identifier, challenges }) => {
-      const failed = challenges.find(({ error }) => error !== undefined)
-      return { host: identifier.value, detail: detailOf(failed?.error) }
-    })
+    return authorizations
+      .filter(({ status }) => status === 'invalid')
+      .map(({ identifier, challenges }) => {
+        const failed = challenges.find(({ error }) => error !== undefined)
+        return { host: identifier.value, detail: detailOf(failed?.error) }
+      })
   }
 
   /** Asks for the certificate of an order that is ready. */
@@ -120,7 +143,10 @@ export class Authority {
     const { renewalInfo } = await readDirectory(this.#settings, this.#signal)
     if (renewalInfo === '' || id === '') return undefined
     const { axios } = await library()
-    const { value: { data }, retryAfter } = await this.#ask(() => axios.get<JsonObject>(`${renewalInfo.replace(/\/$/, '')}/${id}`))
+    const {
+      value: { data },
+      retryAfter,
+    } = await this.#ask(() => axios.get<JsonObject>(`${renewalInfo.replace(/\/$/, '')}/${id}`))
     const timeOf = (end: string): number => Date.parse(stringIn(data, 'suggestedWindow', end))
     return { value: { startMs: timeOf('start'), endMs: timeOf('end') }, retryAfter }
   }
@@ -128,4 +154,6 @@ export class Authority {
 
 /** The words of the problem document in an order or a challenge. */
 export const detailOf = (problem: object | undefined): string =>
-  (problem !== undefined && 'detail' in problem && typeof problem.detail === 'string' ? problem.detail : 'it gave no reason')
+  problem !== undefined && 'detail' in problem && typeof problem.detail === 'string'
+    ? problem.detail
+    : 'it gave no reason'

@@ -7,7 +7,9 @@ import type { CertificateFacts } from './renewal.ts'
 async function idOf(certificate: X509Certificate): Promise<string> {
   await import('reflect-metadata')
   const x509 = await import('@peculiar/x509')
-  const keyId = new x509.X509Certificate(certificate.toString()).getExtension(x509.AuthorityKeyIdentifierExtension)?.keyId
+  const keyId = new x509.X509Certificate(certificate.toString()).getExtension(
+    x509.AuthorityKeyIdentifierExtension,
+  )?.keyId
   if (keyId === undefined) return ''
   const serial = certificate.serialNumber.replace(/^[89A-F]/, '00$&')
   return [keyId, serial].map((hex) => Buffer.from(hex, 'hex').toString('base64url')).join('.')

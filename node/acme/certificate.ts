@@ -14,7 +14,18 @@ import { factsOf } from './certificate-facts.ts'
 import { firstProbeMs, firstProbePauseMs, sleepMostMs } from './limits.ts'
 import { checkName, type NameCheck, type ProxyPorts } from './name-check.ts'
 import { Ordering } from './ordering.ts'
-import { afterCheck, afterRefusedSecret, checkAgainMs, currentRecord, isSameProblem, nextStep, pauseToShare, sinceBefore, type Situation, type Step } from './plan.ts'
+import {
+  afterCheck,
+  afterRefusedSecret,
+  checkAgainMs,
+  currentRecord,
+  isSameProblem,
+  nextStep,
+  pauseToShare,
+  sinceBefore,
+  type Situation,
+  type Step,
+} from './plan.ts'
 import type { Obstacle } from './reachability.ts'
 import { type Account, type AcmeParts, usableAccount } from './registration.ts'
 import { issuedFrom } from './renewal.ts'
@@ -37,7 +48,12 @@ async function heldIn(secret: Secret | undefined): Promise<IssuedCertificate | u
 }
 
 /** A name that had no problem so far gets a moment: the proxies learn of it at the same time as this peer. */
-async function checkPatiently({ clock }: CertificateParts, host: string, check: NameCheck, record: CertificateRecord): Promise<Obstacle | undefined> {
+async function checkPatiently(
+  { clock }: CertificateParts,
+  host: string,
+  check: NameCheck,
+  record: CertificateRecord,
+): Promise<Obstacle | undefined> {
   const isKnown = record.problems.some((problem) => problem.host === host)
   const untilMs = clock.bootMs() + (isKnown ? 0 : firstProbeMs)
   for (;;) {
@@ -49,13 +65,26 @@ async function checkPatiently({ clock }: CertificateParts, host: string, check: 
 }
 
 async function take(
-  parts: CertificateParts, step: Action, record: CertificateRecord, situation: Situation, account: Account, signal: AbortSignal,
+  parts: CertificateParts,
+  step: Action,
+  record: CertificateRecord,
+  situation: Situation,
+  account: Account,
+  signal: AbortSignal,
 ): Promise<CertificateRecord> {
   const ordering = new Ordering(parts, account, await Authority.of(account.settings, account.key, account.url, signal))
   if (step.kind === 'follow') return ordering.follow(record, step.order)
   if (step.kind === 'askRenewal') return ordering.askRenewal(record, step.issued)
-  const check = { settings: account.settings, thumbprint: account.thumbprint, own: parts.ownAddresses(), ports: parts.ports, signal }
-  const found = await Promise.all(step.hosts.map(async (host) => [host, await checkPatiently(parts, host, check, record)] as const))
+  const check = {
+    settings: account.settings,
+    thumbprint: account.thumbprint,
+    own: parts.ownAddresses(),
+    ports: parts.ports,
+    signal,
+  }
+  const found = await Promise.all(
+    step.hosts.map(async (host) => [host, await checkPatiently(parts, host, check, record)] as const),
+  )
   const checked = afterCheck(record, new Map(found), situation)
   return checked.names.length === 0 ? checked.record : ordering.begin(checked.record, checked.names)
 }
@@ -66,17 +95,30 @@ function refusalIn(error: unknown): string {
   throw error
 }
 
-function tell({ events }: CertificateParts, wanted: WantedCertificate | undefined, before: CertificateRecord | undefined, after: CertificateRecord): void {
+function tell(
+  { events }: CertificateParts,
+  wanted: WantedCertificate | undefined,
+  before: CertificateRecord | undefined,
+  after: CertificateRecord,
+): void {
   const { issued, order, secret } = after
   const fresh = after.problems.filter((problem) => before?.problems.some((one) => isSameProblem(one, problem)) !== true)
-  for (const { kind, metadata: { namespace, name, uid } } of wanted?.wishers ?? []) {
+  for (const {
+    kind,
+    metadata: { namespace, name, uid },
+  } of wanted?.wishers ?? []) {
     const about = { apiVersion: groupVersion(kind === 'Ingress' ? ingresses : gateways), kind, namespace, name, uid }
     for (const problem of fresh) events.event(about, 'Warning', problem.reason, problemText(problem))
     if (order !== undefined && order.url !== before?.order?.url) {
       events.event(about, 'Normal', 'CertificateOrdered', `A certificate for ${order.hosts.join(', ')} is ordered.`)
     }
     if (issued !== undefined && before?.order !== undefined && issued.id !== before.issued?.id) {
-      events.event(about, 'Normal', 'CertificateIssued', `The Secret ${secret} has a certificate for ${issued.hosts.join(', ')} until ${issued.notAfter}.`)
+      events.event(
+        about,
+        'Normal',
+        'CertificateIssued',
+        `The Secret ${secret} has a certificate for ${issued.hosts.join(', ')} until ${issued.notAfter}.`,
+      )
     }
   }
 }
@@ -89,7 +131,11 @@ async function sharePause({ store, clock }: CertificateParts, record: Certificat
 }
 
 /** Writes the record and tells what is new in it. The key of an order goes with its order. */
-async function keep(parts: CertificateParts, wanted: WantedCertificate | undefined, next: CertificateRecord): Promise<CertificateRecord> {
+async function keep(
+  parts: CertificateParts,
+  wanted: WantedCertificate | undefined,
+  next: CertificateRecord,
+): Promise<CertificateRecord> {
   const before = parts.store.record(next)
   const record = sinceBefore(next, before)
   await parts.store.writeRecord(record, record)
@@ -106,7 +152,12 @@ async function forget({ store }: CertificateParts, of: SecretName): Promise<Work
 }
 
 /** Brings one Secret's certificate a step nearer to what is wanted of it. */
-export async function reconcileCertificate(parts: CertificateParts, of: SecretName, wanted: WantedCertificate | undefined, signal: AbortSignal): Promise<WorkResult> {
+export async function reconcileCertificate(
+  parts: CertificateParts,
+  of: SecretName,
+  wanted: WantedCertificate | undefined,
+  signal: AbortSignal,
+): Promise<WorkResult> {
   const { store, clock } = parts
   const held = await heldIn(store.ownSecret(of))
   if (store.settings() === undefined) return forget(parts, of)
@@ -121,8 +172,11 @@ export async function reconcileCertificate(parts: CertificateParts, of: SecretNa
   // First of all: where no record can be kept, nothing is ordered.
   const current = await keep(parts, wanted, observed)
   if (step.kind === 'wait') return { againAfterMs: Math.min(step.untilMs - clock.wallMs(), sleepMostMs) }
-  const taken = await take(parts, step, current, situation, required(account, 'the account of a step'), signal)
-    .catch((error: unknown) => afterRefusedSecret(current, refusalIn(error), clock.wallMs()))
+  const taken = await take(parts, step, current, situation, required(account, 'the account of a step'), signal).catch(
+    (error: unknown) => afterRefusedSecret(current, refusalIn(error), clock.wallMs()),
+  )
   const record = await keep(parts, wanted, taken)
-  return { againAfterMs: step.kind === 'check' && record.order === undefined ? checkAgainMs(record, clock.wallMs()) : 0 }
+  return {
+    againAfterMs: step.kind === 'check' && record.order === undefined ? checkAgainMs(record, clock.wallMs()) : 0,
+  }
 }

@@ -36,17 +36,26 @@ function metricsOf(records: readonly CertificateRecord[]): readonly Family[] {
 
 /** Makes it, and resolves when it knows all objects that it needs. `ports`: where the proxies listen. */
 export async function acmeController(
-  deps: Pick<ControllerDeps, 'client' | 'informers' | 'clock' | 'events'>, ports: ProxyPorts, signal: AbortSignal,
+  deps: Pick<ControllerDeps, 'client' | 'informers' | 'clock' | 'events'>,
+  ports: ProxyPorts,
+  signal: AbortSignal,
 ): Promise<AcmeController> {
   const store = new AcmeStore(deps)
   const wishes = new Wishes(deps.informers, store)
-  const parts: CertificateParts = { store, clock: deps.clock, events: deps.events('acme'), ports, ownAddresses: () => wishes.ownAddresses() }
+  const parts: CertificateParts = {
+    store,
+    clock: deps.clock,
+    events: deps.events('acme'),
+    ports,
+    ownAddresses: () => wishes.ownAddresses(),
+  }
   await deps.informers.whenSynced(signal)
   signal.throwIfAborted()
   let keys: KeySink | undefined
 
   function addAll(sink: KeySink): void {
-    for (const key of [accountKey, wishesKey, ...wishes.wanted?.keys() ?? [], ...store.records().map(keyOfRecord)]) sink.add(key)
+    for (const key of [accountKey, wishesKey, ...(wishes.wanted?.keys() ?? []), ...store.records().map(keyOfRecord)])
+      sink.add(key)
   }
 
   function watch(sink: KeySink): () => void {

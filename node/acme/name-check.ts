@@ -10,7 +10,14 @@ import { messageOf } from '../base/errors.ts'
 import type { AccountSettings } from '../objects/acme/account.ts'
 import { challengePrefix } from '../objects/acme/challenges.ts'
 import { lookupTimeoutMs, mostAddresses, probeTimeoutMs } from './limits.ts'
-import { type Finding, type Obstacle, obstacleIn, type Probe, triedByAuthority, withoutAddress } from './reachability.ts'
+import {
+  type Finding,
+  type Obstacle,
+  obstacleIn,
+  type Probe,
+  triedByAuthority,
+  withoutAddress,
+} from './reachability.ts'
 
 /** Where the proxies listen. */
 export interface ProxyPorts {
@@ -28,7 +35,8 @@ export interface NameCheck {
   readonly signal: AbortSignal
 }
 
-const codeOf = (error: unknown): string => (error instanceof Error && 'code' in error ? String(error.code) : messageOf(error))
+const codeOf = (error: unknown): string =>
+  error instanceof Error && 'code' in error ? String(error.code) : messageOf(error)
 
 function noneIfAbsent(error: unknown): readonly string[] {
   if (['ENOTFOUND', 'ENODATA'].includes(codeOf(error))) return []
@@ -37,13 +45,17 @@ function noneIfAbsent(error: unknown): readonly string[] {
 
 /** By DNS alone: what /etc/hosts says the authority does not see. */
 async function addressesOf(name: string, { settings, signal }: NameCheck): Promise<readonly string[]> {
-  if (isIP(name) !== 0) return [new SocketAddress({ address: name, family: isIP(name) === 6 ? 'ipv6' : 'ipv4' }).address]
+  if (isIP(name) !== 0)
+    return [new SocketAddress({ address: name, family: isIP(name) === 6 ? 'ipv6' : 'ipv4' }).address]
   const resolver = new Resolver({ timeout: lookupTimeoutMs, tries: 2 })
   if (settings.dnsServers.length > 0) resolver.setServers(settings.dnsServers)
   const cancel = (): void => resolver.cancel()
   signal.addEventListener('abort', cancel)
   try {
-    const found = await Promise.all([resolver.resolve4(name).catch(noneIfAbsent), resolver.resolve6(name).catch(noneIfAbsent)])
+    const found = await Promise.all([
+      resolver.resolve4(name).catch(noneIfAbsent),
+      resolver.resolve6(name).catch(noneIfAbsent),
+    ])
     return found.flat().toSorted()
   } finally {
     signal.removeEventListener('abort', cancel)
@@ -64,7 +76,13 @@ async function probe(host: string, address: string, check: NameCheck, isEncrypte
   const token = randomBytes(32).toString('base64url')
   const path = `${challengePrefix}${token}`
   const timeout = AbortSignal.timeout(probeTimeoutMs)
-  const options = { host: address, path, headers: { host }, agent: false, signal: AbortSignal.any([check.signal, timeout]) }
+  const options = {
+    host: address,
+    path,
+    headers: { host },
+    agent: false,
+    signal: AbortSignal.any([check.signal, timeout]),
+  }
   // As for the authority, any certificate will do: the answer is the proof.
   const outgoing = isEncrypted
     ? requestByTls({ ...options, port: check.ports.https, servername: host, rejectUnauthorized: false })
@@ -74,8 +92,9 @@ async function probe(host: string, address: string, check: NameCheck, isEncrypte
     // An error after this point ends the body, and is met there.
     outgoing.on('error', () => undefined)
     // A CDN in front of the cluster sends everybody to HTTPS.
-    if (!isEncrypted && answer?.headers.location === `https://${host}${path}`) return await probe(host, address, check, true)
-    const isOurs = answer?.statusCode === 200 && await hasBody(answer, `${token}.${check.thumbprint}`)
+    if (!isEncrypted && answer?.headers.location === `https://${host}${path}`)
+      return await probe(host, address, check, true)
+    const isOurs = answer?.statusCode === 200 && (await hasBody(answer, `${token}.${check.thumbprint}`))
     return isOurs ? { kind: 'answered' } : { kind: 'other', status: answer?.statusCode ?? 0 }
   } catch (error) {
     return { kind: 'silent', cause: timeout.aborted ? `no answer in ${probeTimeoutMs / 1_000} s` : codeOf(error) }
@@ -98,9 +117,13 @@ export async function checkName(host: string, check: NameCheck): Promise<Obstacl
   }
   const tried = triedByAuthority(addresses, check.settings.directory).slice(0, mostAddresses)
   if (tried.length === 0) return withoutAddress(host, addresses, check.own)
-  const findings = await Promise.all(tried.map(async (address): Promise<Finding> => {
-    return vouched.includes(address) ? { address, kind: 'vouched' } : { address, ...await probe(host, address, check) }
-  }))
+  const findings = await Promise.all(
+    tried.map(async (address): Promise<Finding> => {
+      return vouched.includes(address)
+        ? { address, kind: 'vouched' }
+        : { address, ...(await probe(host, address, check)) }
+    }),
+  )
   check.signal.throwIfAborted()
   return obstacleIn(host, findings, check.own)
 }

@@ -39,12 +39,14 @@ export class Ordering {
       const key = this.#parts.store.orderKey(record)
       if (key === '') return { ...record, order: undefined }
       const looked = await this.#authority.look(pending.url)
-      const { value: order, retryAfter } = looked.value.status === 'ready' ? await this.#authority.finalize(looked.value, pending.hosts, key) : looked
+      const { value: order, retryAfter } =
+        looked.value.status === 'ready' ? await this.#authority.finalize(looked.value, pending.hosts, key) : looked
       if (order.status === 'valid') return this.#collect(record, order, key)
       if (order.status === 'invalid') throw authorityFailed.make(await this.#faultOf(order))
       if (order.status === 'pending' && !pending.isAnswered) await this.#authority.answerChallenges(order)
       const nowMs = this.#parts.clock.wallMs()
-      if (isOverdue(pending, nowMs)) throw authorityFailed.make(refusal(`the order has been ${order.status} since ${pending.since}`))
+      if (isOverdue(pending, nowMs))
+        throw authorityFailed.make(refusal(`the order has been ${order.status} since ${pending.since}`))
       return afterPoll(record, pending, retryAfter, nowMs)
     })
   }
@@ -59,7 +61,11 @@ export class Ordering {
   }
 
   /** A fault of the authority goes into the record. */
-  async #noting(record: CertificateRecord, hosts: readonly string[], step: () => Promise<CertificateRecord>): Promise<CertificateRecord> {
+  async #noting(
+    record: CertificateRecord,
+    hosts: readonly string[],
+    step: () => Promise<CertificateRecord>,
+  ): Promise<CertificateRecord> {
     try {
       return await step()
     } catch (error) {
@@ -73,19 +79,22 @@ export class Ordering {
   /** An order that names the certificate which it replaces is spared rate limits (RFC 9773, 5). */
   async #order(hosts: readonly string[], issued: IssuedCertificate | undefined): Promise<string> {
     const isRenewal = issued?.directory === this.#account.directory && issued.hosts.some((host) => hosts.includes(host))
-    if (!isRenewal || !await this.#authority.knowsRenewals(issued.id)) return this.#authority.order(hosts, undefined)
+    if (!isRenewal || !(await this.#authority.knowsRenewals(issued.id))) return this.#authority.order(hosts, undefined)
     try {
       return await this.#authority.order(hosts, issued.id)
     } catch (error) {
       // It may have been replaced before a backup was restored, or be of an earlier account, and authorities refuse that in many ways.
-      if (!authorityFailed.is(error) || error.details.type === 'rateLimited' || error.details.retryAfter !== undefined) throw error
+      if (!authorityFailed.is(error) || error.details.type === 'rateLimited' || error.details.retryAfter !== undefined)
+        throw error
       return this.#authority.order(hosts, undefined)
     }
   }
 
   async #faultOf(order: Order): Promise<AuthorityFault> {
     const subproblems = await this.#authority.failedNames(order)
-    return subproblems.length === 0 ? refusal(detailOf(order.error)) : { ...refusal(detailOf(order.error)), type: validationFailed, subproblems }
+    return subproblems.length === 0
+      ? refusal(detailOf(order.error))
+      : { ...refusal(detailOf(order.error)), type: validationFailed, subproblems }
   }
 
   async #collect(record: CertificateRecord, order: Order, key: string): Promise<CertificateRecord> {
@@ -93,7 +102,8 @@ export class Ordering {
     const chain = await this.#authority.download(order)
     const facts = await factsOf(chain, key)
     const isAsOrdered = facts !== undefined && record.order?.hosts.every((host) => facts.hosts.includes(host)) === true
-    if (!isAsOrdered) throw authorityFailed.make(refusal('what it sent is no certificate for the key and the names of the order'))
+    if (!isAsOrdered)
+      throw authorityFailed.make(refusal('what it sent is no certificate for the key and the names of the order'))
     await this.#parts.store.writeCertificate(record, { chain, key, hosts: facts.hosts, directory })
     return afterIssue(record, issuedFrom(facts, directory), this.#parts.clock.wallMs())
   }

@@ -5,7 +5,18 @@ import type { Problem } from '../objects/acme/account.ts'
 import type { CertificateRecord, IssuedCertificate, PendingOrder } from '../objects/acme/records.ts'
 import type { WantedCertificate } from '../objects/acme/wanted.ts'
 import type { AuthorityFault } from './errors.ts'
-import { checkLeastMs, checkMostMs, duplicatesWithinMs, failingNameMs, mostDuplicates, mostNames, orderMostMs, orderPollLeastMs, orderPollMostMs, refusedSecretMs } from './limits.ts'
+import {
+  checkLeastMs,
+  checkMostMs,
+  duplicatesWithinMs,
+  failingNameMs,
+  mostDuplicates,
+  mostNames,
+  orderMostMs,
+  orderPollLeastMs,
+  orderPollMostMs,
+  refusedSecretMs,
+} from './limits.ts'
 import { isPrivateName, isPublicAuthority, type Obstacle } from './reachability.ts'
 import { afterPart, lifetimeMs } from './renewal.ts'
 import { afterRetry, clamp, isAhead, isTooFar, problemOf, retryAfterMs, timeAfter } from './waits.ts'
@@ -46,7 +57,12 @@ export type Step =
 const allHosts = '*'
 
 /** The reasons of problems that follow from what is wanted, and end when that changes. */
-const lastingReasons: ReadonlySet<string> = new Set(['WildcardHost', 'HostOfOtherNamespace', 'NameNotPublic', 'TooManyNames'])
+const lastingReasons: ReadonlySet<string> = new Set([
+  'WildcardHost',
+  'HostOfOtherNamespace',
+  'NameNotPublic',
+  'TooManyNames',
+])
 
 const notPublic = 'is no public name, and this certificate authority issues for no others. Use a domain of your own.'
 
@@ -55,9 +71,13 @@ function lastingProblems({ wanted, account, nowMs }: Situation): readonly Proble
   const unfit = account !== undefined && isPublicAuthority(account.directory) ? hosts.filter(isPrivateName) : []
   const surplus = hosts.filter((host) => !unfit.includes(host)).slice(mostNames)
   return [
-    ...wanted?.refused ?? [],
+    ...(wanted?.refused ?? []),
     ...unfit.map((host) => ({ host, reason: 'NameNotPublic', message: `${host} ${notPublic}` })),
-    ...surplus.map((host) => ({ host, reason: 'TooManyNames', message: `A certificate holds ${mostNames} names. Give ${host} another Secret.` })),
+    ...surplus.map((host) => ({
+      host,
+      reason: 'TooManyNames',
+      message: `A certificate holds ${mostNames} names. Give ${host} another Secret.`,
+    })),
   ].map((problem) => ({ ...problem, since: timestamp(nowMs) }))
 }
 
@@ -66,7 +86,10 @@ export const isSameProblem = (a: Problem, b: Problem): boolean => a.host === b.h
 
 /** The record in which problems that were there before have their old age. */
 export function sinceBefore(record: CertificateRecord, before: CertificateRecord | undefined): CertificateRecord {
-  const aged = (problem: Problem): Problem => ({ ...problem, since: before?.problems.find((one) => isSameProblem(one, problem))?.since ?? problem.since })
+  const aged = (problem: Problem): Problem => ({
+    ...problem,
+    since: before?.problems.find((one) => isSameProblem(one, problem))?.since ?? problem.since,
+  })
   return { ...record, problems: record.problems.map(aged) }
 }
 
@@ -92,13 +115,22 @@ function withSoundTimes(record: CertificateRecord, nowMs: number): CertificateRe
 }
 
 /** The problem for which nothing at all is asked of the authority now. */
-const pauseIn = (problems: readonly Problem[], nowMs: number): Problem | undefined => problems.find(({ host, retryAt }) => host === undefined && isAhead(retryAt, nowMs))
+const pauseIn = (problems: readonly Problem[], nowMs: number): Problem | undefined =>
+  problems.find(({ host, retryAt }) => host === undefined && isAhead(retryAt, nowMs))
 
-const withoutPause = (problems: readonly Problem[]): readonly Problem[] => problems.filter(({ host }) => host !== undefined)
+const withoutPause = (problems: readonly Problem[]): readonly Problem[] =>
+  problems.filter(({ host }) => host !== undefined)
 
 /** The wait of this record that the other certificates are to keep too, unless the account has it already. */
-export function pauseToShare({ problems }: CertificateRecord, account: AccountView, nowMs: number): Problem | undefined {
-  const own = afterRetry(problems.find(({ isOfAccount }) => isOfAccount), nowMs)
+export function pauseToShare(
+  { problems }: CertificateRecord,
+  account: AccountView,
+  nowMs: number,
+): Problem | undefined {
+  const own = afterRetry(
+    problems.find(({ isOfAccount }) => isOfAccount),
+    nowMs,
+  )
   const known = afterRetry(account.pause, nowMs)
   return (own?.retryAt ?? '') > (known?.retryAt ?? '') ? own : undefined
 }
@@ -111,12 +143,22 @@ const isCovered = (host: string, { issued }: CertificateRecord): boolean => issu
 /** The record as the cluster is now. */
 export function currentRecord(stored: CertificateRecord | undefined, situation: Situation): CertificateRecord {
   const { namespace, secret, wanted, held, account, nowMs } = situation
-  const blank: CertificateRecord = { namespace, secret, hosts: [], account: '', revision: '', problems: [], failures: {}, history: [] }
+  const blank: CertificateRecord = {
+    namespace,
+    secret,
+    hosts: [],
+    account: '',
+    revision: '',
+    problems: [],
+    failures: {},
+    history: [],
+  }
   const record = underAccount(withSoundTimes(stored ?? blank, nowMs), account, nowMs)
-  const hosts = [...wanted?.hosts ?? [], ...(wanted?.refused ?? []).map(({ host }) => host)]
+  const hosts = [...(wanted?.hosts ?? []), ...(wanted?.refused ?? []).map(({ host }) => host)]
   const lasting = lastingProblems(situation)
   const issued = held?.id === record.issued?.id && held?.notAfter === record.issued?.notAfter ? record.issued : held
-  const isNeeded = (host: string): boolean => hosts.includes(host) && (isDue(issued, situation) || issued?.hosts.includes(host) !== true)
+  const isNeeded = (host: string): boolean =>
+    hosts.includes(host) && (isDue(issued, situation) || issued?.hosts.includes(host) !== true)
   // While one name is to be ordered all are checked, so the problem of one that has its certificate stands too.
   const isToCheck = hosts.some((host) => isNeeded(host) && !lasting.some((one) => one.host === host))
   const isStanding = ({ reason, host, retryAt }: Problem): boolean => {
@@ -138,11 +180,14 @@ export function currentRecord(stored: CertificateRecord | undefined, situation: 
   }
 }
 
-const timesOf = (times: readonly (string | undefined)[]): readonly number[] => times.flatMap((time) => (time === undefined ? [] : [Date.parse(time)]))
+const timesOf = (times: readonly (string | undefined)[]): readonly number[] =>
+  times.flatMap((time) => (time === undefined ? [] : [Date.parse(time)]))
 
 /** A certificate that nobody wants stays until it expires: its host may come back, and then needs no order. */
 function stepWhenUnwanted({ issued, problems, history }: CertificateRecord, nowMs: number): Step {
-  const untilMs = Math.max(...timesOf([issued?.notAfter, ...problems.map(({ retryAt }) => retryAt), ...history.map(({ until }) => until)]))
+  const untilMs = Math.max(
+    ...timesOf([issued?.notAfter, ...problems.map(({ retryAt }) => retryAt), ...history.map(({ until }) => until)]),
+  )
   return untilMs > nowMs ? { kind: 'wait', untilMs } : { kind: 'forget' }
 }
 
@@ -154,10 +199,14 @@ export function nextStep(record: CertificateRecord, situation: Situation): Step 
   if (account === undefined) return { kind: 'wait', untilMs: Number.POSITIVE_INFINITY }
   const pause = pauseIn(problems, nowMs)?.retryAt
   if (pause !== undefined) return { kind: 'wait', untilMs: Date.parse(pause) }
-  if (order !== undefined) return isAhead(order.pollAt, nowMs) ? { kind: 'wait', untilMs: Date.parse(order.pollAt) } : { kind: 'follow', order }
+  if (order !== undefined)
+    return isAhead(order.pollAt, nowMs)
+      ? { kind: 'wait', untilMs: Date.parse(order.pollAt) }
+      : { kind: 'follow', order }
   const isOfAuthority = issued?.directory === account.directory && isAhead(issued.notAfter, nowMs)
   if (isOfAuthority && !isAhead(issued.askAt, nowMs)) return { kind: 'askRenewal', issued }
-  const isHeldBack = (host: string): boolean => problems.some((one) => one.host === host && (lastingReasons.has(one.reason) || isAhead(one.retryAt, nowMs)))
+  const isHeldBack = (host: string): boolean =>
+    problems.some((one) => one.host === host && (lastingReasons.has(one.reason) || isAhead(one.retryAt, nowMs)))
   const hosts = wanted.hosts.filter((host) => !isHeldBack(host))
   if (hosts.some((host) => isDue(issued, situation) || !isCovered(host, record))) return { kind: 'check', hosts }
   const times = timesOf([issued?.renewAt, issued?.askAt, ...problems.map(({ retryAt }) => retryAt)])
@@ -178,24 +227,41 @@ function isWorthOrdering(names: readonly string[], record: CertificateRecord, si
   const { account, wanted, nowMs } = situation
   // A name that fails now would lose the certificate that it has, so the others wait for it as long as they can.
   const mayWait = nowMs < afterPart(issued, 5 / 6)
-  const awaited = issued.hosts.filter((host) => mayWait && wanted?.hosts.includes(host) === true && !names.includes(host))
+  const awaited = issued.hosts.filter(
+    (host) => mayWait && wanted?.hosts.includes(host) === true && !names.includes(host),
+  )
   const isNew = issued.directory !== account?.directory || names.some((host) => !isCovered(host, record))
   if (!isNew) return isDue(issued, situation) && awaited.length === 0
-  return awaited.every((host) => record.problems.some((one) => one.host === host && nowMs - Date.parse(one.since) >= failingNameMs))
+  return awaited.every((host) =>
+    record.problems.some((one) => one.host === host && nowMs - Date.parse(one.since) >= failingNameMs),
+  )
 }
 
 /** Takes in what stands in the way of each checked host, if anything does. */
-export function afterCheck(record: CertificateRecord, found: ReadonlyMap<string, Obstacle | undefined>, situation: Situation): Checked {
+export function afterCheck(
+  record: CertificateRecord,
+  found: ReadonlyMap<string, Obstacle | undefined>,
+  situation: Situation,
+): Checked {
   const since = timestamp(situation.nowMs)
   const passed = [...found.keys()].filter((host) => found.get(host) === undefined)
   const names = isWorthOrdering(passed, record, situation) ? passed : []
-  const obstacles = [...found].flatMap(([host, obstacle]) => (obstacle === undefined ? [] : [{ ...obstacle, host, since }]))
+  const obstacles = [...found].flatMap(([host, obstacle]) =>
+    obstacle === undefined ? [] : [{ ...obstacle, host, since }],
+  )
   const problems = [...record.problems.filter(({ host }) => host !== undefined && !found.has(host)), ...obstacles]
   const duplicates = record.history.filter(({ hosts }) => hosts.join() === names.join())
   if (duplicates.length < mostDuplicates) return { record: { ...record, problems }, names }
-  const message = `${duplicates.length} certificates for ${names.join(', ')} were issued within a short time, and more could use up a rate limit. `
-    + 'See that nothing deletes the Secret; `shoal acme retry` orders one now.'
-  return { record: { ...record, problems: [...problems, { reason: 'TooManyCertificates', message, since, retryAt: duplicates[0]?.until }] }, names: [] }
+  const message =
+    `${duplicates.length} certificates for ${names.join(', ')} were issued within a short time, and more could use up a rate limit. ` +
+    'See that nothing deletes the Secret; `shoal acme retry` orders one now.'
+  return {
+    record: {
+      ...record,
+      problems: [...problems, { reason: 'TooManyCertificates', message, since, retryAt: duplicates[0]?.until }],
+    },
+    names: [],
+  }
 }
 
 /** How long until names that were checked in vain are checked again. */
@@ -205,14 +271,26 @@ export function checkAgainMs({ problems }: CertificateRecord, nowMs: number): nu
 }
 
 /** The record with an order that the authority has just taken. */
-export const withOrder = (record: CertificateRecord, url: string, hosts: readonly string[], nowMs: number): CertificateRecord =>
-  ({ ...record, order: { url, hosts, since: timestamp(nowMs), isAnswered: false, pollAt: timestamp(nowMs) } })
+export const withOrder = (
+  record: CertificateRecord,
+  url: string,
+  hosts: readonly string[],
+  nowMs: number,
+): CertificateRecord => ({
+  ...record,
+  order: { url, hosts, since: timestamp(nowMs), isAnswered: false, pollAt: timestamp(nowMs) },
+})
 
 /** Whether an order has taken too long to hope for. */
 export const isOverdue = ({ since }: PendingOrder, nowMs: number): boolean => nowMs - Date.parse(since) > orderMostMs
 
 /** The record with an order that the authority is still working on. */
-export function afterPoll(record: CertificateRecord, order: PendingOrder, retryAfter: string | undefined, nowMs: number): CertificateRecord {
+export function afterPoll(
+  record: CertificateRecord,
+  order: PendingOrder,
+  retryAfter: string | undefined,
+  nowMs: number,
+): CertificateRecord {
   const ownMs = clamp((nowMs - Date.parse(order.since)) / 5, orderPollLeastMs, orderPollMostMs)
   const pollAt = timeAfter(nowMs, Math.max(ownMs, retryAfterMs(retryAfter, nowMs) ?? 0))
   return { ...record, order: { ...order, isAnswered: true, pollAt }, problems: withoutPause(record.problems) }
@@ -221,9 +299,18 @@ export function afterPoll(record: CertificateRecord, order: PendingOrder, retryA
 /** The record after the Secret got a new certificate. */
 export function afterIssue(record: CertificateRecord, issued: IssuedCertificate, nowMs: number): CertificateRecord {
   const until = timeAfter(nowMs, Math.min(duplicatesWithinMs, lifetimeMs(issued)))
-  const failures = Object.entries(record.failures).filter(([host]) => record.hosts.includes(host) && !issued.hosts.includes(host))
+  const failures = Object.entries(record.failures).filter(
+    ([host]) => record.hosts.includes(host) && !issued.hosts.includes(host),
+  )
   const history = [...record.history, { hosts: issued.hosts, until }]
-  return { ...record, issued, order: undefined, problems: withoutPause(record.problems), failures: Object.fromEntries(failures), history }
+  return {
+    ...record,
+    issued,
+    order: undefined,
+    problems: withoutPause(record.problems),
+    failures: Object.fromEntries(failures),
+    history,
+  }
 }
 
 /** The hosts that a refusal is about, each with the authority's words. Not every authority lists them, but each names them. */
@@ -235,22 +322,38 @@ function blamedIn({ detail, subproblems = [] }: AuthorityFault, hosts: readonly 
 }
 
 /** The record after an order for these hosts has met a fault. If that is about some of them, only they wait. */
-export function afterFault(record: CertificateRecord, fault: AuthorityFault, hosts: readonly string[], nowMs: number): CertificateRecord {
+export function afterFault(
+  record: CertificateRecord,
+  fault: AuthorityFault,
+  hosts: readonly string[],
+  nowMs: number,
+): CertificateRecord {
   const isPassing = fault.isOutage || fault.type === 'rateLimited'
   const blamed = isPassing || fault.retryAfter !== undefined ? [] : [...blamedIn(fault, hosts)]
   const failures = new Map(Object.entries(record.failures))
   const counted = (key: string): number => failures.set(key, (failures.get(key) ?? 0) + 1).get(key) ?? 1
-  const problems = blamed.length === 0
-    ? [problemOf(fault, counted(allHosts), nowMs)]
-    : blamed.map(([host, detail]) => problemOf({ ...fault, detail }, counted(host), nowMs, host))
+  const problems =
+    blamed.length === 0
+      ? [problemOf(fault, counted(allHosts), nowMs)]
+      : blamed.map(([host, detail]) => problemOf({ ...fault, detail }, counted(host), nowMs, host))
   const keepsOrder = isPassing && record.order !== undefined && !isOverdue(record.order, nowMs)
   const others = withoutPause(record.problems).filter((one) => !problems.some(({ host }) => host === one.host))
-  return { ...record, order: keepsOrder ? record.order : undefined, problems: [...others, ...problems], failures: Object.fromEntries(failures) }
+  return {
+    ...record,
+    order: keepsOrder ? record.order : undefined,
+    problems: [...others, ...problems],
+    failures: Object.fromEntries(failures),
+  }
 }
 
 /** The record after the API has refused a Secret. The order stays, so the same certificate is fetched again. */
 export function afterRefusedSecret(record: CertificateRecord, why: string, nowMs: number): CertificateRecord {
   const message = `A Secret for the certificate cannot be written: ${why}.`
-  const problem = { reason: 'SecretRefused', message, since: timestamp(nowMs), retryAt: timeAfter(nowMs, refusedSecretMs) }
+  const problem = {
+    reason: 'SecretRefused',
+    message,
+    since: timestamp(nowMs),
+    retryAt: timeAfter(nowMs, refusedSecretMs),
+  }
   return { ...record, problems: [...withoutPause(record.problems), problem] }
 }

@@ -20,35 +20,61 @@ export type Obstacle = Pick<Problem, 'reason' | 'message'>
 function rangesOf(...ranges: readonly string[]): (address: string) => boolean {
   const list = new BlockList()
   const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIPv6(address) ? 'ipv6' : 'ipv4')
-  for (const [network = '', length] of ranges.map((range) => range.split('/'))) list.addSubnet(network, Number(length), familyOf(network))
+  for (const [network = '', length] of ranges.map((range) => range.split('/')))
+    list.addSubnet(network, Number(length), familyOf(network))
   return (address) => list.check(address, familyOf(address))
 }
 
 /** No site has such an address, and a cloud's metadata has: it is never asked, whatever a tenant's DNS says. */
-export const isNoSite = rangesOf('0.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3', '::/128', 'fe80::/10', 'ff00::/8', 'fd00:ec2::/32')
+export const isNoSite = rangesOf(
+  '0.0.0.0/8',
+  '169.254.0.0/16',
+  '224.0.0.0/3',
+  '::/128',
+  'fe80::/10',
+  'ff00::/8',
+  'fd00:ec2::/32',
+)
 
-const isPrivate = rangesOf('10.0.0.0/8', '100.64.0.0/10', '127.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '::1/128', 'fc00::/7')
+const isPrivate = rangesOf(
+  '10.0.0.0/8',
+  '100.64.0.0/10',
+  '127.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '::1/128',
+  'fc00::/7',
+)
 
 /** Whether the authority is known to validate from the internet, and to issue for public names only. */
-export const isPublicAuthority = (directory: string): boolean => /\.(letsencrypt\.org|zerossl\.com|pki\.goog)$/.test(URL.parse(directory)?.hostname ?? '')
+export const isPublicAuthority = (directory: string): boolean =>
+  /\.(letsencrypt\.org|zerossl\.com|pki\.goog)$/.test(URL.parse(directory)?.hostname ?? '')
 
 /** Whether a name is one that only a private authority issues for (RFC 6761, RFC 8375, and what homes use). */
-export const isPrivateName = (host: string): boolean => /^[^.]*$|\.(test|example|invalid|localhost|local|internal|lan|home|corp|arpa|svc)$/.test(host)
+export const isPrivateName = (host: string): boolean =>
+  /^[^.]*$|\.(test|example|invalid|localhost|local|internal|lan|home|corp|arpa|svc)$/.test(host)
 
 /** Those of a name's addresses that the authority would try. */
 export const triedByAuthority = (addresses: readonly string[], directory: string): readonly string[] =>
   addresses.filter((address) => !isNoSite(address) && !(isPublicAuthority(directory) && isPrivate(address)))
 
 const shown = 4
-const listOf = (addresses: readonly string[]): string => `${addresses.slice(0, shown).join(', ')}${addresses.length > shown ? ' and more' : ''}`
+const listOf = (addresses: readonly string[]): string =>
+  `${addresses.slice(0, shown).join(', ')}${addresses.length > shown ? ' and more' : ''}`
 
-const pointIt = (own: readonly string[]): string => `Point it at the cluster${own.length === 0 ? '' : ` (${listOf(own)}, or the public address that leads there)`}.`
+const pointIt = (own: readonly string[]): string =>
+  `Point it at the cluster${own.length === 0 ? '' : ` (${listOf(own)}, or the public address that leads there)`}.`
 
 /** Why a name without any address that the authority would try cannot be validated. `own`: the cluster's addresses. */
 export function withoutAddress(host: string, addresses: readonly string[], own: readonly string[]): Obstacle {
-  if (addresses.length === 0) return { reason: 'NameNotFound', message: `DNS has no A or AAAA record for ${host}. ${pointIt(own)}` }
-  const remedy = 'Give it a public address. If only your own network sees it so, name a public DNS server with `shoal acme setup --dns-server ADDRESS`.'
-  return { reason: 'AddressNotPublic', message: `${host} leads to ${listOf(addresses)}, which the certificate authority cannot reach. ${remedy}` }
+  if (addresses.length === 0)
+    return { reason: 'NameNotFound', message: `DNS has no A or AAAA record for ${host}. ${pointIt(own)}` }
+  const remedy =
+    'Give it a public address. If only your own network sees it so, name a public DNS server with `shoal acme setup --dns-server ADDRESS`.'
+  return {
+    reason: 'AddressNotPublic',
+    message: `${host} leads to ${listOf(addresses)}, which the certificate authority cannot reach. ${remedy}`,
+  }
 }
 
 /** Why the name does not lead to the cluster; undefined if it does. A peer that is down does not count while another one answers. */
@@ -58,7 +84,10 @@ export function obstacleIn(host: string, findings: readonly Finding[], own: read
   const wrong = failed.find(({ kind, address }) => kind === 'other' || !isServed || !own.includes(address))
   if (wrong === undefined) return undefined
   const { address } = wrong
-  const what = wrong.kind === 'other' ? `another server answers on port 80 (status ${wrong.status})` : `nothing answers on port 80 (${wrong.cause})`
+  const what =
+    wrong.kind === 'other'
+      ? `another server answers on port 80 (status ${wrong.status})`
+      : `nothing answers on port 80 (${wrong.cause})`
   const record = `The ${isIPv6(address) ? 'AAAA' : 'A'} record of ${host} leads to ${address}`
   if (own.includes(address)) {
     const message = `${record}, an address of the cluster, where ${what}. See that the peer runs, is up to date, and has port 80 to itself.`

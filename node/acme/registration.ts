@@ -39,29 +39,51 @@ export function usableAccount(store: AcmeStore): Account | undefined {
   const [key, thumbprint] = [store.accountValue(keyNameOf(settings)), store.accountValue(thumbprintKey)]
   // A restore may bring back another key than the one that was registered.
   if (key === '' || thumbprint !== status.thumbprint) return undefined
-  return { url: status.url, directory: settings.directory, revision: status.revision, pause: status.pause, settings, key, thumbprint }
+  return {
+    url: status.url,
+    directory: settings.directory,
+    revision: status.revision,
+    pause: status.pause,
+    settings,
+    key,
+    thumbprint,
+  }
 }
 
 /** What the settings lack for this authority. */
-function lackIn({ agreedTerms, profile, eabKeyId }: AccountSettings, { terms, profiles, needsExternalAccount }: Directory): Obstacle | undefined {
+function lackIn(
+  { agreedTerms, profile, eabKeyId }: AccountSettings,
+  { terms, profiles, needsExternalAccount }: Directory,
+): Obstacle | undefined {
   if (needsExternalAccount && eabKeyId === '') {
-    const message = 'The certificate authority wants an external account. Give `shoal acme setup` its --eab-key-id and --eab-hmac-key.'
+    const message =
+      'The certificate authority wants an external account. Give `shoal acme setup` its --eab-key-id and --eab-hmac-key.'
     return { reason: 'ExternalAccountRequired', message }
   }
   if (profile !== '' && !profiles.includes(profile)) {
-    return { reason: 'UnknownProfile', message: `The certificate authority has no profile ${profile}. It has: ${profiles.join(', ') || 'none'}.` }
+    return {
+      reason: 'UnknownProfile',
+      message: `The certificate authority has no profile ${profile}. It has: ${profiles.join(', ') || 'none'}.`,
+    }
   }
   // Terms that change later do not stop renewals: an authority that wants them agreed to says so itself (RFC 8555, 7.3.3).
   if (terms === '' || !['', 'false'].includes(agreedTerms)) return undefined
-  return { reason: termsNotAgreed, message: `Nobody has agreed to the terms of the certificate authority (${terms}). Type \`shoal acme setup\`.` }
+  return {
+    reason: termsNotAgreed,
+    message: `Nobody has agreed to the terms of the certificate authority (${terms}). Type \`shoal acme setup\`.`,
+  }
 }
 
-async function register({ store, clock }: AcmeParts, settings: AccountSettings, signal: AbortSignal): Promise<Omit<AccountStatus, 'revision' | 'directory'>> {
+async function register(
+  { store, clock }: AcmeParts,
+  settings: AccountSettings,
+  signal: AbortSignal,
+): Promise<Omit<AccountStatus, 'revision' | 'directory'>> {
   const directory = await readDirectory(settings, signal)
   const terms = directory.terms || undefined
   const lack = lackIn(settings, directory)
   if (lack !== undefined) return { terms, problem: { ...lack, since: timestamp(clock.wallMs()) } }
-  const key = store.accountValue(keyNameOf(settings)) || await newKey()
+  const key = store.accountValue(keyNameOf(settings)) || (await newKey())
   const thumbprint = await thumbprintOf(key)
   // The key is kept first, so that a peer that dies here leaves no account behind that nobody can use.
   await store.writeAccountValues({ [keyNameOf(settings)]: key, [thumbprintKey]: thumbprint })
@@ -73,17 +95,22 @@ async function nextStatus(parts: AcmeParts, settings: AccountSettings, signal: A
   const before = parts.store.status()
   const ofAuthority = before?.directory === settings.directory ? before : undefined
   const nowMs = parts.clock.wallMs()
-  const about = { revision: revisionOf(settings), directory: settings.directory, pause: afterRetry(ofAuthority?.pause, nowMs) }
+  const about = {
+    revision: revisionOf(settings),
+    directory: settings.directory,
+    pause: afterRetry(ofAuthority?.pause, nowMs),
+  }
   const isCurrent = before?.revision === about.revision
-  const holds = ({ retryAt }: Problem): boolean => retryAt === undefined || (isAhead(retryAt, nowMs) && !isTooFar(retryAt, nowMs))
+  const holds = ({ retryAt }: Problem): boolean =>
+    retryAt === undefined || (isAhead(retryAt, nowMs) && !isTooFar(retryAt, nowMs))
   if (isCurrent && before.problem !== undefined && holds(before.problem)) return before
   const named = afterRetry(ofAuthority?.problem, nowMs)
   if (named !== undefined) return { ...about, problem: named }
   try {
-    return { ...about, ...await register(parts, settings, signal) }
+    return { ...about, ...(await register(parts, settings, signal)) }
   } catch (error) {
     if (!authorityFailed.is(error)) throw error
-    const failures = (isCurrent ? before.failures ?? 0 : 0) + 1
+    const failures = (isCurrent ? (before.failures ?? 0) : 0) + 1
     return { ...about, failures, problem: problemOf(error.details, failures, parts.clock.wallMs()) }
   }
 }
@@ -97,7 +124,14 @@ export async function reconcileAccount(parts: AcmeParts, signal: AbortSignal): P
   await store.writeStatus(status)
   const problem = status?.problem
   if (problem !== undefined && problem.reason !== before?.problem?.reason && problem.reason !== termsNotAgreed) {
-    events.event({ apiVersion: 'v1', kind: 'Secret', namespace: acmeNamespace, name: accountName }, 'Warning', problem.reason, problemText(problem))
+    events.event(
+      { apiVersion: 'v1', kind: 'Secret', namespace: acmeNamespace, name: accountName },
+      'Warning',
+      problem.reason,
+      problemText(problem),
+    )
   }
-  return problem?.retryAt === undefined ? {} : { againAfterMs: Math.min(Date.parse(problem.retryAt) - clock.wallMs(), sleepMostMs) }
+  return problem?.retryAt === undefined
+    ? {}
+    : { againAfterMs: Math.min(Date.parse(problem.retryAt) - clock.wallMs(), sleepMostMs) }
 }

@@ -16,16 +16,27 @@ export interface RenewalWindow {
 }
 
 /** How long it is valid. */
-export const lifetimeMs = ({ notBefore, notAfter }: CertificateFacts): number => Date.parse(notAfter) - Date.parse(notBefore)
+export const lifetimeMs = ({ notBefore, notAfter }: CertificateFacts): number =>
+  Date.parse(notAfter) - Date.parse(notBefore)
 
 /** The time at which this part of its life is over. */
-export const afterPart = (facts: CertificateFacts, part: number): number => Date.parse(facts.notBefore) + lifetimeMs(facts) * part
+export const afterPart = (facts: CertificateFacts, part: number): number =>
+  Date.parse(facts.notBefore) + lifetimeMs(facts) * part
 
 /** A certificate of which its authority has not been asked yet. */
-export const issuedFrom = (facts: CertificateFacts, directory: string): IssuedCertificate => ({ ...facts, directory, renewAt: timestamp(afterPart(facts, 2 / 3)) })
+export const issuedFrom = (facts: CertificateFacts, directory: string): IssuedCertificate => ({
+  ...facts,
+  directory,
+  renewAt: timestamp(afterPart(facts, 2 / 3)),
+})
 
 /** The certificate after its authority was asked. Without a sound window, the time of its renewal stays. */
-export function withWindow(issued: IssuedCertificate, window: RenewalWindow | undefined, retryAfter: string | undefined, nowMs: number): IssuedCertificate {
+export function withWindow(
+  issued: IssuedCertificate,
+  window: RenewalWindow | undefined,
+  retryAfter: string | undefined,
+  nowMs: number,
+): IssuedCertificate {
   const waitMs = clamp(retryAfterMs(retryAfter, nowMs) ?? renewalAskUsualMs, renewalAskLeastMs, renewalAskMostMs)
   const askAt = timestamp(nowMs + waitMs)
   if (window === undefined || !(window.startMs < window.endMs)) return { ...issued, askAt }

@@ -26,7 +26,10 @@ const typeOf = (problem: JsonObject | undefined): string => stringIn(problem, 't
 
 function faultOf(status: number, problem: JsonObject, retryAfter: string | undefined): AuthorityFault {
   const type = typeOf(problem)
-  const subproblems = objectsIn(problem, 'subproblems').map((one) => ({ host: stringIn(one, 'identifier', 'value'), detail: stringIn(one, 'detail') }))
+  const subproblems = objectsIn(problem, 'subproblems').map((one) => ({
+    host: stringIn(one, 'identifier', 'value'),
+    detail: stringIn(one, 'detail'),
+  }))
   const detail = stringIn(problem, 'detail') || `it answered with status ${status}`
   return { type, detail, isOutage: status >= 500 || type === 'orderNotReady', retryAfter, subproblems }
 }
@@ -35,7 +38,12 @@ function faultOf(status: number, problem: JsonObject, retryAfter: string | undef
 export type Library = typeof import('acme-client')
 
 function takeOver({ defaults, interceptors }: Library['axios']): void {
-  Object.assign(defaults, { timeout: requestTimeoutMs, maxContentLength: answerMostBytes, maxRedirects: 0, proxy: false })
+  Object.assign(defaults, {
+    timeout: requestTimeoutMs,
+    maxContentLength: answerMostBytes,
+    maxRedirects: 0,
+    proxy: false,
+  })
   defaults.headers.common['User-Agent'] = `shoal ${String(defaults.headers.common['User-Agent'])}`
   // The library's own interceptors are those that repeat requests and sleep.
   interceptors.request.clear()
@@ -85,7 +93,10 @@ export async function asking<T>(ca: string, signal: AbortSignal, work: () => Pro
     signal.throwIfAborted()
     if (authorityFailed.is(error)) throw error
     // axios wraps what the connection failed with.
-    const cause = error instanceof Error ? error.cause ?? error : error
-    throw authorityFailed.make({ type: '', detail: messageOf(call.route?.explain(cause) ?? cause), isOutage: true }, error)
+    const cause = error instanceof Error ? (error.cause ?? error) : error
+    throw authorityFailed.make(
+      { type: '', detail: messageOf(call.route?.explain(cause) ?? cause), isOutage: true },
+      error,
+    )
   }
 }

@@ -6,7 +6,15 @@ import type { ApiObject } from '../client/types.ts'
 import type { ControllerDeps } from '../controllers/controller.ts'
 import { deleteObject } from '../controllers/writing.ts'
 import { isEqual } from '../objects/access.ts'
-import { accountKeyName, accountName, acmeLabel, acmeNamespace, readAccountStatus, readSettings, statusConfigMap } from '../objects/acme/account.ts'
+import {
+  accountKeyName,
+  accountName,
+  acmeLabel,
+  acmeNamespace,
+  readAccountStatus,
+  readSettings,
+  statusConfigMap,
+} from '../objects/acme/account.ts'
 import type { AccountSettings, AccountStatus } from '../objects/acme/account.ts'
 import { type Issued, isOwnSecret, withCertificate } from '../objects/acme/own-secrets.ts'
 import { type CertificateRecord, readRecord, recordConfigMap, recordName } from '../objects/acme/records.ts'
@@ -58,7 +66,10 @@ export class AcmeStore {
   /** Adds values to that Secret. */
   async writeAccountValues(values: { readonly [name: string]: string }): Promise<void> {
     const data = { ...this.secrets.cache.get(inSystem(accountKeyName))?.data, ...dataOf(values) }
-    await this.#put(this.secrets, accountKeyName, { metadata: { namespace: acmeNamespace, name: accountKeyName, labels: { [acmeLabel]: 'account' } }, data })
+    await this.#put(this.secrets, accountKeyName, {
+      metadata: { namespace: acmeNamespace, name: accountKeyName, labels: { [acmeLabel]: 'account' } },
+      data,
+    })
   }
 
   records(): readonly CertificateRecord[] {
@@ -82,7 +93,11 @@ export class AcmeStore {
   /** Undefined takes it away. */
   async writeOrderKey(of: SecretName, key: string | undefined): Promise<void> {
     const metadata = { namespace: acmeNamespace, name: placeOf(of), labels: { [acmeLabel]: 'certificate' } }
-    await this.#put(this.secrets, metadata.name, key === undefined ? undefined : { metadata, data: dataOf({ 'tls.key': key }) })
+    await this.#put(
+      this.secrets,
+      metadata.name,
+      key === undefined ? undefined : { metadata, data: dataOf({ 'tls.key': key }) },
+    )
   }
 
   /** The TLS Secret, if it is there and Shoal's. */
@@ -102,10 +117,15 @@ export class AcmeStore {
   /** Deletes the TLS Secret if it is Shoal's. */
   async deleteCertificate(of: SecretName): Promise<void> {
     const present = this.ownSecret(of)
-    if (present !== undefined) await deleteObject(this.#client, this.secrets, present, { resourceVersion: present.metadata.resourceVersion })
+    if (present !== undefined)
+      await deleteObject(this.#client, this.secrets, present, { resourceVersion: present.metadata.resourceVersion })
   }
 
-  async #put<T extends ApiObject & Pick<ConfigMap, 'data'>>(informer: Informer<T>, name: string, wanted: T | undefined): Promise<void> {
+  async #put<T extends ApiObject & Pick<ConfigMap, 'data'>>(
+    informer: Informer<T>,
+    name: string,
+    wanted: T | undefined,
+  ): Promise<void> {
     const present = informer.cache.get(inSystem(name))
     const api = this.#client.resource(informer.type)
     if (wanted === undefined) {

@@ -57,7 +57,12 @@ export class Wishes {
   refresh(): readonly string[] {
     if (!this.#gatewayObjects.hasSynced) return []
     this.#secrets.forget()
-    const world = { ...this.#gatewayObjects.snapshot(), ingresses: this.#ingresses.cache.list(), ingressClasses: this.#classes.cache.list(), secret: this.#secrets.get }
+    const world = {
+      ...this.#gatewayObjects.snapshot(),
+      ingresses: this.#ingresses.cache.list(),
+      ingressClasses: this.#classes.cache.list(),
+      secret: this.#secrets.get,
+    }
     const [before, now] = [this.#wanted, wantedCertificates({ ...world, claims: hostClaims(world) })]
     this.#wanted = now
     if (before === undefined) return [...now.keys(), ...this.#store.records().map(keyOfRecord)]
@@ -69,7 +74,10 @@ export class Wishes {
     const classes = this.#classes.cache.list()
     const own = this.#ingresses.cache.list().filter((ingress) => isOwnIngress(ingress, classes))
     const shown = own.flatMap(({ status }) => (status?.loadBalancer?.ingress ?? []).map(({ ip }) => ip))
-    const ofPeers = this.#nodes.cache.list().filter((node) => !isGuestNode(node)).map(outerAddress)
+    const ofPeers = this.#nodes.cache
+      .list()
+      .filter((node) => !isGuestNode(node))
+      .map(outerAddress)
     return [...new Set([...shown, ...ofPeers])].filter((address) => address !== undefined)
   }
 }

@@ -4,14 +4,16 @@ import { defineError } from '../base/errors.ts'
 export const badPlace = defineError<{ address: string; expected: string }>({
   code: 'SHOAL_BAD_BACKUP_PLACE',
   message: ({ address, expected }) => `${address} is no place for backups: expected ${expected}`,
-  remedy: 'Name a folder that exists, as in /mnt/nas/backups, or a bucket, as in s3://backups/home. `shoal backup --help` shows both.',
+  remedy:
+    'Name a folder that exists, as in /mnt/nas/backups, or a bucket, as in s3://backups/home. `shoal backup --help` shows both.',
   exitStatus: 2,
 })
 
 export const noBucketAccess = defineError<{ address: string; reason: string }>({
   code: 'SHOAL_NO_BUCKET_ACCESS',
   message: ({ address, reason }) => `nothing opens ${address}: ${reason}`,
-  remedy: 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file that has them in AWS_SHARED_CREDENTIALS_FILE.',
+  remedy:
+    'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file that has them in AWS_SHARED_CREDENTIALS_FILE.',
   exitStatus: 2,
 })
 
@@ -37,7 +39,8 @@ export const notABackup = defineError<{ reason: string }>({
 
 export const backupTooNew = defineError<{ version: number; known: number }>({
   code: 'SHOAL_BACKUP_TOO_NEW',
-  message: ({ version, known }) => `the backup has format ${version}, and this version of Shoal reads formats up to ${known}`,
+  message: ({ version, known }) =>
+    `the backup has format ${version}, and this version of Shoal reads formats up to ${known}`,
   remedy: 'Restore it with the version that wrote it, or a later one. Nothing was changed.',
 })
 
@@ -77,7 +80,8 @@ export const badSchedule = defineError<{ given: string; expected: string }>({
 export const notAVolumeArchive = defineError<{ claim: string; place: string }>({
   code: 'SHOAL_NO_VOLUME_ARCHIVE',
   message: ({ claim, place }) => `there is no archive of the volume of ${claim} in ${place}`,
-  remedy: 'Name a file that `shoal volume backup` has written; one of another claim may be named, too. Nothing was changed.',
+  remedy:
+    'Name a file that `shoal volume backup` has written; one of another claim may be named, too. Nothing was changed.',
   exitStatus: 2,
 })
 
@@ -89,14 +93,17 @@ export const backupTooLarge = defineError<{ mebibytes: number }>({
 
 export const keysElsewhere = defineError<{ holders: readonly string[] }>({
   code: 'SHOAL_KEYS_ELSEWHERE',
-  message: ({ holders }) => `this peer does not vote, and so cannot open the cluster's keys; these can: ${holders.join(', ')}`,
+  message: ({ holders }) =>
+    `this peer does not vote, and so cannot open the cluster's keys; these can: ${holders.join(', ')}`,
   remedy: 'Run the command on one of them, or leave out --keys.',
 })
 
 export const secretsClosed = defineError<{ cluster: string; secrets: number; first: string }>({
   code: 'SHOAL_SECRETS_CLOSED',
-  message: ({ cluster, secrets, first }) => `${secrets} Secrets of the backup, such as ${first}, open only by the keys that the cluster ${cluster} had then`,
-  remedy: 'Nothing was changed. Take a backup that was sealed by a passphrase, or restore the rest with --without-secrets.',
+  message: ({ cluster, secrets, first }) =>
+    `${secrets} Secrets of the backup, such as ${first}, open only by the keys that the cluster ${cluster} had then`,
+  remedy:
+    'Nothing was changed. Take a backup that was sealed by a passphrase, or restore the rest with --without-secrets.',
 })
 
 export const badSelector = defineError<{ selector: string; why: string }>({
@@ -115,12 +122,14 @@ export const restoreBrokeOff = defineError<{ done: number; all: number; reason: 
 export const noKeysInside = defineError<Record<string, never>>({
   code: 'SHOAL_NO_KEYS_INSIDE',
   message: () => 'the backup has no keys of a cluster',
-  remedy: 'Nothing was changed. Leave out --keys, and make new kubeconfigs; or take a backup that was made with --keys.',
+  remedy:
+    'Nothing was changed. Leave out --keys, and make new kubeconfigs; or take a backup that was made with --keys.',
 })
 
 export const volumesTooEarly = defineError<{ level: number; needed: number }>({
   code: 'SHOAL_VOLUMES_TOO_EARLY',
-  message: ({ level, needed }) => `backups of volumes need feature level ${needed}, and this cluster has ${level}: a machine of it runs an older Shoal`,
+  message: ({ level, needed }) =>
+    `backups of volumes need feature level ${needed}, and this cluster has ${level}: a machine of it runs an older Shoal`,
   remedy: 'Upgrade all machines with `shoal upgrade`, and try again.',
 })
 
@@ -138,6 +147,8 @@ export const keyClosed = defineError<{ secret: string }>({
 
 export const dataMissing = defineError<{ claims: number; first: string; reason: string }>({
   code: 'SHOAL_VOLUME_DATA_MISSING',
-  message: ({ claims, first, reason }) => `the data of ${first}${claims === 1 ? '' : ` and ${claims - 1} more`} is not found: ${reason}`,
-  remedy: 'Nothing was changed. Restore from the folder or bucket that has the folder `volumes` beside the backup, or let such claims begin empty with --without-volumes.',
+  message: ({ claims, first, reason }) =>
+    `the data of ${first}${claims === 1 ? '' : ` and ${claims - 1} more`} is not found: ${reason}`,
+  remedy:
+    'Nothing was changed. Restore from the folder or bucket that has the folder `volumes` beside the backup, or let such claims begin empty with --without-volumes.',
 })

@@ -44,24 +44,35 @@ const units: { readonly [unit: string]: number } = { m: 60_000, h: 3_600_000, d:
 export function everyIn(text: string): number {
   const [, count = '', unit = ''] = /^(\d{1,4})([mhd])$/.exec(text) ?? []
   const ms = Number(count) * (units[unit] ?? Number.NaN)
-  if (!(ms >= everyLeastMs && ms <= everyMostMs)) throw badSchedule.make({ given: `--every ${text}`, expected: 'a time from 5m to 30d, such as 6h' })
+  if (!(ms >= everyLeastMs && ms <= everyMostMs))
+    throw badSchedule.make({ given: `--every ${text}`, expected: 'a time from 5m to 30d, such as 6h' })
   return ms
 }
 
 /** How many are kept. Throws SHOAL_BAD_SCHEDULE. */
 export function keepIn(text: string | undefined): number {
   const count = Number(text ?? keepDefault)
-  if (!Number.isInteger(count) || count < 1 || count > keepMost) throw badSchedule.make({ given: `--keep ${text}`, expected: `a whole number from 1 to ${keepMost}` })
+  if (!Number.isInteger(count) || count < 1 || count > keepMost)
+    throw badSchedule.make({ given: `--keep ${text}`, expected: `a whole number from 1 to ${keepMost}` })
   return count
 }
 
 /** The schedule that a Secret has. Throws SHOAL_BAD_SCHEDULE. */
 export function scheduleIn(fields: { readonly [name: string]: string | undefined }): Schedule {
   const { to = '', every = '', keep, passphrase, volumes = 'false' } = fields
-  if (to === '') throw badSchedule.make({ given: `the Secret ${scheduleSecret.namespace}/${scheduleSecret.name}`, expected: 'a field `to` with a folder or bucket' })
-  if (volumes !== 'true' && volumes !== 'false') throw badSchedule.make({ given: `volumes: ${volumes}`, expected: 'true or false' })
+  if (to === '')
+    throw badSchedule.make({
+      given: `the Secret ${scheduleSecret.namespace}/${scheduleSecret.name}`,
+      expected: 'a field `to` with a folder or bucket',
+    })
+  if (volumes !== 'true' && volumes !== 'false')
+    throw badSchedule.make({ given: `volumes: ${volumes}`, expected: 'true or false' })
   const withVolumes = volumes === 'true'
-  if (withVolumes && passphrase === undefined) throw badSchedule.make({ given: 'volumes: true', expected: 'a field `passphrase` with it, which seals the keys of the volumes' })
+  if (withVolumes && passphrase === undefined)
+    throw badSchedule.make({
+      given: 'volumes: true',
+      expected: 'a field `passphrase` with it, which seals the keys of the volumes',
+    })
   return { to, every, everyMs: everyIn(every), keep: keepIn(keep), passphrase, withVolumes }
 }
 
@@ -77,5 +88,9 @@ export function dueMs({ to, everyMs }: Schedule, record: ScheduleRecord | undefi
 }
 
 /** The record after an attempt that has failed: it still names the last backup that this place got. */
-export const afterFailure = (of: Pick<ScheduleRecord, 'to' | 'every'>, before: ScheduleRecord | undefined, failedMs: number, reason: string): ScheduleRecord =>
-  ({ ...(before?.to === of.to ? before : {}), ...of, failedMs, reason })
+export const afterFailure = (
+  of: Pick<ScheduleRecord, 'to' | 'every'>,
+  before: ScheduleRecord | undefined,
+  failedMs: number,
+  reason: string,
+): ScheduleRecord => ({ ...(before?.to === of.to ? before : {}), ...of, failedMs, reason })

@@ -26,12 +26,19 @@ export const followerWords = [
 export function censusLines(peers: readonly Counted[]): readonly string[] {
   const count = (is: (peer: Counted) => boolean): number => peers.filter(is).length
   const byState = states.map((state) => [count((peer) => peer.state === state), state] as const)
-  const byKind = (['follower', 'guest', 'witness'] as const).map((role) => [count((peer) => peer.role === role), role] as const)
+  const byKind = (['follower', 'guest', 'witness'] as const).map(
+    (role) => [count((peer) => peer.role === role), role] as const,
+  )
   const plural = { follower: 'followers', guest: 'guests', witness: 'witnesses' }
-  const kinds = byKind.filter(([number]) => number > 0).map(([number, role]) => `${number} ${number === 1 ? role : plural[role]}`)
+  const kinds = byKind
+    .filter(([number]) => number > 0)
+    .map(([number, role]) => `${number} ${number === 1 ? role : plural[role]}`)
   const voting = count(votes) === 0 ? '' : ` (${count(votes)} of them vote)`
   return [
-    `${peers.length} machines: ${byState.filter(([number]) => number > 0).map((pair) => pair.join(' ')).join(', ')}`,
+    `${peers.length} machines: ${byState
+      .filter(([number]) => number > 0)
+      .map((pair) => pair.join(' '))
+      .join(', ')}`,
     [`${count(isHolder)} hold the state${voting}`, ...kinds].join(', '),
   ]
 }
@@ -39,6 +46,8 @@ export function censusLines(peers: readonly Counted[]): readonly string[] {
 /** Those that vote, then some that are not well, holders first. */
 export function notablePeers<T extends Counted>(peers: readonly T[]): readonly T[] {
   const isKey = (peer: T): boolean => votes(peer) || peer.role === 'witness'
-  const unwell = peers.filter((peer) => !isKey(peer) && isUnwell(peer)).sort((a, b) => Number(isHolder(b)) - Number(isHolder(a)))
+  const unwell = peers
+    .filter((peer) => !isKey(peer) && isUnwell(peer))
+    .sort((a, b) => Number(isHolder(b)) - Number(isHolder(a)))
   return [...peers.filter(isKey), ...unwell.slice(0, unwellListedMost)]
 }

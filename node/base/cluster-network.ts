@@ -38,4 +38,9 @@ export const earlierNetwork: ClusterNetwork = {
 export const defaultTunnelRange = '10.248.0.0/20'
 
 /** Of a new cluster. The Pods' range has room for 1,024 machines. */
-export const defaultNetwork: ClusterNetwork = { ...earlierNetwork, overlay: 'wireguard', pods: '10.244.0.0/14', tunnel: defaultTunnelRange }
+export const defaultNetwork: ClusterNetwork = {
+  ...earlierNetwork,
+  overlay: 'wireguard',
+  pods: '10.244.0.0/14',
+  tunnel: defaultTunnelRange,
+}

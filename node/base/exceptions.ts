@@ -148,10 +148,12 @@ export class ExceptionRetries {
  * it and retry; this way none of them hides a mistake among its expected failures.
  */
 export function reportingLogger(inner: Logger, zone = 'daemon'): Logger {
-  const at = (level: 'debug' | 'info' | 'warn' | 'error') => (message: string, fields?: LogFields): void => {
-    if (fields?.['error'] !== undefined) reportIfUnexpected({ loop: zone, item: message }, fields['error'])
-    inner[level](message, fields)
-  }
+  const at =
+    (level: 'debug' | 'info' | 'warn' | 'error') =>
+    (message: string, fields?: LogFields): void => {
+      if (fields?.['error'] !== undefined) reportIfUnexpected({ loop: zone, item: message }, fields['error'])
+      inner[level](message, fields)
+    }
   return {
     child: (name, fields) => reportingLogger(inner.child(name, fields), name),
     debug: at('debug'),
@@ -186,8 +188,9 @@ export const exceptionReason = 'InternalError'
 export const exceptionShownMs = 20 * 60_000
 
 /** What a person can do about it. */
-export const exceptionRemedy = 'This is a bug in Shoal; other objects are not affected. '
-  + 'Change or recreate the object, and report the bug with the stack trace in that daemon\'s log.'
+export const exceptionRemedy =
+  'This is a bug in Shoal; other objects are not affected. ' +
+  "Change or recreate the object, and report the bug with the stack trace in that daemon's log."
 
 const maxLineLength = 400
 

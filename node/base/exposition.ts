@@ -24,20 +24,28 @@ export interface Family {
 }
 
 const escaped = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
-const numberText = (value: number): string => (Number.isFinite(value) || Number.isNaN(value) ? String(value) : value > 0 ? '+Inf' : '-Inf')
+const numberText = (value: number): string =>
+  Number.isFinite(value) || Number.isNaN(value) ? String(value) : value > 0 ? '+Inf' : '-Inf'
 
 /** Labels, each as it stands between the braces. */
-export const labelTexts = (labels: LabelSet): readonly string[] => Object.entries(labels).map(([name, value]) => `${name}="${escaped(value).replaceAll('"', '\\"')}"`)
+export const labelTexts = (labels: LabelSet): readonly string[] =>
+  Object.entries(labels).map(([name, value]) => `${name}="${escaped(value).replaceAll('"', '\\"')}"`)
 
 /** The line of one value. */
 export const sampleLine = (name: string, labels: readonly string[], value: number, atMs?: number): string =>
   `${name}${labels.length === 0 ? '' : `{${labels.join(',')}}`} ${numberText(value)}${atMs === undefined ? '' : ` ${atMs}`}`
 
 /** The lines before the values of a metric. */
-export const headLines = (name: string, type: string, help: string): readonly string[] => [`# HELP ${name} ${escaped(help)}`, `# TYPE ${name} ${type}`]
+export const headLines = (name: string, type: string, help: string): readonly string[] => [
+  `# HELP ${name} ${escaped(help)}`,
+  `# TYPE ${name} ${type}`,
+]
 
 /** The text of these metrics. */
 export function expositionText(families: readonly Family[]): string {
-  const lines = families.flatMap(({ name, type, help, samples }) => [...headLines(name, type, help), ...samples.map(({ labels, value, atMs }) => sampleLine(name, labelTexts(labels), value, atMs))])
+  const lines = families.flatMap(({ name, type, help, samples }) => [
+    ...headLines(name, type, help),
+    ...samples.map(({ labels, value, atMs }) => sampleLine(name, labelTexts(labels), value, atMs)),
+  ])
   return `${lines.join('\n')}\n`
 }

@@ -12,7 +12,10 @@ export function someOf(names: readonly string[]): string {
 }
 
 /** The names of machines by what is said of them, the largest group first. Those of which nothing is said are left out. */
-export function namesByText<T extends { readonly name: string }>(machines: readonly T[], textOf: (machine: T) => string | undefined): readonly (readonly [text: string, names: readonly string[]])[] {
+export function namesByText<T extends { readonly name: string }>(
+  machines: readonly T[],
+  textOf: (machine: T) => string | undefined,
+): readonly (readonly [text: string, names: readonly string[]])[] {
   return [...Map.groupBy(machines, textOf)]
     .flatMap(([text, some]) => (text === undefined ? [] : [[text, some.map(({ name }) => name)] as const]))
     .sort(([, a], [, b]) => b.length - a.length)

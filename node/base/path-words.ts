@@ -15,7 +15,8 @@ const kindWords: { readonly [kind in PairStatus['kind']]: (via: string) => strin
 export const pathWords = ({ kind, via = 'a relay' }: PairStatus): string => kindWords[kind](via)
 
 /** `0.4 ms`, `38 ms`. */
-export const roundTripWords = ({ roundTripMs }: PairStatus): string => (roundTripMs === undefined ? '-' : `${roundTripMs < 10 ? roundTripMs.toFixed(1) : Math.round(roundTripMs)} ms`)
+export const roundTripWords = ({ roundTripMs }: PairStatus): string =>
+  roundTripMs === undefined ? '-' : `${roundTripMs < 10 ? roundTripMs.toFixed(1) : Math.round(roundTripMs)} ms`
 
 const natKindWords: { readonly [kind in PathsReport['machines'][number]['nat']]: string } = {
   none: 'none',
@@ -27,4 +28,5 @@ const natKindWords: { readonly [kind in PathsReport['machines'][number]['nat']]:
 }
 
 /** What stands before a machine. */
-export const natWords = ({ nat, isMapped }: PathsReport['machines'][number]): string => `${natKindWords[nat]}${isMapped ? ', port mapped' : ''}`
+export const natWords = ({ nat, isMapped }: PathsReport['machines'][number]): string =>
+  `${natKindWords[nat]}${isMapped ? ', port mapped' : ''}`

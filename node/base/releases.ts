@@ -13,16 +13,19 @@ export type Release = (typeof releases)[number]['release']
 const [oldest] = releases
 
 /** The release that a cluster speaks at that agreed feature level. */
-export const releaseAt = (featureLevel: number): Release => (releases.findLast(({ level }) => level <= featureLevel) ?? oldest).release
+export const releaseAt = (featureLevel: number): Release =>
+  (releases.findLast(({ level }) => level <= featureLevel) ?? oldest).release
 
 /** The newest release that this build knows. */
 export const newestRelease: Release = releaseAt(Infinity)
 
 /** The release of that name, if this build knows it. */
-export const releaseNamed = (name: string): Release | undefined => releases.find(({ release }) => release === name)?.release
+export const releaseNamed = (name: string): Release | undefined =>
+  releases.find(({ release }) => release === name)?.release
 
 /** The release with its patch number: `v1.36.3`. */
-export const versionOf = (wanted: Release): string => (releases.find(({ release }) => release === wanted) ?? oldest).version
+export const versionOf = (wanted: Release): string =>
+  (releases.find(({ release }) => release === wanted) ?? oldest).version
 
 /** As API server and kubelets name it; the part behind `+` names us. */
 export const gitVersionOf = (release: Release): string => `${versionOf(release)}+shoal`

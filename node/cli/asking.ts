@@ -17,7 +17,8 @@ export async function askAny<Answer = unknown>(sockets: readonly string[], reque
       return await controlRequest<Answer>(socket, opened === undefined ? request : { ...request, stream: opened })
     } catch (error) {
       opened?.destroy()
-      if ((!daemonUnreachable.is(error) && !refusesForItself(error)) || request.stream?.readableDidRead === true) throw error
+      if ((!daemonUnreachable.is(error) && !refusesForItself(error)) || request.stream?.readableDidRead === true)
+        throw error
       // What one says tells more than that another is silent.
       if (failure === undefined || refusesForItself(error)) failure = error
     }

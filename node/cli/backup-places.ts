@@ -10,15 +10,26 @@ import { ifMissing } from '../platform/failures.ts'
 import type { CliContext } from './verb.ts'
 
 /** Whether a folder is there. */
-export const isFolder = async (path: string): Promise<boolean> => (await stat(path).catch(ifMissing(undefined)))?.isDirectory() === true
+export const isFolder = async (path: string): Promise<boolean> =>
+  (await stat(path).catch(ifMissing(undefined)))?.isDirectory() === true
 
 /** A folder or bucket as peers are told of it: its address, and what opens it, found where this command finds it. */
-export async function placeFields(context: CliContext, target: string): Promise<{ readonly to: string; readonly [name: string]: string }> {
-  return isBucket(target) ? { ...variablesOf(await bucketAccess(target, context.environment)), to: target } : { to: resolve(target) }
+export async function placeFields(
+  context: CliContext,
+  target: string,
+): Promise<{ readonly to: string; readonly [name: string]: string }> {
+  return isBucket(target)
+    ? { ...variablesOf(await bucketAccess(target, context.environment)), to: target }
+    : { to: resolve(target) }
 }
 
 /** Saves the bytes whole or not at all: in the file that `target` names, or under `name` in a folder or bucket. Answers where they are. */
-export async function saveAt(context: CliContext, target: string, name: string, bytes: AsyncIterable<Uint8Array>): Promise<string> {
+export async function saveAt(
+  context: CliContext,
+  target: string,
+  name: string,
+  bytes: AsyncIterable<Uint8Array>,
+): Promise<string> {
   if (isBucket(target)) {
     const place = await openPlace(target, context.environment)
     await place.save(name, bytes)
@@ -26,7 +37,7 @@ export async function saveAt(context: CliContext, target: string, name: string, 
     return `${name} in ${target}`
   }
   const path = resolve(target)
-  const file = await isFolder(path) ? join(path, name) : path
+  const file = (await isFolder(path)) ? join(path, name) : path
   await new FolderPlace(dirname(file)).save(basename(file), bytes)
   return file
 }
@@ -52,10 +63,15 @@ export interface Naming {
 }
 
 /** The file that `given` names, or the one to take from a folder or bucket. */
-export async function sourceAt(context: CliContext, given: string, { prefix, isFile, choose }: Naming): Promise<Source> {
+export async function sourceAt(
+  context: CliContext,
+  given: string,
+  { prefix, isFile, choose }: Naming,
+): Promise<Source> {
   const path = isBucket(given) ? given : resolve(given)
   const isWhole = isBucket(given) ? !isFile(given.split('?')[0] ?? '') : await isFolder(path)
-  if (!isBucket(given) && !isWhole) return { open: () => new FolderPlace(dirname(path)).open(basename(path)), place: dirname(path), isChosen: false }
+  if (!isBucket(given) && !isWhole)
+    return { open: () => new FolderPlace(dirname(path)).open(basename(path)), place: dirname(path), isChosen: false }
   if (!isWhole) {
     const [address = '', query = ''] = path.split('?')
     const place = await openPlace(`${dirname(address)}${query === '' ? '' : `?${query}`}`, context.environment)

@@ -10,5 +10,7 @@ export function openInBrowser({ environment, err }: Pick<CliContext, 'environmen
   const hasDesktop = (environment['DISPLAY'] ?? environment['WAYLAND_DISPLAY']) !== undefined && existsSync(opener)
   const program = environment['BROWSER'] || (hasDesktop ? opener : undefined)
   if (program === undefined) return
-  spawn(program, [url], { stdio: 'ignore', detached: true }).on('error', (error) => err(`no browser was opened: ${error.message}`)).unref()
+  spawn(program, [url], { stdio: 'ignore', detached: true })
+    .on('error', (error) => err(`no browser was opened: ${error.message}`))
+    .unref()
 }

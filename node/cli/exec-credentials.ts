@@ -33,22 +33,32 @@ const renewedBeforeEndMs = 10_000
 function outputOf({ file, exec, cluster }: ExecConfig): Promise<string> {
   const command = stringIn(exec, 'command')
   const mode = stringIn(exec, 'interactiveMode')
-  const refuse = (why: string): Error => badKubeconfig.make({ file, reason: `the program ${JSON.stringify(command)} for its credentials ${why}` })
+  const refuse = (why: string): Error =>
+    badKubeconfig.make({ file, reason: `the program ${JSON.stringify(command)} for its credentials ${why}` })
   const interactive = mode !== 'Never' && process.stdin.isTTY
   if (mode === 'Always' && !interactive) throw refuse('needs a terminal')
   const spec = { interactive, cluster: isTrue(exec, 'provideClusterInfo') ? cluster : undefined }
   const env = {
     ...process.env,
-    ...Object.fromEntries(objectsIn(exec, 'env').map((variable) => [stringIn(variable, 'name'), stringIn(variable, 'value')])),
+    ...Object.fromEntries(
+      objectsIn(exec, 'env').map((variable) => [stringIn(variable, 'name'), stringIn(variable, 'value')]),
+    ),
     KUBERNETES_EXEC_INFO: JSON.stringify({ kind: 'ExecCredential', apiVersion: stringIn(exec, 'apiVersion'), spec }),
   }
   const program = command.includes('/') ? resolve(dirname(file), command) : command
   return new Promise((answer, fail) => {
-    const child = spawn(program, stringsIn(exec, 'args'), { env, stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'] })
+    const child = spawn(program, stringsIn(exec, 'args'), {
+      env,
+      stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
+    })
     const output = text(child.stdout)
     const missing = `was not found. ${stringIn(exec, 'installHint')}`.trim()
-    child.on('error', (error) => fail(refuse(failureCode(error) === 'ENOENT' ? missing : `cannot be run: ${error.message}`)))
-    child.on('close', (status) => (status === 0 ? answer(output) : fail(refuse(`ended with status ${status ?? 'of a signal'}`))))
+    child.on('error', (error) =>
+      fail(refuse(failureCode(error) === 'ENOENT' ? missing : `cannot be run: ${error.message}`)),
+    )
+    child.on('close', (status) =>
+      status === 0 ? answer(output) : fail(refuse(`ended with status ${status ?? 'of a signal'}`)),
+    )
   })
 }
 
@@ -67,8 +77,10 @@ async function credentialOf(config: ExecConfig): Promise<ExecCredential> {
   }
   const field = (name: string): string | undefined => stringIn(said, 'status', name) || undefined
   const credential = { token: field('token'), certificate: field('clientCertificateData'), key: field('clientKeyData') }
-  const isUsable = credential.token !== undefined || (credential.certificate !== undefined && credential.key !== undefined)
-  if (stringIn(said, 'apiVersion') !== apiVersion || !isUsable) throw refuse(`the program for its credentials printed no ExecCredential of ${apiVersion}`)
+  const isUsable =
+    credential.token !== undefined || (credential.certificate !== undefined && credential.key !== undefined)
+  if (stringIn(said, 'apiVersion') !== apiVersion || !isUsable)
+    throw refuse(`the program for its credentials printed no ExecCredential of ${apiVersion}`)
   return { ...credential, expiresMs: Date.parse(field('expirationTimestamp') ?? '') || Infinity }
 }
 
@@ -79,6 +91,6 @@ export function execCredentials(config: ExecConfig): () => Promise<ExecCredentia
   return async () => {
     if (known !== undefined && known.expiresMs - Date.now() > renewedBeforeEndMs) return known
     running ??= credentialOf(config).finally(() => (running = undefined))
-    return known = await running
+    return (known = await running)
   }
 }

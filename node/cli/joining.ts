@@ -3,7 +3,12 @@ import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DaemonState } from '../base/control.ts'
 import { linesOf, savedText } from '../base/saved-text.ts'
-import { invitationBodyIn, invitationPrefix, invitationText, invitationTextMaxChars } from '../platform/text/invitation.ts'
+import {
+  invitationBodyIn,
+  invitationPrefix,
+  invitationText,
+  invitationTextMaxChars,
+} from '../platform/text/invitation.ts'
 import { controlRequest } from './control-client.ts'
 import { badArgument } from './errors.ts'
 
@@ -63,7 +68,7 @@ async function watch(socket: string, waits: (why: string) => void, signal: Abort
     try {
       await delay(askEveryMs, undefined, { signal })
       const { waitsFor } = await controlRequest<DaemonState>(socket, { path: '/state', timeoutMs: askEveryMs })
-      if (waitsFor !== undefined && waitsFor !== told && !signal.aborted) waits(told = waitsFor)
+      if (waitsFor !== undefined && waitsFor !== told && !signal.aborted) waits((told = waitsFor))
     } catch {
       // It is over, or the daemon is too busy to say; the answer to the request itself tells what became of it.
       if (signal.aborted) return

@@ -41,7 +41,8 @@ function kubeconfigsOf({ environment, home }: CliContext, flags: Flags): readonl
 
 async function configuredAccess(context: CliContext, flags: Flags): Promise<KubeconfigAccess> {
   const files = kubeconfigsOf(context, flags)
-  if (files.length > 0) return readKubeconfigs(files, typeof flags['context'] === 'string' ? flags['context'] : undefined)
+  if (files.length > 0)
+    return readKubeconfigs(files, typeof flags['context'] === 'string' ? flags['context'] : undefined)
   return parseKubeconfig(String(await askDaemon(context, flags, { path: '/kubeconfig' })), 'of this machine')
 }
 
@@ -50,12 +51,22 @@ export async function accessOf(context: CliContext, flags: Flags): Promise<Kubec
   const { server } = flags
   if (typeof server !== 'string') return configuredAccess(context, flags)
   const url = URL.parse(server)
-  if (url?.protocol !== 'https:') throw badArgument.make({ argument: `--server ${server}`, expected: 'an address such as https://peer-2.example.org:6443' })
-  return { ...await configuredAccess(context, flags), server: url.origin }
+  if (url?.protocol !== 'https:')
+    throw badArgument.make({
+      argument: `--server ${server}`,
+      expected: 'an address such as https://peer-2.example.org:6443',
+    })
+  return { ...(await configuredAccess(context, flags)), server: url.origin }
 }
 
 /** The same as the options of a transport. What is written through it is one change for `shoal undo`. */
-export function transportOptionsOf({ server, certificate, key, token, ...trust }: KubeconfigAccess): HttpTransportOptions {
+export function transportOptionsOf({
+  server,
+  certificate,
+  key,
+  token,
+  ...trust
+}: KubeconfigAccess): HttpTransportOptions {
   const keyPair = certificate === undefined || key === undefined ? {} : { certificate, key }
   return { servers: [server], session: randomUUID(), ...trust, ...keyPair, ...(token === undefined ? {} : { token }) }
 }

@@ -10,13 +10,23 @@ const linesMost = 20
 
 /** The first lines, and how many are left out, which `flag` shows. */
 export const firstLines = (lines: readonly string[], flag = '--verbose'): readonly string[] =>
-  (lines.length <= linesMost ? lines : [...lines.slice(0, linesMost), `and ${lines.length - linesMost} more (${flag} lists them)`])
+  lines.length <= linesMost
+    ? lines
+    : [...lines.slice(0, linesMost), `and ${lines.length - linesMost} more (${flag} lists them)`]
 
 /** A table of all machines; of many, their numbers and those that matter, unless all are asked for. */
 export function machineLines(peers: readonly PeerStatus[], isVerbose: boolean): readonly string[] {
   const isLarge = peers.length > fewMachines
   const listed = isLarge && !isVerbose ? notablePeers(peers) : peers
-  const rows = listed.map((p) => [p.name, p.role, p.state, p.lag === undefined ? '-' : String(p.lag), p.address, p.runtime, p.pid === undefined ? '-' : String(p.pid)])
+  const rows = listed.map((p) => [
+    p.name,
+    p.role,
+    p.state,
+    p.lag === undefined ? '-' : String(p.lag),
+    p.address,
+    p.runtime,
+    p.pid === undefined ? '-' : String(p.pid),
+  ])
   return [
     ...(isLarge ? [...censusLines(peers), ''] : []),
     ...table([['PEER', 'ROLE', 'STATE', 'LAG', 'ADDRESS', 'RUNTIME', 'PID'], ...rows]),
@@ -26,11 +36,17 @@ export function machineLines(peers: readonly PeerStatus[], isVerbose: boolean): 
 }
 
 /** What is said of machines, after an empty line. Of many, those of which the same is said share a line. */
-export function noteLines(peers: readonly PeerStatus[], noteOf: (peer: PeerStatus) => string | undefined, isVerbose: boolean): readonly string[] {
-  if (isVerbose || peers.length <= fewMachines) return peers.flatMap((peer) => (noteOf(peer) === undefined ? [] : ['', `${peer.name}: ${noteOf(peer)}`]))
+export function noteLines(
+  peers: readonly PeerStatus[],
+  noteOf: (peer: PeerStatus) => string | undefined,
+  isVerbose: boolean,
+): readonly string[] {
+  if (isVerbose || peers.length <= fewMachines)
+    return peers.flatMap((peer) => (noteOf(peer) === undefined ? [] : ['', `${peer.name}: ${noteOf(peer)}`]))
   const lines = namesByText(peers, noteOf).map(([text, names]) => `${someOf(names)}: ${text}`)
   return lines.length === 0 ? [] : ['', ...firstLines(lines)]
 }
 
 /** How many paths there are of each kind. */
-export const pathCounts = (pairs: readonly PairStatus[]): string => [...Map.groupBy(pairs, pathWords)].map(([words, some]) => `${some.length} ${words}`).join('; ')
+export const pathCounts = (pairs: readonly PairStatus[]): string =>
+  [...Map.groupBy(pairs, pathWords)].map(([words, some]) => `${some.length} ${words}`).join('; ')

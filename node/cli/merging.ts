@@ -7,7 +7,8 @@ import { savedText } from '../base/saved-text.ts'
 import { badKubeconfig } from './errors.ts'
 
 type Fields = { readonly [field: string]: unknown }
-const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const lists = ['clusters', 'users', 'contexts'] as const
 
@@ -19,13 +20,20 @@ export function ownKubeconfig(environment: { readonly [name: string]: string | u
 
 /** What both say together; `added` counts where both have an entry, and its context is the current one. Pure. */
 export function merged(present: Fields, added: Fields): Fields {
-  const entries = (config: Fields, list: string): readonly unknown[] => (Array.isArray(config[list]) ? config[list] : [])
+  const entries = (config: Fields, list: string): readonly unknown[] =>
+    Array.isArray(config[list]) ? config[list] : []
   const nameOf = (entry: unknown): unknown => (isFields(entry) ? entry['name'] : undefined)
   const both = (list: string): readonly unknown[] => {
     const names = entries(added, list).map(nameOf)
     return [...entries(present, list).filter((entry) => !names.includes(nameOf(entry))), ...entries(added, list)]
   }
-  return { apiVersion: 'v1', kind: 'Config', ...present, ...Object.fromEntries(lists.map((list) => [list, both(list)])), 'current-context': added['current-context'] }
+  return {
+    apiVersion: 'v1',
+    kind: 'Config',
+    ...present,
+    ...Object.fromEntries(lists.map((list) => [list, both(list)])),
+    'current-context': added['current-context'],
+  }
 }
 
 /** Merges a kubeconfig's text into the file; answers the name of the new current context. Throws SHOAL_BAD_KUBECONFIG, and the file is as it was. */
@@ -33,7 +41,7 @@ export async function mergeKubeconfig(file: string, text: string): Promise<strin
   const { dump, load } = await import('js-yaml')
   let present: unknown
   try {
-    present = existsSync(file) ? load(savedText(readFileSync(file))) ?? {} : {}
+    present = existsSync(file) ? (load(savedText(readFileSync(file))) ?? {}) : {}
   } catch (error) {
     throw badKubeconfig.make({ file, reason: messageOf(error) }, error)
   }

@@ -10,17 +10,24 @@ import { badArgument } from './errors.ts'
 import type { Flags } from './verb.ts'
 
 /** The flag that names the file. */
-export const passphraseFlag = ['--passphrase-file <file>', 'the passphrase is the first line of this file; without it you are asked'] as const
+export const passphraseFlag = [
+  '--passphrase-file <file>',
+  'the passphrase is the first line of this file; without it you are asked',
+] as const
 
 /** The passphrase in the file that was named; undefined when none was. */
 export async function passphraseInFile(flags: Flags): Promise<string | undefined> {
   const file = flags['passphrase-file']
   if (typeof file !== 'string') return undefined
   const bytes = await readFile(file).catch((error: unknown) => {
-    throw badArgument.make({ argument: `--passphrase-file ${file}`, expected: `a file that can be read (${messageOf(error)})` }, error)
+    throw badArgument.make(
+      { argument: `--passphrase-file ${file}`, expected: `a file that can be read (${messageOf(error)})` },
+      error,
+    )
   })
   const { passphrase, isText } = passphraseIn(bytes)
-  if (!isText) process.stderr.write(`shoal: ${file} is not text in UTF-8, so only this very file opens what is sealed with it\n`)
+  if (!isText)
+    process.stderr.write(`shoal: ${file} is not text in UTF-8, so only this very file opens what is sealed with it\n`)
   return passphrase
 }
 
@@ -37,9 +44,11 @@ export function passphraseIn(bytes: Buffer): { readonly passphrase: string; read
 
 /** Asks on the terminal; a new one is asked for twice. Throws SHOAL_BAD_ARGUMENT where there is nobody to ask. */
 export async function askPassphrase(isNew: boolean): Promise<string> {
-  if (!process.stdin.isTTY) throw badArgument.make({ argument: 'the passphrase', expected: 'a terminal to ask on, or --passphrase-file' })
+  if (!process.stdin.isTTY)
+    throw badArgument.make({ argument: 'the passphrase', expected: 'a terminal to ask on, or --passphrase-file' })
   const first = await askHidden(isNew ? 'New passphrase: ' : 'Passphrase: ')
-  if (isNew && await askHidden('The same again: ') !== first) throw badArgument.make({ argument: 'the passphrase', expected: 'the same one twice' })
+  if (isNew && (await askHidden('The same again: ')) !== first)
+    throw badArgument.make({ argument: 'the passphrase', expected: 'the same one twice' })
   return first
 }
 

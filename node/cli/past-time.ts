@@ -1,7 +1,13 @@
 // A time in the past as people give it: how long ago (`90m`, `1h30m`, `2d`), or when (`14:05`, `2026-01-31`, RFC 3339). Pure.
 import { badArgument } from './errors.ts'
 
-const unitMs: { readonly [unit: string]: number } = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 7 * 86_400_000 }
+const unitMs: { readonly [unit: string]: number } = {
+  s: 1_000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+  w: 7 * 86_400_000,
+}
 
 /** The length of a time such as `1h30m`; undefined for what is none. */
 export function durationMs(text: string): number | undefined {
@@ -16,9 +22,18 @@ export function pastTime(text: string, nowMs: number, flag = 'since'): number {
   if (agoMs !== undefined) return nowMs - agoMs
   const clock = /^(\d{1,2}):(\d{2})$/.exec(text)
   const today = new Date(nowMs)
-  const atMs = clock === null ? (/^\d{4}-\d{2}-\d{2}/.test(text) ? Date.parse(text.length === 10 ? `${text}T00:00` : text) : Number.NaN) : today.setHours(Number(clock[1]), Number(clock[2]), 0, 0)
+  const atMs =
+    clock === null
+      ? /^\d{4}-\d{2}-\d{2}/.test(text)
+        ? Date.parse(text.length === 10 ? `${text}T00:00` : text)
+        : Number.NaN
+      : today.setHours(Number(clock[1]), Number(clock[2]), 0, 0)
   // A time of day that is still to come was yesterday's.
   const pastMs = clock !== null && atMs > nowMs ? atMs - 86_400_000 : atMs
-  if (Number.isNaN(pastMs) || pastMs > nowMs) throw badArgument.make({ argument: `--${flag} ${text}`, expected: 'how long ago (90m, 1h30m, 2d) or when (14:05, 2026-01-31, 2026-01-31T14:05)' })
+  if (Number.isNaN(pastMs) || pastMs > nowMs)
+    throw badArgument.make({
+      argument: `--${flag} ${text}`,
+      expected: 'how long ago (90m, 1h30m, 2d) or when (14:05, 2026-01-31, 2026-01-31T14:05)',
+    })
   return pastMs
 }

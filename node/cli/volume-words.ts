@@ -40,11 +40,23 @@ export function complaintLines(volumes: VolumesStatus): readonly string[] {
 /** A table of the volumes, and what else lies on the peers. Without `isWhole` the table has only the first few. */
 export function volumeLines({ used, setAside, deleted }: VolumesStatus, isWhole: boolean): readonly string[] {
   const listed = isWhole ? used : used.slice(0, listedMost)
-  const rows = listed.map(({ claim, peer, sizeBytes, copy }) => [claim, peer, sizeCell(sizeBytes), copyCell(copy), copy?.holders.join(', ') || '-'])
+  const rows = listed.map(({ claim, peer, sizeBytes, copy }) => [
+    claim,
+    peer,
+    sizeCell(sizeBytes),
+    copyCell(copy),
+    copy?.holders.join(', ') || '-',
+  ])
   return [
     ...(rows.length === 0 ? [] : table([['VOLUME', 'PEER', 'SIZE', 'COPY', 'HELD BY'], ...rows])),
     ...restLines(used.slice(listed.length)),
-    ...(setAside.length === 0 ? [] : [`set aside: ${countWords(setAside, 'volume')}; \`shoal volume list\` names them, \`shoal volume discard\` deletes one`]),
-    ...(deleted.length === 0 ? [] : [`kept for shoal undo: ${countWords(deleted, 'deleted volume')}; \`shoal volume deleted\` names them`]),
+    ...(setAside.length === 0
+      ? []
+      : [
+          `set aside: ${countWords(setAside, 'volume')}; \`shoal volume list\` names them, \`shoal volume discard\` deletes one`,
+        ]),
+    ...(deleted.length === 0
+      ? []
+      : [`kept for shoal undo: ${countWords(deleted, 'deleted volume')}; \`shoal volume deleted\` names them`]),
   ]
 }

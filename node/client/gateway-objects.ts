@@ -1,7 +1,17 @@
 // All objects of Gateway API that Shoal decides by, for the proxy and the controllers. Most clusters have no Gateway, so most kinds are
 // followed only from the first own Gateway on, and ConfigMaps only once something may name one. It decides nothing.
 import { ownGateways } from '../objects/gateway/listeners.ts'
-import type { AnyRoute, BackendTlsPolicy, Gateway, GatewayClass, GrpcRoute, HttpRoute, ListenerSet, ReferenceGrant, TransportRoute } from '../objects/gateway/types.ts'
+import type {
+  AnyRoute,
+  BackendTlsPolicy,
+  Gateway,
+  GatewayClass,
+  GrpcRoute,
+  HttpRoute,
+  ListenerSet,
+  ReferenceGrant,
+  TransportRoute,
+} from '../objects/gateway/types.ts'
 import type { ConfigMap } from '../objects/generated/core-v1.ts'
 import type { Labels } from '../objects/selector.ts'
 import { wantsTheSame } from '../objects/services/ingress-class.ts'
@@ -9,7 +19,18 @@ import { type Informer, together } from './informer.ts'
 import type { Informers } from './informers.ts'
 import { keyOf } from './object-cache.ts'
 import {
-  backendTlsPolicies, configMaps, gatewayClasses, gateways, grpcRoutes, httpRoutes, listenerSets, namespaces, referenceGrants, tcpRoutes, tlsRoutes, udpRoutes,
+  backendTlsPolicies,
+  configMaps,
+  gatewayClasses,
+  gateways,
+  grpcRoutes,
+  httpRoutes,
+  listenerSets,
+  namespaces,
+  referenceGrants,
+  tcpRoutes,
+  tlsRoutes,
+  udpRoutes,
 } from './resource-types.ts'
 import type { ApiObject } from './types.ts'
 
@@ -59,7 +80,13 @@ export class GatewayObjects {
 
   constructor(informers: Informers) {
     this.#informers = informers
-    this.#followed = [informers.of(gatewayClasses), informers.of(gateways), informers.of(httpRoutes), informers.of(referenceGrants), informers.of(namespaces)]
+    this.#followed = [
+      informers.of(gatewayClasses),
+      informers.of(gateways),
+      informers.of(httpRoutes),
+      informers.of(referenceGrants),
+      informers.of(namespaces),
+    ]
   }
 
   /** Undefined until there has been an own Gateway. */
@@ -75,7 +102,10 @@ export class GatewayObjects {
   /** How many routes there are. */
   get routeCount(): number {
     const { grpcRoutes: grpc, transportRoutes = [] } = this.#further ?? {}
-    return [this.#informers.of(httpRoutes), grpc, ...transportRoutes].reduce((sum, informer) => sum + (informer?.cache.size ?? 0), 0)
+    return [this.#informers.of(httpRoutes), grpc, ...transportRoutes].reduce(
+      (sum, informer) => sum + (informer?.cache.size ?? 0),
+      0,
+    )
   }
 
   /** Begins to follow, for one listener at a time; the answer ends it. */
@@ -111,7 +141,10 @@ export class GatewayObjects {
       gateways: this.#wasComplete ? informers.of(gateways).cache.list() : [],
       listenerSets: further?.listenerSets.cache.list() ?? [],
       httpRoutes: informers.of(httpRoutes).cache.list(),
-      otherRoutes: further === undefined ? [] : [...further.grpcRoutes.cache.list(), ...further.transportRoutes.flatMap(({ cache }) => cache.list())],
+      otherRoutes:
+        further === undefined
+          ? []
+          : [...further.grpcRoutes.cache.list(), ...further.transportRoutes.flatMap(({ cache }) => cache.list())],
       grants: informers.of(referenceGrants).cache.list(),
       policies: further?.policies.cache.list() ?? [],
       labelsOfNamespace: (name) => informers.of(namespaces).cache.get(name)?.metadata.labels,
@@ -137,17 +170,30 @@ export class GatewayObjects {
   }
 
   #ownGateways(): readonly Gateway[] {
-    return ownGateways({ classes: this.#informers.of(gatewayClasses).cache.list(), gateways: this.#informers.of(gateways).cache.list() })
+    return ownGateways({
+      classes: this.#informers.of(gatewayClasses).cache.list(),
+      gateways: this.#informers.of(gateways).cache.list(),
+    })
   }
 
   #mayNameConfigMaps(): boolean {
     if (this.#further === undefined) return false
-    return this.#further.policies.cache.size > 0 || this.#informers.of(gateways).cache.list().some(({ spec }) => spec.tls?.frontend !== undefined)
+    return (
+      this.#further.policies.cache.size > 0 ||
+      this.#informers
+        .of(gateways)
+        .cache.list()
+        .some(({ spec }) => spec.tls?.frontend !== undefined)
+    )
   }
 
   #followFurther(): void {
     const informers = this.#informers
-    const [sets, policies, grpc] = [informers.of(listenerSets), informers.of(backendTlsPolicies), informers.of(grpcRoutes)]
+    const [sets, policies, grpc] = [
+      informers.of(listenerSets),
+      informers.of(backendTlsPolicies),
+      informers.of(grpcRoutes),
+    ]
     const transportRoutes = [tlsRoutes, tcpRoutes, udpRoutes].map((type) => informers.of(type))
     this.#further = { listenerSets: sets, policies, grpcRoutes: grpc, transportRoutes }
     for (const informer of [sets, policies, grpc, ...transportRoutes]) this.#add(informer)
@@ -155,7 +201,12 @@ export class GatewayObjects {
   }
 
   #hearFurther({ listenerSets: sets, policies, grpcRoutes: grpc, transportRoutes }: FurtherInformers): void {
-    this.#endings.push(this.#hear(sets), this.#hear(policies), this.#hear(grpc), ...transportRoutes.map((informer) => this.#hear(informer)))
+    this.#endings.push(
+      this.#hear(sets),
+      this.#hear(policies),
+      this.#hear(grpc),
+      ...transportRoutes.map((informer) => this.#hear(informer)),
+    )
   }
 
   #followConfigMaps(): void {
@@ -165,9 +216,11 @@ export class GatewayObjects {
   }
 
   #hearConfigMaps(informer: Informer<ConfigMap>): void {
-    this.#endings.push(informer.onChange(({ object }) => {
-      if (this.#askedMaps.has(keyOf(object))) this.#changed()
-    }))
+    this.#endings.push(
+      informer.onChange(({ object }) => {
+        if (this.#askedMaps.has(keyOf(object))) this.#changed()
+      }),
+    )
   }
 
   #add(informer: Followed): void {

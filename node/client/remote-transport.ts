@@ -117,7 +117,8 @@ class OverPeers implements HttpTransport {
     const newest = isAny ? { ...request, query: { ...query, ...limit } } : request
     // Running Pods read what they use every half minute: the leader need not be asked each time.
     const isTrusted = resourceVersion === '0' && this.#seen > 0 && this.#options.clock.bootMs() < this.#trustedUntilMs
-    const ways = !isAny || isRest ? [newest] : isTrusted ? [this.#fromCopy(newest), newest] : [newest, this.#fromCopy(newest)]
+    const ways =
+      !isAny || isRest ? [newest] : isTrusted ? [this.#fromCopy(newest), newest] : [newest, this.#fromCopy(newest)]
     for (const way of ways) {
       const answer = await this.#ask(way, signal, failures)
       if (answer !== undefined) return this.#answered(request, answer)
@@ -132,7 +133,14 @@ class OverPeers implements HttpTransport {
   /** The same of any copy that shows at least what this machine has seen. */
   #fromCopy(request: ApiRequest): ApiRequest {
     const isList = request.query?.['limit'] !== undefined
-    return { ...request, query: { ...request.query, resourceVersion: String(this.#seen), ...(isList && this.#seen > 0 ? { resourceVersionMatch: 'NotOlderThan' } : {}) } }
+    return {
+      ...request,
+      query: {
+        ...request.query,
+        resourceVersion: String(this.#seen),
+        ...(isList && this.#seen > 0 ? { resourceVersionMatch: 'NotOlderThan' } : {}),
+      },
+    }
   }
 
   /** The answer of the first server that has a majority; of the newest copy if none has. Undefined without a good one. */
@@ -172,12 +180,16 @@ class OverPeers implements HttpTransport {
 
   /** What a server said, or that none said anything. */
   #failed({ refusal, connection }: Failures): unknown {
-    return refusal ?? unreachableServers.make({ servers: this.#options.servers() }, connection ?? this.#servers.lastFailure)
+    return (
+      refusal ?? unreachableServers.make({ servers: this.#options.servers() }, connection ?? this.#servers.lastFailure)
+    )
   }
 
   #shown(value: unknown): unknown {
-    const metadata: unknown = typeof value === 'object' && value !== null && 'metadata' in value ? value.metadata : undefined
-    if (typeof metadata === 'object' && metadata !== null && 'resourceVersion' in metadata) this.#seen = Math.max(this.#seen, Number(metadata.resourceVersion) || 0)
+    const metadata: unknown =
+      typeof value === 'object' && value !== null && 'metadata' in value ? value.metadata : undefined
+    if (typeof metadata === 'object' && metadata !== null && 'resourceVersion' in metadata)
+      this.#seen = Math.max(this.#seen, Number(metadata.resourceVersion) || 0)
     return value
   }
 }

@@ -21,16 +21,19 @@ export interface FoundScale {
 
 /** The target's scale, or why there is none. */
 export async function readScale(
-  { catalog, client }: Pick<ControllerDeps, 'catalog' | 'client'>, namespace: string | undefined, target: ScaleTarget | undefined, signal: AbortSignal,
+  { catalog, client }: Pick<ControllerDeps, 'catalog' | 'client'>,
+  namespace: string | undefined,
+  target: ScaleTarget | undefined,
+  signal: AbortSignal,
 ): Promise<FoundScale | string> {
-  const group = target?.apiVersion?.includes('/') === true ? target.apiVersion.split('/')[0] ?? '' : ''
+  const group = target?.apiVersion?.includes('/') === true ? (target.apiVersion.split('/')[0] ?? '') : ''
   const kinds = await catalog.refresh(catalogFreshMs, signal)
   const type = kinds.find((one) => one.group === group && one.kind === target?.kind)
   if (type === undefined) return `no matches for kind ${JSON.stringify(target?.kind)} in group ${JSON.stringify(group)}`
   const path = client.resource(type).path(namespace, target?.name, 'scale')
   try {
     // The path names the kind of the answer.
-    return { path, scale: await client.transport.send({ method: 'GET', path }, signal) as Scale }
+    return { path, scale: (await client.transport.send({ method: 'GET', path }, signal)) as Scale }
   } catch (error) {
     if (!(error instanceof ApiError)) throw error
     return error.message

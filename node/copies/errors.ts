@@ -5,7 +5,8 @@ import { defineError } from '../base/errors.ts'
 export const holderFailed = defineError<{ readonly reason: string }>({
   code: 'SHOAL_HOLDER_FAILED',
   message: ({ reason }) => reason,
-  remedy: 'See whether that peer runs (shoal status), or the bucket answers. Copies are tried again by themselves, and go to another peer after half an hour.',
+  remedy:
+    'See whether that peer runs (shoal status), or the bucket answers. Copies are tried again by themselves, and go to another peer after half an hour.',
 })
 
 /** The holder keeps what is left of its disk for itself. */
@@ -40,5 +41,6 @@ export const notCopied = defineError<{ readonly reason: string }>({
 export const repositoryRefused = defineError<{ readonly httpStatus: number; readonly reason: string }>({
   code: 'SHOAL_REPOSITORY_REFUSED',
   message: ({ reason }) => reason,
-  remedy: 'A guest may use the repositories of its own volumes only. What was changed on its way is sent again with the next copy.',
+  remedy:
+    'A guest may use the repositories of its own volumes only. What was changed on its way is sent again with the next copy.',
 })

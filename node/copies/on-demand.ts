@@ -34,7 +34,7 @@ export class Copying implements Startable {
       if (this.#concerns(object)) this.#begin()
     })
     // The volumes that had copies may have gone while the daemon did not run, and left something behind.
-    if (await stat(this.#deps.cacheDirectory).catch(ifMissing(undefined)) !== undefined) this.#begin()
+    if ((await stat(this.#deps.cacheDirectory).catch(ifMissing(undefined))) !== undefined) this.#begin()
   }
 
   async stop(): Promise<void> {
@@ -51,11 +51,16 @@ export class Copying implements Startable {
   }
 
   #concerns(volume: PersistentVolume): boolean {
-    return homeOf(volume) === this.#deps.self && (volume.metadata.annotations?.[assignmentAnnotation] !== undefined || isToBeFilled(volume))
+    return (
+      homeOf(volume) === this.#deps.self &&
+      (volume.metadata.annotations?.[assignmentAnnotation] !== undefined || isToBeFilled(volume))
+    )
   }
 
   #begin(): void {
-    this.#starting ??= this.#startStation().catch((error: unknown) => this.#deps.logger.error('the copies of volumes could not be begun', { error }))
+    this.#starting ??= this.#startStation().catch((error: unknown) =>
+      this.#deps.logger.error('the copies of volumes could not be begun', { error }),
+    )
   }
 
   async #startStation(): Promise<void> {

@@ -40,14 +40,27 @@ export class Repositories {
   }
 
   /** Opens a repository for a volume of this machine, by the volume's name. Rejects with notCopied, holderFailed. */
-  async open(volume: string, { holder, repository }: RepositoryAddress, signal: AbortSignal, isBackground = false): Promise<OpenRepository> {
+  async open(
+    volume: string,
+    { holder, repository }: RepositoryAddress,
+    signal: AbortSignal,
+    isBackground = false,
+  ): Promise<OpenRepository> {
     const { client, holders, cacheDirectory } = this.#deps
     const name = keySecretName(keyOfRepository(repository))
     const secret = await client.resource(secrets).get(name, copiesNamespace, signal).catch(ifOutOfReach(undefined))
     const password = fieldsOf(secret)[keyField]
-    if (password === undefined) throw notCopied.make({ reason: `the key of the copies is missing: the Secret ${copiesNamespace}/${name}` })
+    if (password === undefined)
+      throw notCopied.make({ reason: `the key of the copies is missing: the Secret ${copiesNamespace}/${name}` })
     const files = await holders.filesOf(holder, signal)
-    const restic = new Restic({ files, repository, password, signal, isBackground, cacheDirectory: join(cacheDirectory, volume, repository) })
+    const restic = new Restic({
+      files,
+      repository,
+      password,
+      signal,
+      isBackground,
+      cacheDirectory: join(cacheDirectory, volume, repository),
+    })
     return { holder, repository, files, restic }
   }
 
@@ -59,7 +72,9 @@ export class Repositories {
   /** Removes the caches of a volume, but for those of these repositories. */
   async keepCaches(volume: string, repositories: readonly string[]): Promise<void> {
     const folder = join(this.#deps.cacheDirectory, volume)
-    const unused = (await namesIn(folder)).filter((name) => !repositories.includes(name)).map((name) => join(folder, name))
+    const unused = (await namesIn(folder))
+      .filter((name) => !repositories.includes(name))
+      .map((name) => join(folder, name))
     for (const path of repositories.length === 0 ? [folder] : unused) await rm(path, { recursive: true, force: true })
   }
 }

@@ -33,8 +33,17 @@ export class Station {
     this.holders = new Holders(deps)
     this.desk = new Desk({ ...deps, holders: this.holders, volumes: () => deps.volumes.cache.list() })
     this.repositories = new Repositories({ ...deps, holders: this.holders })
-    this.#copier = new Copier({ fingerprint: fingerprintOf, ...deps, repositories: this.repositories, volumes: deps.volumes.cache })
-    const folders = { make: makeVolumeFolder, remove: removeVolumeFolder, workshop: (name: string) => join(deps.volumesDirectory, newPrefix + name) }
+    this.#copier = new Copier({
+      fingerprint: fingerprintOf,
+      ...deps,
+      repositories: this.repositories,
+      volumes: deps.volumes.cache,
+    })
+    const folders = {
+      make: makeVolumeFolder,
+      remove: removeVolumeFolder,
+      workshop: (name: string) => join(deps.volumesDirectory, newPrefix + name),
+    }
     this.#filler = new Filler({ ...deps, folders, repositories: this.repositories, volumes: deps.volumes.cache })
   }
 

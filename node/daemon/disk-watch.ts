@@ -67,13 +67,19 @@ export class DiskWatch implements Startable {
   }
 
   #look(): void {
-    const { clock, logger, peer: { agreed }, reserve } = this.#deps
+    const {
+      clock,
+      logger,
+      peer: { agreed },
+      reserve,
+    } = this.#deps
     this.#lookedMs = clock.bootMs()
     const lack = this.#measure()
     if (lack !== undefined && this.#lack === undefined) reserve.release('short')
     this.#lack = lack
     const isStuck = agreed.diskFull
-    const disk = lack === undefined && !isStuck ? undefined : { directory: this.#directory, lacks: lack ?? 'bytes', isStuck }
+    const disk =
+      lack === undefined && !isStuck ? undefined : { directory: this.#directory, lacks: lack ?? 'bytes', isStuck }
     if (disk?.lacks !== this.#disk?.lacks || disk?.isStuck !== this.#disk?.isStuck) {
       if (disk === undefined) logger.info('the disk under the store has room again', { directory: this.#directory })
       else logger.error('the disk under the store is full', disk)
@@ -107,7 +113,9 @@ export class DiskWatch implements Startable {
   async #replenish(): Promise<void> {
     const { clock, logger, reserve } = this.#deps
     this.#replenishMs = clock.bootMs() + reserveRetryMs
-    await reserve.replenish().catch((error: unknown) => logger.warn('the reserve for a full disk is not whole; trying again', { error }))
+    await reserve
+      .replenish()
+      .catch((error: unknown) => logger.warn('the reserve for a full disk is not whole; trying again', { error }))
     this.#replenishing = undefined
   }
 }

@@ -40,22 +40,34 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
   const hosts = (): readonly string[] => fullPeerHosts(peer, (bound) => random.integer(bound))
   const serverAt = (host: string): string => `https://${host}:${apiPort}`
   const api = remoteTransport({
-    servers: () => hosts().map(serverAt), attached: () => attachedHosts(peer).map(serverAt),
+    servers: () => hosts().map(serverAt),
+    attached: () => attachedHosts(peer).map(serverAt),
     credentials: () => ({
-      ca: peer.identity.authority, certificate: peer.identity.node.certificate, key: peer.identity.node.privateKey,
+      ca: peer.identity.authority,
+      certificate: peer.identity.node.certificate,
+      key: peer.identity.node.privateKey,
       dial: (target, refuse) => dialMachine(target, clock, refuse),
     }),
-    cacheDirectory: new DataDirectory(options.dataDirectory).answers, clock, logger: logger.child('client'),
+    cacheDirectory: new DataDirectory(options.dataDirectory).answers,
+    clock,
+    logger: logger.child('client'),
   })
   await run({ start: () => Promise.resolve(), stop: () => api.close() })
   const client = createClient(api)
-  const informers = new Informers({ client: createClient(withOutlines(api)), clock, logger: logger.child('client') }, { fromLocalCopy: true })
+  const informers = new Informers(
+    { client: createClient(withOutlines(api)), clock, logger: logger.child('client') },
+    { fromLocalCopy: true },
+  )
   const access = new ClusterAccess({ peer, clock, kubeletPort: options.kubeletPort })
   access.follow(informers.of(nodes), informers.of(services))
   await run(new ApiPassage({ hosts, membership: peer.members, logger: logger.child('daemon') }, { port: apiPort }))
   await run({ start: () => Promise.resolve(informers.start()), stop: () => informers.stop() })
-  const endpoint = (holder: string): ReturnType<typeof endpointByTable> => access.endpoint(holder) ?? endpointByTable(peer, options.kubeletPort, holder)
-  const asking = { passing: new Passing({ holders: () => holdersToAsk(peer), endpoint, membership: peer.members, clock }), clock }
+  const endpoint = (holder: string): ReturnType<typeof endpointByTable> =>
+    access.endpoint(holder) ?? endpointByTable(peer, options.kubeletPort, holder)
+  const asking = {
+    passing: new Passing({ holders: () => holdersToAsk(peer), endpoint, membership: peer.members, clock }),
+    clock,
+  }
   const namedImages = async (): Promise<NamedImages> => {
     if (keepsImages(file)) return namedInState(asking)
     const { items } = await client.resource(pods).list({ fieldSelector: `spec.nodeName=${name}` })
@@ -63,12 +75,24 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     return { images: new Set(imagesIn(JSON.stringify(items))), isCurrent: true }
   }
   // A guest does not see which images the Pods of other machines run, so none of them gives a right to an image here.
-  const { network, kubelet, shutdown, imageKeeper } = await runMachine(deps, options, address, { informers, access, podsOn: () => [], namedImages, node: api, volumes: api, events: client })
-  peer.follow({ renewed: (identity) => kubelet.renewCertificates(kubeletCertificates(identity)), removed: () => void kubelet.dismiss() })
+  const { network, kubelet, shutdown, imageKeeper } = await runMachine(deps, options, address, {
+    informers,
+    access,
+    podsOn: () => [],
+    namedImages,
+    node: api,
+    volumes: api,
+    events: client,
+  })
+  peer.follow({
+    renewed: (identity) => kubelet.renewCertificates(kubeletCertificates(identity)),
+    removed: () => void kubelet.dismiss(),
+  })
   logger.child('daemon').info(`this machine runs Pods as a ${storedRole(file)}`, { name, address })
   const known = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
   const ownStatus = (): ClusterStatus => statusOf({ store, peer, access, apiPort })
-  const complete = (report: DoctorReport): Promise<DoctorReport> => (isFollower(file) ? withFindingsOfState(report, asking) : Promise.resolve(report))
+  const complete = (report: DoctorReport): Promise<DoctorReport> =>
+    isFollower(file) ? withFindingsOfState(report, asking) : Promise.resolve(report)
   const ofGuest: ControlRoutes = {
     'GET /status': () => askStatus(peer, clock, ownStatus()),
     '*': () => Promise.reject(guestOnly.make({ name, able: anyFullPeer(peer) })),
@@ -86,9 +110,14 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     },
     ...shutdown.routes(),
     ...doctorRoutes(peer, (isExamined) => network.examine(isExamined), location, complete),
-    ...(isFollower(file) ? followerRoutes({ ...asking, access, ownStatus, ownApi: () => `https://${location.host()}:${apiPort}` }) : ofGuest),
+    ...(isFollower(file)
+      ? followerRoutes({ ...asking, access, ownStatus, ownApi: () => `https://${location.host()}:${apiPort}` })
+      : ofGuest),
   }
 }
 
 /** One that seems alive, if any does. */
-const anyFullPeer = (peer: Peer): string => fullPeers(peer).members().toSorted((a, b) => Number(b.state === 'alive') - Number(a.state === 'alive'))[0]?.name ?? 'a full peer'
+const anyFullPeer = (peer: Peer): string =>
+  fullPeers(peer)
+    .members()
+    .toSorted((a, b) => Number(b.state === 'alive') - Number(a.state === 'alive'))[0]?.name ?? 'a full peer'

@@ -72,13 +72,16 @@ export class Location implements Startable, PeerMachine {
     const { clock, logger, random, directory } = this.#deps
     const identity = directory.read()
     const place = identity.file.tunnel
-    for (const { name, given } of unheeded(this.#settings, this.network)) logger.warn('an option that only a new cluster reads differs from what this cluster has', { option: name, given })
+    for (const { name, given } of unheeded(this.#settings, this.network))
+      logger.warn('an option that only a new cluster reads differs from what this cluster has', { option: name, given })
     if (place === undefined || this.mode === 'none') return existsSync(directory.paths) ? this.forget() : undefined
     const { Tunnelling } = await import('./tunnelling/tunnelling.ts')
     const address = addressBehind(this.#address)
     this.#tunnelling = new Tunnelling(
       {
-        clock, random, logger,
+        clock,
+        random,
+        logger,
         file: () => (this.#peer?.identity ?? identity).file,
         hasQuorum: () => this.#peer?.agreed.quorum() === true,
         detour: (addresses) => this.#peer?.detour(addresses),
@@ -110,7 +113,11 @@ export class Location implements Startable, PeerMachine {
     const inside = movedTo(own, listen[0])
     const wireGuardPort = portOf(listen[0])
     if (this.mode === 'beside') return { listen, advertise: outer, wireGuardPort }
-    return { listen: hostsOf(listen).includes('0.0.0.0') ? listen : [...listen, inside], advertise: [inside], wireGuardPort }
+    return {
+      listen: hostsOf(listen).includes('0.0.0.0') ? listen : [...listen, inside],
+      advertise: [inside],
+      wireGuardPort,
+    }
   }
 
   /** The peer runs. */
@@ -148,7 +155,11 @@ export class Location implements Startable, PeerMachine {
   /** What the Node says beside its InternalIPs. */
   nodePlace(): NodePlace {
     const outside = this.#inside?.outside
-    return { addresses: outside?.nodeAddresses() ?? [], networks: outside?.networks() ?? [], zone: this.#own?.zone ?? '' }
+    return {
+      addresses: outside?.nodeAddresses() ?? [],
+      networks: outside?.networks() ?? [],
+      zone: this.#own?.zone ?? '',
+    }
   }
 
   describe(): OwnDescription {
@@ -182,7 +193,10 @@ export class Location implements Startable, PeerMachine {
 
   /** For questions to the other members; undefined until the peer runs. */
   asker(): Asker | undefined {
-    const standing: Asker['standing'] = () => ({ runs: this.#isLoaded ? this.mode : undefined, view: this.#tunnelling?.view() })
+    const standing: Asker['standing'] = () => ({
+      runs: this.#isLoaded ? this.mode : undefined,
+      view: this.#tunnelling?.view(),
+    })
     return this.#peer === undefined ? undefined : { peer: this.#peer, clock: this.#deps.clock, standing }
   }
 
@@ -195,10 +209,15 @@ export class Location implements Startable, PeerMachine {
   async examine(): Promise<Pick<DoctorReport, 'findings' | 'paths'>> {
     const [report, networks] = await Promise.all([this.#report(doctorAnswerMs), machineNetworks()])
     const name = this.#peer?.identity.file.name
-    const overlaps = overlapsOf(this.network, networks).map((overlap) => `on ${name}, ${overlapWords(overlap, 'later')}`)
-    const obstacles = (this.#tunnelling?.obstacles() ?? []).map(({ chain, reason }) => `the firewall of ${name} drops what comes through the tunnel (${chain}), and it could not be opened: ${reason}`)
+    const overlaps = overlapsOf(this.network, networks).map(
+      (overlap) => `on ${name}, ${overlapWords(overlap, 'later')}`,
+    )
+    const obstacles = (this.#tunnelling?.obstacles() ?? []).map(
+      ({ chain, reason }) =>
+        `the firewall of ${name} drops what comes through the tunnel (${chain}), and it could not be opened: ${reason}`,
+    )
     const findings = [...overlaps, ...obstacles].map((text) => ({ level: 'broken', text }) as const)
-    return { ...report, findings: [...findings, ...report?.findings ?? []] }
+    return { ...report, findings: [...findings, ...(report?.findings ?? [])] }
   }
 
   get #inside(): Tunnelling | undefined {
@@ -212,7 +231,10 @@ export class Location implements Startable, PeerMachine {
   async #report(timeoutMs: number): Promise<Required<Pick<DoctorReport, 'findings' | 'paths'>> | undefined> {
     const asker = this.asker()
     if (asker === undefined || this.#tunnelling === undefined) return undefined
-    const [{ askStandings }, { pathsReport, tunnelFindings, worthAsking }] = await Promise.all([import('./tunnelling/questions.ts'), import('../tunnel/report.ts')])
+    const [{ askStandings }, { pathsReport, tunnelFindings, worthAsking }] = await Promise.all([
+      import('./tunnelling/questions.ts'),
+      import('../tunnel/report.ts'),
+    ])
     const { name } = asker.peer.identity.file
     const asked = worthAsking(name, this.#tunnelling.view(), asker.peer.peers())
     const said = (await askStandings(asker, timeoutMs, asked)).filter(({ record }) => modeOf(record.tunnel) !== 'none')
@@ -236,7 +258,10 @@ export class Location implements Startable, PeerMachine {
     if (isSamePlace(file.tunnel, own.tunnel) && JSON.stringify(file.network) === JSON.stringify(network)) return
     peer.note({ network, tunnel: own.tunnel })
     if (modeOf(own.tunnel) !== this.mode) {
-      logger.warn('this machine has another place in the tunnel; the daemon ends, to be started in it', { was: this.mode, now: modeOf(own.tunnel) })
+      logger.warn('this machine has another place in the tunnel; the daemon ends, to be started in it', {
+        was: this.mode,
+        now: modeOf(own.tunnel),
+      })
       return restart()
     }
     if (network.overlay !== 'wireguard') return

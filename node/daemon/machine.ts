@@ -106,10 +106,16 @@ export interface Machine {
 export const archivesDirectory = ({ dataDirectory }: Settings): string => join(dataDirectory, 'archives')
 
 /** Whether images that no registry has may be on this machine alone: they are given to holders, and stay on one that becomes a follower. */
-export const keepsImages = (file: Peer['identity']['file']): boolean => file.role === 'peer' || (isFollower(file) && file.logged > 0)
+export const keepsImages = (file: Peer['identity']['file']): boolean =>
+  file.role === 'peer' || (isFollower(file) && file.logged > 0)
 
 /** Starts them; `address` is this machine's. */
-export async function runMachine(deps: MemberDeps, options: Settings, address: string, api: MachineAccess): Promise<Machine> {
+export async function runMachine(
+  deps: MemberDeps,
+  options: Settings,
+  address: string,
+  api: MachineAccess,
+): Promise<Machine> {
   const { clock, logger, metrics, random, store, journal, peer, location, run } = deps
   const { file } = peer.identity
   const { name, role } = file
@@ -128,19 +134,43 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
     new Network(
       {
         informers: localInformers,
-        membership: peer.members, clock, metrics, logger: networkLogger, backend: location.backend(), nodePorts,
-        events: createEventRecorder({ client: api.events, clock, random, metrics, logger: networkLogger }, 'ingress', name),
-        isTrustedMember: () => !peer.removed() && peer.peers().some((record) => record.name === name && isTrusted(record)),
+        membership: peer.members,
+        clock,
+        metrics,
+        logger: networkLogger,
+        backend: location.backend(),
+        nodePorts,
+        events: createEventRecorder(
+          { client: api.events, clock, random, metrics, logger: networkLogger },
+          'ingress',
+          name,
+        ),
+        isTrustedMember: () =>
+          !peer.removed() && peer.peers().some((record) => record.name === name && isTrusted(record)),
       },
       {
-        nodeName: name, address, cniDirectory: options.cniDirectory, ipamDirectory: join(options.dataDirectory, 'ipam'), clusterCidr, dnsAddress, domain: clusterDomain,
-        outsideAddress: () => location.outside(), entrances: isTrusted(file),
+        nodeName: name,
+        address,
+        cniDirectory: options.cniDirectory,
+        ipamDirectory: join(options.dataDirectory, 'ipam'),
+        clusterCidr,
+        dnsAddress,
+        domain: clusterDomain,
+        outsideAddress: () => location.outside(),
+        entrances: isTrusted(file),
       },
     ),
   )
   peer.holdLevelWhile(() => network.awaitsEdge())
   const upgrader = upgraderOf({
-    store, peer, clock, random, logger: logger.child('daemon'), options, nodes: () => access.nodes(), endpoint: (node) => access.endpoint(node),
+    store,
+    peer,
+    clock,
+    random,
+    logger: logger.child('daemon'),
+    options,
+    nodes: () => access.nodes(),
+    endpoint: (node) => access.endpoint(node),
     client: role === 'guest' ? undefined : api.events,
   })
   const runtime = atClusterTime(criRuntime(options.criEndpoint, callRecorder(metrics)), peer.time.clock)
@@ -149,14 +179,38 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
   const imagePeers = new ImagePeers({ membership: fullPeers(peer), find: (node) => access.endpoint(node), self: name })
   const release = agreedRelease(store)
   const { shutdown, vote } = shutdownOf({
-    store, peer, clock, logger: logger.child('daemon'), informers, transport: api.node, kubelet: () => kubelet, dataDirectory: options.dataDirectory,
+    store,
+    peer,
+    clock,
+    logger: logger.child('daemon'),
+    informers,
+    transport: api.node,
+    kubelet: () => kubelet,
+    dataDirectory: options.dataDirectory,
   })
   const kubelet: Kubelet = createKubelet(
     {
-      transport: api.node, volumeTransport: api.volumes,
-      runtime, clock, metrics, random, logger: logger.child('kubelet'), lease: peer.lease, takeover: peer.takeover,
+      transport: api.node,
+      volumeTransport: api.volumes,
+      runtime,
+      clock,
+      metrics,
+      random,
+      logger: logger.child('kubelet'),
+      lease: peer.lease,
+      takeover: peer.takeover,
       endpointsWithdrawn: (addresses, timeoutMs) =>
-        endpointsWithdrawn({ membership: peer.members, find: (node) => access.endpoint(node), clock, own: (waited, ms) => network.waitEndpointOut(waited, ms), self: name }, addresses, timeoutMs),
+        endpointsWithdrawn(
+          {
+            membership: peer.members,
+            find: (node) => access.endpoint(node),
+            clock,
+            own: (waited, ms) => network.waitEndpointOut(waited, ms),
+            self: name,
+          },
+          addresses,
+          timeoutMs,
+        ),
       hasUnreadConnections,
       localReporter,
       flushState: () => store.flush(),
@@ -164,12 +218,23 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
       admitPod: (uid, addresses) => network.admitPod(uid, addresses),
       preferAddress: (wanted) => network.preferAddress(wanted),
-      imageFromPeers: (image, archive, from) => imageFromPeers({
-        membership: fullPeers(peer, from), find: (node) => access.endpoint(node), self: name, below: (bound) => random.integer(bound),
-        isLikely: (other) => access.nodes().some((node) => node.metadata.name === other && listsImage(node, image)),
-      }, image, archive),
+      imageFromPeers: (image, archive, from) =>
+        imageFromPeers(
+          {
+            membership: fullPeers(peer, from),
+            find: (node) => access.endpoint(node),
+            self: name,
+            below: (bound) => random.integer(bound),
+            isLikely: (other) => access.nodes().some((node) => node.metadata.name === other && listsImage(node, image)),
+          },
+          image,
+          archive,
+        ),
       imageSources: imagePeers,
-      machineRefusal: (certificate, kind, image = '') => refusedDeed(certificate, kind, peer.peers(), (node) => [...api.podsOn(node)].some((pod) => namesImage(pod, image))),
+      machineRefusal: (certificate, kind, image = '') =>
+        refusedDeed(certificate, kind, peer.peers(), (node) =>
+          [...api.podsOn(node)].some((pod) => namesImage(pod, image)),
+        ),
       packageFile: (hash) => upgrader.station?.packageFile(hash),
       undoReach: { nodes: () => access.nodes(), journalSinceMs: () => journal.reach().oldestMs },
       serveCopies: async (asked, exchange) => (await copying.station()).desk.answer(asked, exchange),
@@ -180,21 +245,50 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
       isShuttingDown: () => shutdown.isUnderWay,
       amendNode: (status, old) => {
         const disk = peer.agreed.disks.of(peer.peerId)
-        return withMachineState(status, old, { isShuttingDown: shutdown.isUnderWay, fullDisk: disk && diskWords(name, disk), nowMs: clock.wallMs() })
+        return withMachineState(status, old, {
+          isShuttingDown: shutdown.isUnderWay,
+          fullDisk: disk && diskWords(name, disk),
+          nowMs: clock.wallMs(),
+        })
       },
     },
     {
-      nodeName: name, addresses: location.internal(),
-      labels: { ...(options.rootless ? { [rootlessLabel]: 'true' } : {}), [guestLabel]: isTrusted(file) ? null : 'true', [followerLabel]: isFollower(file) ? 'true' : null },
-      dataDirectory: join(options.dataDirectory, 'kubelet'), knownDirectory: '/var/lib/kubelet', volumesDirectory: join(options.dataDirectory, 'volumes'), peerData: { directory: options.dataDirectory, shown: ['cni', 'kubelet', 'volumes'] },
-      archivesDirectory: archivesDirectory(options), volatileDirectory, wardenDirectory: '/run/shoal/warden', podLogDirectory: '/var/log/pods', containerLogDirectory: '/var/log/containers',
-      criEndpoint: options.criEndpoint, ctrPath: 'ctr', port: options.kubeletPort, listenAddress: undefined,
-      certificates: kubeletCertificates(peer.identity), rootless: options.rootless, cgroupParent: options.cgroupRoot,
-      clusterDomain, clusterDns: [dnsAddress], capacity: {}, allowedUnsafeSysctls: options.allowedUnsafeSysctls,
+      nodeName: name,
+      addresses: location.internal(),
+      labels: {
+        ...(options.rootless ? { [rootlessLabel]: 'true' } : {}),
+        [guestLabel]: isTrusted(file) ? null : 'true',
+        [followerLabel]: isFollower(file) ? 'true' : null,
+      },
+      dataDirectory: join(options.dataDirectory, 'kubelet'),
+      knownDirectory: '/var/lib/kubelet',
+      volumesDirectory: join(options.dataDirectory, 'volumes'),
+      peerData: { directory: options.dataDirectory, shown: ['cni', 'kubelet', 'volumes'] },
+      archivesDirectory: archivesDirectory(options),
+      volatileDirectory,
+      wardenDirectory: '/run/shoal/warden',
+      podLogDirectory: '/var/log/pods',
+      containerLogDirectory: '/var/log/containers',
+      criEndpoint: options.criEndpoint,
+      ctrPath: 'ctr',
+      port: options.kubeletPort,
+      listenAddress: undefined,
+      certificates: kubeletCertificates(peer.identity),
+      rootless: options.rootless,
+      cgroupParent: options.cgroupRoot,
+      clusterDomain,
+      clusterDns: [dnsAddress],
+      capacity: {},
+      allowedUnsafeSysctls: options.allowedUnsafeSysctls,
       // It rises with the feature level, while the kubelet runs.
-      get version() { return gitVersionOf(release()) },
+      get version() {
+        return gitVersionOf(release())
+      },
       maxRestartDelaySeconds: options.maxRestartDelaySeconds,
-      systemReserved: options.systemReserved, evictionHard: options.evictionHard, evictionTransitionSeconds: options.evictionTransitionSeconds, podMaxPids: options.podMaxPids,
+      systemReserved: options.systemReserved,
+      evictionHard: options.evictionHard,
+      evictionTransitionSeconds: options.evictionTransitionSeconds,
+      podMaxPids: options.podMaxPids,
     },
   )
   const copying = copyingOf(deps, options, api, kubelet)
@@ -204,33 +298,47 @@ export async function runMachine(deps: MemberDeps, options: Settings, address: s
   await run(vote)
   await run(shutdown)
   await run(upgrader)
-  const imageKeeper = await run(new ImageKeeper(
-    { store: kubelet.images, peers: imagePeers, named: api.namedImages, clock, logger: logger.child('daemon') },
-    { makesCopies: keepsImages(file), unusedMs: options.unusedImageSeconds * 1000 },
-  ))
+  const imageKeeper = await run(
+    new ImageKeeper(
+      { store: kubelet.images, peers: imagePeers, named: api.namedImages, clock, logger: logger.child('daemon') },
+      { makesCopies: keepsImages(file), unusedMs: options.unusedImageSeconds * 1000 },
+    ),
+  )
   return { network, kubelet, upgrader, shutdown, imagePeers, imageKeeper, copying }
 }
 
 /** This machine's part in the copies of volumes. */
-function copyingOf({ clock, logger, metrics, random, peer }: MemberDeps, options: Settings, api: MachineAccess, kubelet: Kubelet): Copying {
+function copyingOf(
+  { clock, logger, metrics, random, peer }: MemberDeps,
+  options: Settings,
+  api: MachineAccess,
+  kubelet: Kubelet,
+): Copying {
   const self = peer.identity.file.name
   const common = { clock, logger: logger.child('kubelet') }
-  return new Copying({
-    ...common,
-    self,
-    instants: kubelet.instants,
-    makeRoom: () => kubelet.makeRoom(),
-    client: createClient(api.volumes),
-    recorder: createEventRecorder({ ...common, client: api.events, random, metrics }, 'volume-copies', self),
-    volumes: api.informers.of(persistentVolumes),
-    membership: peer.members,
-    isFullPeer: (node) => peer.peers().some((record) => record.name === node && isTrusted(record)),
-    address: (node) => {
-      const endpoint = api.access.endpoint(node)
-      return endpoint === undefined ? undefined : requestTo(endpoint)
+  return new Copying(
+    {
+      ...common,
+      self,
+      instants: kubelet.instants,
+      makeRoom: () => kubelet.makeRoom(),
+      client: createClient(api.volumes),
+      recorder: createEventRecorder({ ...common, client: api.events, random, metrics }, 'volume-copies', self),
+      volumes: api.informers.of(persistentVolumes),
+      membership: peer.members,
+      isFullPeer: (node) => peer.peers().some((record) => record.name === node && isTrusted(record)),
+      address: (node) => {
+        const endpoint = api.access.endpoint(node)
+        return endpoint === undefined ? undefined : requestTo(endpoint)
+      },
     },
-  }, options.dataDirectory)
+    options.dataDirectory,
+  )
 }
 
 /** For the kubelet's server. */
-export const kubeletCertificates = ({ serving, authority }: Peer['identity']): ServerCertificates => ({ certificate: serving.certificate, key: serving.privateKey, ca: authority })
+export const kubeletCertificates = ({ serving, authority }: Peer['identity']): ServerCertificates => ({
+  certificate: serving.certificate,
+  key: serving.privateKey,
+  ca: authority,
+})

@@ -10,7 +10,11 @@ export const startedSeconds = gauge('process_start_time_seconds', 'When the daem
 
 export const openFiles = gauge('process_open_fds', 'Files and connections that the daemon has open.')
 
-export const buildInfo = gauge('kubernetes_build_info', 'Always 1; the labels say which release of Kubernetes this build behaves like.', ['major', 'minor', 'git_version', 'platform'])
+export const buildInfo = gauge(
+  'kubernetes_build_info',
+  'Always 1; the labels say which release of Kubernetes this build behaves like.',
+  ['major', 'minor', 'git_version', 'platform'],
+)
 
 export const internalErrors = counter(
   'shoal_internal_errors_total',

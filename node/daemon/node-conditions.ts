@@ -13,14 +13,25 @@ export interface MachineState {
 
 const shuttingDown: readonly NodeCondition[] = [
   { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message: shuttingDownMessage },
-  { type: shutdownType, status: 'True', reason: 'NodeShutdown', message: 'the machine was told to reboot or to power off' },
+  {
+    type: shutdownType,
+    status: 'True',
+    reason: 'NodeShutdown',
+    message: 'the machine was told to reboot or to power off',
+  },
 ]
 
 /** The kubelet's status with these conditions in the place of its own. `old` is what the Node says now. */
-export function withMachineState(status: NodeStatus, old: NodeStatus | undefined, { isShuttingDown, fullDisk, nowMs }: MachineState): NodeStatus {
+export function withMachineState(
+  status: NodeStatus,
+  old: NodeStatus | undefined,
+  { isShuttingDown, fullDisk, nowMs }: MachineState,
+): NodeStatus {
   const verdicts: readonly NodeCondition[] = [
     ...(isShuttingDown ? shuttingDown : []),
-    ...(fullDisk === undefined ? [] : [{ type: 'DiskPressure', status: 'True', reason: 'KubeletHasDiskPressure', message: fullDisk }]),
+    ...(fullDisk === undefined
+      ? []
+      : [{ type: 'DiskPressure', status: 'True', reason: 'KubeletHasDiskPressure', message: fullDisk }]),
   ]
   const now = timestamp(nowMs)
   const own = verdicts.map((verdict): NodeCondition => {
@@ -29,6 +40,7 @@ export function withMachineState(status: NodeStatus, old: NodeStatus | undefined
   })
   // Not in the write that says Ready: for a moment others may still take the machine for gone.
   const isBack = isNodeReady({ status: old ?? {} })
-  const stays = ({ type }: NodeCondition): boolean => !own.some((mine) => mine.type === type) && !(type === shutdownType && isBack)
+  const stays = ({ type }: NodeCondition): boolean =>
+    !own.some((mine) => mine.type === type) && !(type === shutdownType && isBack)
   return { ...status, conditions: [...(status.conditions ?? []).filter(stays), ...own] }
 }

@@ -16,10 +16,16 @@ export function processorMs(): number {
 /** Has `metrics` tell of this process. `version` is that of the API, such as `v1.36.3+shoal`. */
 export function recordProcess(metrics: Metrics, clock: Clock, version: string): void {
   const [major = '', minor = ''] = version.replace(/^v/, '').split('.')
-  metrics.gauge(buildInfo).set({ major, minor, git_version: version, platform: `${process.platform}/${architectureName(process.arch)}` }, 1)
+  metrics
+    .gauge(buildInfo)
+    .set({ major, minor, git_version: version, platform: `${process.platform}/${architectureName(process.arch)}` }, 1)
   metrics.gauge(startedSeconds).set({}, Math.round(clock.wallMs() / 1000 - process.uptime()))
   metrics.lookUp(async () => {
     const files = await readdir('/proc/self/fd').catch(ifMissing([]))
-    return [lookedUp(processorSeconds, [[{}, processorMs() / 1_000]]), lookedUp(residentBytes, [[{}, process.memoryUsage.rss()]]), lookedUp(openFiles, [[{}, files.length]])]
+    return [
+      lookedUp(processorSeconds, [[{}, processorMs() / 1_000]]),
+      lookedUp(residentBytes, [[{}, process.memoryUsage.rss()]]),
+      lookedUp(openFiles, [[{}, files.length]]),
+    ]
   })
 }

@@ -57,7 +57,8 @@ export class RemovalWatch implements Startable {
     for (;;) {
       const { events } = await watch.next()
       const changed = new Set(events.flatMap(changedTrust))
-      if (changed.size > 0 || events.some(({ kind }) => kind === 'delete')) this.#deps.removed((certificate) => changed.has(boundPeer(certificate) ?? ''))
+      if (changed.size > 0 || events.some(({ kind }) => kind === 'delete'))
+        this.#deps.removed((certificate) => changed.has(boundPeer(certificate) ?? ''))
     }
   }
 }

@@ -16,12 +16,24 @@ interface Pen {
 const plain: Pen = { colour: '', manners: [] }
 /** By the bits of red, green and blue. Black and white would vanish in one of the themes. */
 const colours = ['', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', '']
-const manners = new Map([[1, 'bold'], [2, 'faint'], [3, 'italic'], [4, 'underlined']])
-const ends = new Map([[22, ['bold', 'faint']], [23, ['italic']], [24, ['underlined']]])
+const manners = new Map([
+  [1, 'bold'],
+  [2, 'faint'],
+  [3, 'italic'],
+  [4, 'underlined'],
+])
+const ends = new Map([
+  [22, ['bold', 'faint']],
+  [23, ['italic']],
+  [24, ['underlined']],
+])
 
 const [escape, bell] = [String.fromCharCode(27), String.fromCharCode(7)]
 /** A control sequence with its parameters and its last letter; a command such as a link or a title; any other escape. */
-const sequence = new RegExp(`${escape}(?:\\[([0-?]*)[ -/]*([@-~])|\\][^${bell}${escape}]*(?:${bell}|${escape}\\\\)?|[ -/]*[0-~]?)`, 'g')
+const sequence = new RegExp(
+  `${escape}(?:\\[([0-?]*)[ -/]*([@-~])|\\][^${bell}${escape}]*(?:${bell}|${escape}\\\\)?|[ -/]*[0-~]?)`,
+  'g',
+)
 
 function nearest([red = 0, green = 0, blue = 0]: readonly number[]): string {
   const most = Math.max(red, green, blue)

@@ -30,7 +30,15 @@ export function kindsIn({ items }: Discovery): readonly ServedKind[] {
     for (const { version, resources = [] } of versions) {
       for (const { resource, responseKind, scope, verbs, shortNames = [] } of resources) {
         if (!verbs.includes('list') || found.has(resource)) continue
-        found.set(resource, { kind: responseKind?.kind ?? resource, group, resource, root: group === '' ? `/api/${version}` : `/apis/${group}/${version}`, isNamespaced: scope === 'Namespaced', verbs, shortNames })
+        found.set(resource, {
+          kind: responseKind?.kind ?? resource,
+          group,
+          resource,
+          root: group === '' ? `/api/${version}` : `/apis/${group}/${version}`,
+          isNamespaced: scope === 'Namespaced',
+          verbs,
+          shortNames,
+        })
       }
     }
     return [...found.values()]
@@ -49,14 +57,17 @@ export interface KindsFound {
 /** Asks for the kinds. */
 export async function readKinds(): Promise<readonly ServedKind[]> {
   const answers = await Promise.all(['/api', '/apis'].map((path) => read<Discovery>(path, undefined, accept)))
-  return known = answers.flatMap(kindsIn).sort(byName)
+  return (known = answers.flatMap(kindsIn).sort(byName))
 }
 
 /** The kinds by name; what was known before at once, and what is new a moment later. */
 export function useKinds(): KindsFound {
   const [found, set] = useState<KindsFound>({ kinds: known, trouble: '' })
   useEffect(() => {
-    readKinds().then((kinds) => set({ kinds, trouble: '' }), (error: unknown) => set((old) => ({ ...old, trouble: wordsOf(error) })))
+    readKinds().then(
+      (kinds) => set({ kinds, trouble: '' }),
+      (error: unknown) => set((old) => ({ ...old, trouble: wordsOf(error) })),
+    )
   }, [])
   return found
 }

@@ -13,9 +13,16 @@ export function useExplained<T>(key: string, explain: (code: typeof explaining, 
   useEffect(() => {
     let stop: (() => void) | undefined
     let isLeft = false
-    import('./explaining.ts').then((code) => {
-      if (!isLeft) stop = code.follow((world) => explain(code, world), (answer) => set({ key, answer }))
-    }, () => notify('The explanations did not arrive. Load the page again.', true))
+    import('./explaining.ts').then(
+      (code) => {
+        if (!isLeft)
+          stop = code.follow(
+            (world) => explain(code, world),
+            (answer) => set({ key, answer }),
+          )
+      },
+      () => notify('The explanations did not arrive. Load the page again.', true),
+    )
     return () => {
       isLeft = true
       stop?.()
@@ -32,10 +39,22 @@ export const useTroubles = (list: ListName, namespace: string): Troubles =>
   useExplained(`${list} ${namespace}`, (code, world) => code.troublesOf(list, world.surveying([namespace])))
 
 /** Why an object is broken; undefined if it is not. */
-export const troubleOf = (troubles: Troubles, { kind }: Kind, { metadata: { namespace = '', name } }: Item): string | undefined => troubles?.get(`${kind}/${namespace}/${name}`)
+export const troubleOf = (
+  troubles: Troubles,
+  { kind }: Kind,
+  { metadata: { namespace = '', name } }: Item,
+): string | undefined => troubles?.get(`${kind}/${namespace}/${name}`)
 
 /** States whose name is still true of something that is stuck in them. */
-const stuckWords = new Set(['Pending', 'Unschedulable', 'ContainerCreating', 'PodInitializing', 'Not ready', 'Deleting', 'Terminating'])
+const stuckWords = new Set([
+  'Pending',
+  'Unschedulable',
+  'ContainerCreating',
+  'PodInitializing',
+  'Not ready',
+  'Deleting',
+  'Terminating',
+])
 
 /** The state of an object that is known to be broken, whatever it says of itself. */
 export function failing(own: Health | undefined): Health {

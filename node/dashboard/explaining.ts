@@ -36,7 +36,15 @@ export function follow<T>(explain: (world: World) => T, tell: (answer: T) => voi
   const changed = (): void => runWithin(isWaiting ? 0 : Math.max(gatherMs, restMs))
   const kindOf: Source['kindOf'] = (resource) => {
     // Without discovery the answer names kinds and no objects, and a peer that is silent is told of elsewhere.
-    if (served === undefined) readKinds().then((all) => { served = all }, () => undefined).finally(changed)
+    if (served === undefined)
+      readKinds()
+        .then(
+          (all) => {
+            served = all
+          },
+          () => undefined,
+        )
+        .finally(changed)
     served ??= []
     return served.find((kind) => fullResource(kind) === resource)
   }

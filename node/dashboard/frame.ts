@@ -26,9 +26,20 @@ import { Timeline } from './views/timeline.ts'
 import { Later } from './views/later.ts'
 
 const places = [
-  ['/', 'Overview', '◉'], ['/sites', 'Sites', '↗'], ['/nodes', 'Nodes', '▦'], ['/workloads', 'Workloads', '❖'], ['/pods', 'Pods', '●'], ['/services', 'Services', '⇄'], ['/volumes', 'Volumes', '▤'],
-  [anyPageOf({ group: '', resource: 'configmaps' }), 'ConfigMaps', '≡'], [anyPageOf({ group: '', resource: 'secrets' }), 'Secrets', '✱'],
-  ['/timeline', 'Time line', '∿'], ['/events', 'Events', '!'], ['/autoscalers', 'Autoscalers', '⇅'], ['/kinds', 'All kinds', '…'], ['/apply', 'Apply YAML', '+'],
+  ['/', 'Overview', '◉'],
+  ['/sites', 'Sites', '↗'],
+  ['/nodes', 'Nodes', '▦'],
+  ['/workloads', 'Workloads', '❖'],
+  ['/pods', 'Pods', '●'],
+  ['/services', 'Services', '⇄'],
+  ['/volumes', 'Volumes', '▤'],
+  [anyPageOf({ group: '', resource: 'configmaps' }), 'ConfigMaps', '≡'],
+  [anyPageOf({ group: '', resource: 'secrets' }), 'Secrets', '✱'],
+  ['/timeline', 'Time line', '∿'],
+  ['/events', 'Events', '!'],
+  ['/autoscalers', 'Autoscalers', '⇅'],
+  ['/kinds', 'All kinds', '…'],
+  ['/apply', 'Apply YAML', '+'],
 ] as const
 
 /** The session counts down in words when this little is left. */
@@ -51,19 +62,36 @@ function page({ path, count }: Visit, isStale: boolean): JSX.Element {
     if (draw !== undefined) return draw(namespace, name, tab)
   }
   switch (first) {
-    case '': return h(Overview, { isStale })
-    case 'sites': return h(Later<PlaceProps>, { key: count, load: async () => (await import('./views/sites.ts')).Sites, props: { filter } })
-    case 'nodes': return h(Nodes, {})
-    case 'workloads': return h(Workloads, { key: count, filter })
-    case 'pods': return h(Pods, { key: count, filter })
-    case 'services': return h(Services, { key: count, filter })
-    case 'volumes': return h(Claims, { key: count, filter })
-    case 'timeline': return h(Timeline, {})
-    case 'events': return h(Events, { key: count, filter })
-    case 'autoscalers': return h(Autoscalers, {})
-    case 'kinds': return rest.length < 2 ? h(Kinds, {}) : h(Any, { key: count, ...anyPlace(rest) })
-    case 'apply': return h(Later, { load: async () => (await import('./views/apply.ts')).Apply, props: {} })
-    default: return h('div', { class: 'page' }, h('h1', null, 'There is no such page'))
+    case '':
+      return h(Overview, { isStale })
+    case 'sites':
+      return h(Later<PlaceProps>, {
+        key: count,
+        load: async () => (await import('./views/sites.ts')).Sites,
+        props: { filter },
+      })
+    case 'nodes':
+      return h(Nodes, {})
+    case 'workloads':
+      return h(Workloads, { key: count, filter })
+    case 'pods':
+      return h(Pods, { key: count, filter })
+    case 'services':
+      return h(Services, { key: count, filter })
+    case 'volumes':
+      return h(Claims, { key: count, filter })
+    case 'timeline':
+      return h(Timeline, {})
+    case 'events':
+      return h(Events, { key: count, filter })
+    case 'autoscalers':
+      return h(Autoscalers, {})
+    case 'kinds':
+      return rest.length < 2 ? h(Kinds, {}) : h(Any, { key: count, ...anyPlace(rest) })
+    case 'apply':
+      return h(Later, { load: async () => (await import('./views/apply.ts')).Apply, props: {} })
+    default:
+      return h('div', { class: 'page' }, h('h1', null, 'There is no such page'))
   }
 }
 
@@ -95,32 +123,63 @@ function useAddress(): readonly [Visit, () => void] {
 
 function toggleTheme(): void {
   const root = document.documentElement
-  const isDark = root.dataset['theme'] === undefined ? matchMedia('(prefers-color-scheme: dark)').matches : root.dataset['theme'] === 'dark'
+  const isDark =
+    root.dataset['theme'] === undefined
+      ? matchMedia('(prefers-color-scheme: dark)').matches
+      : root.dataset['theme'] === 'dark'
   root.dataset['theme'] = isDark ? 'light' : 'dark'
   localStorage.setItem('theme', root.dataset['theme'])
 }
 
 function Silence({ others }: { readonly others: readonly string[] }): JSX.Element {
-  return h('p', { class: 'silence', role: 'alert' }, 'This peer does not answer. What you see is how it was. ',
-    others.length === 0 ? undefined : ['The cluster goes on without it: ', others.map((address) => h('a', { key: address, href: address, onClick: (event: Event) => {
-      // Signed in there and at the same place: the token is put behind the address only when it is followed.
-      event.preventDefault()
-      location.assign(wayOver(address))
-    } }, new URL(address).host))])
+  return h(
+    'p',
+    { class: 'silence', role: 'alert' },
+    'This peer does not answer. What you see is how it was. ',
+    others.length === 0
+      ? undefined
+      : [
+          'The cluster goes on without it: ',
+          others.map((address) =>
+            h(
+              'a',
+              {
+                key: address,
+                href: address,
+                onClick: (event: Event) => {
+                  // Signed in there and at the same place: the token is put behind the address only when it is followed.
+                  event.preventDefault()
+                  location.assign(wayOver(address))
+                },
+              },
+              new URL(address).host,
+            ),
+          ),
+        ],
+  )
 }
 
 /** The age stands outside the alert, which screen readers would repeat with each change. */
 function NoQuorum({ staleMs }: { readonly staleMs: number }): JSX.Element {
-  return h('p', { class: 'silence' },
+  return h(
+    'p',
+    { class: 'silence' },
     h('span', { role: 'alert' }, `This peer has no quorum. ${noQuorumEffect} `),
-    h('span', null, `What you see is about ${duration(staleMs)} old.`))
+    h('span', null, `What you see is about ${duration(staleMs)} old.`),
+  )
 }
 
 /** Ticks by itself, so that the rest of the page need not. */
 function Remaining({ endMs, signOut }: { readonly endMs: number; readonly signOut: () => void }): JSX.Element {
   const now = useNow()
-  useEffect(() => { if (now >= endMs) signOut() }, [now >= endMs])
-  return h('small', { class: endMs - now < warnMs ? 'soon' : '', title: 'Until your session ends' }, duration(endMs - now))
+  useEffect(() => {
+    if (now >= endMs) signOut()
+  }, [now >= endMs])
+  return h(
+    'small',
+    { class: endMs - now < warnMs ? 'soon' : '', title: 'Until your session ends' },
+    duration(endMs - now),
+  )
 }
 
 /** The place in the menu that a page belongs to. */
@@ -146,8 +205,14 @@ export function Frame({ user, endMs, signOut }: FrameProps): JSX.Element {
   // Not later, when the reader may have put the focus somewhere already.
   useLayoutEffect(() => {
     const [resource = '', ...rest] = partsOf(visit.path)
-    const name = pagesOfObjects.has(resource) ? rest[resource === 'nodes' ? 0 : 1] : resource === 'kinds' ? rest[3] : undefined
-    document.title = [name, places.find(([to]) => to === top)?.[1], 'Shoal'].filter((part) => part !== undefined).join(' · ')
+    const name = pagesOfObjects.has(resource)
+      ? rest[resource === 'nodes' ? 0 : 1]
+      : resource === 'kinds'
+        ? rest[3]
+        : undefined
+    document.title = [name, places.find(([to]) => to === top)?.[1], 'Shoal']
+      .filter((part) => part !== undefined)
+      .join(' · ')
     main.current?.focus()
     // On phones the menu is a line that is longer than the screen.
     document.querySelector('.side [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' })
@@ -158,18 +223,63 @@ export function Frame({ user, endMs, signOut }: FrameProps): JSX.Element {
     chooseNamespace(first)
     again()
   }, [readable])
-  return h('div', { class: 'frame' },
-    h('nav', { class: 'side', 'aria-label': 'Pages' },
-      h('a', { class: 'brand', href: '#/' }, h('img', { src: '/dashboard/icon.svg', alt: '', width: 28, height: 28 }), 'Shoal'),
-      h('ul', null, places.map(([to, title, sign]) => h('li', { key: to }, h('a', { href: `#${to}`, 'aria-current': to === top ? 'page' : undefined }, h('i', { 'aria-hidden': 'true' }, sign), h('span', null, title)))))),
-    h('header', { class: 'over' },
-      readable === undefined ? undefined : h(Namespaces, { readable, chosen: again }), h(Jump, { places, namespaces: readable?.names ?? [] }),
-      h('div', { class: 'who' },
-        h('span', { title: user }, user.split(':').at(-1)), h(Remaining, { endMs, signOut }),
-        h('button', { class: 'small', onClick: toggleTheme, 'aria-label': 'Light or dark' }, '◐'), h('button', { class: 'small', onClick: signOut }, 'Sign out'))),
-    h('main', { ref: main, tabIndex: -1 }, silence === undefined ? undefined : h(Silence, { others: silence }),
+  return h(
+    'div',
+    { class: 'frame' },
+    h(
+      'nav',
+      { class: 'side', 'aria-label': 'Pages' },
+      h(
+        'a',
+        { class: 'brand', href: '#/' },
+        h('img', { src: '/dashboard/icon.svg', alt: '', width: 28, height: 28 }),
+        'Shoal',
+      ),
+      h(
+        'ul',
+        null,
+        places.map(([to, title, sign]) =>
+          h(
+            'li',
+            { key: to },
+            h(
+              'a',
+              { href: `#${to}`, 'aria-current': to === top ? 'page' : undefined },
+              h('i', { 'aria-hidden': 'true' }, sign),
+              h('span', null, title),
+            ),
+          ),
+        ),
+      ),
+    ),
+    h(
+      'header',
+      { class: 'over' },
+      readable === undefined ? undefined : h(Namespaces, { readable, chosen: again }),
+      h(Jump, { places, namespaces: readable?.names ?? [] }),
+      h(
+        'div',
+        { class: 'who' },
+        h('span', { title: user }, user.split(':').at(-1)),
+        h(Remaining, { endMs, signOut }),
+        h('button', { class: 'small', onClick: toggleTheme, 'aria-label': 'Light or dark' }, '◐'),
+        h('button', { class: 'small', onClick: signOut }, 'Sign out'),
+      ),
+    ),
+    h(
+      'main',
+      { ref: main, tabIndex: -1 },
+      silence === undefined ? undefined : h(Silence, { others: silence }),
       staleMs === undefined ? undefined : h(NoQuorum, { staleMs }),
-      readable !== undefined && !readable.everywhere && readable.names.length === 0 ? h('p', { class: 'findings' }, 'You may not read anything in any namespace. Whoever looks after the cluster can give you a role.') : undefined,
-      page(visit, staleMs !== undefined)),
-    h(Asking, {}))
+      readable !== undefined && !readable.everywhere && readable.names.length === 0
+        ? h(
+            'p',
+            { class: 'findings' },
+            'You may not read anything in any namespace. Whoever looks after the cluster can give you a role.',
+          )
+        : undefined,
+      page(visit, staleMs !== undefined),
+    ),
+    h(Asking, {}),
+  )
 }

@@ -44,19 +44,31 @@ export function logPath({ namespace, pod, container }: Source, more: { readonly 
 }
 
 /** Follows a log until `signal` ends it. Never rejects. */
-export async function followLog(source: Source, tailLines: number, signal: AbortSignal, { take, tell }: LogEvents): Promise<void> {
+export async function followLog(
+  source: Source,
+  tailLines: number,
+  signal: AbortSignal,
+  { take, tell }: LogEvents,
+): Promise<void> {
   let last = ''
   const backOff = new BackOff({ jitter: Math.random }, retryLimits)
   while (!signal.aborted) {
     let failure: unknown
     try {
-      await readOnce(logPath(source, last === '' ? { follow: 'true', tailLines: String(tailLines) } : { follow: 'true', sinceTime: last }), signal, (lines) => {
-        const fresh = lines.filter(({ time }) => time === '' || time > last)
-        last = fresh.findLast(({ time }) => time !== '')?.time ?? last
-        backOff.reset()
-        tell('')
-        take(fresh)
-      })
+      await readOnce(
+        logPath(
+          source,
+          last === '' ? { follow: 'true', tailLines: String(tailLines) } : { follow: 'true', sinceTime: last },
+        ),
+        signal,
+        (lines) => {
+          const fresh = lines.filter(({ time }) => time === '' || time > last)
+          last = fresh.findLast(({ time }) => time !== '')?.time ?? last
+          backOff.reset()
+          tell('')
+          take(fresh)
+        },
+      )
       tell('The container has ended. If it starts again, its log goes on here.')
     } catch (error) {
       if (signal.aborted) return
@@ -65,7 +77,11 @@ export async function followLog(source: Source, tailLines: number, signal: Abort
         return
       }
       failure = error
-      tell(error instanceof Refused ? `Waiting: ${error.message}` : 'The connection was lost. The log goes on as soon as a peer answers.')
+      tell(
+        error instanceof Refused
+          ? `Waiting: ${error.message}`
+          : 'The connection was lost. The log goes on as soon as a peer answers.',
+      )
     }
     await new Promise((resolve) => setTimeout(resolve, backOff.nextMs(failure)))
   }

@@ -6,7 +6,7 @@ const key = 'namespace'
 let chosen: string | undefined
 
 /** The namespace whose objects are shown; empty for all. */
-export const namespaceNow = (): string => chosen ??= localStorage.getItem(key) ?? ''
+export const namespaceNow = (): string => (chosen ??= localStorage.getItem(key) ?? '')
 
 /** Shows the objects of another namespace from now on. */
 export function chooseNamespace(namespace: string): void {
@@ -15,7 +15,8 @@ export function chooseNamespace(namespace: string): void {
 }
 
 /** Puts the address right without a new visit. */
-export const noteAddress = (place: Place): void => history.replaceState(null, '', hashOf({ ...place, namespace: namespaceNow() }))
+export const noteAddress = (place: Place): void =>
+  history.replaceState(null, '', hashOf({ ...place, namespace: namespaceNow() }))
 
 /** The place of now. An address that names no namespace, as links within the page do, keeps the one that is shown. */
 export function placeNow(): Place {

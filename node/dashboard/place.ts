@@ -17,21 +17,32 @@ export function placeIn(hash: string): Place {
   const [path = '', query = ''] = hash.replace(/^#/, '').split('?')
   const named = new URLSearchParams(query)
   const sort = named.get('sort')
-  return { path: path === '' ? '/' : path, namespace: named.get('namespace') ?? undefined, state: named.get('state') ?? '', ...(sort === null ? {} : { sort }) }
+  return {
+    path: path === '' ? '/' : path,
+    namespace: named.get('namespace') ?? undefined,
+    state: named.get('state') ?? '',
+    ...(sort === null ? {} : { sort }),
+  }
 }
 
 /** What stands behind the `#` for a place. */
 export function hashOf({ path, namespace, state, sort }: Place): string {
-  const said = Object.entries({ namespace, state, sort }).flatMap(([key, value = '']): [string, string][] => (value === '' ? [] : [[key, value]]))
+  const said = Object.entries({ namespace, state, sort }).flatMap(([key, value = '']): [string, string][] =>
+    value === '' ? [] : [[key, value]],
+  )
   const query = new URLSearchParams(said).toString()
   return `#${path}${query === '' ? '' : `?${query}`}`
 }
 
 /** The parts of a path, without their escapes. Somebody may have typed it: what is no escape stands for itself. */
-export const partsOf = (path: string): readonly string[] => path.split('/').filter((part) => part !== '').map((part) => {
-  try {
-    return decodeURIComponent(part)
-  } catch {
-    return part
-  }
-})
+export const partsOf = (path: string): readonly string[] =>
+  path
+    .split('/')
+    .filter((part) => part !== '')
+    .map((part) => {
+      try {
+        return decodeURIComponent(part)
+      } catch {
+        return part
+      }
+    })

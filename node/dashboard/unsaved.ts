@@ -5,13 +5,20 @@ import { ask } from './parts/asking.ts'
 
 let isUnsaved = false
 
-const question = { title: 'Leave without saving?', text: 'What you have typed here is lost.', action: 'Leave', danger: true } as const
+const question = {
+  title: 'Leave without saving?',
+  text: 'What you have typed here is lost.',
+  action: 'Leave',
+  danger: true,
+} as const
 
 /** For a component with a text: asks whoever leaves while `changed`. */
 export function useUnsaved(changed: boolean): void {
   useLayoutEffect(() => {
     isUnsaved = changed
-    const hold = (event: Event): void => { if (isUnsaved) event.preventDefault() }
+    const hold = (event: Event): void => {
+      if (isUnsaved) event.preventDefault()
+    }
     addEventListener('beforeunload', hold)
     return () => {
       isUnsaved = false
@@ -26,10 +33,13 @@ export function leave(go: () => void): boolean {
     go()
     return true
   }
-  ask({ ...question, run: () => {
-    isUnsaved = false
-    go()
-    return Promise.resolve('Nothing was saved')
-  } })
+  ask({
+    ...question,
+    run: () => {
+      isUnsaved = false
+      go()
+      return Promise.resolve('Nothing was saved')
+    },
+  })
   return false
 }

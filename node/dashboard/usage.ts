@@ -23,7 +23,20 @@ interface Quantities {
 /** Kubelets measure every ten seconds. */
 const askEveryMs = 10_000
 
-const units: { readonly [unit: string]: number } = { '': 1, n: 1e-9, u: 1e-6, m: 1e-3, k: 1e3, M: 1e6, G: 1e9, T: 1e12, Ki: 2 ** 10, Mi: 2 ** 20, Gi: 2 ** 30, Ti: 2 ** 40 }
+const units: { readonly [unit: string]: number } = {
+  '': 1,
+  n: 1e-9,
+  u: 1e-6,
+  m: 1e-3,
+  k: 1e3,
+  M: 1e6,
+  G: 1e9,
+  T: 1e12,
+  Ki: 2 ** 10,
+  Mi: 2 ** 20,
+  Gi: 2 ** 30,
+  Ti: 2 ** 40,
+}
 
 /** A quantity as a number; 0 for what is none. */
 export function amount(quantity: string | undefined): number {
@@ -33,13 +46,18 @@ export function amount(quantity: string | undefined): number {
 
 export function useOf({ usage, containers = [] }: Measured): Use {
   const all = usage === undefined ? containers.map((one) => one.usage) : [usage]
-  return { cores: all.reduce((sum, { cpu }) => sum + amount(cpu), 0), bytes: all.reduce((sum, { memory }) => sum + amount(memory), 0) }
+  return {
+    cores: all.reduce((sum, { cpu }) => sum + amount(cpu), 0),
+    bytes: all.reduce((sum, { memory }) => sum + amount(memory), 0),
+  }
 }
 
 /** What the containers that run in a Pod may use together; undefined if one has no limit. */
 export function limitOf({ spec }: Pod, resource: 'cpu' | 'memory'): number | undefined {
   const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always')
-  const limits = [...spec?.containers ?? [], ...sidecars].map(({ resources }) => amount(resources?.limits?.[resource]))
+  const limits = [...(spec?.containers ?? []), ...sidecars].map(({ resources }) =>
+    amount(resources?.limits?.[resource]),
+  )
   return limits.length === 0 || limits.includes(0) ? undefined : limits.reduce((sum, limit) => sum + limit, 0)
 }
 
@@ -49,7 +67,11 @@ export const keyOf = ({ metadata: { name, namespace = '' } }: Item): string => `
  * By namespace and name. Empty where nothing is measured, or the user may not see it. Each machine that is concerned is asked, so of many
  * objects only those with the labels of `selector` are wanted, or with null none.
  */
-export function useUsage(resource: 'pods' | 'nodes', namespace = '', selector: string | null = ''): ReadonlyMap<string, Use> {
+export function useUsage(
+  resource: 'pods' | 'nodes',
+  namespace = '',
+  selector: string | null = '',
+): ReadonlyMap<string, Use> {
   const [found, set] = useState<ReadonlyMap<string, Use>>(new Map())
   useEffect(() => {
     // What was measured earlier would stand there for ever.
@@ -59,9 +81,15 @@ export function useUsage(resource: 'pods' | 'nodes', namespace = '', selector: s
       if (document.hidden) return
       const query = selector === '' ? '' : `?labelSelector=${encodeURIComponent(selector)}`
       const within = namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`
-      read<{ readonly items: readonly Measured[] }>(`/apis/metrics.k8s.io/v1beta1${within}/${resource}${query}`, stop.signal)
+      read<{ readonly items: readonly Measured[] }>(
+        `/apis/metrics.k8s.io/v1beta1${within}/${resource}${query}`,
+        stop.signal,
+      )
         // Figures are an extra: a list without them is as good, and a silent peer is told elsewhere.
-        .then(({ items }) => set(new Map(items.map((item) => [keyOf(item), useOf(item)]))), () => undefined)
+        .then(
+          ({ items }) => set(new Map(items.map((item) => [keyOf(item), useOf(item)]))),
+          () => undefined,
+        )
     }
     ask()
     const timer = setInterval(ask, askEveryMs)
@@ -74,7 +102,8 @@ export function useUsage(resource: 'pods' | 'nodes', namespace = '', selector: s
 }
 
 /** As `kubectl top` writes it: thousandths of a processor. */
-export const coresText = (cores: number | undefined): string => (cores === undefined ? '–' : `${Math.round(cores * 1000)}m`)
+export const coresText = (cores: number | undefined): string =>
+  cores === undefined ? '–' : `${Math.round(cores * 1000)}m`
 
 export function bytesText(bytes: number | undefined): string {
   if (bytes === undefined) return '–'

@@ -5,9 +5,29 @@ import { isNodeCertificateOf, type CertificateNames } from './certificates.ts'
 
 /** What a kubelet does for others, in the words of its server (node/kubelet/server/requests.ts). */
 export type KubeletDeed =
-  | 'containerLogs' | 'exec' | 'attach' | 'portForward' | 'pods' | 'healthz'
-  | 'metrics' | 'containerMetrics' | 'healthMetrics' | 'probeMetrics' | 'resourceMetrics' | 'statsSummary' | 'statsPast'
-  | 'endpointOut' | 'loadImage' | 'sendImage' | 'sendImagePart' | 'heldImages' | 'keepImage' | 'sendPackage' | 'volumeContent' | 'volumeCopies' | 'command'
+  | 'containerLogs'
+  | 'exec'
+  | 'attach'
+  | 'portForward'
+  | 'pods'
+  | 'healthz'
+  | 'metrics'
+  | 'containerMetrics'
+  | 'healthMetrics'
+  | 'probeMetrics'
+  | 'resourceMetrics'
+  | 'statsSummary'
+  | 'statsPast'
+  | 'endpointOut'
+  | 'loadImage'
+  | 'sendImage'
+  | 'sendImagePart'
+  | 'heldImages'
+  | 'keepImage'
+  | 'sendPackage'
+  | 'volumeContent'
+  | 'volumeCopies'
+  | 'command'
 
 /** As what a machine belongs to the cluster. */
 export type MachineKind = PeerRole
@@ -26,8 +46,19 @@ const forUsers: Row = { peer: true, witness: false, guest: false }
 
 /** Each deed, and who may ask for it. Whoever is not in the agreed table may ask for nothing. */
 const deeds: { readonly [deed in KubeletDeed]: Row } = {
-  containerLogs: forUsers, exec: forUsers, attach: forUsers, portForward: forUsers, pods: forUsers, healthz: forUsers,
-  metrics: forUsers, containerMetrics: forUsers, healthMetrics: forUsers, probeMetrics: forUsers, resourceMetrics: forUsers, statsSummary: forUsers, statsPast: forUsers,
+  containerLogs: forUsers,
+  exec: forUsers,
+  attach: forUsers,
+  portForward: forUsers,
+  pods: forUsers,
+  healthz: forUsers,
+  metrics: forUsers,
+  containerMetrics: forUsers,
+  healthMetrics: forUsers,
+  probeMetrics: forUsers,
+  resourceMetrics: forUsers,
+  statsSummary: forUsers,
+  statsPast: forUsers,
   // Before it ends a Pod it waits until nobody's rules lead there.
   endpointOut: { peer: true, witness: false, guest: true },
   loadImage: { peer: true, witness: false, guest: false },
@@ -44,17 +75,25 @@ const deeds: { readonly [deed in KubeletDeed]: Row } = {
   command: { peer: false, witness: false, guest: false, follower: true },
 }
 
-const rightOf = (row: Row, role: StoredRole): boolean | 'own' => (role === 'follower' ? row.follower ?? row.peer : row[role])
+const rightOf = (row: Row, role: StoredRole): boolean | 'own' =>
+  role === 'follower' ? (row.follower ?? row.peer) : row[role]
 
 /**
  * Why the holder of a certificate may not have this of a kubelet now; undefined if he may. The certificate's signature was checked before. `isOwn`: whether
  * what is asked for is named by a Pod of the asker's Node.
  */
-export function refusedDeed(certificate: CertificateNames, deed: KubeletDeed, machines: readonly Machine[], isOwn: (node: string) => boolean): string | undefined {
+export function refusedDeed(
+  certificate: CertificateNames,
+  deed: KubeletDeed,
+  machines: readonly Machine[],
+  isOwn: (node: string) => boolean,
+): string | undefined {
   const machine = machines.find(({ name, peer }) => isNodeCertificateOf(certificate, name, peer))
-  if (machine === undefined) return `the certificate of ${certificate.commonName} is of no machine that belongs to the cluster now`
+  if (machine === undefined)
+    return `the certificate of ${certificate.commonName} is of no machine that belongs to the cluster now`
   const role = storedRole(machine)
   const right = rightOf(deeds[deed], role)
-  if (right === 'own' && !isOwn(machine.name)) return `${machine.name} is a ${role}, which may only ask for what its own Pods need`
+  if (right === 'own' && !isOwn(machine.name))
+    return `${machine.name} is a ${role}, which may only ask for what its own Pods need`
   return right === false ? `${machine.name} is a ${role}, which may not ask for this` : undefined
 }

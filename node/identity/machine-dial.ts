@@ -20,12 +20,17 @@ export function dialMachine(options: ConnectionOptions, clock: WallClock, refuse
   return socket
 }
 
-function faultOf(socket: TLSSocket, { ca, host = '', servername = '' }: ConnectionOptions, nowMs: number): string | undefined {
+function faultOf(
+  socket: TLSSocket,
+  { ca, host = '', servername = '' }: ConnectionOptions,
+  nowMs: number,
+): string | undefined {
   const certificate = socket.getPeerX509Certificate()
   if (certificate === undefined) return 'none was shown'
   const name = servername === '' ? host : servername
   const match = isIP(name) === 0 ? certificate.checkHost(name, { subject: 'never' }) : certificate.checkIP(name)
-  if (match === undefined && !socket.authorized) return `${name} is not among its altnames (${certificate.subjectAltName ?? 'none'})`
+  if (match === undefined && !socket.authorized)
+    return `${name} is not among its altnames (${certificate.subjectAltName ?? 'none'})`
   return certificateFault(socket, certificate, { authorities: String(ca), usage: 'server', nowMs })
 }
 

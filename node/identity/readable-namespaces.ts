@@ -11,11 +11,23 @@ export interface ReadableNamespaces {
   readonly names: readonly string[]
 }
 
-const reads = ({ verbs, resources }: PolicyRule): boolean => resources.length > 0 && (verbs.includes('*') || verbs.includes('list'))
+const reads = ({ verbs, resources }: PolicyRule): boolean =>
+  resources.length > 0 && (verbs.includes('*') || verbs.includes('list'))
 
 /** Chooses from the names of all namespaces. */
 export function readableNamespaces(user: User, all: readonly string[], source: RbacSource): ReadableNamespaces {
-  const asked = { kind: 'resource', verb: 'list', group: '', resource: 'pods', subresource: '', namespace: '', name: '' } as const
+  const asked = {
+    kind: 'resource',
+    verb: 'list',
+    group: '',
+    resource: 'pods',
+    subresource: '',
+    namespace: '',
+    name: '',
+  } as const
   if (authorize(user, asked, source).allowed) return { everywhere: true, names: all }
-  return { everywhere: false, names: all.filter((namespace) => [...grantedRules(user, namespace, source)].some(({ rules }) => rules.some(reads))) }
+  return {
+    everywhere: false,
+    names: all.filter((namespace) => [...grantedRules(user, namespace, source)].some(({ rules }) => rules.some(reads))),
+  }
 }

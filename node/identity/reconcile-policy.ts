@@ -6,7 +6,8 @@ import { missingRules, rulesOf } from './rbac.ts'
 
 const autoupdate = 'rbac.authorization.kubernetes.io/autoupdate'
 
-const subjectKey = (subject: JsonObject): string => ['kind', 'namespace', 'name'].map((field) => stringIn(subject, field)).join('/')
+const subjectKey = (subject: JsonObject): string =>
+  ['kind', 'namespace', 'name'].map((field) => stringIn(subject, field)).join('/')
 
 function lackedRules(stored: JsonObject, wanted: JsonObject): readonly Json[] {
   // A controller writes the rules of a role that gathers others.
@@ -27,6 +28,8 @@ export function reconciledPolicy(stored: JsonObject, wanted: JsonObject): JsonOb
   if (stringIn(stored, 'metadata', 'annotations', autoupdate) === 'false') return undefined
   if (objectIn(wanted, 'metadata', 'annotations')[autoupdate] !== 'true') return undefined
   const lacked = Object.entries({ rules: lackedRules(stored, wanted), subjects: lackedSubjects(stored, wanted) })
-  const longer = lacked.filter(([, items]) => items.length > 0).map(([field, items]) => [field, [...listIn(stored, field), ...items]])
+  const longer = lacked
+    .filter(([, items]) => items.length > 0)
+    .map(([field, items]) => [field, [...listIn(stored, field), ...items]])
   return longer.length === 0 ? undefined : withFields(stored, Object.fromEntries(longer))
 }

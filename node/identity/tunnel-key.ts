@@ -23,4 +23,5 @@ export function tunnelKeyOf({ key }: PeerKey): TunnelKey {
 }
 
 /** Whether this is a public key in the one form that `wg` prints: no other text may become an argument of it, or pass for another key. */
-export const isTunnelKey = (text: unknown): text is string => typeof text === 'string' && /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/.test(text)
+export const isTunnelKey = (text: unknown): text is string =>
+  typeof text === 'string' && /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/.test(text)

@@ -26,7 +26,8 @@ const runtimeName = ({ runtime }: Platform): string => `${runtime.name} ${runtim
 
 function whyNoUserNamespaces(platform: Platform, handler: string): string | undefined {
   if (platform.rootless) return 'Shoal runs without root, and has no ids to give to Pods. Run it as root.'
-  if (!mapsIds(platform.kernel)) return `Linux ${platform.kernel} cannot map the owners of files in volumes. Install Linux 6.3 or later.`
+  if (!mapsIds(platform.kernel))
+    return `Linux ${platform.kernel} cannot map the owners of files in volumes. Install Linux 6.3 or later.`
   if (platform.handlers.some(({ name, features }) => name === handler && features.userNamespaces)) return undefined
   const runner = handler === '' ? runtimeName(platform) : `the handler ${handler} of ${runtimeName(platform)}`
   return `${runner} does not offer them. Install containerd 2.0 or later, with runc 1.2 or later.`
@@ -42,7 +43,8 @@ const wantsImageVolume = (pod: Pod): boolean => (specOf(pod).volumes ?? []).some
 const wantsStrictGroups = (pod: Pod): boolean => specOf(pod).securityContext?.supplementalGroupsPolicy === 'Strict'
 
 /** Whether the Pod needs anything that a machine may lack. */
-export const needsAbilities = (pod: Pod): boolean => wantsUserNamespace(pod) || wantsImageVolume(pod) || wantsStrictGroups(pod)
+export const needsAbilities = (pod: Pod): boolean =>
+  wantsUserNamespace(pod) || wantsImageVolume(pod) || wantsStrictGroups(pod)
 
 /** Something that a Pod needs and the machine lacks. */
 export interface Lack {
@@ -55,12 +57,17 @@ export interface Lack {
 export function lackOf(pod: Pod, handler: string, platform: Platform): Lack | undefined {
   if (wantsStrictGroups(pod) && !platform.hasGroupsPolicy) {
     const why = `${runtimeName(platform)} would add the groups of the image. Install containerd 2.0 or later.`
-    return { refusal: 'SupplementalGroupsPolicyNotSupported', message: `SupplementalGroupsPolicy=Strict is not supported in this node: ${why}` }
+    return {
+      refusal: 'SupplementalGroupsPolicyNotSupported',
+      message: `SupplementalGroupsPolicy=Strict is not supported in this node: ${why}`,
+    }
   }
   const why = wantsUserNamespace(pod) ? whyNoUserNamespaces(platform, handler) : undefined
   if (why !== undefined) return { message: `User namespaces (hostUsers: false) are not supported in this node: ${why}` }
   if (!wantsImageVolume(pod) || mountsImages(platform)) return undefined
-  return { message: `Images as volumes are not supported in this node: ${runtimeName(platform)} cannot mount them. Install containerd 2.1 or later.` }
+  return {
+    message: `Images as volumes are not supported in this node: ${runtimeName(platform)} cannot mount them. Install containerd 2.1 or later.`,
+  }
 }
 
 /** The runtime's handlers as the Node tells of them: with what the rest of the machine allows. */
@@ -72,7 +79,5 @@ export function usableHandlers(platform: Platform): readonly RuntimeHandler[] {
 }
 
 /** The Node's `declaredFeatures`, sorted. `ImageVolume` is Shoal's addition: Kubernetes has no field that tells it. */
-export const declaredFeatures = (platform: Platform): readonly string[] => [
-  ...(mountsImages(platform) ? ['ImageVolume'] : []),
-  ...Object.values(kubeletFeatures),
-].toSorted()
+export const declaredFeatures = (platform: Platform): readonly string[] =>
+  [...(mountsImages(platform) ? ['ImageVolume'] : []), ...Object.values(kubeletFeatures)].toSorted()

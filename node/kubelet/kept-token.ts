@@ -19,7 +19,7 @@ export async function readKeptToken(file: string): Promise<string | undefined> {
 
 /** No Pod's start waits for an fsync of it, or fails for a full disk: the volume's next refresh tries again. */
 export async function keepToken(file: string, token: string): Promise<void> {
-  if (await readKeptToken(file) === token) return
+  if ((await readKeptToken(file)) === token) return
   await replace(file, token).catch(expecting(['ENOSPC', 'EDQUOT', 'EROFS'], undefined))
 }
 

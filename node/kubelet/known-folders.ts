@@ -16,11 +16,13 @@ export async function leadToFolders(known: string, ours: string): Promise<void> 
   for (const name of names) await mkdir(join(ours, name), { recursive: true, mode: 0o750 })
   const found = await lstat(known).catch(ifMissing(undefined))
   if (found?.isDirectory() === true) {
-    for (const name of names) if (await lstat(join(known, name)).catch(ifMissing(undefined)) === undefined) await link(join(known, name), join(ours, name))
+    for (const name of names)
+      if ((await lstat(join(known, name)).catch(ifMissing(undefined))) === undefined)
+        await link(join(known, name), join(ours, name))
     return
   }
   // A link that leads nowhere is that of a peer whose data are gone.
-  if (found?.isSymbolicLink() === true && await stat(known).catch(ifMissing(undefined)) === undefined) await rm(known)
+  if (found?.isSymbolicLink() === true && (await stat(known).catch(ifMissing(undefined))) === undefined) await rm(known)
   else if (found !== undefined) return
   await mkdir(dirname(known), { recursive: true })
   await link(known, ours)
@@ -31,7 +33,9 @@ export async function leadToFolders(known: string, ours: string): Promise<void> 
  * Another peer of this machine may have `known`; then it is our own, which charts do not find.
  */
 export async function sharedFolder(known: string, ours: string, name: string): Promise<string> {
-  const [there, own, at] = await Promise.all([join(known, name), join(ours, name), known].map((path) => realpath(path).catch(ifMissing(undefined))))
+  const [there, own, at] = await Promise.all(
+    [join(known, name), join(ours, name), known].map((path) => realpath(path).catch(ifMissing(undefined))),
+  )
   const isMade = at !== undefined && there === join(at, name) && (await lstat(known)).isDirectory()
   return there !== undefined && (there === own || isMade) ? join(known, name) : join(ours, name)
 }
@@ -42,7 +46,11 @@ export async function sharedFolder(known: string, ours: string, name: string): P
  */
 export async function ownFolder(known: string, ours: string, name: string): Promise<string> {
   const folder = await sharedFolder(known, ours, name)
-  return folder !== join(ours, name) && await isAnswered(join(folder, 'kubelet.sock')) && await realpath(folder) !== await realpath(join(ours, name)) ? join(ours, name) : folder
+  return folder !== join(ours, name) &&
+    (await isAnswered(join(folder, 'kubelet.sock'))) &&
+    (await realpath(folder)) !== (await realpath(join(ours, name)))
+    ? join(ours, name)
+    : folder
 }
 
 function isAnswered(path: string): Promise<boolean> {

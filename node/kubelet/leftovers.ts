@@ -65,7 +65,8 @@ export class Leftovers {
     logger.info('a Pod that is gone from the API still runs here and is ended', { uid })
     // The rules of the daemon's last life may still lead to it; to replace what must be unique, nobody may wait for them.
     const isOut = guard.known().includes(uid) ? Promise.resolve() : this.#deps.rulesInForce(firstRulesMs)
-    isOut.then(() => removeOrphan(runtime, uid))
+    isOut
+      .then(() => removeOrphan(runtime, uid))
       .then(() => volumes.tearDown(uid))
       .then(() => devices.free(uid))
       .then(() => this.#removeLogs(uid))

@@ -4,7 +4,15 @@ import { rm, writeFile } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { isEqual } from '../objects/access.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
-import { type CgroupAbilities, type CgroupBounds, cpuPeriodMicros, readCgroupBounds, removeCgroup, setCgroupBounds, setCpuShares } from '../platform/cgroups.ts'
+import {
+  type CgroupAbilities,
+  type CgroupBounds,
+  cpuPeriodMicros,
+  readCgroupBounds,
+  removeCgroup,
+  setCgroupBounds,
+  setCpuShares,
+} from '../platform/cgroups.ts'
 import { failureCode } from '../platform/failures.ts'
 import type { Bounded, GroupFiles } from '../platform/kernel/headroom.ts'
 import { runCommand } from '../platform/processes.ts'
@@ -24,7 +32,11 @@ const unitSettings = '/run/systemd/system.control'
 
 /** Systemd would undo what others write into its groups. */
 async function setSlice(group: string, properties: readonly string[]): Promise<void> {
-  const { status, stderr } = await runCommand('systemctl', ['set-property', '--runtime', basename(group), ...properties], { timeoutMs: systemctlMs })
+  const { status, stderr } = await runCommand(
+    'systemctl',
+    ['set-property', '--runtime', basename(group), ...properties],
+    { timeoutMs: systemctlMs },
+  )
   if (status !== 0) throw limitsFailed.make({ reason: `systemd does not set the limits of the Pod: ${stderr.trim()}` })
 }
 
@@ -39,7 +51,9 @@ function sliceBounds({ cpuQuota, memoryBytes }: CgroupBounds): readonly string[]
 /** A refusal of the kernel as limitsFailed; other errors as they are. */
 function asLimitsFailed(error: unknown): unknown {
   const code = limitsFailed.is(error) ? undefined : failureCode(error)
-  return code === undefined ? error : limitsFailed.make({ reason: `the kernel does not set the limits of the Pod: ${code}` }, error)
+  return code === undefined
+    ? error
+    : limitsFailed.make({ reason: `the kernel does not set the limits of the Pod: ${code}` }, error)
 }
 
 export class PodCgroups {
@@ -64,7 +78,9 @@ export class PodCgroups {
 
   /** The same for a Pod that runs: who made its group is known. */
   async groupOf(pod: Pod): Promise<string | undefined> {
-    return this.#root === undefined ? undefined : cgroupPath(await this.#known(), this.#root, [qosClass(pod).toLowerCase(), `pod${identityOf(pod).uid}`])
+    return this.#root === undefined
+      ? undefined
+      : cgroupPath(await this.#known(), this.#root, [qosClass(pod).toLowerCase(), `pod${identityOf(pod).uid}`])
   }
 
   /** Sets the processor shares of a group, given by its path below that of all Pods; false while there is no such group. */
@@ -84,10 +100,15 @@ export class PodCgroups {
     if (group === undefined) return
     try {
       const [now, wanted] = [await readCgroupBounds(group, abilities), podBounds(pod)]
-      const widest = { cpuQuota: Math.max(now.cpuQuota, wanted.cpuQuota), memoryBytes: Math.max(now.memoryBytes, wanted.memoryBytes) }
+      const widest = {
+        cpuQuota: Math.max(now.cpuQuota, wanted.cpuQuota),
+        memoryBytes: Math.max(now.memoryBytes, wanted.memoryBytes),
+      }
       const next = how === 'exactly' ? wanted : widest
       if (isEqual(now, next)) return
-      await (this.#driver === 'systemd' ? this.#boundSlice(group, sliceBounds(next)) : setCgroupBounds(group, next, abilities))
+      await (this.#driver === 'systemd'
+        ? this.#boundSlice(group, sliceBounds(next))
+        : setCgroupBounds(group, next, abilities))
     } catch (error) {
       throw asLimitsFailed(error)
     }
@@ -95,13 +116,16 @@ export class PodCgroups {
 
   /** The group of all Pods. The root of all groups is the machine's, and not ours to bound. */
   async groupOfAll(): Promise<string | undefined> {
-    return this.#root === undefined || basename(this.#root) === '' ? undefined : cgroupPath(await this.#known(), this.#root, [])
+    return this.#root === undefined || basename(this.#root) === ''
+      ? undefined
+      : cgroupPath(await this.#known(), this.#root, [])
   }
 
   /** Bounds the memory or the processes of a group; only the latter may be Infinity. Rejects with limitsFailed. */
   async limit(group: string, what: Bounded, amount: number, files: GroupFiles): Promise<void> {
     try {
-      if (this.#driver === 'systemd') await this.#boundSlice(group, [`${what === 'memory' ? 'MemoryMax' : 'TasksMax'}=${sliceAmount(amount)}`])
+      if (this.#driver === 'systemd')
+        await this.#boundSlice(group, [`${what === 'memory' ? 'MemoryMax' : 'TasksMax'}=${sliceAmount(amount)}`])
       else await writeFile(files.limitPath(group, what), amount === Infinity ? 'max' : String(amount), { flag: 'r+' })
     } catch (error) {
       throw asLimitsFailed(error)
@@ -139,7 +163,11 @@ export class PodCgroups {
 }
 
 /** Has the metrics tell how long some work on control groups took. */
-export async function timed<T>({ clock, metrics }: Pick<KubeletDeps, 'clock' | 'metrics'>, operation: 'update' | 'destroy', work: Promise<T>): Promise<T> {
+export async function timed<T>(
+  { clock, metrics }: Pick<KubeletDeps, 'clock' | 'metrics'>,
+  operation: 'update' | 'destroy',
+  work: Promise<T>,
+): Promise<T> {
   const startMs = clock.bootMs()
   const result = await work
   metrics.histogram(cgroupSeconds).observe({ operation_type: operation }, (clock.bootMs() - startMs) / 1000)
@@ -147,8 +175,15 @@ export async function timed<T>({ clock, metrics }: Pick<KubeletDeps, 'clock' | '
 }
 
 /** Removes the groups of a Pod that is gone, and logs what stays. Nobody waits for it. */
-export function removeGroups(deps: Pick<KubeletDeps, 'clock' | 'metrics' | 'logger'>, cgroups: PodCgroups, podUid: string): void {
-  timed(deps, 'destroy', cgroups.remove(podUid)).then((groups) => {
-    if (groups.length > 0) deps.logger.debug('processes of a Pod that is gone are still on their way out', { groups })
-  }, (error: unknown) => deps.logger.warn('the control group of a Pod that is gone stays', { podUid, error }))
+export function removeGroups(
+  deps: Pick<KubeletDeps, 'clock' | 'metrics' | 'logger'>,
+  cgroups: PodCgroups,
+  podUid: string,
+): void {
+  timed(deps, 'destroy', cgroups.remove(podUid)).then(
+    (groups) => {
+      if (groups.length > 0) deps.logger.debug('processes of a Pod that is gone are still on their way out', { groups })
+    },
+    (error: unknown) => deps.logger.warn('the control group of a Pod that is gone stays', { podUid, error }),
+  )
 }

@@ -7,7 +7,11 @@ import { parseResolverConfig, withoutLoopback } from './spec/dns.ts'
 import type { ResolverConfig } from './spec/dns.ts'
 
 const ownFile = '/etc/resolv.conf'
-const filesBehind = ['/run/systemd/resolve/resolv.conf', '/run/NetworkManager/no-stub-resolv.conf', '/run/dnsmasq/resolv.conf'] as const
+const filesBehind = [
+  '/run/systemd/resolve/resolv.conf',
+  '/run/NetworkManager/no-stub-resolv.conf',
+  '/run/dnsmasq/resolv.conf',
+] as const
 
 export interface ResolverOptions {
   /** Containers in the machine's network reach its loopback addresses. */
@@ -20,7 +24,8 @@ export interface ResolverOptions {
 
 /** What a Pod's resolver is to be told of the machine's. */
 export async function readResolver({ inHostNetwork, otherwise, root = '' }: ResolverOptions): Promise<ResolverConfig> {
-  const read = async (path: string): Promise<ResolverConfig> => parseResolverConfig(await readFile(`${root}${path}`, 'utf8').catch(ifMissing('')))
+  const read = async (path: string): Promise<ResolverConfig> =>
+    parseResolverConfig(await readFile(`${root}${path}`, 'utf8').catch(ifMissing('')))
   const own = await read(ownFile)
   if (inHostNetwork) return own
   for (const path of [ownFile, ...filesBehind]) {

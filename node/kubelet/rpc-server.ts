@@ -30,12 +30,22 @@ export class RpcServer {
   }
 
   serve<Request>(service: protobuf.Service, handlers: Handlers<Request>): void {
-    const methods = Object.entries(handlers).map(([name, handler]) => [name, required(service.methods[name], `method ${name}`), handler] as const)
+    const methods = Object.entries(handlers).map(
+      ([name, handler]) => [name, required(service.methods[name], `method ${name}`), handler] as const,
+    )
     this.#server.addService(
       Object.fromEntries(methods.map(([name, method]) => [name, methodDefinition(method)])),
-      Object.fromEntries(methods.map(([name, , handler]) => [name, (call: ServerUnaryCall<object, object>, answer: sendUnaryData<object>) => {
-        Promise.try(handler, call.request as Request).then((message) => answer(null, message), (error: unknown) => answer({ code: codes.UNKNOWN, details: messageOf(error) }))
-      }])),
+      Object.fromEntries(
+        methods.map(([name, , handler]) => [
+          name,
+          (call: ServerUnaryCall<object, object>, answer: sendUnaryData<object>) => {
+            Promise.try(handler, call.request as Request).then(
+              (message) => answer(null, message),
+              (error: unknown) => answer({ code: codes.UNKNOWN, details: messageOf(error) }),
+            )
+          },
+        ]),
+      ),
     )
   }
 

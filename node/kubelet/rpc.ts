@@ -23,7 +23,12 @@ export interface CallFailure {
 }
 
 /** Asks for one method of a service. The type parameter names the answer's message, whose fields the decoder has checked. */
-export type Call = <Answer>(method: string, request: object, timeoutMs?: number, signal?: AbortSignal) => Promise<Answer>
+export type Call = <Answer>(
+  method: string,
+  request: object,
+  timeoutMs?: number,
+  signal?: AbortSignal,
+) => Promise<Answer>
 
 /** Told of each call by its name. */
 export type CallRecorder = (call: string, tookMs: number, hasFailed: boolean) => void
@@ -40,17 +45,29 @@ export interface RpcOptions {
 export const messageShape = { longs: Number, enums: String, defaults: true, arrays: true, objects: true } as const
 
 /** What a file of messages says, with each type's encoder and decoder made when it is first used. */
-export const readDefinitions = (file: URL): protobuf.Namespace => protobuf.parse(readFileSync(file, 'utf8')).root.resolveAll()
+export const readDefinitions = (file: URL): protobuf.Namespace =>
+  protobuf.parse(readFileSync(file, 'utf8')).root.resolveAll()
 
 /** How a method's messages are written and read. */
 export function methodDefinition(method: protobuf.Method): MethodDefinition<object, object> {
   const asked = required(method.resolvedRequestType, 'a type')
   const answered = required(method.resolvedResponseType, 'a type')
-  const written = (type: protobuf.Type) => (message: object): Buffer => Buffer.from(type.encode(type.fromObject(message)).finish())
-  const read = (type: protobuf.Type) => (bytes: Buffer): object => type.toObject(type.decode(bytes), messageShape)
+  const written =
+    (type: protobuf.Type) =>
+    (message: object): Buffer =>
+      Buffer.from(type.encode(type.fromObject(message)).finish())
+  const read =
+    (type: protobuf.Type) =>
+    (bytes: Buffer): object =>
+      type.toObject(type.decode(bytes), messageShape)
   return {
-    path: `/${required(method.parent, 'a service').fullName.slice(1)}/${method.name}`, requestStream: method.requestStream === true, responseStream: method.responseStream === true,
-    requestSerialize: written(asked), requestDeserialize: read(asked), responseSerialize: written(answered), responseDeserialize: read(answered),
+    path: `/${required(method.parent, 'a service').fullName.slice(1)}/${method.name}`,
+    requestStream: method.requestStream === true,
+    responseStream: method.responseStream === true,
+    requestSerialize: written(asked),
+    requestDeserialize: read(asked),
+    responseSerialize: written(answered),
+    responseDeserialize: read(answered),
   }
 }
 
@@ -59,7 +76,15 @@ function failureOf(call: string, error: ServiceError, isOver: boolean, timeoutMs
   const isLate = error.code === codes.DEADLINE_EXCEEDED
   const isSilent = error.code === codes.UNAVAILABLE || (isLate && isOver)
   const reason = isLate && isOver ? `no answer within ${timeoutMs / 1000} s` : error.details || error.message
-  return { call, code: error.code, notFound: error.code === codes.NOT_FOUND, reason, isLate: isLate && !isOver, isSilent, isUnknownCall: error.code === codes.UNIMPLEMENTED }
+  return {
+    call,
+    code: error.code,
+    notFound: error.code === codes.NOT_FOUND,
+    reason,
+    isLate: isLate && !isOver,
+    isSilent,
+    isUnknownCall: error.code === codes.UNIMPLEMENTED,
+  }
 }
 
 /** One program behind a socket. The connection is made when first used. */
@@ -71,16 +96,20 @@ export class RpcClient {
   /** `endpoint` is a path or a `unix:` address. */
   constructor(endpoint: string, options: RpcOptions) {
     this.#options = options
-    this.#client = new Client(endpoint.startsWith('unix:') ? endpoint : `unix://${endpoint}`, credentials.createInsecure(), {
-      'grpc.default_authority': 'localhost',
-      'grpc.max_receive_message_length': rpcMessageBytes,
-      // Another program may have the same path by now: a connection to the one before is no good.
-      'grpc.use_local_subchannel_pool': 1,
-      // Statistics of each call that nobody reads.
-      'grpc.enable_channelz': 0,
-      'grpc.max_reconnect_backoff_ms': 1000,
-      'grpc.initial_reconnect_backoff_ms': 100,
-    })
+    this.#client = new Client(
+      endpoint.startsWith('unix:') ? endpoint : `unix://${endpoint}`,
+      credentials.createInsecure(),
+      {
+        'grpc.default_authority': 'localhost',
+        'grpc.max_receive_message_length': rpcMessageBytes,
+        // Another program may have the same path by now: a connection to the one before is no good.
+        'grpc.use_local_subchannel_pool': 1,
+        // Statistics of each call that nobody reads.
+        'grpc.enable_channelz': 0,
+        'grpc.max_reconnect_backoff_ms': 1000,
+        'grpc.initial_reconnect_backoff_ms': 100,
+      },
+    )
   }
 
   service(service: protobuf.Service, record: CallRecorder = () => undefined): Call {
@@ -88,7 +117,9 @@ export class RpcClient {
     const metadata = new Metadata()
     for (const [name, value] of Object.entries(headers)) metadata.set(name, value)
     return <Answer>(name: string, request: object, timeoutMs = usualMs, signal?: AbortSignal) => {
-      const { path, requestSerialize, responseDeserialize } = methodDefinition(required(service.methods[name], `method ${name}`))
+      const { path, requestSerialize, responseDeserialize } = methodDefinition(
+        required(service.methods[name], `method ${name}`),
+      )
       // gRPC compares the deadline with Date.now() itself: a time by any other clock would be a wrong one.
       const deadline = Date.now() + timeoutMs
       const startMs = performance.now()
@@ -105,7 +136,15 @@ export class RpcClient {
           // The decoder has checked the wire against the definitions; the type parameter names the message there.
           resolve(answer as Answer)
         }
-        const made = this.#client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, metadata, { deadline }, done)
+        const made = this.#client.makeUnaryRequest(
+          path,
+          requestSerialize,
+          responseDeserialize,
+          request,
+          metadata,
+          { deadline },
+          done,
+        )
         this.#underWay.add(made)
         signal?.addEventListener('abort', cancel)
         // Given before the call: nobody tells of it any more.
@@ -126,7 +165,8 @@ export class RpcClient {
       known = asked
       asked.then(() => {
         const channel = this.#client.getChannel()
-        if (channel.getConnectivityState(false) === connectivityState.READY) channel.watchConnectivityState(connectivityState.READY, Infinity, forget)
+        if (channel.getConnectivityState(false) === connectivityState.READY)
+          channel.watchConnectivityState(connectivityState.READY, Infinity, forget)
         else forget()
       }, forget)
       return asked
@@ -134,8 +174,15 @@ export class RpcClient {
   }
 
   /** Asks for a method that answers again and again. Resolves when it has ended: with why, or with nothing if the program ended it itself. */
-  follow<Answer>(service: protobuf.Service, name: string, request: object, onAnswer: (answer: Answer) => void): Promise<string> {
-    const { path, requestSerialize, responseDeserialize } = methodDefinition(required(service.methods[name], `method ${name}`))
+  follow<Answer>(
+    service: protobuf.Service,
+    name: string,
+    request: object,
+    onAnswer: (answer: Answer) => void,
+  ): Promise<string> {
+    const { path, requestSerialize, responseDeserialize } = methodDefinition(
+      required(service.methods[name], `method ${name}`),
+    )
     return new Promise((resolve) => {
       const stream = this.#client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, request)
       this.#underWay.add(stream)

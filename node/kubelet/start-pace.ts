@@ -35,13 +35,19 @@ export class StartPace {
   /** Starts a container in its turn. What it mounts may hang: then others go on. */
   container<T>(start: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      void this.#slots.run(() => new Promise<void>((free) => {
-        const holds = this.#clock.after(containerHoldsMs, free)
-        this.#judged(start).then(resolve, reject).finally(() => {
-          holds.cancel()
-          free()
-        })
-      }), true)
+      void this.#slots.run(
+        () =>
+          new Promise<void>((free) => {
+            const holds = this.#clock.after(containerHoldsMs, free)
+            this.#judged(start)
+              .then(resolve, reject)
+              .finally(() => {
+                holds.cancel()
+                free()
+              })
+          }),
+        true,
+      )
     })
   }
 

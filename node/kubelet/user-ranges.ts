@@ -29,7 +29,7 @@ export class UserRanges {
 
   /** The Pod's range, which it gets now if it has none. Rejects with nodeUnable when none is free. */
   async of(podUid: string): Promise<IdMapping> {
-    const hostId = await this.#read(podUid) ?? await this.#giving.run(() => this.#give(podUid))
+    const hostId = (await this.#read(podUid)) ?? (await this.#giving.run(() => this.#give(podUid)))
     return { hostId, containerId: 0, length: idsPerPod }
   }
 
@@ -41,7 +41,10 @@ export class UserRanges {
   async #give(podUid: string): Promise<number> {
     const podUids = await readdir(this.#podsDirectory)
     const first = freeRange(new Set(await Promise.all(podUids.map((each) => this.#read(each)))))
-    if (first === undefined) throw nodeUnable.make({ reason: 'All ids for user namespaces are taken in this node. Delete Pods that have hostUsers: false.' })
+    if (first === undefined)
+      throw nodeUnable.make({
+        reason: 'All ids for user namespaces are taken in this node. Delete Pods that have hostUsers: false.',
+      })
     await keep(this.#pathOf(podUid), first)
     return first
   }

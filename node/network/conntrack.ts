@@ -4,7 +4,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { expecting } from '../platform/failures.ts'
-import { conntrackCloseWaitSeconds, conntrackEntriesLeast, conntrackEntriesPerCore, conntrackEstablishedSeconds } from './limits.ts'
+import {
+  conntrackCloseWaitSeconds,
+  conntrackEntriesLeast,
+  conntrackEntriesPerCore,
+  conntrackEstablishedSeconds,
+} from './limits.ts'
 
 /** A setting of the kernel, by its file. */
 export interface Setting {

@@ -12,7 +12,11 @@ export class Entrances implements Startable {
 
   /** `outside`: the interface towards other machines. */
   constructor(deps: HolderDeps & IngressDeps, self: string, outside: string, families: readonly Family[]) {
-    this.#holder = new AddressHolder(deps, { self, outside, families: families.filter((family) => family === 'IPv4' || isIpv6On(outside)) })
+    this.#holder = new AddressHolder(deps, {
+      self,
+      outside,
+      families: families.filter((family) => family === 'IPv4' || isIpv6On(outside)),
+    })
     this.#ingress = new Ingress(deps, self)
   }
 

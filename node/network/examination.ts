@@ -20,38 +20,66 @@ export interface Way {
   readonly through: 'kubelet' | 'api' | 'tunnel'
 }
 
-const isReady = (node: Node): boolean => node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true
+const isReady = (node: Node): boolean =>
+  node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true
 
 /** The ways to all other machines that should answer. `api`: where the Service `kubernetes` leads. */
 export function waysFrom(self: string, nodes: readonly Node[], api: readonly EndpointSlice[]): readonly Way[] {
-  const apiPorts = new Map(api.flatMap((slice) => endpointsIn(slice).flatMap(({ addresses }) => addresses.map((address) => [address, slice.ports?.[0]?.port ?? 0] as const))))
-  return nodes.filter((node) => node.metadata.name !== self && isReady(node)).flatMap((node): readonly Way[] => {
-    const { metadata: { name = '' }, status, spec } = node
-    const address = internalAddress(node) ?? ''
-    const kubelet = status?.daemonEndpoints?.kubeletEndpoint?.Port
-    const apiPort = apiPorts.get(address)
-    return [
-      ...(kubelet === undefined ? [] : [{ node: name, address, port: kubelet, through: 'kubelet' } as const]),
-      ...(apiPort === undefined ? [] : [{ node: name, address, port: apiPort, through: 'api' } as const]),
-      // The kubelet answers at all of its machine's addresses, so also at one that is reached as Pods are.
-      ...(kubelet === undefined || spec?.podCIDR === undefined ? [] : [{ node: name, address: gatewayOf(spec.podCIDR), port: kubelet, through: 'tunnel' } as const]),
-    ]
-  })
+  const apiPorts = new Map(
+    api.flatMap((slice) =>
+      endpointsIn(slice).flatMap(({ addresses }) =>
+        addresses.map((address) => [address, slice.ports?.[0]?.port ?? 0] as const),
+      ),
+    ),
+  )
+  return nodes
+    .filter((node) => node.metadata.name !== self && isReady(node))
+    .flatMap((node): readonly Way[] => {
+      const {
+        metadata: { name = '' },
+        status,
+        spec,
+      } = node
+      const address = internalAddress(node) ?? ''
+      const kubelet = status?.daemonEndpoints?.kubeletEndpoint?.Port
+      const apiPort = apiPorts.get(address)
+      return [
+        ...(kubelet === undefined ? [] : [{ node: name, address, port: kubelet, through: 'kubelet' } as const]),
+        ...(apiPort === undefined ? [] : [{ node: name, address, port: apiPort, through: 'api' } as const]),
+        // The kubelet answers at all of its machine's addresses, so also at one that is reached as Pods are.
+        ...(kubelet === undefined || spec?.podCIDR === undefined
+          ? []
+          : [{ node: name, address: gatewayOf(spec.podCIDR), port: kubelet, through: 'tunnel' } as const]),
+      ]
+    })
 }
 
 const lost: { readonly [through in Way['through']]: (way: Way, tunnel: string) => string } = {
-  kubelet: ({ node, address, port }) => `TCP port ${port} of ${node} (${address}) is closed: its logs, measures, images and \`exec\` are not to be had from here`,
-  api: ({ node, address, port }) => `TCP port ${port} of ${node} (${address}) is closed: Pods of this machine that ask the API fail whenever they are led there`,
-  tunnel: ({ node }, tunnel) => `packets for Pods of ${node} do not arrive: a firewall drops ${tunnel}, there or on the way`,
+  kubelet: ({ node, address, port }) =>
+    `TCP port ${port} of ${node} (${address}) is closed: its logs, measures, images and \`exec\` are not to be had from here`,
+  api: ({ node, address, port }) =>
+    `TCP port ${port} of ${node} (${address}) is closed: Pods of this machine that ask the API fail whenever they are led there`,
+  tunnel: ({ node }, tunnel) =>
+    `packets for Pods of ${node} do not arrive: a firewall drops ${tunnel}, there or on the way`,
 }
 
 /** What is wrong, from the ways that are closed. `tunnel`: how packets of Pods travel. */
-export function findings(self: string, closed: readonly Way[], obstacles: readonly Obstacle[], tunnel: string): readonly Finding[] {
+export function findings(
+  self: string,
+  closed: readonly Way[],
+  obstacles: readonly Obstacle[],
+  tunnel: string,
+): readonly Finding[] {
   const silent = new Set(closed.filter(({ through }) => through === 'kubelet').map(({ node }) => node))
   return [
-    ...obstacles.map(({ chain, reason }): Finding => ({ level: 'broken', text: `the firewall of ${self} drops packets of Pods (${chain}), and it could not be opened: ${reason}` })),
+    ...obstacles.map(({ chain, reason }): Finding => ({
+      level: 'broken',
+      text: `the firewall of ${self} drops packets of Pods (${chain}), and it could not be opened: ${reason}`,
+    })),
     // The tunnel is tried by the same port: where that is closed, nothing is known of it.
-    ...closed.filter(({ through, node }) => through !== 'tunnel' || !silent.has(node)).map((way): Finding => ({ level: 'broken', text: lost[way.through](way, tunnel) })),
+    ...closed
+      .filter(({ through, node }) => through !== 'tunnel' || !silent.has(node))
+      .map((way): Finding => ({ level: 'broken', text: lost[way.through](way, tunnel) })),
   ]
 }
 

@@ -4,7 +4,10 @@ import { commandFailed } from './errors.ts'
 import { commandTimeoutMs } from './limits.ts'
 
 async function run(program: 'ip' | 'bridge', args: readonly string[], input?: string): Promise<string> {
-  const { status, stdout, stderr } = await runCommand(program, args, { timeoutMs: commandTimeoutMs, ...(input === undefined ? {} : { input }) })
+  const { status, stdout, stderr } = await runCommand(program, args, {
+    timeoutMs: commandTimeoutMs,
+    ...(input === undefined ? {} : { input }),
+  })
   if (status !== 0) throw commandFailed.make({ command: `${program} ${args.join(' ')}`, reason: stderr.trim() })
   return stdout
 }

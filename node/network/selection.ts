@@ -16,13 +16,16 @@ export interface Narrowing {
   readonly fieldSelector?: string | undefined
 }
 
-const idOf = ({ namespace = '', labelSelector = '', fieldSelector = '' }: Narrowing): string => JSON.stringify([namespace, labelSelector, fieldSelector])
+const idOf = ({ namespace = '', labelSelector = '', fieldSelector = '' }: Narrowing): string =>
+  JSON.stringify([namespace, labelSelector, fieldSelector])
 
 /** Without those that another one takes in: the same, its whole namespace, or everything. */
 function withoutCovered(narrowings: readonly Narrowing[]): readonly Narrowing[] {
   const byId = new Map(narrowings.map((one) => [idOf(one), one]))
   const isCovered = ([id, one]: readonly [string, Narrowing]): boolean =>
-    [{}, { namespace: one.namespace }, { ...one, namespace: undefined }].map(idOf).some((wider) => wider !== id && byId.has(wider))
+    [{}, { namespace: one.namespace }, { ...one, namespace: undefined }]
+      .map(idOf)
+      .some((wider) => wider !== id && byId.has(wider))
   return [...byId].filter((entry) => !isCovered(entry)).map(([, one]) => one)
 }
 
@@ -47,7 +50,8 @@ interface Watch<T extends ApiObject> {
   timer: Timer | undefined
 }
 
-const newer = <T extends ApiObject>(one: T | undefined, other: T): T => (one !== undefined && versionOf(one) >= versionOf(other) ? one : other)
+const newer = <T extends ApiObject>(one: T | undefined, other: T): T =>
+  one !== undefined && versionOf(one) >= versionOf(other) ? one : other
 
 export class Selection<T extends ApiObject> {
   readonly #deps: SelectionDeps<T>
@@ -70,7 +74,11 @@ export class Selection<T extends ApiObject> {
   }
 
   get(key: string): T | undefined {
-    return this.#watches.values().flatMap(({ informer }) => [informer.cache.get(key)]).filter((one) => one !== undefined).reduce(newer<T>, undefined)
+    return this.#watches
+      .values()
+      .flatMap(({ informer }) => [informer.cache.get(key)])
+      .filter((one) => one !== undefined)
+      .reduce(newer<T>, undefined)
   }
 
   list(): readonly T[] {
@@ -110,8 +118,15 @@ export class Selection<T extends ApiObject> {
   #begin(id: string, narrowing: Narrowing, waitMs: number): Watch<T> {
     const { informers, clock, changed } = this.#deps
     const fields = [narrowing.fieldSelector, this.#always].filter((one) => one !== undefined)
-    const informer = informers.apart(this.#type, { ...narrowing, fieldSelector: fields.length === 0 ? undefined : fields.join(',') })
-    const watch: Watch<T> = { informer, waited: Promise.withResolvers(), timer: clock.after(waitMs, () => release(watch)) }
+    const informer = informers.apart(this.#type, {
+      ...narrowing,
+      fieldSelector: fields.length === 0 ? undefined : fields.join(','),
+    })
+    const watch: Watch<T> = {
+      informer,
+      waited: Promise.withResolvers(),
+      timer: clock.after(waitMs, () => release(watch)),
+    }
     this.#watches.set(id, watch)
     informer.onChange(changed)
     informer.start()

@@ -1,7 +1,14 @@
 // The rules for the settings of a cluster's network: what `shoal init` accepts, what counts as sound when it is read back, and which
 // networks of a machine stand in the way of a range. Pure: the caller asks the machine for its networks.
 import { required } from '../../protocol/base/assert.ts'
-import { type ClusterNetwork, defaultNetwork, defaultTunnelRange, type OverlayKind, overlays, type PortRange } from '../base/cluster-network.ts'
+import {
+  type ClusterNetwork,
+  defaultNetwork,
+  defaultTunnelRange,
+  type OverlayKind,
+  overlays,
+  type PortRange,
+} from '../base/cluster-network.ts'
 import type { ShoalError } from '../base/errors.ts'
 import { type AddressRange, addressRange, addressText, overlaps, plainNetwork } from './address-ranges.ts'
 import { networkSettingInvalid, rangeOverlaps, rangesCollide } from './errors.ts'
@@ -32,18 +39,42 @@ interface RangeRule {
 const rules: { readonly [name in RangeName]: RangeRule } = {
   // The IPv6 network of Pods has one subnet for each /24 of a /8, and no more.
   pods: { option: '--pod-range', of: 'Pods', widestBits: 8, narrowestBits: 22, example: defaultNetwork.pods },
-  services: { option: '--service-range', of: 'Services', widestBits: 12, narrowestBits: 24, example: defaultNetwork.services },
-  tunnel: { option: '--tunnel-range', of: 'the tunnel', widestBits: 16, narrowestBits: 24, example: defaultTunnelRange },
+  services: {
+    option: '--service-range',
+    of: 'Services',
+    widestBits: 12,
+    narrowestBits: 24,
+    example: defaultNetwork.services,
+  },
+  tunnel: {
+    option: '--tunnel-range',
+    of: 'the tunnel',
+    widestBits: 16,
+    narrowestBits: 24,
+    example: defaultTunnelRange,
+  },
 }
 
 /** Addresses that are not routed between machines (RFC 6890). */
 const specialRanges = [
-  ['0.0.0.0/8', 'unspecified'], ['127.0.0.0/8', 'loopback'], ['169.254.0.0/16', 'link-local'], ['224.0.0.0/4', 'multicast'], ['240.0.0.0/4', 'reserved'],
+  ['0.0.0.0/8', 'unspecified'],
+  ['127.0.0.0/8', 'loopback'],
+  ['169.254.0.0/16', 'link-local'],
+  ['224.0.0.0/4', 'multicast'],
+  ['240.0.0.0/4', 'reserved'],
 ] as const
 
 /** A Service with one of these as its node port would take it away from every machine. */
 const portsOfMachines: ReadonlyMap<number, string> = new Map([
-  [22, 'SSH'], [53, 'DNS'], [80, 'Ingress'], [443, 'Ingress'], [6443, 'the API'], [7447, 'peers'], [7448, 'peers'], [8472, 'VXLAN'], [10_250, 'the kubelet'],
+  [22, 'SSH'],
+  [53, 'DNS'],
+  [80, 'Ingress'],
+  [443, 'Ingress'],
+  [6443, 'the API'],
+  [7447, 'peers'],
+  [7448, 'peers'],
+  [8472, 'VXLAN'],
+  [10_250, 'the kubelet'],
 ])
 const highestPort = 65_535
 
@@ -87,27 +118,45 @@ function networkFault(network: ClusterNetwork): ShoalError | undefined {
   }
   for (const [at, { name, cidr }] of ranges.entries()) {
     const other = ranges.slice(at + 1).find((one) => overlaps(rangeOf(one.cidr), rangeOf(cidr)))
-    if (other !== undefined) return rangesCollide.make({ option: rules[name].option, range: cidr, otherOption: rules[other.name].option, otherRange: other.cidr })
+    if (other !== undefined)
+      return rangesCollide.make({
+        option: rules[name].option,
+        range: cidr,
+        otherOption: rules[other.name].option,
+        otherRange: other.cidr,
+      })
   }
   const { first, last } = network.nodePorts
   const why = portsFault(network.nodePorts)
-  return why === undefined ? undefined : networkSettingInvalid.make({ option: '--node-ports', value: `${first}-${last}`, why })
+  return why === undefined
+    ? undefined
+    : networkSettingInvalid.make({ option: '--node-ports', value: `${first}-${last}`, why })
 }
 
 /** Without white space at its ends and around a slash or a dash. Elsewhere it might part two numbers, and stays to be refused. */
-const tidy = (text: string): string => text.trim().toLowerCase().replace(/\s*([/-])\s*/g, '$1')
+const tidy = (text: string): string =>
+  text
+    .trim()
+    .toLowerCase()
+    .replace(/\s*([/-])\s*/g, '$1')
 
 function chooseOverlay(text: string): OverlayKind {
   if (text === '') return defaultNetwork.overlay
   const overlay = overlays.find((one) => one === text)
-  if (overlay === undefined) throw networkSettingInvalid.make({ option: '--overlay', value: text, why: `it must be ${overlays.join(' or ')}` })
+  if (overlay === undefined)
+    throw networkSettingInvalid.make({ option: '--overlay', value: text, why: `it must be ${overlays.join(' or ')}` })
   return overlay
 }
 
 function choosePorts(text: string): PortRange {
   if (text === '') return defaultNetwork.nodePorts
   const ends = /^(\d+)-(\d+)$/.exec(text)
-  if (ends === null) throw networkSettingInvalid.make({ option: '--node-ports', value: text, why: 'it must be the first and the last port, such as 30000-32767' })
+  if (ends === null)
+    throw networkSettingInvalid.make({
+      option: '--node-ports',
+      value: text,
+      why: 'it must be the first and the last port, such as 30000-32767',
+    })
   return { first: Number(ends[1]), last: Number(ends[2]) }
 }
 
@@ -116,7 +165,11 @@ export function chooseNetwork(given: NetworkOptions): ClusterNetwork {
   const overlay = chooseOverlay(tidy(given.overlay))
   const tunnel = tidy(given.tunnelRange)
   if (overlay === 'vxlan' && tunnel !== '') {
-    throw networkSettingInvalid.make({ option: rules.tunnel.option, value: tunnel, why: 'with --overlay vxlan there is no tunnel' })
+    throw networkSettingInvalid.make({
+      option: rules.tunnel.option,
+      value: tunnel,
+      why: 'with --overlay vxlan there is no tunnel',
+    })
   }
   const network: ClusterNetwork = {
     overlay,
@@ -130,7 +183,8 @@ export function chooseNetwork(given: NetworkOptions): ClusterNetwork {
   return network
 }
 
-const fieldOf = (value: unknown, name: string): unknown => (typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined)
+const fieldOf = (value: unknown, name: string): unknown =>
+  typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined
 
 /**
  * Settings that were stored or received, without fields that this version does not know; undefined if they are broken. A cluster that has
@@ -145,7 +199,13 @@ export function readNetwork(value: unknown): ClusterNetwork | undefined {
   const hasTunnel = typeof tunnel === 'string'
   const needsNone = overlay === 'vxlan' && tunnel === undefined
   if (!hasTunnel && !needsNone) return undefined
-  const network: ClusterNetwork = { overlay, pods, services, nodePorts: { first, last }, ...(hasTunnel ? { tunnel } : {}) }
+  const network: ClusterNetwork = {
+    overlay,
+    pods,
+    services,
+    nodePorts: { first, last },
+    ...(hasTunnel ? { tunnel } : {}),
+  }
   return networkFault(network) === undefined ? network : undefined
 }
 
@@ -199,7 +259,10 @@ function highestFree(bits: number, taken: readonly AddressRange[]): string | und
 function freeRange(bits: number, ranges: readonly string[], machine: readonly MachineNetwork[]): string | undefined {
   const clearOf = (networks: readonly MachineNetwork[]): string | undefined => {
     const taken = [...ranges, ...networks.map(({ cidr }) => cidr)]
-    return highestFree(bits, taken.flatMap((cidr) => addressRange(cidr) ?? []))
+    return highestFree(
+      bits,
+      taken.flatMap((cidr) => addressRange(cidr) ?? []),
+    )
   }
   const withoutRoutesWiderThan = (widestBits: number): readonly MachineNetwork[] =>
     machine.filter(({ cidr, isOnLink = false }) => isOnLink || bitsOf(cidr) >= widestBits)
@@ -217,7 +280,8 @@ export function overlapsOf(network: ClusterNetwork, machine: readonly MachineNet
     if (inTheWay.length === 0) continue
     const suggestion = freeRange(bitsOf(range), [...ranges.map(({ cidr }) => cidr), ...suggested], machine)
     if (suggestion !== undefined) suggested.push(suggestion)
-    for (const { device, cidr } of inTheWay) found.push({ device, cidr, name, range, option: rules[name].option, suggestion })
+    for (const { device, cidr } of inTheWay)
+      found.push({ device, cidr, name, range, option: rules[name].option, suggestion })
   }
   return found
 }
@@ -228,12 +292,16 @@ export type OverlapTime = 'init' | 'join' | 'later'
 /** Cause and remedy, in two sentences. */
 export function overlapWords({ device, cidr, name, range, option, suggestion }: Overlap, when: OverlapTime): string {
   const cause = `The network ${cidr} on ${device} overlaps ${range}, the cluster's range for ${rules[name].of}`
-  const choice = suggestion === undefined ? `a ${option} that is free, which may have to be smaller` : `${option} ${suggestion}`
+  const choice =
+    suggestion === undefined ? `a ${option} that is free, which may have to be smaller` : `${option} ${suggestion}`
   const anew = `or make a new cluster with ${choice}: a cluster's ranges never change`
   switch (when) {
-    case 'init': return `${cause}, so packets for one would go to the other. Run shoal init with ${choice}.`
-    case 'join': return `${cause}, so packets for one would go to the other. Give that network other addresses and join again, ${anew}.`
-    case 'later': return `${cause}, so packets for one may go to the other. Give that network other addresses, ${anew}.`
+    case 'init':
+      return `${cause}, so packets for one would go to the other. Run shoal init with ${choice}.`
+    case 'join':
+      return `${cause}, so packets for one would go to the other. Give that network other addresses and join again, ${anew}.`
+    case 'later':
+      return `${cause}, so packets for one may go to the other. Give that network other addresses, ${anew}.`
   }
 }
 
@@ -251,6 +319,7 @@ export function freeTunnelRange(network: ClusterNetwork, machines: readonly Mach
   if (network.tunnel !== undefined) return network.tunnel
   const ranges = rangesIn(network).map(({ cidr }) => cidr)
   const usual = rangeOf(defaultTunnelRange)
-  const isTaken = ranges.some((cidr) => overlaps(rangeOf(cidr), usual)) || machines.some((one) => isInTheWay(one, usual))
+  const isTaken =
+    ranges.some((cidr) => overlaps(rangeOf(cidr), usual)) || machines.some((one) => isInTheWay(one, usual))
   return isTaken ? freeRange(bitsOf(defaultTunnelRange), ranges, machines) : defaultTunnelRange
 }

@@ -2,7 +2,11 @@
 import { defineError } from '../base/errors.ts'
 
 /** The text of an option of `init` cannot be the setting; `why` says what would do. */
-export const networkSettingInvalid = defineError<{ readonly option: string; readonly value: string; readonly why: string }>({
+export const networkSettingInvalid = defineError<{
+  readonly option: string
+  readonly value: string
+  readonly why: string
+}>({
   code: 'SHOAL_NETWORK_SETTING_INVALID',
   message: ({ option, value, why }) => `${option} cannot be "${value}": ${why}`,
   remedy: 'Give the option another value, or leave it out to get the default.',
@@ -10,7 +14,12 @@ export const networkSettingInvalid = defineError<{ readonly option: string; read
 })
 
 /** Two ranges of one cluster share addresses; either may be a default. */
-export const rangesCollide = defineError<{ readonly option: string; readonly range: string; readonly otherOption: string; readonly otherRange: string }>({
+export const rangesCollide = defineError<{
+  readonly option: string
+  readonly range: string
+  readonly otherOption: string
+  readonly otherRange: string
+}>({
   code: 'SHOAL_RANGES_COLLIDE',
   message: ({ option, range, otherOption, otherRange }) => `${option} ${range} overlaps ${otherOption} ${otherRange}`,
   remedy: 'Give both options, with ranges that share no address; an option that is left out has its default.',
@@ -21,5 +30,6 @@ export const rangesCollide = defineError<{ readonly option: string; readonly ran
 export const rangeOverlaps = defineError<{ readonly words: string }>({
   code: 'SHOAL_RANGE_OVERLAPS',
   message: ({ words }) => words,
-  remedy: 'Keep the networks of the machines and the ranges of the cluster apart; `ip addr` and `ip route` show those of a machine.',
+  remedy:
+    'Keep the networks of the machines and the ranges of the cluster apart; `ip addr` and `ip route` show those of a machine.',
 })

@@ -17,7 +17,7 @@ export interface Footprint {
 
 /** Whether objects of the kind use more than their place in the count. */
 export const hasAmounts = (group: string, resource: string): boolean =>
-  (group === '' ? ['pods', 'services', 'persistentvolumeclaims'].includes(resource) : isDeviceClaimKind(group, resource))
+  group === '' ? ['pods', 'services', 'persistentvolumeclaims'].includes(resource) : isDeviceClaimKind(group, resource)
 
 const shared = new Map<string, Footprint>()
 const noFootprint: Footprint = { usage: new Map(), pod: undefined }
@@ -31,7 +31,11 @@ function footprintOf(group: string, resource: string, object: JsonObject): Footp
   const known = shared.get(text)
   if (known !== undefined) return known
   const outlineIf = (kind: string): JsonObject | undefined => (group === '' && resource === kind ? outline : undefined)
-  const footprint = { usage: usageOf(group, resource, outline), pod: outlineIf('pods'), claim: outlineIf('persistentvolumeclaims') }
+  const footprint = {
+    usage: usageOf(group, resource, outline),
+    pod: outlineIf('pods'),
+    claim: outlineIf('persistentvolumeclaims'),
+  }
   if (shared.size >= sharedFootprints) shared.clear()
   if (text.length <= sharedFootprintLength) shared.set(text, footprint)
   return footprint
@@ -39,28 +43,40 @@ function footprintOf(group: string, resource: string, object: JsonObject): Footp
 
 /** The object without the fields that no quota looks at. */
 function outlineOf(resource: string, object: JsonObject): JsonObject {
-  const only = (from: JsonObject, ...names: readonly string[]): JsonObject => withFields({}, Object.fromEntries(names.map((name) => [name, from[name]])))
+  const only = (from: JsonObject, ...names: readonly string[]): JsonObject =>
+    withFields({}, Object.fromEntries(names.map((name) => [name, from[name]])))
   const [spec, status] = [objectIn(object, 'spec'), objectIn(object, 'status')]
   if (resource === 'resourceclaims') return deviceClaimOutline(object)
-  if (resource === 'services') return { spec: { ...only(spec, 'type', 'allocateLoadBalancerNodePorts'), ports: objectsIn(spec, 'ports').map(() => ({})) } }
+  if (resource === 'services')
+    return {
+      spec: { ...only(spec, 'type', 'allocateLoadBalancerNodePorts'), ports: objectsIn(spec, 'ports').map(() => ({})) },
+    }
   if (resource === 'persistentvolumeclaims') {
     return {
       spec: only(spec, 'resources', 'storageClassName', 'volumeAttributesClassName'),
       status: only(status, 'allocatedResources', 'currentVolumeAttributesClassName', 'modifyVolumeStatus'),
     }
   }
-  const listed = (list: string): JsonObject[] => objectsIn(spec, list).map((container) => only(container, 'name', 'resources', 'restartPolicy'))
+  const listed = (list: string): JsonObject[] =>
+    objectsIn(spec, list).map((container) => only(container, 'name', 'resources', 'restartPolicy'))
   // In the middle of a resize a Pod holds what it has been granted too.
-  const granted = (list: string): JsonObject[] => objectsIn(status, list).map((container) => only(container, 'name', 'resources', 'allocatedResources'))
-  const pending = objectsIn(status, 'conditions').filter(({ type }) => type === 'PodResizePending').map((condition) => only(condition, 'type', 'reason'))
+  const granted = (list: string): JsonObject[] =>
+    objectsIn(status, list).map((container) => only(container, 'name', 'resources', 'allocatedResources'))
+  const pending = objectsIn(status, 'conditions')
+    .filter(({ type }) => type === 'PodResizePending')
+    .map((condition) => only(condition, 'type', 'reason'))
   return {
     spec: {
-      ...only(spec, 'resources', 'overhead', 'activeDeadlineSeconds', 'priorityClassName'), containers: listed('containers'), initContainers: listed('initContainers'),
+      ...only(spec, 'resources', 'overhead', 'activeDeadlineSeconds', 'priorityClassName'),
+      containers: listed('containers'),
+      initContainers: listed('initContainers'),
       affinity: only(objectIn(spec, 'affinity'), 'podAffinity', 'podAntiAffinity'),
     },
     status: {
-      ...only(status, 'phase', 'resources', 'allocatedResources'), conditions: pending,
-      containerStatuses: granted('containerStatuses'), initContainerStatuses: granted('initContainerStatuses'),
+      ...only(status, 'phase', 'resources', 'allocatedResources'),
+      conditions: pending,
+      containerStatuses: granted('containerStatuses'),
+      initContainerStatuses: granted('initContainerStatuses'),
     },
   }
 }
@@ -93,7 +109,12 @@ export class Footprints<Form extends object> {
   }
 
   /** How many of these objects of one kind have each footprint. */
-  count(group: string, resource: string, all: readonly Form[], read: (form: Form) => JsonObject): Map<Footprint, number> {
+  count(
+    group: string,
+    resource: string,
+    all: readonly Form[],
+    read: (form: Form) => JsonObject,
+  ): Map<Footprint, number> {
     if (!hasAmounts(group, resource)) return countsWithoutAmounts(group, resource, all.length)
     const counts = new Map<Footprint, number>()
     for (const form of all) addCount(counts, this.of(group, resource, form, read), 1)
@@ -102,7 +123,8 @@ export class Footprints<Form extends object> {
 }
 
 /** The counts of so many objects of a kind that has no amounts. */
-export const countsWithoutAmounts = (group: string, resource: string, count: number): Map<Footprint, number> => new Map([[footprintOf(group, resource, {}), count]])
+export const countsWithoutAmounts = (group: string, resource: string, count: number): Map<Footprint, number> =>
+  new Map([[footprintOf(group, resource, {}), count]])
 
 /** Counts one object more or less. */
 export function addCount(counts: Map<Footprint, number>, footprint: Footprint, change: 1 | -1): void {

@@ -11,10 +11,12 @@ export const followerLabel = 'shoal.dev/follower'
 export const isGuestNode = (node: Node | undefined): boolean => node?.metadata.labels?.[guestLabel] === 'true'
 
 /** Whether the machine of a Node with these labels holds the state, and so answers the API itself. */
-export const holdsState = (labels: { readonly [name: string]: unknown } | undefined): boolean => labels?.[guestLabel] !== 'true' && labels?.[followerLabel] !== 'true'
+export const holdsState = (labels: { readonly [name: string]: unknown } | undefined): boolean =>
+  labels?.[guestLabel] !== 'true' && labels?.[followerLabel] !== 'true'
 
 /** The Nodes that serve whoever comes from outside. */
 export const withoutGuests = (nodes: readonly Node[]): readonly Node[] => nodes.filter((node) => !isGuestNode(node))
 
 /** Names of the guests. */
-export const guestsIn = (nodes: readonly Node[]): ReadonlySet<string> => new Set(nodes.filter(isGuestNode).map((node) => node.metadata.name ?? ''))
+export const guestsIn = (nodes: readonly Node[]): ReadonlySet<string> =>
+  new Set(nodes.filter(isGuestNode).map((node) => node.metadata.name ?? ''))

@@ -24,7 +24,7 @@ export function parseWithKnownOwners(bytes: Uint8Array): JsonObject {
   let rest = ''
   let from = 0
   for (let at = text.indexOf(setBegins); at !== -1; at = text.indexOf(setBegins, from)) {
-    const begin = setEnds.lastIndex = at + setBegins.length
+    const begin = (setEnds.lastIndex = at + setBegins.length)
     const end = (setEnds.exec(text)?.index ?? begin) + 1
     const set = end - begin > sharedFieldSetLength ? undefined : known.get(text.slice(begin, end))
     if (set === undefined) return parseStored(text)
@@ -45,8 +45,14 @@ export function parseWithKnownOwners(bytes: Uint8Array): JsonObject {
 export function withSharedOwners(object: JsonObject, seal: (fields: JsonObject) => JsonObject): JsonObject {
   const metadata = metadataOf(object)
   const { managedFields } = metadata
-  if (!Array.isArray(managedFields) || managedFields.every((entry) => isObject(entry) && isObject(entry.fieldsV1) && sets.has(entry.fieldsV1))) return object
-  const entries = managedFields.map((entry) => (isObject(entry) && isObject(entry.fieldsV1) ? withFields(entry, { fieldsV1: shared(entry.fieldsV1, seal) }) : entry))
+  if (
+    !Array.isArray(managedFields) ||
+    managedFields.every((entry) => isObject(entry) && isObject(entry.fieldsV1) && sets.has(entry.fieldsV1))
+  )
+    return object
+  const entries = managedFields.map((entry) =>
+    isObject(entry) && isObject(entry.fieldsV1) ? withFields(entry, { fieldsV1: shared(entry.fieldsV1, seal) }) : entry,
+  )
   return withFields(object, { metadata: withFields(metadata, { managedFields: entries }) })
 }
 

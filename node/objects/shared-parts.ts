@@ -7,7 +7,8 @@ import type { Json, JsonObject } from './json.ts'
 
 /** The same value, with the parts of `before` that it repeats; `before` itself if it is equal. Both stay as they are. */
 export function withPartsOf(before: Json | undefined, value: Json): Json {
-  if (value === before || typeof value !== 'object' || typeof before !== 'object' || value === null || before === null) return value
+  if (value === before || typeof value !== 'object' || typeof before !== 'object' || value === null || before === null)
+    return value
   if (isObject(value)) return isObject(before) ? objectWithPartsOf(before, value) : value
   return isObject(before) ? value : listWithPartsOf(before, value)
 }
@@ -18,7 +19,7 @@ function listWithPartsOf(before: readonly Json[], value: readonly Json[]): reado
     const shared = withPartsOf(before[at], value[at] ?? null)
     if (changed === undefined && shared === before[at]) continue
     // At its full length: a list that is pushed to keeps room for sixteen more.
-    changed ??= value.map((item, other) => (other < at ? before[other] ?? null : item))
+    changed ??= value.map((item, other) => (other < at ? (before[other] ?? null) : item))
     changed[at] = shared
   }
   return changed ?? (value.length === before.length ? before : before.slice(0, value.length))

@@ -20,7 +20,11 @@ export type Fields<T> = unknown extends T ? JsonObject : { readonly [Name in Nam
 export type From<T> = Schema<T> | Json | undefined
 
 /** The name of a field of T. */
-export type NameIn<T> = unknown extends T ? string : T extends string | number | boolean | readonly unknown[] ? never : keyof T & string
+export type NameIn<T> = unknown extends T
+  ? string
+  : T extends string | number | boolean | readonly unknown[]
+    ? never
+    : keyof T & string
 
 type Names = readonly string[]
 
@@ -28,13 +32,18 @@ type Names = readonly string[]
 export type At<T, Name> = Name extends keyof T ? NonNullable<T[Name]> : unknown
 
 /** The type at the end of a path that begins in T. */
-export type End<T, Path extends Names> = Path extends readonly [infer Name, ...infer Rest extends Names] ? End<At<T, Name>, Rest> : T
+export type End<T, Path extends Names> = Path extends readonly [infer Name, ...infer Rest extends Names]
+  ? End<At<T, Name>, Rest>
+  : T
 
 /** The type of a list's items. */
 export type Item<List> = List extends readonly (infer Each)[] ? Each : unknown
 
-type Checked<T, Path extends Names> =
-  unknown extends T ? Path : Path extends readonly [infer Name, ...infer Rest extends Names] ? readonly [NameIn<T>, ...Checked<At<T, Name>, Rest>] : readonly []
+type Checked<T, Path extends Names> = unknown extends T
+  ? Path
+  : Path extends readonly [infer Name, ...infer Rest extends Names]
+    ? readonly [NameIn<T>, ...Checked<At<T, Name>, Rest>]
+    : readonly []
 
 /** The path if it leads through fields that exist, beginning in T; otherwise the names that could stand there. */
 export type PathIn<T, Path extends Names> = Path extends Checked<T, Path> ? Path : Checked<T, Path>

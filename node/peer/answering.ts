@@ -53,7 +53,7 @@ export class Answering {
     const { desk, snapshots, intake } = this.#deps
     if (ask.what === 'join') return { kind: 'bytes', bytes: await desk.answer(ask.session, ask.remote, ask.frame) }
     if (ask.what === 'question') return { kind: 'bytes', bytes: await this.#reply(ask.from, ask.frame) }
-    return required(await snapshots.answer(ask) ?? await intake.answer(ask), 'an answer about snapshots')
+    return required((await snapshots.answer(ask)) ?? (await intake.answer(ask)), 'an answer about snapshots')
   }
 
   async #reply(from: PeerId, frame: Uint8Array): Promise<Uint8Array> {

@@ -35,7 +35,10 @@ export class Hearsay {
     if (others.full().includes(by)) return removed(this.#nameOf(by))
     if (this.#disbelieved.has(by)) return
     this.#disbelieved.add(by)
-    logger.warn('somebody whose word does not count for that says that this peer was removed: a witness, a guest, or one that joined since', { peer: this.#nameOf(by) })
+    logger.warn(
+      'somebody whose word does not count for that says that this peer was removed: a witness, a guest, or one that joined since',
+      { peer: this.#nameOf(by) },
+    )
   }
 
   /** This machine is a copy of the one at the address `kept`. */

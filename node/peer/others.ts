@@ -30,13 +30,18 @@ export class Others {
   full(): readonly PeerId[] {
     const { peers, known, attached } = this.#deps
     const table: readonly KnownPeer[] = peers().length > 0 ? peers() : known()
-    const others = table.filter(({ peer, role = 'peer' }) => role === 'peer' && peer !== this.#self).map(({ peer }) => peer)
+    const others = table
+      .filter(({ peer, role = 'peer' }) => role === 'peer' && peer !== this.#self)
+      .map(({ peer }) => peer)
     const first = (attached?.() ?? []).filter((peer) => others.includes(peer))
     return [...new Set([...first, ...others.filter((peer) => this.isAlive(peer)), ...others])]
   }
 
   liveGuests(): readonly PeerId[] {
-    return this.#deps.peers().filter(({ peer, role }) => role === 'guest' && this.isAlive(peer)).map(({ peer }) => peer)
+    return this.#deps
+      .peers()
+      .filter(({ peer, role }) => role === 'guest' && this.isAlive(peer))
+      .map(({ peer }) => peer)
   }
 
   /** Live full peers, voters first: theirs is the state that was agreed. */

@@ -26,10 +26,18 @@ const levelFile = 'node/peer/limits.ts'
 const idLength = 16
 
 async function filesIn(folder: string): Promise<readonly string[]> {
-  const files = await Promise.all(parts.map(async (part) => {
-    const entries = await readdir(join(folder, part), { recursive: true, withFileTypes: true }).catch(ifMissing(undefined))
-    return entries?.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1)) ?? [part]
-  }))
+  const files = await Promise.all(
+    parts.map(async (part) => {
+      const entries = await readdir(join(folder, part), { recursive: true, withFileTypes: true }).catch(
+        ifMissing(undefined),
+      )
+      return (
+        entries
+          ?.filter((entry) => entry.isFile())
+          .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1)) ?? [part]
+      )
+    }),
+  )
   return files.flat().sort()
 }
 

@@ -32,7 +32,14 @@ export interface CgroupUse {
 
 /** The lines `name value` of a file of the kernel. */
 function valuesOf(text: string): (name: string) => number {
-  const values = new Map(text.split('\n').map((line): readonly [string, number] => [line.slice(0, line.indexOf(' ')), Number(line.slice(line.indexOf(' ') + 1))]))
+  const values = new Map(
+    text
+      .split('\n')
+      .map((line): readonly [string, number] => [
+        line.slice(0, line.indexOf(' ')),
+        Number(line.slice(line.indexOf(' ') + 1)),
+      ]),
+  )
   return (name) => values.get(name) ?? 0
 }
 
@@ -40,38 +47,88 @@ const wholeOf = (text: string): number => Number(text.trim()) || 0
 
 /** Files of a group in the one hierarchy of version 2, by name; '' for one that is missing. */
 export function parseUnified(file: (name: string) => string): CgroupUse {
-  const [cpu, memory, memoryBytes] = [valuesOf(file('cpu.stat')), valuesOf(file('memory.stat')), wholeOf(file('memory.current'))]
-  const disks = file('io.stat').split('\n').flatMap((line): readonly DiskTraffic[] => {
-    const [device = '', ...fields] = line.trim().split(' ')
-    const of = valuesOf(fields.map((field) => field.replace('=', ' ')).join('\n'))
-    return fields.length === 0 ? [] : [{ device, reads: of('rios'), writes: of('wios'), readBytes: of('rbytes'), writtenBytes: of('wbytes') }]
-  })
+  const [cpu, memory, memoryBytes] = [
+    valuesOf(file('cpu.stat')),
+    valuesOf(file('memory.stat')),
+    wholeOf(file('memory.current')),
+  ]
+  const disks = file('io.stat')
+    .split('\n')
+    .flatMap((line): readonly DiskTraffic[] => {
+      const [device = '', ...fields] = line.trim().split(' ')
+      const of = valuesOf(fields.map((field) => field.replace('=', ' ')).join('\n'))
+      return fields.length === 0
+        ? []
+        : [{ device, reads: of('rios'), writes: of('wios'), readBytes: of('rbytes'), writtenBytes: of('wbytes') }]
+    })
   return {
-    cpuNanos: cpu('usage_usec') * 1000, periods: cpu('nr_periods'), throttledPeriods: cpu('nr_throttled'), throttledNanos: cpu('throttled_usec') * 1000,
-    memoryBytes, workingSetBytes: Math.max(0, memoryBytes - memory('inactive_file')), rssBytes: memory('anon'), cacheBytes: memory('file'), swapBytes: wholeOf(file('memory.swap.current')), disks,
+    cpuNanos: cpu('usage_usec') * 1000,
+    periods: cpu('nr_periods'),
+    throttledPeriods: cpu('nr_throttled'),
+    throttledNanos: cpu('throttled_usec') * 1000,
+    memoryBytes,
+    workingSetBytes: Math.max(0, memoryBytes - memory('inactive_file')),
+    rssBytes: memory('anon'),
+    cacheBytes: memory('file'),
+    swapBytes: wholeOf(file('memory.swap.current')),
+    disks,
   }
 }
 
 /** Lines such as `8:0 Read 4096`, by device and word. */
 function countsOf(text: string): ReadonlyMap<string, (word: string) => number> {
-  const lines = text.split('\n').map((line) => line.split(' ')).filter((parts) => parts.length === 3)
-  return new Map([...Map.groupBy(lines, ([device = '']) => device)].map(([device, own]) => [device, valuesOf(own.map(([, word, count]) => `${word} ${count}`).join('\n'))]))
+  const lines = text
+    .split('\n')
+    .map((line) => line.split(' '))
+    .filter((parts) => parts.length === 3)
+  return new Map(
+    [...Map.groupBy(lines, ([device = '']) => device)].map(([device, own]) => [
+      device,
+      valuesOf(own.map(([, word, count]) => `${word} ${count}`).join('\n')),
+    ]),
+  )
 }
 
 /** The same for version 1, where each controller has files of its own. */
 export function parseHierarchies(file: (name: string) => string): CgroupUse {
-  const [cpu, memory, memoryBytes] = [valuesOf(file('cpu/cpu.stat')), valuesOf(file('memory/memory.stat')), wholeOf(file('memory/memory.usage_in_bytes'))]
-  const [bytes, counts] = [countsOf(file('blkio/blkio.throttle.io_service_bytes_recursive')), countsOf(file('blkio/blkio.throttle.io_serviced_recursive'))]
-  const disks = [...bytes].map(([device, of]) => ({ device, reads: counts.get(device)?.('Read') ?? 0, writes: counts.get(device)?.('Write') ?? 0, readBytes: of('Read'), writtenBytes: of('Write') }))
+  const [cpu, memory, memoryBytes] = [
+    valuesOf(file('cpu/cpu.stat')),
+    valuesOf(file('memory/memory.stat')),
+    wholeOf(file('memory/memory.usage_in_bytes')),
+  ]
+  const [bytes, counts] = [
+    countsOf(file('blkio/blkio.throttle.io_service_bytes_recursive')),
+    countsOf(file('blkio/blkio.throttle.io_serviced_recursive')),
+  ]
+  const disks = [...bytes].map(([device, of]) => ({
+    device,
+    reads: counts.get(device)?.('Read') ?? 0,
+    writes: counts.get(device)?.('Write') ?? 0,
+    readBytes: of('Read'),
+    writtenBytes: of('Write'),
+  }))
   return {
-    cpuNanos: wholeOf(file('cpuacct/cpuacct.usage')), periods: cpu('nr_periods'), throttledPeriods: cpu('nr_throttled'), throttledNanos: cpu('throttled_time'),
-    memoryBytes, workingSetBytes: Math.max(0, memoryBytes - memory('total_inactive_file')), rssBytes: memory('total_rss'), cacheBytes: memory('total_cache'), swapBytes: memory('total_swap'), disks,
+    cpuNanos: wholeOf(file('cpuacct/cpuacct.usage')),
+    periods: cpu('nr_periods'),
+    throttledPeriods: cpu('nr_throttled'),
+    throttledNanos: cpu('throttled_time'),
+    memoryBytes,
+    workingSetBytes: Math.max(0, memoryBytes - memory('total_inactive_file')),
+    rssBytes: memory('total_rss'),
+    cacheBytes: memory('total_cache'),
+    swapBytes: memory('total_swap'),
+    disks,
   }
 }
 
 const unifiedFiles = ['cpu.stat', 'memory.stat', 'memory.current', 'memory.swap.current', 'io.stat']
 const hierarchyFiles = [
-  'cpuacct/cpuacct.usage', 'cpu/cpu.stat', 'memory/memory.stat', 'memory/memory.usage_in_bytes', 'blkio/blkio.throttle.io_service_bytes_recursive', 'blkio/blkio.throttle.io_serviced_recursive',
+  'cpuacct/cpuacct.usage',
+  'cpu/cpu.stat',
+  'memory/memory.stat',
+  'memory/memory.usage_in_bytes',
+  'blkio/blkio.throttle.io_service_bytes_recursive',
+  'blkio/blkio.throttle.io_serviced_recursive',
 ]
 
 /** A group goes while it is read, and parts may be left out of a kernel. */
@@ -84,17 +141,42 @@ export interface CgroupReading extends CgroupUse {
 }
 
 /** Reads the groups directly below `parent` (`/kubepods/podX`), by their last names. Empty if there is no such group. */
-export async function readCgroupsBelow(parent: string, isUnified: boolean, root = '/sys/fs/cgroup'): Promise<ReadonlyMap<string, CgroupReading>> {
+export async function readCgroupsBelow(
+  parent: string,
+  isUnified: boolean,
+  root = '/sys/fs/cgroup',
+): Promise<ReadonlyMap<string, CgroupReading>> {
   // Each controller of version 1 has a tree of its own.
-  const pathOf = (group: string, file: string): string => (isUnified ? join(root, group, file) : join(root, dirname(file), group, basename(file)))
+  const pathOf = (group: string, file: string): string =>
+    isUnified ? join(root, group, file) : join(root, dirname(file), group, basename(file))
   const [files, processes] = isUnified ? [unifiedFiles, 'cgroup.procs'] : [hierarchyFiles, 'memory/cgroup.procs']
-  const entries = await readdir(dirname(pathOf(parent, processes)), { withFileTypes: true }).catch(expecting(['ENOENT'], []))
-  const read = await Promise.all(entries.filter((entry) => entry.isDirectory()).map(async ({ name }): Promise<readonly [string, CgroupReading]> => {
-    const path = join(parent, name)
-    const texts = new Map(await Promise.all([...files, processes].map(async (file): Promise<readonly [string, string]> => [file, await readFile(pathOf(path, file), 'utf8').catch(orNothing)])))
-    const textOf = (file: string): string => texts.get(file) ?? ''
-    const process = Number.parseInt(textOf(processes), 10)
-    return [name, { ...isUnified ? parseUnified(textOf) : parseHierarchies(textOf), path, process: process > 0 ? process : undefined }]
-  }))
+  const entries = await readdir(dirname(pathOf(parent, processes)), { withFileTypes: true }).catch(
+    expecting(['ENOENT'], []),
+  )
+  const read = await Promise.all(
+    entries
+      .filter((entry) => entry.isDirectory())
+      .map(async ({ name }): Promise<readonly [string, CgroupReading]> => {
+        const path = join(parent, name)
+        const texts = new Map(
+          await Promise.all(
+            [...files, processes].map(async (file): Promise<readonly [string, string]> => [
+              file,
+              await readFile(pathOf(path, file), 'utf8').catch(orNothing),
+            ]),
+          ),
+        )
+        const textOf = (file: string): string => texts.get(file) ?? ''
+        const process = Number.parseInt(textOf(processes), 10)
+        return [
+          name,
+          {
+            ...(isUnified ? parseUnified(textOf) : parseHierarchies(textOf)),
+            path,
+            process: process > 0 ? process : undefined,
+          },
+        ]
+      }),
+  )
   return new Map(read)
 }

@@ -13,7 +13,10 @@ const socketBufferBytes = 2 * 1024 * 1024
 
 /** A socket for a connection's datagrams. One that cannot be sent is lost like any other. */
 export function datagramSocket(): Socket {
-  return createSocket({ type: 'udp4', recvBufferSize: socketBufferBytes, sendBufferSize: socketBufferBytes }).on('error', () => undefined)
+  return createSocket({ type: 'udp4', recvBufferSize: socketBufferBytes, sendBufferSize: socketBufferBytes }).on(
+    'error',
+    () => undefined,
+  )
 }
 
 /** Answers a function that takes the bytes of a connection, and calls `receive` with each whole datagram. */

@@ -3,8 +3,10 @@ import { createHash, hash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 
 /** The digest and the size in bytes of a text. */
-export const measureText = (text: string): { readonly digest: string; readonly size: number } =>
-  ({ digest: `sha256:${hash('sha256', text)}`, size: Buffer.byteLength(text) })
+export const measureText = (text: string): { readonly digest: string; readonly size: number } => ({
+  digest: `sha256:${hash('sha256', text)}`,
+  size: Buffer.byteLength(text),
+})
 
 /** The digest of a file's content. */
 export async function fileDigest(path: string): Promise<string> {

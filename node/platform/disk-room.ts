@@ -8,11 +8,12 @@ export async function freeBytes(folder: string): Promise<number> {
 }
 
 /** Passes on what arrives, and fails once it is more than that. */
-export const upTo = (mostBytes: number, tooMuch: () => Error) => async function* (chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let bytes = 0
-  for await (const chunk of chunks) {
-    bytes += chunk.length
-    if (bytes > mostBytes) throw tooMuch()
-    yield chunk
+export const upTo = (mostBytes: number, tooMuch: () => Error) =>
+  async function* (chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    let bytes = 0
+    for await (const chunk of chunks) {
+      bytes += chunk.length
+      if (bytes > mostBytes) throw tooMuch()
+      yield chunk
+    }
   }
-}

@@ -45,5 +45,7 @@ export function linkedProgram(project: string): LinkedProgram | undefined {
 /** The address at which the linked program begins, if it is there and not out of date: a daemon is another file than the rest of the command. */
 export function linkedStart(project: string, isDaemon: boolean): string | undefined {
   const program = linkedProgram(project)
-  return program === undefined ? undefined : pathToFileURL(join(project, linkedFolder, program.folder, isDaemon ? 'daemon.cjs' : 'start.js')).href
+  return program === undefined
+    ? undefined
+    : pathToFileURL(join(project, linkedFolder, program.folder, isDaemon ? 'daemon.cjs' : 'start.js')).href
 }

@@ -85,7 +85,11 @@ function integer(block: Buffer, start: number, prefixBits: number): { readonly v
 
 function text(block: Buffer, at: number): { readonly isCoded: boolean; readonly start: number; readonly end: number } {
   const length = integer(block, at, 7)
-  return { isCoded: ((block[at] ?? 0) & 0x80) !== 0, start: length.end, end: Math.min(block.length, length.end + length.value) }
+  return {
+    isCoded: ((block[at] ?? 0) & 0x80) !== 0,
+    start: length.end,
+    end: Math.min(block.length, length.end + length.value),
+  }
 }
 
 /** How long the code is that these eight bits begin with; undefined for the longer ones, which no path of a socket has. */

@@ -10,7 +10,8 @@ import { putBehind } from './priority.ts'
 type Judge = (status: number | null, said: string) => string | undefined
 
 /** A status other than 0 is a failure, and what the program said of it the reason. */
-export const mustSucceed: Judge = (status, said) => (status === 0 ? undefined : said.trim().slice(-500) || `it ended with status ${status}`)
+export const mustSucceed: Judge = (status, said) =>
+  status === 0 ? undefined : said.trim().slice(-500) || `it ended with status ${status}`
 
 interface Running {
   readonly child: ChildProcessWithoutNullStreams

@@ -22,7 +22,9 @@ function sourceOf(file: string, line: number): string | undefined {
   }
   const names: readonly string[] = JSON.parse(readFileSync(join(dirname(file), sourceNames), 'utf8'))
   const name = names[record.readUInt32LE(0)]
-  return name === undefined ? undefined : `${pathToFileURL(join(dirname(file), '../../..', name)).href}:${record.readUInt32LE(4)}`
+  return name === undefined
+    ? undefined
+    : `${pathToFileURL(join(dirname(file), '../../..', name)).href}:${record.readUInt32LE(4)}`
 }
 
 /** One frame of a stack trace with the position in the sources. `folder` is the address of the linked files. */
@@ -42,4 +44,5 @@ export function named(frame: string, folder: string): string {
 const folder = new URL('.', import.meta.url).href
 
 // V8 asks when somebody reads the stack, not when an error is made (V8, stack trace API).
-Error.prepareStackTrace = (error, frames) => [String(error), ...frames.map((frame) => `    at ${named(String(frame), folder)}`)].join('\n')
+Error.prepareStackTrace = (error, frames) =>
+  [String(error), ...frames.map((frame) => `    at ${named(String(frame), folder)}`)].join('\n')

@@ -26,13 +26,19 @@ export interface Expected {
  * Why the certificate that the other end has shown does not count; undefined if it does. If TLS did not take it, the names in it are
  * still to be checked.
  */
-export function certificateFault(socket: TLSSocket, certificate: X509Certificate, { authorities, usage, nowMs }: Expected): string | undefined {
+export function certificateFault(
+  socket: TLSSocket,
+  certificate: X509Certificate,
+  { authorities, usage, nowMs }: Expected,
+): string | undefined {
   const fault = socket.authorized ? undefined : String(socket.authorizationError)
   if (fault !== undefined && !dateFaults.has(fault)) return `TLS does not take it (${fault})`
   if (nowMs > certificate.validToDate.getTime()) return 'it has expired'
   if (fault === undefined) return undefined
   if (nowMs < certificate.validFromDate.getTime()) return 'it is not valid yet'
-  const isSigned = authoritiesIn(authorities).some((authority) => certificate.checkIssued(authority) && certificate.verify(authority.publicKey))
+  const isSigned = authoritiesIn(authorities).some(
+    (authority) => certificate.checkIssued(authority) && certificate.verify(authority.publicKey),
+  )
   if (!isSigned) return "it is not signed by this cluster's authority"
   // Node has no list for a certificate that names no usage.
   const allowed: readonly string[] | undefined = certificate.keyUsage
@@ -42,7 +48,9 @@ export function certificateFault(socket: TLSSocket, certificate: X509Certificate
 /** For a server's new connection: makes `authorized` say whether the client's certificate counts at the cluster's time. */
 export function judgeClient(socket: TLSSocket, authorities: string, nowMs: number): void {
   const certificate = socket.getPeerX509Certificate()
-  socket.authorized = certificate !== undefined && certificateFault(socket, certificate, { authorities, usage: 'client', nowMs }) === undefined
+  socket.authorized =
+    certificate !== undefined &&
+    certificateFault(socket, certificate, { authorities, usage: 'client', nowMs }) === undefined
 }
 
 /** Ends those whose client showed a certificate that none of these authorities (PEM) has signed. */

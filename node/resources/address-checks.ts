@@ -56,7 +56,7 @@ export function validateCidr(errors: FieldErrors, path: string, text: string, kn
 }
 
 const notCanonical = (text: string, canonical: string | undefined): readonly string[] =>
-  (text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`])
+  text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`]
 
 /** For newer fields, which take an address in its canonical form only. */
 export function canonicalIpErrors(text: string): readonly string[] {
@@ -74,8 +74,11 @@ export function canonicalCidrErrors(text: string): readonly string[] {
 export function ipWarnings(path: string, text: string): readonly string[] {
   const canonical = isIpv4(text) ? text : lenientAddress(text)
   if (canonical === undefined || canonical === text) return []
-  if (ipErrors(text).length === 0) return [`${path}: IPv6 address "${text}" should be in RFC 5952 canonical format ("${canonical}")`]
-  return [`${path}: non-standard IP address "${text}" will be considered invalid in a future Kubernetes release: use "${canonical}"`]
+  if (ipErrors(text).length === 0)
+    return [`${path}: IPv6 address "${text}" should be in RFC 5952 canonical format ("${canonical}")`]
+  return [
+    `${path}: non-standard IP address "${text}" will be considered invalid in a future Kubernetes release: use "${canonical}"`,
+  ]
 }
 
 /** The same for a network. */
@@ -90,7 +93,11 @@ export function cidrWarnings(path: string, text: string): readonly string[] {
     warnings.push(`${path}: CIDR value "${text}" is ambiguous in this context (should be "${network}" or "${single}"?)`)
   }
   if (ipErrors(written).length > 0 || hasOctalLook(bits)) {
-    warnings.push(`${path}: non-standard CIDR value "${text}" will be considered invalid in a future Kubernetes release: use "${network}"`)
+    warnings.push(
+      `${path}: non-standard CIDR value "${text}" will be considered invalid in a future Kubernetes release: use "${network}"`,
+    )
   }
-  return warnings.length > 0 ? warnings : [`${path}: IPv6 CIDR value "${text}" should be in RFC 5952 canonical format ("${network}")`]
+  return warnings.length > 0
+    ? warnings
+    : [`${path}: IPv6 CIDR value "${text}" should be in RFC 5952 canonical format ("${network}")`]
 }

@@ -12,12 +12,17 @@ const messageMostBytes = 32 * 1024
 
 const reasonPattern = '[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?'
 const reasonForm = new RegExp(`^${reasonPattern}$`)
-const reasonRule = "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', "
-  + "and must end with an alphanumeric character or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName',  or 'ReasonA,ReasonB',  or 'ReasonA:ReasonB', "
-  + `regex used for validation is '${reasonPattern}')`
+const reasonRule =
+  "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', " +
+  "and must end with an alphanumeric character or '_' (e.g. 'my_name',  or 'MY_NAME',  or 'MyName',  or 'ReasonA,ReasonB',  or 'ReasonA:ReasonB', " +
+  `regex used for validation is '${reasonPattern}')`
 
 function validateCondition(errors: FieldErrors, condition: JsonOf<Condition>, path: string): void {
-  const [type, status, reason] = [stringIn(condition, 'type'), stringIn(condition, 'status'), stringIn(condition, 'reason')]
+  const [type, status, reason] = [
+    stringIn(condition, 'type'),
+    stringIn(condition, 'status'),
+    stringIn(condition, 'reason'),
+  ]
   errors.each(`${path}.type`, type, qualifiedName(type))
   if (!statuses.includes(status)) errors.notSupported(`${path}.status`, status, statuses)
   const generation = numberIn(condition, 'observedGeneration') ?? 0
@@ -26,7 +31,8 @@ function validateCondition(errors: FieldErrors, condition: JsonOf<Condition>, pa
   if (reason === '') errors.required(`${path}.reason`)
   else if (!reasonForm.test(reason)) errors.invalid(`${path}.reason`, reason, reasonRule)
   if (byteLength(reason) > reasonMostBytes) errors.tooManyBytes(`${path}.reason`, reasonMostBytes)
-  if (byteLength(stringIn(condition, 'message')) > messageMostBytes) errors.tooManyBytes(`${path}.message`, messageMostBytes)
+  if (byteLength(stringIn(condition, 'message')) > messageMostBytes)
+    errors.tooManyBytes(`${path}.message`, messageMostBytes)
 }
 
 /** Checks a list of conditions, which has each type once. */

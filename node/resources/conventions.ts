@@ -28,21 +28,50 @@ const budgets = 'policy/poddisruptionbudgets'
 const runtimeClasses = 'node.k8s.io/runtimeclasses'
 
 const needingVersion = new Set([
-  admission, apiServices, definitions, leases, budgets, runtimeClasses,
-  'storage.k8s.io/csidrivers', 'storage.k8s.io/csinodes', 'storage.k8s.io/csistoragecapacities', 'storage.k8s.io/volumeattachments',
+  admission,
+  apiServices,
+  definitions,
+  leases,
+  budgets,
+  runtimeClasses,
+  'storage.k8s.io/csidrivers',
+  'storage.k8s.io/csinodes',
+  'storage.k8s.io/csistoragecapacities',
+  'storage.k8s.io/volumeattachments',
 ])
 
 const withPlainFinalizers = new Set([admission, apiServices, definitions, leases, budgets, runtimeClasses, '/events'])
 
 const checkingNamesOnce = new Set([
-  definitions, leases, '/events', '/podtemplates', '/resourcequotas', '/services', 'events.k8s.io/events', 'autoscaling/*', 'batch/cronjobs',
-  'apps/daemonsets', 'apps/deployments', 'apps/replicasets', 'apps/statefulsets', 'networking.k8s.io/servicecidrs',
-  'resource.k8s.io/resourceslices', 'scheduling.k8s.io/priorityclasses', 'storage.k8s.io/csidrivers',
+  definitions,
+  leases,
+  '/events',
+  '/podtemplates',
+  '/resourcequotas',
+  '/services',
+  'events.k8s.io/events',
+  'autoscaling/*',
+  'batch/cronjobs',
+  'apps/daemonsets',
+  'apps/deployments',
+  'apps/replicasets',
+  'apps/statefulsets',
+  'networking.k8s.io/servicecidrs',
+  'resource.k8s.io/resourceslices',
+  'scheduling.k8s.io/priorityclasses',
+  'storage.k8s.io/csidrivers',
 ])
 
 const checkingMetadataOnce = new Set([
-  admission, budgets, '/events', '/limitranges', '/persistentvolumes', 'discovery.k8s.io/*', 'flowcontrol.apiserver.k8s.io/*',
-  'storage.k8s.io/csinodes', 'storage.k8s.io/volumeattachments',
+  admission,
+  budgets,
+  '/events',
+  '/limitranges',
+  '/persistentvolumes',
+  'discovery.k8s.io/*',
+  'flowcontrol.apiserver.k8s.io/*',
+  'storage.k8s.io/csinodes',
+  'storage.k8s.io/volumeattachments',
 ])
 
 const checkingSomeAgain = new Map([
@@ -53,11 +82,22 @@ const checkingSomeAgain = new Map([
 
 const checkingSpecAgainBefore = new Set([
   ...checkingSomeAgain.keys(),
-  '/persistentvolumes', '/persistentvolumeclaims', '/replicationcontrollers', 'batch/jobs', 'networking.k8s.io/networkpolicies',
-  'rbac.authorization.k8s.io/*', 'resource.k8s.io/deviceclasses', 'storage.k8s.io/csinodes', 'storage.k8s.io/volumeattachments',
+  '/persistentvolumes',
+  '/persistentvolumeclaims',
+  '/replicationcontrollers',
+  'batch/jobs',
+  'networking.k8s.io/networkpolicies',
+  'rbac.authorization.k8s.io/*',
+  'resource.k8s.io/deviceclasses',
+  'storage.k8s.io/csinodes',
+  'storage.k8s.io/volumeattachments',
 ])
 
-const checkingSpecAgainAfter = new Set(['resource.k8s.io/resourceclaims', 'resource.k8s.io/resourceclaimtemplates', 'storage.k8s.io/volumeattributesclasses'])
+const checkingSpecAgainAfter = new Set([
+  'resource.k8s.io/resourceclaims',
+  'resource.k8s.io/resourceclaimtemplates',
+  'storage.k8s.io/volumeattributesclasses',
+])
 
 const allThatClientsSet = ['labels', 'annotations', 'finalizers', 'ownerReferences']
 
@@ -73,11 +113,19 @@ const keptByStatus = new Map<string, readonly string[]>([
 ])
 
 const ofCustomResources: Conventions = {
-  needsVersion: true, hasPlainFinalizers: true, checksNamesAgain: false, checksMetadataTwice: true, checksSpecAgain: 'never', statusKeeps: allThatClientsSet,
+  needsVersion: true,
+  hasPlainFinalizers: true,
+  checksNamesAgain: false,
+  checksMetadataTwice: true,
+  checksSpecAgain: 'never',
+  statusKeeps: allThatClientsSet,
 }
 
 /** The conventions of a kind. */
-export function conventionsOf({ group, resource }: Pick<ResourceNames, 'group' | 'resource'>, isCustom: boolean): Conventions {
+export function conventionsOf(
+  { group, resource }: Pick<ResourceNames, 'group' | 'resource'>,
+  isCustom: boolean,
+): Conventions {
   if (isCustom) return ofCustomResources
   const [own, ofGroup] = [`${group}/${resource}`, `${group}/*`]
   const isIn = (kinds: ReadonlySet<string>): boolean => kinds.has(own) || kinds.has(ofGroup)

@@ -23,7 +23,10 @@ export function labelDeprecation(key: string): readonly string[] {
 }
 
 /** Warnings for the `matchExpressions` of a selector of Nodes, or of one of its terms, which lies at `path`. */
-export function expressionWarnings(selector: JsonOf<Pick<LabelSelector, 'matchExpressions'>>, path: string): readonly string[] {
+export function expressionWarnings(
+  selector: JsonOf<Pick<LabelSelector, 'matchExpressions'>>,
+  path: string,
+): readonly string[] {
   return objectsIn(selector, 'matchExpressions').flatMap((expression, at) => {
     const key = stringIn(expression, 'key')
     return labelDeprecation(key).map((text) => `${path}.matchExpressions[${at}].key: ${key} is ${text}`)
@@ -32,6 +35,8 @@ export function expressionWarnings(selector: JsonOf<Pick<LabelSelector, 'matchEx
 
 /** Warnings for a label selector that chooses Nodes. */
 export function nodeLabelSelectorWarnings(selector: JsonOf<LabelSelector>, path: string): readonly string[] {
-  const ofLabels = Object.keys(objectIn(selector, 'matchLabels')).flatMap((key) => labelDeprecation(key).map((text) => `${path}.matchLabels.${key}: ${text}`))
+  const ofLabels = Object.keys(objectIn(selector, 'matchLabels')).flatMap((key) =>
+    labelDeprecation(key).map((text) => `${path}.matchLabels.${key}: ${text}`),
+  )
   return [...expressionWarnings(selector, path), ...ofLabels]
 }

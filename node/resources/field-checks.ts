@@ -13,7 +13,12 @@ export function requireText(errors: FieldErrors, path: string, text: string, rul
 }
 
 /** None of these texts of the object at `path` may be empty. */
-export function requireFields<T>(errors: FieldErrors, path: string, object: JsonObject & Schema<T>, ...fields: readonly NoInfer<NameIn<T>>[]): void {
+export function requireFields<T>(
+  errors: FieldErrors,
+  path: string,
+  object: JsonObject & Schema<T>,
+  ...fields: readonly NoInfer<NameIn<T>>[]
+): void {
   for (const field of fields) if ((object[field] ?? '') === '') errors.required(`${path}.${field}`)
 }
 
@@ -39,10 +44,12 @@ export function repetitions(): (text: string) => boolean {
 }
 
 /** The length of a text in UTF-8, by which the API's limits count. */
-export const byteLength = (text: string): number => (/[^\0-\x7f]/.test(text) ? new TextEncoder().encode(text).length : text.length)
+export const byteLength = (text: string): number =>
+  /[^\0-\x7f]/.test(text) ? new TextEncoder().encode(text).length : text.length
 
 /** Keys and values of a map of texts together. */
-export const mapBytes = (map: JsonObject): number => Object.entries(map).reduce((sum, [key, value]) => sum + byteLength(key + String(value)), 0)
+export const mapBytes = (map: JsonObject): number =>
+  Object.entries(map).reduce((sum, [key, value]) => sum + byteLength(key + String(value)), 0)
 
 /** How many bytes a text in base64 stands for. */
-export const decodedLength = (base64: string): number => Math.floor(base64.replace(/={1,2}$/, '').length * 3 / 4)
+export const decodedLength = (base64: string): number => Math.floor((base64.replace(/={1,2}$/, '').length * 3) / 4)

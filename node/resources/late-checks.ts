@@ -4,7 +4,10 @@ import { assert } from '../../protocol/base/assert.ts'
 import type { ResourceDefinition } from './types.ts'
 
 /** `define` declares the kind: once without its checks, and once with what `load` brings. */
-export function withLateChecks<Checks>(define: (checks?: Checks) => ResourceDefinition, load: () => Promise<Checks>): ResourceDefinition {
+export function withLateChecks<Checks>(
+  define: (checks?: Checks) => ResourceDefinition,
+  load: () => Promise<Checks>,
+): ResourceDefinition {
   const kind = define()
   return {
     ...kind,

@@ -7,10 +7,21 @@ import type { FieldErrors } from './field-errors.ts'
 
 const computed = ['cpu', 'memory', 'ephemeral-storage']
 const counted = [
-  'pods', 'services', 'replicationcontrollers', 'resourcequotas', 'secrets', 'configmaps', 'persistentvolumeclaims', 'services.nodeports',
+  'pods',
+  'services',
+  'replicationcontrollers',
+  'resourcequotas',
+  'secrets',
+  'configmaps',
+  'persistentvolumeclaims',
+  'services.nodeports',
   'services.loadbalancers',
 ]
-const ofQuotas = [...computed.flatMap((name) => [name, `requests.${name}`, `limits.${name}`]), ...counted, 'requests.storage']
+const ofQuotas = [
+  ...computed.flatMap((name) => [name, `requests.${name}`, `limits.${name}`]),
+  ...counted,
+  'requests.storage',
+]
 
 const isHugePages = (name: string): boolean => name.startsWith('hugepages-')
 const hasDomain = (name: string): boolean => name.includes('/')
@@ -22,7 +33,8 @@ export const isNativeResource = (name: string): boolean => !hasDomain(name) || n
 export const canOvercommit = (name: string): boolean => isNativeResource(name) && !isHugePages(name)
 
 /** Whether it is one of the names without a domain that quotas know. */
-export const isQuotaResource = (name: string): boolean => ofQuotas.includes(name) || isHugePages(name.replace(/^requests\./, ''))
+export const isQuotaResource = (name: string): boolean =>
+  ofQuotas.includes(name) || isHugePages(name.replace(/^requests\./, ''))
 
 /** Why the text names no resource. */
 export function resourceNameErrors(name: string): readonly string[] {
@@ -34,8 +46,13 @@ export function resourceNameErrors(name: string): readonly string[] {
 /** Why it names none that a container can ask for. */
 export function containerResourceErrors(name: string): readonly string[] {
   const wrong = resourceNameErrors(name)
-  if (!hasDomain(name)) return computed.includes(name) || isHugePages(name) ? wrong : [...wrong, 'must be a standard resource for containers']
-  return isNativeResource(name) || isExtendedResource(name) ? wrong : [...wrong, "doesn't follow extended resource name standard"]
+  if (!hasDomain(name))
+    return computed.includes(name) || isHugePages(name)
+      ? wrong
+      : [...wrong, 'must be a standard resource for containers']
+  return isNativeResource(name) || isExtendedResource(name)
+    ? wrong
+    : [...wrong, "doesn't follow extended resource name standard"]
 }
 
 /** Why it names none that a quota can count. */
@@ -49,5 +66,6 @@ export function validateAmount(errors: FieldErrors, path: string, name: string, 
   const amount = quantity(text)
   if (amount.nanos < 0n) errors.invalid(path, formatQuantity(amount), 'must be greater than or equal to 0')
   const isInPieces = counted.includes(name) || isExtendedResource(name)
-  if (isInPieces && quantityMillis(amount) % 1000 !== 0) errors.invalid(path, formatQuantity(amount), 'must be an integer')
+  if (isInPieces && quantityMillis(amount) % 1000 !== 0)
+    errors.invalid(path, formatQuantity(amount), 'must be an integer')
 }

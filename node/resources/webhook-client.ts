@@ -15,9 +15,15 @@ function validateUrl(errors: FieldErrors, text: string, path: string): void {
   // Browsers' rules would take `https:host` and `https:/host` too.
   const hasHost = /^[^/?#]*\/\/[^/?#]/.test(text)
   if (!hasHost) errors.invalid(path, '', `host must be specified${form}`)
-  else if (url === null && scheme !== '') errors.required(path, `url must be a valid URL: its host or port is malformed${form}`)
+  else if (url === null && scheme !== '')
+    errors.required(path, `url must be a valid URL: its host or port is malformed${form}`)
   if (url === null) return
-  if (url.username !== '' || url.password !== '') errors.invalid(path, [url.username, ...url.password === '' ? [] : ['xxxxx']].join(':'), 'user information is not permitted in the URL')
+  if (url.username !== '' || url.password !== '')
+    errors.invalid(
+      path,
+      [url.username, ...(url.password === '' ? [] : ['xxxxx'])].join(':'),
+      'user information is not permitted in the URL',
+    )
   if (url.hash !== '') errors.invalid(path, url.hash.slice(1), 'fragments are not permitted in the URL')
   if (url.search !== '') errors.invalid(path, url.search.slice(1), 'query parameters are not permitted in the URL')
 }
@@ -43,7 +49,8 @@ export function validateClient(errors: FieldErrors, client: JsonOf<WebhookClient
     return
   }
   const service = objectIn(client, 'service')
-  for (const field of ['name', 'namespace'] as const) if (stringIn(service, field) === '') errors.required(`${path}.service.${field}`)
+  for (const field of ['name', 'namespace'] as const)
+    if (stringIn(service, field) === '') errors.required(`${path}.service.${field}`)
   const port = numberIn(service, 'port') ?? 443
   for (const problem of portNumber(port)) errors.invalid(`${path}.service.port`, port, `port is not valid: ${problem}`)
   validatePath(errors, stringIn(service, 'path'), `${path}.service.path`)

@@ -13,7 +13,10 @@ const none: readonly Pod[] = []
 /** Where a term is filed that asks for no label with one value. */
 const anyLabel = ''
 
-function indexOf(podsOf: Finder, keysOf: (pod: Pod) => readonly string[]): (state: NodeState, key: string) => readonly Pod[] {
+function indexOf(
+  podsOf: Finder,
+  keysOf: (pod: Pod) => readonly string[],
+): (state: NodeState, key: string) => readonly Pod[] {
   const indexes = new WeakMap<NodeState, ReadonlyMap<string, readonly Pod[]>>()
   const make = (state: NodeState): ReadonlyMap<string, readonly Pod[]> => {
     const index = new Map<string, Pod[]>()
@@ -30,26 +33,41 @@ function indexOf(podsOf: Finder, keysOf: (pod: Pod) => readonly string[]): (stat
   return (state, key) => (indexes.get(state) ?? make(state)).get(key) ?? none
 }
 
-const labelKeys = (labels: Labels = {}): readonly string[] => Object.entries(labels).map(([key, value]) => `${key}=${value}`)
+const labelKeys = (labels: Labels = {}): readonly string[] =>
+  Object.entries(labels).map(([key, value]) => `${key}=${value}`)
 
 /** One label that all have whom the selector selects: that with the longest value, which few others share. */
 function requiredLabel(selector: LabelSelector | undefined): string {
-  const single = (selector?.matchExpressions ?? []).filter(({ operator, values }) => operator === 'In' && values?.length === 1)
-  const pairs = [...Object.entries(selector?.matchLabels ?? {}), ...single.map(({ key, values }) => [key, values?.[0] ?? ''] as const)]
+  const single = (selector?.matchExpressions ?? []).filter(
+    ({ operator, values }) => operator === 'In' && values?.length === 1,
+  )
+  const pairs = [
+    ...Object.entries(selector?.matchLabels ?? {}),
+    ...single.map(({ key, values }) => [key, values?.[0] ?? ''] as const),
+  ]
   const [rarest] = pairs.sort(([, a], [, b]) => b.length - a.length)
   return rarest === undefined ? anyLabel : rarest.join('=')
 }
 
 function termsOf({ spec }: Pod): readonly PodAffinityTerm[] {
   return [spec?.affinity?.podAffinity, spec?.affinity?.podAntiAffinity].flatMap((affinity) => [
-    ...affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+    ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
     ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm),
   ])
 }
 
-const byLabel = indexOf(({ pods }) => pods, ({ metadata }) => labelKeys(metadata.labels))
-const byOwner = indexOf(({ pods }) => pods, ({ metadata }) => [controllerOf(metadata)?.uid ?? ''])
-const byAskedLabel = indexOf(({ podsWithAffinity }) => podsWithAffinity, (pod) => termsOf(pod).map(({ labelSelector }) => requiredLabel(labelSelector)))
+const byLabel = indexOf(
+  ({ pods }) => pods,
+  ({ metadata }) => labelKeys(metadata.labels),
+)
+const byOwner = indexOf(
+  ({ pods }) => pods,
+  ({ metadata }) => [controllerOf(metadata)?.uid ?? ''],
+)
+const byAskedLabel = indexOf(
+  ({ podsWithAffinity }) => podsWithAffinity,
+  (pod) => termsOf(pod).map(({ labelSelector }) => requiredLabel(labelSelector)),
+)
 
 /** Finds all Pods of a node that the selector selects, and perhaps others. */
 export function candidatesOf(selector: LabelSelector | undefined): Finder {
@@ -58,7 +76,10 @@ export function candidatesOf(selector: LabelSelector | undefined): Finder {
 }
 
 /** Finds the Pods of a node that this owner controls. */
-export const ownedBy = (uid: string): Finder => (state) => byOwner(state, uid)
+export const ownedBy =
+  (uid: string): Finder =>
+  (state) =>
+    byOwner(state, uid)
 
 /** Finds all Pods of a node whose affinities mean this one, and perhaps others. */
 export function askingAbout(pod: Pod): Finder {

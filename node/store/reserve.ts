@@ -103,5 +103,6 @@ async function allocate(file: string): Promise<void> {
   await touch(file)
   const { status, stderr } = await runCommand('fallocate', ['--posix', '--length', String(logSegmentBytes), '--', file])
   // Older versions of the program end with success on a full disk.
-  if (status !== 0 || (await stat(file)).size !== logSegmentBytes) throw reserveNotMade.make({ file, found: stderr.trim() })
+  if (status !== 0 || (await stat(file)).size !== logSegmentBytes)
+    throw reserveNotMade.make({ file, found: stderr.trim() })
 }

@@ -28,7 +28,7 @@ export class RowIndexes {
 
   /** The rows under `prefix` and behind `after` that have the value, in the order of their keys. */
   rows(keys: KeySpace, { index, value }: Narrowing, prefix: string, after = ''): readonly Row[] {
-    const found = [...this.#keysOf(keys, index).get(value) ?? []]
+    const found = [...(this.#keysOf(keys, index).get(value) ?? [])]
     const wanted = found.filter((key) => key.startsWith(prefix) && key > after)
     return wanted.sort().flatMap((key) => keys.get(key) ?? [])
   }
@@ -39,7 +39,7 @@ export class RowIndexes {
     this.#foundInHistory.set(index, found)
     return (event) => {
       let values = found.get(event)
-      if (values === undefined) found.set(event, values = valuesAround(index, event))
+      if (values === undefined) found.set(event, (values = valuesAround(index, event)))
       return values.includes(value)
     }
   }

@@ -1,6 +1,14 @@
 // A state as somebody sees it who sees some objects otherwise than they are stored, or not at all: decrypted, or only in outline. Keys and
 // revisions are those of the state. What an object looks like is its callers' matter.
-import type { RangeOptions, RangeResult, StateReader, StateWatch, StoredValue, StoreEvent, WatchBatch } from './types.ts'
+import type {
+  RangeOptions,
+  RangeResult,
+  StateReader,
+  StateWatch,
+  StoredValue,
+  StoreEvent,
+  WatchBatch,
+} from './types.ts'
 
 /** How somebody sees a state. */
 export interface Sight {
@@ -35,13 +43,16 @@ export function shownState(store: StateReader, sight: Sight): StateReader {
       return stored === undefined ? undefined : see(stored)
     },
     range: (prefix, options = {}) => range(prefix, options, (wanted) => store.range(prefix, wanted)),
-    rangeAt: (revision, prefix, options = {}) => range(prefix, options, (wanted) => store.rangeAt(revision, prefix, wanted)),
-    count: (prefix) => (hides && touches(prefix) ? range(prefix, {}, () => store.range(prefix)).items.length : store.count(prefix)),
+    rangeAt: (revision, prefix, options = {}) =>
+      range(prefix, options, (wanted) => store.rangeAt(revision, prefix, wanted)),
+    count: (prefix) =>
+      hides && touches(prefix) ? range(prefix, {}, () => store.range(prefix)).items.length : store.count(prefix),
     watch: (prefix, from, only) => {
       const watch = store.watch(prefix, from, only)
       return touches(prefix) ? watchShown(watch, sight) : watch
     },
-    changes: (prefix, from) => (touches(prefix) ? eventsShown(store.changes(prefix, from), sight) : store.changes(prefix, from)),
+    changes: (prefix, from) =>
+      touches(prefix) ? eventsShown(store.changes(prefix, from), sight) : store.changes(prefix, from),
     waitForRevision: (revision, timeoutMs, signal) => store.waitForRevision(revision, timeoutMs, signal),
     waitForIndex: (index, timeoutMs, signal) => store.waitForIndex(index, timeoutMs, signal),
   }

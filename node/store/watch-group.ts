@@ -38,7 +38,11 @@ export class WatchGroup<Watch> {
   }
 }
 
-function concerned<Watches>(index: RowIndex, byValue: ReadonlyMap<string, Watches>, events: readonly RowEvent[]): ReadonlyMap<Watches, readonly RowEvent[]> {
+function concerned<Watches>(
+  index: RowIndex,
+  byValue: ReadonlyMap<string, Watches>,
+  events: readonly RowEvent[],
+): ReadonlyMap<Watches, readonly RowEvent[]> {
   const found = new Map<Watches, RowEvent[]>()
   for (const event of events) {
     for (const value of valuesAround(index, event)) {

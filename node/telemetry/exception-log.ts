@@ -3,7 +3,12 @@
 import type { Clock } from '../base/clock.ts'
 import { ShoalError } from '../base/errors.ts'
 import {
-  describeException, exceptionMessage, exceptionShownMs, isMarkedFatal, onException, reportException,
+  describeException,
+  exceptionMessage,
+  exceptionShownMs,
+  isMarkedFatal,
+  onException,
+  reportException,
 } from '../base/exceptions.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Counter } from '../base/metrics.ts'
@@ -73,5 +78,7 @@ export function catchUncaught(logger: Logger): () => void {
   }
   process.on('uncaughtException', caught)
   process.on('unhandledRejection', caught)
-  return () => { isCatching = false }
+  return () => {
+    isCatching = false
+  }
 }

@@ -38,7 +38,10 @@ export class Carrier {
 
   /** Resolves to the endpoint that the local WireGuard is to be given. */
   async open(): Promise<Endpoint> {
-    const write = frameWriter({ write: (bytes) => this.#connection?.write(bytes), waitingBytes: () => this.#connection?.writableLength ?? 0 })
+    const write = frameWriter({
+      write: (bytes) => this.#connection?.write(bytes),
+      waitingBytes: () => this.#connection?.writableLength ?? 0,
+    })
     this.#local.on('message', (datagram, from) => {
       if (from.port !== this.#wireGuardPort) return
       if (this.#toCopy-- > 0) this.#trial.send(datagram, this.#remote.port, this.#remote.host)
@@ -64,7 +67,10 @@ export class Carrier {
     const connection = connect({ ...this.#remote, noDelay: true })
     this.#connection = connection
     connection.write(framesGreeting)
-    connection.on('data', frameReader((datagram) => this.#local.send(datagram, this.#wireGuardPort, '127.0.0.1')))
+    connection.on(
+      'data',
+      frameReader((datagram) => this.#local.send(datagram, this.#wireGuardPort, '127.0.0.1')),
+    )
     // Whatever the reason, the connection closes next; the probes tell whether the link works.
     connection.on('error', () => undefined)
     connection.on('close', () => {

@@ -35,11 +35,15 @@ const aheadNice = -10
  */
 const startAhead = `{ echo ${aheadNice} > /proc/self/autogroup; } 2> /dev/null; exec nice -n ${aheadNice} "$@"`
 
-const run = (program: string, ...args: readonly string[]): ReturnType<typeof runCommand> => runCommand(program, args, { timeoutMs: commandTimeoutMs })
+const run = (program: string, ...args: readonly string[]): ReturnType<typeof runCommand> =>
+  runCommand(program, args, { timeoutMs: commandTimeoutMs })
 
 /** Reads the output of `wg show DEVICE dump`; see wg(8). */
 export function readDump(dump: string): DeviceState {
-  const [own = [], ...rows] = dump.trim().split('\n').map((line) => line.split('\t'))
+  const [own = [], ...rows] = dump
+    .trim()
+    .split('\n')
+    .map((line) => line.split('\t'))
   const peers = rows.map(([key = '', , endpoint = '', allowed = '', handshake, received]): DevicePeer => {
     const [, host, port] = /^([\d.]+):(\d+)$/.exec(endpoint) ?? []
     return {
@@ -63,7 +67,10 @@ export async function askDevice(): Promise<DeviceState | undefined> {
 /** Runs `wg set` on the device. Throws SHOAL_NETWORK_COMMAND_FAILED. */
 export async function setDevice(args: readonly string[], input = ''): Promise<void> {
   if (args.length === 0) return
-  const { status, stderr } = await runCommand('wg', ['set', deviceName, ...args], { input, timeoutMs: commandTimeoutMs })
+  const { status, stderr } = await runCommand('wg', ['set', deviceName, ...args], {
+    input,
+    timeoutMs: commandTimeoutMs,
+  })
   if (status !== 0) throw commandFailed.make({ command: 'wg set', reason: stderr.trim() })
 }
 
@@ -76,7 +83,10 @@ async function userspaceProgram(): Promise<string> {
   try {
     accessSync('/dev/net/tun', constants.R_OK | constants.W_OK)
   } catch (error) {
-    throw noWireGuard.make({ reason: `the kernel gives none, and wireguard-go cannot use /dev/net/tun (${messageOf(error)})` }, error)
+    throw noWireGuard.make(
+      { reason: `the kernel gives none, and wireguard-go cannot use /dev/net/tun (${messageOf(error)})` },
+      error,
+    )
   }
   for (const program of userspacePrograms) if ((await run(program, '--version')).status === 0) return program
   throw noWireGuard.make({ reason: 'the kernel gives none, and the program wireguard-go is missing' })
@@ -89,7 +99,11 @@ async function createDevice(): Promise<void> {
 }
 
 /** Makes the device with this key and port, or keeps the one that has them. Throws SHOAL_NO_WIREGUARD, SHOAL_NETWORK_COMMAND_FAILED. */
-export async function ensureDevice({ privateKey, publicKey, port }: Pick<TunnelSettings, 'privateKey' | 'publicKey' | 'port'>): Promise<DeviceState> {
+export async function ensureDevice({
+  privateKey,
+  publicKey,
+  port,
+}: Pick<TunnelSettings, 'privateKey' | 'publicKey' | 'port'>): Promise<DeviceState> {
   const found = await askDevice()
   if (found?.publicKey === publicKey && found.port === port) return found
   // One of an earlier life of this machine has other addresses as well.
@@ -101,10 +115,11 @@ export async function ensureDevice({ privateKey, publicKey, port }: Pick<TunnelS
 
 /** Throws SHOAL_NO_WIREGUARD unless this machine can have the device. Leaves nothing behind. */
 export async function checkDevice(): Promise<void> {
-  if (await askDevice() !== undefined) return
+  if ((await askDevice()) !== undefined) return
   await createDevice()
   await removeDevice()
 }
 
 /** The error for a device that could not come up, if it says that the port is taken. */
-export const portError = (error: unknown, port: number): unknown => (/Address already in use/i.test(messageOf(error)) ? tunnelPortTaken.make({ port }, error) : error)
+export const portError = (error: unknown, port: number): unknown =>
+  /Address already in use/i.test(messageOf(error)) ? tunnelPortTaken.make({ port }, error) : error

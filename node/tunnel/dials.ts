@@ -19,12 +19,18 @@ export interface DialsDeps {
 }
 
 /** The IPv4 address of a host; undefined if it has none, or the resolver is silent. */
-export async function resolveHost(host: string, { clock, logger }: Pick<DialsDeps, 'clock' | 'logger'>): Promise<string | undefined> {
+export async function resolveHost(
+  host: string,
+  { clock, logger }: Pick<DialsDeps, 'clock' | 'logger'>,
+): Promise<string | undefined> {
   if (isIpv4(host)) return host
-  const found = lookup(host, { family: 4 }).then(({ address }) => address, (error: unknown) => {
-    logger.debug('the name of a machine was not resolved', { host, reason: messageOf(error) })
-    return undefined
-  })
+  const found = lookup(host, { family: 4 }).then(
+    ({ address }) => address,
+    (error: unknown) => {
+      logger.debug('the name of a machine was not resolved', { host, reason: messageOf(error) })
+      return undefined
+    },
+  )
   return Promise.race([found, delay(clock, lookupMs).then(() => undefined)])
 }
 
@@ -94,22 +100,27 @@ export class Dials {
   async #endpoint(dial: Dial, { host: name, port, transport }: Target): Promise<Endpoint | undefined> {
     const { id } = dial
     const host = await resolveHost(name, this.#deps)
-    if (host === undefined || isSpecial(host) || isIn(host, this.#inside) || this.#newest.get(id) !== dial) return undefined
+    if (host === undefined || isSpecial(host) || isIn(host, this.#inside) || this.#newest.get(id) !== dial)
+      return undefined
     if (transport === 'udp') return { host, port }
-    const carrier = new Carrier({
-      clock: this.#deps.clock,
-      trialPauseMs: () => {
-        const pauses = (this.#trialPauses.get(id) ?? 0) + 1
-        this.#trialPauses.set(id, pauses)
-        return backOffMs(pauses, udpTrialFirstMs, udpTrialMostMs)
+    const carrier = new Carrier(
+      {
+        clock: this.#deps.clock,
+        trialPauseMs: () => {
+          const pauses = (this.#trialPauses.get(id) ?? 0) + 1
+          this.#trialPauses.set(id, pauses)
+          return backOffMs(pauses, udpTrialFirstMs, udpTrialMostMs)
+        },
+        broke: () => void this.#trialPauses.delete(id),
+        udpWorks: () => {
+          this.#close(id)
+          this.#points.set(id, { host, port })
+          this.#deps.changed()
+        },
       },
-      broke: () => void this.#trialPauses.delete(id),
-      udpWorks: () => {
-        this.#close(id)
-        this.#points.set(id, { host, port })
-        this.#deps.changed()
-      },
-    }, { host, port }, this.#port)
+      { host, port },
+      this.#port,
+    )
     const local = await carrier.open()
     if (this.#newest.get(id) === dial) this.#carriers.set(id, carrier)
     else carrier.close()

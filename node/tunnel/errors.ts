@@ -4,7 +4,8 @@ import { defineError } from '../base/errors.ts'
 export const noWireGuard = defineError<{ reason: string }>({
   code: 'SHOAL_NO_WIREGUARD',
   message: ({ reason }) => `this machine cannot have a WireGuard device: ${reason}`,
-  remedy: 'As root: `apt-get install --no-install-recommends wireguard-tools wireguard-go`. A cluster on a trusted LAN can do without: `shoal init --overlay vxlan`.',
+  remedy:
+    'As root: `apt-get install --no-install-recommends wireguard-tools wireguard-go`. A cluster on a trusted LAN can do without: `shoal init --overlay vxlan`.',
 })
 
 export const tunnelPortTaken = defineError<{ port: number }>({

@@ -20,7 +20,8 @@ export interface Kept {
 /** Room for thousands of machines. */
 const keptMostChars = 4_000_000
 
-const entriesOf = (value: unknown): readonly (readonly [string, unknown])[] => (typeof value === 'object' && value !== null ? Object.entries(value) : [])
+const entriesOf = (value: unknown): readonly (readonly [string, unknown])[] =>
+  typeof value === 'object' && value !== null ? Object.entries(value) : []
 
 function readTarget(value: unknown): Target | undefined {
   const [host, port, transport] = ['host', 'port', 'transport'].map((field) => fieldOf(value, field))
@@ -29,7 +30,8 @@ function readTarget(value: unknown): Target | undefined {
   return transport === 'udp' || transport === 'tcp' ? { host, port, transport } : undefined
 }
 
-const isId = (value: unknown): value is MachineId => typeof value === 'number' && Number.isSafeInteger(value) && value > 0
+const isId = (value: unknown): value is MachineId =>
+  typeof value === 'number' && Number.isSafeInteger(value) && value > 0
 
 function readPath(value: unknown): KeptPath {
   const relay = fieldOf(value, 'relay')
@@ -51,14 +53,17 @@ export function parseKept(text: string): Kept {
   const hub = fieldOf(value, 'hub')
   return {
     paths: new Map(entriesOf(fieldOf(value, 'paths')).map(([key, path]) => [key, readPath(path)])),
-    podCidrs: new Map(entriesOf(fieldOf(value, 'podCidrs')).flatMap(([name, cidr]) => (typeof cidr === 'string' ? [[name, cidr]] : []))),
+    podCidrs: new Map(
+      entriesOf(fieldOf(value, 'podCidrs')).flatMap(([name, cidr]) => (typeof cidr === 'string' ? [[name, cidr]] : [])),
+    ),
     isCopy: fieldOf(value, 'isCopy') === true,
     ...(isId(hub) ? { hub } : {}),
   }
 }
 
 /** The inverse of `parseKept`. */
-export const keptText = ({ paths, podCidrs, isCopy, hub }: Kept): string => `${JSON.stringify({ paths: Object.fromEntries(paths), podCidrs: Object.fromEntries(podCidrs), isCopy, hub })}\n`
+export const keptText = ({ paths, podCidrs, isCopy, hub }: Kept): string =>
+  `${JSON.stringify({ paths: Object.fromEntries(paths), podCidrs: Object.fromEntries(podCidrs), isCopy, hub })}\n`
 
 /** Nothing if there is no file. */
 export function readKept(file: string): Kept {

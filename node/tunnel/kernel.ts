@@ -8,7 +8,16 @@ import { transact } from '../network/nft.ts'
 import { runCommand } from '../platform/processes.ts'
 import { askDevice, type DevicePeer, ensureDevice, portError, removeDevice, setDevice } from './device.ts'
 import { commandTimeoutMs, punchSeconds, refusalMetric, routeMetric } from './limits.ts'
-import { type AllowedIps, allowedIps, type Destination, deviceChange, type OwnEnd, ownEndLines, routeChange, routesOf } from './plan.ts'
+import {
+  type AllowedIps,
+  allowedIps,
+  type Destination,
+  deviceChange,
+  type OwnEnd,
+  ownEndLines,
+  routeChange,
+  routesOf,
+} from './plan.ts'
 import { noRules, punchChange, tunnelRules } from './rules.ts'
 import { deviceName, type TunnelSettings } from './types.ts'
 
@@ -20,8 +29,14 @@ export interface Reset {
 
 /** Networks that routes of this metric lead to, as `ip` prints them. */
 async function routed(...selector: readonly string[]): Promise<readonly string[]> {
-  const lists = await Promise.all(['-4', '-6'].map((family) => runCommand('ip', [family, 'route', 'show', ...selector], { timeoutMs: commandTimeoutMs })))
-  const networks = lists.flatMap(({ stdout }) => [...stdout.matchAll(/^(?:unreachable )?([\da-f.:/]+) /gm)].map(([, network = '']) => network))
+  const lists = await Promise.all(
+    ['-4', '-6'].map((family) =>
+      runCommand('ip', [family, 'route', 'show', ...selector], { timeoutMs: commandTimeoutMs }),
+    ),
+  )
+  const networks = lists.flatMap(({ stdout }) =>
+    [...stdout.matchAll(/^(?:unreachable )?([\da-f.:/]+) /gm)].map(([, network = '']) => network),
+  )
   return networks.map((network) => (network.includes('/') ? network : `${network}/${network.includes(':') ? 128 : 32}`))
 }
 
@@ -50,18 +65,31 @@ export class Kernel {
       const { peers } = await ensureDevice(this.#settings)
       await batch('ip', ownEndLines(this.#own, mtu))
       const routes = await routed('dev', deviceName, 'metric', String(routeMetric))
-      this.#inForce = { allowed: new Map(peers.map(({ key, allowed }) => [key, allowed.toSorted()])), routes: new Map(routes.map((network) => [network, 0])) }
+      this.#inForce = {
+        allowed: new Map(peers.map(({ key, allowed }) => [key, allowed.toSorted()])),
+        routes: new Map(routes.map((network) => [network, 0])),
+      }
     } catch (error) {
       throw portError(error, this.#settings.port)
     }
   }
 
   /** Leads traffic to these machines. `resting`: entries beside theirs. `resets`: by key. */
-  async apply(destinations: readonly Destination[], resting: AllowedIps, resets: ReadonlyMap<string, Reset>, nowMs: number): Promise<void> {
+  async apply(
+    destinations: readonly Destination[],
+    resting: AllowedIps,
+    resets: ReadonlyMap<string, Reset>,
+    nowMs: number,
+  ): Promise<void> {
     const before = this.#inForce
     if (before === undefined) return
-    const after = { allowed: new Map([...resting, ...allowedIps(this.#own, destinations)]), routes: routesOf(this.#own, destinations) }
-    const endpoints = new Map([...resets].map(([key, { endpoint }]) => [key, endpoint === undefined ? undefined : endpointText(endpoint)]))
+    const after = {
+      allowed: new Map([...resting, ...allowedIps(this.#own, destinations)]),
+      routes: routesOf(this.#own, destinations),
+    }
+    const endpoints = new Map(
+      [...resets].map(([key, { endpoint }]) => [key, endpoint === undefined ? undefined : endpointText(endpoint)]),
+    )
     this.#inForce = undefined
     await this.#punch([...resets.values()], nowMs)
     await setDevice(deviceChange(before.allowed, after.allowed, endpoints))
@@ -71,14 +99,17 @@ export class Kernel {
 
   /** Sets endpoints and keeps the sessions. An endpoint that is set makes the device choose its own address anew. */
   async point(endpoints: ReadonlyMap<string, Endpoint>): Promise<void> {
-    const known = [...endpoints].filter(([key, endpoint]) => this.#inForce?.allowed.has(key) === true && !isLoopback(endpoint))
+    const known = [...endpoints].filter(
+      ([key, endpoint]) => this.#inForce?.allowed.has(key) === true && !isLoopback(endpoint),
+    )
     await setDevice(known.flatMap(([key, endpoint]) => ['peer', key, 'endpoint', endpointText(endpoint)]))
   }
 
   /** What the device says of its peers; undefined if it is gone, or was made anew by somebody else. */
   async sample(): Promise<readonly DevicePeer[] | undefined> {
     const state = await askDevice()
-    if (state?.publicKey === this.#settings.publicKey && state.peers.length === this.#inForce?.allowed.size) return state.peers
+    if (state?.publicKey === this.#settings.publicKey && state.peers.length === this.#inForce?.allowed.size)
+      return state.peers
     this.#inForce = undefined
     return undefined
   }
@@ -105,6 +136,10 @@ export async function removeTunnel(): Promise<void> {
   await removeDevice()
   await transact(noRules)
   const refusals = await routed('type', 'unreachable', 'metric', String(refusalMetric))
-  const isOurs = (network: string): boolean => !network.includes(':') || network.startsWith(machineNetworkIpv6.slice(0, 8))
-  await batch('ip', refusals.filter(isOurs).map((network) => `route del unreachable ${network} metric ${refusalMetric}`))
+  const isOurs = (network: string): boolean =>
+    !network.includes(':') || network.startsWith(machineNetworkIpv6.slice(0, 8))
+  await batch(
+    'ip',
+    refusals.filter(isOurs).map((network) => `route del unreachable ${network} metric ${refusalMetric}`),
+  )
 }

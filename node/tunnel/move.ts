@@ -58,7 +58,9 @@ function gap(mover: Mover, movers: readonly Mover[]): string | undefined {
   if (mover.view?.trouble !== undefined) return mover.view.trouble
   const reached = (mover.view?.paths ?? []).flatMap(({ to, kind }) => (kind === 'none' ? [] : [to]))
   const missed = inTunnel.filter((name) => name !== mover.name && !reached.includes(name))
-  return missed.length === 0 ? undefined : `it has no path to ${missed.join(', ')}: the peers' port is closed for UDP and TCP`
+  return missed.length === 0
+    ? undefined
+    : `it has no path to ${missed.join(', ')}: the peers' port is closed for UDP and TCP`
 }
 
 function waitFor(movers: readonly Mover[], reason: (mover: Mover) => string | undefined): MoveStep | undefined {
@@ -78,11 +80,12 @@ function next(movers: readonly Mover[], mode: TunnelMode, stage: TunnelStage | u
 function onto({ overlay, hasRange, movers }: MoveInput): MoveStep {
   if (overlay === 'wireguard') return { kind: 'done' }
   if (!hasRange) return { kind: 'plan' }
-  return waitFor(movers, lateness)
-    ?? waitFor(movers, (mover) => gap(mover, movers))
-    ?? next(movers, 'none', 'beside')
-    ?? next(movers, 'beside', undefined)
-    ?? { kind: 'overlay', overlay: 'wireguard' }
+  return (
+    waitFor(movers, lateness) ??
+    waitFor(movers, (mover) => gap(mover, movers)) ??
+    next(movers, 'none', 'beside') ??
+    next(movers, 'beside', undefined) ?? { kind: 'overlay', overlay: 'wireguard' }
+  )
 }
 
 /** Why VXLAN would not carry this cluster. */
@@ -90,7 +93,8 @@ function needsTunnel(movers: readonly Mover[]): string | undefined {
   for (const { name, view } of movers) {
     if (view === undefined) return `${name} does not answer`
     const isBehindNat = view.nat !== 'none' && view.nat !== 'unknown'
-    if (isBehindNat || view.paths.some(({ kind }) => kind !== 'lan' && kind !== 'direct')) return `VXLAN needs every machine to reach every other at its own address, and not all reach ${name} so`
+    if (isBehindNat || view.paths.some(({ kind }) => kind !== 'lan' && kind !== 'direct'))
+      return `VXLAN needs every machine to reach every other at its own address, and not all reach ${name} so`
   }
   return undefined
 }
@@ -101,10 +105,14 @@ function off({ overlay, hasRange, movers, passedOver }: MoveInput): MoveStep {
     const why = needsTunnel(movers)
     return why === undefined ? { kind: 'overlay', overlay: 'vxlan' } : { kind: 'refuse', why }
   }
-  return waitFor(movers.filter(({ name }) => !passedOver.includes(name)), lateness)
-    ?? next(movers.toReversed(), 'inside', 'beside')
-    ?? next(movers.toReversed(), 'beside', 'planned')
-    ?? { kind: 'clear' }
+  return (
+    waitFor(
+      movers.filter(({ name }) => !passedOver.includes(name)),
+      lateness,
+    ) ??
+    next(movers.toReversed(), 'inside', 'beside') ??
+    next(movers.toReversed(), 'beside', 'planned') ?? { kind: 'clear' }
+  )
 }
 
 /** What is to be done now. */

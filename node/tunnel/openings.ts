@@ -23,7 +23,12 @@ const port = (device: string, protocol: 'tcp' | 'udp', number: number): Opening 
 /** What relays forward is let through as well. */
 export function tunnelOpenings({ peers, api, kubelet }: DaemonPorts): readonly Opening[] {
   return [
-    { family: 'IPv4', hook: 'forward', matches: [`iifname "${deviceName}"`, `oifname "${deviceName}"`], options: ['-i', deviceName, '-o', deviceName] },
+    {
+      family: 'IPv4',
+      hook: 'forward',
+      matches: [`iifname "${deviceName}"`, `oifname "${deviceName}"`],
+      options: ['-i', deviceName, '-o', deviceName],
+    },
     port(deviceName, 'udp', pathsPort),
     ...[peers, api, kubelet].map((number) => port(deviceName, 'tcp', number)),
     ...[api, kubelet].map((number) => port(bridgeName, 'tcp', number)),

@@ -1,7 +1,14 @@
 // What the device and the routing table must say so that traffic takes the chosen paths, and the commands that lead there. Pure.
 // WireGuard's allowed IPs decide both where a packet goes and from whom it is taken: so no machine can send with another one's addresses,
 // but for a relay with those of the machines that it relays for. In a large cluster the hub has all addresses that no entry has.
-import { addressIpv6Of, addressOf, linkAddressOf, linkRangeOf, machineNetworkIpv6, ownRangeOf } from '../../protocol/paths/addresses.ts'
+import {
+  addressIpv6Of,
+  addressOf,
+  linkAddressOf,
+  linkRangeOf,
+  machineNetworkIpv6,
+  ownRangeOf,
+} from '../../protocol/paths/addresses.ts'
 import { safeMtu } from '../../protocol/paths/limits.ts'
 import { type MachineId, noRelay } from '../../protocol/paths/types.ts'
 import { podNetworkIpv6, podRangeIpv6 } from '../objects/services/ip-families.ts'
@@ -42,7 +49,11 @@ export function networksOf({ range, hasIpv6 }: OwnEnd, { id, podCidr }: Machine)
 }
 
 /** The addresses of all machines and Pods. The longest prefix wins, so they yield to those of a path. */
-const allNetworks = ({ range, pods, hasIpv6 }: OwnEnd): readonly string[] => [ownRangeOf(range), pods, ...(hasIpv6 ? [machineNetworkIpv6, podNetworkIpv6] : [])]
+const allNetworks = ({ range, pods, hasIpv6 }: OwnEnd): readonly string[] => [
+  ownRangeOf(range),
+  pods,
+  ...(hasIpv6 ? [machineNetworkIpv6, podNetworkIpv6] : []),
+]
 
 /** Entries that send nothing and have no timers. They let a machine in that begins a link, also where no hub is reached. */
 export function restingIps({ range }: OwnEnd, machines: readonly Omit<Machine, 'podCidr'>[]): AllowedIps {
@@ -53,10 +64,12 @@ export function restingIps({ range }: OwnEnd, machines: readonly Omit<Machine, '
 export function allowedIps(own: OwnEnd, destinations: readonly Destination[]): AllowedIps {
   const ids = new Set(destinations.map(({ id }) => id))
   const byLink = Map.groupBy(destinations, ({ id, relay }) => (relay !== noRelay && ids.has(relay) ? relay : id))
-  return new Map(destinations.map(({ id, key, isHub = false }) => {
-    const carried = (byLink.get(id) ?? []).flatMap((destination) => networksOf(own, destination))
-    return [key, [`${linkAddressOf(own.range, id)}/32`, ...carried, ...(isHub ? allNetworks(own) : [])].sort()]
-  }))
+  return new Map(
+    destinations.map(({ id, key, isHub = false }) => {
+      const carried = (byLink.get(id) ?? []).flatMap((destination) => networksOf(own, destination))
+      return [key, [`${linkAddressOf(own.range, id)}/32`, ...carried, ...(isHub ? allNetworks(own) : [])].sort()]
+    }),
+  )
 }
 
 /** Arguments of `wg set`; none if nothing changes. */
@@ -77,14 +90,20 @@ export function deviceChange(before: AllowedIps, after: AllowedIps, resets: Rese
 export function routesOf(own: OwnEnd, destinations: readonly Destination[]): ReadonlyMap<string, number> {
   const routes = (networks: readonly string[], mtu: number): readonly (readonly [string, number])[] =>
     networks.map((network) => [network, isIpv6(network) ? Math.max(mtu, safeMtu) : mtu])
-  return new Map(destinations.flatMap((destination) => [
-    ...routes(networksOf(own, destination), destination.mtu),
-    ...routes(destination.isHub === true ? allNetworks(own) : [], Math.min(destination.mtu, safeMtu)),
-  ]))
+  return new Map(
+    destinations.flatMap((destination) => [
+      ...routes(networksOf(own, destination), destination.mtu),
+      ...routes(destination.isHub === true ? allNetworks(own) : [], Math.min(destination.mtu, safeMtu)),
+    ]),
+  )
 }
 
 /** Lines for `ip -batch`. */
-export function routeChange(own: OwnEnd, before: ReadonlyMap<string, number>, after: ReadonlyMap<string, number>): readonly string[] {
+export function routeChange(
+  own: OwnEnd,
+  before: ReadonlyMap<string, number>,
+  after: ReadonlyMap<string, number>,
+): readonly string[] {
   const route = (network: string): string => `${network} dev ${deviceName} metric ${routeMetric}`
   const source = (network: string): string => (isIpv6(network) ? '' : ` src ${addressOf(own.range, own.id)}`)
   const gone = [...before.keys()].filter((network) => !after.has(network))
@@ -96,7 +115,11 @@ export function routeChange(own: OwnEnd, before: ReadonlyMap<string, number>, af
 }
 
 /** What must never take the default route, where it would travel in clear: also not while the device is gone. */
-export const guardedRanges = ({ range, pods, hasIpv6 }: Omit<OwnEnd, 'id'>): readonly string[] => [range, pods, ...(hasIpv6 ? [machineNetworkIpv6, podNetworkIpv6] : [])]
+export const guardedRanges = ({ range, pods, hasIpv6 }: Omit<OwnEnd, 'id'>): readonly string[] => [
+  range,
+  pods,
+  ...(hasIpv6 ? [machineNetworkIpv6, podNetworkIpv6] : []),
+]
 
 /** Lines for `ip -batch` that give the device its addresses. Masquerading takes the first one. */
 export function ownEndLines(own: OwnEnd, mtu: number): readonly string[] {

@@ -13,12 +13,17 @@ const firstOuterPort = 47_000
 
 function endpointOf(host: string | undefined, port: string | undefined): Endpoint | undefined {
   // Behind a carrier's NAT the router's own address leads nowhere.
-  return host !== undefined && port !== undefined && isHost(host) && isPublic(host) ? { host, port: Number(port) } : undefined
+  return host !== undefined && port !== undefined && isHost(host) && isPublic(host)
+    ? { host, port: Number(port) }
+    : undefined
 }
 
 /** The mapped endpoint in what `natpmpc -a` prints. */
 export const readNatPmp = (printed: string): Endpoint | undefined =>
-  endpointOf(/^Public IP address : ([\d.]+)/m.exec(printed)?.[1], /^Mapped public port (\d{1,5}) protocol UDP/m.exec(printed)?.[1])
+  endpointOf(
+    /^Public IP address : ([\d.]+)/m.exec(printed)?.[1],
+    /^Mapped public port (\d{1,5}) protocol UDP/m.exec(printed)?.[1],
+  )
 
 /** The mapped endpoint in what `upnpc -a` prints. */
 export function readUpnp(printed: string): Endpoint | undefined {
@@ -63,11 +68,15 @@ export class PortMapping {
     const outer = String(firstOuterPort + Number(address.split('.').at(-1)))
     const [inner, seconds] = [String(this.#port), String(mappingLifeMs / 1_000)]
     const printed = async (program: string, ...args: readonly string[]): Promise<string> =>
-      (this.#stopping.signal.aborted ? '' : (await runCommand(program, args, { timeoutMs: mappingTimeoutMs, signal: this.#stopping.signal })).stdout)
-    const endpoint = readNatPmp(await printed('natpmpc', '-a', outer, inner, 'udp', seconds))
-      ?? readUpnp(await printed('upnpc', '-m', address, '-e', 'shoal', '-a', address, inner, outer, 'UDP', seconds))
+      this.#stopping.signal.aborted
+        ? ''
+        : (await runCommand(program, args, { timeoutMs: mappingTimeoutMs, signal: this.#stopping.signal })).stdout
+    const endpoint =
+      readNatPmp(await printed('natpmpc', '-a', outer, inner, 'udp', seconds)) ??
+      readUpnp(await printed('upnpc', '-m', address, '-e', 'shoal', '-a', address, inner, outer, 'UDP', seconds))
     if (this.#asked?.atMs !== atMs) return
-    if (endpoint !== undefined && this.#asked.endpoint === undefined) this.#deps.logger.info("the router forwards WireGuard's port", { ...endpoint })
+    if (endpoint !== undefined && this.#asked.endpoint === undefined)
+      this.#deps.logger.info("the router forwards WireGuard's port", { ...endpoint })
     this.#asked = { address, atMs, endpoint }
   }
 }

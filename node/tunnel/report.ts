@@ -30,11 +30,15 @@ function readPath(value: unknown, names: ReadonlySet<unknown>): readonly PathVie
   const kind = pathKinds.find((known) => known === fieldOf(value, 'kind'))
   const roundTripMs = numberIn(value, 'roundTripMs')
   if (typeof to !== 'string' || !names.has(to) || kind === undefined) return []
-  return [{
-    to, kind, mtu: numberIn(value, 'mtu') ?? safeMtu,
-    ...(typeof via === 'string' && names.has(via) ? { via } : {}),
-    ...(roundTripMs === undefined ? {} : { roundTripMs }),
-  }]
+  return [
+    {
+      to,
+      kind,
+      mtu: numberIn(value, 'mtu') ?? safeMtu,
+      ...(typeof via === 'string' && names.has(via) ? { via } : {}),
+      ...(roundTripMs === undefined ? {} : { roundTripMs }),
+    },
+  ]
 }
 
 /** A view as another machine has sent it; undefined if it is none. It may name only these machines. */
@@ -59,7 +63,11 @@ export function fitted(view: TunnelView): TunnelView {
 }
 
 /** Whom to ask about their paths. In a large cluster only some to which `self` has a path, the worst first: a question would make one. */
-export function worthAsking<Machine extends { readonly name: string }>(self: string, view: TunnelView | undefined, machines: readonly Machine[]): readonly Machine[] {
+export function worthAsking<Machine extends { readonly name: string }>(
+  self: string,
+  view: TunnelView | undefined,
+  machines: readonly Machine[],
+): readonly Machine[] {
   if (machines.length <= fullMeshMost) return machines
   const names = new Set([self, ...(view?.paths ?? []).toSorted(byWorse).map(({ to }) => to)].slice(0, fullMeshMost))
   return machines.filter(({ name }) => names.has(name))
@@ -68,14 +76,23 @@ export function worthAsking<Machine extends { readonly name: string }>(self: str
 /** Each pair once. Of what its two ends say the worse counts; a pair of which neither end has answered is left out. */
 export function pathsReport(machines: readonly Said[]): PathsReport {
   const told = new Map(machines.map(({ name, view }) => [name, new Map(view?.paths.map((path) => [path.to, path]))]))
-  const pairs = machines.flatMap((one, at) => machines.slice(at + 1).flatMap((other): readonly PairStatus[] => {
-    const ends = [told.get(one.name)?.get(other.name), told.get(other.name)?.get(one.name)].filter((end) => end !== undefined)
-    const [worse] = ends.toSorted(byWorse)
-    if (worse === undefined) return []
-    const { to: _to, ...path } = worse
-    return [{ between: [one.name, other.name], ...path, mtu: Math.min(...ends.map(({ mtu }) => mtu)) }]
-  }))
-  return { pairs, machines: machines.flatMap(({ name, view }) => (view === undefined ? [] : [{ name, nat: view.nat, isMapped: view.isMapped }])) }
+  const pairs = machines.flatMap((one, at) =>
+    machines.slice(at + 1).flatMap((other): readonly PairStatus[] => {
+      const ends = [told.get(one.name)?.get(other.name), told.get(other.name)?.get(one.name)].filter(
+        (end) => end !== undefined,
+      )
+      const [worse] = ends.toSorted(byWorse)
+      if (worse === undefined) return []
+      const { to: _to, ...path } = worse
+      return [{ between: [one.name, other.name], ...path, mtu: Math.min(...ends.map(({ mtu }) => mtu)) }]
+    }),
+  )
+  return {
+    pairs,
+    machines: machines.flatMap(({ name, view }) =>
+      view === undefined ? [] : [{ name, nat: view.nat, isMapped: view.isMapped }],
+    ),
+  }
 }
 
 /** If a pair has no direct path, a NAT that keeps ports is one that lets in only whom its machine has written to. */
@@ -92,7 +109,9 @@ const portOf = ({ endpoints }: Said): string => String(endpoints[0]?.port ?? 'of
 
 function overTcp(one: Said, other: Said, machines: readonly Said[]): string {
   const [client, server] = other.view?.nat === 'udp-blocked' || one.view?.nat === 'none' ? [other, one] : [one, other]
-  const othersReachIt = machines.some(({ view }) => view?.paths.some(({ to, kind }) => to === server.name && kind === 'direct') === true)
+  const othersReachIt = machines.some(
+    ({ view }) => view?.paths.some(({ to, kind }) => to === server.name && kind === 'direct') === true,
+  )
   const cause = othersReachIt
     ? `the network of ${client.name} lets no UDP out: allow UDP to port ${portOf(server)} there`
     : `UDP port ${portOf(server)} of ${server.name} is closed, or the network of ${client.name} lets no UDP out: open it`
@@ -102,19 +121,25 @@ function overTcp(one: Said, other: Said, machines: readonly Said[]): string {
 function relayed(one: Said, other: Said, via: string): string {
   const nats = [one, other].map(({ name, view }) => `${name} ${natWords[view?.nat ?? 'unknown']}`).join(', and ')
   const hasUdp = [one, other].every(({ view }) => view?.nat !== 'udp-blocked')
-  const remedy = hasUdp ? `forward UDP port ${portOf(one)} at the router of one of them, or turn UPnP on there (the machine needs the package miniupnpc)` : 'allow UDP'
+  const remedy = hasUdp
+    ? `forward UDP port ${portOf(one)} at the router of one of them, or turn UPnP on there (the machine needs the package miniupnpc)`
+    : 'allow UDP'
   return `${one.name} and ${other.name} speak through ${via}, and lose each other without it: ${nats}. For a direct path, ${remedy}`
 }
 
 function unreached(one: Said, other: Said): string {
   const open = [one, other].find(({ endpoints }) => endpoints.some(({ host }) => isPublic(host)))
-  const where = open === undefined
-    ? `neither has a public address, and no full peer reaches both: forward port ${portOf(other)}, UDP or TCP, at one of their routers`
-    : `port ${portOf(open)} of ${open.name} (${open.endpoints.map(endpointText).join(', ')}) is closed for UDP and for TCP: open one of them`
+  const where =
+    open === undefined
+      ? `neither has a public address, and no full peer reaches both: forward port ${portOf(other)}, UDP or TCP, at one of their routers`
+      : `port ${portOf(open)} of ${open.name} (${open.endpoints.map(endpointText).join(', ')}) is closed for UDP and for TCP: open one of them`
   return `there is no path between ${one.name} and ${other.name}. If both are on, ${where}`
 }
 
-function pairFindings({ between, kind, via = 'a relay', mtu }: PairStatus, machines: readonly Said[]): readonly Finding[] {
+function pairFindings(
+  { between, kind, via = 'a relay', mtu }: PairStatus,
+  machines: readonly Said[],
+): readonly Finding[] {
   const [one, other] = between.map((name) => machines.find((machine) => machine.name === name))
   if (one === undefined || other === undefined) return []
   if (kind === 'none') return [{ level: 'broken', text: unreached(one, other) }]
@@ -122,14 +147,24 @@ function pairFindings({ between, kind, via = 'a relay', mtu }: PairStatus, machi
   if (kind === 'relay' || kind === 'relay-tcp') return [{ level: 'warning', text: relayed(one, other, via) }]
   if (mtu >= safeMtu) return []
   const narrow = `the path between ${one.name} and ${other.name} has an MTU below ${safeMtu + overheadBytes} bytes, and drops fragments`
-  return [{ level: 'warning', text: `${narrow}: IPv4 is fitted to it, but large IPv6 packets of Pods are lost. Raise the MTU, or let fragments pass` }]
+  return [
+    {
+      level: 'warning',
+      text: `${narrow}: IPv4 is fitted to it, but large IPv6 packets of Pods are lost. Raise the MTU, or let fragments pass`,
+    },
+  ]
 }
 
 /** What is wrong, or slower than it could be. Of a machine that does not answer only the path from `self` is told. */
 export function tunnelFindings(self: string, machines: readonly Said[]): readonly Finding[] {
   const silent = new Set(machines.flatMap(({ name, view }) => (view === undefined ? [name] : [])))
-  const pairs = pathsReport(machines).pairs.filter(({ between }) => between.includes(self) || !between.some((name) => silent.has(name)))
+  const pairs = pathsReport(machines).pairs.filter(
+    ({ between }) => between.includes(self) || !between.some((name) => silent.has(name)),
+  )
   const troubles = machines.flatMap(({ name, view }): readonly Finding[] =>
-    (view?.trouble === undefined ? [] : [{ level: 'broken', text: `the tunnel of ${name} is not set up: ${view.trouble}` }]))
+    view?.trouble === undefined
+      ? []
+      : [{ level: 'broken', text: `the tunnel of ${name} is not set up: ${view.trouble}` }],
+  )
   return [...troubles, ...pairs.flatMap((pair) => pairFindings(pair, machines))]
 }

@@ -18,16 +18,19 @@ export class Roster {
   constructor(own: OwnEnd, members: Iterable<TunnelMember>, podCidrs: ReadonlyMap<string, string>) {
     this.#own = own
     this.podCidrs = podCidrs
-    this.members = new Map([...members].flatMap((member) => {
-      const id = idOf(own.range, member.address)
-      return id === undefined ? [] : [[id, member]]
-    }))
+    this.members = new Map(
+      [...members].flatMap((member) => {
+        const id = idOf(own.range, member.address)
+        return id === undefined ? [] : [[id, member]]
+      }),
+    )
   }
 
   /** The entries of all other machines, as they are without a path. */
   get resting(): AllowedIps {
-    const others = (): readonly Omit<Machine, 'podCidr'>[] => [...this.members].flatMap(([id, { key }]) => (id === this.#own.id ? [] : [{ id, key }]))
-    return this.#resting ??= restingIps(this.#own, others())
+    const others = (): readonly Omit<Machine, 'podCidr'>[] =>
+      [...this.members].flatMap(([id, { key }]) => (id === this.#own.id ? [] : [{ id, key }]))
+    return (this.#resting ??= restingIps(this.#own, others()))
   }
 
   /** With its Pod range, if that is one that a Node may have. */
@@ -35,7 +38,8 @@ export class Roster {
     const member = this.members.get(id)
     if (member === undefined) return undefined
     const podCidr = this.podCidrs.get(member.name)
-    const isPodRange = podCidr !== undefined && /^[\d.]+\.0\/24$/.test(podCidr) && isIn(hostOf(podCidr), [this.#own.pods])
+    const isPodRange =
+      podCidr !== undefined && /^[\d.]+\.0\/24$/.test(podCidr) && isIn(hostOf(podCidr), [this.#own.pods])
     return { id, key: member.key, podCidr: isPodRange ? podCidr : undefined }
   }
 
@@ -46,16 +50,19 @@ export class Roster {
 
   /** `address`: a machine's own, or the first of its Pods' range. */
   withAddress(address: string): MachineId | undefined {
-    const addressesOf = (machine: Machine): readonly (readonly [string, MachineId])[] => networksOf(this.#own, machine).map((network) => [hostOf(network), machine.id])
+    const addressesOf = (machine: Machine): readonly (readonly [string, MachineId])[] =>
+      networksOf(this.#own, machine).map((network) => [hostOf(network), machine.id])
     this.#byAddress ??= new Map([...this.members.keys()].flatMap((id) => this.machine(id) ?? []).flatMap(addressesOf))
     return this.#byAddress.get(address)
   }
 
   /** The same values, by the keys of the machines. */
   byKey<Value>(byId: ReadonlyMap<MachineId, Value>): ReadonlyMap<string, Value> {
-    return new Map([...byId].flatMap(([id, value]) => {
-      const key = this.members.get(id)?.key
-      return key === undefined ? [] : [[key, value]]
-    }))
+    return new Map(
+      [...byId].flatMap(([id, value]) => {
+        const key = this.members.get(id)?.key
+        return key === undefined ? [] : [[key, value]]
+      }),
+    )
   }
 }

@@ -41,10 +41,16 @@ function trafficRules(range: string, pods: string): string {
 }
 
 /** The whole table, as a transaction that replaces the one before. */
-export function tunnelRules({ range, pods, port, listensAt }: Pick<TunnelSettings, 'range' | 'pods' | 'port' | 'listensAt'>, notesTraffic: boolean): string {
+export function tunnelRules(
+  { range, pods, port, listensAt }: Pick<TunnelSettings, 'range' | 'pods' | 'port' | 'listensAt'>,
+  notesTraffic: boolean,
+): string {
   const device = `"${deviceName}"`
   const links = linkRangeOf(range)
-  const elsewhere = listensAt.length === 0 ? '' : `\n    udp dport ${port} fib daddr type local ip daddr != { ${listensAt.join(', ')} } drop`
+  const elsewhere =
+    listensAt.length === 0
+      ? ''
+      : `\n    udp dport ${port} fib daddr type local ip daddr != { ${listensAt.join(', ')} } drop`
   // The first byte behind UDP's header is 1 in a handshake initiation: answers keep their time to live.
   return `${noRules}table ${table} {
   set punching { type ipv4_addr . inet_service; flags timeout; }
@@ -80,7 +86,8 @@ ${notesTraffic ? trafficRules(range, pods) : ''}}
 
 /** Lets handshakes to this endpoint die on the way for a few seconds, or ends that. */
 export function punchChange({ host, port }: Endpoint, isPunching: boolean): string {
-  const element = (verb: string, more = ''): string => `${verb} element ${table} punching { ${host} . ${port}${more} }\n`
+  const element = (verb: string, more = ''): string =>
+    `${verb} element ${table} punching { ${host} . ${port}${more} }\n`
   // Only what is there can be deleted.
   const fresh = element('add', ` timeout ${punchSeconds}s`)
   return `${fresh}${element('delete')}${isPunching ? fresh : ''}`

@@ -42,7 +42,8 @@ export class Traffic {
 
   async #look(timer: Timer): Promise<void> {
     const addresses = await this.#read().catch((error: unknown) => {
-      if (messageOf(error) !== this.#failure) this.#deps.logger.warn("the tunnel's traffic could not be read; it goes through a hub", { error })
+      if (messageOf(error) !== this.#failure)
+        this.#deps.logger.warn("the tunnel's traffic could not be read; it goes through a hub", { error })
       this.#failure = messageOf(error)
       return []
     })

@@ -81,12 +81,26 @@ export class Tunnel implements Startable {
     this.#paths = new Paths({ self: id, inside, place: this.#place(), kept: kept.paths, hub: kept.hub }, random)
     this.#kernel = new Kernel(settings, this.#own)
     this.#dials = new Dials({ clock, logger, changed: () => this.#working.changed() }, port, inside)
-    this.#messenger = new Messenger({ clock, logger, receive: (link, message) => this.#feed((nowMs) => this.#paths.receive(link, message, nowMs)) }, range, id)
-    this.#working = new CoalescedRun({ clock, run: () => this.#work(), failed: (error) => this.#failed(error) }, retryMs)
+    this.#messenger = new Messenger(
+      { clock, logger, receive: (link, message) => this.#feed((nowMs) => this.#paths.receive(link, message, nowMs)) },
+      range,
+      id,
+    )
+    this.#working = new CoalescedRun(
+      { clock, run: () => this.#work(), failed: (error) => this.#failed(error) },
+      retryMs,
+    )
     this.#traffic = new Traffic({
-      clock, logger,
+      clock,
+      logger,
       pauseMs: () => trafficCheckMs[this.#paths.isHubLinked ? 'carried' : 'waiting'],
-      seen: (addresses) => this.#feed((nowMs) => this.#paths.used(addresses.flatMap((one) => this.#roster.withAddress(one) ?? []), nowMs)),
+      seen: (addresses) =>
+        this.#feed((nowMs) =>
+          this.#paths.used(
+            addresses.flatMap((one) => this.#roster.withAddress(one) ?? []),
+            nowMs,
+          ),
+        ),
     })
   }
 
@@ -148,17 +162,23 @@ export class Tunnel implements Startable {
 
   /** The names of the machines that this one should reach, and does not. */
   unreached(): ReadonlySet<string> {
-    if (this.#isCopy) return new Set([...this.#roster.members].flatMap(([id, { name }]) => (id === this.#own.id ? [] : [name])))
+    if (this.#isCopy)
+      return new Set([...this.#roster.members].flatMap(([id, { name }]) => (id === this.#own.id ? [] : [name])))
     return new Set(this.view().paths.flatMap(({ to, kind }) => (kind === 'none' ? [to] : [])))
   }
 
   view(): Omit<TunnelView, 'isMapped'> {
     const nameOf = (id: MachineId): string => this.#roster.members.get(id)?.name ?? ''
-    const paths = this.#paths.all().filter(({ isTentative }) => !isTentative).map(({ id, kind, relay, roundTripMs, mtu }): PathView => ({
-      to: nameOf(id), kind, mtu,
-      ...(kind === 'relay' || kind === 'relay-tcp' ? { via: nameOf(relay) } : {}),
-      ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs * 10) / 10 }),
-    }))
+    const paths = this.#paths
+      .all()
+      .filter(({ isTentative }) => !isTentative)
+      .map(({ id, kind, relay, roundTripMs, mtu }): PathView => ({
+        to: nameOf(id),
+        kind,
+        mtu,
+        ...(kind === 'relay' || kind === 'relay-tcp' ? { via: nameOf(relay) } : {}),
+        ...(roundTripMs === undefined ? {} : { roundTripMs: Math.round(roundTripMs * 10) / 10 }),
+      }))
     const trouble = this.#isCopy ? 'another machine lives with its key' : this.#trouble
     return { nat: this.#paths.nat(), paths, ...(trouble === undefined ? {} : { trouble }) }
   }
@@ -166,12 +186,18 @@ export class Tunnel implements Startable {
   #followMembers(): void {
     const members = this.#isCopy ? [] : [...this.#roster.members]
     this.#dials.keep(new Set(members.map(([id]) => id)))
-    this.#paths.members(members.map(([id, member]) => ({ ...member, id })), this.#deps.clock.bootMs(), this.#maySpare)
+    this.#paths.members(
+      members.map(([id, member]) => ({ ...member, id })),
+      this.#deps.clock.bootMs(),
+      this.#maySpare,
+    )
     this.#changed()
   }
 
   #leaveToFirst(): void {
-    this.#deps.logger.error('another machine lives with the key of this one; this one stays out of the tunnel until that is gone')
+    this.#deps.logger.error(
+      'another machine lives with the key of this one; this one stays out of the tunnel until that is gone',
+    )
     this.#isCopy = true
     this.#followMembers()
     // The daemon is about to be ended for the same reason.
@@ -238,7 +264,11 @@ export class Tunnel implements Startable {
       isOfOtherKind ||= old?.kind !== kind
       if (old?.target?.host !== target?.host || old?.target?.port !== target?.port) this.#keepSoon()
       if (old === undefined || old.kind === kind || isTentative) continue
-      this.#deps.logger.info('the path to a machine has changed', { to: members.get(id)?.name, kind, via: members.get(relay)?.name })
+      this.#deps.logger.info('the path to a machine has changed', {
+        to: members.get(id)?.name,
+        kind,
+        via: members.get(relay)?.name,
+      })
     }
     // Among the many paths of a hub some always change; those who care also look now and then.
     if (isOfOtherKind && (!this.#paths.isSparse || this.#chosen.size <= fullMeshMost)) this.#deps.changed()
@@ -259,11 +289,13 @@ export class Tunnel implements Startable {
     const resting = this.#paths.isSparse ? this.#roster.resting : new Map()
     this.#isOutdated = false
     try {
-      if (isOutdated) await this.#kernel.apply(this.#destinations(), resting, this.#roster.byKey(resets), this.#deps.clock.bootMs())
+      if (isOutdated)
+        await this.#kernel.apply(this.#destinations(), resting, this.#roster.byKey(resets), this.#deps.clock.bootMs())
       await this.#kernel.point(this.#roster.byKey(points))
     } finally {
       // Also after a failure: the attempt then runs out, and the next one follows.
-      for (const id of resets.keys()) if (!this.#dials.isPending(id)) this.#feed((nowMs) => this.#paths.dialled(id, nowMs))
+      for (const id of resets.keys())
+        if (!this.#dials.isPending(id)) this.#feed((nowMs) => this.#paths.dialled(id, nowMs))
     }
     if (this.#isSampleDue || this.#hasMoved || points.size > 0) await this.#sample()
     if (this.#trouble !== undefined) this.#deps.logger.info('the tunnel is set up again')
@@ -291,7 +323,10 @@ export class Tunnel implements Startable {
       return this.#working.changed()
     }
     // wireguard-go would go on sending from an address that the machine no longer has.
-    if (hasMoved) await this.#kernel.point(new Map(peers.flatMap(({ key, endpoint }) => (endpoint === undefined ? [] : [[key, endpoint]]))))
+    if (hasMoved)
+      await this.#kernel.point(
+        new Map(peers.flatMap(({ key, endpoint }) => (endpoint === undefined ? [] : [[key, endpoint]]))),
+      )
     const samples = peers.flatMap((peer) => {
       const id = this.#roster.withKey(peer.key)
       return id === undefined || !this.#paths.has(id) || this.#dials.isPending(id) ? [] : [{ ...peer, id }]
@@ -314,7 +349,12 @@ export class Tunnel implements Startable {
     this.#keeping?.cancel()
     this.#keeping = undefined
     const paths = new Map(this.#paths.all().map(({ id, relay, target }) => [id, { relay, target }]))
-    const text = keptText({ paths: this.#roster.byKey(paths), podCidrs: this.#roster.podCidrs, isCopy: this.#isCopy, hub: this.#paths.hub })
+    const text = keptText({
+      paths: this.#roster.byKey(paths),
+      podCidrs: this.#roster.podCidrs,
+      isCopy: this.#isCopy,
+      hub: this.#paths.hub,
+    })
     if (text === this.#keptText) return
     try {
       writeKept(this.#settings.file, text)

@@ -29,16 +29,22 @@ export interface ActingDeps {
 }
 
 /** Objects that the cluster makes as soon as it can, maybe before us: what people had added to them is put on top. */
-const madeByCluster = (object: JsonObject): boolean => kindOf(object) === '/ServiceAccount' && stringIn(object, 'metadata', 'name') === 'default'
+const madeByCluster = (object: JsonObject): boolean =>
+  kindOf(object) === '/ServiceAccount' && stringIn(object, 'metadata', 'name') === 'default'
 const isOwned = (object: JsonObject): boolean => objectsIn(object, 'metadata', 'ownerReferences').length > 0
 
 const nameOf = (object: JsonObject): string => encodeURIComponent(stringIn(object, 'metadata', 'name'))
 
 /** A Service whose addresses or ports somebody else has by now gets others. */
-const withoutAddresses = (service: JsonObject): JsonObject => mapField(service, 'spec', (spec) => withFields(spec, {
-  clusterIP: undefined, clusterIPs: undefined, healthCheckNodePort: undefined,
-  ports: objectsIn(spec, 'ports').map((port) => withFields(port, { nodePort: undefined })),
-}))
+const withoutAddresses = (service: JsonObject): JsonObject =>
+  mapField(service, 'spec', (spec) =>
+    withFields(spec, {
+      clusterIP: undefined,
+      clusterIPs: undefined,
+      healthCheckNodePort: undefined,
+      ports: objectsIn(spec, 'ports').map((port) => withFields(port, { nodePort: undefined })),
+    }),
+  )
 
 /** Of a cluster that takes no writes every other object would be refused as well, each after a while. */
 function toldUnlessAway(error: unknown): string {
@@ -61,7 +67,9 @@ class Acting {
     if (data === undefined || step.error !== undefined) return step
     const claimUid = successor === undefined ? this.#uids.get(comeback.uid) : stringIn(successor, 'metadata', 'uid')
     const { object } = comeback
-    const error = await this.#told(() => (data.kind === 'kept' ? this.#giveData(object, claimUid, data) : this.#giveCopy(object, claimUid, data)))
+    const error = await this.#told(() =>
+      data.kind === 'kept' ? this.#giveData(object, claimUid, data) : this.#giveCopy(object, claimUid, data),
+    )
     return error === undefined ? step : shownStep(step.verb, object, { error })
   }
 
@@ -70,12 +78,21 @@ class Acting {
     const name = stringIn(volume, 'metadata', 'name')
     const present = stringIn(object, 'spec', 'volumeName')
     const isReplacing = present !== '' && present !== name
-    if (waiting !== undefined) await this.#patch(waiting, { uid: stringIn(waiting, 'metadata', 'uid'), finalizers: null }).catch(ifNotFound(undefined))
-    const claimed = mapField(volume, 'spec', (spec) => mapField(spec, 'claimRef', (claim) => withFields(claim, { uid: claimUid })))
+    if (waiting !== undefined)
+      await this.#patch(waiting, { uid: stringIn(waiting, 'metadata', 'uid'), finalizers: null }).catch(
+        ifNotFound(undefined),
+      )
+    const claimed = mapField(volume, 'spec', (spec) =>
+      mapField(spec, 'claimRef', (claim) => withFields(claim, { uid: claimUid })),
+    )
     const since = isReplacing ? timestamp(this.#deps.clock.wallMs()) : undefined
     const marked = (annotations: JsonObject): JsonObject => withFields(annotations, { [setAside]: since })
-    await this.#post(mapField(claimed, 'metadata', (metadata) => mapField(metadata, 'annotations', marked)), [])
-    if (isReplacing) await this.#patch(object, { uid: claimUid, annotations: asking({ volume: present, source: name }) })
+    await this.#post(
+      mapField(claimed, 'metadata', (metadata) => mapField(metadata, 'annotations', marked)),
+      [],
+    )
+    if (isReplacing)
+      await this.#patch(object, { uid: claimUid, annotations: asking({ volume: present, source: name }) })
   }
 
   /** The claim names its placeholder first: one that no claim waits for is tidied away. */
@@ -91,8 +108,14 @@ class Acting {
   async giveOwners({ object, uid, owners }: Comeback): Promise<string | undefined> {
     const madeUid = this.#uids.get(uid)
     if (owners === undefined || madeUid === undefined) return undefined
-    const ownerReferences = objectsIn(this.#withOwners({ metadata: { ownerReferences: owners } }), 'metadata', 'ownerReferences')
-    return ownerReferences.length === 0 ? undefined : this.#told(() => this.#patch(object, { uid: madeUid, ownerReferences }))
+    const ownerReferences = objectsIn(
+      this.#withOwners({ metadata: { ownerReferences: owners } }),
+      'metadata',
+      'ownerReferences',
+    )
+    return ownerReferences.length === 0
+      ? undefined
+      : this.#told(() => this.#patch(object, { uid: madeUid, ownerReferences }))
   }
 
   #withOwners(object: JsonObject): JsonObject {
@@ -101,7 +124,12 @@ class Acting {
 
   #patch(object: JsonObject, metadata: JsonObject): Promise<unknown> {
     const path = `${this.#deps.pathOf(object)}/${nameOf(object)}`
-    return this.#deps.transport.send({ method: 'PATCH', path, contentType: 'application/merge-patch+json', body: { metadata } })
+    return this.#deps.transport.send({
+      method: 'PATCH',
+      path,
+      contentType: 'application/merge-patch+json',
+      body: { metadata },
+    })
   }
 
   async #createObject({ object, uid, releases, note }: Comeback): Promise<UndoStep> {
@@ -109,16 +137,27 @@ class Acting {
     const owned = this.#withOwners(object)
     const notes = note === undefined ? [] : [note]
     try {
-      if (releases !== undefined) await transport.send({ method: 'PATCH', path: `/api/v1/persistentvolumes/${encodeURIComponent(releases)}`, contentType: 'application/merge-patch+json', body: releasePatch })
+      if (releases !== undefined)
+        await transport.send({
+          method: 'PATCH',
+          path: `/api/v1/persistentvolumes/${encodeURIComponent(releases)}`,
+          contentType: 'application/merge-patch+json',
+          body: releasePatch,
+        })
       const made = await this.#post(owned, notes).catch((error: unknown) => {
-        const isTaken = kindOf(owned) === '/Service' && error instanceof ApiError && error.reason === 'Invalid' && /allocated|range/.test(error.message)
+        const isTaken =
+          kindOf(owned) === '/Service' &&
+          error instanceof ApiError &&
+          error.reason === 'Invalid' &&
+          /allocated|range/.test(error.message)
         if (!isTaken) throw error
         notes.push('others have its cluster IP or node ports by now: it got new ones')
         return this.#post(withoutAddresses(owned), notes)
       })
       this.#uids.set(uid, String(fieldOf(fieldOf(made, 'metadata'), 'uid')))
     } catch (error) {
-      if (!isAlreadyExists(error) || !(madeByCluster(object) || isOwned(object))) return shownStep('create', object, { error: toldUnlessAway(error) })
+      if (!isAlreadyExists(error) || !(madeByCluster(object) || isOwned(object)))
+        return shownStep('create', object, { error: toldUnlessAway(error) })
       if (madeByCluster(object)) return this.#complete(object)
     }
     return shownStep('create', object, notes.length === 0 ? {} : { note: notes.join('; ') })
@@ -130,7 +169,12 @@ class Acting {
     const untilMs = clock.bootMs() + kindServedMs
     for (;;) {
       try {
-        return await transport.send({ method: 'POST', path: pathOf(object), body: object, wasStored: (warnings) => void notes.push(...warnings) })
+        return await transport.send({
+          method: 'POST',
+          path: pathOf(object),
+          body: object,
+          wasStored: (warnings) => void notes.push(...warnings),
+        })
       } catch (error) {
         if (!isNotFound(error) || clock.bootMs() >= untilMs) throw error
         await delay(clock, kindServedPollMs)
@@ -140,7 +184,12 @@ class Acting {
 
   async #complete(object: JsonObject): Promise<UndoStep> {
     try {
-      await this.#deps.transport.send({ method: 'PATCH', path: `${this.#deps.pathOf(object)}/${nameOf(object)}`, contentType: 'application/merge-patch+json', body: object })
+      await this.#deps.transport.send({
+        method: 'PATCH',
+        path: `${this.#deps.pathOf(object)}/${nameOf(object)}`,
+        contentType: 'application/merge-patch+json',
+        body: object,
+      })
       return shownStep('create', object)
     } catch (error) {
       return shownStep('create', object, { error: toldUnlessAway(error) })
@@ -158,7 +207,13 @@ class Acting {
 
   async remove(object: JsonObject): Promise<string | undefined> {
     const preconditions = { uid: stringIn(object, 'metadata', 'uid') }
-    return this.#told(() => this.#deps.transport.send({ method: 'DELETE', path: `${this.#deps.pathOf(object)}/${nameOf(object)}`, body: { kind: 'DeleteOptions', apiVersion: 'v1', propagationPolicy: 'Background', preconditions } }))
+    return this.#told(() =>
+      this.#deps.transport.send({
+        method: 'DELETE',
+        path: `${this.#deps.pathOf(object)}/${nameOf(object)}`,
+        body: { kind: 'DeleteOptions', apiVersion: 'v1', propagationPolicy: 'Background', preconditions },
+      }),
+    )
   }
 
   async #told(send: () => Promise<unknown>): Promise<string | undefined> {
@@ -180,6 +235,7 @@ export async function act(plan: UndoPlan, deps: ActingDeps, done: UndoStep[]): P
     const error = await acting.giveOwners(one)
     if (error !== undefined) done.push(shownStep('change', one.object, { error }))
   }
-  for (const { object, fields } of plan.revisions) done.push(shownStep('change', object, { fields: shownFields(object, fields), ...await acting.change(object) }))
+  for (const { object, fields } of plan.revisions)
+    done.push(shownStep('change', object, { fields: shownFields(object, fields), ...(await acting.change(object)) }))
   for (const object of plan.removals) done.push(shownStep('delete', object, tell(await acting.remove(object))))
 }

@@ -59,8 +59,10 @@ export type ClaimData =
 export const typed = <T>(object: JsonObject): T => JSON.parse(JSON.stringify(object))
 
 function toCreate(volume: JsonObject, hasFolder: boolean): JsonObject {
-  const marked = (annotations: JsonObject): JsonObject => withFields(annotations, { [undeletedAnnotation]: hasFolder ? 'true' : undefined })
-  const guarded = (metadata: JsonObject): JsonObject => withFields(metadata, { finalizers: [volumeProtection, folderFinalizer] })
+  const marked = (annotations: JsonObject): JsonObject =>
+    withFields(annotations, { [undeletedAnnotation]: hasFolder ? 'true' : undefined })
+  const guarded = (metadata: JsonObject): JsonObject =>
+    withFields(metadata, { finalizers: [volumeProtection, folderFinalizer] })
   return mapField(released(asNew(volume)), 'metadata', (metadata) => mapField(guarded(metadata), 'annotations', marked))
 }
 
@@ -69,7 +71,9 @@ function isLeft({ holder, repository, damage }: Copy, world: VolumeWorld): boole
   const place = placeSecretOf(holder)
   const isHeld = (place === undefined ? world.node(holder) : world.secret(place)) !== undefined
   const key = world.secret(keySecretName(keyOfRepository(repository)))
-  return damage === undefined && isHeld && key !== undefined && stateOfUnused(typed<Secret>(key), world.nowMs) !== 'expired'
+  return (
+    damage === undefined && isHeld && key !== undefined && stateOfUnused(typed<Secret>(key), world.nowMs) !== 'expired'
+  )
 }
 
 /** The data of a volume whose folder is gone; `why` says how. */
@@ -78,7 +82,11 @@ function withoutFolder(volume: PersistentVolume, world: VolumeWorld, why: string
   const left = isWanted ? copiesOf(volume).filter((copy) => isLeft(copy, world)) : []
   const [newest] = left
   if (newest === undefined) return { kind: 'lost', note: `${why}: it begins empty` }
-  return { kind: 'copied', copies: left.filter((copy) => instantOf(copy) === instantOf(newest)), note: `${why}: it is filled from the copy of ${newest.at}` }
+  return {
+    kind: 'copied',
+    copies: left.filter((copy) => instantOf(copy) === instantOf(newest)),
+    note: `${why}: it is filled from the copy of ${newest.at}`,
+  }
 }
 
 /** What becomes of the data of this claim, as it was before it was deleted. */
@@ -88,15 +96,19 @@ export function dataOf(claim: JsonObject, world: VolumeWorld): ClaimData {
   const stored = present ?? world.deletedVolume(name)
   if (stored === undefined) return { kind: 'other' }
   const volume = typed<PersistentVolume>(stored)
-  const isItsOwn = isOwnVolume(volume) && volume.spec?.claimRef?.name === stringIn(claim, 'metadata', 'name')
-    && volume.spec.claimRef.namespace === stringIn(claim, 'metadata', 'namespace')
+  const isItsOwn =
+    isOwnVolume(volume) &&
+    volume.spec?.claimRef?.name === stringIn(claim, 'metadata', 'name') &&
+    volume.spec.claimRef.namespace === stringIn(claim, 'metadata', 'namespace')
   if (!isItsOwn || volume.spec?.persistentVolumeReclaimPolicy !== 'Delete') return { kind: 'other' }
   const peer = homeOf(volume) ?? ''
   const found = world.node(peer)
   const node = found === undefined ? undefined : typed<Node>(found)
   const isAway = node !== undefined && isUnreachable(node)
   const orCopy = newestCopy(volume) === undefined ? '' : ', or until `shoal volume recover` starts them from a copy'
-  const note = isAway ? `with its data, which is on ${peer}: its Pods wait until that is back${orCopy}` : `with its data, which ${peer} has kept`
+  const note = isAway
+    ? `with its data, which is on ${peer}: its Pods wait until that is back${orCopy}`
+    : `with its data, which ${peer} has kept`
   const report = folderReportOf(node)
   if (present !== undefined) {
     // One that waits for a claim of this name is not deleted.
@@ -106,7 +118,9 @@ export function dataOf(claim: JsonObject, world: VolumeWorld): ClaimData {
     if (!isWaiting) return { kind: 'going', volume: present }
     return { kind: 'kept', volume: toCreate(present, report.sizes.has(name)), waiting: present, note }
   }
-  if (keptOn(node).some((one) => one.volume === name)) return { kind: 'kept', volume: toCreate(stored, true), waiting: undefined, note }
-  const why = node === undefined ? `its data was on ${peer}, which has left the cluster` : `${peer} has not kept its data`
+  if (keptOn(node).some((one) => one.volume === name))
+    return { kind: 'kept', volume: toCreate(stored, true), waiting: undefined, note }
+  const why =
+    node === undefined ? `its data was on ${peer}, which has left the cluster` : `${peer} has not kept its data`
   return withoutFolder(volume, world, why)
 }

@@ -80,16 +80,22 @@ export class ChangeDesk {
       const own = states?.get(change)
       return shownChange(change, kinds, wants, own === undefined ? undefined : (key) => this.#fieldsOf(key, own, kinds))
     })
-    const missed = changes.missed.filter(({ toMs }) => toMs >= (wish.sinceMs ?? 0)).map(({ fromMs, toMs }) => ({ from: timestamp(fromMs), to: timestamp(toMs) }))
+    const missed = changes.missed
+      .filter(({ toMs }) => toMs >= (wish.sinceMs ?? 0))
+      .map(({ fromMs, toMs }) => ({ from: timestamp(fromMs), to: timestamp(toMs) }))
     return { peer: name, journal: journalStatus(journal.reach()), missed, changes: views }
   }
 
   /** What would be done, and with `isDone` what was done. */
-  async undo(wish: Wish, { isForced, isDone }: { readonly isForced: boolean; readonly isDone: boolean }): Promise<UndoView> {
+  async undo(
+    wish: Wish,
+    { isForced, isDone }: { readonly isForced: boolean; readonly isDone: boolean },
+  ): Promise<UndoView> {
     const { plan, selection, kinds, lost, isThere } = await this.#plan(wish, isForced)
     const steps = isDone && plan.going.length === 0 ? await this.#act(plan, selection, kinds, isThere) : shownPlan(plan)
     return {
-      changes: selection.changes.map((change) => shownChange(change, kinds, selection.wants)), steps,
+      changes: selection.changes.map((change) => shownChange(change, kinds, selection.wants)),
+      steps,
       conflicts: plan.conflicts.map(({ object, why }) => shownLeft(object, why)),
       left: [...plan.left.flatMap(({ object, why }) => (why === undefined ? [] : [shownLeft(object, why)])), ...lost],
       going: plan.going.map((object) => `${stringIn(object, 'kind')}/${stringIn(object, 'metadata', 'name')}`),
@@ -104,7 +110,7 @@ export class ChangeDesk {
     const { states, lost } = await this.#statesNow(selection, changes.all, kinds)
     const isThere = this.#ownersOf(states, kinds)
     const plan = planUndo(states, { isThere, ...this.#volumeWorld(look) }, isForced)
-    const isStale = plan.going.length === 0 && attempt < plansMost && await this.#hasDeletedSince(look.end)
+    const isStale = plan.going.length === 0 && attempt < plansMost && (await this.#hasDeletedSince(look.end))
     return isStale ? this.#plan(wish, isForced, attempt + 1) : { plan, selection, kinds, lost, isThere }
   }
 
@@ -129,8 +135,11 @@ export class ChangeDesk {
     let end: Look['end'] = { timeMs: 0, revision: 0 }
     for await (const entry of journal.entries(sinceMs)) {
       // Of a kind that was deleted since, only the past knows the names.
-      for (const event of entry.events) for (const row of [event.previous, event.kind === 'put' ? event.value : undefined]) if (row?.key.startsWith(definitions) === true) kinds.define(kinds.read(row))
-      for (const { kind, previous } of entry.events) if (kind === 'delete' && previous?.key.startsWith(volumes) === true) deletedVolumes.set(previous.key, previous)
+      for (const event of entry.events)
+        for (const row of [event.previous, event.kind === 'put' ? event.value : undefined])
+          if (row?.key.startsWith(definitions) === true) kinds.define(kinds.read(row))
+      for (const { kind, previous } of entry.events)
+        if (kind === 'delete' && previous?.key.startsWith(volumes) === true) deletedVolumes.set(previous.key, previous)
       changes.add(entry)
       end = entry
     }
@@ -169,20 +178,44 @@ export class ChangeDesk {
   #fieldsOf(key: string, states: StatesByKey, kinds: KindTable): readonly FieldChange[] | undefined {
     const { before, after } = states.get(key) ?? {}
     const object = before === undefined ? undefined : this.#past(after, kinds)
-    return object === undefined ? undefined : shownFields(object, changedFields(this.#past(before, kinds), object, kinds.of(placeOf(key)).shape))
+    return object === undefined
+      ? undefined
+      : shownFields(object, changedFields(this.#past(before, kinds), object, kinds.of(placeOf(key)).shape))
   }
 
-  async #statesNow({ changes, wants, object }: Selection, all: readonly Change[], kinds: KindTable): Promise<{ readonly states: readonly ObjectStates[]; readonly lost: readonly UndoLeft[] }> {
+  async #statesNow(
+    { changes, wants, object }: Selection,
+    all: readonly Change[],
+    kinds: KindTable,
+  ): Promise<{ readonly states: readonly ObjectStates[]; readonly lost: readonly UndoLeft[] }> {
     const stored = together(await statesOf(this.#deps.journal, changes, wants))
-    const states = new Map([...stored].map(([key, own]): [string, ObjectStates] => {
-      const since = this.#since(key, changes, all)
-      return [key, { before: this.#before(key, own, kinds), after: this.#past(own.after, kinds), now: this.#now(key, kinds), shape: kinds.of(placeOf(key)).shape, ...(since === undefined ? {} : { since }) }]
-    }))
+    const states = new Map(
+      [...stored].map(([key, own]): [string, ObjectStates] => {
+        const since = this.#since(key, changes, all)
+        return [
+          key,
+          {
+            before: this.#before(key, own, kinds),
+            after: this.#past(own.after, kinds),
+            now: this.#now(key, kinds),
+            shape: kinds.of(placeOf(key)).shape,
+            ...(since === undefined ? {} : { since }),
+          },
+        ]
+      }),
+    )
     const lost = [...stored].flatMap(([key, { before }]) => {
       if (before === undefined || states.get(key)?.before !== undefined) return []
       states.delete(key)
       const { namespace, name } = placeOf(key)
-      return [{ kind: kinds.of(placeOf(key)).kind, namespace, name, why: 'it was encrypted under a key that the cluster has replaced twice since' }]
+      return [
+        {
+          kind: kinds.of(placeOf(key)).kind,
+          namespace,
+          name,
+          why: 'it was encrypted under a key that the cluster has replaced twice since',
+        },
+      ]
     })
     return { lost, states: object === undefined ? [...states.values()] : withWhatFollowed(object, states) }
   }
@@ -192,8 +225,18 @@ export class ChangeDesk {
     const { group, resource, name } = placeOf(key)
     const isNamespace = group === '' && resource === 'namespaces'
     const last = changes.at(-1)
-    const later = all.slice(last === undefined ? 0 : all.indexOf(last) + 1).findLast((change) => change.by !== undefined && !changes.includes(change)
-      && (change.touches(key) || (isNamespace && change.objects.some((one) => one.verb !== 'deleted' && one.verb !== 'passing' && placeOf(one.key).namespace === name))))
+    const later = all
+      .slice(last === undefined ? 0 : all.indexOf(last) + 1)
+      .findLast(
+        (change) =>
+          change.by !== undefined &&
+          !changes.includes(change) &&
+          (change.touches(key) ||
+            (isNamespace &&
+              change.objects.some(
+                (one) => one.verb !== 'deleted' && one.verb !== 'passing' && placeOf(one.key).namespace === name,
+              ))),
+      )
     if (later?.by === undefined) return undefined
     const { by, id, lastMs } = later
     return `${by.user} (${programOf(by)}) changed ${later.touches(key) ? 'it' : 'something in it'} at ${timestamp(lastMs)}, change ${id}`
@@ -201,14 +244,28 @@ export class ChangeDesk {
 
   /** Whether an owner of one of these objects is there, by the uid that it had. */
   #ownersOf(states: readonly ObjectStates[], kinds: KindTable): (uid: string) => boolean {
-    const there = new Set(states.flatMap(({ before }) => objectsIn(before, 'metadata', 'ownerReferences').map((owner) => {
-      const key = kinds.keyOf({ apiVersion: stringIn(owner, 'apiVersion'), kind: stringIn(owner, 'kind'), name: stringIn(owner, 'name'), namespace: stringIn(before, 'metadata', 'namespace') })
-      return key === undefined ? '' : stringIn(this.#now(key, kinds), 'metadata', 'uid')
-    })))
+    const there = new Set(
+      states.flatMap(({ before }) =>
+        objectsIn(before, 'metadata', 'ownerReferences').map((owner) => {
+          const key = kinds.keyOf({
+            apiVersion: stringIn(owner, 'apiVersion'),
+            kind: stringIn(owner, 'kind'),
+            name: stringIn(owner, 'name'),
+            namespace: stringIn(before, 'metadata', 'namespace'),
+          })
+          return key === undefined ? '' : stringIn(this.#now(key, kinds), 'metadata', 'uid')
+        }),
+      ),
+    )
     return (uid) => uid !== '' && there.has(uid)
   }
 
-  async #act(plan: UndoPlan, { changes }: Selection, kinds: KindTable, isThere: (uid: string) => boolean): Promise<readonly UndoStep[]> {
+  async #act(
+    plan: UndoPlan,
+    { changes }: Selection,
+    kinds: KindTable,
+    isThere: (uid: string) => boolean,
+  ): Promise<readonly UndoStep[]> {
     const { transport, clock } = this.#deps
     const pathOf = (object: JsonObject): string => {
       const path = kinds.pathOf(object)
@@ -220,7 +277,10 @@ export class ChangeDesk {
       await act(plan, { transport: transport(randomUUID()), clock, pathOf, isThere }, done)
     } catch (error) {
       const all = plan.returns.length + plan.revisions.length + plan.removals.length
-      throw undoBrokeOff.make({ done: done.length, all, changes: changes.map(({ id }) => id), reason: messageOf(error) }, error)
+      throw undoBrokeOff.make(
+        { done: done.length, all, changes: changes.map(({ id }) => id), reason: messageOf(error) },
+        error,
+      )
     }
     return done
   }

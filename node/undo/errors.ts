@@ -4,7 +4,8 @@ import { defineError } from '../base/errors.ts'
 export const noSuchChange = defineError<{ readonly id: string }>({
   code: 'SHOAL_NO_SUCH_CHANGE',
   message: ({ id }) => `the journal of this peer has no change ${id}`,
-  remedy: '`shoal diff --since 24h` lists changes with their numbers. Another peer may know older ones: `shoal status` there says how far its journal reaches.',
+  remedy:
+    '`shoal diff --since 24h` lists changes with their numbers. Another peer may know older ones: `shoal status` there says how far its journal reaches.',
 })
 
 export const noSuchKind = defineError<{ readonly word: string }>({
@@ -15,20 +16,30 @@ export const noSuchKind = defineError<{ readonly word: string }>({
 
 export const nothingChanged = defineError<{ readonly what: string; readonly namespace: string }>({
   code: 'SHOAL_NOTHING_CHANGED',
-  message: ({ what, namespace }) => `the journal of this peer has no change of a person${what === '' ? '' : ` to ${what}`}${namespace === '' ? '' : ` in the namespace ${namespace}`}`,
-  remedy: 'Changes of programs are taken back by their number: `shoal diff --since 24h` lists all, and `shoal status` says how far back the journal reaches.',
+  message: ({ what, namespace }) =>
+    `the journal of this peer has no change of a person${what === '' ? '' : ` to ${what}`}${namespace === '' ? '' : ` in the namespace ${namespace}`}`,
+  remedy:
+    'Changes of programs are taken back by their number: `shoal diff --since 24h` lists all, and `shoal status` says how far back the journal reaches.',
 })
 
 export const ambiguousObject = defineError<{ readonly what: string; readonly places: readonly string[] }>({
   code: 'SHOAL_AMBIGUOUS_OBJECT',
-  message: ({ what, places }) => `${what} can mean ${places.slice(0, 5).join(', ')}${places.length > 5 ? ' and others' : ''}`,
+  message: ({ what, places }) =>
+    `${what} can mean ${places.slice(0, 5).join(', ')}${places.length > 5 ? ' and others' : ''}`,
   remedy: 'Name one object as KIND/NAME, and its namespace with --namespace.',
 })
 
-export const undoBrokeOff = defineError<{ readonly done: number; readonly all: number; readonly changes: readonly string[]; readonly reason: string }>({
+export const undoBrokeOff = defineError<{
+  readonly done: number
+  readonly all: number
+  readonly changes: readonly string[]
+  readonly reason: string
+}>({
   code: 'SHOAL_UNDO_BROKE_OFF',
-  message: ({ done, all, changes, reason }) => `taking back ${changes.length === 1 ? `change ${changes[0] ?? ''}` : `${changes.length} changes`} ended after ${done} of ${all} objects: ${reason}`,
-  remedy: 'Mend the cause, and go on with `shoal undo` and the number of the change; what is done already is not done again.',
+  message: ({ done, all, changes, reason }) =>
+    `taking back ${changes.length === 1 ? `change ${changes[0] ?? ''}` : `${changes.length} changes`} ended after ${done} of ${all} objects: ${reason}`,
+  remedy:
+    'Mend the cause, and go on with `shoal undo` and the number of the change; what is done already is not done again.',
 })
 
 export const noJournal = defineError<{ readonly name: string }>({

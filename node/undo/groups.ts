@@ -44,7 +44,9 @@ export class Change {
 
   get objects(): readonly ObjectChange[] {
     return [...this.#objects].map(([key, { wasThere, isThere, follows }]) => ({
-      key, follows, verb: wasThere ? (isThere ? 'changed' : 'deleted') : isThere ? 'created' : 'passing',
+      key,
+      follows,
+      verb: wasThere ? (isThere ? 'changed' : 'deleted') : isThere ? 'created' : 'passing',
     }))
   }
 
@@ -62,7 +64,8 @@ export class Change {
     const key = keyOf(event)
     const known = this.#objects.get(key)
     const isThere = event.kind === 'put' && !event.value.terminating
-    if (known === undefined) this.#objects.set(key, { wasThere: event.previous !== undefined, isThere, follows: by === undefined })
+    if (known === undefined)
+      this.#objects.set(key, { wasThere: event.previous !== undefined, isThere, follows: by === undefined })
     else known.isThere = isThere
     this.lastMs = timeMs
     this.#marks.add(markOf(entry))
@@ -70,7 +73,9 @@ export class Change {
 }
 
 /** People use kubectl, the dashboard and `shoal undo`; other service accounts are programs. */
-export const isPerson = ({ by }: Pick<Change, 'by'>): boolean => by !== undefined && (serviceAccountOf(by.user) === undefined || by.user === 'system:serviceaccount:kube-system:shoal-dashboard')
+export const isPerson = ({ by }: Pick<Change, 'by'>): boolean =>
+  by !== undefined &&
+  (serviceAccountOf(by.user) === undefined || by.user === 'system:serviceaccount:kube-system:shoal-dashboard')
 
 const namespacesPrefix = '/registry/core/namespaces/'
 const definitionsPrefix = '/registry/apiextensions.k8s.io/customresourcedefinitions/'
@@ -85,9 +90,19 @@ function bondsOf(key: string, object: JsonObject | undefined): Bonds {
   const [group = '', resource = '', ...rest] = key.split('/').slice(2)
   // Names come again, uids do not; of what cannot be read there is only the name.
   const self = stringIn(object, 'metadata', 'uid') || key
-  const within = key.startsWith(namespacesPrefix) ? [`in ${rest[0]}`] : key.startsWith(definitionsPrefix) ? [`of ${decodeURIComponent(rest[0] ?? '')}`] : []
+  const within = key.startsWith(namespacesPrefix)
+    ? [`in ${rest[0]}`]
+    : key.startsWith(definitionsPrefix)
+      ? [`of ${decodeURIComponent(rest[0] ?? '')}`]
+      : []
   const owners = objectsIn(object, 'metadata', 'ownerReferences').map((owner) => stringIn(owner, 'uid'))
-  const follows = [self, ...owners, stringIn(object, 'spec', 'claimRef', 'uid'), ...(rest.length > 1 ? [`in ${rest[0]}`] : []), `of ${resource}.${group}`]
+  const follows = [
+    self,
+    ...owners,
+    stringIn(object, 'spec', 'claimRef', 'uid'),
+    ...(rest.length > 1 ? [`in ${rest[0]}`] : []),
+    `of ${resource}.${group}`,
+  ]
   return { own: [self, ...within], follows: follows.filter((word) => word !== '') }
 }
 
@@ -146,7 +161,8 @@ export class Changes {
   #callOf(entry: JournalEntry, by: Author, event: StoreEvent): Change {
     const caller = JSON.stringify([by.user, by.session ?? by.agent])
     const known = this.#open.get(caller)
-    if (known !== undefined && (by.session !== undefined || Math.abs(entry.timeMs - known.lastMs) <= sameCallMs)) return known
+    if (known !== undefined && (by.session !== undefined || Math.abs(entry.timeMs - known.lastMs) <= sameCallMs))
+      return known
     const change = this.#begin(entry, event)
     this.#open.set(caller, change)
     return change
@@ -165,6 +181,7 @@ export class Changes {
     this.#changes = this.#changes.slice(this.#changes.length >> 1)
     this.#size = this.#changes.reduce((sum, change) => sum + change.size, 0)
     const kept = new Set(this.#changes)
-    for (const known of [this.#gone, this.#open]) for (const [word, change] of known) if (!kept.has(change)) known.delete(word)
+    for (const known of [this.#gone, this.#open])
+      for (const [word, change] of known) if (!kept.has(change)) known.delete(word)
   }
 }

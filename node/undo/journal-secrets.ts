@@ -26,7 +26,9 @@ export class JournalSecrets implements Startable {
   }
 
   start(): Promise<void> {
-    this.#timer = every(this.#deps.clock, journalKeysLookMs, () => { this.#busy = this.#busy.then(() => this.look()) })
+    this.#timer = every(this.#deps.clock, journalKeysLookMs, () => {
+      this.#busy = this.#busy.then(() => this.look())
+    })
     return Promise.resolve()
   }
 
@@ -42,8 +44,16 @@ export class JournalSecrets implements Startable {
     if (keys === undefined || keys.generation === 0 || peer.rotation.record()?.secretsMs === undefined) return
     const generation = String(keys.generation)
     try {
-      if (await journal.rewrittenFor() === generation) return
-      await journal.rewrite((row) => sealedAnew(row, () => keys.key, () => keys.earlier), generation)
+      if ((await journal.rewrittenFor()) === generation) return
+      await journal.rewrite(
+        (row) =>
+          sealedAnew(
+            row,
+            () => keys.key,
+            () => keys.earlier,
+          ),
+        generation,
+      )
       logger.info('the Secrets in the journal are encrypted under the new key', { generation })
     } catch (error) {
       logger.warn('the Secrets in the journal were not encrypted anew yet', { error: messageOf(error) })

@@ -33,7 +33,12 @@ export interface Place {
 /** `/registry/<group>/<resource>/[<namespace>/]<name>`. */
 export function placeOf(key: string): Place {
   const [group = '', resource = '', ...rest] = key.split('/').slice(2).map(decodeURIComponent)
-  return { group: group === 'core' ? '' : group, resource, namespace: rest.length > 1 ? rest[0] ?? '' : '', name: rest.at(-1) ?? '' }
+  return {
+    group: group === 'core' ? '' : group,
+    resource,
+    namespace: rest.length > 1 ? (rest[0] ?? '') : '',
+    name: rest.at(-1) ?? '',
+  }
 }
 
 const namesOf = (group: string, names: readonly string[]): readonly string[] => {
@@ -42,11 +47,25 @@ const namesOf = (group: string, names: readonly string[]): readonly string[] => 
 }
 
 function customKind(definition: JsonObject): KindNames {
-  const [group, resource, kind] = [stringIn(definition, 'spec', 'group'), stringIn(definition, 'spec', 'names', 'plural'), stringIn(definition, 'spec', 'names', 'kind')]
+  const [group, resource, kind] = [
+    stringIn(definition, 'spec', 'group'),
+    stringIn(definition, 'spec', 'names', 'plural'),
+    stringIn(definition, 'spec', 'names', 'kind'),
+  ]
   const stored = objectsIn(definition, 'spec', 'versions').find((version) => version['storage'] === true)
   return {
-    group, resource, kind, version: stringIn(stored, 'name'), namespaced: stringIn(definition, 'spec', 'scope') === 'Namespaced', shape: untyped,
-    names: namesOf(group, [resource, kind, stringIn(definition, 'spec', 'names', 'singular'), ...stringsIn(definition, 'spec', 'names', 'shortNames')]),
+    group,
+    resource,
+    kind,
+    version: stringIn(stored, 'name'),
+    namespaced: stringIn(definition, 'spec', 'scope') === 'Namespaced',
+    shape: untyped,
+    names: namesOf(group, [
+      resource,
+      kind,
+      stringIn(definition, 'spec', 'names', 'singular'),
+      ...stringsIn(definition, 'spec', 'names', 'shortNames'),
+    ]),
   }
 }
 
@@ -57,7 +76,15 @@ export class KindTable {
     // Objects lie in the form of the kind that is stored as itself.
     for (const { group, version, resource, singular, kind, shortNames, namespaced, definition, storedAs } of declared) {
       if (storedAs !== undefined || this.#kinds.has(`${group}/${resource}`)) continue
-      this.#kinds.set(`${group}/${resource}`, { group, version, resource, kind, namespaced, shape: rootShape(definition), names: namesOf(group, [resource, singular, kind, ...shortNames]) })
+      this.#kinds.set(`${group}/${resource}`, {
+        group,
+        version,
+        resource,
+        kind,
+        namespaced,
+        shape: rootShape(definition),
+        names: namesOf(group, [resource, singular, kind, ...shortNames]),
+      })
     }
   }
 
@@ -68,7 +95,17 @@ export class KindTable {
   }
 
   of({ group, resource }: Pick<Place, 'group' | 'resource'>): KindNames {
-    return this.#kinds.get(`${group}/${resource}`) ?? { group, version: 'v1', resource, kind: resource, namespaced: true, names: namesOf(group, [resource]), shape: untyped }
+    return (
+      this.#kinds.get(`${group}/${resource}`) ?? {
+        group,
+        version: 'v1',
+        resource,
+        kind: resource,
+        namespaced: true,
+        names: namesOf(group, [resource]),
+        shape: untyped,
+      }
+    )
   }
 
   /** Where the API has the object's kind, in the object's namespace. Undefined for a kind that nobody knows. */
@@ -76,12 +113,24 @@ export class KindTable {
     const apiVersion = stringIn(object, 'apiVersion')
     const kind = this.#called(apiVersion, stringIn(object, 'kind'))
     if (kind === undefined) return undefined
-    const namespace = kind.namespaced ? `/namespaces/${encodeURIComponent(stringIn(object, 'metadata', 'namespace'))}` : ''
+    const namespace = kind.namespaced
+      ? `/namespaces/${encodeURIComponent(stringIn(object, 'metadata', 'namespace'))}`
+      : ''
     return `${kind.group === '' ? '/api' : '/apis'}/${apiVersion}${namespace}/${kind.resource}`
   }
 
   /** Where the state has an object that another names as its owner. */
-  keyOf({ apiVersion, kind, name, namespace }: { readonly apiVersion: string; readonly kind: string; readonly name: string; readonly namespace: string }): string | undefined {
+  keyOf({
+    apiVersion,
+    kind,
+    name,
+    namespace,
+  }: {
+    readonly apiVersion: string
+    readonly kind: string
+    readonly name: string
+    readonly namespace: string
+  }): string | undefined {
     const known = this.#called(apiVersion, kind)
     if (known === undefined) return undefined
     const within = known.namespaced ? `${encodeURIComponent(namespace)}/` : ''

@@ -32,7 +32,10 @@ function namedBy({ what, namespace }: Wish, kinds: KindTable): (key: string) => 
   if (word !== '' && meant.length === 0) throw noSuchKind.make({ word })
   return (key) => {
     const place = placeOf(key)
-    const isWithin = namespace === undefined || place.namespace === namespace || (place.group === '' && place.resource === 'namespaces' && place.name === namespace)
+    const isWithin =
+      namespace === undefined ||
+      place.namespace === namespace ||
+      (place.group === '' && place.resource === 'namespaces' && place.name === namespace)
     if (word === '') return isWithin
     const isKind = meant.some((kind) => kind.group === place.group && kind.resource === place.resource)
     return isKind && (name === undefined || name === place.name) && (isWithin || place.namespace === '')
@@ -40,11 +43,25 @@ function namedBy({ what, namespace }: Wish, kinds: KindTable): (key: string) => 
 }
 
 /** The changes to show; `withCluster` also those that follow from nothing that anybody did. Throws noSuchChange, noSuchKind. */
-export function selectShown(all: readonly Change[], wish: Wish, kinds: KindTable, withCluster: boolean, nowMs: number): Selection {
+export function selectShown(
+  all: readonly Change[],
+  wish: Wish,
+  kinds: KindTable,
+  withCluster: boolean,
+  nowMs: number,
+): Selection {
   const { what, sinceMs = 0 } = wish
   const wants = namedBy(wish, kinds)
   if (what !== undefined && isNumber(what)) return { changes: [changeOf(all, what)], wants }
-  return { wants, changes: all.filter((change) => pastMs(change.lastMs, nowMs) >= sinceMs && (withCluster || change.by !== undefined) && change.objects.some(({ key, verb }) => verb !== 'passing' && wants(key))) }
+  return {
+    wants,
+    changes: all.filter(
+      (change) =>
+        pastMs(change.lastMs, nowMs) >= sinceMs &&
+        (withCluster || change.by !== undefined) &&
+        change.objects.some(({ key, verb }) => verb !== 'passing' && wants(key)),
+    ),
+  }
 }
 
 function changeOf(all: readonly Change[], id: string): Change {
@@ -58,12 +75,21 @@ export function selectUndone(all: readonly Change[], wish: Wish, kinds: KindTabl
   const { what, sinceMs, until = Number.POSITIVE_INFINITY } = wish
   const isNamed = namedBy(wish, kinds)
   if (what !== undefined && isNumber(what)) return { changes: [changeOf(all, what)], wants: isNamed }
-  const found = all.filter((change) => isPerson(change) && Number(change.id) <= until && pastMs(change.lastMs, nowMs) >= (sinceMs ?? 0) && change.objects.some(({ key, verb }) => verb !== 'passing' && isNamed(key)))
+  const found = all.filter(
+    (change) =>
+      isPerson(change) &&
+      Number(change.id) <= until &&
+      pastMs(change.lastMs, nowMs) >= (sinceMs ?? 0) &&
+      change.objects.some(({ key, verb }) => verb !== 'passing' && isNamed(key)),
+  )
   const changes = sinceMs === undefined ? found.slice(-1) : found
   if (changes.length === 0) throw nothingChanged.make({ what: what ?? '', namespace: wish.namespace ?? '' })
   if (what === undefined) return { changes, wants: isNamed }
-  const keys = [...new Set(changes.flatMap(({ objects }) => objects.filter(({ key }) => isNamed(key)).map(({ key }) => key)))]
+  const keys = [
+    ...new Set(changes.flatMap(({ objects }) => objects.filter(({ key }) => isNamed(key)).map(({ key }) => key))),
+  ]
   const [object = ''] = keys
-  if (keys.length > 1) throw ambiguousObject.make({ what, places: keys.map((key) => `${placeOf(key).namespace}/${placeOf(key).name}`) })
+  if (keys.length > 1)
+    throw ambiguousObject.make({ what, places: keys.map((key) => `${placeOf(key).namespace}/${placeOf(key).name}`) })
   return { changes, wants: () => true, object }
 }

@@ -22,26 +22,54 @@ export function shownFields(object: JsonObject, fields: readonly FieldDifference
   const isSecret = kindOf(object) === '/Secret'
   return fields.map(({ path, before, after }) => {
     const isHidden = isSecret && /^\.(data|stringData)\b|last-applied/.test(path)
-    return isHidden ? { path: path.slice(1), hidden: true } : { path: path.slice(1), ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) }
+    return isHidden
+      ? { path: path.slice(1), hidden: true }
+      : { path: path.slice(1), ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) }
   })
 }
 
 /** A change with its objects; `fieldsOf` has the fields of those of which they are wanted. */
-export function shownChange(change: Change, kinds: KindTable, wants: (key: string) => boolean, fieldsOf: (key: string) => readonly FieldChange[] | undefined = () => undefined): ChangeView {
-  const objects = change.objects.filter(({ key }) => wants(key)).map(({ key, verb, follows }): ChangedObject => {
-    const place = placeOf(key)
-    const fields = fieldsOf(key)
-    return { verb, kind: kinds.of(place).kind, namespace: place.namespace, name: place.name, follows, ...(fields === undefined ? {} : { fields }) }
-  })
-  return { id: change.id, time: timestamp(change.firstMs), user: change.by?.user ?? '', by: change.by === undefined ? '' : programOf(change.by), objects }
+export function shownChange(
+  change: Change,
+  kinds: KindTable,
+  wants: (key: string) => boolean,
+  fieldsOf: (key: string) => readonly FieldChange[] | undefined = () => undefined,
+): ChangeView {
+  const objects = change.objects
+    .filter(({ key }) => wants(key))
+    .map(({ key, verb, follows }): ChangedObject => {
+      const place = placeOf(key)
+      const fields = fieldsOf(key)
+      return {
+        verb,
+        kind: kinds.of(place).kind,
+        namespace: place.namespace,
+        name: place.name,
+        follows,
+        ...(fields === undefined ? {} : { fields }),
+      }
+    })
+  return {
+    id: change.id,
+    time: timestamp(change.firstMs),
+    user: change.by?.user ?? '',
+    by: change.by === undefined ? '' : programOf(change.by),
+    objects,
+  }
 }
 
 const named = (object: JsonObject): Pick<UndoStep, 'kind' | 'namespace' | 'name'> => ({
-  kind: stringIn(object, 'kind'), namespace: stringIn(object, 'metadata', 'namespace'), name: stringIn(object, 'metadata', 'name'),
+  kind: stringIn(object, 'kind'),
+  namespace: stringIn(object, 'metadata', 'namespace'),
+  name: stringIn(object, 'metadata', 'name'),
 })
 
 /** A step of an undo, before it is done or after. */
-export const shownStep = (verb: UndoStep['verb'], object: JsonObject, more: Pick<UndoStep, 'note' | 'error' | 'fields'> = {}): UndoStep => ({ verb, ...named(object), ...more })
+export const shownStep = (
+  verb: UndoStep['verb'],
+  object: JsonObject,
+  more: Pick<UndoStep, 'note' | 'error' | 'fields'> = {},
+): UndoStep => ({ verb, ...named(object), ...more })
 
 /** The return of an object, or of a claim's data into the claim that has its name now. */
 export const shownComeback = ({ object, note, successor }: Comeback): UndoStep =>

@@ -16,11 +16,15 @@ export interface StoredStates {
 export type StatesByKey = ReadonlyMap<string, StoredStates>
 
 /** Each change with the states of its objects of which `wants` is true. */
-export async function statesOf(journal: Pick<Journal, 'entries'>, changes: readonly Change[], wants: (key: string) => boolean): Promise<ReadonlyMap<Change, StatesByKey>> {
+export async function statesOf(
+  journal: Pick<Journal, 'entries'>,
+  changes: readonly Change[],
+  wants: (key: string) => boolean,
+): Promise<ReadonlyMap<Change, StatesByKey>> {
   const found = new Map(changes.map((change) => [change, new Map<string, StoredStates>()]))
   if (changes.length === 0) return found
   const byMark = new Map<string, Change[]>()
-  for (const change of changes) for (const mark of change.marks) byMark.set(mark, [...byMark.get(mark) ?? [], change])
+  for (const change of changes) for (const mark of change.marks) byMark.set(mark, [...(byMark.get(mark) ?? []), change])
   for await (const entry of journal.entries(Math.min(...changes.map((change) => change.firstMs)))) {
     const concerned = byMark.get(markOf(entry)) ?? []
     for (const event of concerned.length === 0 ? [] : entry.events) {
@@ -29,7 +33,11 @@ export async function statesOf(journal: Pick<Journal, 'entries'>, changes: reado
       const states = change === undefined ? undefined : found.get(change)
       const known = states?.get(key)
       const after = event.kind === 'put' && !event.value.terminating ? event.value : undefined
-      states?.set(key, { before: known === undefined ? event.previous : known.before, after, last: event.previous ?? known?.last })
+      states?.set(key, {
+        before: known === undefined ? event.previous : known.before,
+        after,
+        last: event.previous ?? known?.last,
+      })
     }
   }
   return found

@@ -54,7 +54,16 @@ export interface UndoPlan extends ReturnPlan {
 }
 
 /** Fields that the server keeps itself. */
-const ofServer = ['uid', 'resourceVersion', 'generation', 'creationTimestamp', 'managedFields', 'selfLink', 'deletionTimestamp', 'deletionGracePeriodSeconds']
+const ofServer = [
+  'uid',
+  'resourceVersion',
+  'generation',
+  'creationTimestamp',
+  'managedFields',
+  'selfLink',
+  'deletionTimestamp',
+  'deletionGracePeriodSeconds',
+]
 
 /** What people write of an object. */
 export function written(object: JsonObject | undefined): JsonObject | undefined {
@@ -67,27 +76,42 @@ export function written(object: JsonObject | undefined): JsonObject | undefined 
 const appliedLast = '.metadata.annotations.kubectl.kubernetes.io/last-applied-configuration'
 
 /** Fields that differ, for people. */
-export const changedFields = (before: JsonObject | undefined, after: JsonObject | undefined, shape: Shape): readonly FieldDifference[] =>
+export const changedFields = (
+  before: JsonObject | undefined,
+  after: JsonObject | undefined,
+  shape: Shape,
+): readonly FieldDifference[] =>
   differences(written(before), written(after), shape).filter(({ path }) => path !== appliedLast)
 
 const text = (value: Json | undefined): string => (value === undefined ? 'nothing' : JSON.stringify(value))
 
-function revise({ before, after, now, shape }: ObjectStates, isForced: boolean): { readonly revision: Revision | undefined; readonly conflicts: readonly string[] } {
+function revise(
+  { before, after, now, shape }: ObjectStates,
+  isForced: boolean,
+): { readonly revision: Revision | undefined; readonly conflicts: readonly string[] } {
   const present = written(now)
   const { value, conflicts } = takeBack(written(before), written(after), present, shape, isForced)
   const wanted = isObject(value) ? value : {}
   const named = conflicts.filter(({ path }) => path !== appliedLast && !isForced)
-  const told = named.map(({ path, before: made, after: found }) => `${path.slice(1)} was made ${text(made)} and is ${text(found)} by now`)
-  if (now === undefined || (present !== undefined && isEqual(wanted, present))) return { revision: undefined, conflicts: told }
+  const told = named.map(
+    ({ path, before: made, after: found }) => `${path.slice(1)} was made ${text(made)} and is ${text(found)} by now`,
+  )
+  if (now === undefined || (present !== undefined && isEqual(wanted, present)))
+    return { revision: undefined, conflicts: told }
   const { apiVersion, kind } = now
   const metadata = withFields(metadataOf(wanted), { resourceVersion: stringIn(now, 'metadata', 'resourceVersion') })
-  return { revision: { object: withFields(wanted, { apiVersion, kind, metadata }), fields: changedFields(now, wanted, shape) }, conflicts: told }
+  return {
+    revision: { object: withFields(wanted, { apiVersion, kind, metadata }), fields: changedFields(now, wanted, shape) },
+    conflicts: told,
+  }
 }
 
 const isGoing = (object: JsonObject): boolean => stringIn(object, 'metadata', 'deletionTimestamp') !== ''
-const isSameObject = (left: JsonObject | undefined, right: JsonObject): boolean => stringIn(left, 'metadata', 'uid') === stringIn(right, 'metadata', 'uid')
+const isSameObject = (left: JsonObject | undefined, right: JsonObject): boolean =>
+  stringIn(left, 'metadata', 'uid') === stringIn(right, 'metadata', 'uid')
 
-const ownersOf = (object: JsonObject): readonly string[] => objectsIn(object, 'metadata', 'ownerReferences').map((owner) => stringIn(owner, 'uid'))
+const ownersOf = (object: JsonObject): readonly string[] =>
+  objectsIn(object, 'metadata', 'ownerReferences').map((owner) => stringIn(owner, 'uid'))
 
 /** What belonged to something that stays away stays away with it: alone it would be deleted again, or run beside what took its owner's place. */
 function withTheirOwners(gone: readonly JsonObject[], isThere: (uid: string) => boolean): readonly JsonObject[] {
@@ -106,7 +130,8 @@ export interface UndoView extends VolumeWorld {
 }
 
 const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid')
-const isClaim = (object: JsonObject | undefined): object is JsonObject => object !== undefined && kindOf(object) === '/PersistentVolumeClaim'
+const isClaim = (object: JsonObject | undefined): object is JsonObject =>
+  object !== undefined && kindOf(object) === '/PersistentVolumeClaim'
 
 /** The claim gets no volume before it is told which copy that is to have. A snapshot that it once began with has no say any more. */
 function awaitingCopy(claim: JsonObject): JsonObject {
@@ -116,7 +141,11 @@ function awaitingCopy(claim: JsonObject): JsonObject {
 }
 
 /** Plans the return of objects, and gives claims their data. Volumes that are not gone yet are added to `going`. */
-function planComebacks(gone: readonly JsonObject[], world: VolumeWorld, going: JsonObject[]): Pick<UndoPlan, 'returns' | 'left'> {
+function planComebacks(
+  gone: readonly JsonObject[],
+  world: VolumeWorld,
+  going: JsonObject[],
+): Pick<UndoPlan, 'returns' | 'left'> {
   const data = new Map<string, ClaimData>(gone.filter(isClaim).map((claim) => [uidOf(claim), dataOf(claim, world)]))
   const kept = new Map<string, JsonObject>()
   for (const one of data.values()) {
@@ -124,8 +153,11 @@ function planComebacks(gone: readonly JsonObject[], world: VolumeWorld, going: J
     if (one.kind === 'kept') kept.set(stringIn(one.volume, 'metadata', 'name'), one.volume)
   }
   // An owner comes before what it owns, and a StatefulSet would make an empty claim in that moment. So claims come without owners.
-  const owners = new Map(gone.filter(isClaim).map((claim) => [uidOf(claim), objectsIn(claim, 'metadata', 'ownerReferences')]))
-  const unowned = (object: JsonObject): JsonObject => mapField(object, 'metadata', (metadata) => withFields(metadata, { ownerReferences: undefined }))
+  const owners = new Map(
+    gone.filter(isClaim).map((claim) => [uidOf(claim), objectsIn(claim, 'metadata', 'ownerReferences')]),
+  )
+  const unowned = (object: JsonObject): JsonObject =>
+    mapField(object, 'metadata', (metadata) => withFields(metadata, { ownerReferences: undefined }))
   const objects = gone.map((object) => (isClaim(object) ? unowned(object) : object))
   const { returns, left } = planReturn(objects, (name) => kept.get(name) ?? world.volume(name))
   const withData = (one: Return): Comeback => {
@@ -146,12 +178,21 @@ function planComebacks(gone: readonly JsonObject[], world: VolumeWorld, going: J
 function followsItsClaim({ before, now }: ObjectStates): boolean {
   const volume = before ?? now
   if (volume === undefined || kindOf(volume) !== '/PersistentVolume') return false
-  const isDeletedWithIt = stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' && has(volume, 'spec', 'claimRef')
-  return isDeletedWithIt && (before === undefined ? has(now, 'metadata', 'annotations', undeletedAnnotation) : now !== undefined && (isGoing(now) || !isSameObject(before, now)))
+  const isDeletedWithIt =
+    stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' && has(volume, 'spec', 'claimRef')
+  return (
+    isDeletedWithIt &&
+    (before === undefined
+      ? has(now, 'metadata', 'annotations', undeletedAnnotation)
+      : now !== undefined && (isGoing(now) || !isSameObject(before, now)))
+  )
 }
 
 /** For a claim that was deleted and is there again without its data, which is kept. */
-function remadeWithoutData({ before, now }: ObjectStates, world: VolumeWorld): (Comeback & { readonly successor: JsonObject }) | undefined {
+function remadeWithoutData(
+  { before, now }: ObjectStates,
+  world: VolumeWorld,
+): (Comeback & { readonly successor: JsonObject }) | undefined {
   if (!isClaim(before) || now === undefined || isGoing(now) || isSameObject(before, now)) return undefined
   const data = dataOf(before, world)
   const present = stringIn(now, 'spec', 'volumeName')
@@ -162,7 +203,9 @@ function remadeWithoutData({ before, now }: ObjectStates, world: VolumeWorld): (
   }
   if (data.kind !== 'kept') return undefined
   const isReplaced = present !== '' && present !== stringIn(before, 'spec', 'volumeName')
-  const note = isReplaced ? `${data.note}; its Pods start anew, and its present volume ${present} is set aside` : data.note
+  const note = isReplaced
+    ? `${data.note}; its Pods start anew, and its present volume ${present} is set aside`
+    : data.note
   return { object: now, uid: uidOf(before), data, successor: now, note }
 }
 
@@ -180,7 +223,8 @@ export function planUndo(states: readonly ObjectStates[], view: UndoView, isForc
     const remade = remadeWithoutData(state, view)
     if (remade !== undefined) {
       // One that asks for this very volume, or waits for a copy, was made by an undo that broke off. Any other may be somebody else's.
-      const asksForIt = remade.data?.kind === 'copied' || stringIn(before, 'spec', 'volumeName') === stringIn(now, 'spec', 'volumeName')
+      const asksForIt =
+        remade.data?.kind === 'copied' || stringIn(before, 'spec', 'volumeName') === stringIn(now, 'spec', 'volumeName')
       if (asksForIt || isForced) refilled.push(remade)
       else conflicts.push({ object: remade.successor, why: 'it was made again without its data, which is still kept' })
     } else if (now !== undefined && isGoing(now)) {
@@ -199,10 +243,18 @@ export function planUndo(states: readonly ObjectStates[], view: UndoView, isForc
       // Made again since: it is as it was, or somebody else's.
       const { revision } = revise({ ...state, after: now }, isForced)
       if (revision !== undefined && isForced) revisions.push(revision)
-      else if (revision !== undefined) conflicts.push({ object: now, why: `it was made again${since === undefined ? '' : `: ${since}`}` })
+      else if (revision !== undefined)
+        conflicts.push({ object: now, why: `it was made again${since === undefined ? '' : `: ${since}`}` })
     } else if (isForced || (isSameObject(after, now) && since === undefined)) removals.push(now)
     else if (after !== undefined) conflicts.push({ object: now, why: since ?? 'it was deleted and made again since' })
   }
   const { returns, left } = planComebacks(isForced ? gone : withTheirOwners(gone, view.isThere), view, going)
-  return { returns: [...refilled, ...returns], left, revisions, removals: inOrder(removals).toReversed(), conflicts, going }
+  return {
+    returns: [...refilled, ...returns],
+    left,
+    revisions,
+    removals: inOrder(removals).toReversed(),
+    conflicts,
+    going,
+  }
 }

@@ -5,7 +5,10 @@ import { fitsBeside, type Shares, sharesOf } from './budget-shares.ts'
 import type { Machine } from './machines.ts'
 
 /** By the machines' names; undefined if there is no budget at all. */
-export async function readShares(client: Client, machines: readonly Machine[]): Promise<ReadonlyMap<string, Shares> | undefined> {
+export async function readShares(
+  client: Client,
+  machines: readonly Machine[],
+): Promise<ReadonlyMap<string, Shares> | undefined> {
   const budgets = (await client.resource(podDisruptionBudgets).list()).items
   if (budgets.length === 0) return undefined
   const shares = new Map<string, Shares>()
@@ -21,7 +24,13 @@ export async function withinBudgets(client: Client, machines: readonly Machine[]
   const shares = await readShares(client, machines)
   const taken: Machine[] = []
   for (const machine of machines) {
-    if (fitsBeside(shares?.get(machine.name), taken.map(({ name }) => shares?.get(name)))) taken.push(machine)
+    if (
+      fitsBeside(
+        shares?.get(machine.name),
+        taken.map(({ name }) => shares?.get(name)),
+      )
+    )
+      taken.push(machine)
   }
   return taken
 }

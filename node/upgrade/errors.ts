@@ -10,8 +10,10 @@ export const notAPackage = defineError<{ reason: string }>({
 
 export const notUpgradable = defineError<{ peers: readonly string[] }>({
   code: 'SHOAL_NOT_UPGRADABLE',
-  message: ({ peers }) => `${someOf(peers)} cannot be upgraded from here: Shoal was not installed there, or is too old for it`,
-  remedy: 'Nothing was changed. Where an older version is installed, run `shoal install` of the new one once. Machines of `shoal up` and containers run the copy or the image that started them: renew that, and start them again.',
+  message: ({ peers }) =>
+    `${someOf(peers)} cannot be upgraded from here: Shoal was not installed there, or is too old for it`,
+  remedy:
+    'Nothing was changed. Where an older version is installed, run `shoal install` of the new one once. Machines of `shoal up` and containers run the copy or the image that started them: renew that, and start them again.',
 })
 
 export const upgradeRuns = defineError<{ version: string }>({
@@ -28,12 +30,14 @@ export const noUpgrade = defineError<Record<string, never>>({
 
 export const packageTooOld = defineError<{ version: string; known: number; agreed: number }>({
   code: 'SHOAL_PACKAGE_TOO_OLD',
-  message: ({ version, known, agreed }) => `version ${version} cannot read what the cluster has stored: it knows feature levels up to ${known}, and level ${agreed} is agreed`,
+  message: ({ version, known, agreed }) =>
+    `version ${version} cannot read what the cluster has stored: it knows feature levels up to ${known}, and level ${agreed} is agreed`,
   remedy: 'Nothing was changed. Take a newer package: levels never fall.',
 })
 
 export const otherProcessor = defineError<{ processor: string; peers: readonly string[] }>({
   code: 'SHOAL_OTHER_PROCESSOR',
-  message: ({ processor, peers }) => `the package is for processors of type ${processor}, and ${someOf(peers)} cannot run it`,
+  message: ({ processor, peers }) =>
+    `the package is for processors of type ${processor}, and ${someOf(peers)} cannot run it`,
   remedy: 'Nothing was changed. Make the package with `shoal bundle` on a machine whose processor is like theirs.',
 })

@@ -32,7 +32,8 @@ export const inOrder = (a: Machine, b: Machine): number => rank(a) - rank(b) || 
 export const isDependedOn = (machine: Machine): boolean => rank(machine) > 0 || machine.isHolder === true
 
 /** How many of all machines may be away at once. It grows with those that came back well, so that a bad version meets few. */
-export const atOnce = (all: number, well: number): number => Math.min(atOnceMost, Math.ceil(all * atOnceShare), well + 1)
+export const atOnce = (all: number, well: number): number =>
+  Math.min(atOnceMost, Math.ceil(all * atOnceShare), well + 1)
 
 /** How many machines may fail without stopping the others. */
 export const tolerated = (well: number): number => Math.floor(well * toleratedShare)

@@ -9,12 +9,20 @@ export const windowPattern = new RegExp(`^(?:${day}(?:-${day})? +)?${time}-${tim
 
 export const rebootOptions = {
   rebootWhenRequired: {
-    name: 'reboot-when-required', type: 'flag', default: false,
+    name: 'reboot-when-required',
+    type: 'flag',
+    default: false,
     help: 'This machine reboots when its system asks for that (/run/reboot-required), in turns with the others. Only where Shoal is installed and systemd runs it.',
   },
   rebootWindow: {
-    name: 'reboot-window', type: 'list', default: [], value: 'times',
-    items: { pattern: windowPattern, expected: 'a list of times such as 03:00-05:00, Sun 03:00-05:00 or Mon-Fri 22:00-06:00' },
+    name: 'reboot-window',
+    type: 'list',
+    default: [],
+    value: 'times',
+    items: {
+      pattern: windowPattern,
+      expected: 'a list of times such as 03:00-05:00, Sun 03:00-05:00 or Mon-Fri 22:00-06:00',
+    },
     help: "When such a turn may begin, in this machine's time zone: 03:00-05:00, or Sat-Sun 03:00-05:00; several are separated by commas. Empty: at any time.",
   },
 } as const satisfies { readonly [key: string]: OptionSpec }

@@ -3,7 +3,15 @@
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Write } from '../../protocol/message/transaction.ts'
 import type { Build } from '../platform/build.ts'
-import { isObject, type Json, parseObject, putJson, strings, upgradeKey, upgradeReportsPrefix } from '../peer/records.ts'
+import {
+  isObject,
+  type Json,
+  parseObject,
+  putJson,
+  strings,
+  upgradeKey,
+  upgradeReportsPrefix,
+} from '../peer/records.ts'
 import type { StateReader } from '../store/types.ts'
 import { type RebootRequest, requestRecord } from './reboots/records.ts'
 
@@ -73,20 +81,37 @@ const aimOf = (value: unknown): Aim => (value === 'back' ? 'back' : 'forward')
 
 function buildRecord(value: unknown): Build | undefined {
   if (!isObject(value) || text(value['id']) === '') return undefined
-  return { id: text(value['id']), version: text(value['version']), level: number(value['level']), processor: text(value['processor']) }
+  return {
+    id: text(value['id']),
+    version: text(value['version']),
+    level: number(value['level']),
+    processor: text(value['processor']),
+  }
 }
 
 /** Reads a wish; undefined unless id, build and package are there. */
 export function wishRecord(value: Json | undefined): Wish | undefined {
   const build = buildRecord(value?.['build'])
   const wanted = value?.['package']
-  if (value === undefined || build === undefined || text(value['id']) === '' || !isObject(wanted) || !/^[0-9a-f]{64}$/.test(text(wanted['hash']))) return undefined
+  if (
+    value === undefined ||
+    build === undefined ||
+    text(value['id']) === '' ||
+    !isObject(wanted) ||
+    !/^[0-9a-f]{64}$/.test(text(wanted['hash']))
+  )
+    return undefined
   const from = isObject(value['from']) ? value['from'] : {}
   return {
-    id: text(value['id']), build, package: { hash: text(wanted['hash']), sizeBytes: number(wanted['sizeBytes']) },
-    aim: aimOf(value['aim']), reached: value['reached'] === true,
+    id: text(value['id']),
+    build,
+    package: { hash: text(wanted['hash']), sizeBytes: number(wanted['sizeBytes']) },
+    aim: aimOf(value['aim']),
+    reached: value['reached'] === true,
     from: Object.fromEntries(Object.entries(from).map(([peer, before]) => [peer, text(before)])),
-    unready: strings(value['unready']), passed: strings(value['passed']), sinceMs: number(value['sinceMs']),
+    unready: strings(value['unready']),
+    passed: strings(value['passed']),
+    sinceMs: number(value['sinceMs']),
     ...(value['inBatches'] === true ? { inBatches: true } : {}),
     ...(typeof value['turn'] === 'string' ? { turn: value['turn'] } : {}),
     ...(Array.isArray(value['alongside']) ? { alongside: strings(value['alongside']) } : {}),
@@ -99,7 +124,9 @@ export function attemptRecord(value: unknown): Attempt | undefined {
   if (!isObject(value) || text(value['id']) === '') return undefined
   const { outcome } = value
   return {
-    id: text(value['id']), aim: aimOf(value['aim']), outcome: outcome === 'begun' || outcome === 'well' ? outcome : 'undone',
+    id: text(value['id']),
+    aim: aimOf(value['aim']),
+    outcome: outcome === 'begun' || outcome === 'well' ? outcome : 'undone',
     ...(typeof value['reason'] === 'string' ? { reason: value['reason'] } : {}),
   }
 }
@@ -110,11 +137,17 @@ export function reportRecord(value: Json | undefined): Report | undefined {
   if (build === undefined) return undefined
   const attempt = attemptRecord(value?.['attempt'])
   const reboot = requestRecord(value?.['reboot'])
-  return { build, holds: text(value?.['holds']), ...(attempt === undefined ? {} : { attempt }), ...(reboot === undefined ? {} : { reboot }) }
+  return {
+    build,
+    holds: text(value?.['holds']),
+    ...(attempt === undefined ? {} : { attempt }),
+    ...(reboot === undefined ? {} : { reboot }),
+  }
 }
 
 /** The upgrade that was wished last, without its roster: enough to know whose turn it is. */
-export const readShortWish = (store: StateReader): Wish | undefined => wishRecord(parseObject(store.get(upgradeKey)?.value))
+export const readShortWish = (store: StateReader): Wish | undefined =>
+  wishRecord(parseObject(store.get(upgradeKey)?.value))
 
 /** The upgrade that was wished last. Where the state is not held, one in batches names no machines but those whose turn it is. */
 export function readWish(store: StateReader): Wish | undefined {
@@ -131,11 +164,15 @@ export function wishWrites(store: StateReader, wish: Wish): readonly Write[] {
   const { from, unready, passed, ...short } = wish
   const before = readWish(store)
   const isSame = before?.id === wish.id && before.passed.join() === passed.join()
-  return [putJson(upgradeKey, { ...kept, ...short }), ...(isSame ? [] : [putJson(rosterKey, { id: wish.id, from, unready, passed })])]
+  return [
+    putJson(upgradeKey, { ...kept, ...short }),
+    ...(isSame ? [] : [putJson(rosterKey, { id: wish.id, from, unready, passed })]),
+  ]
 }
 
 /** All whose machines may change now. */
-export const turnsOf = ({ turn, alongside = [] }: Wish): readonly PeerId[] => (turn === undefined ? [] : [turn, ...alongside])
+export const turnsOf = ({ turn, alongside = [] }: Wish): readonly PeerId[] =>
+  turn === undefined ? [] : [turn, ...alongside]
 
 /** The wish with these turns and no others. */
 export function withTurns(wish: Wish, [turn, ...alongside]: readonly PeerId[]): Wish {
@@ -145,8 +182,10 @@ export function withTurns(wish: Wish, [turn, ...alongside]: readonly PeerId[]): 
 
 /** The reports of all peers that have made one. */
 export function readReports(store: StateReader): ReadonlyMap<PeerId, Report> {
-  return new Map(store.range(upgradeReportsPrefix).items.flatMap(({ key, value }) => {
-    const report = reportRecord(parseObject(value))
-    return report === undefined ? [] : [[key.slice(upgradeReportsPrefix.length), report] as const]
-  }))
+  return new Map(
+    store.range(upgradeReportsPrefix).items.flatMap(({ key, value }) => {
+      const report = reportRecord(parseObject(value))
+      return report === undefined ? [] : [[key.slice(upgradeReportsPrefix.length), report] as const]
+    }),
+  )
 }

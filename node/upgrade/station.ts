@@ -27,18 +27,23 @@ const isHash = (name: string): boolean => /^[0-9a-f]{64}$/.test(name)
 async function write(stream: Readable, file: string): Promise<Package> {
   const hash = createHash('sha256')
   let sizeBytes = 0
-  await pipeline(stream, async function* (chunks: AsyncIterable<Buffer>) {
-    for await (const chunk of chunks) {
-      hash.update(chunk)
-      sizeBytes += chunk.length
-      yield chunk
-    }
-  }, createWriteStream(file))
+  await pipeline(
+    stream,
+    async function* (chunks: AsyncIterable<Buffer>) {
+      for await (const chunk of chunks) {
+        hash.update(chunk)
+        sizeBytes += chunk.length
+        yield chunk
+      }
+    },
+    createWriteStream(file),
+  )
   return { hash: hash.digest('hex'), sizeBytes }
 }
 
 /** Whether this daemon is that of `shoal install` or of the Debian package, on a machine with systemd. */
-export const isInstalledHere = (): boolean => import.meta.dirname.startsWith(`${installedPlace}/`) && existsSync('/run/systemd/system')
+export const isInstalledHere = (): boolean =>
+  import.meta.dirname.startsWith(`${installedPlace}/`) && existsSync('/run/systemd/system')
 
 export class Station {
   /** What this daemon was started from. */
@@ -86,7 +91,7 @@ export class Station {
   /** Keeps the package that `fetch` writes into a file, if it is that one; false otherwise. */
   async fetch(wanted: Package, fetch: (file: string) => Promise<boolean>): Promise<boolean> {
     return this.#receive(async (file) => {
-      if (!await fetch(file)) return false
+      if (!(await fetch(file))) return false
       const hash = createHash('sha256')
       await pipeline(createReadStream(file), hash)
       if (hash.digest('hex') !== wanted.hash) return false
@@ -110,11 +115,19 @@ export class Station {
     return this.#receive(async (folder) => {
       await mkdir(folder)
       // Of the packages only their folders: one of them is named after the processor.
-      const { status, stderr } = await runCommand('tar', ['-xf', join(this.#folder, hash), '-C', folder, '--exclude=shoal/bundle', '--exclude=shoal/node_modules/*/*'])
+      const { status, stderr } = await runCommand('tar', [
+        '-xf',
+        join(this.#folder, hash),
+        '-C',
+        folder,
+        '--exclude=shoal/bundle',
+        '--exclude=shoal/node_modules/*/*',
+      ])
       const build = status === 0 ? await buildIn(join(folder, 'shoal')) : undefined
       if (build === undefined) throw notAPackage.make({ reason: stderr.trim().split('\n')[0] || 'Shoal is not in it' })
       // What such a version does on a machine nobody would hear of.
-      if (!existsSync(join(folder, 'shoal/node/daemon/upgrading'))) throw notAPackage.make({ reason: `version ${build.version} is too old to take part in upgrades` })
+      if (!existsSync(join(folder, 'shoal/node/daemon/upgrading')))
+        throw notAPackage.make({ reason: `version ${build.version} is too old to take part in upgrades` })
       return build
     })
   }
@@ -124,7 +137,11 @@ export class Station {
     this.#ended = undefined
     await mkdir(this.#folder, { recursive: true, mode: 0o700 })
     await rm(join(this.#folder, 'result'), { force: true })
-    const note = (more: object): Promise<void> => writeFile(join(this.#folder, 'attempt'), JSON.stringify({ id: wish.id, aim: wish.aim, build: wish.build.id, ...more }))
+    const note = (more: object): Promise<void> =>
+      writeFile(
+        join(this.#folder, 'attempt'),
+        JSON.stringify({ id: wish.id, aim: wish.aim, build: wish.build.id, ...more }),
+      )
     await note({})
     await note({ pid: startApart(script, [wish.aim, this.#folder, wish.package.hash]) })
   }
@@ -141,8 +158,12 @@ export class Station {
     const [status, ...words] = result?.trim().split('\n') ?? []
     const errors = words.filter((line) => line.startsWith(errorMark))
     // If the machine was switched off in the middle, it has what its daemon runs.
-    const isWell = result === undefined ? (begun['build'] === this.build.id) === (begun['aim'] === 'forward') : status === '0'
-    const reason = result === undefined ? 'it stopped in the middle' : errors.at(-1)?.slice(errorMark.length) ?? words.at(-1) ?? `status ${status}`
+    const isWell =
+      result === undefined ? (begun['build'] === this.build.id) === (begun['aim'] === 'forward') : status === '0'
+    const reason =
+      result === undefined
+        ? 'it stopped in the middle'
+        : (errors.at(-1)?.slice(errorMark.length) ?? words.at(-1) ?? `status ${status}`)
     this.#ended = attemptRecord({ ...begun, outcome: isWell ? 'well' : 'undone', ...(isWell ? {} : { reason }) })
     return this.#ended
   }
@@ -150,7 +171,9 @@ export class Station {
   /** Removes what is not needed any more: packages but the one of this hash, and with `isOver` the version before. */
   async tidy(needed: string | undefined, isOver: boolean): Promise<void> {
     const names = await readdir(this.#folder).catch(ifMissing([]))
-    for (const name of names) if (isHash(name) && name !== needed && !this.#offered.has(name)) await rm(join(this.#folder, name), { force: true })
+    for (const name of names)
+      if (isHash(name) && name !== needed && !this.#offered.has(name))
+        await rm(join(this.#folder, name), { force: true })
     if (isOver) await rm(`${installedPlace}.before`, { recursive: true, force: true })
   }
 }

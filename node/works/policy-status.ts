@@ -7,7 +7,11 @@ import type { ValidatingAdmissionPolicy } from '../objects/generated/admissionre
 import { resources } from '../resources/registry.ts'
 
 const policyType = resourceType<ValidatingAdmissionPolicy>(
-  'admissionregistration.k8s.io', 'v1', 'validatingadmissionpolicies', 'ValidatingAdmissionPolicy', false,
+  'admissionregistration.k8s.io',
+  'v1',
+  'validatingadmissionpolicies',
+  'ValidatingAdmissionPolicy',
+  false,
 )
 
 /** Makes the controller. Keys are names of policies. */

@@ -45,24 +45,47 @@ export interface WorksDeps {
 }
 
 /** Runs them here while the table of works says so. */
-export async function runWorks({ clock, logger, metrics, random, peer, ranges, run, store, holders, defaultTolerationSeconds }: WorksDeps, api: ApiServer, apiPort: number, objects: SharedObjects): Promise<void> {
+export async function runWorks(
+  { clock, logger, metrics, random, peer, ranges, run, store, holders, defaultTolerationSeconds }: WorksDeps,
+  api: ApiServer,
+  apiPort: number,
+  objects: SharedObjects,
+): Promise<void> {
   // Each term of holding a work writes under its own epoch: what it still has under way when the work is lost, and given back
   // to this peer later, is refused.
-  const fenced = (name: string, work: string) => (epoch: number) => api.transport({ name, groups: [mastersGroup] }, () => ({ work, epoch }))
+  const fenced = (name: string, work: string) => (epoch: number) =>
+    api.transport({ name, groups: [mastersGroup] }, () => ({ work, epoch }))
   await run(
     createControllers({
       transport: fenced('system:kube-controller-manager', 'controllers'),
-      clock, logger, metrics, random, membership: peer.members, takeover: peer.takeover, works: peer.works, agreedTimeMs: () => store.appliedTimeMs(), objects, afterLongTurn,
+      clock,
+      logger,
+      metrics,
+      random,
+      membership: peer.members,
+      takeover: peer.takeover,
+      works: peer.works,
+      agreedTimeMs: () => store.appliedTimeMs(),
+      objects,
+      afterLongTurn,
       ranges,
       defaultTolerationSeconds,
       featureLevel: () => agreedLevel(store),
       refuses: (address, port) => refuses(address, port, signOfLifeMs),
       // The cluster may get another authority.
-      get rootCa() { return peer.identity.authority },
-      get tokenKeyId() { return peer.keys.tokenVerifiers()[0]?.keyId },
+      get rootCa() {
+        return peer.identity.authority
+      },
+      get tokenKeyId() {
+        return peer.keys.tokenVerifiers()[0]?.keyId
+      },
       more: [
-        apiServiceController(apiPort, () => agreedLevel(store)), aggregationController, certificateSigner((csr, seconds) => peer.signing.user(csr, seconds)),
-        secretsAnew(store, peer), scheduledBackup({ store, peer, clock, logger: logger.child('daemon') }), acmeLoader(metrics),
+        apiServiceController(apiPort, () => agreedLevel(store)),
+        aggregationController,
+        certificateSigner((csr, seconds) => peer.signing.user(csr, seconds)),
+        secretsAnew(store, peer),
+        scheduledBackup({ store, peer, clock, logger: logger.child('daemon') }),
+        acmeLoader(metrics),
         policyStatusController,
         copiesController({ cluster: peer.identity.file.cluster, holders, logger: logger.child('controllers') }),
       ],
@@ -71,7 +94,13 @@ export async function runWorks({ clock, logger, metrics, random, peer, ranges, r
   await run(
     createScheduler({
       transport: fenced('system:kube-scheduler', 'scheduler'),
-      clock, logger, metrics, random, membership: peer.members, works: peer.works, objects,
+      clock,
+      logger,
+      metrics,
+      random,
+      membership: peer.members,
+      works: peer.works,
+      objects,
     }),
   )
 }

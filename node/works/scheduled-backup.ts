@@ -6,7 +6,13 @@ import { thinOut } from '../backup/places/thinning.ts'
 import { afterFailure, dueMs, type Schedule, type ScheduleRecord, scheduleSecret } from '../backup/schedule.ts'
 import { longPatienceMs, scheduledTimeoutMs, shortPatienceMs } from '../backup/state/limits.ts'
 import { type Saved, saveObjects, saveWithVolumes } from '../backup/state/saving.ts'
-import { readSchedule, readScheduleRecord, scheduleFields, scheduleRecordKey, scheduleSecretKey } from '../backup/state/scheduled.ts'
+import {
+  readSchedule,
+  readScheduleRecord,
+  scheduleFields,
+  scheduleRecordKey,
+  scheduleSecretKey,
+} from '../backup/state/scheduled.ts'
 import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../backup/state/tidying.ts'
 import type { Place } from '../backup/places/types.ts'
 import { lacksOf, scheduleAsker } from '../backup/volumes/saving.ts'
@@ -34,7 +40,10 @@ export interface ScheduledParts {
 }
 
 /** Makes the controller. It has two keys, so that it tidies up while a backup takes its time. */
-export const scheduledBackup = (parts: ScheduledParts): ControllerFactory => (deps) => new ScheduledBackup(parts, deps)
+export const scheduledBackup =
+  (parts: ScheduledParts): ControllerFactory =>
+  (deps) =>
+    new ScheduledBackup(parts, deps)
 
 class ScheduledBackup implements Controller {
   readonly name = 'scheduled-backup'
@@ -48,7 +57,11 @@ class ScheduledBackup implements Controller {
   constructor(parts: ScheduledParts, { client, events }: ControllerDeps) {
     this.#parts = { ...parts, client }
     this.#events = events
-    this.#state = revealing(parts.store, () => parts.peer.keys.dataKey(), () => parts.peer.keys.dataKeys()?.earlier)
+    this.#state = revealing(
+      parts.store,
+      () => parts.peer.keys.dataKey(),
+      () => parts.peer.keys.dataKeys()?.earlier,
+    )
   }
 
   watch(sink: KeySink): () => void {
@@ -85,7 +98,8 @@ class ScheduledBackup implements Controller {
     // What was made for one schedule must not pass for the first backup of the next.
     const conditions = [unchanged(store, scheduleSecretKey)]
     const note = async (next: ScheduleRecord | undefined): Promise<void> => {
-      const write = next === undefined ? { kind: 'delete' as const, key: scheduleRecordKey } : putJson(scheduleRecordKey, next)
+      const write =
+        next === undefined ? { kind: 'delete' as const, key: scheduleRecordKey } : putJson(scheduleRecordKey, next)
       await peer.agreed.commit({ conditions, writes: [write] }, backupRecordCommitMs)
     }
     const check = (): void => {
@@ -102,7 +116,7 @@ class ScheduledBackup implements Controller {
       if (begunMs < dueMs(schedule, record, begunMs)) return
       const place = await openPlace(schedule.to, access)
       const saved = await this.#save(schedule, place, record === undefined, check)
-      await note({ ...of, begunMs, ...await this.#finish(schedule, place, saved) })
+      await note({ ...of, begunMs, ...(await this.#finish(schedule, place, saved)) })
     } catch (error) {
       if (signal.aborted || scheduleChanged.is(error)) return
       const reason = messageOf(error)
@@ -115,20 +129,39 @@ class ScheduledBackup implements Controller {
   }
 
   /** Somebody waits for the first backup of a schedule; later ones give a machine the time to start again. */
-  #save({ passphrase, withVolumes, everyMs }: Schedule, place: Place, isFirst: boolean, check: () => void): Promise<Saved> {
+  #save(
+    { passphrase, withVolumes, everyMs }: Schedule,
+    place: Place,
+    isFirst: boolean,
+    check: () => void,
+  ): Promise<Saved> {
     const sealed = passphrase === undefined ? undefined : { passphrase, withKeys: false }
     if (sealed === undefined || !withVolumes) return saveObjects(this.#parts, place, sealed)
     const patienceMs = isFirst ? shortPatienceMs : longPatienceMs
-    return saveWithVolumes(this.#parts, place, sealed, { by: scheduleAsker, to: bucketHolder, patienceMs, timeoutMs: Math.min(everyMs, scheduledTimeoutMs), check })
+    return saveWithVolumes(this.#parts, place, sealed, {
+      by: scheduleAsker,
+      to: bucketHolder,
+      patienceMs,
+      timeoutMs: Math.min(everyMs, scheduledTimeoutMs),
+      check,
+    })
   }
 
   /** Thins out, and tells of what is amiss. A place that gives nothing up has the backup all the same. */
-  async #finish({ to, keep }: Schedule, place: Place, { name, savedMs, sizeBytes, volumes, head }: Saved): Promise<Partial<ScheduleRecord>> {
+  async #finish(
+    { to, keep }: Schedule,
+    place: Place,
+    { name, savedMs, sizeBytes, volumes, head }: Saved,
+  ): Promise<Partial<ScheduleRecord>> {
     const { logger } = this.#parts
     const lacks = lacksOf(volumes ?? [])
     const more = lacks.length > lacksNamed ? ` and ${lacks.length - lacksNamed} more` : ''
-    const lacking = lacks.length === 0 ? undefined : `${name} lacks the data of ${lacks.slice(0, lacksNamed).join(', ')}${more}`
-    const unthinned = await thinOut(place, { cluster: head.cluster, count: keep, newest: name }).then(() => undefined, messageOf)
+    const lacking =
+      lacks.length === 0 ? undefined : `${name} lacks the data of ${lacks.slice(0, lacksNamed).join(', ')}${more}`
+    const unthinned = await thinOut(place, { cluster: head.cluster, count: keep, newest: name }).then(
+      () => undefined,
+      messageOf,
+    )
     if (lacking === undefined) logger.info('a backup was made', { to, name, sizeBytes })
     else logger.warn('a backup lacks volumes', { to, name, lacks })
     if (lacking !== undefined) this.#warn('BackupIncomplete', lacking)
@@ -138,6 +171,11 @@ class ScheduledBackup implements Controller {
   }
 
   #warn(reason: string, message: string): void {
-    this.#events('scheduled-backup').event({ apiVersion: 'v1', kind: 'Secret', ...scheduleSecret }, 'Warning', reason, message)
+    this.#events('scheduled-backup').event(
+      { apiVersion: 'v1', kind: 'Secret', ...scheduleSecret },
+      'Warning',
+      reason,
+      message,
+    )
   }
 }

@@ -21,9 +21,21 @@ export function secretsAnew(store: StateReader, peer: Pick<Peer, 'rotation' | 'k
       const { rotation, keys, agreed } = peer
       const record = rotation.record()
       if (record?.begunMs === undefined || record.secretsMs !== undefined) return { againAfterMs: lookMs }
-      const isDone = await encryptAnew(store, agreed, () => keys.dataKey(), () => keys.dataKeys()?.earlier, (damaged) => {
-        for (const key of damaged) events('secrets-anew').event(secretAt(key), 'Warning', 'Unreadable', 'Its bytes are damaged: no key of the cluster opens it. Write it anew.')
-      })
+      const isDone = await encryptAnew(
+        store,
+        agreed,
+        () => keys.dataKey(),
+        () => keys.dataKeys()?.earlier,
+        (damaged) => {
+          for (const key of damaged)
+            events('secrets-anew').event(
+              secretAt(key),
+              'Warning',
+              'Unreadable',
+              'Its bytes are damaged: no key of the cluster opens it. Write it anew.',
+            )
+        },
+      )
       if (isDone) await rotation.secretsDone()
       // Others get their turn between two portions.
       return { againAfterMs: isDone ? lookMs : 1 }

@@ -24,16 +24,20 @@ export function peerRole(value: unknown): PeerRole {
 }
 
 /** What the role that is stored in a record means. */
-export const standingOf = (stored: unknown): Standing => (stored === 'follower' ? { role: 'guest', trusted: true } : { role: peerRole(stored) })
+export const standingOf = (stored: unknown): Standing =>
+  stored === 'follower' ? { role: 'guest', trusted: true } : { role: peerRole(stored) }
 
 /** The reverse of `standingOf`. */
 export const storedRole = (member: Standing): StoredRole => (isFollower(member) ? 'follower' : member.role)
 
 /** Whether a machine is trusted and does not hold the state. */
-export const isFollower = (member: Partial<Standing> | undefined): boolean => member?.role === 'guest' && member.trusted === true
+export const isFollower = (member: Partial<Standing> | undefined): boolean =>
+  member?.role === 'guest' && member.trusted === true
 
 /** Whether a machine holds the state, or may at any time be made to. */
-export const isTrusted = (member: Partial<Standing> | undefined): boolean => member?.role === 'peer' || isFollower(member)
+export const isTrusted = (member: Partial<Standing> | undefined): boolean =>
+  member?.role === 'peer' || isFollower(member)
 
 /** Whether a machine is a guest and no more: its word counts for itself alone. */
-export const isUntrustedGuest = (member: Partial<Standing> | undefined): boolean => member?.role === 'guest' && member.trusted !== true
+export const isUntrustedGuest = (member: Partial<Standing> | undefined): boolean =>
+  member?.role === 'guest' && member.trusted !== true

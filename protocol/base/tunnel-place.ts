@@ -26,4 +26,5 @@ export function readTunnelPlace(value: unknown): TunnelPlace | undefined {
 }
 
 /** Whether two say the same, or both are absent. */
-export const isSamePlace = (a: TunnelPlace | undefined, b: TunnelPlace | undefined): boolean => a?.address === b?.address && a?.key === b?.key && a?.stage === b?.stage
+export const isSamePlace = (a: TunnelPlace | undefined, b: TunnelPlace | undefined): boolean =>
+  a?.address === b?.address && a?.key === b?.key && a?.stage === b?.stage

@@ -24,7 +24,11 @@ export function withheld(core: RaftCore, leading: Leading): ReadonlyMap<PeerId, 
     .filter(([peer, { state }]) => state === 'replicate' && voters.includes(peer))
     .sort(([, one], [, other]) => other.match - one.match || Number(asks(other)) - Number(asks(one)))
   const needed = majority(voters.length) - (core.isVoter ? 1 : 0)
-  return new Map(quickestFirst.flatMap(([peer, progress], at) => (asks(progress) ? [] : [[peer, at < needed ? 'commit' : 'entries'] as const])))
+  return new Map(
+    quickestFirst.flatMap(([peer, progress], at) =>
+      asks(progress) ? [] : [[peer, at < needed ? 'commit' : 'entries'] as const],
+    ),
+  )
 }
 
 /** A follower has proposed or read, so it has clients that wait: from now on it gets everything at once, for a while. */

@@ -69,7 +69,8 @@ class GuestEngine implements PeerEngine {
     if (message.zone !== 'ownership' || !this.#healthy) return
     const { body } = message
     if (body.kind === 'relayGrant') this.#relayed.granted(from, body, this.#nowMs)
-    if (body.kind === 'leaseGrant' && this.#holder.granted(from, body, this.#nowMs) && !this.#isAttached) this.#granted(from, body.term)
+    if (body.kind === 'leaseGrant' && this.#holder.granted(from, body, this.#nowMs) && !this.#isAttached)
+      this.#granted(from, body.term)
   }
 
   get #isAttached(): boolean {
@@ -88,7 +89,10 @@ class GuestEngine implements PeerEngine {
   #follow(leader: PeerId | undefined): void {
     const { records } = this.#roster
     this.#leader = leader
-    const isWatched = leader !== undefined && records.length <= ringFrom && records.some(({ peer, role }) => role === 'peer' && peer !== leader)
+    const isWatched =
+      leader !== undefined &&
+      records.length <= ringFrom &&
+      records.some(({ peer, role }) => role === 'peer' && peer !== leader)
     this.#watched = isWatched ? new Set(records.map(({ peer }) => peer)) : nobody
   }
 
@@ -146,7 +150,9 @@ class GuestEngine implements PeerEngine {
   /** When the next peer is asked whether it leads, or the leader counts as lost. */
   #leaderDueMs(): BootMs {
     if (this.#leader !== undefined) return this.#leaderLostMs()
-    return this.#healthy && !this.#leaving && this.#candidates.length > 0 ? this.#nextSearchMs : Number.POSITIVE_INFINITY
+    return this.#healthy && !this.#leaving && this.#candidates.length > 0
+      ? this.#nextSearchMs
+      : Number.POSITIVE_INFINITY
   }
 
   propose(proposal: ProposalId): void {
@@ -175,7 +181,9 @@ class GuestEngine implements PeerEngine {
     // Who is named comes first; the others go on from where their turn was.
     const named = leader === undefined || leader === this.#self ? [] : [leader]
     this.#candidates = [...new Set([...named, ...this.#candidates.filter((peer) => full.includes(peer)), ...full])]
-    this.#follow(system.peers.some(({ peer, role }) => peer === this.#leader && role !== 'guest') ? this.#leader : undefined)
+    this.#follow(
+      system.peers.some(({ peer, role }) => peer === this.#leader && role !== 'guest') ? this.#leader : undefined,
+    )
   }
 
   snapshotInstalled(): void {
@@ -221,8 +229,21 @@ class GuestEngine implements PeerEngine {
     const leaseUntilMs = Math.max(this.#holder.validUntilMs(), this.#relayed.validUntilMs)
     const { term, leader } = this.#isAttached ? this.#relayed : { term: this.#term, leader: this.#leader }
     return {
-      term, leader, attachment: this.#roster.membership.attachment(), role: 'guest', commit: this.#index, applied: this.#index, lastIndex: 0, lastTerm: 0, lastTimeMs: 0, configuration,
-      members: this.#roster.membership.members(), assignments: [], progress: [], leaseUntilMs, quorum: this.#nowMs < leaseUntilMs,
+      term,
+      leader,
+      attachment: this.#roster.membership.attachment(),
+      role: 'guest',
+      commit: this.#index,
+      applied: this.#index,
+      lastIndex: 0,
+      lastTerm: 0,
+      lastTimeMs: 0,
+      configuration,
+      members: this.#roster.membership.members(),
+      assignments: [],
+      progress: [],
+      leaseUntilMs,
+      quorum: this.#nowMs < leaseUntilMs,
     }
   }
 

@@ -78,7 +78,8 @@ export class LeaseRelay {
     for (const request of bulk.requests) {
       const { peer } = request
       if (this.#waiting.get(peer) === request) this.#waiting.delete(peer)
-      if (!refused.includes(peer)) this.#outbox.ownership(peer, { kind: 'relayGrant', sequence: request.sequence, term, leader: from })
+      if (!refused.includes(peer))
+        this.#outbox.ownership(peer, { kind: 'relayGrant', sequence: request.sequence, term, leader: from })
     }
   }
 }

@@ -20,7 +20,10 @@ export class Pace {
   ticks(nowMs: BootMs): number {
     this.#awake(nowMs)
     // Who slept because nothing was due did not stand still. But who wakes much too late may have done so from the beginning.
-    const restedMs = this.#dueMs === undefined || this.#lateMs >= stoodStillMs ? 0 : Math.max(0, nowMs - this.#tickedMs - tickMs - this.#lateMs)
+    const restedMs =
+      this.#dueMs === undefined || this.#lateMs >= stoodStillMs
+        ? 0
+        : Math.max(0, nowMs - this.#tickedMs - tickMs - this.#lateMs)
     if (this.#dueMs === undefined) this.hurry(nowMs)
     this.#tickedMs = nowMs
     this.#dueMs = nowMs + tickMs
@@ -81,4 +84,5 @@ const timerEarlyMs = 1
 /** Silent for longer than usual, and not for so long that everything about it was decided. */
 const isLate = (silentMs: number, usualMs: number): boolean => silentMs > usualMs && silentMs < usualMs + restlessMs
 
-const isOfElection = ({ zone, body: { kind } }: Message): boolean => zone === 'consensus' && ['preVote', 'preVoteReply', 'vote', 'voteReply', 'timeoutNow'].includes(kind)
+const isOfElection = ({ zone, body: { kind } }: Message): boolean =>
+  zone === 'consensus' && ['preVote', 'preVoteReply', 'vote', 'voteReply', 'timeoutNow'].includes(kind)

@@ -40,7 +40,8 @@ export class RelayedLease {
     this.#asked = this.#onlyAsked === undefined ? relays : [this.#onlyAsked]
     this.#answered.clear()
     this.#nextAskMs = nowMs + leaseAskPeriodMs
-    for (const relay of this.#asked) this.#outbox.ownership(relay, { kind: 'relayAsk', sequence: this.#holder.ask(relay, nowMs) })
+    for (const relay of this.#asked)
+      this.#outbox.ownership(relay, { kind: 'relayAsk', sequence: this.#holder.ask(relay, nowMs) })
   }
 
   /** Whether relays have changed so that the next time is not waited for: the one that was asked is gone, or all failed and there is a new one. */

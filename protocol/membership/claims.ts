@@ -8,17 +8,32 @@ export const present = (record: MemberRecord): boolean => record.state === 'aliv
 
 /** Nobody refutes what a guest believes: to it, whoever speaks lives, unless it was the last word before leaving. */
 export function isBack({ peer, state }: MemberRecord, { rumours }: MembershipMessage): boolean {
-  return state === 'left' ? rumours.some((rumour) => rumour.peer === peer && rumour.state === 'alive') : state !== 'alive'
+  return state === 'left'
+    ? rumours.some((rumour) => rumour.peer === peer && rumour.state === 'alive')
+    : state !== 'alive'
 }
 
 /** What `by` says of a member. */
 export function claim(record: MemberRecord, state: Rumour['state'], by: PeerId): Rumour {
   const addresses = state === 'alive' ? record.addresses : []
-  return { peer: record.peer, state, incarnation: record.incarnation, by, addresses, addressSequence: record.addressSequence }
+  return {
+    peer: record.peer,
+    state,
+    incarnation: record.incarnation,
+    by,
+    addresses,
+    addressSequence: record.addressSequence,
+  }
 }
 
 /** What a member says of itself. */
-export function ownClaim({ peer, state, incarnation, addresses, addressSequence }: Omit<MemberRecord, 'suspicion'>): Rumour {
+export function ownClaim({
+  peer,
+  state,
+  incarnation,
+  addresses,
+  addressSequence,
+}: Omit<MemberRecord, 'suspicion'>): Rumour {
   return { peer, state, incarnation, by: peer, addresses, addressSequence }
 }
 

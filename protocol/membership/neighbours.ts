@@ -27,7 +27,12 @@ export class Neighbours {
    * Whom to probe in turn. `isSpared`: whom somebody else watches. A suspect is probed by more, whose word counts. Who misses somebody
    * itself (`missesSome`) asks everybody: more may have gone at once, or its own link.
    */
-  of(present: ReadonlySet<PeerId>, isSpared: (peer: PeerId) => boolean, isSuspect: (peer: PeerId) => boolean, missesSome: boolean): readonly PeerId[] {
+  of(
+    present: ReadonlySet<PeerId>,
+    isSpared: (peer: PeerId) => boolean,
+    isSuspect: (peer: PeerId) => boolean,
+    missesSome: boolean,
+  ): readonly PeerId[] {
     if (present.size < ringFrom || missesSome) return [...present].filter((peer) => !isSpared(peer))
     const ring = this.#ordered(present)
     const near = ring.slice(0, suspectNeighbours)
@@ -39,7 +44,9 @@ export class Neighbours {
 
   /** The guests that count on this peer for news, as on one other; none count on a guest. */
   guests(present: ReadonlySet<PeerId>): readonly PeerId[] {
-    return this.#ordered(present).slice(0, this.#reach).filter((peer) => this.#isGuest(peer))
+    return this.#ordered(present)
+      .slice(0, this.#reach)
+      .filter((peer) => this.#isGuest(peer))
   }
 
   #ordered(present: ReadonlySet<PeerId>): readonly PeerId[] {

@@ -49,4 +49,5 @@ export class News {
   }
 }
 
-const newestOf = (fresh: readonly Fresh[]): readonly Rumour[] => fresh.slice(-maxRumoursPerMessage).map(({ rumour }) => rumour)
+const newestOf = (fresh: readonly Fresh[]): readonly Rumour[] =>
+  fresh.slice(-maxRumoursPerMessage).map(({ rumour }) => rumour)

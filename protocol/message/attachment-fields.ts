@@ -1,6 +1,12 @@
 // The messages of attachment as lists of fields, and back. They share the zone of membership, in which their kinds have numbers of their own.
 import { unreachable } from '../base/assert.ts'
-import { attachmentKinds, type AttachmentMessage, type HeardList, type ListVersion, type StateOf } from './attachment.ts'
+import {
+  attachmentKinds,
+  type AttachmentMessage,
+  type HeardList,
+  type ListVersion,
+  type StateOf,
+} from './attachment.ts'
 import { count, flag, list, listOf, named, word } from './fields.ts'
 import { maxPeersInList } from './limits.ts'
 
@@ -16,11 +22,16 @@ export const isAttachment = ([kind]: readonly unknown[]): boolean => typeof kind
 /** A pace is the last field, and optional: versions that do not know it read past it. */
 const packPace = (pace: number | undefined): readonly number[] => (pace === undefined ? [] : [pace])
 const readPace = (value: unknown): { readonly pace?: number } =>
-  (value === undefined ? {} : { pace: count(value, 'pace') })
+  value === undefined ? {} : { pace: count(value, 'pace') }
 
 const packState = ({ peer, state }: StateOf): unknown[] => [peer, states.indexOf(state)]
-const packList = ({ holder, version, heard, left, pace }: HeardList): unknown[] =>
-  [holder, version, heard, left, ...packPace(pace)]
+const packList = ({ holder, version, heard, left, pace }: HeardList): unknown[] => [
+  holder,
+  version,
+  heard,
+  left,
+  ...packPace(pace),
+]
 
 /** A message as the list that goes into a frame; its kind comes first. */
 export function packAttachment(m: AttachmentMessage): unknown[] {
@@ -64,15 +75,29 @@ export function readAttachment(f: readonly unknown[]): AttachmentMessage {
   const kind = word(count(f[0], 'attachment kind') - firstKind, 'attachment kind', attachmentKinds)
   switch (kind) {
     case 'heartbeat':
-      return { kind, sequence: count(f[1], 'sequence'), seen: count(f[2], 'seen'), roundTripMs: count(f[3], 'round trip'), leaves: flag(f[4], 'leaves') }
+      return {
+        kind,
+        sequence: count(f[1], 'sequence'),
+        seen: count(f[2], 'seen'),
+        roundTripMs: count(f[3], 'round trip'),
+        leaves: flag(f[4], 'leaves'),
+      }
     case 'memberStates':
       return {
-        kind, sequence: count(f[1], 'sequence'), isCutOff: flag(f[2], 'cut off'), from: count(f[3], 'from'), to: count(f[4], 'to'),
+        kind,
+        sequence: count(f[1], 'sequence'),
+        isCutOff: flag(f[2], 'cut off'),
+        from: count(f[3], 'from'),
+        to: count(f[4], 'to'),
         states: listOf(f[5], 'states', maxMachines, readState),
         ...readPace(f[6]),
       }
     case 'listVersions':
-      return { kind, versions: listOf(f[1], 'versions', maxPeersInList, readVersion), isStarting: flag(f[2], 'starting') }
+      return {
+        kind,
+        versions: listOf(f[1], 'versions', maxPeersInList, readVersion),
+        isStarting: flag(f[2], 'starting'),
+      }
     case 'heardLists':
       return { kind, lists: listOf(f[1], 'lists', maxPeersInList, readList), isComplete: flag(f[2], 'complete') }
     default:

@@ -57,4 +57,5 @@ export const attachmentKinds = ['heartbeat', 'memberStates', 'listVersions', 'he
 const kinds: ReadonlySet<string> = new Set(attachmentKinds)
 
 /** Tells the two kinds of messages apart that travel in the zone of membership. */
-export const isAttachmentMessage = (message: MembershipMessage | AttachmentMessage): message is AttachmentMessage => kinds.has(message.kind)
+export const isAttachmentMessage = (message: MembershipMessage | AttachmentMessage): message is AttachmentMessage =>
+  kinds.has(message.kind)

@@ -21,7 +21,8 @@ export const addressOf = (range: string, id: MachineId): string => ipv4Text(exte
 export const addressIpv6Of = (id: MachineId): string => machineNetworkIpv6.replace('/64', id.toString(16))
 
 /** The lower half of the range. */
-export const ownRangeOf = (range: string): string => `${ipv4Text(extentOf(range).first)}/${Number(range.split('/')[1]) + 1}`
+export const ownRangeOf = (range: string): string =>
+  `${ipv4Text(extentOf(range).first)}/${Number(range.split('/')[1]) + 1}`
 
 /** The upper half of the range. */
 export function linkRangeOf(range: string): string {

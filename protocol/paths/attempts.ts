@@ -23,11 +23,15 @@ export interface Whereabouts {
   readonly last: Target | undefined
 }
 
-const over = (transport: Target['transport']) => ({ host, port }: Endpoint): Target => ({ host, port, transport })
+const over =
+  (transport: Target['transport']) =>
+  ({ host, port }: Endpoint): Target => ({ host, port, transport })
 
 /** The other machine's own endpoints, by where they are. */
-function sorted({ place, advert, recorded }: Whereabouts): { readonly [where in 'near' | 'public' | 'routed']: readonly Endpoint[] } {
-  const all = [...advert?.declared ?? [], ...advert?.local ?? [], ...recorded]
+function sorted({ place, advert, recorded }: Whereabouts): {
+  readonly [where in 'near' | 'public' | 'routed']: readonly Endpoint[]
+} {
+  const all = [...(advert?.declared ?? []), ...(advert?.local ?? []), ...recorded]
   const far = all.filter(({ host }) => !isIn(host, place.networks))
   return {
     near: all.filter(({ host }) => isIn(host, place.networks)),
@@ -36,7 +40,11 @@ function sorted({ place, advert, recorded }: Whereabouts): { readonly [where in 
   }
 }
 
-function attemptsAt(targets: readonly Target[], punched: readonly Endpoint[], { place, inside }: Whereabouts): readonly Attempt[] {
+function attemptsAt(
+  targets: readonly Target[],
+  punched: readonly Endpoint[],
+  { place, inside }: Whereabouts,
+): readonly Attempt[] {
   // Two homes may both have given 192.168.1.2 to their machine.
   const own = place.networks.map(hostOf)
   const usable = targets.filter(({ host }) => !own.includes(host) && !isSpecial(host) && !isIn(host, inside))
@@ -76,7 +84,11 @@ export function relayedAttempts(known: Whereabouts, withTcp: boolean): readonly 
     ...(withTcp ? [...where.near, ...where.public, ...where.routed].map(over('tcp')) : []),
   ]
   const declared = (known.advert?.declared ?? []).map(endpointText)
-  return attemptsAt(targets, reflexive.filter((one) => !declared.includes(endpointText(one))), known)
+  return attemptsAt(
+    targets,
+    reflexive.filter((one) => !declared.includes(endpointText(one))),
+    known,
+  )
 }
 
 /** For a link that leaves the own network, though the other machine seems to be in it; none if it does not seem so. */

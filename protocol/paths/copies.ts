@@ -21,7 +21,8 @@ export class Copies {
     own.lastMs = nowMs
     if (own.isCopy) return true
     // The last words of a daemon that has ended may still be on their way.
-    for (const newer of this.#runs.slice(this.#runs.indexOf(own) + 1)) newer.isCopy ||= nowMs - newer.firstMs >= copyAfterMs
+    for (const newer of this.#runs.slice(this.#runs.indexOf(own) + 1))
+      newer.isCopy ||= nowMs - newer.firstMs >= copyAfterMs
     return false
   }
 }

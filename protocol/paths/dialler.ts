@@ -3,7 +3,15 @@
 // with the lower id begins. Whether the link is needed, and whether it may be reset, is decided by pair.ts.
 import type { Random } from '../base/random.ts'
 import type { Attempt } from './attempts.ts'
-import { farAttemptMs, holdMs, lanAttemptMs, leastPauseMs, patienceMost, relayedPausesMs, silentPausesMs } from './limits.ts'
+import {
+  farAttemptMs,
+  holdMs,
+  lanAttemptMs,
+  leastPauseMs,
+  patienceMost,
+  relayedPausesMs,
+  silentPausesMs,
+} from './limits.ts'
 import type { Dial, MachineId, Target } from './types.ts'
 
 /** `relayed`: the other machine is heard, and takes part. */
@@ -134,7 +142,8 @@ export class Dialler {
   /** calling -> waiting, punching -> holding. Answers whether a probe is to begin the handshake. */
   dialled(nowMs: number): boolean {
     const state = this.#state
-    if (state.kind === 'calling') this.#state = { kind: 'waiting', round: state.round, untilMs: nowMs + this.#patienceMs(state.round) }
+    if (state.kind === 'calling')
+      this.#state = { kind: 'waiting', round: state.round, untilMs: nowMs + this.#patienceMs(state.round) }
     if (state.kind === 'punching') this.#state = { kind: 'holding', untilMs: nowMs + holdMs }
     return state.kind === 'calling' || state.kind === 'punching'
   }

@@ -20,7 +20,8 @@ export const isIpv4 = (host: string): boolean => ipv4.test(host)
 export const isHost = (host: string): boolean => isIpv4(host) || (host.length <= hostMostChars && dnsName.test(host))
 
 /** The number of an IPv4 address. */
-export const ipv4Number = (address: string): number => address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
+export const ipv4Number = (address: string): number =>
+  address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
 
 /** The inverse of `ipv4Number`. */
 export const ipv4Text = (number: number): string => [24, 16, 8, 0].map((shift) => (number >>> shift) & 0xff).join('.')

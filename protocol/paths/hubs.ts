@@ -12,7 +12,10 @@ export const isOpen = ({ endpoints }: PathMember): boolean => endpoints.some(({ 
 export function rankHubs(members: readonly PathMember[]): readonly MachineId[] {
   const rankOf = (member: PathMember): number => (isOpen(member) ? 0 : 2) + (member.holdsState === true ? 0 : 1)
   const ranked = members.filter(({ mayRelay }) => mayRelay).map((member) => ({ id: member.id, rank: rankOf(member) }))
-  return ranked.toSorted((a, b) => a.rank - b.rank || a.id - b.id).slice(0, hubsMost).map(({ id }) => id)
+  return ranked
+    .toSorted((a, b) => a.rank - b.rank || a.id - b.id)
+    .slice(0, hubsMost)
+    .map(({ id }) => id)
 }
 
 export class Hubs {

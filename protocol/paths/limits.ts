@@ -20,7 +20,10 @@ export const sleptMs = 3_000
 /** Relays that are tried at a time. */
 export const relaysAtOnce = 3
 /** How often relays are tried, by how long the machine has been silent: it is most likely off after a while, and speaks first when it is back. */
-export const searchPaces = [{ untilMs: 3_000, everyMs: retryMs }, { untilMs: 15_000, everyMs: 1_000 }] as const
+export const searchPaces = [
+  { untilMs: 3_000, everyMs: retryMs },
+  { untilMs: 15_000, everyMs: 1_000 },
+] as const
 export const slowSearchMs = 5_000
 /** How often a relay is looked for that would replace a path over TCP. */
 export const betterSearchMs = 10_000

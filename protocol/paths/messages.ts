@@ -55,10 +55,37 @@ const endpointFields = ({ host, port }: Endpoint): readonly unknown[] => [host, 
 
 /** The datagram. A probe with a size makes an IP packet of exactly that size. */
 export function encodePathMessage(message: PathMessage): Uint8Array {
-  const { kind, from, to, isOverTcp, run, sentMs, echoMs, size, relay, advertSerial, knownSerial, advert, reflexive, sparse } = message
+  const {
+    kind,
+    from,
+    to,
+    isOverTcp,
+    run,
+    sentMs,
+    echoMs,
+    size,
+    relay,
+    advertSerial,
+    knownSerial,
+    advert,
+    reflexive,
+    sparse,
+  } = message
   const fields = [
-    kinds.indexOf(kind), from, to, isOverTcp, run, sentMs, echoMs, size, relay, advertSerial, knownSerial,
-    advert === undefined ? null : [advert.local, advert.declared, advert.reflexive].map((some) => some.map(endpointFields)),
+    kinds.indexOf(kind),
+    from,
+    to,
+    isOverTcp,
+    run,
+    sentMs,
+    echoMs,
+    size,
+    relay,
+    advertSerial,
+    knownSerial,
+    advert === undefined
+      ? null
+      : [advert.local, advert.declared, advert.reflexive].map((some) => some.map(endpointFields)),
     reflexive === undefined ? null : endpointFields(reflexive),
     ...(sparse === undefined ? [] : [sparse.isIdle, sparse.neighbour]),
   ]
@@ -70,7 +97,8 @@ export function encodePathMessage(message: PathMessage): Uint8Array {
 
 /** Throws a MessageError. */
 export function decodePathMessage(bytes: Uint8Array): PathMessage {
-  if (bytes.length > messageMostBytes) throw new MessageError('tooLarge', `${bytes.length} bytes of at most ${messageMostBytes}`)
+  if (bytes.length > messageMostBytes)
+    throw new MessageError('tooLarge', `${bytes.length} bytes of at most ${messageMostBytes}`)
   const fields = list(unpack(bytes), 'message', 13)
   return {
     kind: word(fields[0], 'kind', kinds),
@@ -87,7 +115,9 @@ export function decodePathMessage(bytes: Uint8Array): PathMessage {
     advert: fields[11] === null ? undefined : readAdvert(fields[11]),
     reflexive: fields[12] === null ? undefined : readEndpoint(fields[12]),
     // Else the padding stands there, or nothing.
-    ...(typeof fields[13] === 'boolean' ? { sparse: { isIdle: fields[13], neighbour: count(fields[14], 'neighbour') } } : {}),
+    ...(typeof fields[13] === 'boolean'
+      ? { sparse: { isIdle: fields[13], neighbour: count(fields[14], 'neighbour') } }
+      : {}),
   }
 }
 

@@ -6,13 +6,35 @@ import { nearerAttempts, relayedAttempts, silentAttempts, type Whereabouts } fro
 import { Copies } from './copies.ts'
 import { Dialler } from './dialler.ts'
 import { endpointText, hostOf, isIn, isSpecial } from './endpoints.ts'
-import { betterSearchMs, hubFirstMs, lateMarginMs, quietMs, relaysAtOnce, retryMs, searchPaces, settleMs, slowSearchMs } from './limits.ts'
+import {
+  betterSearchMs,
+  hubFirstMs,
+  lateMarginMs,
+  quietMs,
+  relaysAtOnce,
+  retryMs,
+  searchPaces,
+  settleMs,
+  slowSearchMs,
+} from './limits.ts'
 import { Link } from './link.ts'
 import type { PathMessage } from './messages.ts'
 import { Need } from './need.ts'
 import type { Sighting } from './neighbours.ts'
 import { Probes } from './probes.ts'
-import { type Advert, type Dial, type Endpoint, type KeptPath, type LinkSample, type MachineId, noRelay, type PathKind, type PathMember, type Place, type Target } from './types.ts'
+import {
+  type Advert,
+  type Dial,
+  type Endpoint,
+  type KeptPath,
+  type LinkSample,
+  type MachineId,
+  noRelay,
+  type PathKind,
+  type PathMember,
+  type Place,
+  type Target,
+} from './types.ts'
 
 /** What all pairs of a machine share. */
 export interface PairDeps {
@@ -83,14 +105,18 @@ export class Pair {
     this.#relay = kept?.relay ?? noRelay
     this.#last = kept?.target
     this.#wellMs = this.#sharedMs = this.#nowMs = nowMs
-    this.#dialler = new Dialler({
-      random: deps.random,
-      tell: (kind) => this.#send(kind, this.#relay),
-      dial: (dial) => {
-        this.link.reset(this.#nowMs)
-        deps.dial(dial)
+    this.#dialler = new Dialler(
+      {
+        random: deps.random,
+        tell: (kind) => this.#send(kind, this.#relay),
+        dial: (dial) => {
+          this.link.reset(this.#nowMs)
+          deps.dial(dial)
+        },
       },
-    }, member.id, this.#chooses)
+      member.id,
+      this.#chooses,
+    )
   }
 
   get kept(): KeptPath {
@@ -112,7 +138,9 @@ export class Pair {
     if (this.#relay !== noRelay) return this.#isRelayOverTcp ? 'relay-tcp' : 'relay'
     if (this.link.isOverTcp) return 'tcp'
     if (this.#isNear()) return 'lan'
-    const isOpen = isAdvertised(this.link.endpoint, this.#advert?.advert) || isAdvertised(this.#reflexive, this.#deps.advert().advert)
+    const isOpen =
+      isAdvertised(this.link.endpoint, this.#advert?.advert) ||
+      isAdvertised(this.#reflexive, this.#deps.advert().advert)
     return isOpen || this.link.endpoint === undefined ? 'direct' : 'punched'
   }
 
@@ -131,7 +159,8 @@ export class Pair {
   /** From where the other machine's packets come, if that is another network. */
   get sighting(): Sighting | undefined {
     const { endpoint, probes, isOverTcp } = this.link
-    if (endpoint === undefined || !probes.isUp || isOverTcp || this.#advert === undefined || this.#isNear()) return undefined
+    if (endpoint === undefined || !probes.isUp || isOverTcp || this.#advert === undefined || this.#isNear())
+      return undefined
     const isBehindNat = !this.#advert.advert.local.some(({ host }) => host === endpoint.host)
     return { id: this.member.id, host: endpoint.host, isBehindNat }
   }
@@ -254,7 +283,8 @@ export class Pair {
       this.#advert = { serial: advertSerial, advert }
       this.#dialler.forgetFailures()
     }
-    const isAllowed = message.relay === noRelay || (message.relay !== this.member.id && this.#deps.mayRelay(message.relay))
+    const isAllowed =
+      message.relay === noRelay || (message.relay !== this.member.id && this.#deps.mayRelay(message.relay))
     if (!this.#chooses && isAllowed) this.#use(message.relay)
   }
 
@@ -347,11 +377,17 @@ export class Pair {
       const isWorthIt = !probes.isUp || (isOverTcp && !this.#isRelayOverTcp)
       if (!isWorthIt || !this.#dialler.isDue('relayed', nowMs)) return
       const attempts = relayedAttempts(this.#whereabouts(), this.#isRelayOverTcp)
-      this.#dialler.begin({ kind: 'relayed', attempts, roundTripMs: this.#relayed.roundTripMs ?? 0, fallback: undefined }, nowMs)
+      this.#dialler.begin(
+        { kind: 'relayed', attempts, roundTripMs: this.#relayed.roundTripMs ?? 0, fallback: undefined },
+        nowMs,
+      )
     } else if (probes.isUp) this.#tryNearer()
     else if (this.#maySeek(nowMs) && this.#mayReset()) {
       const fallback = this.#relay === noRelay ? this.#last : undefined
-      this.#dialler.begin({ kind: 'silent', attempts: silentAttempts(this.#whereabouts()), roundTripMs: 0, fallback }, nowMs)
+      this.#dialler.begin(
+        { kind: 'silent', attempts: silentAttempts(this.#whereabouts()), roundTripMs: 0, fallback },
+        nowMs,
+      )
     }
   }
 
@@ -376,12 +412,20 @@ export class Pair {
 
   /** Once for each place of the two machines. */
   #tryNearer(): void {
-    if (!this.#chooses || !this.#dialler.isResting || this.link.endpoint === undefined || this.link.isOverTcp || this.#isNear()) return
+    if (
+      !this.#chooses ||
+      !this.#dialler.isResting ||
+      this.link.endpoint === undefined ||
+      this.link.isOverTcp ||
+      this.#isNear()
+    )
+      return
     const places = [...this.#deps.place().networks, ...(this.#advert?.advert.local ?? []).map(endpointText)].join()
     if (places === this.#triedNearer) return
     this.#triedNearer = places
     const attempts = nearerAttempts(this.#whereabouts(), this.#deps.advert().advert)
-    if (attempts.length > 0) this.#dialler.begin({ kind: 'silent', attempts, roundTripMs: 0, fallback: this.#last }, this.#nowMs)
+    if (attempts.length > 0)
+      this.#dialler.begin({ kind: 'silent', attempts, roundTripMs: 0, fallback: this.#last }, this.#nowMs)
   }
 
   #whereabouts(): Whereabouts {
@@ -418,12 +462,22 @@ export class Pair {
     const { serial, advert } = this.#deps.advert()
     const lacksAdvert = this.#heard?.knownSerial !== serial && size === 0
     send(relay === noRelay ? this.member.id : relay, {
-      kind, from: self, to: this.member.id, isOverTcp: false, run, sentMs: Math.floor(this.#nowMs), echoMs, size, relay: this.#relay,
+      kind,
+      from: self,
+      to: this.member.id,
+      isOverTcp: false,
+      run,
+      sentMs: Math.floor(this.#nowMs),
+      echoMs,
+      size,
+      relay: this.#relay,
       advertSerial: serial,
       knownSerial: this.#advert?.serial ?? 0,
       advert: lacksAdvert ? advert : undefined,
       reflexive: relay === noRelay && !this.link.isOverTcp ? this.link.endpoint : undefined,
-      ...(isSparse() ? { sparse: { isIdle: this.need.isIdle(this.#nowMs), neighbour: neighbourOf(this.member.id) } } : {}),
+      ...(isSparse()
+        ? { sparse: { isIdle: this.need.isIdle(this.#nowMs), neighbour: neighbourOf(this.member.id) } }
+        : {}),
     })
   }
 }

@@ -5,11 +5,35 @@
 import type { Random } from '../base/random.ts'
 import { distinct, endpointText, hostOf, isIpv4, isPublic } from './endpoints.ts'
 import { Hubs, isOpen, rankHubs } from './hubs.ts'
-import { busyTickMs, endpointsMost, fullMeshMost, hubsKept, probeEveryMs, probeShareMs, reflexiveMost, safeMtu, sleptMs, stalledMs, standbyProbeMs } from './limits.ts'
+import {
+  busyTickMs,
+  endpointsMost,
+  fullMeshMost,
+  hubsKept,
+  probeEveryMs,
+  probeShareMs,
+  reflexiveMost,
+  safeMtu,
+  sleptMs,
+  stalledMs,
+  standbyProbeMs,
+} from './limits.ts'
 import type { PathMessage } from './messages.ts'
 import { olderNeighbours } from './neighbours.ts'
 import { Pair, type PairDeps } from './pair.ts'
-import { type Advert, type Dial, type Endpoint, type KeptPath, type LinkSample, type MachineId, type NatKind, noRelay, type Path, type PathMember, type Place } from './types.ts'
+import {
+  type Advert,
+  type Dial,
+  type Endpoint,
+  type KeptPath,
+  type LinkSample,
+  type MachineId,
+  type NatKind,
+  noRelay,
+  type Path,
+  type PathMember,
+  type Place,
+} from './types.ts'
 
 export interface PathsOptions {
   readonly self: MachineId
@@ -64,7 +88,10 @@ export class Paths {
   #mayBeHub = false
   /** The hubs that share the pairs which need a relay for good. */
   #sharers: readonly MachineId[] = []
-  #neighbours: { readonly older: ReadonlyMap<MachineId, MachineId>; readonly atMs: number } = { older: new Map(), atMs: Number.NEGATIVE_INFINITY }
+  #neighbours: { readonly older: ReadonlyMap<MachineId, MachineId>; readonly atMs: number } = {
+    older: new Map(),
+    atMs: Number.NEGATIVE_INFINITY,
+  }
   #ended: MachineId[] = []
   #hasMoved = false
   #isCopy = false
@@ -82,7 +109,9 @@ export class Paths {
     // It begins anywhere, so that nobody takes the advert of the last run for this one's.
     this.#advert = { serial: 1 + random.integer(serialsBelow / 2), advert: this.#newAdvert() }
     this.#shared = {
-      self, inside, random,
+      self,
+      inside,
+      random,
       run: random.integer(serialsBelow),
       place: () => this.#place,
       advert: () => this.#advert,
@@ -126,12 +155,20 @@ export class Paths {
     // Traffic on the paths of a cluster that has just become large has not been looked at yet.
     if (!wasSparse) for (const { need } of this.#pairs.values()) need.kept(nowMs)
     this.#isSparse = maySpare && members.length > fullMeshMost
-    for (const member of this.#others.values()) if (!this.#isSparse || this.#kept.has(member.key)) this.#pairWith(member.id)
+    for (const member of this.#others.values())
+      if (!this.#isSparse || this.#kept.has(member.key)) this.#pairWith(member.id)
     const ranked = this.#isSparse ? rankHubs(members) : []
-    const fellows = this.#isSparse && own?.holdsState === true ? members.filter((member) => member !== own && member.holdsState === true) : []
+    const fellows =
+      this.#isSparse && own?.holdsState === true
+        ? members.filter((member) => member !== own && member.holdsState === true)
+        : []
     this.#hubs.rank(ranked.filter((id) => id !== this.#self))
     this.#mayBeHub = ranked.includes(this.#self)
-    this.#sharers = this.#hubs.kept.slice(0, hubsKept).flatMap((id) => this.#others.get(id) ?? []).filter(isOpen).map(({ id }) => id)
+    this.#sharers = this.#hubs.kept
+      .slice(0, hubsKept)
+      .flatMap((id) => this.#others.get(id) ?? [])
+      .filter(isOpen)
+      .map(({ id }) => id)
     this.#fellows = new Set(fellows.map(({ id }) => id))
     if (!this.#isSparse) return
     this.#keepNeeded()
@@ -200,7 +237,7 @@ export class Paths {
   /** To be called after each input. */
   ready(): PathsReady {
     const nowMs = this.#nowMs
-    const touched = [...this.#isSparse ? this.#touched : this.#pairs.values()]
+    const touched = [...(this.#isSparse ? this.#touched : this.#pairs.values())]
     for (const pair of touched) {
       include(this.#busy, pair, pair.isBusy(nowMs))
       include(this.#sampling, pair, pair.needsSample(nowMs))
@@ -239,7 +276,9 @@ export class Paths {
   nat(): NatKind {
     const { local, reflexive } = this.#advert.advert
     const [first, second] = reflexive
-    const dialsTcp = [...this.#pairs.values()].some(({ link, kept }) => link.probes.isUp && kept.target?.transport === 'tcp')
+    const dialsTcp = [...this.#pairs.values()].some(
+      ({ link, kept }) => link.probes.isUp && kept.target?.transport === 'tcp',
+    )
     if (first === undefined && local.some(({ host }) => isPublic(host))) return 'none'
     if (first === undefined) return dialsTcp ? 'udp-blocked' : 'unknown'
     if (first.host === second?.host) return 'symmetric'
@@ -251,11 +290,25 @@ export class Paths {
   }
 
   #pathOf(pair: Pair): Path {
-    const { member: { id }, kept, kind, probes, link } = pair
+    const {
+      member: { id },
+      kept,
+      kind,
+      probes,
+      link,
+    } = pair
     const first = this.#pairs.get(kept.relay)?.link
     const mtu = first === undefined ? link.sizes.mtu : Math.min(safeMtu, first.sizes.mtu)
     const roundTripMs = probes.isUp ? probes.leastRoundTripMs : undefined
-    return { id, relay: kept.relay, target: kept.target, kind, mtu, roundTripMs, isTentative: pair.isTentative(this.#nowMs) }
+    return {
+      id,
+      relay: kept.relay,
+      target: kept.target,
+      kind,
+      mtu,
+      roundTripMs,
+      isTentative: pair.isTentative(this.#nowMs),
+    }
   }
 
   #touch(pair: Pair | undefined): Pair | undefined {
@@ -328,7 +381,7 @@ export class Paths {
   /** In a large cluster most relays have no link with that machine, and would have to make one. */
   #relays(to: PathMember): readonly MachineId[] {
     const likely = new Set([...this.#hubs.kept, ...(this.#fellows.has(to.id) ? this.#fellows : [])])
-    const ids = [...this.isHubLinked ? likely : this.#pairs.keys()]
+    const ids = [...(this.isHubLinked ? likely : this.#pairs.keys())]
     return ids.filter((id) => this.#others.get(id)?.mayRelay === true && this.#isLinked(id))
   }
 
@@ -350,7 +403,10 @@ export class Paths {
     if (next === undefined || next === over) return
     if (isNeeded) for (const { need } of [over, next]) need.kept(this.#nowMs)
     if (over.kept.relay !== noRelay || next.kept.relay !== noRelay) return
-    this.#send.push({ link: message.to, message: { ...message, isOverTcp: over.link.isOverTcp || next.link.isOverTcp } })
+    this.#send.push({
+      link: message.to,
+      message: { ...message, isOverTcp: over.link.isOverTcp || next.link.isOverTcp },
+    })
   }
 
   #advertise(): void {
@@ -365,8 +421,12 @@ export class Paths {
     const local = networks.map((network) => ({ host: hostOf(network), port }))
     // What relays see comes first: a guest may say anything.
     const pairs = [...this.#pairs.values()].toSorted((a, b) => Number(b.member.mayRelay) - Number(a.member.mayRelay))
-    const isOthers = (endpoint: Endpoint): boolean => isIpv4(endpoint.host) && !local.map(endpointText).includes(endpointText(endpoint))
-    const reflexive = pairs.slice(0, this.#isSparse ? fullMeshMost : undefined).flatMap((pair) => pair.reflexive ?? []).filter(isOthers)
+    const isOthers = (endpoint: Endpoint): boolean =>
+      isIpv4(endpoint.host) && !local.map(endpointText).includes(endpointText(endpoint))
+    const reflexive = pairs
+      .slice(0, this.#isSparse ? fullMeshMost : undefined)
+      .flatMap((pair) => pair.reflexive ?? [])
+      .filter(isOthers)
     return {
       local: local.slice(0, endpointsMost),
       declared: declared.slice(0, endpointsMost),

@@ -84,7 +84,8 @@ export class Probes {
 
   /** This machine stood still: the time does not count. */
   excuse(stoodMs: number, nowMs: number): void {
-    if (this.#isUp && this.#waitingSinceMs !== undefined) this.#waitingSinceMs = Math.min(this.#waitingSinceMs + stoodMs, nowMs)
+    if (this.#isUp && this.#waitingSinceMs !== undefined)
+      this.#waitingSinceMs = Math.min(this.#waitingSinceMs + stoodMs, nowMs)
   }
 
   /** any -> down: what was known is of another session. */

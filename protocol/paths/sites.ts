@@ -25,7 +25,8 @@ export function chooseZone(self: SiteMember, others: readonly (SiteMember & { re
   const neighbours = others.filter(({ path, zone }) => path === 'lan' && zone !== '')
   const [senior] = neighbours.toSorted(seniority)
   if (senior !== undefined && (self.zone === '' || seniority(senior, self) < 0)) return senior.zone
-  const isElsewhere = ({ path }: { readonly path: PathKind }): boolean => path === 'direct' || path === 'punched' || path === 'relay'
+  const isElsewhere = ({ path }: { readonly path: PathKind }): boolean =>
+    path === 'direct' || path === 'punched' || path === 'relay'
   const hasLeft = others.some((other) => other.zone === self.zone && isElsewhere(other))
   return self.zone === '' || hasLeft ? siteOf(self.name) : self.zone
 }

@@ -1,7 +1,18 @@
 // What a member of each kind may have agreed. A full peer may write everything: it holds the state and answers for the users. A
 // witness keeps nothing but who belongs to the cluster, so whoever has its key must not get further than that. The leader puts
 // nothing else into its log for it, and no state would apply it. Another kind of member is another row in `rights`.
-import { assignmentKeyOf, assignmentPrefix, dataKeysPrefix, featureLevelKey, levelsPrefix, peerNamesPrefix, peersPrefix, removedPrefix, upgradePrefix, upgradeReportsPrefix } from './rows.ts'
+import {
+  assignmentKeyOf,
+  assignmentPrefix,
+  dataKeysPrefix,
+  featureLevelKey,
+  levelsPrefix,
+  peerNamesPrefix,
+  peersPrefix,
+  removedPrefix,
+  upgradePrefix,
+  upgradeReportsPrefix,
+} from './rows.ts'
 import type { PeerId } from '../base/ids.ts'
 import { type Standing, standingOf, storedRole } from '../base/roles.ts'
 import { isSamePlace, readTunnelPlace, type TunnelPlace } from '../base/tunnel-place.ts'
@@ -34,17 +45,27 @@ interface Rights {
   readonly asks: readonly string[]
 }
 
-const under = (prefix: string) => (key: string, { peer }: Member): boolean => key === prefix + peer
-const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null && !Array.isArray(value)
+const under =
+  (prefix: string) =>
+  (key: string, { peer }: Member): boolean =>
+    key === prefix + peer
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const isSameMember = (value: unknown, member: Member): boolean =>
-  isFields(value) && value['peer'] === member.peer && value['name'] === member.name && value['role'] === storedRole(member)
+  isFields(value) &&
+  value['peer'] === member.peer &&
+  value['name'] === member.name &&
+  value['role'] === storedRole(member)
 
 /** What every member that is no full peer says of itself. */
 const ownRecords: readonly Right[] = [
   // Its addresses change, and it leaves. Who it is was decided by whoever let it in.
   { of: under(peersPrefix), put: isSameMember, delete: true },
-  { of: under(removedPrefix), put: (value) => isFields(value) && value['lostLog'] === undefined && value['by'] === undefined },
+  {
+    of: under(removedPrefix),
+    put: (value) => isFields(value) && value['lostLog'] === undefined && value['by'] === undefined,
+  },
   { of: (key, { name }) => key === peerNamesPrefix + encodeURIComponent(name), delete: true },
   { of: under(dataKeysPrefix), delete: true },
   { of: under(levelsPrefix), put: (value) => typeof value === 'number', delete: true },
@@ -56,7 +77,11 @@ const rights: { readonly [role in Member['role']]: 'everything' | Rights } = {
   witness: {
     writes: [
       ...ownRecords,
-      { of: (key) => key.startsWith(assignmentPrefix), put: (value, _member, conditions) => isFields(value) && isNextEpoch(value, conditions), leads: true },
+      {
+        of: (key) => key.startsWith(assignmentPrefix),
+        put: (value, _member, conditions) => isFields(value) && isNextEpoch(value, conditions),
+        leads: true,
+      },
     ],
     asks: [peersPrefix, levelsPrefix, upgradePrefix, assignmentPrefix, featureLevelKey],
   },
@@ -66,9 +91,14 @@ const rights: { readonly [role in Member['role']]: 'everything' | Rights } = {
 
 /** Epochs rise by one, or there would soon be none left. */
 function isNextEpoch({ work, epoch }: Fields, conditions: readonly Condition[]): boolean {
-  return typeof work === 'string' && conditions.some((condition) => (condition.kind === 'assignment'
-    ? condition.work === work && condition.epoch + 1 === epoch
-    : condition.kind === 'absent' && condition.key === assignmentKeyOf(work) && epoch === 1))
+  return (
+    typeof work === 'string' &&
+    conditions.some((condition) =>
+      condition.kind === 'assignment'
+        ? condition.work === work && condition.epoch + 1 === epoch
+        : condition.kind === 'absent' && condition.key === assignmentKeyOf(work) && epoch === 1,
+    )
+  )
 }
 
 /**
@@ -79,8 +109,13 @@ export function mayPropose(member: Member, read: () => Transaction | undefined, 
   const own = rights[member.role]
   if (own === 'everything') return true
   const { conditions, writes } = read() ?? nothing
-  return writes.length > 0 && conditions.every((condition) => mayAsk(own, condition))
-    && writes.every((write) => own.writes.some((right) => (leads || right.leads !== true) && permits(right, write, member, conditions)))
+  return (
+    writes.length > 0 &&
+    conditions.every((condition) => mayAsk(own, condition)) &&
+    writes.every((write) =>
+      own.writes.some((right) => (leads || right.leads !== true) && permits(right, write, member, conditions)),
+    )
+  )
 }
 
 /** Whether a transaction of this member leaves its place in the tunnel as it is; a full peer may change anybody's. */
@@ -124,5 +159,10 @@ export function memberIn(record: Uint8Array): Member | undefined {
   const value = parsed(record)
   if (!isFields(value) || typeof value['peer'] !== 'string' || typeof value['name'] !== 'string') return undefined
   const tunnel = readTunnelPlace(value['tunnel'])
-  return { peer: value['peer'], name: value['name'], ...standingOf(value['role']), ...(tunnel === undefined ? {} : { tunnel }) }
+  return {
+    peer: value['peer'],
+    name: value['name'],
+    ...standingOf(value['role']),
+    ...(tunnel === undefined ? {} : { tunnel }),
+  }
 }

@@ -4,7 +4,18 @@ import type { BootMs, PeerId, WallMs } from '../base/ids.ts'
 import { timeLevel } from '../message/limits.ts'
 import type { Transaction } from '../message/transaction.ts'
 import { timeKey } from '../state/rows.ts'
-import { askMs, askUnknownMs, askWrongMs, jumpMs, patienceMs, readingLifeMs, setBackAgainMs, slowAnswerMs, togetherMs, wrongClocksMost } from './limits.ts'
+import {
+  askMs,
+  askUnknownMs,
+  askWrongMs,
+  jumpMs,
+  patienceMs,
+  readingLifeMs,
+  setBackAgainMs,
+  slowAnswerMs,
+  togetherMs,
+  wrongClocksMost,
+} from './limits.ts'
 import { areTogether, isSet, judgeClocks } from './verdict.ts'
 
 /** How things stand at a call. */
@@ -51,11 +62,15 @@ export type TimeStep =
 /** The one transaction by which the agreed time goes back: to the time of its entry. The value is for people. */
 function setBack(fromMs: WallMs, toMs: WallMs): Transaction {
   const value = new TextEncoder().encode(JSON.stringify({ version: 1, fromMs, toMs: Math.round(toMs) }))
-  return { conditions: [{ kind: 'featureLevel', atLeast: timeLevel }], writes: [{ kind: 'put', key: timeKey, value, terminating: false }] }
+  return {
+    conditions: [{ kind: 'featureLevel', atLeast: timeLevel }],
+    writes: [{ kind: 'put', key: timeKey, value, terminating: false }],
+  }
 }
 
 /** A daemon that was away for a moment writes at once, and its entries must not seem older than a recovery that happened meanwhile. */
-const earliestNowMs = ({ machineMs, agreedMs }: TimeView): WallMs => (areTogether(machineMs, agreedMs) ? Math.max(machineMs, agreedMs) : agreedMs)
+const earliestNowMs = ({ machineMs, agreedMs }: TimeView): WallMs =>
+  areTogether(machineMs, agreedMs) ? Math.max(machineMs, agreedMs) : agreedMs
 
 /** Offsets are to this machine's boot-time clock. */
 export class Timekeeper {
@@ -68,7 +83,9 @@ export class Timekeeper {
   #wrong: readonly WrongClock[] = []
   /** The agreed time at the last tick. */
   #agreedMs: WallMs | undefined
-  #asked: { readonly leader: PeerId; readonly atMs: BootMs; readonly machineOffsetMs: number; readonly isRelayed: boolean } | undefined
+  #asked:
+    | { readonly leader: PeerId; readonly atMs: BootMs; readonly machineOffsetMs: number; readonly isRelayed: boolean }
+    | undefined
   /** While this machine decides: the others' clocks, since when it has gathered them, and since when most of them have shown another time. */
   readonly #readings = new Map<PeerId, { readonly offsetMs: number; readonly atMs: BootMs }>()
   #gathersSinceMs: BootMs | undefined
@@ -118,7 +135,8 @@ export class Timekeeper {
     }
     this.#decide(view)
     const nowMs = this.nowMs(view)
-    if (!this.isKnown || view.agreedMs <= nowMs + togetherMs || view.bootMs - this.#setBackMs < setBackAgainMs) return undefined
+    if (!this.isKnown || view.agreedMs <= nowMs + togetherMs || view.bootMs - this.#setBackMs < setBackAgainMs)
+      return undefined
     this.#setBackMs = view.bootMs
     return { kind: 'setBack', transaction: setBack(view.agreedMs, nowMs) }
   }
@@ -144,7 +162,8 @@ export class Timekeeper {
     if (bootMs - askedMs > togetherMs) return this.unanswered()
     this.#wrong = wrong
     const offsetMs = timeMs - (askedMs + bootMs) / 2
-    const isVague = bootMs - askedMs > slowAnswerMs && this.#offsetMs !== undefined && areTogether(offsetMs, this.#offsetMs)
+    const isVague =
+      bootMs - askedMs > slowAnswerMs && this.#offsetMs !== undefined && areTogether(offsetMs, this.#offsetMs)
     if (!isVague) this.#take(offsetMs, isSure)
   }
 
@@ -197,14 +216,20 @@ export class Timekeeper {
     const shown = this.#shown(view)
     const clocks = counted.flatMap((peer) => shown.get(peer) ?? [])
     const { timeMs, isSure, contenderMs } = judgeClocks({
-      knownMs: bootMs + this.#knownOffsetMs, isSure: this.#isSure, clocks, unheard: counted.length - clocks.length, gatheredMs: bootMs - this.#gathersSinceMs,
+      knownMs: bootMs + this.#knownOffsetMs,
+      isSure: this.#isSure,
+      clocks,
+      unheard: counted.length - clocks.length,
+      gatheredMs: bootMs - this.#gathersSinceMs,
     })
     if (timeMs !== undefined) this.#take(timeMs - bootMs, isSure)
     this.#weigh(contenderMs, bootMs)
     if (!this.isKnown) return
     const nowMs = this.nowMs(view)
     const wrong = [...shown].filter(([, clockMs]) => !areTogether(clockMs, nowMs))
-    this.#wrong = wrong.slice(0, wrongClocksMost).map(([peer, clockMs]) => ({ peer, aheadMs: Math.round(clockMs - nowMs) }))
+    this.#wrong = wrong
+      .slice(0, wrongClocksMost)
+      .map(([peer, clockMs]) => ({ peer, aheadMs: Math.round(clockMs - nowMs) }))
   }
 
   /** What all clocks show now that were heard lately, this machine's too. */

@@ -32,7 +32,8 @@ export const areTogether = (a: WallMs, b: WallMs): boolean => Math.abs(a - b) <=
 /** Whether a clock was ever set. */
 export const isSet = (clockMs: WallMs): boolean => clockMs >= earliestMs
 
-const nearest = (clocks: readonly WallMs[], toMs: WallMs): WallMs | undefined => clocks.toSorted((a, b) => Math.abs(a - toMs) - Math.abs(b - toMs))[0]
+const nearest = (clocks: readonly WallMs[], toMs: WallMs): WallMs | undefined =>
+  clocks.toSorted((a, b) => Math.abs(a - toMs) - Math.abs(b - toMs))[0]
 
 /** The clocks that show the same time as the middle one. If more than half agree, it is these. */
 function middleGroup(clocks: readonly WallMs[]): readonly WallMs[] {
@@ -48,9 +49,14 @@ export function judgeClocks(evidence: Evidence): Verdict {
   const shownMs = group.length * 2 > clocks.length ? nearest(group, knownMs) : undefined
   const isMajority = group.length * 2 > clocks.length + unheard
   const goesBack = shownMs !== undefined && shownMs < knownMs - togetherMs
-  if (shownMs !== undefined && isMajority && (!goesBack || mayGoBack(evidence, clocks, shownMs))) return { timeMs: shownMs, isSure: true }
+  if (shownMs !== undefined && isMajority && (!goesBack || mayGoBack(evidence, clocks, shownMs)))
+    return { timeMs: shownMs, isSure: true }
   if (!isSure) return { timeMs: guess(evidence, clocks), isSure, contenderMs: goesBack ? shownMs : undefined }
-  const timeMs = nearest(clocks.filter((clockMs) => areTogether(clockMs, knownMs)), knownMs) ?? knownMs
+  const timeMs =
+    nearest(
+      clocks.filter((clockMs) => areTogether(clockMs, knownMs)),
+      knownMs,
+    ) ?? knownMs
   return { timeMs, isSure, contenderMs: shownMs === undefined || areTogether(shownMs, timeMs) ? undefined : shownMs }
 }
 
@@ -62,7 +68,10 @@ function mayGoBack({ knownMs, unheard }: Evidence, clocks: readonly WallMs[], sh
 }
 
 /** After a start, without a majority of the clocks: the earliest time that can be true, by which nothing expires or fires early. */
-function guess({ knownMs, clocks: heard, unheard, gatheredMs }: Evidence, clocks: readonly WallMs[]): WallMs | undefined {
+function guess(
+  { knownMs, clocks: heard, unheard, gatheredMs }: Evidence,
+  clocks: readonly WallMs[],
+): WallMs | undefined {
   if (unheard > 0 && gatheredMs < gatherMs) return undefined
   const possible = clocks.filter((clockMs) => clockMs >= knownMs - togetherMs)
   if (possible.length === 0) return Math.max(knownMs, ...heard)

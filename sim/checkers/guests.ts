@@ -15,13 +15,20 @@ export function nothingAgreed(from: PeerId, to: PeerId, { zone, body }: Message)
   const isQuestion = ['fetch', 'digest', 'subscribe', 'unsubscribe'].includes(body.kind)
   // A bulk is granted only to whoever may speak for others.
   const isForAll = zone === 'membership' || (zone === 'ownership' && body.kind !== 'bulkGrant') || isQuestion
-  const isRefusal = (body.kind === 'proposed' || body.kind === 'readReply') && body.outcome === 'notLeader' && body.entries.length === 0
+  const isRefusal =
+    (body.kind === 'proposed' || body.kind === 'readReply') && body.outcome === 'notLeader' && body.entries.length === 0
   demand(isForAll || isRefusal, 'guests', () => `${from} sends ${to} what is not for guests: ${zone} ${body.kind}`)
 }
 
 /** An honest guest wants something done. */
-export function nothingKept(guest: PeerId, { save, sendAfterSave, committed, publish, fetchSnapshot, works, assign }: Ready): void {
-  const isEmpty = save === undefined && fetchSnapshot === undefined && [sendAfterSave, committed, publish, works, assign].every(({ length }) => length === 0)
+export function nothingKept(
+  guest: PeerId,
+  { save, sendAfterSave, committed, publish, fetchSnapshot, works, assign }: Ready,
+): void {
+  const isEmpty =
+    save === undefined &&
+    fetchSnapshot === undefined &&
+    [sendAfterSave, committed, publish, works, assign].every(({ length }) => length === 0)
   demand(isEmpty, 'guests', () => `${guest} does what takes a log`)
 }
 

@@ -16,7 +16,11 @@ export function grantedLeases(liar?: PeerId): Watcher {
   const granted = new Map<string, number>()
   const check = (relay: PeerId, machine: PeerId, { sequence, term, leader }: RelayGrant): void => {
     const asked = requests.get(`${machine} ${sequence}`) ?? { at: Infinity, term: 0 }
-    demand(term >= asked.term, 'leases', () => `${machine} asked in term ${asked.term}, and gets a lease of term ${term}`)
+    demand(
+      term >= asked.term,
+      'leases',
+      () => `${machine} asked in term ${asked.term}, and gets a lease of term ${term}`,
+    )
     const isGranted = relay === leader || asked.at < (granted.get(`${relay} ${machine}`) ?? 0)
     demand(isGranted, 'leases', () => `${relay} gives ${machine} a lease that ${leader} has not granted`)
   }
@@ -42,7 +46,12 @@ export function committedPushes(commitOf: (peer: PeerId) => LogIndex, liar?: Pee
   return {
     carried(from, _to, { body }) {
       const last = body.kind === 'pushed' && from !== liar ? body.entries.at(-1) : undefined
-      if (last !== undefined) demand(last.index <= commitOf(from), 'the tree', () => `${from} passes on entry ${last.index}, which is not committed`)
+      if (last !== undefined)
+        demand(
+          last.index <= commitOf(from),
+          'the tree',
+          () => `${from} passes on entry ${last.index}, which is not committed`,
+        )
     },
   }
 }

@@ -21,8 +21,16 @@ export function noTimeByOneClock(timesOf: () => Times | undefined): Watcher {
     applied(peer, _entry, { index, timeMs }) {
       const times = timesOf()
       if (times === undefined || times.wereAllWrong || index <= newest.index) return
-      demand(timeMs <= times.trueMs + togetherMs, invariant, () => `at ${index}, the agreed time of ${peer} is ${inDays(timeMs - times.trueMs)} ahead`)
-      demand(timeMs >= newest.timeMs - togetherMs, invariant, () => `at ${index}, the agreed time of ${peer} went back by ${inDays(newest.timeMs - timeMs)}`)
+      demand(
+        timeMs <= times.trueMs + togetherMs,
+        invariant,
+        () => `at ${index}, the agreed time of ${peer} is ${inDays(timeMs - times.trueMs)} ahead`,
+      )
+      demand(
+        timeMs >= newest.timeMs - togetherMs,
+        invariant,
+        () => `at ${index}, the agreed time of ${peer} went back by ${inDays(newest.timeMs - timeMs)}`,
+      )
       newest = { index, timeMs }
     },
   }
@@ -31,8 +39,13 @@ export function noTimeByOneClock(timesOf: () => Times | undefined): Watcher {
 /** After the faults, with at most one clock still wrong. */
 export function timeComesRight(cluster: Cluster, times: Times): void {
   const { world } = cluster
-  const isRight = (timeMs: WallMs | undefined): boolean => timeMs !== undefined && Math.abs(timeMs - times.trueMs) <= togetherMs
-  const wrong = (): readonly string[] => cluster.running().filter((peer) => !isRight(times.nowMs(peer)) || !isRight(peer.machine.timeMs)).map(({ id }) => id)
+  const isRight = (timeMs: WallMs | undefined): boolean =>
+    timeMs !== undefined && Math.abs(timeMs - times.trueMs) <= togetherMs
+  const wrong = (): readonly string[] =>
+    cluster
+      .running()
+      .filter((peer) => !isRight(times.nowMs(peer)) || !isRight(peer.machine.timeMs))
+      .map(({ id }) => id)
   const untilUs = world.nowUs + budgetUs
   while (world.nowUs < untilUs && wrong().length > 0) {
     // The agreed time moves with writes only.

@@ -44,8 +44,15 @@ const overheadBytes = 60
 const stagedMost = 128
 
 const newEntry = <Payload>(): Entry<Payload> => ({
-  remote: undefined, sessions: [], next: undefined, initiated: undefined, initiatedUs: Number.NEGATIVE_INFINITY, unansweredUs: undefined,
-  staged: [], receivedBytes: 0, shortLivedUntilUs: 0,
+  remote: undefined,
+  sessions: [],
+  next: undefined,
+  initiated: undefined,
+  initiatedUs: Number.NEGATIVE_INFINITY,
+  unansweredUs: undefined,
+  staged: [],
+  receivedBytes: 0,
+  shortLivedUntilUs: 0,
 })
 
 export class Device<Payload> {
@@ -110,7 +117,9 @@ export class Device<Payload> {
     if (packet.to !== this.#self || !this.#peers.has(from)) return
     const entry = this.#entries.get(from) ?? newEntry<Payload>()
     this.#entries.set(from, entry)
-    const isValid = packet.kind === 'initiation' || (packet.kind === 'response' ? entry.initiated === session : [entry.next, ...entry.sessions].includes(session))
+    const isValid =
+      packet.kind === 'initiation' ||
+      (packet.kind === 'response' ? entry.initiated === session : [entry.next, ...entry.sessions].includes(session))
     if (!isValid) return
     entry.remote = remote
     entry.receivedBytes++

@@ -8,7 +8,18 @@ const serversMost = 3
 const holdersMost = 32
 const holdersEach = 3
 /** In turn. Each tenth machine shares the shop of the one before. */
-const shops: readonly Where[] = ['restricted', 'cone', 'restricted', 'same', 'careless', 'restricted', 'public', 'restricted', 'symmetric', 'restricted']
+const shops: readonly Where[] = [
+  'restricted',
+  'cone',
+  'restricted',
+  'same',
+  'careless',
+  'restricted',
+  'public',
+  'restricted',
+  'symmetric',
+  'restricted',
+]
 const partnerSteps = [7, 23]
 const talkEveryUs = 2_000_000
 
@@ -37,7 +48,8 @@ export class Fleet {
       const holders = Array.from({ length: holdersEach }, (_, step) => this.holders[(at + step) % this.holders.length])
       const partners = partnerSteps.map((step) => this.others[(at + step) % this.others.length])
       const speak = (): void => {
-        for (const to of [...holders, ...partners]) if (to !== undefined && to !== machine) machine.ping(to.id, () => undefined)
+        for (const to of [...holders, ...partners])
+          if (to !== undefined && to !== machine) machine.ping(to.id, () => undefined)
         world.after(talkEveryUs, speak)
       }
       world.after(world.random.integer(talkEveryUs), speak)
@@ -48,7 +60,9 @@ export class Fleet {
   messageRates(forMs: number): ReadonlyMap<Machine, number> {
     const before = this.lab.machines.map(({ sentMessages }) => sentMessages)
     this.lab.run(forMs)
-    return new Map(this.lab.machines.map((machine, at) => [machine, (machine.sentMessages - (before[at] ?? 0)) / (forMs / 1_000)]))
+    return new Map(
+      this.lab.machines.map((machine, at) => [machine, (machine.sentMessages - (before[at] ?? 0)) / (forMs / 1_000)]),
+    )
   }
 }
 

@@ -65,13 +65,23 @@ export class Internet<Packet> {
     if (site.router !== undefined && isIn(to.host, [network])) {
       const isFor = (host: Host<Packet>): boolean => host.address === to.host || to.host === broadcastOf(network)
       const receivers = this.hosts.filter((host) => host.site === site && host !== sender && isFor(host))
-      for (const host of receivers) this.#world.after(lanDelayUs, () => host.isOn && host.arrive(packet, { host: address, port }))
+      for (const host of receivers)
+        this.#world.after(lanDelayUs, () => host.isOn && host.arrive(packet, { host: address, port }))
       return
     }
     const outerPort = site.router === undefined ? port : site.router.outward({ host: address, port }, to, this.#nowMs)
-    if (outerPort === undefined || isShortLived || !site.isLineUp || sizeBytes > site.mtu || this.#world.random.chance(this.#distance.loss)) return
+    if (
+      outerPort === undefined ||
+      isShortLived ||
+      !site.isLineUp ||
+      sizeBytes > site.mtu ||
+      this.#world.random.chance(this.#distance.loss)
+    )
+      return
     const from = { host: site.publicAddress, port: outerPort }
-    this.#world.after(this.#distance.delayMs * 1_000, () => this.#receiver(site, from, to, sizeBytes)?.arrive(packet, from))
+    this.#world.after(this.#distance.delayMs * 1_000, () =>
+      this.#receiver(site, from, to, sizeBytes)?.arrive(packet, from),
+    )
   }
 
   /** Whom a TCP connection to this address reaches. */
@@ -96,7 +106,10 @@ export class Internet<Packet> {
     if (site === undefined || site === origin || !site.isLineUp || sizeBytes > site.mtu) return undefined
     const inside = site.router === undefined ? to : site.router.inward(to.port, from, this.#nowMs)
     if (inside?.port !== port) return undefined
-    return this.#find(`${to.host} ${inside.host}`, (host) => host.site === site && host.isOn && host.address === inside.host)
+    return this.#find(
+      `${to.host} ${inside.host}`,
+      (host) => host.site === site && host.isOn && host.address === inside.host,
+    )
   }
 
   /** Tries the host that was found under this key before: there may be a thousand. */

@@ -40,12 +40,19 @@ export class Lab {
 
   /** A machine is a member, and nobody has heard of it or started it yet. */
   enrol(where: Where, role: Role): Machine {
-    const site = where === 'same' ? required(this.machines.at(-1), 'a machine before').site : this.#internet.newSite(where)
+    const site =
+      where === 'same' ? required(this.machines.at(-1), 'a machine before').site : this.#internet.newSite(where)
     const id = this.machines.length + 1
     const machine = new Machine(this.world, this.#internet, id, role !== 'guest', site, this.#addressIn(site, 2))
     this.machines.push(machine)
     this.#internet.hosts.push(machine)
-    const member = { id, key: `key ${id}`, mayRelay: machine.mayRelay, holdsState: role === 'peer', endpoints: [{ host: machine.address, port }] }
+    const member = {
+      id,
+      key: `key ${id}`,
+      mayRelay: machine.mayRelay,
+      holdsState: role === 'peer',
+      endpoints: [{ host: machine.address, port }],
+    }
     this.#table = { ...this.#table, members: [...this.#table.members, member], ids: new Set([...this.#table.ids, id]) }
     return machine
   }
@@ -101,7 +108,8 @@ export class Lab {
   untilTraffic(machines: readonly Machine[], withinMs: number): number | undefined {
     const startUs = this.world.nowUs
     const open = new Map<string, readonly [Machine, MachineId]>()
-    for (const from of machines) for (const { id } of machines) if (from.id < id) open.set(`${from.id} ${id}`, [from, id])
+    for (const from of machines)
+      for (const { id } of machines) if (from.id < id) open.set(`${from.id} ${id}`, [from, id])
     while (open.size > 0 && this.world.nowUs - startUs < withinMs * 1_000) {
       for (const [key, [from, to]] of open) from.ping(to, () => open.delete(key))
       this.world.run(this.world.nowUs + pingEveryUs, () => open.size === 0)
@@ -122,7 +130,8 @@ export class Lab {
   }
 
   #spread(): void {
-    for (const machine of this.machines) this.world.after(this.world.random.integer(spreadUs), () => machine.follow(this.#table))
+    for (const machine of this.machines)
+      this.world.after(this.world.random.integer(spreadUs), () => machine.follow(this.#table))
   }
 
   #addressIn(site: Site, from: number): string {

@@ -3,7 +3,16 @@
 import { trafficCheckMs } from '../../protocol/paths/limits.ts'
 import { decodePathMessage, encodePathMessage } from '../../protocol/paths/messages.ts'
 import { Paths } from '../../protocol/paths/paths.ts'
-import { type Dial, type Endpoint, type KeptPath, type MachineId, noRelay, type Path, type PathMember, type Place } from '../../protocol/paths/types.ts'
+import {
+  type Dial,
+  type Endpoint,
+  type KeptPath,
+  type MachineId,
+  noRelay,
+  type Path,
+  type PathMember,
+  type Place,
+} from '../../protocol/paths/types.ts'
 import { demand } from '../violation.ts'
 import type { World } from '../world/world.ts'
 import { Device, type Packet, type Remote } from './device.ts'
@@ -13,7 +22,13 @@ import { type Host, type Internet, port, type Site } from './internet.ts'
 export type Payload =
   | { readonly kind: 'message'; readonly bytes: Uint8Array }
   | { readonly kind: 'unreachable' }
-  | { readonly kind: 'traffic'; readonly from: MachineId; readonly to: MachineId; readonly isReply: boolean; readonly done: () => void }
+  | {
+      readonly kind: 'traffic'
+      readonly from: MachineId
+      readonly to: MachineId
+      readonly isReply: boolean
+      readonly done: () => void
+    }
 
 /** The agreed table. */
 export interface Table {
@@ -58,7 +73,14 @@ export class Machine implements Host<Packet<Payload>> {
   #sampledUs = Number.NEGATIVE_INFINITY
   #commands = 0
 
-  constructor(world: World, internet: Internet<Packet<Payload>>, id: MachineId, mayRelay: boolean, site: Site, address: string) {
+  constructor(
+    world: World,
+    internet: Internet<Packet<Payload>>,
+    id: MachineId,
+    mayRelay: boolean,
+    site: Site,
+    address: string,
+  ) {
     this.#world = world
     this.#internet = internet
     this.id = id
@@ -77,7 +99,8 @@ export class Machine implements Host<Packet<Payload>> {
     return this.#paths
   }
 
-  arrive = (packet: Packet<Payload>, from: Endpoint): void => this.#device.receive(packet, { transport: 'udp', endpoint: from })
+  arrive = (packet: Packet<Payload>, from: Endpoint): void =>
+    this.#device.receive(packet, { transport: 'udp', endpoint: from })
 
   follow(table: Table): void {
     this.#table = table
@@ -87,7 +110,10 @@ export class Machine implements Host<Packet<Payload>> {
 
   startDaemon(): void {
     const kept = new Map([...this.#set.values()].map((path): [string, KeptPath] => [`key ${path.id}`, path]))
-    this.#paths = new Paths({ self: this.id, inside: [], place: this.#place, kept, hub: this.#hub }, this.#world.random.fork())
+    this.#paths = new Paths(
+      { self: this.id, inside: [], place: this.#place, kept, hub: this.#hub },
+      this.#world.random.fork(),
+    )
     this.#tickUs = undefined
     this.follow(this.#table)
     this.#input((paths, nowMs) => this.#tellSamples(paths, nowMs))
@@ -122,12 +148,16 @@ export class Machine implements Host<Packet<Payload>> {
   }
 
   #newDevice(): Device<Payload> {
-    return new Device({
-      world: this.#world,
-      sendUdp: (to, packet, sizeBytes, isShortLived) => this.#internet.send(this, to, packet, sizeBytes, isShortLived),
-      connect: (address) => this.#connection(address),
-      deliver: (link, payload) => this.#deliver(link, payload),
-    }, this.id)
+    return new Device(
+      {
+        world: this.#world,
+        sendUdp: (to, packet, sizeBytes, isShortLived) =>
+          this.#internet.send(this, to, packet, sizeBytes, isShortLived),
+        connect: (address) => this.#connection(address),
+        deliver: (link, payload) => this.#deliver(link, payload),
+      },
+      this.id,
+    )
   }
 
   /** It is made anew if it breaks, and ends in the other machine's daemon. */
@@ -135,12 +165,22 @@ export class Machine implements Host<Packet<Payload>> {
     let isOpen = true
     const between = (from: Machine, to: () => Machine | undefined): Remote<Payload> => ({
       transport: 'tcp',
-      close: () => { isOpen &&= from !== this },
-      send: (packet) => this.#internet.afterStream(() => {
-        const [receiver, server] = [to(), this.#internet.listener(this, address)]
-        if (!isOpen || receiver === undefined || server === undefined || receiver.#paths === undefined || from.#paths === undefined) return
-        receiver.#device.receive(packet, receiver === this ? outward : between(receiver, () => this))
-      }),
+      close: () => {
+        isOpen &&= from !== this
+      },
+      send: (packet) =>
+        this.#internet.afterStream(() => {
+          const [receiver, server] = [to(), this.#internet.listener(this, address)]
+          if (
+            !isOpen ||
+            receiver === undefined ||
+            server === undefined ||
+            receiver.#paths === undefined ||
+            from.#paths === undefined
+          )
+            return
+          receiver.#device.receive(packet, receiver === this ? outward : between(receiver, () => this))
+        }),
     })
     const outward = between(this, () => {
       const server = this.#internet.listener(this, address)
@@ -165,7 +205,11 @@ export class Machine implements Host<Packet<Payload>> {
       if (this.#paths === undefined) this.#device.send(link, { kind: 'unreachable' }, 100)
       return this.#input((paths, nowMs) => paths.receive(link, decodePathMessage(payload.bytes), nowMs))
     }
-    demand(payload.to === this.id || this.mayRelay, 'only full peers relay', () => `${this.id} can read what ${payload.from} sends to ${payload.to}`)
+    demand(
+      payload.to === this.id || this.mayRelay,
+      'only full peers relay',
+      () => `${this.id} can read what ${payload.from} sends to ${payload.to}`,
+    )
     // WireGuard's allowed IPs.
     if (this.#linkTo(payload.from) !== link) return
     if (payload.to !== this.id) this.#route(payload)
@@ -245,14 +289,16 @@ export class Machine implements Host<Packet<Payload>> {
       if (this.#paths !== paths) return
       this.#device.dial(dial)
       this.#input((_, nowMs) => paths.dialled(dial.id, nowMs))
-      if (dial.kind === 'call' && dial.target.transport === 'tcp') this.#world.after(udpTrialUs, () => this.#tryUdp(dial.id, dial.target))
+      if (dial.kind === 'call' && dial.target.transport === 'tcp')
+        this.#world.after(udpTrialUs, () => this.#tryUdp(dial.id, dial.target))
     }
     this.#world.after(commandUs, run)
   }
 
   /** Stands for the trials of node/tunnel/carrier.ts. */
   #tryUdp(id: MachineId, to: Endpoint): void {
-    if (this.site.router?.kind !== 'no-udp' && this.#internet.listener(this, to.host) !== undefined) this.#device.leaveTcp(id, to)
+    if (this.site.router?.kind !== 'no-udp' && this.#internet.listener(this, to.host) !== undefined)
+      this.#device.leaveTcp(id, to)
   }
 
   #sample(paths: Paths): void {

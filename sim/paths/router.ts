@@ -59,7 +59,8 @@ export class Router {
       return known.inside
     }
     const inside = this.kind === 'cone' ? atPort[0]?.inside : undefined
-    if (inside !== undefined || this.kind === 'careless') this.#flows.push({ inside, remote, port, untilMs: nowMs + flowMs })
+    if (inside !== undefined || this.kind === 'careless')
+      this.#flows.push({ inside, remote, port, untilMs: nowMs + flowMs })
     return inside
   }
 

@@ -29,7 +29,11 @@ export class Ticks {
   tick(): void {
     this.#tickedMs = this.#clock.bootMs()
     this.#dueMs = Infinity
-    this.#engine.tick(this.#tickedMs, this.#clock.clusterMs(), this.#isShortOfProcessors && this.#tickedMs % shortage.everyMs < shortage.forMs)
+    this.#engine.tick(
+      this.#tickedMs,
+      this.#clock.clusterMs(),
+      this.#isShortOfProcessors && this.#tickedMs % shortage.everyMs < shortage.forMs,
+    )
   }
 
   /** The engine, which knows the time before it hears anybody. */

@@ -37,11 +37,31 @@ try {
   await prepare(client)
   const pids = await cluster.local.pids()
   const order: ApiOrder = {
-    options, only, rootless, folder, kubeconfig: cluster.local.kubeconfig,
-    peers: cluster.local.machines.map(({ name, address }) => ({ host: address, port: apiPort, pid: pids.get(name)?.pid ?? 0 })),
+    options,
+    only,
+    rootless,
+    folder,
+    kubeconfig: cluster.local.kubeconfig,
+    peers: cluster.local.machines.map(({ name, address }) => ({
+      host: address,
+      port: apiPort,
+      pid: pids.get(name)?.pid ?? 0,
+    })),
   }
   const user = rootless ? ['-U', '--preserve-credentials'] : []
-  process.exitCode = await runProgram('nsenter', ['-t', String(yardPid(cluster.home)), ...user, '-n', process.execPath, join(import.meta.dirname, 'parts/api-client.ts'), JSON.stringify(order)], process.env)
+  process.exitCode = await runProgram(
+    'nsenter',
+    [
+      '-t',
+      String(yardPid(cluster.home)),
+      ...user,
+      '-n',
+      process.execPath,
+      join(import.meta.dirname, 'parts/api-client.ts'),
+      JSON.stringify(order),
+    ],
+    process.env,
+  )
   await client.resource(namespaces).delete(namespace)
 } finally {
   rmSync(folder, { recursive: true, force: true })

@@ -28,13 +28,30 @@ const name = 'others'
 
 /** ConfigMaps of half a kilobyte in a hundred namespaces. */
 function* objects(count: number): Generator<BackupEntry> {
-  const entry = (key: string, revision: number, object: object): BackupEntry => ({ key, revision, value: Buffer.from(JSON.stringify(object)), isEncrypted: false })
+  const entry = (key: string, revision: number, object: object): BackupEntry => ({
+    key,
+    revision,
+    value: Buffer.from(JSON.stringify(object)),
+    isEncrypted: false,
+  })
   for (let at = 0; at < namespaces; at++) {
-    yield entry(`/registry/core/namespaces/bench-${at}`, at + 1, { metadata: { name: `bench-${at}`, uid: `namespace-${at}` }, spec: { finalizers: ['kubernetes'] }, status: { phase: 'Active' } })
+    yield entry(`/registry/core/namespaces/bench-${at}`, at + 1, {
+      metadata: { name: `bench-${at}`, uid: `namespace-${at}` },
+      spec: { finalizers: ['kubernetes'] },
+      status: { phase: 'Active' },
+    })
   }
   for (let at = namespaces; at < count; at++) {
-    const metadata = { name: `object-${at}`, namespace: `bench-${at % namespaces}`, uid: `object-${at}`, creationTimestamp: '2026-01-01T00:00:00Z' }
-    yield entry(`/registry/core/configmaps/${metadata.namespace}/${metadata.name}`, at + 1, { metadata, data: { text: String(at).padEnd(400, ' lorem ipsum') } })
+    const metadata = {
+      name: `object-${at}`,
+      namespace: `bench-${at % namespaces}`,
+      uid: `object-${at}`,
+      creationTimestamp: '2026-01-01T00:00:00Z',
+    }
+    yield entry(`/registry/core/configmaps/${metadata.namespace}/${metadata.name}`, at + 1, {
+      metadata,
+      data: { text: String(at).padEnd(400, ' lorem ipsum') },
+    })
   }
 }
 
@@ -55,7 +72,8 @@ class Others {
     const under: Promise<void>[] = []
     for (let turn = 0; !this.#isOver; turn++) {
       const startMs = performance.now()
-      const request = turn % 2 === 0 ? maps.get(name, 'default') : maps.patch(name, 'default', { data: { turn: String(turn) } })
+      const request =
+        turn % 2 === 0 ? maps.get(name, 'default') : maps.patch(name, 'default', { data: { turn: String(turn) } })
       under.push(request.then(() => void this.#samples.push(performance.now() - startMs)))
       await new Promise((resolve) => setTimeout(resolve, everyMs))
     }
@@ -93,8 +111,19 @@ async function baselineOf(rawSeconds: () => number, others: Others): Promise<Sam
 function figuresOf(count: number, what: keyof typeof bounds, turns: readonly Turn<Sample>[]): readonly Figure[] {
   const { time, othersP99 } = bounds[what]
   return [
-    ...compared({ name: `${count} objects ${what}`, unit: 's', baseline: 'the raw cost', limit: { atMost: time } }, pick(turns, ({ seconds }) => seconds)),
-    ...compared({ name: `p99 of others while they are ${what}`, unit: 'ms', baseline: 'their p90 at rest', limit: { atMost: othersP99 } }, pick(turns, ({ othersMs }) => othersMs)),
+    ...compared(
+      { name: `${count} objects ${what}`, unit: 's', baseline: 'the raw cost', limit: { atMost: time } },
+      pick(turns, ({ seconds }) => seconds),
+    ),
+    ...compared(
+      {
+        name: `p99 of others while they are ${what}`,
+        unit: 'ms',
+        baseline: 'their p90 at rest',
+        limit: { atMost: othersP99 },
+      },
+      pick(turns, ({ othersMs }) => othersMs),
+    ),
   ]
 }
 
@@ -106,25 +135,44 @@ async function timed(cluster: BenchCluster, ...args: readonly string[]): Promise
   return (performance.now() - startMs) / 1000
 }
 
-async function measure(cluster: BenchCluster, { objects: count, rounds }: { readonly objects: number; readonly rounds: number }, say: (line: string) => void): Promise<readonly Figure[]> {
+async function measure(
+  cluster: BenchCluster,
+  { objects: count, rounds }: { readonly objects: number; readonly rounds: number },
+  say: (line: string) => void,
+): Promise<readonly Figure[]> {
   const file = join(cluster.home, 'bench.backup')
-  const about = { cluster: 'bench', revision: count, objects: count, made: '2026-01-01T00:00:00Z', newest: '2026-01-01T00:00:00Z' }
+  const about = {
+    cluster: 'bench',
+    revision: count,
+    objects: count,
+    made: '2026-01-01T00:00:00Z',
+    newest: '2026-01-01T00:00:00Z',
+  }
   await pipeline(Readable.from(writeBackup(about, objects(count))), createWriteStream(file))
   const client = await cluster.client(cluster.names[0] ?? '')
   await client.resource(configMaps).create({ metadata: { name, namespace: 'default' } })
   // Made anew for each turn: kept, they would lengthen the garbage collections of this process, which the others would feel.
-  const parsed = (): readonly object[] => Array.from(objects(count), ({ value }): object => JSON.parse(Buffer.from(value).toString()))
+  const parsed = (): readonly object[] =>
+    Array.from(objects(count), ({ value }): object => JSON.parse(Buffer.from(value).toString()))
   const others = new Others(client)
   const run = async (verb: 'restore' | 'backup'): Promise<Sample> => {
     const seconds = await timed(cluster, verb, file)
     const othersMs = others.waitedMs(0.99)
-    say(`${verb}: ${seconds.toFixed(1)} s, ${(statSync(file).size / 1_000_000).toFixed(1)} MB; others' p99 ${othersMs} ms`)
+    say(
+      `${verb}: ${seconds.toFixed(1)} s, ${(statSync(file).size / 1_000_000).toFixed(1)} MB; others' p99 ${othersMs} ms`,
+    )
     return { seconds, othersMs }
   }
   try {
-    const restores = await inTurns(1, { ours: () => run('restore'), baseline: () => baselineOf(() => rawLoadSeconds(parsed()), others) })
+    const restores = await inTurns(1, {
+      ours: () => run('restore'),
+      baseline: () => baselineOf(() => rawLoadSeconds(parsed()), others),
+    })
     await new Promise((resolve) => setTimeout(resolve, calmMs))
-    const saves = await inTurns(rounds, { ours: () => run('backup'), baseline: () => baselineOf(() => rawSaveSeconds(parsed()), others) })
+    const saves = await inTurns(rounds, {
+      ours: () => run('backup'),
+      baseline: () => baselineOf(() => rawSaveSeconds(parsed()), others),
+    })
     return [...figuresOf(count, 'saved', saves), ...figuresOf(count, 'restored', restores)]
   } finally {
     await others.end()

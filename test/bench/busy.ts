@@ -19,8 +19,14 @@ export function startBusy(count: number, longestMs: number, nice = 0): Busy {
   // Whatever the priority of who starts them.
   const rank = `echo ${nice} > /proc/self/autogroup; renice -n ${nice} $$`
   const script = `${rank}; exec timeout --foreground "$0" sh -c "while :; do :; done"`
-  const children = Array.from({ length: count }, () => spawn('sh', ['-c', script, seconds], { stdio: 'ignore', detached: true }))
-  return { end: async () => { await Promise.all(children.map(endOne)) } }
+  const children = Array.from({ length: count }, () =>
+    spawn('sh', ['-c', script, seconds], { stdio: 'ignore', detached: true }),
+  )
+  return {
+    end: async () => {
+      await Promise.all(children.map(endOne))
+    },
+  }
 }
 
 /** Puts this process, with its session, before them: its own waits are not what is measured. Only root may. Answers what undoes it. */

@@ -24,8 +24,17 @@ async function createPods(client: Client, replicas: number): Promise<void> {
   await client.resource(deployments).create({
     metadata: { name, namespace: 'default' },
     spec: {
-      replicas, selector: { matchLabels: labels },
-      template: { metadata: { labels }, spec: { terminationGracePeriodSeconds: 0, containers: [{ name: 'main', image: 'busybox', imagePullPolicy: 'IfNotPresent', command: ['sleep', '1000000'] }] } },
+      replicas,
+      selector: { matchLabels: labels },
+      template: {
+        metadata: { labels },
+        spec: {
+          terminationGracePeriodSeconds: 0,
+          containers: [
+            { name: 'main', image: 'busybox', imagePullPolicy: 'IfNotPresent', command: ['sleep', '1000000'] },
+          ],
+        },
+      },
     },
   })
 }
@@ -33,10 +42,20 @@ async function createPods(client: Client, replicas: number): Promise<void> {
 const sum = (ticks: ReadonlyMap<string, number>): number => [...ticks.values()].reduce((all, one) => all + one, 0)
 
 /** Says how many seconds of processor time each Pod took, and whose. */
-function sayShares(before: ReadonlyMap<string, number>, after: ReadonlyMap<string, number>, ticksPerSecond: number, count: number, say: Say): void {
-  const shares = [...after].map(([part, ticks]) => [part, (ticks - (before.get(part) ?? 0)) / ticksPerSecond / count] as const).sort(([, a], [, b]) => b - a)
+function sayShares(
+  before: ReadonlyMap<string, number>,
+  after: ReadonlyMap<string, number>,
+  ticksPerSecond: number,
+  count: number,
+  say: Say,
+): void {
+  const shares = [...after]
+    .map(([part, ticks]) => [part, (ticks - (before.get(part) ?? 0)) / ticksPerSecond / count] as const)
+    .sort(([, a], [, b]) => b - a)
   const all = shares.reduce((sum, [, seconds]) => sum + seconds, 0)
-  say(`processor time a Pod: ${all.toFixed(3)} s (${shares.map(([part, seconds]) => `${part} ${seconds.toFixed(3)}`).join(', ')})`)
+  say(
+    `processor time a Pod: ${all.toFixed(3)} s (${shares.map(([part, seconds]) => `${part} ${seconds.toFixed(3)}`).join(', ')})`,
+  )
 }
 
 async function burst(cluster: BenchCluster, count: number, say: Say): Promise<number> {
@@ -46,7 +65,12 @@ async function burst(cluster: BenchCluster, count: number, say: Say): Promise<nu
   const startMs = performance.now()
   try {
     await createPods(client, count)
-    const took = await secondsUntil(startMs, timeoutSeconds, async () => (await client.resource(deployments).get(name, 'default')).status?.readyReplicas === count, pollMs)
+    const took = await secondsUntil(
+      startMs,
+      timeoutSeconds,
+      async () => (await client.resource(deployments).get(name, 'default')).status?.readyReplicas === count,
+      pollMs,
+    )
     say(`${count} Pods were Ready after ${took.toFixed(2)} s`)
     sayShares(before, ticksByPart(cluster.home), ticksPerSecond, count, say)
     return took
@@ -54,17 +78,28 @@ async function burst(cluster: BenchCluster, count: number, say: Say): Promise<nu
     const endMs = performance.now()
     const atEnd = ticksByPart(cluster.home)
     await client.resource(deployments).delete(name, 'default').catch(ifNotFound(undefined))
-    const gone = await secondsUntil(endMs, timeoutSeconds, async () => (await client.resource(pods).list({ namespace: 'default', labelSelector: `app=${name}`, resourceVersion: '0' })).items.length === 0, pollMs)
+    const gone = await secondsUntil(
+      endMs,
+      timeoutSeconds,
+      async () =>
+        (await client.resource(pods).list({ namespace: 'default', labelSelector: `app=${name}`, resourceVersion: '0' }))
+          .items.length === 0,
+      pollMs,
+    )
     const ended = await secondsUntil(endMs, timeoutSeconds, () => Promise.resolve(!hasContainers(cluster.home)), pollMs)
     // Who has waited for a shim has its time, so only the sum tells.
     const cost = (sum(ticksByPart(cluster.home)) - sum(atEnd)) / ticksPerSecond / count
-    say(`they were gone ${gone.toFixed(2)} s after the Deployment was deleted, and their containers after ${ended.toFixed(2)} s; that cost ${cost.toFixed(3)} s a Pod`)
+    say(
+      `they were gone ${gone.toFixed(2)} s after the Deployment was deleted, and their containers after ${ended.toFixed(2)} s; that cost ${cost.toFixed(3)} s a Pod`,
+    )
   }
 }
 
 async function bareBurst(cluster: BenchCluster, count: number, say: Say): Promise<number> {
   const { seconds, busySeconds } = await makeBarePods(cluster, count)
-  say(`runc and the network plugin alone: ${seconds.toFixed(2)} s, ${(busySeconds / count).toFixed(3)} s of processor time a Pod`)
+  say(
+    `runc and the network plugin alone: ${seconds.toFixed(2)} s, ${(busySeconds / count).toFixed(3)} s of processor time a Pod`,
+  )
   return seconds
 }
 
@@ -74,9 +109,20 @@ async function main(): Promise<number> {
   const { count, rounds } = options.quick ? sizes.quick : sizes.full
   const cluster = await BenchCluster.open(options.home)
   try {
-    const turns = await inTurns(rounds, { ours: () => burst(cluster, count, say), baseline: () => bareBurst(cluster, count, say) })
+    const turns = await inTurns(rounds, {
+      ours: () => burst(cluster, count, say),
+      baseline: () => bareBurst(cluster, count, say),
+    })
     say(describeLoad())
-    const figures = compared({ name: `${count} Pods of a Deployment Ready`, unit: 's', baseline: 'runc and CNI', limit: { atMost: bounds.readyRatio } }, turns)
+    const figures = compared(
+      {
+        name: `${count} Pods of a Deployment Ready`,
+        unit: 's',
+        baseline: 'runc and CNI',
+        limit: { atMost: bounds.readyRatio },
+      },
+      turns,
+    )
     return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
   } finally {
     await cluster.close()

@@ -16,7 +16,10 @@ import { startBareNode } from './parts/raw-costs.ts'
 
 const bounds = { ownEnds: 0, leaderChanges: 2, unanswered: 0 } as const
 const middle: Pressed = { busy: 32, answerRatio: 3, wholeRatio: 5 }
-const levels = { full: [{ busy: 16, answerRatio: 3, wholeRatio: 5 }, middle, { busy: 64, answerRatio: 5, wholeRatio: 5 }], quick: [middle] } as const
+const levels = {
+  full: [{ busy: 16, answerRatio: 3, wholeRatio: 5 }, middle, { busy: 64, answerRatio: 5, wholeRatio: 5 }],
+  quick: [middle],
+} as const
 const sizes = { full: { spanMs: 300_000, replicas: 150 }, quick: { spanMs: 60_000, replicas: 45 } } as const
 
 /** Parts of the span after which the leader's daemon is killed and the Pods are deleted. */
@@ -51,7 +54,12 @@ export interface PressOptions {
 }
 
 /** Asks one peer after another until one answers, or patience ends. */
-async function patiently(clients: readonly Client[], first: number, ask: (client: Client, signal: AbortSignal) => Promise<unknown>, endMs = Infinity): Promise<void> {
+async function patiently(
+  clients: readonly Client[],
+  first: number,
+  ask: (client: Client, signal: AbortSignal) => Promise<unknown>,
+  endMs = Infinity,
+): Promise<void> {
   const untilMs = Math.min(endMs, performance.now() + patienceMs)
   for (let turn = first; ; turn++) {
     try {
@@ -68,12 +76,23 @@ async function patiently(clients: readonly Client[], first: number, ask: (client
 
 /** Lines of the supervisors' logs: each is one end of a daemon. */
 const endsOf = (cluster: BenchCluster): number =>
-  cluster.local.machines.reduce((sum, { log }) => sum + (readFileSync(join(log, 'supervisor.log'), { encoding: 'utf8', flag: 'a+' }).match(/^daemon ended/gm)?.length ?? 0), 0)
+  cluster.local.machines.reduce(
+    (sum, { log }) =>
+      sum +
+      (readFileSync(join(log, 'supervisor.log'), { encoding: 'utf8', flag: 'a+' }).match(/^daemon ended/gm)?.length ??
+        0),
+    0,
+  )
 
 /** The newest term that any peer knows, and who leads in it. */
-async function leadership(cluster: BenchCluster, names = cluster.names): Promise<{ readonly term: number; readonly leader: string }> {
+async function leadership(
+  cluster: BenchCluster,
+  names = cluster.names,
+): Promise<{ readonly term: number; readonly leader: string }> {
   const seen = await Promise.all(names.map((name) => cluster.local.status(name).catch(() => undefined)))
-  const newest = seen.filter((one) => one !== undefined && one.leader !== '').sort((a, b) => (b?.term ?? 0) - (a?.term ?? 0))[0]
+  const newest = seen
+    .filter((one) => one !== undefined && one.leader !== '')
+    .sort((a, b) => (b?.term ?? 0) - (a?.term ?? 0))[0]
   if (newest === undefined) throw new Error('no peer knows a leader')
   return newest
 }
@@ -90,21 +109,36 @@ async function made(creation: Promise<unknown>): Promise<void> {
 async function makePods(client: Client, replicas: number): Promise<void> {
   const labels = { app: place }
   await made(client.resource(namespaces).create({ metadata: { name: place } }))
-  await made(client.resource(deployments).create({
-    metadata: { name: place, namespace: place },
-    spec: {
-      replicas, selector: { matchLabels: labels },
-      template: { metadata: { labels }, spec: { terminationGracePeriodSeconds: 1, containers: [{ name: 'wait', image: 'busybox', imagePullPolicy: 'IfNotPresent', command: ['sleep', '100000'] }] } },
-    },
-  }))
+  await made(
+    client.resource(deployments).create({
+      metadata: { name: place, namespace: place },
+      spec: {
+        replicas,
+        selector: { matchLabels: labels },
+        template: {
+          metadata: { labels },
+          spec: {
+            terminationGracePeriodSeconds: 1,
+            containers: [
+              { name: 'wait', image: 'busybox', imagePullPolicy: 'IfNotPresent', command: ['sleep', '100000'] },
+            ],
+          },
+        },
+      },
+    }),
+  )
 }
 
 /** Every peer knows the same leader and all others alive, every Node is Ready, and nothing is left of what was made here. */
 async function isWhole(cluster: BenchCluster, clients: readonly Client[]): Promise<boolean> {
   const seen = await Promise.all(cluster.names.map((name) => cluster.local.status(name)))
-  if (new Set(seen.map(({ leader }) => leader)).size !== 1 || seen.some(({ leader, peers }) => leader === '' || peers.some(({ state }) => state !== 'alive'))) return false
+  if (
+    new Set(seen.map(({ leader }) => leader)).size !== 1 ||
+    seen.some(({ leader, peers }) => leader === '' || peers.some(({ state }) => state !== 'alive'))
+  )
+    return false
   for (const client of clients) if (!(await cluster.allReady(client))) return false
-  const { items } = await clients[0]?.resource(namespaces).list() ?? { items: [] }
+  const { items } = (await clients[0]?.resource(namespaces).list()) ?? { items: [] }
   return !items.some(({ metadata }) => metadata.name === place)
 }
 
@@ -114,19 +148,37 @@ async function killLeader(cluster: BenchCluster, say: Say): Promise<number> {
   const startMs = performance.now()
   await cluster.local.killDaemon(before.leader)
   const others = cluster.others(before.leader)
-  const ledAgain = await secondsUntil(startMs, wholeTimeoutSeconds, async () => (await leadership(cluster, others)).term > before.term, 250)
+  const ledAgain = await secondsUntil(
+    startMs,
+    wholeTimeoutSeconds,
+    async () => (await leadership(cluster, others)).term > before.term,
+    250,
+  )
   const after = await leadership(cluster, others)
-  const served = await secondsUntil(startMs, wholeTimeoutSeconds, async () => (await cluster.local.daemonState(before.leader)).state === 'member', 250)
-  say(`the leader's daemon was killed: another led after ${rounded(ledAgain)} s, it served again after ${rounded(served)} s`)
+  const served = await secondsUntil(
+    startMs,
+    wholeTimeoutSeconds,
+    async () => (await cluster.local.daemonState(before.leader)).state === 'member',
+    250,
+  )
+  say(
+    `the leader's daemon was killed: another led after ${rounded(ledAgain)} s, it served again after ${rounded(served)} s`,
+  )
   return after.term - before.term
 }
 
 /** One level: busy programs for the whole span, and everything else under them. */
-export async function press(cluster: BenchCluster, { busy, answerRatio, wholeRatio }: Pressed, { spanMs, replicas }: PressOptions, say: Say): Promise<readonly Figure[]> {
+export async function press(
+  cluster: BenchCluster,
+  { busy, answerRatio, wholeRatio }: Pressed,
+  { spanMs, replicas }: PressOptions,
+  say: Say,
+): Promise<readonly Figure[]> {
   const clients = await Promise.all(cluster.names.map((name) => cluster.client(name)))
   const [client] = clients
   if (client === undefined) throw new Error('there is no peer')
-  for (let number = 0; number < clientsEach; number++) await made(client.resource(configMaps).create({ metadata: { name: `${place}-${number}`, namespace: 'default' } }))
+  for (let number = 0; number < clientsEach; number++)
+    await made(client.resource(configMaps).create({ metadata: { name: `${place}-${number}`, namespace: 'default' } }))
   const first = await leadership(cluster)
   const ends = endsOf(cluster)
   const startMs = performance.now()
@@ -138,11 +190,29 @@ export async function press(cluster: BenchCluster, { busy, answerRatio, wholeRat
     // Whoever has to wait for so long that the load is over goes away.
     const endMs = startMs + spanMs + attemptMs
     const load = { clients: clientsEach, durationMs: spanMs, firstClient: 0, everyMs: askEveryMs }
-    const writes = runLoad(load, (number, turn) => patiently(clients, number, (one, signal) => one.resource(configMaps).patch(`${place}-${number}`, 'default', { data: { turn: String(turn) } }, {}, signal), endMs))
-    const reads = runLoad(load, (number) => patiently(clients, number, (one, signal) => one.resource(configMaps).list({ namespace: 'default' }, signal), endMs))
-    const bareStarts = runLoad({ clients: 1, durationMs: spanMs, firstClient: 0, everyMs: bareStartEveryMs }, async () => {
-      bareSeconds.push((await startBareNode()).seconds)
-    })
+    const writes = runLoad(load, (number, turn) =>
+      patiently(
+        clients,
+        number,
+        (one, signal) =>
+          one.resource(configMaps).patch(`${place}-${number}`, 'default', { data: { turn: String(turn) } }, {}, signal),
+        endMs,
+      ),
+    )
+    const reads = runLoad(load, (number) =>
+      patiently(
+        clients,
+        number,
+        (one, signal) => one.resource(configMaps).list({ namespace: 'default' }, signal),
+        endMs,
+      ),
+    )
+    const bareStarts = runLoad(
+      { clients: 1, durationMs: spanMs, firstClient: 0, everyMs: bareStartEveryMs },
+      async () => {
+        bareSeconds.push((await startBareNode()).seconds)
+      },
+    )
     await patiently(clients, 0, (one) => makePods(one, replicas))
     await wait(startMs + spanMs * killedAt - performance.now())
     excused = await killLeader(cluster, say)
@@ -158,17 +228,26 @@ export async function press(cluster: BenchCluster, { busy, answerRatio, wholeRat
   } finally {
     await programs.end()
   }
-  const whole = await secondsUntil(performance.now(), wholeTimeoutSeconds, () => isWhole(cluster, clients), wholeEveryMs)
+  const whole = await secondsUntil(
+    performance.now(),
+    wholeTimeoutSeconds,
+    () => isWhole(cluster, clients),
+    wholeEveryMs,
+  )
   const last = await leadership(cluster)
   const name = (what: string): string => `${busy} busy programs: ${what}`
   const p99 = (at: number): number => quantile(results[at]?.latenciesMs ?? [], 0.99) / 1000
   const bare = median(bareSeconds)
-  const time = (what: string, seconds: number, atMost: number): readonly Figure[] =>
-    [shown(name(what), seconds, 's'), ratio(name(`${what}: ratio to a bare Node`), seconds / bare, { atMost })]
+  const time = (what: string, seconds: number, atMost: number): readonly Figure[] => [
+    shown(name(what), seconds, 's'),
+    ratio(name(`${what}: ratio to a bare Node`), seconds / bare, { atMost }),
+  ]
   const unanswered = results.reduce((sum, { failures }) => sum + failures, 0)
   return [
     count(name('daemons that ended themselves'), endsOf(cluster) - ends - 1, '', { atMost: bounds.ownEnds }),
-    count(name('changes of leader without a kill'), last.term - first.term - excused, '', { atMost: bounds.leaderChanges }),
+    count(name('changes of leader without a kill'), last.term - first.term - excused, '', {
+      atMost: bounds.leaderChanges,
+    }),
     count(name('requests that nobody answered'), unanswered, '', { atMost: bounds.unanswered }),
     shown(name('start of a bare Node'), bare, 's'),
     ...time('writes, p99', p99(0), answerRatio),
@@ -186,7 +265,7 @@ async function main(): Promise<number> {
   const stepBack = measureFirst()
   try {
     const figures: Figure[] = []
-    for (const level of levels[size]) figures.push(...await press(cluster, level, sizes[size], say))
+    for (const level of levels[size]) figures.push(...(await press(cluster, level, sizes[size], say)))
     return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
   } finally {
     stepBack()

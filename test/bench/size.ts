@@ -11,7 +11,10 @@ const ending = '.part.ts'
 
 function main(): number {
   const options = benchOptions(process.argv.slice(2))
-  const all = readdirSync(folder).filter((file) => file.endsWith(ending)).map((file) => basename(file, ending)).sort()
+  const all = readdirSync(folder)
+    .filter((file) => file.endsWith(ending))
+    .map((file) => basename(file, ending))
+    .sort()
   const parts = options.only?.split(',') ?? all
   if (!parts.every((name) => all.includes(name))) {
     process.stderr.write(`--only takes some of ${all.join(',')}\n`)

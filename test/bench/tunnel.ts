@@ -37,33 +37,60 @@ async function setUpByHand(homes: Homes, pods: PodEach): Promise<void> {
     const made = `ip link add hand type wireguard 2> /dev/null || ${ahead} > /dev/null 2>&1`
     keys.set(name, (await on(name, `${made}; umask 077; wg genkey > /run/hand.key; wg pubkey < /run/hand.key`)).trim())
   }
-  for (const [name, other] of [[server, laptop], [laptop, server]] as const) {
-    const endpoint = other === server ? `endpoint ${homes.publicAddress(server)}:${handPort} persistent-keepalive 25` : ''
-    await on(name, `wg set hand private-key /run/hand.key listen-port ${handPort} peer ${keys.get(other)} allowed-ips ${handAddress(other)} ${endpoint}
-      ip link set hand mtu 1420 up; ip route add ${handAddress(other)} dev hand; ip route add ${handAddress(name)} dev shoal0`)
+  for (const [name, other] of [
+    [server, laptop],
+    [laptop, server],
+  ] as const) {
+    const endpoint =
+      other === server ? `endpoint ${homes.publicAddress(server)}:${handPort} persistent-keepalive 25` : ''
+    await on(
+      name,
+      `wg set hand private-key /run/hand.key listen-port ${handPort} peer ${keys.get(other)} allowed-ips ${handAddress(other)} ${endpoint}
+      ip link set hand mtu 1420 up; ip route add ${handAddress(other)} dev hand; ip route add ${handAddress(name)} dev shoal0`,
+    )
     const gateway = pods.address(name).replace(/\d+$/, '1')
-    await pods.run(name, 'sh', '-ec', `ip addr add ${handAddress(name)}/32 dev eth0; ip route add ${handAddress(other)} via ${gateway} src ${handAddress(name)}`)
+    await pods.run(
+      name,
+      'sh',
+      '-ec',
+      `ip addr add ${handAddress(name)}/32 dev eth0; ip route add ${handAddress(other)} via ${gateway} src ${handAddress(name)}`,
+    )
   }
 }
 
 async function speed(homes: Homes, pods: PodEach, size: Size): Promise<readonly Figure[]> {
   await setUpByHand(homes, pods)
-  await eventually('the full MTU', async () => (await pairsOf(homes.cluster))[`${server} ${laptop}`]?.mtu === 1_420, 30_000)
+  await eventually(
+    'the full MTU',
+    async () => (await pairsOf(homes.cluster))[`${server} ${laptop}`]?.mtu === 1_420,
+    30_000,
+  )
   await pods.run(server, 'iperf3', '--server', '--daemon')
   const megabits = async (to: string): Promise<number> => {
-    const report: { end: { sum_received: { bits_per_second: number } } } = JSON.parse(await pods.run(laptop, 'iperf3', '--json', '-t', String(size.seconds), '-c', to))
+    const report: { end: { sum_received: { bits_per_second: number } } } = JSON.parse(
+      await pods.run(laptop, 'iperf3', '--json', '-t', String(size.seconds), '-c', to),
+    )
     return report.end.sum_received.bits_per_second / 1e6
   }
   const roundTripMs = async (to: string): Promise<number> => {
     const printed = await pods.run(laptop, 'ping', '-c', String(size.pings), '-i', '0.002', to)
     return median([...printed.matchAll(/time=([\d.]+) ms/g)].map(([, ms]) => Number(ms)))
   }
-  const both = (measure: (to: string) => Promise<number>) => inTurns(size.rounds, { ours: () => measure(pods.address(server)), baseline: () => measure(handAddress(server)) })
+  const both = (measure: (to: string) => Promise<number>) =>
+    inTurns(size.rounds, { ours: () => measure(pods.address(server)), baseline: () => measure(handAddress(server)) })
   const trips = await both(roundTripMs)
   const throughput = await both(megabits)
   for (const name of [server, laptop]) await homes.cluster.inside(name, 'ip', 'link', 'del', 'hand')
   return [
-    ...compared({ name: 'throughput from Pod to Pod', unit: 'Mb/s', baseline: 'a tunnel by hand', limit: { atLeast: bounds.ratio } }, throughput),
+    ...compared(
+      {
+        name: 'throughput from Pod to Pod',
+        unit: 'Mb/s',
+        baseline: 'a tunnel by hand',
+        limit: { atLeast: bounds.ratio },
+      },
+      throughput,
+    ),
     shown('round trip from Pod to Pod', medians(trips).ours, 'ms'),
     shown('round trip from Pod to Pod: a tunnel by hand', medians(trips).baseline, 'ms'),
     ratio('round trips a second: ratio to a tunnel by hand', 1 / medianRatio(trips), { atLeast: bounds.ratio }),
@@ -74,12 +101,27 @@ async function speed(homes: Homes, pods: PodEach, size: Size): Promise<readonly 
 async function secondsToFlow(homes: Homes, pods: PodEach, change: () => Promise<void>): Promise<number> {
   const startMs = Date.now()
   await change()
-  const seconds = await Promise.all([server, box].map(async (name) => {
-    const ping = await homes.start('internet', 'nsenter', `--net=${await pods.networkOnHost(name)}`, 'ping', '-D', '-i', '0.02', '-w', '30', '-c', '1', pods.address(laptop))
-    const printed = ping.stdout.toArray()
-    await once(ping, 'exit')
-    return Number(/^\[([\d.]+)\] \d+ bytes from/m.exec((await printed).join(''))?.[1]) - startMs / 1_000
-  }))
+  const seconds = await Promise.all(
+    [server, box].map(async (name) => {
+      const ping = await homes.start(
+        'internet',
+        'nsenter',
+        `--net=${await pods.networkOnHost(name)}`,
+        'ping',
+        '-D',
+        '-i',
+        '0.02',
+        '-w',
+        '30',
+        '-c',
+        '1',
+        pods.address(laptop),
+      )
+      const printed = ping.stdout.toArray()
+      await once(ping, 'exit')
+      return Number(/^\[([\d.]+)\] \d+ bytes from/m.exec((await printed).join(''))?.[1]) - startMs / 1_000
+    }),
+  )
   return Math.max(...seconds)
 }
 
@@ -91,8 +133,17 @@ async function moves(homes: Homes, pods: PodEach, size: Size): Promise<readonly 
   }
   const cases = [
     { name: 'traffic after another address by DHCP', bound: bounds.addressSeconds, change: () => homes.move(laptop) },
-    { name: "traffic after the router's new public address", bound: bounds.addressSeconds, change: () => homes.readdressRouter(laptop) },
-    { name: 'traffic after waking in another network', bound: bounds.wakingSeconds, before: asleep, change: () => homes.wake(laptop) },
+    {
+      name: "traffic after the router's new public address",
+      bound: bounds.addressSeconds,
+      change: () => homes.readdressRouter(laptop),
+    },
+    {
+      name: 'traffic after waking in another network',
+      bound: bounds.wakingSeconds,
+      before: asleep,
+      change: () => homes.wake(laptop),
+    },
   ]
   const figures: Figure[] = []
   for (const { name, bound, before, change } of cases) {
@@ -113,26 +164,37 @@ async function sentBy(cluster: TestCluster, name: string): Promise<readonly numb
 }
 
 async function meanMiB(cluster: TestCluster): Promise<number> {
-  const sizesMiB = [...(await cluster.local.pids()).values()].map(({ pid }) => residentMiB(readFileSync(`/proc/${pid}/status`, 'utf8')))
+  const sizesMiB = [...(await cluster.local.pids()).values()].map(({ pid }) =>
+    residentMiB(readFileSync(`/proc/${pid}/status`, 'utf8')),
+  )
   return sizesMiB.reduce((sum, one) => sum + one, 0) / sizesMiB.length
 }
 
 async function idle(size: Size): Promise<readonly Figure[]> {
   const clusters: TestCluster[] = []
   try {
-    for (const overlay of ['vxlan', 'wireguard']) clusters.push(await TestCluster.upIn(await preparedHome(), '--overlay', overlay))
+    for (const overlay of ['vxlan', 'wireguard'])
+      clusters.push(await TestCluster.upIn(await preparedHome(), '--overlay', overlay))
     const [plain, tunnelled] = [required(clusters[0], 'a cluster'), required(clusters[1], 'a cluster')]
     await wait(size.settleMs)
     const startMs = performance.now()
     for (const name of tunnelled.names) {
-      const counters = tunnelled.others(name).map((other) => `add rule ip counting sent ip daddr ${tunnelled.address(other)} counter;`)
-      await tunnelled.inside(name, 'nft', `add table ip counting; add chain ip counting sent { type filter hook output priority 0; }; ${counters.join(' ')}`)
+      const counters = tunnelled
+        .others(name)
+        .map((other) => `add rule ip counting sent ip daddr ${tunnelled.address(other)} counter;`)
+      await tunnelled.inside(
+        name,
+        'nft',
+        `add table ip counting; add chain ip counting sent { type filter hook output priority 0; }; ${counters.join(' ')}`,
+      )
     }
     await wait(size.spanMs)
     const sent = (await Promise.all(tunnelled.names.map((name) => sentBy(tunnelled, name)))).flat()
     const [withMiB, withoutMiB] = [await meanMiB(tunnelled), await meanMiB(plain)]
     return [
-      count('an idle peer sends to one other, at most', Math.max(...sent) / (performance.now() - startMs), 'kB/s', { atMost: bounds.sentKilobytesPerSecond }),
+      count('an idle peer sends to one other, at most', Math.max(...sent) / (performance.now() - startMs), 'kB/s', {
+        atMost: bounds.sentKilobytesPerSecond,
+      }),
       shown('resident memory of an idle peer, mean', withMiB, 'MiB'),
       count('the same, more than with VXLAN', withMiB - withoutMiB, 'MiB', { atMost: bounds.moreMiB }),
     ]
@@ -152,11 +214,11 @@ async function main(): Promise<number> {
   const figures: Figure[] = []
   try {
     const pods = await PodEach.start(homes.cluster)
-    figures.push(...await speed(homes, pods, size), ...await moves(homes, pods, size))
+    figures.push(...(await speed(homes, pods, size)), ...(await moves(homes, pods, size)))
   } finally {
     await homes.purge()
   }
-  figures.push(...await idle(size))
+  figures.push(...(await idle(size)))
   process.stderr.write(`${describeLoad()}\n`)
   return answer(figures, options, (line) => write(`${line}\n`))
 }

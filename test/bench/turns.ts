@@ -23,7 +23,10 @@ export async function inTurns<Sample>(rounds: number, sides: Turn<Measure<Sample
 }
 
 /** One number of each sample. */
-export function pick<Sample>(turns: readonly Turn<Sample>[], value: (sample: Sample) => number): readonly Turn<number>[] {
+export function pick<Sample>(
+  turns: readonly Turn<Sample>[],
+  value: (sample: Sample) => number,
+): readonly Turn<number>[] {
   return turns.map(({ ours, baseline }) => ({ ours: value(ours), baseline: value(baseline) }))
 }
 
@@ -48,7 +51,10 @@ export interface Comparison {
 }
 
 /** Three figures: Shoal's and the baseline's, both without a bound, and their ratio with one. */
-export function compared({ name, unit, baseline, limit }: Comparison, turns: readonly Turn<number>[]): readonly Figure[] {
+export function compared(
+  { name, unit, baseline, limit }: Comparison,
+  turns: readonly Turn<number>[],
+): readonly Figure[] {
   const middle = medians(turns)
   return [
     shown(name, middle.ours, unit),

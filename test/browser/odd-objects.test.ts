@@ -9,8 +9,16 @@ import { OddObjects, oddSeeds, type StoredObject } from '../support/odd-objects/
 
 const lists = ['', 'sites', 'nodes', 'workloads', 'pods', 'services', 'volumes', 'timeline', 'events', 'autoscalers']
 const withOwnPage = [
-  'deployments', 'statefulsets', 'daemonsets', 'jobs', 'cronjobs', 'pods', 'services', 'persistentvolumeclaims',
-  'horizontalpodautoscalers', 'nodes',
+  'deployments',
+  'statefulsets',
+  'daemonsets',
+  'jobs',
+  'cronjobs',
+  'pods',
+  'services',
+  'persistentvolumeclaims',
+  'horizontalpodautoscalers',
+  'nodes',
 ]
 
 function placeOf({ kind: { resource, namespaced }, object }: StoredObject): string {
@@ -24,8 +32,12 @@ describe('browser / odd objects', function () {
   this.timeout(900_000)
   let browser: Browser
   let cluster: BrowserCluster
-  before(async () => { browser = await startBrowser() })
-  beforeEach(async () => { cluster = await BrowserCluster.start() })
+  before(async () => {
+    browser = await startBrowser()
+  })
+  beforeEach(async () => {
+    cluster = await BrowserCluster.start()
+  })
   afterEach(() => cluster.stop())
   after(() => browser.close())
 
@@ -44,9 +56,13 @@ describe('browser / odd objects', function () {
         await page.evaluate('location.hash = "/none"')
         await page.getByText('There is no such page').waitFor()
         await page.evaluate(`location.hash = ${JSON.stringify(place)}`)
-        await page.locator(shown).first().waitFor({ state: 'attached' }).catch(async () => {
-          complaints.push(`not drawn: ${await page.locator('main').innerText()}`)
-        })
+        await page
+          .locator(shown)
+          .first()
+          .waitFor({ state: 'attached' })
+          .catch(async () => {
+            complaints.push(`not drawn: ${await page.locator('main').innerText()}`)
+          })
         deepEqual({ place, complaints }, { place, complaints: [] })
       }
       try {

@@ -41,17 +41,27 @@ describe('browser / pages', () => {
   /** A service account that may read in one namespace. */
   const viewer = async (namespace: string): Promise<string> => {
     await cluster.create('/api/v1/namespaces', { metadata: { name: namespace } })
-    for (const name of ['default', 'ann']) await cluster.create(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name } })
+    for (const name of ['default', 'ann'])
+      await cluster.create(`/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name } })
     await cluster.create(`/apis/rbac.authorization.k8s.io/v1/namespaces/${namespace}/rolebindings`, {
-      metadata: { name: 'ann' }, roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' }, subjects: [{ kind: 'ServiceAccount', name: 'ann', namespace }],
+      metadata: { name: 'ann' },
+      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' },
+      subjects: [{ kind: 'ServiceAccount', name: 'ann', namespace }],
     })
-    const { status } = await cluster.create(`/api/v1/namespaces/${namespace}/serviceaccounts/ann/token`, { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: { expirationSeconds: 600 } }) as { status: { token: string } }
+    const { status } = (await cluster.create(`/api/v1/namespaces/${namespace}/serviceaccounts/ann/token`, {
+      apiVersion: 'authentication.k8s.io/v1',
+      kind: 'TokenRequest',
+      spec: { expirationSeconds: 600 },
+    })) as { status: { token: string } }
     return status.token
   }
 
   it('who has rights in one namespace begins there, and sees all that is in it', async () => {
     const token = await viewer('team-a')
-    await cluster.create('/api/v1/namespaces/team-a/pods', { metadata: { name: 'theirs' }, spec: { containers: [{ name: 'main', image: 'example/web:1' }] } })
+    await cluster.create('/api/v1/namespaces/team-a/pods', {
+      metadata: { name: 'theirs' },
+      spec: { containers: [{ name: 'main', image: 'example/web:1' }] },
+    })
     const page = await enter('/pods', token)
     await page.getByRole('link', { name: 'theirs' }).waitFor()
     deepEqual(await page.getByLabel('Namespace').locator('option').allInnerTexts(), ['team-a'])
@@ -86,7 +96,8 @@ describe('browser / pages', () => {
   })
 
   it('several objects are deleted at once', async () => {
-    for (const name of ['old-1', 'old-2', 'kept']) await cluster.create('/api/v1/namespaces/default/configmaps', { metadata: { name } })
+    for (const name of ['old-1', 'old-2', 'kept'])
+      await cluster.create('/api/v1/namespaces/default/configmaps', { metadata: { name } })
     const page = await at('/kinds/-/configmaps')
     await page.getByLabel('Choose old-1').check()
     await page.getByLabel('Choose old-2').check()
@@ -99,13 +110,35 @@ describe('browser / pages', () => {
 
   it('every kind has its list and its pages, in the columns that kubectl shows', async () => {
     await establish(cluster.api, {
-      apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata: { name: 'boats.harbour.example' },
-      spec: { group: 'harbour.example', scope: 'Namespaced', names: { kind: 'Boat', plural: 'boats', singular: 'boat', shortNames: ['bt'] }, versions: [{
-        name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object', properties: { spec: { type: 'object', properties: { sails: { type: 'integer' } } } } } },
-        additionalPrinterColumns: [{ name: 'Sails', type: 'integer', jsonPath: '.spec.sails' }],
-      }] },
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'boats.harbour.example' },
+      spec: {
+        group: 'harbour.example',
+        scope: 'Namespaced',
+        names: { kind: 'Boat', plural: 'boats', singular: 'boat', shortNames: ['bt'] },
+        versions: [
+          {
+            name: 'v1',
+            served: true,
+            storage: true,
+            schema: {
+              openAPIV3Schema: {
+                type: 'object',
+                properties: { spec: { type: 'object', properties: { sails: { type: 'integer' } } } },
+              },
+            },
+            additionalPrinterColumns: [{ name: 'Sails', type: 'integer', jsonPath: '.spec.sails' }],
+          },
+        ],
+      },
     })
-    await cluster.create('/apis/harbour.example/v1/namespaces/default/boats', { apiVersion: 'harbour.example/v1', kind: 'Boat', metadata: { name: 'dory' }, spec: { sails: 3 } })
+    await cluster.create('/apis/harbour.example/v1/namespaces/default/boats', {
+      apiVersion: 'harbour.example/v1',
+      kind: 'Boat',
+      metadata: { name: 'dory' },
+      spec: { sails: 3 },
+    })
     const page = await at('/kinds')
     await page.getByLabel('Filter kinds').fill('bt')
     await page.getByRole('link', { name: 'Boat' }).click()
@@ -118,7 +151,10 @@ describe('browser / pages', () => {
   })
 
   it('a Secret shows its values one by one, when asked', async () => {
-    await cluster.create('/api/v1/namespaces/default/secrets', { metadata: { name: 'db' }, data: { password: 'aHVudGVyMg==', key: '/w==' } })
+    await cluster.create('/api/v1/namespaces/default/secrets', {
+      metadata: { name: 'db' },
+      data: { password: 'aHVudGVyMg==', key: '/w==' },
+    })
     const page = await at('/kinds/-/secrets/default/db')
     await page.getByRole('button', { name: 'Show password' }).waitFor()
     equal(await page.getByText('hunter2').count(), 0)
@@ -130,8 +166,15 @@ describe('browser / pages', () => {
 
   it('the YAML of a Secret has no value until it is asked for, nor a copy in an annotation', async () => {
     const copy = '{"stringData":{"password":"example"}}'
-    const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': copy, 'tool.example/copy': copy, team: 'blue' }
-    await cluster.create('/api/v1/namespaces/default/secrets', { metadata: { name: 'shown', annotations }, stringData: { password: 'example' } })
+    const annotations = {
+      'kubectl.kubernetes.io/last-applied-configuration': copy,
+      'tool.example/copy': copy,
+      team: 'blue',
+    }
+    await cluster.create('/api/v1/namespaces/default/secrets', {
+      metadata: { name: 'shown', annotations },
+      stringData: { password: 'example' },
+    })
     const page = await at('/kinds/-/secrets/default/shown')
     const values = /ZXhhbXBsZQ|"example"/
     await page.getByText('team=blue').waitFor()
@@ -147,11 +190,19 @@ describe('browser / pages', () => {
     await page.getByLabel('YAML').fill((await page.getByLabel('YAML').inputValue()).replace('blue', 'red'))
     await page.getByRole('button', { name: 'Save' }).click()
     await page.getByText(/password: \(hidden\)[^]*team: red|team: red[^]*password: \(hidden\)/).waitFor()
-    match(JSON.stringify(await cluster.api.transport().send({ method: 'GET', path: '/api/v1/namespaces/default/secrets/shown' })), /"password":"ZXhhbXBsZQ=="/)
+    match(
+      JSON.stringify(
+        await cluster.api.transport().send({ method: 'GET', path: '/api/v1/namespaces/default/secrets/shown' }),
+      ),
+      /"password":"ZXhhbXBsZQ=="/,
+    )
   })
 
   it('an object with = and a comma in its name is found and opened', async () => {
-    await cluster.create('/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles', { metadata: { name: 'a=b,c' }, rules: [{ apiGroups: [''], resources: ['pods'], verbs: ['get'] }] })
+    await cluster.create('/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles', {
+      metadata: { name: 'a=b,c' },
+      rules: [{ apiGroups: [''], resources: ['pods'], verbs: ['get'] }],
+    })
     const page = await at('/kinds/rbac.authorization.k8s.io/roles')
     await page.getByLabel('Filter Role').fill('a=b')
     await page.getByRole('link', { name: 'a=b,c' }).click()
@@ -191,23 +242,50 @@ describe('browser / pages', () => {
 
   it('a Service whose port no Pod has is in trouble, says why, and is well once that is mended', async () => {
     const path = '/api/v1/namespaces/default/services'
-    await cluster.create(path, { metadata: { name: 'named' }, spec: { selector: { app: 'web-server' }, ports: [{ port: 80, targetPort: 'http' }] } })
+    await cluster.create(path, {
+      metadata: { name: 'named' },
+      spec: { selector: { app: 'web-server' }, ports: [{ port: 80, targetPort: 'http' }] },
+    })
     await cluster.create('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', {
-      metadata: { name: 'named-x', labels: { 'kubernetes.io/service-name': 'named' } }, addressType: 'IPv4', endpoints: [{ addresses: ['10.244.0.2'], conditions: { ready: true } }],
+      metadata: { name: 'named-x', labels: { 'kubernetes.io/service-name': 'named' } },
+      addressType: 'IPv4',
+      endpoints: [{ addresses: ['10.244.0.2'], conditions: { ready: true } }],
     })
     const page = await at('/services?state=bad')
-    await page.getByRole('row').filter({ hasText: 'No Pod has a port named "http"' }).getByRole('link', { name: 'named' }).click()
+    await page
+      .getByRole('row')
+      .filter({ hasText: 'No Pod has a port named "http"' })
+      .getByRole('link', { name: 'named' })
+      .click()
     await page.getByRole('region', { name: 'What is wrong' }).getByText('Its Pods declare no ports.').waitFor()
-    await cluster.api.transport().send({ method: 'PATCH', path: `${path}/named`, contentType: 'application/merge-patch+json', body: { spec: { ports: [{ port: 80, targetPort: 80 }] } } })
+    await cluster.api.transport().send({
+      method: 'PATCH',
+      path: `${path}/named`,
+      contentType: 'application/merge-patch+json',
+      body: { spec: { ports: [{ port: 80, targetPort: 80 }] } },
+    })
     await page.getByRole('region', { name: 'What is wrong' }).waitFor({ state: 'detached' })
   })
 
   it('a Pod without a Node has numbers in place of the words of the scheduler', async () => {
-    const refused = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: '0/5 nodes are available: 5 Insufficient cpu.', lastTransitionTime: '2026-01-01T00:00:00Z' }
+    const refused = {
+      type: 'PodScheduled',
+      status: 'False',
+      reason: 'Unschedulable',
+      message: '0/5 nodes are available: 5 Insufficient cpu.',
+      lastTransitionTime: '2026-01-01T00:00:00Z',
+    }
     const containers = [{ name: 'main', image: 'example/web:1', resources: { requests: { cpu: '64' } } }]
-    await cluster.create('/api/v1/namespaces/default/pods', { metadata: { name: 'large' }, spec: { containers } }, { conditions: [refused] })
+    await cluster.create(
+      '/api/v1/namespaces/default/pods',
+      { metadata: { name: 'large' }, spec: { containers } },
+      { conditions: [refused] },
+    )
     const page = await at('/')
-    const line = page.getByRole('region', { name: 'Pods in trouble' }).getByRole('listitem').filter({ hasText: 'it asks for 64 CPU' })
+    const line = page
+      .getByRole('region', { name: 'Pods in trouble' })
+      .getByRole('listitem')
+      .filter({ hasText: 'it asks for 64 CPU' })
     match(await line.innerText(), /large in default/)
     await line.getByRole('link').click()
     await page.getByRole('region', { name: 'Why it does not run' }).getByText('basil: 4 free of 4').waitFor()
@@ -217,10 +295,24 @@ describe('browser / pages', () => {
 
   it('a namespace that does not go leads to the object that holds it', async () => {
     await cluster.create('/api/v1/namespaces', { metadata: { name: 'stuck' } })
-    await cluster.create('/api/v1/namespaces/stuck/configmaps', { metadata: { name: 'held', finalizers: ['example.test/cleanup'] } })
-    for (const path of ['/api/v1/namespaces/stuck', '/api/v1/namespaces/stuck/configmaps/held']) await cluster.api.transport().send({ method: 'DELETE', path })
-    const conditions = [{ type: 'NamespaceContentRemaining', status: 'True', message: 'Some resources are remaining: configmaps has 1 resource instances' }]
-    await cluster.api.transport().send({ method: 'PATCH', path: '/api/v1/namespaces/stuck/status', contentType: 'application/merge-patch+json', body: { status: { conditions } } })
+    await cluster.create('/api/v1/namespaces/stuck/configmaps', {
+      metadata: { name: 'held', finalizers: ['example.test/cleanup'] },
+    })
+    for (const path of ['/api/v1/namespaces/stuck', '/api/v1/namespaces/stuck/configmaps/held'])
+      await cluster.api.transport().send({ method: 'DELETE', path })
+    const conditions = [
+      {
+        type: 'NamespaceContentRemaining',
+        status: 'True',
+        message: 'Some resources are remaining: configmaps has 1 resource instances',
+      },
+    ]
+    await cluster.api.transport().send({
+      method: 'PATCH',
+      path: '/api/v1/namespaces/stuck/status',
+      contentType: 'application/merge-patch+json',
+      body: { status: { conditions } },
+    })
     const page = await at('/kinds/-/namespaces/-/stuck')
     await page.getByRole('link', { name: 'held' }).click()
     await page.getByRole('heading', { name: 'held' }).waitFor()
@@ -245,19 +337,33 @@ describe('browser / pages', () => {
   })
 
   it('a Service without endpoints names the Pods that it just misses', async () => {
-    await cluster.create('/api/v1/namespaces/default/services', { metadata: { name: 'typo' }, spec: { selector: { app: 'web-servr' }, ports: [{ port: 80 }] } })
+    await cluster.create('/api/v1/namespaces/default/services', {
+      metadata: { name: 'typo' },
+      spec: { selector: { app: 'web-servr' }, ports: [{ port: 80 }] },
+    })
     const page = await at('/services/default/typo')
     await page.getByText('has app=web-server, not app=web-servr').first().waitFor()
     await page.getByText('kubectl port-forward -n default svc/typo 8080:80').waitFor()
   })
 
   it('a workload goes back to an earlier revision, whose difference is shown', async () => {
-    const made = await cluster.deploy('orders', 1) as { metadata: { uid: string } }
+    const made = (await cluster.deploy('orders', 1)) as { metadata: { uid: string } }
     const revision = (number: number, image: string): Promise<unknown> => {
       const labels = { app: 'orders', 'pod-template-hash': `h${number}` }
       return cluster.create('/apis/apps/v1/namespaces/default/replicasets', {
-        metadata: { name: `orders-h${number}`, labels, annotations: { 'deployment.kubernetes.io/revision': String(number) }, ownerReferences: [{ apiVersion: 'apps/v1', kind: 'Deployment', name: 'orders', uid: made.metadata.uid, controller: true }] },
-        spec: { replicas: 0, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers: [{ name: 'main', image }] } } },
+        metadata: {
+          name: `orders-h${number}`,
+          labels,
+          annotations: { 'deployment.kubernetes.io/revision': String(number) },
+          ownerReferences: [
+            { apiVersion: 'apps/v1', kind: 'Deployment', name: 'orders', uid: made.metadata.uid, controller: true },
+          ],
+        },
+        spec: {
+          replicas: 0,
+          selector: { matchLabels: labels },
+          template: { metadata: { labels }, spec: { containers: [{ name: 'main', image }] } },
+        },
       })
     }
     await revision(1, 'example/web:0')
@@ -269,7 +375,9 @@ describe('browser / pages', () => {
     await page.getByRole('button', { name: 'Roll back' }).click()
     await page.getByRole('dialog').getByRole('button', { name: 'Roll back' }).click()
     await page.getByText('goes back to revision 1').waitFor()
-    const now = await cluster.api.transport().send({ method: 'GET', path: '/apis/apps/v1/namespaces/default/deployments/orders' })
+    const now = await cluster.api
+      .transport()
+      .send({ method: 'GET', path: '/apis/apps/v1/namespaces/default/deployments/orders' })
     ok(JSON.stringify(now).includes('example/web:0'))
     ok(!JSON.stringify(now).includes('pod-template-hash'))
   })
@@ -314,7 +422,9 @@ describe('browser / pages', () => {
     }
     const pressed = await atOnce('dispatchEvent(new KeyboardEvent("keydown", { key: "k", ctrlKey: true }))')
     await pressed.getByRole('dialog', { name: 'Go to' }).waitFor()
-    const followed = await atOnce('history.pushState(null, "", "#/nodes"); dispatchEvent(new HashChangeEvent("hashchange"))')
+    const followed = await atOnce(
+      'history.pushState(null, "", "#/nodes"); dispatchEvent(new HashChangeEvent("hashchange"))',
+    )
     await followed.getByRole('heading', { name: 'Nodes', level: 1 }).waitFor()
   })
 

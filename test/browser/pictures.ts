@@ -10,9 +10,21 @@ const folder = join(import.meta.dirname, '../../docs/dashboard')
 const settledMs = 1_500
 
 const pages = {
-  overview: '/', sites: '/sites', nodes: '/nodes', workloads: '/workloads', pods: '/pods', pod: '/pods/default/checkout-7d4b9-8', log: '/deployments/default/web-server/log', services: '/services/default/shop',
-  timeline: '/timeline', events: '/events', autoscalers: '/autoscalers', kinds: '/kinds', secret: '/kinds/-/secrets/default/database',
-  volumes: '/volumes', claim: '/persistentvolumeclaims/default/orders',
+  overview: '/',
+  sites: '/sites',
+  nodes: '/nodes',
+  workloads: '/workloads',
+  pods: '/pods',
+  pod: '/pods/default/checkout-7d4b9-8',
+  log: '/deployments/default/web-server/log',
+  services: '/services/default/shop',
+  timeline: '/timeline',
+  events: '/events',
+  autoscalers: '/autoscalers',
+  kinds: '/kinds',
+  secret: '/kinds/-/secrets/default/database',
+  volumes: '/volumes',
+  claim: '/persistentvolumeclaims/default/orders',
 } as const
 
 mkdirSync(folder, { recursive: true })
@@ -20,8 +32,14 @@ const cluster = await BrowserCluster.start('')
 await cluster.fill()
 await cluster.sites()
 await addVolumes(cluster)
-await cluster.create('/api/v1/namespaces/default/secrets', { metadata: { name: 'database' }, data: { password: 'aHVudGVyMg==', user: 'c2hvcA==' } })
-await cluster.create('/api/v1/namespaces/default/services', { metadata: { name: 'shop' }, spec: { selector: { app: 'web-servr' }, ports: [{ port: 80 }] } })
+await cluster.create('/api/v1/namespaces/default/secrets', {
+  metadata: { name: 'database' },
+  data: { password: 'aHVudGVyMg==', user: 'c2hvcA==' },
+})
+await cluster.create('/api/v1/namespaces/default/services', {
+  metadata: { name: 'shop' },
+  spec: { selector: { app: 'web-servr' }, ports: [{ port: 80 }] },
+})
 const browser = await startBrowser()
 const { page } = await openPage(browser)
 await page.goto(`${cluster.address}#token=${await cluster.token()}`)

@@ -19,8 +19,15 @@ describe('browser / sign-in', () => {
     provider = await TestProvider.start([`${address}callback`])
     browser = await startBrowser()
     const rbac = '/apis/rbac.authorization.k8s.io/v1/namespaces/default'
-    await bench.send('POST', `${rbac}/roles`, { metadata: { name: 'reader' }, rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['get', 'list', 'watch'] }] })
-    await bench.send('POST', `${rbac}/rolebindings`, { metadata: { name: 'shop' }, roleRef: { kind: 'Role', name: 'reader' }, subjects: [{ kind: 'Group', name: 'oidc:shop' }] })
+    await bench.send('POST', `${rbac}/roles`, {
+      metadata: { name: 'reader' },
+      rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['get', 'list', 'watch'] }],
+    })
+    await bench.send('POST', `${rbac}/rolebindings`, {
+      metadata: { name: 'shop' },
+      roleRef: { kind: 'Role', name: 'reader' },
+      subjects: [{ kind: 'Group', name: 'oidc:shop' }],
+    })
   })
   after(() => Promise.all([browser.close(), bench.stop(), provider.stop()]))
   beforeEach(async () => {
@@ -43,13 +50,18 @@ describe('browser / sign-in', () => {
   }
 
   const statusIn = (page: Page, path: string): Promise<unknown> =>
-    page.evaluate(`fetch(${JSON.stringify(path)}, { headers: { authorization: 'Bearer ' + localStorage.getItem('signature') } }).then(({ status }) => status)`)
+    page.evaluate(
+      `fetch(${JSON.stringify(path)}, { headers: { authorization: 'Bearer ' + localStorage.getItem('signature') } }).then(({ status }) => status)`,
+    )
 
   it('she comes back to where she was, with her own rights, until the cluster drops the provider', async () => {
     const page = await signIn('ann', '#/events')
     await page.getByTitle('oidc:ann@example.org').waitFor()
     equal(page.url().split('?')[0], `${address}#/events`)
-    deepEqual([await statusIn(page, '/api/v1/namespaces/default/configmaps'), await statusIn(page, '/api/v1/secrets')], [200, 403])
+    deepEqual(
+      [await statusIn(page, '/api/v1/namespaces/default/configmaps'), await statusIn(page, '/api/v1/secrets')],
+      [200, 403],
+    )
     doesNotMatch((await opened.context.cookies()).map(({ name }) => name).join(), /sign-in/)
     await bench.shoal('oidc', 'remove')
     equal(await statusIn(page, '/api/v1/namespaces/default/configmaps'), 401)
@@ -66,10 +78,14 @@ describe('browser / sign-in', () => {
   })
 
   it('takes a pasted token of the provider or of a personal kubeconfig, and keeps no part of it', async () => {
-    const [, personal = ''] = /token: (\S+)/.exec(await bench.shoal('user', 'add', 'cem', '--role', 'reader', '-n', 'default')) ?? []
+    const [, personal = ''] =
+      /token: (\S+)/.exec(await bench.shoal('user', 'add', 'cem', '--role', 'reader', '-n', 'default')) ?? []
     const { page } = opened
     await page.goto(address)
-    for (const [token, name] of [[personal, 'cem'], [await provider.token(), 'oidc:ann@example.org']] as const) {
+    for (const [token, name] of [
+      [personal, 'cem'],
+      [await provider.token(), 'oidc:ann@example.org'],
+    ] as const) {
       await page.getByLabel('Token').fill(token)
       await page.getByRole('button', { name: 'Sign in' }).click()
       await page.getByTitle(name).waitFor()

@@ -34,15 +34,22 @@ describe('browser / volumes', () => {
     await cluster.stop()
   })
 
-  const at = async (place: string, how: View & { readonly token?: string; readonly clockMs?: number } = {}): Promise<Page> => {
+  const at = async (
+    place: string,
+    how: View & { readonly token?: string; readonly clockMs?: number } = {},
+  ): Promise<Page> => {
     const opened = await openPage(browser, how)
     open.push(opened)
     if (how.clockMs !== undefined) await opened.page.clock.setSystemTime(how.clockMs)
-    await opened.page.goto(`${cluster.address}#token=${how.token ?? await cluster.token()}&place=${encodeURIComponent(place)}`)
+    await opened.page.goto(
+      `${cluster.address}#token=${how.token ?? (await cluster.token())}&place=${encodeURIComponent(place)}`,
+    )
     return opened.page
   }
-  const request = async (name = 'orders'): Promise<Request | undefined> => requestOf(await createClient(cluster.api.transport()).resource(persistentVolumeClaims).get(name, 'default'))
-  const agree = (page: Page): Promise<void> => page.getByRole('dialog').getByRole('button', { name: 'Start from it' }).click()
+  const request = async (name = 'orders'): Promise<Request | undefined> =>
+    requestOf(await createClient(cluster.api.transport()).resource(persistentVolumeClaims).get(name, 'default'))
+  const agree = (page: Page): Promise<void> =>
+    page.getByRole('dialog').getByRole('button', { name: 'Start from it' }).click()
   const cancel = async (page: Page): Promise<void> => {
     await page.getByRole('region', { name: 'Data' }).getByRole('button', { name: 'Cancel' }).click()
     await page.getByRole('button', { name: 'Start on another machine' }).waitFor()
@@ -52,11 +59,22 @@ describe('browser / volumes', () => {
   const reader = async (name: string, resources: readonly string[]): Promise<string> => {
     const rbac = '/apis/rbac.authorization.k8s.io/v1'
     await cluster.create('/api/v1/namespaces/default/serviceaccounts', { metadata: { name } })
-    await cluster.create(`${rbac}/clusterroles`, { metadata: { name }, rules: [{ apiGroups: [''], resources, verbs: ['get', 'list', 'watch'] }] })
-    await cluster.create(`${rbac}/clusterrolebindings`, {
-      metadata: { name }, roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name }, subjects: [{ kind: 'ServiceAccount', name, namespace: 'default' }],
+    await cluster.create(`${rbac}/clusterroles`, {
+      metadata: { name },
+      rules: [{ apiGroups: [''], resources, verbs: ['get', 'list', 'watch'] }],
     })
-    return stringIn(await cluster.create(`/api/v1/namespaces/default/serviceaccounts/${name}/token`, { spec: { expirationSeconds: 600 } }), 'status', 'token')
+    await cluster.create(`${rbac}/clusterrolebindings`, {
+      metadata: { name },
+      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name },
+      subjects: [{ kind: 'ServiceAccount', name, namespace: 'default' }],
+    })
+    return stringIn(
+      await cluster.create(`/api/v1/namespaces/default/serviceaccounts/${name}/token`, {
+        spec: { expirationSeconds: 600 },
+      }),
+      'status',
+      'token',
+    )
   }
 
   it('the list has sizes and the ages of copies, and the overview complains about one that is overdue', async () => {
@@ -66,13 +84,19 @@ describe('browser / volumes', () => {
     match(await row('photos'), /\dm old\s+amber\s+local-path\s+38(\.\d)? GiB\s+of 50Gi/)
     match(await row('cache'), /No copies[^]*88 KiB/)
     await page.getByRole('link', { name: 'Overview' }).click()
-    await page.getByRole('region', { name: 'Also in trouble' }).getByText(/copy is overdue: the newest is 3h.*basil got no copy: its disk is full/).waitFor()
+    await page
+      .getByRole('region', { name: 'Also in trouble' })
+      .getByText(/copy is overdue: the newest is 3h.*basil got no copy: its disk is full/)
+      .waitFor()
   })
 
   it('the button says how old the newest copy is, whatever the clock of the reader says, and then asks for that very copy', async () => {
     const page = await at(orders, { clockMs: Date.now() + 86_400_000 })
     await page.getByRole('button', { name: 'Start on another machine' }).press('Enter')
-    match(await page.getByRole('dialog').innerText(), /was taken \d+m\S* ago[^]*without what was written since[^]*on ember is set aside/)
+    match(
+      await page.getByRole('dialog').innerText(),
+      /was taken \d+m\S* ago[^]*without what was written since[^]*on ember is set aside/,
+    )
     await page.keyboard.press('Escape')
     equal(await request(), undefined)
     await page.keyboard.press('Enter')
@@ -107,7 +131,9 @@ describe('browser / volumes', () => {
   })
 
   it('who may only read is refused in the dialog', async () => {
-    const page = await at(orders, { token: await reader('ann', ['persistentvolumeclaims', 'persistentvolumes', 'nodes', 'namespaces']) })
+    const page = await at(orders, {
+      token: await reader('ann', ['persistentvolumeclaims', 'persistentvolumes', 'nodes', 'namespaces']),
+    })
     await page.getByRole('button', { name: 'Start on another machine' }).click()
     await agree(page)
     match(await page.getByRole('dialog').getByRole('alert').innerText(), /cannot patch/)
@@ -120,16 +146,27 @@ describe('browser / volumes', () => {
     equal(await page.getByText(/No copies|Start on another machine/).count(), 0)
   })
 
-  for (const [title, view] of [['light', {}], ['dark on a phone', { dark: true, width: 390, height: 780 }]] as const) {
+  for (const [title, view] of [
+    ['light', {}],
+    ['dark on a phone', { dark: true, width: 390, height: 780 }],
+  ] as const) {
     it(`keeps the rules of accessibility and cuts nothing, ${title}`, async () => {
       const page = await at('/volumes', view)
       await page.getByText('Overdue: 3h').waitFor()
       deepEqual(await violations(page), [])
-      deepEqual(await page.evaluate('[...document.querySelectorAll(".row > div")].filter((cell) => cell.scrollWidth > cell.clientWidth).map((cell) => cell.innerText)'), [])
+      deepEqual(
+        await page.evaluate(
+          '[...document.querySelectorAll(".row > div")].filter((cell) => cell.scrollWidth > cell.clientWidth).map((cell) => cell.innerText)',
+        ),
+        [],
+      )
       await page.getByRole('link', { name: 'orders' }).click()
       await page.getByRole('region', { name: 'Set aside' }).waitFor()
       deepEqual(await violations(page), [])
-      equal(await page.evaluate('document.querySelector("main").scrollWidth <= document.querySelector("main").clientWidth'), true)
+      equal(
+        await page.evaluate('document.querySelector("main").scrollWidth <= document.querySelector("main").clientWidth'),
+        true,
+      )
     })
   }
 })

@@ -28,7 +28,8 @@ export interface Case {
 export const hashOf = (text: string): number => createHash('sha1').update(text).digest().readUInt32BE()
 
 /** Whether the case is sent while the shape is stored. */
-export const needsStored = ({ verb, shape }: Case): boolean => shape.subresource === '' && verb !== 'create' && verb !== 'apply-new'
+export const needsStored = ({ verb, shape }: Case): boolean =>
+  shape.subresource === '' && verb !== 'create' && verb !== 'apply-new'
 
 /** The fields that a subresource is for. */
 const fieldsOfSubresources = new Map([
@@ -49,7 +50,8 @@ function verbsOf(shape: Shape, kind: ServedKind, change: Change): readonly (read
   const patches = path === '' ? patchVerbs : [patchVerbs[(hash >>> 8) % patchVerbs.length] ?? 'json']
   const changing = (subresource: string): readonly (readonly [Verb, string])[] =>
     ['update' as const, ...(change.isBasic ? patches : [])].map((verb) => [verb, subresource])
-  if (shape.subresource !== '') return shape.kind === 'Scale' ? changing(shape.subresource) : [['create', shape.subresource]]
+  if (shape.subresource !== '')
+    return shape.kind === 'Scale' ? changing(shape.subresource) : [['create', shape.subresource]]
   if (!kind.verbs.includes('update')) return [['create', '']]
   const isOfStatus = path.startsWith('status') && kind.subresources.includes('status')
   const throughSubresources = kind.subresources.flatMap((subresource) => {
@@ -57,16 +59,23 @@ function verbsOf(shape: Shape, kind: ServedKind, change: Change): readonly (read
     return isFor || (isStray && change.isBasic) ? changing(subresource) : []
   })
   if (isOfStatus && !isStray) return throughSubresources
-  return [['create', ''], ...(isStray ? [['apply-new', ''] as const] : []), ...(change.isBasic ? changing('') : []), ...throughSubresources]
+  return [
+    ['create', ''],
+    ...(isStray ? [['apply-new', ''] as const] : []),
+    ...(change.isBasic ? changing('') : []),
+    ...throughSubresources,
+  ]
 }
 
 /** The cases of a shape. */
 export function casesOf(shape: Shape, kind: ServedKind, changes: readonly Change[]): readonly Case[] {
-  return changes.flatMap((change) => verbsOf(shape, kind, change).map(([verb, subresource]) => {
-    const door = subresource === '' ? verb : `${verb}/${subresource}`
-    const what = change.path.length === 0 ? change.label : `${pathText(change.path)} = ${change.label}`
-    return { shape, verb, subresource, change, id: `${shape.kind}/${shape.name} ${door} ${what}` }
-  }))
+  return changes.flatMap((change) =>
+    verbsOf(shape, kind, change).map(([verb, subresource]) => {
+      const door = subresource === '' ? verb : `${verb}/${subresource}`
+      const what = change.path.length === 0 ? change.label : `${pathText(change.path)} = ${change.label}`
+      return { shape, verb, subresource, change, id: `${shape.kind}/${shape.name} ${door} ${what}` }
+    }),
+  )
 }
 
 /** What makes `after` of `before` as a merge patch; as a strategic one it merges lists too. */
@@ -96,22 +105,42 @@ export interface Target {
 }
 
 /** The request of a case. Updates and patches start from the stored object, an apply from the shape. */
-export function requestOf({ shape, verb, subresource, change, id }: Case, { collection, object, stored }: Target): Request {
+export function requestOf(
+  { shape, verb, subresource, change, id }: Case,
+  { collection, object, stored }: Target,
+): Request {
   const own = `${collection}/${shape.name}${subresource === '' ? '' : `/${subresource}`}`
   const path = `${verb === 'create' && subresource === '' ? collection : own}?dryRun=All`
-  const patch = (type: string, body: Json, query = ''): Request => ({ method: 'PATCH', path: path + query, contentType: `application/${type}`, body })
+  const patch = (type: string, body: Json, query = ''): Request => ({
+    method: 'PATCH',
+    path: path + query,
+    contentType: `application/${type}`,
+    body,
+  })
   const after = changed(stored, change)
   // Every other apply takes fields from their owners.
   const isForced = hashOf(id) % 2 === 0
   switch (verb) {
-    case 'create': return { method: 'POST', path, body: changed(object, change) }
+    case 'create':
+      return { method: 'POST', path, body: changed(object, change) }
     case 'update': {
       const isUnconditional = change.path.length === 0
-      return { method: 'PUT', path, body: isUnconditional ? withFields(after, { metadata: { ...objectIn(after, 'metadata'), resourceVersion: undefined } }) : after }
+      return {
+        method: 'PUT',
+        path,
+        body: isUnconditional
+          ? withFields(after, { metadata: { ...objectIn(after, 'metadata'), resourceVersion: undefined } })
+          : after,
+      }
     }
-    case 'json': return patch('json-patch+json', jsonPatch(stored, after, change.path))
-    case 'merge': return patch('merge-patch+json', mergePatch(stored, after))
-    case 'strategic': return patch('strategic-merge-patch+json', mergePatch(stored, after))
-    case 'apply': case 'apply-new': return patch('apply-patch+yaml', changed(object, change), `&fieldManager=applier&force=${isForced}`)
+    case 'json':
+      return patch('json-patch+json', jsonPatch(stored, after, change.path))
+    case 'merge':
+      return patch('merge-patch+json', mergePatch(stored, after))
+    case 'strategic':
+      return patch('strategic-merge-patch+json', mergePatch(stored, after))
+    case 'apply':
+    case 'apply-new':
+      return patch('apply-patch+yaml', changed(object, change), `&fieldManager=applier&force=${isForced}`)
   }
 }

@@ -23,7 +23,11 @@ export interface Change {
 }
 
 /** `spec.containers[0].name`. */
-export const pathText = (path: Path): string => path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`)).join('').slice(1)
+export const pathText = (path: Path): string =>
+  path
+    .map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
+    .join('')
+    .slice(1)
 
 /** What lies at a path. */
 export function valueAt(from: Json | undefined, [step, ...rest]: Path): Json | undefined {
@@ -76,13 +80,19 @@ function* placesBelow(place: Place): Generator<Place> {
   const value = place.value ?? sampleOf(schema, nameOf(path))
   const graft = place.value === undefined ? graftAt(place, value) : place.graft
   const child = (step: string | number, inner: Schema, field: string): Place => ({
-    path: [...path, step], schema: inner, field, value: valueAt(value, [step]), graft,
+    path: [...path, step],
+    schema: inner,
+    field,
+    value: valueAt(value, [step]),
+    graft,
     isInShape: place.isInShape && valueAt(value, [step]) !== undefined,
     above: schema.name === '' ? above : [...above, schema.name],
   })
   const children = (): readonly Place[] => {
-    if (schema.sort === 'struct') return schema.fieldNames.map((name) => child(name, schema.field(name), `${schema.name || place.field}.${name}`))
-    if (schema.sort === 'list' && Array.isArray(value)) return value.map((_, at) => child(at, schema.item, `${place.field}[]`))
+    if (schema.sort === 'struct')
+      return schema.fieldNames.map((name) => child(name, schema.field(name), `${schema.name || place.field}.${name}`))
+    if (schema.sort === 'list' && Array.isArray(value))
+      return value.map((_, at) => child(at, schema.item, `${place.field}[]`))
     if (schema.sort !== 'map' || !isObject(value)) return []
     const keys = Object.keys(value)
     return (keys.length === 0 ? [sampleKey(schema)] : keys).map((key) => child(key, schema.item, `${place.field}{}`))
@@ -107,20 +117,23 @@ export interface Walked {
   readonly object: JsonObject
 }
 
-const placesOf = ({ schema, object }: Walked): readonly Place[] =>
-  [...placesBelow({ path: [], schema, field: '', value: object, isInShape: true, graft: undefined, above: [] })]
+const placesOf = ({ schema, object }: Walked): readonly Place[] => [
+  ...placesBelow({ path: [], schema, field: '', value: object, isInShape: true, graft: undefined, above: [] }),
+]
 
 /** The same field of any item of its lists. */
 const generalPath = (kind: string, { path }: Place): string => `${kind} ${pathText(path).replaceAll(/\[\d+\]/g, '[]')}`
 
 /** Names are checked by each kind in its own way; other fields mean the same wherever their definition is used. */
-const identityOf = (kind: string, { field, path }: Place): string => (/^metadata\.(name|generateName)$/.test(pathText(path)) ? `${kind} ${field}` : field)
+const identityOf = (kind: string, { field, path }: Place): string =>
+  /^metadata\.(name|generateName)$/.test(pathText(path)) ? `${kind} ${field}` : field
 
 function changesAt({ path, schema, value, graft }: Place, amount: 'one' | 'few' | 'all'): readonly Change[] {
   const sample = sampleOf(schema, nameOf(path))
-  const listed = (values: Values, isBasic: boolean): readonly Change[] => Object.entries(values)
-    .filter(([, other]) => !isEqual(other, value))
-    .map(([label, other]) => ({ path, label, value: other, graft, isBasic }))
+  const listed = (values: Values, isBasic: boolean): readonly Change[] =>
+    Object.entries(values)
+      .filter(([, other]) => !isEqual(other, value))
+      .map(([label, other]) => ({ path, label, value: other, graft, isBasic }))
   if (amount === 'one') return listed({ sample }, graft === undefined)
   const few = listed(fewValues(schema, nameOf(path), value), graft === undefined)
   return amount === 'few' ? few : [...few, ...listed(moreValues(schema, value ?? sample), false)]
@@ -129,7 +142,9 @@ function changesAt({ path, schema, value, graft }: Place, amount: 'one' | 'few' 
 /** The changes of each shape, in the order of the shapes. */
 export function planChanges(shapes: readonly Walked[]): readonly (readonly Change[])[] {
   const walks = shapes.map((shape) => ({ kind: shape.kind, places: placesOf(shape) }))
-  const inShapes = walks.flatMap(({ kind, places }) => places.filter((place) => place.isInShape).map((place) => ({ kind, place })))
+  const inShapes = walks.flatMap(({ kind, places }) =>
+    places.filter((place) => place.isInShape).map((place) => ({ kind, place })),
+  )
   const fieldsInShapes = new Set(inShapes.map(({ kind, place }) => identityOf(kind, place)))
   const reached = new Set(inShapes.map(({ kind, place }) => generalPath(kind, place)))
   const exhausted = new Set<string>()
@@ -147,8 +162,11 @@ export function planChanges(shapes: readonly Walked[]): readonly (readonly Chang
     if (isFirstPlace) return isBeside ? 'few' : 'one'
     return isBeside && place.path.length <= 2 ? 'one' : undefined
   }
-  return walks.map(({ kind, places }) => [noChange, ...places.flatMap((place) => {
-    const amount = amountAt(kind, place)
-    return amount === undefined ? [] : changesAt(place, amount)
-  })])
+  return walks.map(({ kind, places }) => [
+    noChange,
+    ...places.flatMap((place) => {
+      const amount = amountAt(kind, place)
+      return amount === undefined ? [] : changesAt(place, amount)
+    }),
+  ])
 }

@@ -7,7 +7,16 @@ import type { Path } from './changes.ts'
 import type { Answer } from './server.ts'
 
 /** In the first two the verdicts differ. */
-export type DifferenceSort = 'accepted' | 'refused' | 'code' | 'cause' | 'repeated' | 'order' | 'message' | 'object' | 'warning'
+export type DifferenceSort =
+  | 'accepted'
+  | 'refused'
+  | 'code'
+  | 'cause'
+  | 'repeated'
+  | 'order'
+  | 'message'
+  | 'object'
+  | 'warning'
 
 /** One thing in which Shoal's answer is not the real server's. */
 export interface Difference {
@@ -26,10 +35,16 @@ export const isOfVerdict = ({ sort }: Difference): boolean => sort === 'accepted
 const shown = (value: Json | undefined): string => (value === undefined ? '' : JSON.stringify(value))
 
 /** The places at which two values differ. */
-export function valueDifferences(real: Json | undefined, ours: Json | undefined, path: Path = []): readonly Difference[] {
+export function valueDifferences(
+  real: Json | undefined,
+  ours: Json | undefined,
+  path: Path = [],
+): readonly Difference[] {
   if (isEqual(real, ours)) return []
   if (isObject(real) && isObject(ours)) {
-    return Object.keys({ ...real, ...ours }).flatMap((name) => valueDifferences(real[name], ours[name], [...path, name]))
+    return Object.keys({ ...real, ...ours }).flatMap((name) =>
+      valueDifferences(real[name], ours[name], [...path, name]),
+    )
   }
   if (Array.isArray(real) && Array.isArray(ours) && real.length === ours.length) {
     return real.flatMap((item: Json, at) => valueDifferences(item, ours[at], [...path, at]))
@@ -41,7 +56,8 @@ export function valueDifferences(real: Json | undefined, ours: Json | undefined,
 function withNamedManagers(object: JsonObject): JsonObject {
   const { metadata } = object
   if (!isObject(metadata) || !Array.isArray(metadata['managedFields'])) return object
-  const nameOf = (entry: JsonObject): string => [entry['manager'], entry['subresource']].filter((part) => typeof part === 'string').join('/')
+  const nameOf = (entry: JsonObject): string =>
+    [entry['manager'], entry['subresource']].filter((part) => typeof part === 'string').join('/')
   const managedFields = Object.fromEntries(objectsIn(metadata, 'managedFields').map((entry) => [nameOf(entry), entry]))
   return withFields(object, { metadata: { ...metadata, managedFields } })
 }
@@ -55,13 +71,18 @@ function without<T>(items: readonly T[], others: readonly T[]): readonly T[] {
 }
 
 const allCausesOf = ({ body }: Answer): readonly JsonObject[] => objectsIn(body, 'details', 'causes')
-const causesOf = (answer: Answer): readonly JsonObject[] => allCausesOf(answer).filter((cause, at, all) => all.findIndex((other) => isEqual(other, cause)) === at)
+const causesOf = (answer: Answer): readonly JsonObject[] =>
+  allCausesOf(answer).filter((cause, at, all) => all.findIndex((other) => isEqual(other, cause)) === at)
 const messageOf = ({ body }: Answer): string => stringIn(body, 'message') || stringIn(body, 'text')
 
 function causeDifferences(real: readonly JsonObject[], ours: readonly JsonObject[]): readonly Difference[] {
   const extra = [...without(ours, real)]
-  const difference = (wanted: JsonObject | undefined, got: JsonObject | undefined): Difference =>
-    ({ sort: 'cause', where: stringIn(wanted ?? got, 'field'), real: stringIn(wanted, 'message'), ours: stringIn(got, 'message') })
+  const difference = (wanted: JsonObject | undefined, got: JsonObject | undefined): Difference => ({
+    sort: 'cause',
+    where: stringIn(wanted ?? got, 'field'),
+    real: stringIn(wanted, 'message'),
+    ours: stringIn(got, 'message'),
+  })
   const lacking = without(real, ours).map((cause) => {
     const at = extra.findIndex(({ field }) => field === cause['field'])
     return difference(cause, at < 0 ? undefined : extra.splice(at, 1)[0])
@@ -70,22 +91,39 @@ function causeDifferences(real: readonly JsonObject[], ours: readonly JsonObject
 }
 
 function refusalDifferences(real: Answer, ours: Answer): readonly Difference[] {
-  if (real.code !== ours.code) return [{ sort: 'code', where: '', real: `${real.code} ${messageOf(real)}`, ours: `${ours.code} ${messageOf(ours)}` }]
+  if (real.code !== ours.code)
+    return [
+      { sort: 'code', where: '', real: `${real.code} ${messageOf(real)}`, ours: `${ours.code} ${messageOf(ours)}` },
+    ]
   const ofCauses = causeDifferences(causesOf(real), causesOf(ours))
   if (ofCauses.length > 0) return ofCauses
-  const fields = (answer: Answer): string => causesOf(answer).map((cause) => stringIn(cause, 'field')).join(', ')
-  if (!isEqual(causesOf(real), causesOf(ours))) return [{ sort: 'order', where: '', real: fields(real), ours: fields(ours) }]
-  if (messageOf(real) !== messageOf(ours)) return [{ sort: 'message', where: '', real: messageOf(real), ours: messageOf(ours) }]
+  const fields = (answer: Answer): string =>
+    causesOf(answer)
+      .map((cause) => stringIn(cause, 'field'))
+      .join(', ')
+  if (!isEqual(causesOf(real), causesOf(ours)))
+    return [{ sort: 'order', where: '', real: fields(real), ours: fields(ours) }]
+  if (messageOf(real) !== messageOf(ours))
+    return [{ sort: 'message', where: '', real: messageOf(real), ours: messageOf(ours) }]
   const [wanted, got] = [allCausesOf(real).length, allCausesOf(ours).length]
-  if (!isEqual(allCausesOf(real), allCausesOf(ours))) return [{ sort: 'repeated', where: '', real: String(wanted), ours: String(got) }]
+  if (!isEqual(allCausesOf(real), allCausesOf(ours)))
+    return [{ sort: 'repeated', where: '', real: String(wanted), ours: String(got) }]
   return valueDifferences(real.body, ours.body)
 }
 
 /** A refusal as differences of one sort: one for each cause. */
 function verdictDifferences(sort: 'accepted' | 'refused', refusal: Answer): readonly Difference[] {
-  const causes = causesOf(refusal).map((cause) => ({ where: stringIn(cause, 'field'), text: stringIn(cause, 'message') }))
+  const causes = causesOf(refusal).map((cause) => ({
+    where: stringIn(cause, 'field'),
+    text: stringIn(cause, 'message'),
+  }))
   const reasons = causes.length > 0 ? causes : [{ where: '', text: `${refusal.code} ${messageOf(refusal)}` }]
-  return reasons.map(({ where, text }) => ({ sort, where, real: sort === 'accepted' ? text : '', ours: sort === 'accepted' ? '' : text }))
+  return reasons.map(({ where, text }) => ({
+    sort,
+    where,
+    real: sort === 'accepted' ? text : '',
+    ours: sort === 'accepted' ? '' : text,
+  }))
 }
 
 /** None if the whole answer is the same: code, object or message and causes, and warnings. */
@@ -94,10 +132,21 @@ export function differencesOf(real: Answer, ours: Answer): readonly Difference[]
   if (isRefused(real) && !isRefused(ours)) return verdictDifferences('accepted', real)
   if (isRefused(ours) && !isRefused(real)) return verdictDifferences('refused', ours)
   const ofWarnings: readonly Difference[] = [
-    ...without(real.warnings, ours.warnings).map((text) => ({ sort: 'warning' as const, where: '', real: text, ours: '' })),
-    ...without(ours.warnings, real.warnings).map((text) => ({ sort: 'warning' as const, where: '', real: '', ours: text })),
+    ...without(real.warnings, ours.warnings).map((text) => ({
+      sort: 'warning' as const,
+      where: '',
+      real: text,
+      ours: '',
+    })),
+    ...without(ours.warnings, real.warnings).map((text) => ({
+      sort: 'warning' as const,
+      where: '',
+      real: '',
+      ours: text,
+    })),
   ]
   if (isRefused(real)) return [...refusalDifferences(real, ours), ...ofWarnings]
-  const ofCode: readonly Difference[] = real.code === ours.code ? [] : [{ sort: 'code', where: '', real: String(real.code), ours: String(ours.code) }]
+  const ofCode: readonly Difference[] =
+    real.code === ours.code ? [] : [{ sort: 'code', where: '', real: String(real.code), ours: String(ours.code) }]
   return [...ofCode, ...valueDifferences(withNamedManagers(real.body), withNamedManagers(ours.body)), ...ofWarnings]
 }

@@ -23,6 +23,9 @@ const replacements: readonly (readonly [RegExp, string])[] = [
 
 /** The value with a placeholder for all that is drawn by chance or read from a clock. */
 export function normalise<T extends Json>(value: T): T {
-  const text = replacements.reduce((before, [pattern, placeholder]) => before.replaceAll(pattern, placeholder), JSON.stringify(value))
+  const text = replacements.reduce(
+    (before, [pattern, placeholder]) => before.replaceAll(pattern, placeholder),
+    JSON.stringify(value),
+  )
   return JSON.parse(text)
 }

@@ -15,12 +15,32 @@ export const realRelease = '1.34.3'
 
 /** On by default in 1.36, and known to 1.34 but off there. */
 export const gates: readonly string[] = [
-  'ClearingNominatedNodeNameAfterBinding', 'ComponentFlagz', 'ComponentStatusz', 'ContainerRestartRules', 'CustomCPUCFSQuotaPeriod',
-  'DRAConsumableCapacity', 'DRADeviceBindingConditions', 'DRADeviceTaints', 'DRAExtendedResource', 'DRAPartitionableDevices',
-  'DeploymentReplicaSetTerminatingReplicas', 'EnvFiles', 'HPAConfigurableTolerance', 'HostnameOverride', 'ImageVolume',
-  'KubeletCrashLoopBackOffMax', 'KubeletEnsureSecretPulledImages', 'MutableCSINodeAllocatableCount', 'MutatingAdmissionPolicy',
-  'NodeLogQuery', 'NominatedNodeNameForExpectation', 'PodTopologyLabelsAdmission', 'RelaxedServiceNameValidation',
-  'ResourceHealthStatus', 'StrictIPCIDRValidation', 'WatchCacheInitializationPostStartHook',
+  'ClearingNominatedNodeNameAfterBinding',
+  'ComponentFlagz',
+  'ComponentStatusz',
+  'ContainerRestartRules',
+  'CustomCPUCFSQuotaPeriod',
+  'DRAConsumableCapacity',
+  'DRADeviceBindingConditions',
+  'DRADeviceTaints',
+  'DRAExtendedResource',
+  'DRAPartitionableDevices',
+  'DeploymentReplicaSetTerminatingReplicas',
+  'EnvFiles',
+  'HPAConfigurableTolerance',
+  'HostnameOverride',
+  'ImageVolume',
+  'KubeletCrashLoopBackOffMax',
+  'KubeletEnsureSecretPulledImages',
+  'MutableCSINodeAllocatableCount',
+  'MutatingAdmissionPolicy',
+  'NodeLogQuery',
+  'NominatedNodeNameForExpectation',
+  'PodTopologyLabelsAdmission',
+  'RelaxedServiceNameValidation',
+  'ResourceHealthStatus',
+  'StrictIPCIDRValidation',
+  'WatchCacheInitializationPostStartHook',
 ]
 
 /** The flag that switches them on, in any of Kubernetes' programs. */
@@ -43,14 +63,24 @@ export interface RealServer extends ControlPlane {
 export async function startRealServer({ controllers = false } = {}): Promise<RealServer> {
   process.env['PATH'] = [dirname(condaProgram('kube-apiserver')), process.env['PATH']].join(delimiter)
   const versions = [...new Set(earlierVersions.values())].map((version) => `${version}=true`)
-  const flags = [...gateFlags, '--runtime-config', versions.join(','), '--service-cluster-ip-range', `${earlierNetwork.services},${serviceNetworkIpv6}`]
+  const flags = [
+    ...gateFlags,
+    '--runtime-config',
+    versions.join(','),
+    '--service-cluster-ip-range',
+    `${earlierNetwork.services},${serviceNetworkIpv6}`,
+  ]
   const plane = await startControlPlane({ replicas: 1, controllers, flags })
   const server = new Server(readFileSync(plane.kubeconfig, 'utf8'))
   const end = async (): Promise<void> => {
     server.close()
     await plane.end()
   }
-  const isReady = (): Promise<boolean> => server.send({ method: 'GET', path: '/readyz' }).then(({ code }) => code === 200, () => false)
+  const isReady = (): Promise<boolean> =>
+    server.send({ method: 'GET', path: '/readyz' }).then(
+      ({ code }) => code === 200,
+      () => false,
+    )
   try {
     await eventually('a ready kube-apiserver', isReady, startMs)
   } catch (error) {

@@ -30,10 +30,16 @@ function recordRow(server: Server, { id, input, isDeleted }: Wanted): Promise<Ro
   return side.holding([input], namespace, async () => {
     const path = `${await side.collectionOf(input, namespace)}/${stringIn(input, 'metadata', 'name')}`
     if (isDeleted === true) await server.must({ method: 'DELETE', path })
-    const table = await server.must({ method: 'GET', path: `${path}?includeObject=Object`, accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' })
+    const table = await server.must({
+      method: 'GET',
+      path: `${path}?includeObject=Object`,
+      accept: 'application/json;as=Table;v=v1;g=meta.k8s.io',
+    })
     const [row] = objectsIn(table, 'rows')
     const shown = objectIn(row, 'object')
-    const object = withFields(shown, { metadata: withFields(objectIn(shown, 'metadata'), { managedFields: undefined }) })
+    const object = withFields(shown, {
+      metadata: withFields(objectIn(shown, 'metadata'), { managedFields: undefined }),
+    })
     const columns = objectsIn(table, 'columnDefinitions').map((column) => stringIn(column, 'name'))
     return { id, input, isDeleted, now: new Date().toISOString(), object, columns, cells: listIn(row, 'cells') }
   })
@@ -44,14 +50,24 @@ function wantedRows(): readonly Wanted[] {
   const rows = records('tables').map((line): Wanted => JSON.parse(line))
   const kindOf = (object: JsonObject): string => `${stringIn(object, 'apiVersion')} ${stringIn(object, 'kind')}`
   const known = new Set(rows.map(({ input }) => kindOf(input)))
-  const stored = readShapes().filter(({ kind, name, needs }) => name !== '' && needs.length === 0 && !earlierVersions.has(kind))
+  const stored = readShapes().filter(
+    ({ kind, name, needs }) => name !== '' && needs.length === 0 && !earlierVersions.has(kind),
+  )
   const lacking = stored.filter(({ object }) => !known.has(kindOf(object)))
   return [...rows, ...lacking.map(({ kind, name, object }) => ({ id: `${kind.toLowerCase()}-${name}`, input: object }))]
 }
 
 const { server, end } = await startRealServer()
 try {
-  for (const file of conversationFiles) writeRecords(file, await play(server, file, records(file).map((line) => JSON.parse(line))))
+  for (const file of conversationFiles)
+    writeRecords(
+      file,
+      await play(
+        server,
+        file,
+        records(file).map((line) => JSON.parse(line)),
+      ),
+    )
   await new Side(server).makeNamespace(namespace)
   const rows: Row[] = []
   for (const wanted of wantedRows()) rows.push(await recordRow(server, wanted))

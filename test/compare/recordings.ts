@@ -23,7 +23,11 @@ export interface Conversation {
   readonly steps: readonly Step[]
 }
 
-async function playSteps(server: Server, steps: readonly Step[], stored: JsonObject | undefined): Promise<readonly Step[]> {
+async function playSteps(
+  server: Server,
+  steps: readonly Step[],
+  stored: JsonObject | undefined,
+): Promise<readonly Step[]> {
   const played: Step[] = []
   let seen = stored
   for (const { request } of steps) {
@@ -38,13 +42,21 @@ async function playSteps(server: Server, steps: readonly Step[], stored: JsonObj
 }
 
 /** The conversations with the answers of this server. */
-export async function play(server: Server, namespace: string, conversations: readonly Conversation[]): Promise<readonly Conversation[]> {
+export async function play(
+  server: Server,
+  namespace: string,
+  conversations: readonly Conversation[],
+): Promise<readonly Conversation[]> {
   const side = new Side(server)
   const played: Conversation[] = []
   await side.makeNamespace(namespace)
   await side.holding([widgets], namespace, async () => {
     for (const { id, setup, steps } of conversations) {
-      played.push({ id, setup, steps: await side.holding(setup, namespace, (stored) => playSteps(server, steps, stored)) })
+      played.push({
+        id,
+        setup,
+        steps: await side.holding(setup, namespace, (stored) => playSteps(server, steps, stored)),
+      })
     }
   })
   return played

@@ -47,7 +47,8 @@ export class Reference {
       return known
     }
     const { server, side } = await this.#connect()
-    const ask = (): Promise<JsonObject | false> => server.send({ method: 'GET', path }).then(({ code, body }) => code === 200 && body)
+    const ask = (): Promise<JsonObject | false> =>
+      server.send({ method: 'GET', path }).then(({ code, body }) => code === 200 && body)
     const document = await side.holding(needs, 'default', () => eventually(`the document ${path}`, ask, 60_000))
     if (document === false) throw new Error(`the real server has no document ${path}`)
     this.#documents.set(key, document)
@@ -65,10 +66,12 @@ export class Reference {
       for (const one of missing) known.set(keyOf(one), answers.get(one.id) ?? noAnswer)
       this.#write(key, [...known])
     }
-    return new Map(cases.map((one) => {
-      const { code, body, warnings } = known.get(keyOf(one)) ?? noAnswer
-      return [one.id, { code, ...normalise({ body, warnings }) }]
-    }))
+    return new Map(
+      cases.map((one) => {
+        const { code, body, warnings } = known.get(keyOf(one)) ?? noAnswer
+        return [one.id, { code, ...normalise({ body, warnings }) }]
+      }),
+    )
   }
 
   async end(): Promise<void> {

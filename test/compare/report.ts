@@ -33,13 +33,22 @@ const agreementOf = (outcomes: readonly Outcome[]): Agreement => ({
 
 /** Counts a run. */
 export function tally(outcomes: readonly Outcome[], list = knownDifferences): Tally {
-  const covered = new Map(list.filter((known) => known.inStories !== true && known.inRecordings !== true).map((known) => [known, 0]))
-  const judged = outcomes.map(({ id, differences }) => ({ id, differences, explanations: differences.map((one) => explanationOf(id, one, list)) }))
+  const covered = new Map(
+    list.filter((known) => known.inStories !== true && known.inRecordings !== true).map((known) => [known, 0]),
+  )
+  const judged = outcomes.map(({ id, differences }) => ({
+    id,
+    differences,
+    explanations: differences.map((one) => explanationOf(id, one, list)),
+  }))
   for (const known of judged.flatMap(({ explanations }) => [...new Set(explanations)])) {
     if (known !== undefined) covered.set(known, (covered.get(known) ?? 0) + 1)
   }
-  const without = (...excused: readonly KnownDifference['because'][]): readonly Outcome[] => judged.map(({ id, differences, explanations }) =>
-    ({ id, differences: differences.filter((_, at) => !excused.some((because) => because === explanations[at]?.because)) }))
+  const without = (...excused: readonly KnownDifference['because'][]): readonly Outcome[] =>
+    judged.map(({ id, differences, explanations }) => ({
+      id,
+      differences: differences.filter((_, at) => !excused.some((because) => because === explanations[at]?.because)),
+    }))
   return {
     requests: outcomes.length,
     strict: agreementOf(outcomes),
@@ -51,25 +60,39 @@ export function tally(outcomes: readonly Outcome[], list = knownDifferences): Ta
 }
 
 const headings: { readonly [sort in DifferenceSort]: string } = {
-  accepted: 'ACCEPTED, and refused there', refused: 'REFUSED, and accepted there', code: 'code', cause: 'cause', order: 'order of causes',
-  repeated: 'number of equal causes', message: 'message', object: 'object', warning: 'warning',
+  accepted: 'ACCEPTED, and refused there',
+  refused: 'REFUSED, and accepted there',
+  code: 'code',
+  cause: 'cause',
+  order: 'order of causes',
+  repeated: 'number of equal causes',
+  message: 'message',
+  object: 'object',
+  warning: 'warning',
 }
 
 /** What equal differences have in common: the end of the field, and the words without the values. */
 function groupOf({ sort, where, real, ours }: Difference): string {
-  const general = (text: string): string => text
-    .replaceAll(/"(?:[^"\\]|\\.)*"/g, '_')
-    .replaceAll(/[{[].*[}\]]/gs, '_')
-    .replaceAll(/[\w-]+(\.[\w-]+)+/g, '_')
-    .replaceAll(/-?\d+/g, '0')
-    .slice(0, 90)
-  const field = where.replaceAll(/\[[^\]]*\]/g, '').split('.').slice(-2).join('.')
+  const general = (text: string): string =>
+    text
+      .replaceAll(/"(?:[^"\\]|\\.)*"/g, '_')
+      .replaceAll(/[{[].*[}\]]/gs, '_')
+      .replaceAll(/[\w-]+(\.[\w-]+)+/g, '_')
+      .replaceAll(/-?\d+/g, '0')
+      .slice(0, 90)
+  const field = where
+    .replaceAll(/\[[^\]]*\]/g, '')
+    .split('.')
+    .slice(-2)
+    .join('.')
   return [sort, field, general(real), general(ours)].join('\n')
 }
 
 /** Two texts, short, from a little before the place where they part. */
 function excerpts(real: string, ours: string, width: number): readonly string[] {
-  const [left = '', right = ''] = [real, ours].map((text) => text.replaceAll(/(.)\1{20,}/g, '$1$1$1…').replaceAll('\n', '\\n'))
+  const [left = '', right = ''] = [real, ours].map((text) =>
+    text.replaceAll(/(.)\1{20,}/g, '$1$1$1…').replaceAll('\n', '\\n'),
+  )
   let same = 0
   while (same < left.length && left[same] === right[same]) same += 1
   const from = same < width / 2 ? 0 : same - 40
@@ -82,21 +105,37 @@ export function differenceLines({ unexplained }: Tally, most: number, width: num
   const groups = [...Map.groupBy(all, ({ difference }) => groupOf(difference)).values()]
     .map((members) => ({ members, requests: new Set(members.map(({ id }) => id)).size }))
     .sort((a, b) => b.requests - a.requests)
-  const lines = groups.slice(0, most).flatMap(({ members, requests }) => members.slice(0, 1).flatMap(({ id, difference }) => {
-    const [real, ours] = excerpts(difference.real, difference.ours, width)
-    return [`${requests} x ${headings[difference.sort]} ${difference.where.slice(0, width)}  (${id})`, `    real: ${real}`, `    ours: ${ours}`]
-  }))
+  const lines = groups.slice(0, most).flatMap(({ members, requests }) =>
+    members.slice(0, 1).flatMap(({ id, difference }) => {
+      const [real, ours] = excerpts(difference.real, difference.ours, width)
+      return [
+        `${requests} x ${headings[difference.sort]} ${difference.where.slice(0, width)}  (${id})`,
+        `    real: ${real}`,
+        `    ours: ${ours}`,
+      ]
+    }),
+  )
   return groups.length > most ? [...lines, `... and ${groups.length - most} more groups`] : lines
 }
 
 /** The totals: what the list covers, where the rest lies, and the shares. */
-export function totalLines({ requests, strict, sameRelease, explained, covered, unexplained }: Tally): readonly string[] {
+export function totalLines({
+  requests,
+  strict,
+  sameRelease,
+  explained,
+  covered,
+  unexplained,
+}: Tally): readonly string[] {
   const share = (count: number): string => `${count} (${(Math.floor((10_000 * count) / requests) / 100).toFixed(2)} %)`
-  const shares = ({ verdict, whole }: Agreement): string => `the same verdict ${share(verdict)}, the same whole answer ${share(whole)}`
+  const shares = ({ verdict, whole }: Agreement): string =>
+    `the same verdict ${share(verdict)}, the same whole answer ${share(whole)}`
   const byKind = [...Map.groupBy(unexplained, ({ id }) => id.split('/')[0])].sort(([, a], [, b]) => b.length - a.length)
   const ofVerdict = (some: readonly Outcome[]): number => some.length - agreementOf(some).verdict
   return [
-    ...[...covered].filter(([, count]) => count > 0).map(([known, count]) => `${String(count).padStart(6)} known (${known.because}): ${known.reason}`),
+    ...[...covered]
+      .filter(([, count]) => count > 0)
+      .map(([known, count]) => `${String(count).padStart(6)} known (${known.because}): ${known.reason}`),
     `unexplained (of them verdicts): ${byKind.map(([kind, some]) => `${kind} ${some.length} (${ofVerdict(some)})`).join(', ') || 'none'}`,
     `${requests} requests`,
     `every difference counted:    ${shares(strict)}`,
@@ -108,7 +147,8 @@ export function totalLines({ requests, strict, sameRelease, explained, covered, 
 /** The shares that must agree, without the differences that are meant or due to newer releases. */
 export const goal: Agreement = { verdict: 0.999, whole: 0.99 }
 
-const reaches = (requests: number, { verdict, whole }: Agreement): boolean => verdict >= goal.verdict * requests && whole >= goal.whole * requests
+const reaches = (requests: number, { verdict, whole }: Agreement): boolean =>
+  verdict >= goal.verdict * requests && whole >= goal.whole * requests
 
 /** Whether a whole run reaches the goal. */
 export const meetsGoal = ({ requests, explained }: Tally): boolean => reaches(requests, explained)

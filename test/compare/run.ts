@@ -55,18 +55,29 @@ async function kindOf(reference: Reference, shape: Shape): Promise<ServedKind> {
 export async function planCases(reference: Reference, shapes: readonly Shape[]): Promise<readonly Case[]> {
   const served: { readonly shape: Shape; readonly kind: ServedKind }[] = []
   for (const shape of shapes) served.push({ shape, kind: await kindOf(reference, shape) })
-  const changes = planChanges(served.map(({ shape, kind }) => ({ kind: `${shape.apiVersion} ${shape.kind}`, schema: kind.schema, object: shape.object })))
+  const changes = planChanges(
+    served.map(({ shape, kind }) => ({
+      kind: `${shape.apiVersion} ${shape.kind}`,
+      schema: kind.schema,
+      object: shape.object,
+    })),
+  )
   return served.flatMap(({ shape, kind }, at) => casesOf(shape, kind, changes[at] ?? []))
 }
 
 /** The cases of a choice, in their order. */
-export function choose(cases: readonly Case[], { kinds, shape, verb, path, sample, seed = 1 }: Choice): readonly Case[] {
+export function choose(
+  cases: readonly Case[],
+  { kinds, shape, verb, path, sample, seed = 1 }: Choice,
+): readonly Case[] {
   const wantedKinds = kinds?.map((kind) => kind.toLowerCase())
-  const matching = cases.filter((one) =>
-    (wantedKinds?.includes(one.shape.kind.toLowerCase()) ?? true)
-    && (shape?.test(one.shape.name) ?? true)
-    && (verb?.test(one.subresource === '' ? one.verb : `${one.verb}/${one.subresource}`) ?? true)
-    && (path?.test(`${pathText(one.change.path)} = ${one.change.label}`) ?? true))
+  const matching = cases.filter(
+    (one) =>
+      (wantedKinds?.includes(one.shape.kind.toLowerCase()) ?? true) &&
+      (shape?.test(one.shape.name) ?? true) &&
+      (verb?.test(one.subresource === '' ? one.verb : `${one.verb}/${one.subresource}`) ?? true) &&
+      (path?.test(`${pathText(one.change.path)} = ${one.change.label}`) ?? true),
+  )
   if (sample === undefined) return matching
   const lots = matching.map((one) => ({ one, lot: hashOf(`${seed} ${one.id}`) })).sort((a, b) => a.lot - b.lot)
   const drawn = new Set(lots.slice(0, sample).map(({ one }) => one))
@@ -74,14 +85,24 @@ export function choose(cases: readonly Case[], { kinds, shape, verb, path, sampl
 }
 
 /** Sends the cases to both servers. `seen` is told both answers to each. */
-export async function compare(reference: Reference, cases: readonly Case[], seen?: (id: string, real: Answer, ours: Answer) => void): Promise<Result> {
+export async function compare(
+  reference: Reference,
+  cases: readonly Case[],
+  seen?: (id: string, real: Answer, ours: Answer) => void,
+): Promise<Result> {
   const shoal = await startShoal()
   const side = new Side(shoal.server)
   const outcomes: Outcome[] = []
   const failures: string[] = []
   for (const [shape, own] of Map.groupBy(cases, (one) => one.shape)) {
-    const failed = (server: string) => (error: unknown): undefined => void failures.push(`${shape.kind}/${shape.name} at ${server}: ${messageOf(error)}`)
-    const [real, ours] = await Promise.all([reference.answers(shape, own).catch(failed('the real server')), side.answers(shape, own).catch(failed('Shoal'))])
+    const failed =
+      (server: string) =>
+      (error: unknown): undefined =>
+        void failures.push(`${shape.kind}/${shape.name} at ${server}: ${messageOf(error)}`)
+    const [real, ours] = await Promise.all([
+      reference.answers(shape, own).catch(failed('the real server')),
+      side.answers(shape, own).catch(failed('Shoal')),
+    ])
     for (const { id } of own) {
       const [wanted, got] = [real?.get(id), ours?.get(id)]
       if (wanted === undefined || got === undefined) continue

@@ -4,7 +4,19 @@ import { objectIn, objectsIn, stringIn, stringsIn } from '../../node/objects/acc
 import type { JsonObject } from '../../node/objects/json.ts'
 
 /** What a value can be. */
-export type Sort = 'struct' | 'map' | 'list' | 'text' | 'bytes' | 'time' | 'quantity' | 'int-or-text' | 'integer' | 'number' | 'boolean' | 'anything'
+export type Sort =
+  | 'struct'
+  | 'map'
+  | 'list'
+  | 'text'
+  | 'bytes'
+  | 'time'
+  | 'quantity'
+  | 'int-or-text'
+  | 'integer'
+  | 'number'
+  | 'boolean'
+  | 'anything'
 
 /** A schema whose references have been followed. */
 export class Schema {
@@ -70,7 +82,8 @@ export interface ServedKind {
 }
 
 /** `/api/v1` or `/apis/apps/v1`. */
-export const rootOf = (apiVersion: string): string => (apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`)
+export const rootOf = (apiVersion: string): string =>
+  apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`
 
 /** The schema of a kind in an OpenAPI document. */
 export function schemaOf(openApi: JsonObject, kind: string): Schema {

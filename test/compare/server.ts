@@ -44,7 +44,13 @@ export class Server {
     })
   }
 
-  async send({ method, path, body, contentType = 'application/json', accept = 'application/json' }: Request): Promise<Answer> {
+  async send({
+    method,
+    path,
+    body,
+    contentType = 'application/json',
+    accept = 'application/json',
+  }: Request): Promise<Answer> {
     const bytes = Buffer.from(body === undefined ? '' : JSON.stringify(body))
     const headers = { accept, 'user-agent': 'compare', 'content-type': contentType, 'content-length': bytes.length }
     const sent = request(this.#url + path, { method, headers, agent: this.#agent })
@@ -62,7 +68,8 @@ export class Server {
   /** The body of a request that must succeed. */
   async must(wanted: Request): Promise<JsonObject> {
     const { code, body } = await this.send(wanted)
-    if (code >= 300) throw new Error(`${wanted.method} ${wanted.path}: ${code} ${stringIn(body, 'message') || stringIn(body, 'text')}`)
+    if (code >= 300)
+      throw new Error(`${wanted.method} ${wanted.path}: ${code} ${stringIn(body, 'message') || stringIn(body, 'text')}`)
     return body
   }
 

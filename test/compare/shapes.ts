@@ -31,10 +31,14 @@ function shapeOf(document: JsonObject): Shape {
 }
 
 /** The objects of a YAML file. */
-export const readObjects = (file: string): readonly JsonObject[] => JSON.parse(JSON.stringify(loadAll(readFileSync(file, 'utf8')).filter(Boolean)))
+export const readObjects = (file: string): readonly JsonObject[] =>
+  JSON.parse(JSON.stringify(loadAll(readFileSync(file, 'utf8')).filter(Boolean)))
 
 /** All shapes. Those of Pods come first: there the fields that they share with templates get all values. */
 export function readShapes(): readonly Shape[] {
-  const shapes = readdirSync(folder).sort().flatMap((file) => readObjects(join(folder, file))).map(shapeOf)
+  const shapes = readdirSync(folder)
+    .sort()
+    .flatMap((file) => readObjects(join(folder, file)))
+    .map(shapeOf)
   return [...shapes.filter(({ kind }) => kind === 'Pod'), ...shapes.filter(({ kind }) => kind !== 'Pod')]
 }

@@ -42,7 +42,9 @@ function run(fixture: ApiFixture, name: string, make: ControllerFactory): () => 
   let working: Promise<unknown> = Promise.resolve()
   const add = (key: string): void => {
     // The change that made the conflict brings the key again.
-    working = working.then(() => controller.reconcile(key, ended.signal)).catch((error: unknown) => (isConflict(error) ? undefined : Promise.reject(error)))
+    working = working
+      .then(() => controller.reconcile(key, ended.signal))
+      .catch((error: unknown) => (isConflict(error) ? undefined : Promise.reject(error)))
   }
   const stopWatching = controller.watch({ add, addAfter: add })
   informers.start()

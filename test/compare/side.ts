@@ -19,7 +19,10 @@ const mergePatch = 'application/merge-patch+json'
 const namespaceOf = (shape: Shape): string => `compare-${shape.kind.toLowerCase()}`
 
 /** Controllers inside the server give these kinds a condition. */
-const settledConditions = new Map([['CustomResourceDefinition', 'Established'], ['FlowSchema', 'Dangling']])
+const settledConditions = new Map([
+  ['CustomResourceDefinition', 'Established'],
+  ['FlowSchema', 'Dangling'],
+])
 
 export class Side {
   readonly #server: Server
@@ -38,17 +41,29 @@ export class Side {
     await this.makeNamespace(namespace)
     await this.holding(shape.needs, namespace, async () => {
       const object = this.#inOwnVersion(shape.object)
-      const collection = await this.collectionOf(shape.subresource === '' ? object : shape.needs.at(-1) ?? {}, namespace)
+      const collection = await this.collectionOf(
+        shape.subresource === '' ? object : (shape.needs.at(-1) ?? {}),
+        namespace,
+      )
       const ask = async (some: readonly Case[], stored: JsonObject): Promise<void> => {
         const waiting = some.values()
-        await Promise.all(Array.from({ length: together }, async () => {
-          for (const one of waiting) answers.set(one.id, this.#comparable(shape, await this.#tried(requestOf(one, { collection, object, stored }))))
-        }))
+        await Promise.all(
+          Array.from({ length: together }, async () => {
+            for (const one of waiting)
+              answers.set(
+                one.id,
+                this.#comparable(shape, await this.#tried(requestOf(one, { collection, object, stored }))),
+              )
+          }),
+        )
       }
       const own = `${collection}/${shape.name}`
       // A run that was interrupted may have left it.
       if (shape.subresource === '' && shape.name !== '') await this.#remove(own)
-      await ask(cases.filter((one) => !needsStored(one)), object)
+      await ask(
+        cases.filter((one) => !needsStored(one)),
+        object,
+      )
       if (!cases.some(needsStored)) return
       await this.holding([shape.object], namespace, async (stored = {}) => {
         await ask(cases.filter(needsStored), stored)
@@ -61,7 +76,11 @@ export class Side {
   }
 
   /** Stores the objects, with their status, while `during` runs; it gets the last of them. */
-  async holding<T>(objects: readonly JsonObject[], namespace: string, during: (last: JsonObject | undefined) => Promise<T>): Promise<T> {
+  async holding<T>(
+    objects: readonly JsonObject[],
+    namespace: string,
+    during: (last: JsonObject | undefined) => Promise<T>,
+  ): Promise<T> {
     const [first, ...others] = objects
     if (first === undefined) return during(undefined)
     const object = this.#inOwnVersion(first)
@@ -71,7 +90,9 @@ export class Side {
     await this.#server.must({ method: 'POST', path: collection, body: object })
     try {
       await this.#settle(own, object)
-      return await (others.length > 0 ? this.holding(others, namespace, during) : during(await this.#server.must({ method: 'GET', path: own })))
+      return await (others.length > 0
+        ? this.holding(others, namespace, during)
+        : during(await this.#server.must({ method: 'GET', path: own })))
     } finally {
       await this.#remove(own)
     }
@@ -81,7 +102,8 @@ export class Side {
   async collectionOf(object: JsonObject, namespace: string): Promise<string> {
     const root = rootOf(stringIn(object, 'apiVersion'))
     const isOwn = (row: JsonObject): boolean => row['kind'] === object['kind'] && !stringIn(row, 'name').includes('/')
-    const find = async (): Promise<JsonObject | undefined> => objectsIn((await this.#server.send({ method: 'GET', path: root })).body, 'resources').find(isOwn)
+    const find = async (): Promise<JsonObject | undefined> =>
+      objectsIn((await this.#server.send({ method: 'GET', path: root })).body, 'resources').find(isOwn)
     const isCustom = root.includes('example.com')
     const row = isCustom ? await eventually(`the discovery of ${root}`, find, settleMs) : await find()
     if (row === undefined) throw new Error(`${root} has no kind ${stringIn(object, 'kind')}`)
@@ -91,20 +113,32 @@ export class Side {
   /** The real server hangs up when a request makes it panic. */
   #tried(request: Request): Promise<Answer> {
     const hungUp = (error: unknown): Answer => ({ code: 500, body: { message: messageOf(error) }, warnings: [] })
-    return this.#server.send(request).catch(() => this.#server.send(request).catch(async (error: unknown) => {
-      await this.#server.must({ method: 'GET', path: '/version' })
-      return hungUp(error)
-    }))
+    return this.#server.send(request).catch(() =>
+      this.#server.send(request).catch(async (error: unknown) => {
+        await this.#server.must({ method: 'GET', path: '/version' })
+        return hungUp(error)
+      }),
+    )
   }
 
   async #settle(own: string, object: JsonObject): Promise<void> {
     const awaited = settledConditions.get(stringIn(object, 'kind'))
     if (awaited !== undefined) {
-      const conditions = async (): Promise<readonly JsonObject[]> => objectsIn(await this.#server.must({ method: 'GET', path: own }), 'status', 'conditions')
-      await eventually(`${own} being ${awaited}`, async () => (await conditions()).some(({ type, reason }) => type === awaited && reason !== 'Installing'), settleMs)
+      const conditions = async (): Promise<readonly JsonObject[]> =>
+        objectsIn(await this.#server.must({ method: 'GET', path: own }), 'status', 'conditions')
+      await eventually(
+        `${own} being ${awaited}`,
+        async () => (await conditions()).some(({ type, reason }) => type === awaited && reason !== 'Installing'),
+        settleMs,
+      )
     }
     if (object['status'] === undefined) return
-    const { code, body } = await this.#server.send({ method: 'PATCH', path: `${own}/status`, contentType: mergePatch, body: { status: object['status'] } })
+    const { code, body } = await this.#server.send({
+      method: 'PATCH',
+      path: `${own}/status`,
+      contentType: mergePatch,
+      body: { status: object['status'] },
+    })
     if (code >= 300 && code !== 404) throw new Error(`the status of ${own}: ${stringIn(body, 'message')}`)
   }
 
@@ -114,15 +148,25 @@ export class Side {
     const isGone = async (): Promise<boolean> => (await server.send({ method: 'GET', path: own })).code >= 400
     if (await isGone()) return
     await server.send({ method: 'DELETE', path: own, body: { gracePeriodSeconds: 0, propagationPolicy: 'Background' } })
-    const left = await server.send({ method: 'PATCH', path: own, contentType: mergePatch, body: { metadata: { finalizers: null } } })
-    if (left.body['kind'] === 'Namespace') await server.send({ method: 'PUT', path: `${own}/finalize`, body: withFields(left.body, { spec: {} }) })
+    const left = await server.send({
+      method: 'PATCH',
+      path: own,
+      contentType: mergePatch,
+      body: { metadata: { finalizers: null } },
+    })
+    if (left.body['kind'] === 'Namespace')
+      await server.send({ method: 'PUT', path: `${own}/finalize`, body: withFields(left.body, { spec: {} }) })
     await eventually(`the removal of ${own}`, isGone, settleMs)
   }
 
   /** With the service account that a controller would make. */
   async makeNamespace(name: string): Promise<void> {
     await this.#server.send({ method: 'POST', path: '/api/v1/namespaces', body: { metadata: { name } } })
-    await this.#server.send({ method: 'POST', path: `/api/v1/namespaces/${name}/serviceaccounts`, body: { metadata: { name: 'default' } } })
+    await this.#server.send({
+      method: 'POST',
+      path: `/api/v1/namespaces/${name}/serviceaccounts`,
+      body: { metadata: { name: 'default' } },
+    })
   }
 
   #inOwnVersion(object: JsonObject): JsonObject {

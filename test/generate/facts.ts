@@ -11,8 +11,26 @@ export type Generated = ReadonlyMap<string, string>
 const columns = {
   definitions: ['definition', 'scalar', 'kinds', 'map_type'],
   fields: [
-    'definition', 'field', 'type', 'required', 'format', 'default', 'enum', 'list_type', 'list_map_keys', 'map_type', 'patch_merge_key',
-    'patch_strategy', 'union', 'zero', 'gates', 'since', 'new_values', 'zero_before', 'required_before', 'go_type',
+    'definition',
+    'field',
+    'type',
+    'required',
+    'format',
+    'default',
+    'enum',
+    'list_type',
+    'list_map_keys',
+    'map_type',
+    'patch_merge_key',
+    'patch_strategy',
+    'union',
+    'zero',
+    'gates',
+    'since',
+    'new_values',
+    'zero_before',
+    'required_before',
+    'go_type',
   ],
   kinds: ['group', 'version', 'resource', 'singular', 'kind', 'namespaced', 'short_names', 'categories', 'verbs'],
   resources: ['group', 'version', 'resource', 'since'],
@@ -33,14 +51,21 @@ export type FieldRow = Row<'fields'>
 
 const folder = join(import.meta.dirname, 'facts')
 
-const lines = (file: string): readonly string[] => gunzipSync(readFileSync(join(folder, `${file}.gz`))).toString('utf8').replace(/\n$/, '').split('\n')
+const lines = (file: string): readonly string[] =>
+  gunzipSync(readFileSync(join(folder, `${file}.gz`)))
+    .toString('utf8')
+    .replace(/\n$/, '')
+    .split('\n')
 
 function writeLines(file: string, texts: readonly string[]): void {
   writeFileSync(join(folder, `${file}.gz`), gzipSync(`${texts.join('\n')}\n`, { level: 9 }))
 }
 
 /** The rows of a table as cells, in the order of its columns; the first line, which names them, is left out. */
-export const table = (name: TableName): readonly (readonly string[])[] => lines(`${name}.tsv`).slice(1).map((line) => line.split('\t'))
+export const table = (name: TableName): readonly (readonly string[])[] =>
+  lines(`${name}.tsv`)
+    .slice(1)
+    .map((line) => line.split('\t'))
 
 /** The rows of a table. */
 export function rows<Name extends TableName>(name: Name): readonly Row<Name>[]
@@ -55,12 +80,18 @@ export const records = (name: string): readonly string[] => lines(`${name}.jsonl
 export function writeTable<Name extends TableName>(name: Name, written: readonly Row<Name>[]): void
 export function writeTable(name: TableName, written: readonly { readonly [column: string]: string }[]): void {
   const cells = written.map((row) => columns[name].map((column) => row[column]))
-  writeLines(`${name}.tsv`, [columns[name], ...cells].map((line) => line.join('\t')))
+  writeLines(
+    `${name}.tsv`,
+    [columns[name], ...cells].map((line) => line.join('\t')),
+  )
 }
 
 /** Puts a recording in the place of the one with this name. */
 export function writeRecords(name: string, objects: readonly object[]): void {
-  writeLines(`${name}.jsonl`, objects.map((object) => JSON.stringify(object)))
+  writeLines(
+    `${name}.jsonl`,
+    objects.map((object) => JSON.stringify(object)),
+  )
 }
 
 /** The newest release of Kubernetes that the facts are of: `1.36`. */

@@ -7,7 +7,12 @@ import { generators } from './main.ts'
 describe('generate / committed files', () => {
   for (const [name, generate] of Object.entries(generators)) {
     it(`are what ${name} writes`, async () => {
-      for (const [path, text] of await generate()) equal(readFileSync(join(import.meta.dirname, '../..', path), 'utf8'), text, `${path} differs: npm run generate ${name}`)
+      for (const [path, text] of await generate())
+        equal(
+          readFileSync(join(import.meta.dirname, '../..', path), 'utf8'),
+          text,
+          `${path} differs: npm run generate ${name}`,
+        )
     }).timeout(20_000)
   }
 })

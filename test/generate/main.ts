@@ -19,7 +19,8 @@ export const generators: { readonly [name: string]: () => Promise<Generated> } =
 if (import.meta.main) {
   const asked = process.argv.slice(2)
   const unknown = asked.filter((name) => !Object.hasOwn(generators, name))
-  if (unknown.length > 0) throw new Error(`no generator ${unknown.join(', ')}; there are ${Object.keys(generators).join(', ')}`)
+  if (unknown.length > 0)
+    throw new Error(`no generator ${unknown.join(', ')}; there are ${Object.keys(generators).join(', ')}`)
   for (const [name, generate] of Object.entries(generators)) {
     if (asked.length > 0 && !asked.includes(name)) continue
     const files = await generate()

@@ -22,21 +22,36 @@ function cellsOf(pattern: string): readonly (readonly string[])[] {
 }
 
 const oldestMinor = minorOf(rows('releases')[0]?.release ?? '')
-const turnedGates = rows('gates').filter(({ changed }) => minorOf(changed) > oldestMinor).map(({ gate }) => gate)
+const turnedGates = rows('gates')
+  .filter(({ changed }) => minorOf(changed) > oldestMinor)
+  .map(({ gate }) => gate)
 
 /** Fields that came or were turned on since, and all that lie below them or in new kinds; not those that are off. */
 function newFields(): readonly FieldRow[] {
-  const fieldsOf = Map.groupBy(rows('fields').filter((row) => offGateOf(row) === ''), (row) => row.definition)
-  const isNew = (row: FieldRow): boolean => row.since !== '' || row.gates.split(',').some((gate) => turnedGates.includes(gate))
+  const fieldsOf = Map.groupBy(
+    rows('fields').filter((row) => offGateOf(row) === ''),
+    (row) => row.definition,
+  )
+  const isNew = (row: FieldRow): boolean =>
+    row.since !== '' || row.gates.split(',').some((gate) => turnedGates.includes(gate))
   const below = (roots: readonly string[], follows: (row: FieldRow) => boolean): ReadonlySet<string> => {
     const reached = new Set(roots)
-    for (const name of reached) for (const row of fieldsOf.get(name)?.filter(follows) ?? []) reached.add(row.type.replace(/^(\S+-of )+/, ''))
+    for (const name of reached)
+      for (const row of fieldsOf.get(name)?.filter(follows) ?? []) reached.add(row.type.replace(/^(\S+-of )+/, ''))
     return reached
   }
-  const newResources = rows('resources').filter(({ since }) => since !== '').map(({ group, resource }) => `${group}/${resource}`)
+  const newResources = rows('resources')
+    .filter(({ since }) => since !== '')
+    .map(({ group, resource }) => `${group}/${resource}`)
   const oldKinds = resources.filter(({ group, resource }) => !newResources.includes(`${group}/${resource}`))
-  const old = below(oldKinds.map(({ definition }) => definition), (row) => !isNew(row))
-  const served = below(resources.map(({ definition }) => definition), () => true)
+  const old = below(
+    oldKinds.map(({ definition }) => definition),
+    (row) => !isNew(row),
+  )
+  const served = below(
+    resources.map(({ definition }) => definition),
+    () => true,
+  )
   return [...served].flatMap((name) => fieldsOf.get(name) ?? []).filter((row) => isNew(row) || !old.has(row.definition))
 }
 
@@ -44,13 +59,21 @@ describe('generate / what is new and not handled', () => {
   const verdicts = cellsOf('test/generate/gates/*.tsv')
 
   it('node/base/releases.ts has the releases of the facts', () => {
-    const known = rows('releases').map(({ release }) => releaseNamed(release)).map((release) => release && versionOf(release))
-    deepEqual(known, rows('releases').map(({ version }) => `v${version}`))
+    const known = rows('releases')
+      .map(({ release }) => releaseNamed(release))
+      .map((release) => release && versionOf(release))
+    deepEqual(
+      known,
+      rows('releases').map(({ version }) => `v${version}`),
+    )
     deepEqual(newestRelease, rows('releases').at(-1)?.release)
   })
 
   it('every feature gate that was turned on or off has a verdict in test/generate/gates', () => {
-    deepEqual(turnedGates.filter((gate) => !verdicts.some(([name]) => name === gate)), [])
+    deepEqual(
+      turnedGates.filter((gate) => !verdicts.some(([name]) => name === gate)),
+      [],
+    )
   })
 
   it('what works names tests that exist, and the other verdicts give a reason', () => {
@@ -59,20 +82,35 @@ describe('generate / what is new and not handled', () => {
       if (verdict === 'works') return tests.length > 0 && tests.every((file) => existsSync(join(root, file)))
       return ['inner', 'left out'].includes(verdict) && shown !== ''
     }
-    deepEqual(verdicts.filter((cells) => !isSound(cells)), [])
+    deepEqual(
+      verdicts.filter((cells) => !isSound(cells)),
+      [],
+    )
   })
 
   it('every resource and subresource is served', () => {
     const kinds: Kinds = { all: resources, byResource: () => undefined, stored: () => undefined, load: () => undefined }
     const isServed = (group: string, version: string, resource: string): boolean =>
       entriesOf({ kinds, remotes: [] }, group, version).some(({ name }) => name === resource)
-    deepEqual(rows('resources').filter(({ group, version, resource }) => !isServed(group, version, resource)), [])
+    deepEqual(
+      rows('resources').filter(({ group, version, resource }) => !isServed(group, version, resource)),
+      [],
+    )
   })
 
   it('every new field is named by a source, or by test/generate/unnamed-fields.tsv with a reason', () => {
-    const files = globSync('node/**/*.ts', { cwd: root }).filter((file) => !/\/(generated|descriptions|releases)\//.test(file))
+    const files = globSync('node/**/*.ts', { cwd: root }).filter(
+      (file) => !/\/(generated|descriptions|releases)\//.test(file),
+    )
     const words = new Set(files.flatMap((file) => textOf(file).match(/\w+/g) ?? []))
-    const unnamed = newFields().filter(({ field }) => !words.has(field)).map(({ definition, field }) => `${definition}.${field}`)
-    deepEqual(unnamed.sort(), cellsOf('test/generate/unnamed-fields.tsv').map(([field]) => field).sort())
+    const unnamed = newFields()
+      .filter(({ field }) => !words.has(field))
+      .map(({ definition, field }) => `${definition}.${field}`)
+    deepEqual(
+      unnamed.sort(),
+      cellsOf('test/generate/unnamed-fields.tsv')
+        .map(([field]) => field)
+        .sort(),
+    )
   })
 })

@@ -20,11 +20,16 @@ describe('golden / answers', function () {
 
   for (const file of conversationFiles) {
     it(`are the recorded ${file}`, async () => {
-      const lines = readFileSync(join(import.meta.dirname, `facts/${file}.jsonl`), 'utf8').trimEnd().split('\n')
+      const lines = readFileSync(join(import.meta.dirname, `facts/${file}.jsonl`), 'utf8')
+        .trimEnd()
+        .split('\n')
       const recorded = lines.map((line): Conversation => JSON.parse(line))
       const ours = (await play(shoal.server, file, recorded)).flatMap(({ steps }) => steps)
       const real = recorded.flatMap(({ id, steps }) => steps.map(({ answer }) => ({ id, answer })))
-      const outcomes = real.map(({ id, answer }, at) => ({ id, differences: differencesOf(answer, ours[at]?.answer ?? { code: 0, body: {}, warnings: [] }) }))
+      const outcomes = real.map(({ id, answer }, at) => ({
+        id,
+        differences: differencesOf(answer, ours[at]?.answer ?? { code: 0, body: {}, warnings: [] }),
+      }))
       ok(outcomes.length > 100)
       const counted = tally(outcomes)
       for (const [known, count] of counted.covered) if (count > 0) explained.add(known)
@@ -33,6 +38,11 @@ describe('golden / answers', function () {
   }
 
   it('differ in each way that is known of them alone', () => {
-    deepEqual(knownDifferences.filter((known) => known.inRecordings === true && !explained.has(known)).map(({ reason }) => reason), [])
+    deepEqual(
+      knownDifferences
+        .filter((known) => known.inRecordings === true && !explained.has(known))
+        .map(({ reason }) => reason),
+      [],
+    )
   })
 })

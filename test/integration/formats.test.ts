@@ -15,15 +15,24 @@ const registry = '/registry/'
 /** What users stored, by key: Secrets in plain words, and without what a cluster writes by itself while it runs. */
 function objects({ store, peer }: TestPeer, keys: readonly string[]): { readonly [key: string]: unknown } {
   const reader = revealing(store, () => peer.keys.dataKey())
-  return Object.fromEntries(keys.map((key) => {
-    const stored = reader.get(key)
-    return [key, stored === undefined ? undefined : JSON.parse(Buffer.from(stored.value).toString())]
-  }))
+  return Object.fromEntries(
+    keys.map((key) => {
+      const stored = reader.get(key)
+      return [key, stored === undefined ? undefined : JSON.parse(Buffer.from(stored.value).toString())]
+    }),
+  )
 }
 
-const write = ({ peer }: TestPeer): Promise<TransactionResult> => peer.agreed.commit({
-  conditions: [], writes: [{ kind: 'put', key: `${registry}core/configmaps/default/new`, value: Buffer.from('{}'), terminating: false }],
-}, 10_000)
+const write = ({ peer }: TestPeer): Promise<TransactionResult> =>
+  peer.agreed.commit(
+    {
+      conditions: [],
+      writes: [
+        { kind: 'put', key: `${registry}core/configmaps/default/new`, value: Buffer.from('{}'), terminating: false },
+      ],
+    },
+    10_000,
+  )
 
 for (const archive of readdirSync(folder).filter((name) => name.endsWith('.tar.gz'))) {
   describe(`integration / a data directory of format ${archive.split('.')[0]}`, () => {
@@ -56,10 +65,19 @@ for (const archive of readdirSync(folder).filter((name) => name.endsWith('.tar.g
     it('has its peer as a full peer, which leads, signs and lets others in', async () => {
       const { peer, directory } = await cluster.start('peer-1')
       await cluster.leader()
-      deepEqual(peer.peers().map(({ name, role }) => [name, role]), [['peer-1', 'peer']])
-      deepEqual([directory.read().file.role, peer.status()?.role, peer.keys.authority() === undefined], ['peer', 'leader', false])
+      deepEqual(
+        peer.peers().map(({ name, role }) => [name, role]),
+        [['peer-1', 'peer']],
+      )
+      deepEqual(
+        [directory.read().file.role, peer.status()?.role, peer.keys.authority() === undefined],
+        ['peer', 'leader', false],
+      )
       await cluster.join('peer-2', 'peer-1')
-      deepEqual(peer.peers().map(({ role }) => role), ['peer', 'peer'])
+      deepEqual(
+        peer.peers().map(({ role }) => role),
+        ['peer', 'peer'],
+      )
     })
 
     it('opens years later, when its certificates have ended', async () => {

@@ -21,14 +21,22 @@ describe('integration / images of peers', function () {
   before(async () => {
     containerd = await startContainerd(['busybox'])
     runtime = criRuntime(containerd.endpoint)
-    archives = new Archives({ runtime, clock: systemClock() }, { ctrPath: 'ctr', endpoint: containerd.endpoint, archivesDirectory: join(containerd.folder, 'archives') })
+    archives = new Archives(
+      { runtime, clock: systemClock() },
+      { ctrPath: 'ctr', endpoint: containerd.endpoint, archivesDirectory: join(containerd.folder, 'archives') },
+    )
   })
   after(async () => {
     runtime.close()
     await containerd.stop()
   })
-  const ctr = (...args: readonly string[]): string => containerd.exec('ctr', '-a', containerd.endpoint, '-n', 'k8s.io', 'images', ...args)
-  const names = (): readonly string[] => ctr('list', '-q').trim().split('\n').filter((name) => name.includes('busybox'))
+  const ctr = (...args: readonly string[]): string =>
+    containerd.exec('ctr', '-a', containerd.endpoint, '-n', 'k8s.io', 'images', ...args)
+  const names = (): readonly string[] =>
+    ctr('list', '-q')
+      .trim()
+      .split('\n')
+      .filter((name) => name.includes('busybox'))
 
   it('are loaded under the name that was asked for: a tag as on the other peer, a digest without any tag', async () => {
     const archive = join(containerd.folder, 'of-a-peer.tar')

@@ -24,7 +24,8 @@ const waiting = setInterval(() => {
 describe('the launcher', () => {
   let clone: string
   const put = (name: string, text = ''): void => writeFileSync(join(clone, name), text, { mode: 0o755 })
-  const launch = () => promisify(execFile)(join(clone, 'shoal'), ['--version'], { env: { PATH: process.env['PATH'], SHOAL_HOME: clone } })
+  const launch = () =>
+    promisify(execFile)(join(clone, 'shoal'), ['--version'], { env: { PATH: process.env['PATH'], SHOAL_HOME: clone } })
 
   beforeEach(() => {
     clone = mkdtempSync(join(tmpdir(), 'shoal-launcher-'))
@@ -49,7 +50,10 @@ describe('the launcher', () => {
     } finally {
       put('go')
     }
-    deepEqual((await Promise.all(both)).map(({ stdout }) => stdout), ['ran\n', 'ran\n'])
+    deepEqual(
+      (await Promise.all(both)).map(({ stdout }) => stdout),
+      ['ran\n', 'ran\n'],
+    )
     equal(readFileSync(join(clone, 'runs'), 'utf8'), 'ci')
   })
 
@@ -71,7 +75,10 @@ describe('the launcher', () => {
     const { packages } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package-lock.json'), 'utf8'))
     const locked = new Set(Object.keys(packages).map((folder) => folder.split('node_modules/').at(-1)))
     const optional = Object.keys(packages).flatMap((folder) => Object.keys(packages[folder].optionalDependencies ?? {}))
-    deepEqual(optional.filter((name) => !locked.has(name)), [])
+    deepEqual(
+      optional.filter((name) => !locked.has(name)),
+      [],
+    )
   })
 
   it('ends if npm fails, and tries again the next time', async () => {

@@ -8,7 +8,13 @@ import { silentLogger } from '../../node/base/logger.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
 import { createClient } from '../../node/client/client.ts'
 import { ApiError, ifNotFound } from '../../node/client/errors.ts'
-import { configMaps, persistentVolumeClaims, persistentVolumes, pods, secrets } from '../../node/client/resource-types.ts'
+import {
+  configMaps,
+  persistentVolumeClaims,
+  persistentVolumes,
+  pods,
+  secrets,
+} from '../../node/client/resource-types.ts'
 import type { ApiRequest, Transport } from '../../node/client/types.ts'
 import { createKubelet } from '../../node/kubelet/kubelet.ts'
 import type { Kubelet } from '../../node/kubelet/types.ts'
@@ -32,10 +38,12 @@ describe('integration / a kubelet has what it needs from the rights of a node', 
 
   /** Notes what is refused. */
   const noting = (transport: Transport): Transport => {
-    const note = ({ method, path }: ApiRequest) => (error: unknown): never => {
-      if (error instanceof ApiError && error.code === 403) refusals.push(`${method} ${path}: ${error.message}`)
-      throw error
-    }
+    const note =
+      ({ method, path }: ApiRequest) =>
+      (error: unknown): never => {
+        if (error instanceof ApiError && error.code === 403) refusals.push(`${method} ${path}: ${error.message}`)
+        throw error
+      }
     return {
       send: (request, signal) => transport.send(request, signal).catch(note(request)),
       watch: async function* (request, signal) {
@@ -51,11 +59,26 @@ describe('integration / a kubelet has what it needs from the rights of a node', 
   before(async () => {
     fixture = await ApiFixture.start()
     runtime.addImage('docker.io/library/busybox:latest')
-    kubelet = createKubelet({
-      lease: new HandLease(), takeover: new HandTakeover(), transport: noting(fixture.server.transport({ name: 'system:node:n1', groups: ['system:nodes', 'system:authenticated'] })), volumeTransport: fixture.transport(),
-      runtime, clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
-      endpointsWithdrawn: () => Promise.resolve(), rulesInForce: () => Promise.resolve(), waitEndpointOut: () => Promise.resolve(true), networkReady: () => true,
-    }, testOptions(folder))
+    kubelet = createKubelet(
+      {
+        lease: new HandLease(),
+        takeover: new HandTakeover(),
+        transport: noting(
+          fixture.server.transport({ name: 'system:node:n1', groups: ['system:nodes', 'system:authenticated'] }),
+        ),
+        volumeTransport: fixture.transport(),
+        runtime,
+        clock,
+        logger: silentLogger,
+        metrics: noMetrics,
+        random: seededRandom(1),
+        endpointsWithdrawn: () => Promise.resolve(),
+        rulesInForce: () => Promise.resolve(),
+        waitEndpointOut: () => Promise.resolve(true),
+        networkReady: () => true,
+      },
+      testOptions(folder),
+    )
     await kubelet.start()
   })
 
@@ -69,18 +92,46 @@ describe('integration / a kubelet has what it needs from the rights of a node', 
     const client = createClient(fixture.transport())
     const data = join(folder, 'shared')
     mkdirSync(data)
-    const metadata = (name: string): { readonly name: string; readonly namespace: string } => ({ name, namespace: 'default' })
+    const metadata = (name: string): { readonly name: string; readonly namespace: string } => ({
+      name,
+      namespace: 'default',
+    })
     await client.resource(secrets).create({ metadata: metadata('password'), stringData: { word: 'first' } })
     await client.resource(secrets).create({ metadata: metadata('registry'), type: 'Opaque' })
-    for (const name of ['settings', 'kube-root-ca.crt']) await client.resource(configMaps).create({ metadata: metadata(name), data: { 'ca.crt': 'x' } })
+    for (const name of ['settings', 'kube-root-ca.crt'])
+      await client.resource(configMaps).create({ metadata: metadata(name), data: { 'ca.crt': 'x' } })
     const size = { storage: '1Gi' }
-    const claim = await client.resource(persistentVolumeClaims).create({ metadata: { ...metadata('data'), annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } }, spec: { accessModes: ['ReadWriteOnce'], resources: { requests: size }, storageClassName: '', volumeName: 'shelf' } })
-    await client.resource(persistentVolumes).create({
-      metadata: { name: 'shelf' }, spec: { capacity: size, accessModes: ['ReadWriteOnce'], hostPath: { path: data }, storageClassName: '', claimRef: { kind: 'PersistentVolumeClaim', ...metadata('data'), uid: claim.metadata.uid } },
+    const claim = await client.resource(persistentVolumeClaims).create({
+      metadata: { ...metadata('data'), annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } },
+      spec: {
+        accessModes: ['ReadWriteOnce'],
+        resources: { requests: size },
+        storageClassName: '',
+        volumeName: 'shelf',
+      },
     })
-    await client.resource(persistentVolumeClaims).patch('data', 'default', { status: { phase: 'Bound', accessModes: ['ReadWriteOnce'], capacity: size } }, { subresource: 'status' })
+    await client.resource(persistentVolumes).create({
+      metadata: { name: 'shelf' },
+      spec: {
+        capacity: size,
+        accessModes: ['ReadWriteOnce'],
+        hostPath: { path: data },
+        storageClassName: '',
+        claimRef: { kind: 'PersistentVolumeClaim', ...metadata('data'), uid: claim.metadata.uid },
+      },
+    })
+    await client
+      .resource(persistentVolumeClaims)
+      .patch(
+        'data',
+        'default',
+        { status: { phase: 'Bound', accessModes: ['ReadWriteOnce'], capacity: size } },
+        { subresource: 'status' },
+      )
     const volumes = [
-      { name: 'secret', secret: { secretName: 'password' } }, { name: 'settings', configMap: { name: 'settings' } }, { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
+      { name: 'secret', secret: { secretName: 'password' } },
+      { name: 'settings', configMap: { name: 'settings' } },
+      { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
     ]
     const env = [{ name: 'WORD', valueFrom: { secretKeyRef: { name: 'password', key: 'word' } } }]
     // A Pod that must be unique is claimed as well.
@@ -88,14 +139,36 @@ describe('integration / a kubelet has what it needs from the rights of a node', 
     await client.resource(pods).create({
       metadata: { ...metadata('web'), ownerReferences },
       spec: {
-        nodeName: 'n1', terminationGracePeriodSeconds: 0, imagePullSecrets: [{ name: 'registry' }], volumes,
-        containers: [{ name: 'main', image: 'busybox', env, envFrom: [{ configMapRef: { name: 'settings' } }], volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })) }],
+        nodeName: 'n1',
+        terminationGracePeriodSeconds: 0,
+        imagePullSecrets: [{ name: 'registry' }],
+        volumes,
+        containers: [
+          {
+            name: 'main',
+            image: 'busybox',
+            env,
+            envFrom: [{ configMapRef: { name: 'settings' } }],
+            volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })),
+          },
+        ],
       },
     })
-    await eventually('the Pod is ready', async () => isPodReady(await client.resource(pods).get('web', 'default')), 30_000)
-    deepEqual([...runtime.configs.values()].flatMap(({ envs }) => envs.filter(({ key }) => key === 'WORD')), [{ key: 'WORD', value: 'first' }])
+    await eventually(
+      'the Pod is ready',
+      async () => isPodReady(await client.resource(pods).get('web', 'default')),
+      30_000,
+    )
+    deepEqual(
+      [...runtime.configs.values()].flatMap(({ envs }) => envs.filter(({ key }) => key === 'WORD')),
+      [{ key: 'WORD', value: 'first' }],
+    )
     await client.resource(pods).delete('web', 'default')
-    await eventually('the Pod is gone', async () => await client.resource(pods).get('web', 'default').catch(ifNotFound(undefined)) === undefined, 30_000)
+    await eventually(
+      'the Pod is gone',
+      async () => (await client.resource(pods).get('web', 'default').catch(ifNotFound(undefined))) === undefined,
+      30_000,
+    )
     deepEqual(refusals, [])
   })
 })

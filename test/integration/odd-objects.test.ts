@@ -10,13 +10,16 @@ import { runKubelet, runNetwork, runWhy } from '../support/odd-objects/consumers
 import { withControlLoops } from '../support/odd-objects/control-loops.ts'
 import { OddObjects, oddSeeds } from '../support/odd-objects/odd-objects.ts'
 
-const stacks = (): readonly unknown[] =>
-  [...new Set(takeExceptions().map(({ error }) => (error instanceof Error ? error.stack : error)))]
+const stacks = (): readonly unknown[] => [
+  ...new Set(takeExceptions().map(({ error }) => (error instanceof Error ? error.stack : error))),
+]
 
 describe('integration / odd objects', function () {
   this.timeout(300_000)
   let api: ApiFixture
-  beforeEach(async () => { api = await ApiFixture.start() })
+  beforeEach(async () => {
+    api = await ApiFixture.start()
+  })
   afterEach(() => api.stop())
 
   it('the API refuses an object of any kind without a field that its type promises', async () => {
@@ -26,7 +29,10 @@ describe('integration / odd objects', function () {
     await odd.tryOmissions()
     deepEqual([...odd.violations], [])
     const stored = resources.filter(({ verbs }) => verbs.includes('create') && verbs.includes('watch'))
-    deepEqual(stored.map(({ kind }) => kind).filter((kind) => !odd.acceptedKinds.has(kind)), [])
+    deepEqual(
+      stored.map(({ kind }) => kind).filter((kind) => !odd.acceptedKinds.has(kind)),
+      [],
+    )
   })
 
   for (const seed of oddSeeds()) {
@@ -40,8 +46,8 @@ describe('integration / odd objects', function () {
       })
       // Without controllers, which would correct a status before the others have seen it.
       await odd.changeStatuses()
-      ok(await runNetwork(client) > 0)
-      ok(await runWhy(client, odd.stored) > 100)
+      ok((await runNetwork(client)) > 0)
+      ok((await runWhy(client, odd.stored)) > 100)
       await runKubelet(client)
       await withControlLoops(api, async (pass) => {
         await pass(90_000)

@@ -37,7 +37,12 @@ describe('integration / uploaded images', function () {
   before(async () => {
     containerd = await startContainerd([])
     runtime = criRuntime(containerd.endpoint)
-    const options = { ctrPath: 'ctr', endpoint: containerd.endpoint, archivesDirectory: join(containerd.folder, 'archives'), dataDirectory: containerd.folder }
+    const options = {
+      ctrPath: 'ctr',
+      endpoint: containerd.endpoint,
+      archivesDirectory: join(containerd.folder, 'archives'),
+      dataDirectory: containerd.folder,
+    }
     images = new Images({ runtime, clock, logger: silentLogger }, options)
     archives = new Archives({ runtime, clock }, options)
     await archives.whenKnown('registry.k8s.io/pause:3.6')
@@ -56,10 +61,16 @@ describe('integration / uploaded images', function () {
     await eventually('a runtime without a rest', isAsBefore).catch(async () => deepEqual(await contents(), atFirst))
   })
 
-  const ctr = (...args: readonly string[]): string => containerd.exec('ctr', '-a', containerd.endpoint, '-n', 'k8s.io', ...args)
+  const ctr = (...args: readonly string[]): string =>
+    containerd.exec('ctr', '-a', containerd.endpoint, '-n', 'k8s.io', ...args)
   const snapshots = (): number => ctr('snapshots', 'list').trim().split('\n').length
-  const contents = async (): Promise<unknown> => [await archives.names(), [...await archives.blobs()].toSorted(), snapshots()]
-  const ensure = (image: string): Promise<ImageResult> => images.ensure('uid', { image, imagePullPolicy: 'Always' }, [], () => undefined)
+  const contents = async (): Promise<unknown> => [
+    await archives.names(),
+    [...(await archives.blobs())].toSorted(),
+    snapshots(),
+  ]
+  const ensure = (image: string): Promise<ImageResult> =>
+    images.ensure('uid', { image, imagePullPolicy: 'Always' }, [], () => undefined)
 
   function layer(name: string): Buffer {
     const root = mkdtempSync(join(containerd.folder, 'layer-'))
@@ -67,7 +78,8 @@ describe('integration / uploaded images', function () {
     return execFileSync('tar', ['-C', root, '--mtime=@0', '-c', name])
   }
 
-  const variant = (architecture: string, ...files: readonly string[]): SavedImage => savedImage(containerd.folder, files.map(layer), architecture)
+  const variant = (architecture: string, ...files: readonly string[]): SavedImage =>
+    savedImage(containerd.folder, files.map(layer), architecture)
 
   async function add(...variants: readonly SavedImage[]): Promise<string> {
     const packed = packImage(variants)
@@ -107,12 +119,18 @@ describe('integration / uploaded images', function () {
     await eventually('two snapshots more', () => snapshots() === before + 2)
     ok((await ensure(reference)).ok)
     deepEqual(await partOf(reference, foreign.layers[0]?.digest), layer('theirs'))
-    deepEqual((await images.holdings()).images.map(({ name }) => name), ['registry.k8s.io/pause:3.6', reference])
+    deepEqual(
+      (await images.holdings()).images.map(({ name }) => name),
+      ['registry.k8s.io/pause:3.6', reference],
+    )
   })
 
   it('keeps an image for another processor, and tells its Pod so', async () => {
     const result = await ensure(await add(variant(otherArchitecture, 'theirs')))
-    match(result.ok ? '' : result.message, new RegExp(`built for ${otherArchitecture}, and this machine has ${ownArchitecture}`))
+    match(
+      result.ok ? '' : result.message,
+      new RegExp(`built for ${otherArchitecture}, and this machine has ${ownArchitecture}`),
+    )
   })
 
   it('tells a Pod that no peer has its image, and asks no registry', async () => {
@@ -132,7 +150,7 @@ describe('integration / uploaded images', function () {
     ok(archive !== undefined)
     await pipeline(await archive(), createWriteStream(file))
     await images.collect(new Set(), 0)
-    await eventually('its end', async () => await runtime.imageStatus(reference) === undefined)
+    await eventually('its end', async () => (await runtime.imageStatus(reference)) === undefined)
     await archives.loadOne(file, reference)
     await archives.whenKnown(reference)
     ok((await ensure(reference)).ok)

@@ -15,15 +15,19 @@ describe('machines / edge', () => {
   before(async () => {
     await machines.startInstalled('m1')
     machines.init('m1')
-    await eventually('the objects', () => {
-      try {
-        return machines.kubectl('m1')(['apply', '--validate=false', '-f', '-'], visitedSite('m1'))
-      } catch (error) {
-        // An emulated machine is slow with handshakes, and with its first service account.
-        if (!/timeout|serviceaccount/i.test(String(error))) throw error
-        return undefined
-      }
-    }, patienceMs)
+    await eventually(
+      'the objects',
+      () => {
+        try {
+          return machines.kubectl('m1')(['apply', '--validate=false', '-f', '-'], visitedSite('m1'))
+        } catch (error) {
+          // An emulated machine is slow with handshakes, and with its first service account.
+          if (!/timeout|serviceaccount/i.test(String(error))) throw error
+          return undefined
+        }
+      },
+      patienceMs,
+    )
     await visits.goOn()
   })
   afterEach(function () {
@@ -45,8 +49,10 @@ describe('machines / edge', () => {
     await visits.goOn()
   })
 
-  it('is replaced by a daemon that would start it differently', () => visits.outlastTakeover(() =>
-    run('echo SSL_CERT_DIR=/etc/ssl/certs >> /etc/default/shoal; systemctl restart shoal')))
+  it('is replaced by a daemon that would start it differently', () =>
+    visits.outlastTakeover(() =>
+      run('echo SSL_CERT_DIR=/etc/ssl/certs >> /etc/default/shoal; systemctl restart shoal'),
+    ))
 
   it('ends when the Debian package is removed', async () => {
     run('sh /opt/shoal/node/cli/installing/debian/prerm remove')

@@ -23,26 +23,42 @@ const nfs = (server: string): string => `nfs: { server: "${server}", path: /srv/
 describe('machines / nfs', () => {
   const machines = new WholeMachines()
   let kubectl: ReturnType<WholeMachines['kubectl']>
-  const until = (what: string, holds: () => boolean): Promise<boolean> => eventually(what, () => Promise.resolve(holds()), 300_000)
+  const until = (what: string, holds: () => boolean): Promise<boolean> =>
+    eventually(what, () => Promise.resolve(holds()), 300_000)
   before(() => {
     machines.start('m1')
     machines.install('m1')
     machines.init('m1')
-    machines.run('m1', "mkdir -p /srv/nas && chmod 777 /srv/nas && echo '/srv/nas *(rw,no_root_squash,insecure)' > /etc/exports && systemctl restart nfs-server")
+    machines.run(
+      'm1',
+      "mkdir -p /srv/nas && chmod 777 /srv/nas && echo '/srv/nas *(rw,no_root_squash,insecure)' > /etc/exports && systemctl restart nfs-server",
+    )
     kubectl = machines.kubectl('m1')
   })
   after(() => machines.stop())
 
   it('Pods write to a server by either family, and a path that is not there is named', async () => {
-    kubectl(['apply', '-f', '-'], `${pod('four', nfs('192.168.77.11'))}---${pod('six', nfs('::1'))}---${pod('wrong', nfs('192.168.77.11').replace('nas }', 'none }'))}---${pod('plain', 'emptyDir: {}')}`)
+    kubectl(
+      ['apply', '-f', '-'],
+      `${pod('four', nfs('192.168.77.11'))}---${pod('six', nfs('::1'))}---${pod('wrong', nfs('192.168.77.11').replace('nas }', 'none }'))}---${pod('plain', 'emptyDir: {}')}`,
+    )
     kubectl(['wait', '--for=condition=Ready', 'pod/four', 'pod/six', 'pod/plain', '--timeout=300s'])
     // Ready is not yet written, and each writing begins with an empty file.
-    await until('what they write', () => /^\d+\n\d+\n$/.test(machines.run('m1', 'cat /srv/nas/four /srv/nas/six 2>&1 || true')))
-    await until('the reason', () => /cannot mount 192\.168\.77\.11:\/srv\/none: mount\.nfs: /.test(kubectl(['get', 'pod', 'wrong', '-o', 'jsonpath={.status.containerStatuses[0].state.waiting.message}'])))
+    await until('what they write', () =>
+      /^\d+\n\d+\n$/.test(machines.run('m1', 'cat /srv/nas/four /srv/nas/six 2>&1 || true')),
+    )
+    await until('the reason', () =>
+      /cannot mount 192\.168\.77\.11:\/srv\/none: mount\.nfs: /.test(
+        kubectl(['get', 'pod', 'wrong', '-o', 'jsonpath={.status.containerStatuses[0].state.waiting.message}']),
+      ),
+    )
   })
 
   it('while the server is gone Pods hang, others do not, and one that is deleted ends; then they go on', async () => {
-    machines.run('m1', 'nft add table inet gone && nft add chain inet gone in "{ type filter hook input priority -300; }" && nft add rule inet gone in tcp dport 2049 drop && nft add rule inet gone in tcp sport 2049 drop')
+    machines.run(
+      'm1',
+      'nft add table inet gone && nft add chain inet gone in "{ type filter hook input priority -300; }" && nft add rule inet gone in tcp dport 2049 drop && nft add rule inet gone in tcp sport 2049 drop',
+    )
     const since = (): string => machines.run('m1', 'date +%s').trim()
     const goneAt = Number(since())
     kubectl(['delete', 'pod', 'six', '--wait=false'])
@@ -58,8 +74,14 @@ describe('machines / nfs', () => {
   })
 
   it('a disk of an iSCSI target is formatted, used, and let go of', async () => {
-    machines.run('m1', 'truncate -s 64M /srv/disk && systemctl start tgt && tgtadm --lld iscsi --op new --mode target --tid 1 -T iqn.2026-01.test:disk && tgtadm --lld iscsi --op new --mode logicalunit --tid 1 --lun 1 -b /srv/disk && tgtadm --lld iscsi --op bind --mode target --tid 1 -I ALL')
-    kubectl(['apply', '-f', '-'], pod('disk', 'iscsi: { targetPortal: 192.168.77.11, iqn: "iqn.2026-01.test:disk", lun: 1 }'))
+    machines.run(
+      'm1',
+      'truncate -s 64M /srv/disk && systemctl start tgt && tgtadm --lld iscsi --op new --mode target --tid 1 -T iqn.2026-01.test:disk && tgtadm --lld iscsi --op new --mode logicalunit --tid 1 --lun 1 -b /srv/disk && tgtadm --lld iscsi --op bind --mode target --tid 1 -I ALL',
+    )
+    kubectl(
+      ['apply', '-f', '-'],
+      pod('disk', 'iscsi: { targetPortal: 192.168.77.11, iqn: "iqn.2026-01.test:disk", lun: 1 }'),
+    )
     kubectl(['wait', '--for=condition=Ready', 'pod/disk', '--timeout=300s'])
     match(machines.run('m1', 'iscsiadm -m session'), /iqn\.2026-01\.test:disk/)
     kubectl(['delete', 'pod', 'disk', '--timeout=120s'])

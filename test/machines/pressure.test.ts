@@ -14,38 +14,72 @@ describe('machines / pressure', () => {
   const machines = new WholeMachines()
   const outside = (script: string): string => machines.run('m1', script).trim()
   /** kubectl gives a handshake ten seconds, and an emulated machine may need more. */
-  const kubectl = (...args: readonly string[]): Promise<string> => eventually('a connection to the API', () => {
-    try {
-      return machines.kubectl('m1')(args)
-    } catch (error) {
-      if (!String(error).includes('TLS handshake timeout')) throw error
-      return undefined
-    }
-  }, patienceMs)
+  const kubectl = (...args: readonly string[]): Promise<string> =>
+    eventually(
+      'a connection to the API',
+      () => {
+        try {
+          return machines.kubectl('m1')(args)
+        } catch (error) {
+          if (!String(error).includes('TLS handshake timeout')) throw error
+          return undefined
+        }
+      },
+      patienceMs,
+    )
   const run = (name: string, script: string): Promise<string> =>
-    kubectl('run', name, '--image=busybox', '--image-pull-policy=IfNotPresent', '--restart=Never', `--overrides=${tolerant}`, '--', 'sh', '-c', script)
-  const reaches = (name: string, phase: string): Promise<Pod> => eventually(`${name} to be ${phase}`, async () => {
-    const pod: Pod = JSON.parse(await kubectl('get', 'pod', name, '-o', 'json'))
-    return pod.status?.phase === phase ? pod : undefined
-  }, patienceMs)
+    kubectl(
+      'run',
+      name,
+      '--image=busybox',
+      '--image-pull-policy=IfNotPresent',
+      '--restart=Never',
+      `--overrides=${tolerant}`,
+      '--',
+      'sh',
+      '-c',
+      script,
+    )
+  const reaches = (name: string, phase: string): Promise<Pod> =>
+    eventually(
+      `${name} to be ${phase}`,
+      async () => {
+        const pod: Pod = JSON.parse(await kubectl('get', 'pod', name, '-o', 'json'))
+        return pod.status?.phase === phase ? pod : undefined
+      },
+      patienceMs,
+    )
 
   before(async () => {
     await machines.startInstalled('m1')
     // Little for Pods: an emulated machine fills its memory slowly.
-    outside('echo SHOAL_SYSTEM_RESERVED=memory=80% >> /etc/default/shoal && echo SHOAL_POD_MAX_PIDS=50 >> /etc/default/shoal && systemctl restart shoal')
+    outside(
+      'echo SHOAL_SYSTEM_RESERVED=memory=80% >> /etc/default/shoal && echo SHOAL_POD_MAX_PIDS=50 >> /etc/default/shoal && systemctl restart shoal',
+    )
     machines.init('m1')
-    await eventually('the service account', async () => await kubectl('get', 'serviceaccount', 'default', '--ignore-not-found') !== '', patienceMs)
+    await eventually(
+      'the service account',
+      async () => (await kubectl('get', 'serviceaccount', 'default', '--ignore-not-found')) !== '',
+      patienceMs,
+    )
   })
   afterEach(function () {
-    if (this.currentTest?.state === 'failed') process.stdout.write(outside('journalctl --unit=shoal --lines=60 --output=cat; dmesg | tail -20'))
+    if (this.currentTest?.state === 'failed')
+      process.stdout.write(outside('journalctl --unit=shoal --lines=60 --output=cat; dmesg | tail -20'))
   })
   after(() => machines.stop())
 
   it('the kernel bounds the processes of a Pod, and the memory and the processes of all', async () => {
     await run('forks', '(while :; do sleep 9999 & done); exec sleep 9999')
-    const { metadata: { uid } } = await reaches('forks', 'Running')
+    const {
+      metadata: { uid },
+    } = await reaches('forks', 'Running')
     await eventually('the refusal', async () => (await kubectl('logs', 'forks')).includes("can't fork"), patienceMs)
-    const [own, processes, memory = NaN] = outside(`cd /sys/fs/cgroup/kubepods && cat besteffort/pod${uid}/pids.max pids.max memory.max`).split('\n').map(Number)
+    const [own, processes, memory = NaN] = outside(
+      `cd /sys/fs/cgroup/kubepods && cat besteffort/pod${uid}/pids.max pids.max memory.max`,
+    )
+      .split('\n')
+      .map(Number)
     equal(own, 50)
     ok(Number.isInteger(processes) && memory < 450 * mebi)
   })
@@ -63,17 +97,24 @@ describe('machines / pressure', () => {
     const { status } = await reaches('gushes', 'Failed')
     match(`${status?.reason} ${status?.containerStatuses?.[0]?.state?.terminated?.reason}`, /Evicted|OOMKilled/)
     await run('leaks', `{ dd if=/dev/zero bs=1M count=${mebibytes - 70}; sleep 9999; } | tail`)
-    match((await reaches('leaks', 'Failed')).status?.message ?? '', /^The node was low on resource: memory\. Threshold quantity: 100Mi/)
+    match(
+      (await reaches('leaks', 'Failed')).status?.message ?? '',
+      /^The node was low on resource: memory\. Threshold quantity: 100Mi/,
+    )
     await reaches('forks', 'Running')
   })
 
   it('the bounds hold also where systemd makes the control groups', async () => {
     await kubectl('delete', 'pods', '--all', '--grace-period=1')
-    outside(`sed -i 's/BinaryName = "runc"/&\\nSystemdCgroup = true/' /etc/shoal/containerd.toml && systemctl restart shoal-containerd shoal`)
+    outside(
+      `sed -i 's/BinaryName = "runc"/&\\nSystemdCgroup = true/' /etc/shoal/containerd.toml && systemctl restart shoal-containerd shoal`,
+    )
     outside('until shoal status; do sleep 5; done')
     await run('sliced', 'exec sleep 9999')
     await reaches('sliced', 'Running')
-    const bounds = outside('systemctl daemon-reload && cd /sys/fs/cgroup/kubepods.slice && cat */*-pod*/pids.max memory.max').split('\n')
+    const bounds = outside(
+      'systemctl daemon-reload && cd /sys/fs/cgroup/kubepods.slice && cat */*-pod*/pids.max memory.max',
+    ).split('\n')
     deepEqual(bounds, ['50', outside('cat /sys/fs/cgroup/kubepods/memory.max')])
   })
 })

@@ -29,15 +29,21 @@ describe('machines / reboot', () => {
   const run = (command: string): string => machines.run('m1', command)
 
   /** An emulated machine that starts Pods misses limits of time, and one that reboots does not answer. */
-  const patiently = (what: string, ask: () => string): Promise<string> => eventually(what, () => {
-    try {
-      return `${ask()}\n`
-    } catch {
-      return undefined
-    }
-  }, patienceMs)
+  const patiently = (what: string, ask: () => string): Promise<string> =>
+    eventually(
+      what,
+      () => {
+        try {
+          return `${ask()}\n`
+        } catch {
+          return undefined
+        }
+      },
+      patienceMs,
+    )
   const until = (command: string): Promise<string> => patiently(command, () => run(`sleep 2; ${command}`))
-  const kubectl = (args: readonly string[], input?: string): Promise<string> => patiently(`kubectl ${args.join(' ')}`, () => machines.kubectl('m1')(args, input))
+  const kubectl = (args: readonly string[], input?: string): Promise<string> =>
+    patiently(`kubectl ${args.join(' ')}`, () => machines.kubectl('m1')(args, input))
   const boot = (): string => run('cat /proc/sys/kernel/random/boot_id').trim()
   const rebooted = (before: string): Promise<string> => until(`! grep -q ${before} /proc/sys/kernel/random/boot_id`)
   const lockIsHeld = (): Promise<string> => until('systemd-inhibit --list | grep -q "^Shoal.*shutdown.*delay"')
@@ -47,7 +53,10 @@ describe('machines / reboot', () => {
   before(async () => {
     await machines.startInstalled('m1')
     machines.init('m1')
-    await kubectl(['apply', '-f', '-'], [slowPod('bare'), slowPod('critical', 'priorityClassName: system-node-critical')].join('---'))
+    await kubectl(
+      ['apply', '-f', '-'],
+      [slowPod('bare'), slowPod('critical', 'priorityClassName: system-node-critical')].join('---'),
+    )
     await podsRun()
   })
   after(() => machines.stop())
@@ -55,7 +64,12 @@ describe('machines / reboot', () => {
   it('a restart of the unit stops no Pod, and logind gives five minutes', async () => {
     run('systemctl restart shoal-shutdown')
     await lockIsHeld()
-    match(run('busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager InhibitDelayMaxUSec'), /^t 300000000$/m)
+    match(
+      run(
+        'busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager InhibitDelayMaxUSec',
+      ),
+      /^t 300000000$/m,
+    )
     equal(run('ls /var/notes'), '')
   })
 
@@ -72,10 +86,15 @@ describe('machines / reboot', () => {
 
   it('it reboots by itself when its system asks for that: Pods stop in order under the lock, and come back', async () => {
     const before = boot()
-    run('touch /run/reboot-required; echo SHOAL_REBOOT_WHEN_REQUIRED=true >> /etc/default/shoal; systemctl restart shoal')
+    run(
+      'touch /run/reboot-required; echo SHOAL_REBOOT_WHEN_REQUIRED=true >> /etc/default/shoal; systemctl restart shoal',
+    )
     await rebooted(before)
     equal(takeNotes(), inOrder)
-    match(run('journalctl --boot=-1 --output=cat | grep -E "may go down|Stopping shoal" | tail -5'), /the machine may go down[^]*Stopping shoal-shutdown/)
+    match(
+      run('journalctl --boot=-1 --output=cat | grep -E "may go down|Stopping shoal" | tail -5'),
+      /the machine may go down[^]*Stopping shoal-shutdown/,
+    )
     await podsRun()
   })
 

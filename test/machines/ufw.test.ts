@@ -28,7 +28,11 @@ describe('machines / ufw', () => {
     const kubectl = machines.kubectl('m1')
     kubectl(['apply', '-f', '-'], pod)
     kubectl(['wait', '--for=condition=Ready', 'pod/asker', '--timeout=300s'])
-    await eventually('an answer', () => Promise.resolve(kubectl(['logs', 'asker', '--tail=1']) === 'found\n' || undefined), 120_000)
+    await eventually(
+      'an answer',
+      () => Promise.resolve(kubectl(['logs', 'asker', '--tail=1']) === 'found\n' || undefined),
+      120_000,
+    )
     match(machines.run('m1', 'nft list chain ip filter INPUT'), /policy drop/)
   })
 
@@ -36,7 +40,11 @@ describe('machines / ufw', () => {
     machines.run('m1', 'ufw disable && ufw --force enable')
     const kubectl = machines.kubectl('m1')
     const since = new Date().toISOString()
-    await eventually('an answer', () => Promise.resolve(kubectl(['logs', 'asker', `--since-time=${since}`]).includes('found\n') || undefined), 120_000)
+    await eventually(
+      'an answer',
+      () => Promise.resolve(kubectl(['logs', 'asker', `--since-time=${since}`]).includes('found\n') || undefined),
+      120_000,
+    )
     equal(machines.run('m1', 'shoal doctor').split('\n')[0], 'nothing is wrong')
   })
 })

@@ -43,7 +43,9 @@ export class WholeMachines {
 
   /** Puts the programs of packages of a later release of Debian on the second disk of machines that start after this, in its folder `bin`. */
   offerPackages(release: string, ...packages: readonly string[]): void {
-    const folders = packages.map((each) => join(must(join(project, 'test/later-package.sh'), [release, each]).trim(), 'usr'))
+    const folders = packages.map((each) =>
+      join(must(join(project, 'test/later-package.sh'), [release, each]).trim(), 'usr'),
+    )
     const archive = join(this.#folder, 'packages.tar.gz')
     must('tar', ['-I', 'gzip -1', '-chf', archive, ...folders.flatMap((folder) => ['-C', folder, 'bin'])])
     must(script, ['bundle', archive])
@@ -52,7 +54,9 @@ export class WholeMachines {
   stop(): void {
     // A machine that the test has switched off has no log to show.
     const options = { encoding: 'utf8', timeout: 60_000, maxBuffer: 1 << 26 } as const
-    const logs = this.#names.map((name) => spawnSync(script, ['on', name, 'journalctl -u shoal -o cat'], options).stdout)
+    const logs = this.#names.map(
+      (name) => spawnSync(script, ['on', name, 'journalctl -u shoal -o cat'], options).stdout,
+    )
     must(script, ['stop'])
     rmSync(this.#folder, { recursive: true })
     failOnCrashes(logs.flatMap(crashesIn))

@@ -27,7 +27,11 @@ describe('machines / wireguard', () => {
 
   async function podsSpeak(): Promise<void> {
     const address = kubectl(['get', 'pod', 'm2', '-o', 'jsonpath={.status.podIP}'])
-    await until('an answer of the other Pod', () => kubectl(['exec', 'm1', '--', 'sh', '-c', `timeout 10 wget -qO- http://${address}:8080/ || true`]) === 'm2\n')
+    await until(
+      'an answer of the other Pod',
+      () =>
+        kubectl(['exec', 'm1', '--', 'sh', '-c', `timeout 10 wget -qO- http://${address}:8080/ || true`]) === 'm2\n',
+    )
   }
 
   before(async () => {
@@ -42,12 +46,16 @@ describe('machines / wireguard', () => {
   after(() => machines.stop())
 
   it("Pods speak and logs come through the kernel's device, while the firewall guards other ports", async () => {
-    for (const name of ['m1', 'm2']) match(machines.run(name, 'ip -d link show shoal.wg; pgrep -c wireguard-go || true'), /\n +wireguard [^]*\n0\n$/)
+    for (const name of ['m1', 'm2'])
+      match(machines.run(name, 'ip -d link show shoal.wg; pgrep -c wireguard-go || true'), /\n +wireguard [^]*\n0\n$/)
     kubectl(['apply', '-f', '-'], `${pod('m1')}---${pod('m2')}`)
     kubectl(['wait', '--for=condition=Ready', 'pod/m1', 'pod/m2', '--timeout=400s'])
     await podsSpeak()
     equal(kubectl(['logs', 'm2']), 'm2\n')
-    machines.run('m1', 'systemd-run --quiet socat TCP-LISTEN:9999,fork,reuseaddr SYSTEM:"echo open" && until socat -u TCP:127.0.0.1:9999 - | grep -q open; do sleep 1; done')
+    machines.run(
+      'm1',
+      'systemd-run --quiet socat TCP-LISTEN:9999,fork,reuseaddr SYSTEM:"echo open" && until socat -u TCP:127.0.0.1:9999 - | grep -q open; do sleep 1; done',
+    )
     doesNotMatch(machines.run('m2', 'timeout 5 socat -u TCP:10.248.0.1:9999 - || true'), /open/)
   })
 

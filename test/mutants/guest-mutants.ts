@@ -26,7 +26,11 @@ export const guestMutants: readonly Mutant[] = [
     file: 'protocol/engine/voters.ts',
     find: " && role !== 'guest'",
     replace: '',
-    also: { file: 'protocol/engine/leader.ts', find: "records.filter(({ role }) => role !== 'guest').map", replace: 'records.map' },
+    also: {
+      file: 'protocol/engine/leader.ts',
+      find: "records.filter(({ role }) => role !== 'guest').map",
+      replace: 'records.map',
+    },
     hunts: scenario('guests that come and go beside peers that do'),
   },
   {

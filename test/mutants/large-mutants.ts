@@ -12,14 +12,19 @@ const cutOff = scenario('relays and leaders that are cut off with their guests (
 const stolen = scenario('a large cluster with a guest that says anything')
 
 /** Guests are heard if they say this, so that the guard behind this one is the only one. */
-const heardOfGuests = (kind: string): Edit => ({ file: engine, find: "|| body.kind === 'leaseAsk'", replace: `|| body.kind === 'leaseAsk' || body.kind === '${kind}'` })
+const heardOfGuests = (kind: string): Edit => ({
+  file: engine,
+  find: "|| body.kind === 'leaseAsk'",
+  replace: `|| body.kind === 'leaseAsk' || body.kind === '${kind}'`,
+})
 
 const treeMutants: readonly Mutant[] = [
   {
     name: 'a parent passes on entries that are not committed (P20)',
     file: subscribers,
     find: 'return raft.committedEntries(upTo + 1, raft.commit, maxAnswerEntries, maxAnswerBytes)',
-    replace: 'return [...raft.committedEntries(upTo + 1, raft.commit, Infinity, Infinity), ...(upTo <= raft.commit ? raft.uncommittedEntries() : [])]',
+    replace:
+      'return [...raft.committedEntries(upTo + 1, raft.commit, Infinity, Infinity), ...(upTo <= raft.commit ? raft.uncommittedEntries() : [])]',
     hunts: scenario('a tree of two levels under fire (P20, P21)'),
   },
   {
@@ -80,7 +85,8 @@ const bulkMutants: readonly Mutant[] = [
     name: 'a relay renews a lease by itself (P24)',
     file: relay,
     find: 'this.#unsent.add(peer)\n  }\n\n  /** When',
-    replace: "if (this.#leader !== undefined) this.#outbox.ownership(peer, { kind: 'relayGrant', sequence, term: 1e6, leader: this.#leader })\n  }\n\n  /** When",
+    replace:
+      "if (this.#leader !== undefined) this.#outbox.ownership(peer, { kind: 'relayGrant', sequence, term: 1e6, leader: this.#leader })\n  }\n\n  /** When",
     hunts: cutOff,
   },
   {

@@ -12,7 +12,11 @@ export const lateMutants: readonly Mutant[] = [
     file: 'protocol/consensus/election.ts',
     find: "core.role.kind !== 'leader' && (core.leaderLost ? core.nowMs : core.silentToMs) >= core.electionDeadlineMs",
     replace: "core.role.kind !== 'leader' && core.nowMs >= core.electionDeadlineMs",
-    also: { file: 'protocol/consensus/election.ts', find: 'core.silentToMs - core.leaderHeardMs < electionMinMs * core.patience', replace: 'core.nowMs - core.leaderHeardMs < electionMinMs * core.patience' },
+    also: {
+      file: 'protocol/consensus/election.ts',
+      find: 'core.silentToMs - core.leaderHeardMs < electionMinMs * core.patience',
+      replace: 'core.nowMs - core.leaderHeardMs < electionMinMs * core.patience',
+    },
     hunts: scripts,
   },
   {
@@ -41,7 +45,11 @@ export const lateMutants: readonly Mutant[] = [
     file: 'protocol/membership/membership.ts',
     find: 'const heardMs = gapMs > lateTickMs ? nowMs - gapMs : nowMs',
     replace: 'const heardMs = nowMs',
-    also: { file: 'protocol/membership/local-health.ts', find: 'return this.#lateness.times(nowMs)', replace: 'return 1' },
+    also: {
+      file: 'protocol/membership/local-health.ts',
+      find: 'return this.#lateness.times(nowMs)',
+      replace: 'return 1',
+    },
     hunts: late,
   },
   {

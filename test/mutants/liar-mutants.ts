@@ -12,7 +12,11 @@ export const liarMutants: readonly Mutant[] = [
     file: leader,
     find: "mayPropose(member, () => transactionOf(command), false) ? undefined : 'overloaded'",
     replace: 'undefined',
-    also: { file: 'protocol/state/machine.ts', find: 'mayPropose(member, () => transaction, true)', replace: 'member !== undefined' },
+    also: {
+      file: 'protocol/state/machine.ts',
+      find: 'mayPropose(member, () => transaction, true)',
+      replace: 'member !== undefined',
+    },
     hunts,
   },
   {
@@ -34,7 +38,11 @@ export const liarMutants: readonly Mutant[] = [
     file: engine,
     find: 'if (!this.#roster.speaksForLog(batch.leader)) return this.#spreading.askAround(this.#nowMs)\n',
     replace: '',
-    also: { file: 'protocol/engine/spreading.ts', find: 'if (voters.length === 0 || voters.includes(batch.leader)) this.feed', replace: 'if (voters.length >= 0) this.feed' },
+    also: {
+      file: 'protocol/engine/spreading.ts',
+      find: 'if (voters.length === 0 || voters.includes(batch.leader)) this.feed',
+      replace: 'if (voters.length >= 0) this.feed',
+    },
     hunts,
   },
   {

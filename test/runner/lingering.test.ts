@@ -9,18 +9,28 @@ const root = join(import.meta.dirname, '../..')
 
 describe('runner / lingering', () => {
   let folder: string
-  before(() => { folder = mkdtempSync(join(tmpdir(), 'shoal-lingering-')) })
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), 'shoal-lingering-'))
+  })
   after(() => rmSync(folder, { recursive: true }))
 
   function mocha(source: string, lingerMs: number) {
     const file = join(folder, 'case.cjs')
     writeFileSync(file, source)
     const env = { ...process.env, SHOAL_TEST_LINGER_MS: String(lingerMs) }
-    return spawnSync(process.execPath, ['node_modules/mocha/bin/mocha.js', file], { cwd: root, env, encoding: 'utf8', timeout: 50_000 })
+    return spawnSync(process.execPath, ['node_modules/mocha/bin/mocha.js', file], {
+      cwd: root,
+      env,
+      encoding: 'utf8',
+      timeout: 50_000,
+    })
   }
 
   it('a test that passes and leaves a server behind fails the run, which names it', () => {
-    const { status, stdout, stderr } = mocha("it('leaks', (done) => { require('node:net').createServer().listen(0, '127.0.0.1', done) })", 100)
+    const { status, stdout, stderr } = mocha(
+      "it('leaks', (done) => { require('node:net').createServer().listen(0, '127.0.0.1', done) })",
+      100,
+    )
     match(stdout, /1 passing/)
     match(stderr, /still keep the process alive: .*TCPServerWrap/)
     equal(status, 1)

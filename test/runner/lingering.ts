@@ -8,9 +8,13 @@ const lingerMs = Number(process.env['SHOAL_TEST_LINGER_MS'] ?? 90_000)
 export function mochaGlobalTeardown(): void {
   setTimeout(() => {
     const left = [...new Set(process.getActiveResourcesInfo())].join(', ')
-    console.error(`The tests are over, but ${lingerMs / 1000} s later these still keep the process alive: ${left}. End them in an after hook.`)
+    console.error(
+      `The tests are over, but ${lingerMs / 1000} s later these still keep the process alive: ${left}. End them in an after hook.`,
+    )
     // Mocha has a listener that sets the status by the tests alone; this one comes after it.
-    process.on('exit', () => { process.exitCode = 1 })
+    process.on('exit', () => {
+      process.exitCode = 1
+    })
     process.exit()
   }, lingerMs).unref()
 }

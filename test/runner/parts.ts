@@ -34,11 +34,21 @@ const images: Job = { name: 'images', command: 'node test/runner/images.ts', cor
 
 /** The most that the unit tests use: beyond that, the longest files decide. */
 const unitCores = Math.min(availableParallelism(), 4)
-const unit: Job = { name: 'unit', command: `${asRoot} test/runner/unit.sh ${unitCores + 1} $(id -u)`, cores: unitCores, after: [images.name] }
+const unit: Job = {
+  name: 'unit',
+  command: `${asRoot} test/runner/unit.sh ${unitCores + 1} $(id -u)`,
+  cores: unitCores,
+  after: [images.name],
+}
 const sim: Job = { name: 'sim', command: 'mocha test/sim/seeds.test.ts', cores: 0 }
 
 const kubeletTest = 'test/integration/kubelet-containerd.test.ts'
-const containerd: Job = { name: 'containerd', command: `${asRoot} mocha ${kubeletTest}`, cores: clusterCores, after: [images.name] }
+const containerd: Job = {
+  name: 'containerd',
+  command: `${asRoot} mocha ${kubeletTest}`,
+  cores: clusterCores,
+  after: [images.name],
+}
 const containerd2: Job = {
   name: 'containerd-2',
   command: `newer=$(test/later-package.sh forky containerd) && PATH=$newer/usr/bin:$PATH ${asRoot} mocha ${kubeletTest} \
@@ -49,8 +59,16 @@ const containerd2: Job = {
 
 /** Peers in one process that have to wait for long, as for a server that falls silent. One test has 200 of them, and is a job of its own. */
 const onlyCrowd = "--fgrep 'join at once, and start at once'"
-const waiting: Job = { name: 'waiting', command: `${asDaemons} ${asRoot} mocha --parallel --jobs 3 ${onlyCrowd} --invert 'test/node/**/*.long.test.ts'`, cores: 2 * clusterCores }
-const crowd: Job = { name: 'crowd', command: `${asRoot} mocha ${onlyCrowd} test/node/peer/guests/attachment.long.test.ts`, cores: 2 * clusterCores }
+const waiting: Job = {
+  name: 'waiting',
+  command: `${asDaemons} ${asRoot} mocha --parallel --jobs 3 ${onlyCrowd} --invert 'test/node/**/*.long.test.ts'`,
+  cores: 2 * clusterCores,
+}
+const crowd: Job = {
+  name: 'crowd',
+  command: `${asRoot} mocha ${onlyCrowd} test/node/peer/guests/attachment.long.test.ts`,
+  cores: 2 * clusterCores,
+}
 
 const downloading = ['installed', 'packed', 'packaged-machines', 'reboot-turns.long', 'holders-upkeep.long']
 
@@ -66,34 +84,66 @@ function clusterJobs(folder: string, longest: readonly string[]): readonly Job[]
   return [...names].map((name) => {
     const job = { name: `e2e-${name}`, cores: clusterCores, after: [images.name] }
     const command = `mocha --timeout 400000 ${folder}/${name}.test.ts`
-    return downloading.includes(name) ? { ...job, command, lock: hostNetwork } : { ...job, command: `${inOwnNetwork} ${command}` }
+    return downloading.includes(name)
+      ? { ...job, command, lock: hostNetwork }
+      : { ...job, command: `${inOwnNetwork} ${command}` }
   })
 }
 
 /** These need two cores for themselves. */
 const heavy = [
   'e2e-all-nats', // eleven peers
-  'e2e-installed', 'e2e-packed', // copy and pack all of node_modules
-  'e2e-upgrade', 'e2e-bare-peers', // start peers from the sources, and write as fast as they can
-  'e2e-uptime', 'e2e-return', 'e2e-alone', 'e2e-upgraded.long', // visitors wait for Pods, which get the processor after all daemons
+  'e2e-installed',
+  'e2e-packed', // copy and pack all of node_modules
+  'e2e-upgrade',
+  'e2e-bare-peers', // start peers from the sources, and write as fast as they can
+  'e2e-uptime',
+  'e2e-return',
+  'e2e-alone',
+  'e2e-upgraded.long', // visitors wait for Pods, which get the processor after all daemons
 ]
 const withCoresItNeeds = (job: Job): Job => (heavy.includes(job.name) ? { ...job, cores: 2 } : job)
 
-const named = (jobs: readonly Job[], ...names: readonly string[]): readonly Job[] => jobs.filter(({ name }) => names.includes(name))
+const named = (jobs: readonly Job[], ...names: readonly string[]): readonly Job[] =>
+  jobs.filter(({ name }) => names.includes(name))
 
-const prometheusImage: Job = { name: 'prometheus-image', command: 'node test/runner/prometheus-image.ts', cores: clusterCores, after: [images.name] }
+const prometheusImage: Job = {
+  name: 'prometheus-image',
+  command: 'node test/runner/prometheus-image.ts',
+  cores: clusterCores,
+  after: [images.name],
+}
 const afterItsImage = (job: Job): Job => (job.name === 'e2e-policies' ? { ...job, after: [prometheusImage.name] } : job)
 
 const cluster = [...clusterJobs('test/e2e', ['faults']), containerd]
-const apartClusters = clusterJobs('test/e2e/apart', ['installed', 'packed', 'upgrade', 'bare-peers', 'machine', 'pods', 'disks', 'policies'])
+const apartClusters = clusterJobs('test/e2e/apart', [
+  'installed',
+  'packed',
+  'upgrade',
+  'bare-peers',
+  'machine',
+  'pods',
+  'disks',
+  'policies',
+])
   .map(withCoresItNeeds)
   .map(afterItsImage)
 const packaged = named(apartClusters, 'e2e-packaged-machines')
 /** Only root can have routers and tunnels between machines, and links on the host. */
 const rootClusters = clusterJobs('test/e2e/root', ['overlay', 'moving-machines', 'anywhere']).map(withCoresItNeeds)
-const apart = [containerd2, waiting, ...apartClusters.filter((job) => !packaged.includes(job)), ...(isRoot ? named(rootClusters, 'e2e-anywhere', 'e2e-nats') : [])]
+const apart = [
+  containerd2,
+  waiting,
+  ...apartClusters.filter((job) => !packaged.includes(job)),
+  ...(isRoot ? named(rootClusters, 'e2e-anywhere', 'e2e-nats') : []),
+]
 
-const sitePrograms: Job = { name: 'site-programs', command: 'node test/runner/site-programs.ts', cores: clusterCores, after: [images.name] }
+const sitePrograms: Job = {
+  name: 'site-programs',
+  command: 'node test/runner/site-programs.ts',
+  cores: clusterCores,
+  after: [images.name],
+}
 const condaPrograms: Job = { name: 'conda-programs', command: 'test/conda-programs.sh', cores: clusterCores }
 const needsConda = ({ name }: Job): boolean => name.startsWith('e2e-conda-')
 
@@ -106,7 +156,10 @@ const allSites = clusterJobs('test/e2e/sites', ['deploy', 'start'])
 const hasMicromamba = (process.env['PATH'] ?? '').split(':').some((folder) => existsSync(join(folder, 'micromamba')))
 const sites = allSites.filter((job) => isRoot && (hasMicromamba || !needsConda(job)))
 
-const afterDownloads = (job: Job): Job => ({ ...job, after: [sitePrograms.name, ...(needsConda(job) ? [condaPrograms.name] : [])] })
+const afterDownloads = (job: Job): Job => ({
+  ...job,
+  after: [sitePrograms.name, ...(needsConda(job) ? [condaPrograms.name] : [])],
+})
 const canRun = (job: Job): boolean => isRoot && (hasMicromamba || !needsConda(job))
 
 /** Today's Kubernetes, held against its own programs and those of strangers. */
@@ -118,51 +171,132 @@ const allUnattended = clusterJobs('test/e2e/unattended', []).map(afterDownloads)
 const unattended = allUnattended.filter(canRun)
 
 /** `shoal add` against sshd and sudo, which need a real root. */
-const addSample: Job = { name: 'add-sample', command: 'mocha test/e2e/adding/sample.test.ts', cores: 2 * clusterCores, after: [images.name] }
-const add: Job = { ...addSample, name: 'add', command: 'mocha test/e2e/adding/cases.test.ts test/e2e/adding/processors.test.ts' }
+const addSample: Job = {
+  name: 'add-sample',
+  command: 'mocha test/e2e/adding/sample.test.ts',
+  cores: 2 * clusterCores,
+  after: [images.name],
+}
+const add: Job = {
+  ...addSample,
+  name: 'add',
+  command: 'mocha test/e2e/adding/cases.test.ts test/e2e/adding/processors.test.ts',
+}
 
 /** Where it matters most who makes the machines, root or an ordinary user. */
 const rootless = [...named(apartClusters, 'e2e-machine', 'e2e-pods'), containerd, containerd2]
-const asUser: Job = { name: 'as-user', command: 'test/runner/as-user.sh rootless', cores: 3 * clusterCores, after: [containerd2.name] }
-const asUserSample: Job = { name: 'as-user-sample', command: 'test/runner/as-user.sh e2e-machine', cores: clusterCores, after: [containerd2.name] }
+const asUser: Job = {
+  name: 'as-user',
+  command: 'test/runner/as-user.sh rootless',
+  cores: 3 * clusterCores,
+  after: [containerd2.name],
+}
+const asUserSample: Job = {
+  name: 'as-user-sample',
+  command: 'test/runner/as-user.sh e2e-machine',
+  cores: clusterCores,
+  after: [containerd2.name],
+}
 
-const browser: Job = { name: 'browser', command: "mocha --timeout 60000 'test/browser/*.test.ts'", cores: 2 * clusterCores }
-const browserSample: Job = { ...browser, name: 'browser-sample', command: 'mocha --timeout 60000 test/browser/pages.test.ts test/browser/sign-in.test.ts' }
+const browser: Job = {
+  name: 'browser',
+  command: "mocha --timeout 60000 'test/browser/*.test.ts'",
+  cores: 2 * clusterCores,
+}
+const browserSample: Job = {
+  ...browser,
+  name: 'browser-sample',
+  command: 'mocha --timeout 60000 test/browser/pages.test.ts test/browser/sign-in.test.ts',
+}
 
 const mutants: Job = { name: 'mutants', command: 'node test/mutants/main.ts --jobs 2', cores: 0 }
 const mutantsSample: Job = { name: 'mutants-sample', command: 'node test/mutants/main.ts --every 8', cores: 0 }
 const membershipScale: Job = { name: 'membership-scale', command: 'node test/protocol/membership/long.ts', cores: 0 }
-const chaos: Job = { name: 'chaos', command: `${inOwnNetwork} node test/chaos/main.ts --minutes 2 --seed 7`, cores: 2 * clusterCores, after: [images.name] }
+const chaos: Job = {
+  name: 'chaos',
+  command: `${inOwnNetwork} node test/chaos/main.ts --minutes 2 --seed 7`,
+  cores: 2 * clusterCores,
+  after: [images.name],
+}
 
-const compose: Job = { name: 'compose', command: "test/compose.sh --parallel --jobs 2 'test/e2e/compose/*.test.ts'", cores: 3 * clusterCores, lock: hostNetwork }
+const compose: Job = {
+  name: 'compose',
+  command: "test/compose.sh --parallel --jobs 2 'test/e2e/compose/*.test.ts'",
+  cores: 3 * clusterCores,
+  lock: hostNetwork,
+}
 
 /** Whole machines are emulated, and need all of two cores. They share one folder and one network namespace. */
 const machineImage: Job = { name: 'machine-image', command: 'test/machines/machines.sh image', cores: clusterCores }
 const onWholeMachines = { cores: 2, after: [machineImage.name], lock: 'whole machines' }
 /** A job for each file: together they may take longer than one job is given. */
-const machines = testsIn('test/machines')
-  .map((name): Job => ({ name: `machines-${name}`, command: `mocha --timeout 1800000 test/machines/${name}.test.ts`, ...onWholeMachines }))
+const machines = testsIn('test/machines').map((name): Job => ({
+  name: `machines-${name}`,
+  command: `mocha --timeout 1800000 test/machines/${name}.test.ts`,
+  ...onWholeMachines,
+}))
 
 const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
 
 const npmTest = [types, sim, unit, ...cluster]
 /** Every test that this user can run, once. */
-const all = [...new Set([
-  ...npmTest, mutants, membershipScale, ...ifRoot(browser), ...sites, ...kubernetes, ...unattended, ...apart, crowd, chaos,
-  ...ifRoot(...packaged, ...rootClusters, asUser, addSample, add, compose, ...machines),
-])]
+const all = [
+  ...new Set([
+    ...npmTest,
+    mutants,
+    membershipScale,
+    ...ifRoot(browser),
+    ...sites,
+    ...kubernetes,
+    ...unattended,
+    ...apart,
+    crowd,
+    chaos,
+    ...ifRoot(...packaged, ...rootClusters, asUser, addSample, add, compose, ...machines),
+  ]),
+]
 
 /**
  * What CI runs beside `npm test`, in this order: the long jobs first, so that none runs alone at the end. Together they fill its time on
  * slow cores, so whoever adds a job here takes another out.
  */
 export const inCi: readonly string[] = [
-  'e2e-uptime', 'mutants-sample', 'containerd-2', 'waiting', 'as-user-sample', 'browser-sample',
-  'e2e-policies', 'e2e-volumes', 'e2e-disks', 'e2e-conda-strangers', 'e2e-guests', 'e2e-anywhere', 'e2e-machines-doors',
-  'e2e-conda-same-answer', 'e2e-holders', 'e2e-pods', 'e2e-start', 'e2e-copies', 'e2e-services', 'e2e-conda-proxy',
-  'e2e-autoscaling', 'e2e-debian-package', 'e2e-certificates', 'e2e-csi', 'e2e-backup', 'e2e-shutdown', 'e2e-witness',
-  'e2e-conda-team', 'e2e-conda-scheduler', 'e2e-conda-documents', 'e2e-conda-stories', 'e2e-conda-policies', 'e2e-tied-pods',
-  'e2e-conda-compose', 'e2e-conda-gateway', 'e2e-conda-ingress',
+  'e2e-uptime',
+  'mutants-sample',
+  'containerd-2',
+  'waiting',
+  'as-user-sample',
+  'browser-sample',
+  'e2e-policies',
+  'e2e-volumes',
+  'e2e-disks',
+  'e2e-conda-strangers',
+  'e2e-guests',
+  'e2e-anywhere',
+  'e2e-machines-doors',
+  'e2e-conda-same-answer',
+  'e2e-holders',
+  'e2e-pods',
+  'e2e-start',
+  'e2e-copies',
+  'e2e-services',
+  'e2e-conda-proxy',
+  'e2e-autoscaling',
+  'e2e-debian-package',
+  'e2e-certificates',
+  'e2e-csi',
+  'e2e-backup',
+  'e2e-shutdown',
+  'e2e-witness',
+  'e2e-conda-team',
+  'e2e-conda-scheduler',
+  'e2e-conda-documents',
+  'e2e-conda-stories',
+  'e2e-conda-policies',
+  'e2e-tied-pods',
+  'e2e-conda-compose',
+  'e2e-conda-gateway',
+  'e2e-conda-ingress',
 ]
 const samples = [mutantsSample, ...ifRoot(asUserSample, browserSample)]
 const ci = [...npmTest, ...inCi.flatMap((name) => named([...all, ...samples], name))]
@@ -185,10 +319,27 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
 }
 
 /** Every job, also those that only root can run. */
-export const allJobs: readonly Job[] = [...new Set([
-  images, ...Object.values(parts).flat(), ...rootClusters, asUser, asUserSample, browser, browserSample, compose, machineImage, add, addSample,
-  sitePrograms, condaPrograms, prometheusImage, ...allSites, ...allKubernetes, ...allUnattended,
-])]
+export const allJobs: readonly Job[] = [
+  ...new Set([
+    images,
+    ...Object.values(parts).flat(),
+    ...rootClusters,
+    asUser,
+    asUserSample,
+    browser,
+    browserSample,
+    compose,
+    machineImage,
+    add,
+    addSample,
+    sitePrograms,
+    condaPrograms,
+    prometheusImage,
+    ...allSites,
+    ...allKubernetes,
+    ...allUnattended,
+  ]),
+]
 
 /** The jobs of a part, or the job of that name; undefined if there is neither. */
 export function jobsOf(name: string): readonly Job[] | undefined {

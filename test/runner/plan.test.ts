@@ -5,7 +5,8 @@ import { jobsToStart, withPrerequisites } from './plan.ts'
 
 const job = (name: string, cores: number, more: Partial<Job> = {}): Job => ({ name, command: 'true', cores, ...more })
 const names = (jobs: readonly Job[]) => jobs.map(({ name }) => name)
-const starting = (waiting: Job[], running: Job[] = [], passed: string[] = []) => names(jobsToStart({ waiting, running, passed: new Set(passed) }, 2))
+const starting = (waiting: Job[], running: Job[] = [], passed: string[] = []) =>
+  names(jobsToStart({ waiting, running, passed: new Set(passed) }, 2))
 
 describe('runner / plan', () => {
   it('starts jobs in their order while they fit', () => {
@@ -18,7 +19,12 @@ describe('runner / plan', () => {
     deepEqual(starting([job('huge', 8), job('small', 0.5)], [job('idle', 0)]), ['huge'])
   })
   it('passes over a job whose prerequisite has not passed, or whose lock is held', () => {
-    const waiting = [job('later', 0.5, { after: ['first'] }), job('a', 0.5, { lock: 'l' }), job('b', 0.5, { lock: 'l' }), job('c', 0.5)]
+    const waiting = [
+      job('later', 0.5, { after: ['first'] }),
+      job('a', 0.5, { lock: 'l' }),
+      job('b', 0.5, { lock: 'l' }),
+      job('c', 0.5),
+    ]
     deepEqual(starting(waiting), ['a', 'c'])
     deepEqual(starting(waiting, [job('holder', 0.5, { lock: 'l' })], ['first']), ['later', 'c'])
   })

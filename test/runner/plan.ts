@@ -13,7 +13,11 @@ export interface Progress {
 
 /** The wanted jobs, each once, with the jobs of `known` that they wait for ahead of them. */
 export function withPrerequisites(wanted: readonly Job[], known: readonly Job[]): readonly Job[] {
-  const named = (name: string): Job => required(known.find((job) => job.name === name), `a job named ${name}`)
+  const named = (name: string): Job =>
+    required(
+      known.find((job) => job.name === name),
+      `a job named ${name}`,
+    )
   const chain = (job: Job): readonly Job[] => [...(job.after ?? []).map(named).flatMap(chain), job]
   return [...new Set(wanted.flatMap(chain))]
 }

@@ -12,14 +12,20 @@ const root = join(import.meta.dirname, '../..')
 const jobTimeoutMs = 60 * 60_000
 
 /** Where Linux schedules by session (autogroup), the session's priority counts and not that of its processes. */
-const lowestPriority = '[ ! -e /proc/self/autogroup ] || until echo 19 2> /dev/null > /proc/self/autogroup; do sleep 0.1; done; exec nice -n 19 sh -c "$0"'
+const lowestPriority =
+  '[ ! -e /proc/self/autogroup ] || until echo 19 2> /dev/null > /proc/self/autogroup; do sleep 0.1; done; exec nice -n 19 sh -c "$0"'
 
 /** The output goes to `logFile`, where people can follow it. `signal` ends the job with all that it has started in its process group. */
 export async function runJob(job: Job, logFile: string, signal: AbortSignal): Promise<Outcome> {
   const startMs = performance.now()
   const log = openSync(logFile, 'w')
   const words = job.cores === 0 ? [lowestPriority, job.command] : [job.command]
-  const child = spawn('sh', ['-c', ...words], { cwd: root, detached: true, stdio: ['ignore', log, log], env: { ...process.env, NO_COLOR: '1' } })
+  const child = spawn('sh', ['-c', ...words], {
+    cwd: root,
+    detached: true,
+    stdio: ['ignore', log, log],
+    env: { ...process.env, NO_COLOR: '1' },
+  })
   closeSync(log)
 
   const end = (): void => {

@@ -44,7 +44,10 @@ export function summary(outcomes: readonly Outcome[], notRun: readonly Job[], se
   const passedTests = outcomes.reduce((sum, { output }) => sum + counted(output, 'passing'), 0)
   const failedTests = failures.reduce((sum, { output }) => sum + Math.max(1, counted(output, 'failing')), 0)
   return [
-    ...slowest('jobs', outcomes.map(({ job, seconds: took }) => ({ name: job.name, seconds: took }))),
+    ...slowest(
+      'jobs',
+      outcomes.map(({ job, seconds: took }) => ({ name: job.name, seconds: took })),
+    ),
     ...slowest('tests', outcomes.flatMap(timedTests)),
     ...failures.flatMap(({ job, output }) => [`FAILED: ${job.name}`, ...causeOf(output)]),
     ...notRun.map(({ name }) => `NOT RUN: ${name}`),

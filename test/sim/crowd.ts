@@ -23,14 +23,31 @@ export interface CrowdFigures {
 /** A local network as it is today; nothing fails. */
 const optionsFor = (count: number, seed: number): RunOptions => ({
   ...swarmOptions(seed, seededRandom(seed), 1, 0),
-  maxVoters: voters, faults: noFaults, schedule: [], core: false, fullDisks: false, spares: count - 1, slowDisk: 1, drift: 0, wallSpreadMs: 0, wire: true, keptEntries: 10_000, saveStateUs: 5 * second,
+  maxVoters: voters,
+  faults: noFaults,
+  schedule: [],
+  core: false,
+  fullDisks: false,
+  spares: count - 1,
+  slowDisk: 1,
+  drift: 0,
+  wallSpreadMs: 0,
+  wire: true,
+  keptEntries: 10_000,
+  saveStateUs: 5 * second,
   network: { leastLatencyUs: 100, meanLatencyUs: 500, loss: 0, duplication: 0, ordered: true },
   disk: { meanSyncUs: 5_000, tornShare: 0 },
-  clients: 0, watches: 0, holderWriteUs: 0,
+  clients: 0,
+  watches: 0,
+  holderWriteUs: 0,
 })
 
 /** `count` machines join one after the other within `joinSeconds`, and all are restarted together. */
-export function crowd(count: number, joinSeconds: number, seed: number): { readonly joined: CrowdFigures; readonly restarted: CrowdFigures } {
+export function crowd(
+  count: number,
+  joinSeconds: number,
+  seed: number,
+): { readonly joined: CrowdFigures; readonly restarted: CrowdFigures } {
   const world = new World(seed, false)
   const cluster = new Cluster(world, optionsFor(count, seed), createEngine, allWatchers([]))
   if (!cluster.build()) throw new Error('the first peer does not lead')
@@ -39,10 +56,19 @@ export function crowd(count: number, joinSeconds: number, seed: number): { reado
     const leader = cluster.leader()
     if (leader === undefined || running.length < count) return false
     const { term, configuration } = leader.engine.status()
-    return configuration.voters.length === Math.min(voters, count) && running.every((peer) => {
-      const status = peer.engine.status()
-      return status.quorum && status.leader === leader.id && status.members.length === count && peer.machine.index === leader.machine.index && status.term <= term
-    })
+    return (
+      configuration.voters.length === Math.min(voters, count) &&
+      running.every((peer) => {
+        const status = peer.engine.status()
+        return (
+          status.quorum &&
+          status.leader === leader.id &&
+          status.members.length === count &&
+          peer.machine.index === leader.machine.index &&
+          status.term <= term
+        )
+      })
+    )
   }
   /** Runs until all are ready, and counts who led. */
   const settle = (sinceUs: number): CrowdFigures => {

@@ -47,7 +47,10 @@ describe('sim / far (P23)', function () {
       far.cutOff(leader)
       const replacedMs = far.run(60_000, () => others.some((peer) => peer === far.cluster.leader()))
       const deadMs = replacedMs + far.run(60_000, () => others.every((peer) => sees(peer, leader) === 'dead'))
-      assert.ok(replacedMs <= 6000 && deadMs <= 12_000, `seed ${seed}: replaced after ${replacedMs} ms, dead after ${deadMs} ms`)
+      assert.ok(
+        replacedMs <= 6000 && deadMs <= 12_000,
+        `seed ${seed}: replaced after ${replacedMs} ms, dead after ${deadMs} ms`,
+      )
     }
   })
 

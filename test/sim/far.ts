@@ -48,7 +48,15 @@ function optionsOf(seed: number, { peers, witness, guests = [] }: Layout, line: 
     disk: { meanSyncUs: 1000, tornShare: 0 },
     guests: { count: guests.length, troubleUs: 0 },
     hasWitness: witness !== undefined,
-    faults: noFaults, slowDisk: 1, drift: 0, spares: 0, maxVoters: 5, holderWriteUs: 0, keptEntries: 10_000, wire: false, thrifty: false,
+    faults: noFaults,
+    slowDisk: 1,
+    drift: 0,
+    spares: 0,
+    maxVoters: 5,
+    holderWriteUs: 0,
+    keptEntries: 10_000,
+    wire: false,
+    thrifty: false,
   }
 }
 
@@ -76,12 +84,15 @@ export class FarCluster {
 
   /** Writes through a peer, one after the other, from now on; the function that is returned counts those that were applied. */
   keepWriting(peer: SimPeer): () => number {
-    const writes = [{ kind: 'put', key: '/registry/core/configmaps/default/far', value: new Uint8Array(1), terminating: false }] as const
+    const writes = [
+      { kind: 'put', key: '/registry/core/configmaps/default/far', value: new Uint8Array(1), terminating: false },
+    ] as const
     let applied = 0
-    const write = (): void => peer.write({ conditions: [], writes }, ({ kind }) => {
-      if (kind === 'applied') applied++
-      this.cluster.world.after(lookMs * 1000, write)
-    })
+    const write = (): void =>
+      peer.write({ conditions: [], writes }, ({ kind }) => {
+        if (kind === 'applied') applied++
+        this.cluster.world.after(lookMs * 1000, write)
+      })
     write()
     return () => applied
   }
@@ -103,7 +114,8 @@ export class FarCluster {
     const lapses = new Beginnings()
     const searches = new Beginnings()
     this.run(forMs, () => {
-      for (const { id, engine, clock } of [...peers, ...guests]) lapses.note(id, engine.status().leaseUntilMs <= clock.bootMs())
+      for (const { id, engine, clock } of [...peers, ...guests])
+        lapses.note(id, engine.status().leaseUntilMs <= clock.bootMs())
       for (const { id, engine } of guests) searches.note(id, engine.status().leader === undefined)
       return false
     })

@@ -82,19 +82,23 @@ export class SizeTrial {
   /** Builds the cluster, and waits until five vote. */
   constructor(machines: number, seed = 1) {
     const safety = [this.#elections, stateMachineSafety(), exactlyOnce(), grantedLeases()]
-    const watcher = allWatchers([...safety, this.#copies, {
-      carried: (from, to, message) => {
-        this.#count(from, 1, this.#isWeighing ? encodeMessage(clusterId, message).length : 0)
-        if (message.body.kind === 'relayAsk') this.#relays.set(from, to)
+    const watcher = allWatchers([
+      ...safety,
+      this.#copies,
+      {
+        carried: (from, to, message) => {
+          this.#count(from, 1, this.#isWeighing ? encodeMessage(clusterId, message).length : 0)
+          if (message.body.kind === 'relayAsk') this.#relays.set(from, to)
+        },
+        published: (from, batch) => {
+          if (!this.#batches.has(batch)) this.#count(from, this.#cluster.peers.length - 1, 0)
+          this.#batches.add(batch)
+        },
+        applied: (peer, _entry, { events }) => {
+          for (const event of events) if (event.kind === 'put') this.#onApplied(peer, event.value.key)
+        },
       },
-      published: (from, batch) => {
-        if (!this.#batches.has(batch)) this.#count(from, this.#cluster.peers.length - 1, 0)
-        this.#batches.add(batch)
-      },
-      applied: (peer, _entry, { events }) => {
-        for (const event of events) if (event.kind === 'put') this.#onApplied(peer, event.value.key)
-      },
-    }])
+    ])
     this.#cluster = new LargeCluster({ machines, seed, roundTripUs, watcher })
     this.#machines = [...this.#cluster.peers, ...this.#cluster.guests]
     if (!this.#cluster.build()) throw new Error('the cluster was not built')
@@ -112,7 +116,10 @@ export class SizeTrial {
     this.#isWeighing = false
     const leaderBytes = this.#sent.get(this.#leader().id)?.bytes ?? 0
     const allBytes = this.#sent.values().reduce((sum, { bytes }) => sum + bytes, 0)
-    return { leaderBytes: leaderBytes / seconds, otherBytes: (allBytes - leaderBytes) / (this.#machines.length - 1) / seconds }
+    return {
+      leaderBytes: leaderBytes / seconds,
+      otherBytes: (allBytes - leaderBytes) / (this.#machines.length - 1) / seconds,
+    }
   }
 
   busy(seconds: number): BusyTraffic {
@@ -129,7 +136,8 @@ export class SizeTrial {
       if (change === undefined) return
       if (++change.holders === peers.length) everyHolderMs.push((world.nowUs - change.begunUs) / 1000)
       arrived(change)
-      for (const { index } of attached.get(holder) ?? []) network.send(this.#cluster.byId(holder).index, index, () => arrived(change))
+      for (const { index } of attached.get(holder) ?? [])
+        network.send(this.#cluster.byId(holder).index, index, () => arrived(change))
     }
     this.#sent.clear()
     this.#copies.begin()
@@ -191,12 +199,19 @@ export class SizeTrial {
     fault()
     const sinceUs = world.nowUs
     const acknowledgedBefore = this.#acknowledged.length
-    this.#runUntilNothing(() => (this.#acknowledged.length > acknowledgedBefore ? this.#whatIsMissing(lastBefore + 1) : 'no write is acknowledged'))
+    this.#runUntilNothing(() =>
+      this.#acknowledged.length > acknowledgedBefore ? this.#whatIsMissing(lastBefore + 1) : 'no write is acknowledged',
+    )
     const wholeSeconds = (world.nowUs - sinceUs) / second
     stop()
     this.#run(2 * second)
-    const isLost = (key: string): boolean => this.#cluster.running().some(({ machine }) => machine.keys.get(key) === undefined)
-    return { wholeSeconds, elections: this.#elections.leaders() - leadersBefore, lostWrites: this.#acknowledged.filter(isLost).length }
+    const isLost = (key: string): boolean =>
+      this.#cluster.running().some(({ machine }) => machine.keys.get(key) === undefined)
+    return {
+      wholeSeconds,
+      elections: this.#elections.leaders() - leadersBefore,
+      lostWrites: this.#acknowledged.filter(isLost).length,
+    }
   }
 
   /** It ends, and nobody is told. */
@@ -217,7 +232,8 @@ export class SizeTrial {
     const runs = new Set(running.map(({ id }) => id))
     for (const { id, engine, clock } of running) {
       const status = engine.status()
-      if (status.leader !== leader.id || status.leaseUntilMs <= clock.bootMs()) return `${id} has no lease of ${leader.id}`
+      if (status.leader !== leader.id || status.leaseUntilMs <= clock.bootMs())
+        return `${id} has no lease of ${leader.id}`
       const wrong = status.members.find(({ peer, state }) => state !== (runs.has(peer) ? 'alive' : 'dead'))
       if (wrong !== undefined) return `${id} sees ${wrong.peer} ${wrong.state}`
       // Of a large cluster's members, those that are alive need not be listed.
@@ -242,7 +258,9 @@ export class SizeTrial {
       this.#cluster.world.after(second / changesPerSecond, write)
     }
     write()
-    return () => { isOver = true }
+    return () => {
+      isOver = true
+    }
   }
 
   #count(from: PeerId, messages: number, bytes: number): void {
@@ -268,7 +286,8 @@ export class SizeTrial {
     for (let waitedUs = 0; waitedUs < patienceUs; waitedUs += lookUs) {
       this.#run(lookUs)
       for (const machine of this.#machines) {
-        if (machine.running && machine.engine.status().leaseUntilMs <= machine.clock.bootMs()) this.#lapsed.add(machine.id)
+        if (machine.running && machine.engine.status().leaseUntilMs <= machine.clock.bootMs())
+          this.#lapsed.add(machine.id)
       }
       if (missing() === undefined) return
     }

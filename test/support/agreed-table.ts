@@ -13,7 +13,14 @@ export class AgreedTable {
   /** What a peer's own `commit` does. */
   commit(transaction: Transaction): Promise<TransactionResult> {
     const index = this.store.appliedIndex() + 1
-    const [applied] = this.store.apply([{ term: 1, index, timeMs: index, body: { kind: 'command', proposal: { peer: 'one', counter: index }, command: encodeTransaction(transaction) } }])
+    const [applied] = this.store.apply([
+      {
+        term: 1,
+        index,
+        timeMs: index,
+        body: { kind: 'command', proposal: { peer: 'one', counter: index }, command: encodeTransaction(transaction) },
+      },
+    ])
     return applied === undefined ? Promise.reject(new Error('nothing was applied')) : Promise.resolve(applied.result)
   }
 
@@ -23,7 +30,13 @@ export class AgreedTable {
 
   /** Members by the name that is their id too, at these IPv4 addresses. */
   member(name: string, role: PeerRecord['role'], ...hosts: readonly string[]): void {
-    const record: PeerRecord = { peer: name, name, role, addresses: hosts.map((host) => `/ip4/${host}/tcp/7447`), zone: '' }
+    const record: PeerRecord = {
+      peer: name,
+      name,
+      role,
+      addresses: hosts.map((host) => `/ip4/${host}/tcp/7447`),
+      zone: '',
+    }
     this.write(putJson(peerKeyOf(name), record))
   }
 }

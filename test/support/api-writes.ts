@@ -13,11 +13,21 @@ export interface Written {
 }
 
 /** Sends JSON; a PATCH is a strategic merge patch. */
-export async function write(api: ApiFixture, method: 'POST' | 'PUT' | 'PATCH', path: string, body: JsonObject): Promise<Written> {
+export async function write(
+  api: ApiFixture,
+  method: 'POST' | 'PUT' | 'PATCH',
+  path: string,
+  body: JsonObject,
+): Promise<Written> {
   const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json'
-  const { status, text, headers } = await api.http(method, path, { body: JSON.stringify(body), headers: { 'content-type': type } })
+  const { status, text, headers } = await api.http(method, path, {
+    body: JSON.stringify(body),
+    headers: { 'content-type': type },
+  })
   const object: JsonObject = JSON.parse(text)
-  const warnings = [...String(headers.warning ?? '').matchAll(/299 - ("(?:[^"\\]|\\.)*")/g)].map(([, quoted = '']): string => JSON.parse(quoted))
+  const warnings = [...String(headers.warning ?? '').matchAll(/299 - ("(?:[^"\\]|\\.)*")/g)].map(
+    ([, quoted = '']): string => JSON.parse(quoted),
+  )
   return { code: status, object, message: status < 300 ? '' : stringIn(object, 'message'), warnings }
 }
 

@@ -9,18 +9,32 @@ const secretAccessKey = 'test-secret'
 
 const hmac = (key: string | Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest()
 const xmlText = (text: string): string => text.replaceAll(/[&<>']/g, (sign) => `&#${sign.charCodeAt(0)};`)
-const escape = (text: string): string => encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`)
+const escape = (text: string): string =>
+  encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`)
 
 /** Whether the request is signed by the test's own keys. */
 function isSigned({ headers, method, url }: IncomingMessage): boolean {
-  const found = /Credential=([^/]+)\/(\d+)\/([^/]+)\/s3\/aws4_request, ?SignedHeaders=([^,]+), ?Signature=(\w+)/.exec(headers.authorization ?? '')
+  const found = /Credential=([^/]+)\/(\d+)\/([^/]+)\/s3\/aws4_request, ?SignedHeaders=([^,]+), ?Signature=(\w+)/.exec(
+    headers.authorization ?? '',
+  )
   if (found === null || found[1] !== accessKeyId) return false
   const [, , day = '', region = '', names = '', signature = ''] = found
   const { pathname, searchParams } = new URL(url ?? '', 'http://bucket')
-  const query = [...searchParams].map(([name, value]) => `${escape(name)}=${escape(value)}`).sort().join('&')
-  const signed = names.split(';').map((name) => `${name}:${headers[name]}\n`).join('')
+  const query = [...searchParams]
+    .map(([name, value]) => `${escape(name)}=${escape(value)}`)
+    .sort()
+    .join('&')
+  const signed = names
+    .split(';')
+    .map((name) => `${name}:${headers[name]}\n`)
+    .join('')
   const request = [method, pathname, query, signed, names, headers['x-amz-content-sha256']].join('\n')
-  const text = ['AWS4-HMAC-SHA256', headers['x-amz-date'], `${day}/${region}/s3/aws4_request`, createHash('sha256').update(request).digest('hex')].join('\n')
+  const text = [
+    'AWS4-HMAC-SHA256',
+    headers['x-amz-date'],
+    `${day}/${region}/s3/aws4_request`,
+    createHash('sha256').update(request).digest('hex'),
+  ].join('\n')
   const key = [region, 's3', 'aws4_request'].reduce<Buffer>(hmac, hmac(`AWS4${secretAccessKey}`, day))
   return hmac(key, text).toString('hex') === signature
 }
@@ -79,7 +93,8 @@ export class BucketServer {
     const key = rest.join('/')
     const write = request.method === 'PUT' || request.method === 'POST'
     const upload = url.searchParams.get('uploadId')
-    const refuse = (status: number, code: string): unknown => response.writeHead(status, { 'content-type': 'application/xml' }).end(`<Error><Code>${code}</Code></Error>`)
+    const refuse = (status: number, code: string): unknown =>
+      response.writeHead(status, { 'content-type': 'application/xml' }).end(`<Error><Code>${code}</Code></Error>`)
     const say = (xml: string): unknown => response.writeHead(200, { 'content-type': 'application/xml' }).end(xml)
     if (this.busy > 0) response.setHeader('retry-after', this.retryAfterSeconds)
     if (this.busy > 0) return void (this.busy--, refuse(503, 'SlowDown'))
@@ -93,7 +108,14 @@ export class BucketServer {
       this.uploads.set(id, new Map())
       return void say(`<InitiateMultipartUploadResult><UploadId>${id}</UploadId></InitiateMultipartUploadResult>`)
     }
-    if (upload !== null) return void this.#part(request, response, { upload, key, number: Number(url.searchParams.get('partNumber')), body, say })
+    if (upload !== null)
+      return void this.#part(request, response, {
+        upload,
+        key,
+        number: Number(url.searchParams.get('partNumber')),
+        body,
+        say,
+      })
     if (request.method === 'PUT') this.objects.set(key, body)
     if (request.method === 'DELETE' && this.keepsAll) return void refuse(403, 'AccessDenied')
     if (request.method === 'DELETE') return void (this.objects.delete(key), response.writeHead(204).end())
@@ -104,7 +126,17 @@ export class BucketServer {
     response.writeHead(200, { etag: '"one"' }).end(request.method === 'GET' ? object : undefined)
   }
 
-  #part(request: IncomingMessage, response: ServerResponse, { upload, key, number, body, say }: { upload: string; key: string; number: number; body: Buffer; say: (xml: string) => unknown }): void {
+  #part(
+    request: IncomingMessage,
+    response: ServerResponse,
+    {
+      upload,
+      key,
+      number,
+      body,
+      say,
+    }: { upload: string; key: string; number: number; body: Buffer; say: (xml: string) => unknown },
+  ): void {
     const parts = this.uploads.get(upload) ?? new Map<number, Buffer>()
     if (request.method === 'PUT') {
       parts.set(number, body)
@@ -114,20 +146,30 @@ export class BucketServer {
     this.uploads.delete(upload)
     if (request.method === 'DELETE') return void response.writeHead(204).end()
     this.objects.set(key, Buffer.concat([...parts].sort(([a], [b]) => a - b).map(([, part]) => part)))
-    say(`<CompleteMultipartUploadResult><Location>x</Location><Bucket>backups</Bucket><Key>${xmlText(key)}</Key><ETag>"all"</ETag></CompleteMultipartUploadResult>`)
+    say(
+      `<CompleteMultipartUploadResult><Location>x</Location><Bucket>backups</Bucket><Key>${xmlText(key)}</Key><ETag>"all"</ETag></CompleteMultipartUploadResult>`,
+    )
   }
 
   /** Two at a time, so that clients have to ask again. */
   #list(query: URLSearchParams): string {
     const prefix = query.get('prefix') ?? ''
-    const folderOf = (key: string): string => (query.has('delimiter') && key.includes('/', prefix.length) ? key.slice(0, key.indexOf('/', prefix.length) + 1) : key)
+    const folderOf = (key: string): string =>
+      query.has('delimiter') && key.includes('/', prefix.length)
+        ? key.slice(0, key.indexOf('/', prefix.length) + 1)
+        : key
     const all = new Set([...this.objects.keys()].filter((key) => key.startsWith(prefix)).map(folderOf))
     const keys = [...all].filter((key) => key > (query.get('continuation-token') ?? '')).sort()
     const shown = keys.slice(0, 2)
-    const contents = shown.map((key) => (key.endsWith('/')
-      ? `<CommonPrefixes><Prefix>${xmlText(key)}</Prefix></CommonPrefixes>`
-      : `<Contents><Key>${xmlText(key)}</Key><LastModified>2026-01-02T03:04:05.000Z</LastModified><Size>${this.objects.get(key)?.length}</Size></Contents>`))
-    const more = keys.length > shown.length ? `<IsTruncated>true</IsTruncated><NextContinuationToken>${xmlText(shown.at(-1) ?? '')}</NextContinuationToken>` : '<IsTruncated>false</IsTruncated>'
+    const contents = shown.map((key) =>
+      key.endsWith('/')
+        ? `<CommonPrefixes><Prefix>${xmlText(key)}</Prefix></CommonPrefixes>`
+        : `<Contents><Key>${xmlText(key)}</Key><LastModified>2026-01-02T03:04:05.000Z</LastModified><Size>${this.objects.get(key)?.length}</Size></Contents>`,
+    )
+    const more =
+      keys.length > shown.length
+        ? `<IsTruncated>true</IsTruncated><NextContinuationToken>${xmlText(shown.at(-1) ?? '')}</NextContinuationToken>`
+        : '<IsTruncated>false</IsTruncated>'
     return `<ListBucketResult><Name>backups</Name><KeyCount>${shown.length}</KeyCount>${more}${contents.join('')}</ListBucketResult>`
   }
 }

@@ -7,7 +7,13 @@ export function buildahIn(folder: string): NodeJS.ProcessEnv {
   mkdirSync(folder, { recursive: true })
   const storage = join(folder, 'storage.conf')
   writeFileSync(storage, `[storage]\ndriver = "vfs"\nrunroot = "${folder}/run"\ngraphroot = "${folder}/graph"\n`)
-  return { ...process.env, SHOAL_BUILDER: 'buildah', CONTAINERS_STORAGE_CONF: storage, BUILDAH_ISOLATION: 'chroot', TMPDIR: folder }
+  return {
+    ...process.env,
+    SHOAL_BUILDER: 'buildah',
+    CONTAINERS_STORAGE_CONF: storage,
+    BUILDAH_ISOLATION: 'chroot',
+    TMPDIR: folder,
+  }
 }
 
 const webDockerfile = `FROM scratch

@@ -16,9 +16,16 @@ export class Cable {
       this.#track(near)
       if (this.#isCut) return
       const far = this.#track(connect(toPort, '127.0.0.1'))
-      for (const [from, to] of [[near, far], [far, near]] as const) {
-        from.on('data', (bytes) => { if (!this.#isCut) to.write(bytes) })
-        from.on('close', () => { if (!this.#isCut) to.destroy() })
+      for (const [from, to] of [
+        [near, far],
+        [far, near],
+      ] as const) {
+        from.on('data', (bytes) => {
+          if (!this.#isCut) to.write(bytes)
+        })
+        from.on('close', () => {
+          if (!this.#isCut) to.destroy()
+        })
       }
       near.resume()
     })

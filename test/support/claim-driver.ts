@@ -8,7 +8,9 @@ import { serve } from './grpc-server.ts'
 import { PluginRegistrar } from './plugin-registrar.ts'
 
 const folder = join(import.meta.dirname, '../../node/kubelet/devices/claims')
-const health = readDefinitions(new URL('../../node/kubelet/devices/claims/health.proto', import.meta.url)).lookupService('DRAResourceHealth')
+const health = readDefinitions(
+  new URL('../../node/kubelet/devices/claims/health.proto', import.meta.url),
+).lookupService('DRAResourceHealth')
 
 export interface AskedClaim {
   readonly uid: string
@@ -65,20 +67,38 @@ export class TestClaimDriver {
       NodePrepareResources: this.#handler('prepare', async (claim) => ({ devices: await devicesOf(claim) })),
       NodeUnprepareResources: this.#handler('unprepare', () => Promise.resolve({})),
     }
-    this.#server = await serve(endpoint, [{ file: join(folder, `plugin-${version}.proto`), name: `k8s.io.kubelet.pkg.apis.dra.${version}.DRAPlugin`, handlers }])
-    this.#server.addService(Object.fromEntries(health.methodsArray.map((method) => [method.name, methodDefinition(method)])), {
-      NodeWatchResources: (stream: ServerWritableStream<object, object>) => {
-        this.#streams.add(stream)
-        stream.on('cancelled', () => this.#streams.delete(stream))
+    this.#server = await serve(endpoint, [
+      {
+        file: join(folder, `plugin-${version}.proto`),
+        name: `k8s.io.kubelet.pkg.apis.dra.${version}.DRAPlugin`,
+        handlers,
       },
-    })
+    ])
+    this.#server.addService(
+      Object.fromEntries(health.methodsArray.map((method) => [method.name, methodDefinition(method)])),
+      {
+        NodeWatchResources: (stream: ServerWritableStream<object, object>) => {
+          this.#streams.add(stream)
+          stream.on('cancelled', () => this.#streams.delete(stream))
+        },
+      },
+    )
     const supportedVersions = [`${version}.DRAPlugin`, 'v1alpha1.DRAResourceHealth']
-    this.#registrar = await PluginRegistrar.at(join(registry, `${instance}-reg.sock`), { type: 'DRAPlugin', name: gpuDriver, endpoint, supportedVersions })
+    this.#registrar = await PluginRegistrar.at(join(registry, `${instance}-reg.sock`), {
+      type: 'DRAPlugin',
+      name: gpuDriver,
+      endpoint,
+      supportedVersions,
+    })
     return this
   }
 
   /** Says how one device is. */
-  tell(poolName: string, deviceName: string, said: { readonly health: 'HEALTHY' | 'UNHEALTHY'; readonly message?: string }): void {
+  tell(
+    poolName: string,
+    deviceName: string,
+    said: { readonly health: 'HEALTHY' | 'UNHEALTHY'; readonly message?: string },
+  ): void {
     for (const stream of this.#streams) stream.write({ devices: [{ device: { poolName, deviceName }, ...said }] })
   }
 
@@ -89,12 +109,20 @@ export class TestClaimDriver {
     this.#streams.clear()
   }
 
-  #handler(verb: string, answer: (claim: AskedClaim) => Promise<object>): (request: { readonly claims: readonly AskedClaim[] }) => Promise<object> {
+  #handler(
+    verb: string,
+    answer: (claim: AskedClaim) => Promise<object>,
+  ): (request: { readonly claims: readonly AskedClaim[] }) => Promise<object> {
     return async ({ claims }) => {
       const answers = claims.map(async (claim) => {
         const call = `${verb} ${claim.name}`
         this.calls.push(call)
-        return [claim.uid, await this.before(call).then(() => answer(claim)).catch((error: Error) => ({ error: error.message }))] as const
+        return [
+          claim.uid,
+          await this.before(call)
+            .then(() => answer(claim))
+            .catch((error: Error) => ({ error: error.message })),
+        ] as const
       })
       return { claims: Object.fromEntries(await Promise.all(answers)) }
     }

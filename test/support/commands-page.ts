@@ -22,9 +22,14 @@ const escaped = (help: string): string => help.replaceAll(/`[^`]*`|</g, (found) 
 
 const row = (cells: readonly string[]): string => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
 
-const table = (head: readonly string[], rows: readonly (readonly string[])[]): string => [head, head.map(() => '---'), ...rows].map(row).join('\n')
+const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [head, head.map(() => '---'), ...rows].map(row).join('\n')
 
-const flagTable = (flags: readonly Flag[]): string => table(['flag', 'what it does'], flags.map(([flag, help]) => [`\`${flag}\``, escaped(help)]))
+const flagTable = (flags: readonly Flag[]): string =>
+  table(
+    ['flag', 'what it does'],
+    flags.map(([flag, help]) => [`\`${flag}\``, escaped(help)]),
+  )
 
 const indented = (lines: readonly string[]): string => lines.map((line) => `    ${line}`).join('\n')
 

@@ -44,14 +44,32 @@ const imageOf = ({ spec }: Pod): string => spec?.containers[0]?.image ?? ''
 const restartsOf = (status: PodStatus | undefined): number => status?.containerStatuses?.[0]?.restartCount ?? 0
 
 function statusOf(pod: Pod, isSlow: boolean): PodStatus {
-  const container = { name: pod.spec?.containers[0]?.name ?? '', image: imageOf(pod), imageID: '', ready: false, restartCount: 0 }
+  const container = {
+    name: pod.spec?.containers[0]?.name ?? '',
+    image: imageOf(pod),
+    imageID: '',
+    ready: false,
+    restartCount: 0,
+  }
   const isJob = controllerOf(pod.metadata)?.kind === 'Job'
   const exitCode = imageOf(pod) === 'crashing' ? 1 : 0
-  if (imageOf(pod) === 'missing') return { phase: 'Pending', containerStatuses: [{ ...container, state: { waiting: { reason: 'ImagePullBackOff' } } }] }
+  if (imageOf(pod) === 'missing')
+    return {
+      phase: 'Pending',
+      containerStatuses: [{ ...container, state: { waiting: { reason: 'ImagePullBackOff' } } }],
+    }
   if (isSlow) return { phase: 'Running', containerStatuses: [{ ...container, state: { running: {} } }] }
-  if (isJob && imageOf(pod) !== 'lasting') return { phase: exitCode === 0 ? 'Succeeded' : 'Failed', containerStatuses: [{ ...container, state: { terminated: { exitCode } } }] }
+  if (isJob && imageOf(pod) !== 'lasting')
+    return {
+      phase: exitCode === 0 ? 'Succeeded' : 'Failed',
+      containerStatuses: [{ ...container, state: { terminated: { exitCode } } }],
+    }
   if (exitCode !== 0) {
-    const crash = { restartCount: restartsOf(pod.status) + 1, state: { waiting: { reason: 'CrashLoopBackOff' } }, lastState: { terminated: { exitCode } } }
+    const crash = {
+      restartCount: restartsOf(pod.status) + 1,
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: { terminated: { exitCode } },
+    }
     return { phase: 'Running', containerStatuses: [{ ...container, ...crash }] }
   }
   // Ready for long, so that nobody waits for minReadySeconds.
@@ -83,9 +101,16 @@ export class DeployBench {
     this.api = api
     this.client = createClient(api.transport())
     this.#controllers = createControllers({
-      transport: () => api.controllersTransport(), clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
-      membership: new HandMembership(new ManualClock()), takeover: new HandTakeover(), works: new HandWorks(),
-      rootCa: api.authority.certificate, agreedTimeMs: () => Date.now(),
+      transport: () => api.controllersTransport(),
+      clock: systemClock(),
+      logger: silentLogger,
+      metrics: noMetrics,
+      random: seededRandom(1),
+      membership: new HandMembership(new ManualClock()),
+      takeover: new HandTakeover(),
+      works: new HandWorks(),
+      rootCa: api.authority.certificate,
+      agreedTimeMs: () => Date.now(),
     })
   }
 
@@ -130,8 +155,17 @@ export class DeployBench {
     const project = readProject({ folder: this.folder, environment: {}, profiles })
     const say = (line: string): void => void this.said.push(line)
     const explain: DeployDeps['explain'] = ({ service }) => Promise.resolve(say(`why ${service}`))
-    const usual = { client: this.client, clock: hurriedClock(), say, explain, holder: 'ann', signal: new AbortController().signal }
-    return deploy(convert(project, {}), { ...usual, ...deps }, { timeoutMs, goesBack }).finally(() => this.#seenByKubelet())
+    const usual = {
+      client: this.client,
+      clock: hurriedClock(),
+      say,
+      explain,
+      holder: 'ann',
+      signal: new AbortController().signal,
+    }
+    return deploy(convert(project, {}), { ...usual, ...deps }, { timeoutMs, goesBack }).finally(() =>
+      this.#seenByKubelet(),
+    )
   }
 
   /** Until `happened` has all that has happened so far. */
@@ -142,13 +176,19 @@ export class DeployBench {
 
   /** Of the project's namespace, without what the cluster puts into each. */
   async keys(): Promise<readonly string[]> {
-    return (await readObjects(this)).map(keyOf).filter((key) => key !== 'configmap/kube-root-ca.crt').toSorted()
+    return (await readObjects(this))
+      .map(keyOf)
+      .filter((key) => key !== 'configmap/kube-root-ca.crt')
+      .toSorted()
   }
 
   /** The Pods that have not ended, as `service:image`. */
   async running(): Promise<readonly string[]> {
     const { items } = await this.client.resource(pods).list({ namespace: this.namespace })
-    return items.filter((pod) => !isPodTerminal(pod)).map((pod) => `${serviceOf(pod)}:${imageOf(pod)}`).toSorted()
+    return items
+      .filter((pod) => !isPodTerminal(pod))
+      .map((pod) => `${serviceOf(pod)}:${imageOf(pod)}`)
+      .toSorted()
   }
 
   async #runKubelet(): Promise<void> {
@@ -159,7 +199,10 @@ export class DeployBench {
       if (namespace === this.namespace) this.#note(items)
       for (const pod of items.filter((each) => !isPodTerminal(each))) {
         const status = statusOf(pod, imageOf(pod) === 'slow' && this.isSlow)
-        if (!isEqual(pod.status?.containerStatuses, status.containerStatuses)) await api.patch(pod.metadata.name ?? '', namespace, { status }, { subresource: 'status' }).catch(ifNotFound(undefined))
+        if (!isEqual(pod.status?.containerStatuses, status.containerStatuses))
+          await api
+            .patch(pod.metadata.name ?? '', namespace, { status }, { subresource: 'status' })
+            .catch(ifNotFound(undefined))
       }
       this.#rounds++
       await new Promise((resolve) => setTimeout(resolve, 5))
@@ -168,7 +211,8 @@ export class DeployBench {
 
   #note(items: readonly Pod[]): void {
     const present = new Map(items.map((pod) => [pod.metadata.uid ?? '', `${serviceOf(pod)}:${imageOf(pod)}`]))
-    for (const [uid, name] of this.#known) if (!present.has(uid) && this.#known.delete(uid)) this.happened.push(`-${name}`)
+    for (const [uid, name] of this.#known)
+      if (!present.has(uid) && this.#known.delete(uid)) this.happened.push(`-${name}`)
     for (const [uid, name] of present) if (!this.#known.has(uid)) this.happened.push(`+${name}`)
     for (const [uid, name] of present) this.#known.set(uid, name)
   }

@@ -13,13 +13,18 @@ export const podsPath = '/api/v1/namespaces/default/pods'
 /** A Pod's spec with one claim, of the template `gpu`. */
 export const ownClaim: Partial<PodSpec> = { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'gpu' }] }
 /** The same with a claim that is there. */
-export const sharedClaim = (name: string): Partial<PodSpec> => ({ resourceClaims: [{ name: 'gpu', resourceClaimName: name }] })
+export const sharedClaim = (name: string): Partial<PodSpec> => ({
+  resourceClaims: [{ name: 'gpu', resourceClaimName: name }],
+})
 
 export class DevicePlane extends ControlPlane {
   /** The class `gpu`, and the template `gpu` for one device of it. */
   addClassAndTemplate(): void {
     this.api.put(`${devicesPath}/deviceclasses`, gpuClass({ extendedResourceName: 'example.com/gpu' }))
-    const template = { metadata: { name: 'gpu' }, spec: { metadata: { labels: { from: 'template' } }, spec: makeDeviceClaim('').spec } }
+    const template = {
+      metadata: { name: 'gpu' },
+      spec: { metadata: { labels: { from: 'template' } }, spec: makeDeviceClaim('').spec },
+    }
     this.api.put(`${devicesPath}/namespaces/default/resourceclaimtemplates`, template)
   }
 
@@ -42,7 +47,10 @@ export class DevicePlane extends ControlPlane {
 
   /** `pool/device` of all that claims have, in order. */
   allocated(): readonly string[] {
-    return this.claims().flatMap(resultsOf).map(({ pool, device }) => `${pool}/${device}`).sort()
+    return this.claims()
+      .flatMap(resultsOf)
+      .map(({ pool, device }) => `${pool}/${device}`)
+      .sort()
   }
 
   /** Reason and message of each event. */
@@ -66,6 +74,8 @@ export class DevicePlane extends ControlPlane {
 
   /** Waits until the Pod says that it waits for this reason. */
   async waits(name: string, reason: string): Promise<void> {
-    await this.until(`${name} waits: ${reason}`, () => podCondition(this.pod(name) ?? { metadata: {} }, 'PodScheduled')?.message?.includes(reason))
+    await this.until(`${name} waits: ${reason}`, () =>
+      podCondition(this.pod(name) ?? { metadata: {} }, 'PodScheduled')?.message?.includes(reason),
+    )
   }
 }

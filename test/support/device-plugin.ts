@@ -64,43 +64,78 @@ export class TestDevicePlugin {
   async serve(): Promise<string> {
     this.#server.forceShutdown()
     this.#server = new Server()
-    const answers = (method: string, answer: (request: never) => object) => (call: ServerUnaryCall<object, object>, done: sendUnaryData<object>): void => {
-      this.before(method).then(() => done(null, answer(call.request as never)), (error: Error) => done({ code: 2, details: error.message }))
-    }
-    this.#server.addService(Object.fromEntries(Object.entries(service.methods).map(([name, method]) => [name, methodDefinition(method)])), {
-      GetDevicePluginOptions: answers('GetDevicePluginOptions', () => this.options),
-      ListAndWatch: (stream: ServerWritableStream<object, object>) => {
-        this.#streams.add(stream)
-        stream.on('cancelled', () => this.#streams.delete(stream))
-        void this.listing.then(() => stream.write(this.#list()))
+    const answers =
+      (method: string, answer: (request: never) => object) =>
+      (call: ServerUnaryCall<object, object>, done: sendUnaryData<object>): void => {
+        this.before(method).then(
+          () => done(null, answer(call.request as never)),
+          (error: Error) => done({ code: 2, details: error.message }),
+        )
+      }
+    this.#server.addService(
+      Object.fromEntries(Object.entries(service.methods).map(([name, method]) => [name, methodDefinition(method)])),
+      {
+        GetDevicePluginOptions: answers('GetDevicePluginOptions', () => this.options),
+        ListAndWatch: (stream: ServerWritableStream<object, object>) => {
+          this.#streams.add(stream)
+          stream.on('cancelled', () => this.#streams.delete(stream))
+          void this.listing.then(() => stream.write(this.#list()))
+        },
+        GetPreferredAllocation: answers(
+          'GetPreferredAllocation',
+          ({
+            containerRequests,
+          }: {
+            containerRequests: readonly {
+              readonly availableDeviceIDs: readonly string[]
+              readonly mustIncludeDeviceIDs: readonly string[]
+              readonly allocationSize: number
+            }[]
+          }) => {
+            for (const each of containerRequests)
+              this.calls.push(
+                `GetPreferredAllocation ${each.allocationSize} of ${each.availableDeviceIDs.join()} with ${each.mustIncludeDeviceIDs.join()}`,
+              )
+            return { containerResponses: [{ deviceIDs: this.preferred }] }
+          },
+        ),
+        Allocate: answers(
+          'Allocate',
+          ({ containerRequests }: { containerRequests: readonly { readonly devicesIds: readonly string[] }[] }) => {
+            for (const { devicesIds } of containerRequests) this.calls.push(`Allocate ${devicesIds.join()}`)
+            return { containerResponses: containerRequests.map(({ devicesIds }) => this.fittings(devicesIds)) }
+          },
+        ),
+        PreStartContainer: answers('PreStartContainer', ({ devicesIds }: { devicesIds: readonly string[] }) => {
+          this.calls.push(`PreStartContainer ${devicesIds.join()}`)
+          return {}
+        }),
       },
-      GetPreferredAllocation: answers('GetPreferredAllocation', ({ containerRequests }: { containerRequests: readonly { readonly availableDeviceIDs: readonly string[]; readonly mustIncludeDeviceIDs: readonly string[]; readonly allocationSize: number }[] }) => {
-        for (const each of containerRequests) this.calls.push(`GetPreferredAllocation ${each.allocationSize} of ${each.availableDeviceIDs.join()} with ${each.mustIncludeDeviceIDs.join()}`)
-        return { containerResponses: [{ deviceIDs: this.preferred }] }
-      }),
-      Allocate: answers('Allocate', ({ containerRequests }: { containerRequests: readonly { readonly devicesIds: readonly string[] }[] }) => {
-        for (const { devicesIds } of containerRequests) this.calls.push(`Allocate ${devicesIds.join()}`)
-        return { containerResponses: containerRequests.map(({ devicesIds }) => this.fittings(devicesIds)) }
-      }),
-      PreStartContainer: answers('PreStartContainer', ({ devicesIds }: { devicesIds: readonly string[] }) => {
-        this.calls.push(`PreStartContainer ${devicesIds.join()}`)
-        return {}
-      }),
-    })
+    )
     const socket = join(this.#folder, this.#endpoint)
     rmSync(socket, { force: true })
     await new Promise<void>((resolve, reject) => {
-      this.#server.bindAsync(`unix:${socket}`, ServerCredentials.createInsecure(), (error) => (error === null ? resolve() : reject(error)))
+      this.#server.bindAsync(`unix:${socket}`, ServerCredentials.createInsecure(), (error) =>
+        error === null ? resolve() : reject(error),
+      )
     })
     return socket
   }
 
   /** Tells the kubelet, as plugins do; the authority is what those written in Go make of the path. */
   async register(version = 'v1beta1', socket = join(this.#folder, 'kubelet.sock')): Promise<void> {
-    const client = new Client(`unix:${socket}`, credentials.createInsecure(), { 'grpc.default_authority': '/var/lib/kubelet/device-plugins/kubelet.sock' })
+    const client = new Client(`unix:${socket}`, credentials.createInsecure(), {
+      'grpc.default_authority': '/var/lib/kubelet/device-plugins/kubelet.sock',
+    })
     const request = { version, endpoint: this.#endpoint, resourceName: this.#resource, options: this.options }
     this.refusal = await new Promise((resolve) => {
-      client.makeUnaryRequest(register.path, register.requestSerialize, register.responseDeserialize, request, (error) => resolve(error === null ? '' : error.details))
+      client.makeUnaryRequest(
+        register.path,
+        register.requestSerialize,
+        register.responseDeserialize,
+        request,
+        (error) => resolve(error === null ? '' : error.details),
+      )
     })
     client.close()
   }

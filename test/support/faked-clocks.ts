@@ -8,13 +8,21 @@ import type { TestCluster } from './cluster.ts'
 const clockFile = 'faked-clock'
 
 function library(): string {
-  const found = readdirSync('/usr/lib').map((folder) => join('/usr/lib', folder, 'faketime/libfaketimeMT.so.1')).find((path) => existsSync(path))
+  const found = readdirSync('/usr/lib')
+    .map((folder) => join('/usr/lib', folder, 'faketime/libfaketimeMT.so.1'))
+    .find((path) => existsSync(path))
   if (found === undefined) throw new Error('libfaketime is missing: apt-get install faketime')
   return found
 }
 
 async function withVariables<T>(variables: { readonly [name: string]: string }, start: () => Promise<T>): Promise<T> {
-  const all = { ...variables, LD_PRELOAD: library(), FAKETIME_DONT_FAKE_MONOTONIC: '1', FAKETIME_FORCE_MONOTONIC_FIX: '0', NO_FAKE_STAT: '1' }
+  const all = {
+    ...variables,
+    LD_PRELOAD: library(),
+    FAKETIME_DONT_FAKE_MONOTONIC: '1',
+    FAKETIME_FORCE_MONOTONIC_FIX: '0',
+    NO_FAKE_STAT: '1',
+  }
   Object.assign(process.env, all)
   try {
     return await start()
@@ -28,7 +36,8 @@ export const withOwnClocks = <T>(start: () => Promise<T>): Promise<T> =>
   withVariables({ FAKETIME_TIMESTAMP_FILE: `/var/lib/${clockFile}`, FAKETIME_CACHE_DURATION: '1' }, start)
 
 /** All that `start` starts is so many days ahead for as long as it runs; behind if negative. */
-export const withClocksOff = <T>(days: number, start: () => Promise<T>): Promise<T> => withVariables({ FAKETIME: `${days < 0 ? '' : '+'}${days}d` }, start)
+export const withClocksOff = <T>(days: number, start: () => Promise<T>): Promise<T> =>
+  withVariables({ FAKETIME: `${days < 0 ? '' : '+'}${days}d` }, start)
 
 /** Within two seconds, the machine's clock is so far ahead. */
 export function setClock(cluster: TestCluster, name: string, aheadMs: number): void {
@@ -50,14 +59,26 @@ spec:
 
 /** Whether the API takes the token that lies in this Pod; false also while the Pod cannot be entered. */
 export async function hasGoodToken(cluster: TestCluster, pod: string): Promise<boolean> {
-  const { stdout: token } = await cluster.kubectl.run(['exec', pod, '--', 'cat', '/var/run/secrets/kubernetes.io/serviceaccount/token'])
+  const { stdout: token } = await cluster.kubectl.run([
+    'exec',
+    pod,
+    '--',
+    'cat',
+    '/var/run/secrets/kubernetes.io/serviceaccount/token',
+  ])
   const review = JSON.stringify({ apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } })
-  return (await cluster.kubectl.run(['create', '-f', '-', '-o', 'jsonpath={.status.authenticated}'], review)).stdout === 'true'
+  return (
+    (await cluster.kubectl.run(['create', '-f', '-', '-o', 'jsonpath={.status.authenticated}'], review)).stdout ===
+    'true'
+  )
 }
 
 /** By how many days, rounded, the time stamp is off that a new object gets; undefined if none can be made. */
 export async function stampDaysOff(cluster: TestCluster): Promise<number | undefined> {
   const object = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'stamp-' } })
-  const { status, stdout } = await cluster.kubectl.run(['create', '--validate=false', '-f', '-', '-o', 'jsonpath={.metadata.creationTimestamp}'], object)
+  const { status, stdout } = await cluster.kubectl.run(
+    ['create', '--validate=false', '-f', '-', '-o', 'jsonpath={.metadata.creationTimestamp}'],
+    object,
+  )
   return status === 0 ? Math.round((Date.parse(stdout) - Date.now()) / 86_400_000) + 0 : undefined
 }

@@ -23,8 +23,15 @@ export const newAuthority = (name: string): Promise<KeyedCertificate> => createA
 /** A certificate for servers and clients with these names; the first is its common name. */
 export async function issue(authority: KeyedCertificate, ...hosts: readonly string[]): Promise<Pair> {
   const key = createPrivateKeyPem()
-  const names = hosts.map((value) => ({ type: value.includes('://') ? 'url' : 'dns', value } as const))
-  const request = { commonName: hosts[0] ?? '', organizations: [], names, days: 1, usage: 'both', csr: await createCsr(key) } as const
+  const names = hosts.map((value) => ({ type: value.includes('://') ? 'url' : 'dns', value }) as const)
+  const request = {
+    commonName: hosts[0] ?? '',
+    organizations: [],
+    names,
+    days: 1,
+    usage: 'both',
+    csr: await createCsr(key),
+  } as const
   return { cert: await issueCertificate(authority, request, Date.now()), key }
 }
 
@@ -38,12 +45,17 @@ export class GatewaySite {
   readonly #informers = new Informers({ client: createClient(this.api), clock: systemClock(), logger: silentLogger })
   readonly #servers: Server[] = []
   readonly #listens = Promise.withResolvers<void>()
-  readonly #proxy = new Ingress({
-    informers: this.#informers, clock: systemClock(),
-    logger: { ...silentLogger, info: () => this.#listens.resolve() },
-    membership: { members: () => [], onChange: () => () => undefined },
-    events: { event: (_object, _type, reason, message) => this.events.push(`${reason} ${message}`) },
-  }, 'a', { http: 0, https: 0 })
+  readonly #proxy = new Ingress(
+    {
+      informers: this.#informers,
+      clock: systemClock(),
+      logger: { ...silentLogger, info: () => this.#listens.resolve() },
+      membership: { members: () => [], onChange: () => () => undefined },
+      events: { event: (_object, _type, reason, message) => this.events.push(`${reason} ${message}`) },
+    },
+    'a',
+    { http: 0, https: 0 },
+  )
 
   async start(): Promise<void> {
     const own = { metadata: { name: 'shoal' }, spec: { controllerName: 'shoal.dev/gateway' } }
@@ -73,7 +85,10 @@ export class GatewaySite {
   }
 
   secret(name: string, { cert, key }: Pair): void {
-    this.#put('/api/v1', 'secrets', name, { type: 'kubernetes.io/tls', data: { 'tls.crt': base64(cert), 'tls.key': base64(key) } })
+    this.#put('/api/v1', 'secrets', name, {
+      type: 'kubernetes.io/tls',
+      data: { 'tls.crt': base64(cert), 'tls.key': base64(key) },
+    })
   }
 
   authority(name: string, pem: string): void {
@@ -83,7 +98,11 @@ export class GatewaySite {
   /** A Service with the port 80 that leads to this port of this machine; answers how a route names it. */
   service(name: string, port: number, protocol = 'TCP'): { readonly name: string; readonly port: number } {
     this.#put('/api/v1', 'services', name, { spec: { ports: [{ name: 'main', port: 80, protocol }] } })
-    const slice = { addressType: 'IPv4', ports: [{ name: 'main', port, protocol }], endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }] }
+    const slice = {
+      addressType: 'IPv4',
+      ports: [{ name: 'main', port, protocol }],
+      endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
+    }
     this.#put('/apis/discovery.k8s.io/v1', 'endpointslices', name, slice, { 'kubernetes.io/service-name': name })
     return { name, port: 80 }
   }

@@ -28,18 +28,32 @@ export async function serve(socket: string, services: readonly ServedService[]):
     const service = protobuf.loadSync(file).resolveAll().lookupService(name)
     for (const [method, handler] of Object.entries(handlers)) {
       const { resolvedRequestType: asked, resolvedResponseType: answered } = service.methods[method] ?? {}
-      if (asked === undefined || asked === null || answered === undefined || answered === null) throw new Error(`${name} has no method ${method}`)
+      if (asked === undefined || asked === null || answered === undefined || answered === null)
+        throw new Error(`${name} has no method ${method}`)
       const path = `/${name}/${method}`
-      server.register(path, (call: ServerUnaryCall<object, object>, answer: sendUnaryData<object>) => {
-        const ended = new AbortController()
-        call.on('cancelled', () => ended.abort())
-        Promise.resolve(call.request).then((request) => handler(request as never, ended.signal)).then((value) => answer(null, value), (error) => answer(error))
-      }, (value: object) => Buffer.from(answered.encode(answered.fromObject(value)).finish()), (bytes: Buffer) => asked.toObject(asked.decode(bytes), conversion), 'unary')
+      server.register(
+        path,
+        (call: ServerUnaryCall<object, object>, answer: sendUnaryData<object>) => {
+          const ended = new AbortController()
+          call.on('cancelled', () => ended.abort())
+          Promise.resolve(call.request)
+            .then((request) => handler(request as never, ended.signal))
+            .then(
+              (value) => answer(null, value),
+              (error) => answer(error),
+            )
+        },
+        (value: object) => Buffer.from(answered.encode(answered.fromObject(value)).finish()),
+        (bytes: Buffer) => asked.toObject(asked.decode(bytes), conversion),
+        'unary',
+      )
     }
   }
   rmSync(socket, { force: true })
   await new Promise<void>((resolve, reject) => {
-    server.bindAsync(`unix:${socket}`, ServerCredentials.createInsecure(), (error) => (error === null ? resolve() : reject(error)))
+    server.bindAsync(`unix:${socket}`, ServerCredentials.createInsecure(), (error) =>
+      error === null ? resolve() : reject(error),
+    )
   })
   return server
 }

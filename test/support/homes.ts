@@ -2,7 +2,13 @@
 // addresses work in the flat yard too. It needs root.
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { LineQuality } from '../../node/cli/machines/line-quality.ts'
-import { type Placement, publicPrefix, type RouterKind, routersPrefix, yardHost } from '../../node/cli/machines/networks.ts'
+import {
+  type Placement,
+  publicPrefix,
+  type RouterKind,
+  routersPrefix,
+  yardHost,
+} from '../../node/cli/machines/networks.ts'
 import { askYard, yardPid } from '../../node/cli/machines/yard-process.ts'
 import type { MachineStatus } from '../../node/cli/machines/yard.ts'
 import { childrenOf } from '../../node/platform/process-table.ts'
@@ -13,7 +19,10 @@ import { type CommandResult, run, TestCluster } from './cluster.ts'
 export type Where = 'internet' | { readonly routerOf: string } | { readonly machine: string }
 
 /** The router in the middle, as public machines and as homes see a client on it. Everybody reaches both addresses. */
-export const internet = { seenByPublic: `${publicPrefix}.${yardHost}`, seenByHomes: `${routersPrefix}.${yardHost}` } as const
+export const internet = {
+  seenByPublic: `${publicPrefix}.${yardHost}`,
+  seenByHomes: `${routersPrefix}.${yardHost}`,
+} as const
 
 /** A cluster with its networks. */
 export class Homes {
@@ -88,7 +97,11 @@ export class Homes {
     const yard = required(childrenOf(required(yardPid(home), 'the yard'))[0], 'the first process of the yard')
     if (where === 'internet') return `/proc/${yard}/ns/net`
     const machines = await askYard<readonly MachineStatus[]>(home, '/status')
-    const named = (name: string): MachineStatus => required(machines.find((machine) => machine.name === name), name)
+    const named = (name: string): MachineStatus =>
+      required(
+        machines.find((machine) => machine.name === name),
+        name,
+      )
     const pid = 'machine' in where ? named(where.machine).init : named(where.routerOf).router
     return `/proc/${yard}/root/proc/${required(pid, JSON.stringify(where))}/ns/net`
   }

@@ -10,9 +10,13 @@ export async function hungMount(folder: string): Promise<() => Promise<void>> {
   try {
     accessSync('/dev/fuse', constants.R_OK | constants.W_OK)
   } catch (cause) {
-    throw new Error('this test needs /dev/fuse, which this user may not open; root can allow it, as udev does: chmod 666 /dev/fuse', { cause })
+    throw new Error(
+      'this test needs /dev/fuse, which this user may not open; root can allow it, as udev does: chmod 666 /dev/fuse',
+      { cause },
+    )
   }
-  const script = 'exec 3<> /dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 hung "$0" && exec sleep 600'
+  const script =
+    'exec 3<> /dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 hung "$0" && exec sleep 600'
   const server = spawn('sh', ['-c', script, folder], { stdio: 'ignore' })
   const release = async (): Promise<void> => {
     server.kill('SIGKILL')

@@ -15,7 +15,9 @@ export function writeImageArchive(folder: string, files: { readonly [name: strin
 }
 
 /** What `docker save` writes of images with these names. */
-export const dockerManifest = (...names: readonly string[]): { readonly 'manifest.json': Json } => ({ 'manifest.json': [{ Config: 'c.json', RepoTags: names, Layers: [] }] })
+export const dockerManifest = (...names: readonly string[]): { readonly 'manifest.json': Json } => ({
+  'manifest.json': [{ Config: 'c.json', RepoTags: names, Layers: [] }],
+})
 
 /** The hash of a blob that is one letter, as often as a hash is long. */
 export const blobHash = (letter: string): string => letter.repeat(64)
@@ -24,18 +26,43 @@ export const blobHash = (letter: string): string => letter.repeat(64)
 export const indexOf = (images: { readonly [name: string]: string }): { readonly 'index.json': Json } => ({
   'index.json': {
     schemaVersion: 2,
-    manifests: Object.entries(images).map(([name, letter]) => ({ mediaType: 'application/x', digest: `sha256:${blobHash(letter)}`, size: 3, annotations: { 'io.containerd.image.name': name, 'org.opencontainers.image.ref.name': '1' } })),
+    manifests: Object.entries(images).map(([name, letter]) => ({
+      mediaType: 'application/x',
+      digest: `sha256:${blobHash(letter)}`,
+      size: 3,
+      annotations: { 'io.containerd.image.name': name, 'org.opencontainers.image.ref.name': '1' },
+    })),
   },
 })
 
 /** Writes an archive as peers do (ctr images export): blobs first, then descriptions. `more` are further files, in this order. */
-export function writePeerArchive(archive: string, images: { readonly [name: string]: string }, more: { readonly [name: string]: unknown } = {}): void {
+export function writePeerArchive(
+  archive: string,
+  images: { readonly [name: string]: string },
+  more: { readonly [name: string]: unknown } = {},
+): void {
   const content = join(dirname(archive), 'peers-content')
   const blobs = Object.fromEntries(Object.values(images).map((letter) => [`blobs/sha256/${blobHash(letter)}`, 0]))
-  const files = { ...blobs, ...indexOf(images), ...dockerManifest(...Object.keys(images)), 'oci-layout': { imageLayoutVersion: '1.0.0' }, ...more }
+  const files = {
+    ...blobs,
+    ...indexOf(images),
+    ...dockerManifest(...Object.keys(images)),
+    'oci-layout': { imageLayoutVersion: '1.0.0' },
+    ...more,
+  }
   for (const [name, value] of Object.entries(files)) {
     mkdirSync(dirname(join(content, name)), { recursive: true })
     writeFileSync(join(content, name), JSON.stringify(value))
   }
-  execFileSync('tar', ['-C', content, '--format=ustar', '--no-recursion', '-cf', archive, 'blobs/', 'blobs/sha256/', ...Object.keys(files)])
+  execFileSync('tar', [
+    '-C',
+    content,
+    '--format=ustar',
+    '--no-recursion',
+    '-cf',
+    archive,
+    'blobs/',
+    'blobs/sha256/',
+    ...Object.keys(files),
+  ])
 }

@@ -22,7 +22,11 @@ import { objectsIn, stringIn } from '../../node/objects/access.ts'
 import type { StoredValue } from '../../node/store/types.ts'
 
 /** An image whose layers have these contents, in files of the folder. */
-export function savedImage(folder: string, contents: readonly (string | Buffer)[], architecture: string = ownArchitecture): SavedImage {
+export function savedImage(
+  folder: string,
+  contents: readonly (string | Buffer)[],
+  architecture: string = ownArchitecture,
+): SavedImage {
   const layers = contents.map((content) => {
     const digest = `sha256:${hash('sha256', content)}`
     const file = join(folder, digest)
@@ -65,9 +69,24 @@ export class ImagePeer {
       add: (reference, image, supply) => uploaded.add(reference, image, supply),
       collect: (named, unusedMs) => uploaded.collect(named, unusedMs),
     }
-    const nodes = () => cluster.architectures.map((architecture) => ({ metadata: {}, status: { nodeInfo: { ...noInfo, architecture } } }))
-    const state = { range: (prefix: string) => ({ items: cluster.rows.filter(({ key }) => key.startsWith(prefix)), remaining: 0, revision: 1 }) }
-    this.uploads = new Uploads({ images: this.store, peers: this.peers, state, nodes, clock, logger: silentLogger, directory: this.directory })
+    const nodes = () =>
+      cluster.architectures.map((architecture) => ({ metadata: {}, status: { nodeInfo: { ...noInfo, architecture } } }))
+    const state = {
+      range: (prefix: string) => ({
+        items: cluster.rows.filter(({ key }) => key.startsWith(prefix)),
+        remaining: 0,
+        revision: 1,
+      }),
+    }
+    this.uploads = new Uploads({
+      images: this.store,
+      peers: this.peers,
+      state,
+      nodes,
+      clock,
+      logger: silentLogger,
+      directory: this.directory,
+    })
     this.transport = { send: (request) => this.#send(request), watch: () => Readable.from([]) }
   }
 
@@ -75,8 +94,17 @@ export class ImagePeer {
     const query = new URLSearchParams(given)
     const info = requestInfo(method, path, query)
     if (info.kind !== 'resource') throw new TypeError(`${path} is no resource`)
-    const bytes = (): Promise<Uint8Array> => Promise.resolve(body instanceof Uint8Array ? body : Buffer.from(JSON.stringify(body)))
-    const call: Call = { method, path, query, user: { name: 'admin', groups: [] }, body: { contentType: '', bytes }, userAgent: '', signal: () => AbortSignal.any([]) }
+    const bytes = (): Promise<Uint8Array> =>
+      Promise.resolve(body instanceof Uint8Array ? body : Buffer.from(JSON.stringify(body)))
+    const call: Call = {
+      method,
+      path,
+      query,
+      user: { name: 'admin', groups: [] },
+      body: { contentType: '', bytes },
+      userAgent: '',
+      signal: () => AbortSignal.any([]),
+    }
     const answer = await this.uploads.answer(call, info)
     return answer.kind === 'value' ? answer.value : undefined
   }
@@ -89,9 +117,13 @@ export class ImagePeer {
       text: (digest) => Promise.resolve(this.blobs.get(digest)?.toString()),
       blob: (digest) => Readable.from([this.blobs.get(digest)]),
       within: (use) => use(join(mkdtempSync(join(folder, 'layout-')), 'image.tar')),
-      checkRoom: (bytes) => (bytes <= this.roomBytes ? Promise.resolve() : Promise.reject(kubeletRefused.make({ httpStatus: 413, reason: 'the disk has no room' }))),
+      checkRoom: (bytes) =>
+        bytes <= this.roomBytes
+          ? Promise.resolve()
+          : Promise.reject(kubeletRefused.make({ httpStatus: 413, reason: 'the disk has no room' })),
       importLayout: (layout) => {
-        for (const name of readdirSync(join(layout, 'blobs/sha256'))) this.blobs.set(`sha256:${name}`, readFileSync(join(layout, 'blobs/sha256', name)))
+        for (const name of readdirSync(join(layout, 'blobs/sha256')))
+          this.blobs.set(`sha256:${name}`, readFileSync(join(layout, 'blobs/sha256', name)))
         const [entry] = objectsIn(JSON.parse(readFileSync(join(layout, 'index.json'), 'utf8')), 'manifests')
         this.names.add(stringIn(entry, 'annotations', 'io.containerd.image.name'))
         return Promise.resolve()
@@ -103,11 +135,20 @@ export class ImagePeer {
 }
 
 const noInfo = {
-  bootID: '', containerRuntimeVersion: '', kernelVersion: '', kubeProxyVersion: '', kubeletVersion: '', machineID: '', operatingSystem: '', osImage: '', systemUUID: '',
+  bootID: '',
+  containerRuntimeVersion: '',
+  kernelVersion: '',
+  kubeProxyVersion: '',
+  kubeletVersion: '',
+  machineID: '',
+  operatingSystem: '',
+  osImage: '',
+  systemUUID: '',
 }
 
 function holdersFor(cluster: ImageCluster, self: string): Holders {
-  const alive = (): readonly string[] => cluster.peers.filter(({ name, isAlive }) => isAlive && name !== self).map(({ name }) => name)
+  const alive = (): readonly string[] =>
+    cluster.peers.filter(({ name, isAlive }) => isAlive && name !== self).map(({ name }) => name)
   const failed = (peer: string, reason: string): Error => otherPeerFailed.make({ peer, reason })
   return {
     self,
@@ -124,7 +165,11 @@ function holdersFor(cluster: ImageCluster, self: string): Holders {
       return typeof part === 'string' ? Readable.from([Buffer.from(part)]) : part
     },
     holdings: (peer) => (cluster.peer(peer).isOld ? Promise.resolve(undefined) : cluster.peer(peer).store.holdings()),
-    keep: (peer, image) => cluster.peer(peer).store.take(image, self).catch((error: unknown) => Promise.reject(failed(peer, messageOf(error)))),
+    keep: (peer, image) =>
+      cluster
+        .peer(peer)
+        .store.take(image, self)
+        .catch((error: unknown) => Promise.reject(failed(peer, messageOf(error)))),
   }
 }
 
@@ -168,7 +213,13 @@ export class ImageCluster {
 
   /** Stores an object, such as `apps/deployments/shop/web`, that names an image. */
   name(key: string, image: string): void {
-    this.rows.push({ key: `/registry/${key}`, value: Buffer.from(JSON.stringify({ image })), revision: 1, createRevision: 1, terminating: false })
+    this.rows.push({
+      key: `/registry/${key}`,
+      value: Buffer.from(JSON.stringify({ image })),
+      revision: 1,
+      createRevision: 1,
+      terminating: false,
+    })
   }
 
   /** An image of layers with these contents. */

@@ -53,22 +53,34 @@ PATH=/usr/sbin:/usr/bin:/sbin:/bin dpkg --install "$2"
  * Starts three machines with what this checkout installs on them, and a fourth if `args` ask for a guest or for `--peers 4`. Makes a cluster
  * of them unless told otherwise.
  */
-export function installedMachines(by: 'shoal install' | 'dpkg' = 'shoal install', ...args: readonly string[]): Promise<TestCluster> {
+export function installedMachines(
+  by: 'shoal install' | 'dpkg' = 'shoal install',
+  ...args: readonly string[]
+): Promise<TestCluster> {
   const home = freshHome()
   // The launcher looks for programs here first, and it goes with the home.
   const folder = join(home, 'debian')
   mkdirSync(join(folder, 'usr/bin'), { recursive: true })
-  for (const [name, text] of [['hostname', hostname], ['systemctl', systemctl]] as const) writeFileSync(join(folder, 'usr/bin', name), text, { mode: 0o755 })
+  for (const [name, text] of [
+    ['hostname', hostname],
+    ['systemctl', systemctl],
+  ] as const)
+    writeFileSync(join(folder, 'usr/bin', name), text, { mode: 0o755 })
   execFileSync(join(root, 'shoal'), ['install', '--root', folder], { stdio: 'pipe' })
   const archive = join(home, 'shoal.deb')
   if (by === 'dpkg') execFileSync(join(root, 'shoal'), ['bundle', '--deb', archive], { stdio: 'pipe' })
   for (const number of args.includes('--guests') || args.includes('--peers') ? [1, 2, 3, 4] : [1, 2, 3]) {
     const lib = join(home, `m${number}/lib`)
     mkdirSync(join(lib, 'disk'), { recursive: true })
-    if (by === 'dpkg') execFileSync('unshare', ['--mount', 'sh', '-c', installPackage, 'sh', lib, archive], { stdio: 'pipe' })
+    if (by === 'dpkg')
+      execFileSync('unshare', ['--mount', 'sh', '-c', installPackage, 'sh', lib, archive], { stdio: 'pipe' })
     else execFileSync('cp', ['-al', join(folder, 'opt'), join(lib, 'disk')])
   }
   // The daemons are to run from /opt/shoal, which is there for these machines only.
-  writeFileSync(join(folder, 'shoal'), `#!/bin/sh\nexec unshare --mount sh -c 'mount --bind ${folder}/opt /opt && exec /opt/shoal/shoal "$@"' sh "$@"\n`, { mode: 0o755 })
+  writeFileSync(
+    join(folder, 'shoal'),
+    `#!/bin/sh\nexec unshare --mount sh -c 'mount --bind ${folder}/opt /opt && exec /opt/shoal/shoal "$@"' sh "$@"\n`,
+    { mode: 0o755 },
+  )
   return TestCluster.upFrom(folder, home, ...args)
 }

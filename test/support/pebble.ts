@@ -74,7 +74,12 @@ export class Pebble {
 
   /** Anywhere else. */
   static async at(place: Place, options: PebbleOptions = {}): Promise<Pebble> {
-    const pebble = new Pebble(place, { acme: await reservePort(), management: await reservePort(), dns: await reservePort(), dnsManagement: await reservePort() })
+    const pebble = new Pebble(place, {
+      acme: await reservePort(),
+      management: await reservePort(),
+      dns: await reservePort(),
+      dnsManagement: await reservePort(),
+    })
     try {
       await pebble.#start(options)
     } catch (error) {
@@ -91,12 +96,18 @@ export class Pebble {
 
   /** How many orders it has taken, and how many certificates it has issued. */
   get counts(): { readonly orders: number; readonly certificates: number } {
-    return { orders: this.log.split('Added order').length - 1, certificates: this.log.split('Issued certificate serial').length - 1 }
+    return {
+      orders: this.log.split('Added order').length - 1,
+      certificates: this.log.split('Issued certificate serial').length - 1,
+    }
   }
 
   /** Gives a name these A and AAAA records, and no others. */
   async point(host: string, ...addresses: readonly string[]): Promise<void> {
-    for (const [type, isV6] of [['a', false], ['aaaa', true]] as const) {
+    for (const [type, isV6] of [
+      ['a', false],
+      ['aaaa', true],
+    ] as const) {
       const own = addresses.filter((address) => address.includes(':') === isV6)
       await this.tellDns(`clear-${type}`, { host })
       if (own.length > 0) await this.tellDns(`add-${type}`, { host, addresses: own })
@@ -105,13 +116,22 @@ export class Pebble {
 
   /** Any other order to the DNS server, such as `set-servfail`. */
   async tellDns(order: string, body: object): Promise<void> {
-    await this.curl(`http://${this.#place.address}:${this.#ports.dnsManagement}/${order}`, '--data', JSON.stringify(body))
+    await this.curl(
+      `http://${this.#place.address}:${this.#ports.dnsManagement}/${order}`,
+      '--data',
+      JSON.stringify(body),
+    )
   }
 
   /** A request to its management interface, such as `set-renewal-info/`. */
   manage(path: string, body?: object): Promise<string> {
     const data = body === undefined ? [] : ['--data', JSON.stringify(body)]
-    return this.curl('--cacert', this.caFile, `https://${this.#place.address}:${this.#ports.management}/${path}`, ...data)
+    return this.curl(
+      '--cacert',
+      this.caFile,
+      `https://${this.#place.address}:${this.#ports.management}/${path}`,
+      ...data,
+    )
   }
 
   /** A file with the root of the certificates that it issues. */
@@ -123,7 +143,18 @@ export class Pebble {
 
   /** What curl prints where pebble runs. Rejects if it fails. */
   async curl(...args: readonly string[]): Promise<string> {
-    const [file = '', ...words] = [...this.#place.enter, 'curl', '--silent', '--show-error', '--fail', '--noproxy', '*', '--max-time', '20', ...args]
+    const [file = '', ...words] = [
+      ...this.#place.enter,
+      'curl',
+      '--silent',
+      '--show-error',
+      '--fail',
+      '--noproxy',
+      '*',
+      '--max-time',
+      '20',
+      ...args,
+    ]
     const { status, stdout, stderr } = await run(file, words)
     if (status !== 0) throw new Error(`curl ${args.join(' ')} ended with ${status}: ${stderr}`)
     return stdout
@@ -140,16 +171,21 @@ export class Pebble {
   }
 
   async stop(): Promise<void> {
-    const living = this.#children.splice(0).filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null)
+    const living = this.#children
+      .splice(0)
+      .filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null)
     await Promise.all(living.map((child) => child.kill('SIGKILL') && once(child, 'exit')))
     rmSync(this.#folder, { recursive: true, force: true })
   }
 
   async #start({ httpPort = 80, delaySeconds = 2, config }: PebbleOptions): Promise<void> {
     const { address } = this.#place
-    const programs = join(execFileSync(join(import.meta.dirname, '../later-package.sh'), ['forky', 'pebble'], { encoding: 'utf8' }).trim(), 'usr/bin')
+    const programs = join(
+      execFileSync(join(import.meta.dirname, '../later-package.sh'), ['forky', 'pebble'], { encoding: 'utf8' }).trim(),
+      'usr/bin',
+    )
     const pebble = {
-      ...await this.#ownCertificate(),
+      ...(await this.#ownCertificate()),
       listenAddress: `${address}:${this.#ports.acme}`,
       managementListenAddress: `${address}:${this.#ports.management}`,
       httpPort,
@@ -159,18 +195,40 @@ export class Pebble {
       ...config,
     }
     const configFile = this.#file('config.json', JSON.stringify({ pebble }))
-    const unused = ['-defaultIPv4', '-defaultIPv6', '-doh', '-http01', '-https01', '-tlsalpn01'].map((flag) => `${flag}=`)
-    this.#spawn([join(programs, 'pebble-challtestsrv'), ...unused, '-dnsserver', this.dnsServer, '-management', `${address}:${this.#ports.dnsManagement}`], {})
+    const unused = ['-defaultIPv4', '-defaultIPv6', '-doh', '-http01', '-https01', '-tlsalpn01'].map(
+      (flag) => `${flag}=`,
+    )
+    this.#spawn(
+      [
+        join(programs, 'pebble-challtestsrv'),
+        ...unused,
+        '-dnsserver',
+        this.dnsServer,
+        '-management',
+        `${address}:${this.#ports.dnsManagement}`,
+      ],
+      {},
+    )
     this.#spawn([join(programs, 'pebble'), '-strict', '-config', configFile, '-dnsserver', this.dnsServer], {
-      PEBBLE_WFE_NONCEREJECT: '15', PEBBLE_VA_SLEEPTIME: String(delaySeconds),
+      PEBBLE_WFE_NONCEREJECT: '15',
+      PEBBLE_VA_SLEEPTIME: String(delaySeconds),
     })
-    const answers = (): Promise<unknown> => Promise.all([this.curl('--cacert', this.caFile, this.directory), this.manage('roots/0'), this.tellDns('clear-a', { host: 'a.test' })])
+    const answers = (): Promise<unknown> =>
+      Promise.all([
+        this.curl('--cacert', this.caFile, this.directory),
+        this.manage('roots/0'),
+        this.tellDns('clear-a', { host: 'a.test' }),
+      ])
     await eventually('pebble to answer', () => answers().catch(() => false), 30_000)
   }
 
   async #ownCertificate(): Promise<{ readonly certificate: string; readonly privateKey: string }> {
     const [authority, key] = [await createAuthority('pebble', Date.now()), createPrivateKeyPem()]
-    const certificate = await issueCertificate(authority, servingRequest('pebble', [this.#place.address], await createCsr(key)), Date.now())
+    const certificate = await issueCertificate(
+      authority,
+      servingRequest('pebble', [this.#place.address], await createCsr(key)),
+      Date.now(),
+    )
     writeFileSync(this.caFile, authority.certificate)
     return { certificate: this.#file('certificate.pem', certificate), privateKey: this.#file('key.pem', key) }
   }
@@ -183,8 +241,12 @@ export class Pebble {
   /** It ends with this process, should that be killed. */
   #spawn(command: readonly string[], environment: { readonly [name: string]: string }): void {
     const [file = '', ...words] = [...this.#place.enter, 'setpriv', '--pdeathsig', 'KILL', ...command]
-    const child = spawn(file, words, { env: { PATH: process.env['PATH'], ...environment }, stdio: ['ignore', 'pipe', 'pipe'] })
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (this.log += chunk.toString()))
+    const child = spawn(file, words, {
+      env: { PATH: process.env['PATH'], ...environment },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk: Buffer) => (this.log += chunk.toString()))
     this.#children.push(child)
   }
 }

@@ -30,18 +30,28 @@ export class PluginRegistrar {
   /** Registers at once; `info` is asked for each time, and may take as long as it likes. */
   static async at(socket: string, info: PluginInfo | (() => Promise<PluginInfo>)): Promise<PluginRegistrar> {
     const registrar = new PluginRegistrar(socket)
-    registrar.#server = await serve(socket, [{
-      file, name: 'pluginregistration.Registration', handlers: {
-        GetInfo: () => {
-          registrar.asked++
-          return typeof info === 'function' ? info() : info
-        },
-        NotifyRegistrationStatus: ({ pluginRegistered, error }: { readonly pluginRegistered: boolean; readonly error: string }) => {
-          registrar.heard.push(pluginRegistered ? '' : error)
-          return {}
+    registrar.#server = await serve(socket, [
+      {
+        file,
+        name: 'pluginregistration.Registration',
+        handlers: {
+          GetInfo: () => {
+            registrar.asked++
+            return typeof info === 'function' ? info() : info
+          },
+          NotifyRegistrationStatus: ({
+            pluginRegistered,
+            error,
+          }: {
+            readonly pluginRegistered: boolean
+            readonly error: string
+          }) => {
+            registrar.heard.push(pluginRegistered ? '' : error)
+            return {}
+          },
         },
       },
-    }])
+    ])
     return registrar
   }
 

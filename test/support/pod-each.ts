@@ -28,7 +28,15 @@ const pod = (name: string): object => ({
     nodeName: name,
     terminationGracePeriodSeconds: 0,
     tolerations: [{ operator: 'Exists' }],
-    containers: [{ name: 'main', image: 'busybox', imagePullPolicy: 'IfNotPresent', command: ['sh', '-c', script], env: [{ name: 'NODE', value: name }] }],
+    containers: [
+      {
+        name: 'main',
+        image: 'busybox',
+        imagePullPolicy: 'IfNotPresent',
+        command: ['sh', '-c', script],
+        env: [{ name: 'NODE', value: name }],
+      },
+    ],
   },
 })
 
@@ -52,12 +60,16 @@ export class PodEach {
   async find(): Promise<void> {
     const cluster = this.#cluster
     for (const name of cluster.names) {
-      await eventually(`the Pod on ${name}`, async () => {
-        const address = (await cluster.readyPods(`on=${name}`))[0]?.status?.podIP
-        const search = `for n in /run/netns/*; do nsenter --net=$n ip -4 addr 2> /dev/null | grep -q ' ${address}/' && echo $n; done; true`
-        const network = address === undefined ? '' : (await cluster.inside(name, 'sh', '-c', search)).trim()
-        return address !== undefined && network !== '' && this.#pods.set(name, { address, network })
-      }, 90_000)
+      await eventually(
+        `the Pod on ${name}`,
+        async () => {
+          const address = (await cluster.readyPods(`on=${name}`))[0]?.status?.podIP
+          const search = `for n in /run/netns/*; do nsenter --net=$n ip -4 addr 2> /dev/null | grep -q ' ${address}/' && echo $n; done; true`
+          const network = address === undefined ? '' : (await cluster.inside(name, 'sh', '-c', search)).trim()
+          return address !== undefined && network !== '' && this.#pods.set(name, { address, network })
+        },
+        90_000,
+      )
     }
   }
 
@@ -78,14 +90,27 @@ export class PodEach {
 
   /** What one Pod gets of another; empty if that takes longer than `seconds`. */
   get(from: string, to: string, path = '/', seconds = 1): Promise<string> {
-    return this.run(from, 'sh', '-c', `curl --noproxy '*' -s -m ${seconds} http://${this.address(to)}:${podPort}${path} || true`)
+    return this.run(
+      from,
+      'sh',
+      '-c',
+      `curl --noproxy '*' -s -m ${seconds} http://${this.address(to)}:${podPort}${path} || true`,
+    )
   }
 
   /** Waits until each of these Pods reaches each other one. */
   async reach(names: readonly string[], withinMs = 30_000): Promise<void> {
     for (const from of names) {
       const others = names.filter((name) => name !== from)
-      await Promise.all(others.map((to) => eventually(`an answer from the Pod on ${to} to that on ${from}`, async () => (await this.get(from, to)).startsWith(`${to} `), withinMs)))
+      await Promise.all(
+        others.map((to) =>
+          eventually(
+            `an answer from the Pod on ${to} to that on ${from}`,
+            async () => (await this.get(from, to)).startsWith(`${to} `),
+            withinMs,
+          ),
+        ),
+      )
     }
   }
 

@@ -12,14 +12,17 @@ function packages(): readonly string[] {
   const onEmptyMachine = ['-o', 'Dir::State::status=/dev/null', '--simulate', '--no-install-recommends']
   const planned = execFileSync('apt-get', [...onEmptyMachine, 'install', 'postgresql'], { encoding: 'utf8' })
   const names = [...planned.matchAll(/^Inst (\S+)/gm)].map(([, name = '']) => name)
-  const needed = names.filter((name) => /^(lib|zlib|tzdata$|postgresql-(client-)?\d+$)/.test(name) && !/llvm|z3|perl|^libc-|^libdb/.test(name))
+  const needed = names.filter(
+    (name) => /^(lib|zlib|tzdata$|postgresql-(client-)?\d+$)/.test(name) && !/llvm|z3|perl|^libc-|^libdb/.test(name),
+  )
   return [...needed.toSorted(), 'busybox-static']
 }
 
 function finish(root: string): void {
   // Releases differ in whether libraries lie under /lib or /usr/lib, and their programs ask for both.
   for (const folder of ['lib', 'lib64']) {
-    if (existsSync(join(root, folder))) cpSync(join(root, folder), join(root, 'usr', folder), { recursive: true, verbatimSymlinks: true })
+    if (existsSync(join(root, folder)))
+      cpSync(join(root, folder), join(root, 'usr', folder), { recursive: true, verbatimSymlinks: true })
     rmSync(join(root, folder), { recursive: true, force: true })
     symlinkSync(`usr/${folder}`, join(root, folder))
   }
@@ -39,7 +42,8 @@ async function build(file: string, recipe: Pick<ImageRecipe, 'name' | 'finish'>)
 }
 
 /** The path of the image's docker archive. */
-export const postgresImage = (): Promise<string> => build('postgres.tar', { name: 'localhost/postgres-base:latest', finish })
+export const postgresImage = (): Promise<string> =>
+  build('postgres.tar', { name: 'localhost/postgres-base:latest', finish })
 
 /** The same for `localhost/postgres-node:1`, which also has Node. */
 export function postgresAndNodeImage(): Promise<string> {

@@ -88,6 +88,8 @@ export class ProjectPlane extends ControlPlane {
 
   /** Their machines, sorted. */
   placesOf(service: string): readonly string[] {
-    return this.podsOf(service).map(({ spec }) => spec?.nodeName ?? '').sort()
+    return this.podsOf(service)
+      .map(({ spec }) => spec?.nodeName ?? '')
+      .sort()
   }
 }

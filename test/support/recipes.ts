@@ -17,14 +17,27 @@ export interface RecipeStep {
 export function recipeSteps(): readonly RecipeStep[] {
   return [...page.matchAll(/^( *)```(diff|ts)\n(.*?)^\1```$/gms)].map((block) => {
     const [, indent = '', language, body = ''] = block
-    const lines = body.split('\n').slice(0, -1).map((line) => line.slice(indent.length))
+    const lines = body
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => line.slice(indent.length))
     const above = page.slice(0, block.index)
-    if (language === 'ts') return { file: [...above.matchAll(/new file ([\w./-]+\.ts)/g)].at(-1)?.[1] ?? '', before: undefined, after: `${lines.join('\n')}\n` }
-    const without = (sign: string): string => lines.filter((line) => !line.startsWith(sign)).map((line) => line.slice(1)).join('\n')
+    if (language === 'ts')
+      return {
+        file: [...above.matchAll(/new file ([\w./-]+\.ts)/g)].at(-1)?.[1] ?? '',
+        before: undefined,
+        after: `${lines.join('\n')}\n`,
+      }
+    const without = (sign: string): string =>
+      lines
+        .filter((line) => !line.startsWith(sign))
+        .map((line) => line.slice(1))
+        .join('\n')
     const files = above.split('\n\n').map((paragraph) => /`([\w./-]+\/[\w.-]+\.ts)`/.exec(paragraph)?.[1])
     return { file: files.findLast((file) => file !== undefined) ?? '', before: without('+'), after: without('-') }
   })
 }
 
 /** The tests that the recipes name. */
-export const recipeTests = (): readonly string[] => [...page.matchAll(/^Run `npx mocha ([^`]+)`/gm)].flatMap(([, files = '']) => files.split(' '))
+export const recipeTests = (): readonly string[] =>
+  [...page.matchAll(/^Run `npx mocha ([^`]+)`/gm)].flatMap(([, files = '']) => files.split(' '))

@@ -12,7 +12,12 @@ export const podsPerMachine = 30
 export const podsPerService = 10
 
 const addressIn = (network: string, number: number): string => `${network}.${number >> 8}.${number & 255}`
-const metadataOf = (number: number): Service['metadata'] => ({ name: `s${number}`, namespace: 'default', uid: `s${number}`, resourceVersion: '1' })
+const metadataOf = (number: number): Service['metadata'] => ({
+  name: `s${number}`,
+  namespace: 'default',
+  uid: `s${number}`,
+  resourceVersion: '1',
+})
 
 function serviceOf(number: number): Service {
   const clusterIP = addressIn('10.97', number)
@@ -25,7 +30,10 @@ function serviceOf(number: number): Service {
 function ingressOf(number: number): Ingress {
   const backend = { service: { name: `s${number}`, port: { number: 80 } } }
   const http = { paths: [{ path: '/', pathType: 'Prefix' as const, backend }] }
-  return { metadata: metadataOf(number), spec: { ingressClassName: 'shoal', rules: [{ host: `s${number}.test`, http }] } }
+  return {
+    metadata: metadataOf(number),
+    spec: { ingressClassName: 'shoal', rules: [{ host: `s${number}.test`, http }] },
+  }
 }
 
 /** The machine that looks is `self`. It has no Pod, and so answers for no load balancer address. */
@@ -44,20 +52,25 @@ export class ServedCluster implements MembershipView {
 
   constructor(machines: number) {
     this.#machines = machines
-    this.serviceCount = machines * podsPerMachine / podsPerService
+    this.serviceCount = (machines * podsPerMachine) / podsPerService
     const numbers = Array.from({ length: this.serviceCount }, (_, number) => number)
     this.#endpoints = numbers.map(() => Array.from({ length: podsPerService }, () => this.#newEndpoint()))
     const names = [...Array.from({ length: machines }, (_, number) => `m${number}`), this.self]
     this.#members = names.map((name) => ({ name, peerId: name, state: 'alive', sinceMs: 0 }))
-    const nodes = names.map((name, number): Node => ({ metadata: { name }, status: { addresses: [{ type: 'InternalIP', address: addressIn('10.200', number) }] } }))
+    const nodes = names.map((name, number): Node => ({
+      metadata: { name },
+      status: { addresses: [{ type: 'InternalIP', address: addressIn('10.200', number) }] },
+    }))
     const ingressClass: IngressClass = { metadata: { name: 'shoal' }, spec: { controller: 'shoal.dev/ingress' } }
-    this.api = new ToldApi(new Map<string, readonly ApiObject[]>([
-      ['nodes', nodes],
-      ['services', numbers.map(serviceOf)],
-      ['endpointslices', numbers.map((number) => this.#sliceOf(number))],
-      ['ingressclasses', [ingressClass]],
-      ['ingresses', numbers.filter((number) => number % 5 === 0).map(ingressOf)],
-    ]))
+    this.api = new ToldApi(
+      new Map<string, readonly ApiObject[]>([
+        ['nodes', nodes],
+        ['services', numbers.map(serviceOf)],
+        ['endpointslices', numbers.map((number) => this.#sliceOf(number))],
+        ['ingressclasses', [ingressClass]],
+        ['ingresses', numbers.filter((number) => number % 5 === 0).map(ingressOf)],
+      ]),
+    )
   }
 
   members(): readonly MemberView[] {
@@ -87,11 +100,24 @@ export class ServedCluster implements MembershipView {
 
   #newEndpoint(): Endpoint {
     const number = this.#podsMade++
-    return { addresses: [addressIn('10.244', number)], nodeName: `m${number % this.#machines}`, conditions: { ready: true, serving: true, terminating: false } }
+    return {
+      addresses: [addressIn('10.244', number)],
+      nodeName: `m${number % this.#machines}`,
+      conditions: { ready: true, serving: true, terminating: false },
+    }
   }
 
   #sliceOf(number: number): EndpointSlice {
-    const metadata = { ...metadataOf(number), resourceVersion: String(this.#version), labels: { [serviceNameLabel]: `s${number}` } }
-    return { metadata, addressType: 'IPv4', ports: [{ port: 8080, protocol: 'TCP' }], endpoints: this.#endpoints[number] ?? [] }
+    const metadata = {
+      ...metadataOf(number),
+      resourceVersion: String(this.#version),
+      labels: { [serviceNameLabel]: `s${number}` },
+    }
+    return {
+      metadata,
+      addressType: 'IPv4',
+      ports: [{ port: 8080, protocol: 'TCP' }],
+      endpoints: this.#endpoints[number] ?? [],
+    }
   }
 }

@@ -19,13 +19,23 @@ export interface ShownVolume {
 /** The id of the copy of this age. */
 export const copyId = (minutes: number): string => `c0${minutes.toString(16).padStart(6, '0')}`
 
-function copyAnnotations(minutes: readonly number[], failures: readonly CopyFailure[], nowMs: number): { readonly [name: string]: string } {
+function copyAnnotations(
+  minutes: readonly number[],
+  failures: readonly CopyFailure[],
+  nowMs: number,
+): { readonly [name: string]: string } {
   const key = '0123456789abcdef'
   const holders = ['basil', 'coral']
-  const snapshots = minutes.toReversed().map((age, at) => ({ id: copyId(age), round: at + 1, at: timestamp(nowMs - age * 60_000), bytes: 1.2e9 }))
+  const snapshots = minutes
+    .toReversed()
+    .map((age, at) => ({ id: copyId(age), round: at + 1, at: timestamp(nowMs - age * 60_000), bytes: 1.2e9 }))
   return {
     [assignmentAnnotation]: storedText({ key, holders, everyMs: 300_000, since: timestamp(nowMs - 30 * 86_400_000) }),
-    [recordAnnotation]: storedText({ round: snapshots.length, failures, repositories: holders.map((holder) => ({ holder, name: `${key}-1`, snapshots })) }),
+    [recordAnnotation]: storedText({
+      round: snapshots.length,
+      failures,
+      repositories: holders.map((holder) => ({ holder, name: `${key}-1`, snapshots })),
+    }),
   }
 }
 
@@ -37,6 +47,10 @@ export function shownVolume(name: string, shown: ShownVolume, nowMs: number): Pe
     ...(copies === undefined ? {} : copyAnnotations(copies, failures, nowMs)),
     ...shown.annotations,
   }
-  const spec = { nodeAffinity: onNode(peer), local: { path: `/volumes/${name}` }, claimRef: { namespace: 'default', name: claim, uid: claimUid } }
+  const spec = {
+    nodeAffinity: onNode(peer),
+    local: { path: `/volumes/${name}` },
+    claimRef: { namespace: 'default', name: claim, uid: claimUid },
+  }
   return makeVolume(name, spec, { uid: undefined, resourceVersion: undefined, annotations }, { phase: 'Bound' })
 }

@@ -4,7 +4,17 @@
 import { equal } from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { copyTree } from '../../node/cli/installing/tree.ts'
@@ -102,7 +112,17 @@ export class SshMachine {
 
   /** The arguments of nsenter that run a script there, as root. */
   entering(script: string): readonly string[] {
-    return ['--target', this.pid, '--net', '--mount', '--uts', `--pid=/proc/${this.pid}/ns/pid_for_children`, 'sh', '-c', script]
+    return [
+      '--target',
+      this.pid,
+      '--net',
+      '--mount',
+      '--uts',
+      `--pid=/proc/${this.pid}/ns/pid_for_children`,
+      'sh',
+      '-c',
+      script,
+    ]
   }
 
   /** Runs a script, which has to succeed; answers what it prints. */
@@ -137,7 +157,8 @@ export class SshMachines {
   /** Makes the laptop. It knows the key of every machine, and has a key for all their users. */
   async start(): Promise<SshMachine> {
     const file = (name: string): string => join(this.#folder, name)
-    for (const name of ['key', 'host-key']) execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file(name)])
+    for (const name of ['key', 'host-key'])
+      execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file(name)])
     writeFileSync(file('systemctl'), systemctl)
     writeFileSync(file('passwords'), `asked:${sudoPassword}\n`)
     await copyTree(root, this.#project, process.execPath)
@@ -158,8 +179,22 @@ export class SshMachines {
     const port = `port${machine.pid}`
     await this.#laptop.sh(`ip link add ${port} type veth peer name ${port}b && ip link set ${port} master lan up`)
     // From here, where the machine's process has a number.
-    execFileSync('nsenter', ['--target', this.#laptop.pid, '--net', 'ip', 'link', 'set', `${port}b`, 'netns', machine.pid, 'name', 'eth0'])
-    await machine.sh(`ip address add ${machine.address}/24 dev eth0 && ip link set eth0 up && ip route add default via ${this.#laptop.address}`)
+    execFileSync('nsenter', [
+      '--target',
+      this.#laptop.pid,
+      '--net',
+      'ip',
+      'link',
+      'set',
+      `${port}b`,
+      'netns',
+      machine.pid,
+      'name',
+      'eth0',
+    ])
+    await machine.sh(
+      `ip address add ${machine.address}/24 dev eth0 && ip link set eth0 up && ip route add default via ${this.#laptop.address}`,
+    )
     return machine
   }
 
@@ -167,14 +202,20 @@ export class SshMachines {
   async machineForPods(hostName: string): Promise<SshMachine> {
     copyFileSync(await testImage('pause'), join(this.#project, 'images/00-pause.tar'))
     const machine = await this.machine(hostName)
-    const options = ['SHOAL_CRI_ENDPOINT=/run/shoal-containerd/containerd.sock', `SHOAL_CGROUP_ROOT=${this.#cgroup}/${machine.pid}`]
+    const options = [
+      'SHOAL_CRI_ENDPOINT=/run/shoal-containerd/containerd.sock',
+      `SHOAL_CGROUP_ROOT=${this.#cgroup}/${machine.pid}`,
+    ]
     await machine.sh(`mount --make-rshared / && printf '%s\\n' ${options.join(' ')} > /run/pods`)
     return machine
   }
 
   /** A shell on the laptop, in its copy of this checkout. */
   shell(more: NodeJS.ProcessEnv): Shell {
-    return new Shell('the laptop', 'nsenter', this.#laptop.entering(`cd ${quoted(this.#project)} && exec bash`), { ...environment, ...more })
+    return new Shell('the laptop', 'nsenter', this.#laptop.entering(`cd ${quoted(this.#project)} && exec bash`), {
+      ...environment,
+      ...more,
+    })
   }
 
   /** Runs `shoal add` on the laptop, without a terminal. */
@@ -199,11 +240,15 @@ export class SshMachines {
 
   /** The names of the Nodes, by kubectl on the laptop with its own kubeconfig, once there are so many. */
   nodes(count: number): Promise<readonly string[]> {
-    return eventually(`${count} Nodes`, async () => {
-      const listed = await this.#laptop.sh(`${kubectlPath()} get nodes --output name`)
-      const names = [...listed.matchAll(/^node\/(.*)$/gm)].map(([, name = '']) => name)
-      return names.length === count ? names : undefined
-    }, 60_000)
+    return eventually(
+      `${count} Nodes`,
+      async () => {
+        const listed = await this.#laptop.sh(`${kubectlPath()} get nodes --output name`)
+        const names = [...listed.matchAll(/^node\/(.*)$/gm)].map(([, name = '']) => name)
+        return names.length === count ? names : undefined
+      },
+      60_000,
+    )
   }
 
   /** The command lines of all processes on the laptop and the machines. */
@@ -243,10 +288,14 @@ export class SshMachines {
     })
     const machine = new SshMachine(`${network}.${number}`, child)
     this.#all.push(machine)
-    await eventually(`the start of ${hostName}`, () => {
-      equal(child.exitCode, null, `${hostName} has ended`)
-      return existsSync(join(own, 'booted'))
-    }, 60_000)
+    await eventually(
+      `the start of ${hostName}`,
+      () => {
+        equal(child.exitCode, null, `${hostName} has ended`)
+        return existsSync(join(own, 'booted'))
+      },
+      60_000,
+    )
     return machine
   }
 }

@@ -10,7 +10,10 @@ import { type Ran, TestCommand } from './command.ts'
 const json = { 'content-type': 'application/json' }
 
 /** The headers of a request with a token. */
-export const bearing = (token: string): { readonly [name: string]: string } => ({ ...json, authorization: `Bearer ${token}` })
+export const bearing = (token: string): { readonly [name: string]: string } => ({
+  ...json,
+  authorization: `Bearer ${token}`,
+})
 
 export class TeamBench {
   readonly api: ApiFixture
@@ -28,7 +31,10 @@ export class TeamBench {
   /** A new file with this content. */
   file(content: string | Uint8Array | JsonObject): string {
     const path = join(this.#command.directory, `file-${this.#files++}`)
-    writeFileSync(path, typeof content === 'string' || content instanceof Uint8Array ? content : JSON.stringify(content))
+    writeFileSync(
+      path,
+      typeof content === 'string' || content instanceof Uint8Array ? content : JSON.stringify(content),
+    )
     return path
   }
 
@@ -36,11 +42,17 @@ export class TeamBench {
   async run(argv: readonly string[], heard: (line: string) => void = () => undefined): Promise<Ran> {
     const [out, err]: readonly [string[], string[]] = [[], []]
     const environment = { KUBECONFIG: join(this.api.directory, 'config'), HOME: this.#command.directory }
-    const keep = (lines: string[]) => (line: string): void => {
-      lines.push(line)
-      heard(line)
+    const keep =
+      (lines: string[]) =>
+      (line: string): void => {
+        lines.push(line)
+        heard(line)
+      }
+    return {
+      status: await runCli(argv, { ...this.#command.context, environment, out: keep(out), err: keep(err) }),
+      out,
+      err,
     }
-    return { status: await runCli(argv, { ...this.#command.context, environment, out: keep(out), err: keep(err) }), out, err }
   }
 
   /** What a command prints that must succeed. */
@@ -64,7 +76,11 @@ export class TeamBench {
 
   /** A request with this token alone. */
   ask(token: string, path: string, method = 'GET', body?: JsonObject): Promise<HttpAnswer> {
-    return this.api.http(method, path, { anonymous: true, headers: bearing(token), ...(body === undefined ? {} : { body: JSON.stringify(body) }) })
+    return this.api.http(method, path, {
+      anonymous: true,
+      headers: bearing(token),
+      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    })
   }
 
   /** Whom the server takes the token for, or the words of its refusal. */

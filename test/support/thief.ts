@@ -51,9 +51,25 @@ export class Thief {
     const peer = cluster.get(victim)
     const id = { cluster: identity.file.cluster, incarnation: identity.file.incarnation }
     const trust = new Trust(identity.authority, [peer.peer.peerId], [])
-    const host = await Host.create(trust, { key: identity.key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic: gossipTopic(id) })
+    const host = await Host.create(trust, {
+      key: identity.key.key,
+      listen: ['/ip4/127.0.0.1/tcp/0'],
+      topic: gossipTopic(id),
+    })
     const thief = new Thief(identity, host, trust, peer)
-    const gossip = new Gossip({ host, trust, clock, logger: silentLogger, refusals: new Refusals(deps), key: identity.key, cluster: id, isPresent: () => true }, ({ entries }) => thief.#entries.push(...entries))
+    const gossip = new Gossip(
+      {
+        host,
+        trust,
+        clock,
+        logger: silentLogger,
+        refusals: new Refusals(deps),
+        key: identity.key,
+        cluster: id,
+        isPresent: () => true,
+      },
+      ({ entries }) => thief.#entries.push(...entries),
+    )
     await gossip.start()
     await host.handle(messageProtocol, (_from, stream) => {
       const reader = new FrameReader(frameMaxBytes)
@@ -76,13 +92,29 @@ export class Thief {
   async say(...messages: readonly Message[]): Promise<void> {
     const { cluster, incarnation, role } = this.#identity.file
     const stream = await this.#host.open(this.#victim.peer.peerId, this.#victim.peer.addresses(), messageProtocol)
-    const hello = Buffer.from(JSON.stringify({ version: 1, cluster, incarnation, left: [], role, certificate: this.#identity.node.certificate }))
+    const hello = Buffer.from(
+      JSON.stringify({
+        version: 1,
+        cluster,
+        incarnation,
+        left: [],
+        role,
+        certificate: this.#identity.node.certificate,
+      }),
+    )
     stream.send(joinFrames([hello, ...messages.map((message) => encodeMessage({ cluster, incarnation }, message))]))
   }
 
   /** The answer to a question; undefined if there is none. */
   async ask(question: Uint8Array): Promise<Json | undefined> {
-    const questions = new Questions({ host: this.#host, trust: this.#trust, clock, logger: silentLogger, addressesOf: () => this.#victim.peer.addresses(), ask: () => Promise.resolve({ kind: 'done' }) })
+    const questions = new Questions({
+      host: this.#host,
+      trust: this.#trust,
+      clock,
+      logger: silentLogger,
+      addressesOf: () => this.#victim.peer.addresses(),
+      ask: () => Promise.resolve({ kind: 'done' }),
+    })
     const answer = await questions.ask(this.#victim.peer.peerId, question)
     return 'frame' in answer ? parseObject(answer.frame) : undefined
   }
@@ -98,16 +130,34 @@ export class Thief {
     this.#stores.push(store)
     const { key, file } = this.#identity
     const hasState = await new Promise<boolean>((resolve) => {
-      const intake = new SnapshotIntake({ store, logger: silentLogger, directory: join(folder, 'incoming'), makeRoom: () => undefined }, () => resolve(true))
+      const intake = new SnapshotIntake(
+        { store, logger: silentLogger, directory: join(folder, 'incoming'), makeRoom: () => undefined },
+        () => resolve(true),
+      )
       const ask = async (question: Ask): Promise<Answer> => {
         if (question.what === 'receiveAbort') resolve(false)
-        return await intake.answer(question) ?? { kind: 'failed', why: 'a thief answers nothing' }
+        return (await intake.answer(question)) ?? { kind: 'failed', why: 'a thief answers nothing' }
       }
       const addressesOf = (): readonly string[] => this.#victim.peer.addresses()
-      const snapshots = new Snapshots({ host: this.#host, trust: this.#trust, clock, logger: silentLogger, ask, addressesOf, incarnation: file.incarnation }, () => undefined)
+      const snapshots = new Snapshots(
+        {
+          host: this.#host,
+          trust: this.#trust,
+          clock,
+          logger: silentLogger,
+          ask,
+          addressesOf,
+          incarnation: file.incarnation,
+        },
+        () => undefined,
+      )
       snapshots.fetch({ atLeast: 1, from: [this.#victim.peer.peerId] })
     })
-    const keys = new ClusterKeys({ store, logger: silentLogger, commit: () => Promise.reject(new Error('a thief agrees on nothing')) }, key, file.cluster)
+    const keys = new ClusterKeys(
+      { store, logger: silentLogger, commit: () => Promise.reject(new Error('a thief agrees on nothing')) },
+      key,
+      file.cluster,
+    )
     if (!hasState) return undefined
     return keys.dataKey() === undefined ? store : revealing(store, () => keys.dataKey())
   }

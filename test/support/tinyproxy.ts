@@ -18,7 +18,10 @@ export class Tinyproxy {
     const port = await reservePort()
     const config = join(this.#folder, 'config')
     writeFileSync(this.#log, '')
-    writeFileSync(config, `Listen ${address}\nPort ${port}\nBasicAuth ann secret\nLogFile "${this.#log}"\nLogLevel Info\n`)
+    writeFileSync(
+      config,
+      `Listen ${address}\nPort ${port}\nBasicAuth ann secret\nLogFile "${this.#log}"\nLogLevel Info\n`,
+    )
     this.#process = spawn('setpriv', ['--pdeathsig', 'KILL', 'tinyproxy', '-d', '-c', config], { stdio: 'ignore' })
     await eventually('tinyproxy to listen', () => readFileSync(this.#log, 'utf8').includes('Accepting connections'))
     this.url = `http://ann:secret@${address}:${port}`
@@ -26,7 +29,9 @@ export class Tinyproxy {
 
   /** `host:port` of each request so far. */
   asked(): readonly string[] {
-    const requests = readFileSync(this.#log, 'utf8').matchAll(/Request \(file descriptor \d+\): \w+ (?:http:\/\/)?([^/ ]+)/g)
+    const requests = readFileSync(this.#log, 'utf8').matchAll(
+      /Request \(file descriptor \d+\): \w+ (?:http:\/\/)?([^/ ]+)/g,
+    )
     return [...requests].map(([, host = '']) => host)
   }
 

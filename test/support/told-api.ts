@@ -11,7 +11,10 @@ export class ToldApi implements Transport {
   }
 
   send({ path }: ApiRequest): Promise<unknown> {
-    return Promise.resolve({ metadata: { resourceVersion: '1' }, items: this.#lists.get(path.split('/').at(-1) ?? '') ?? [] })
+    return Promise.resolve({
+      metadata: { resourceVersion: '1' },
+      items: this.#lists.get(path.split('/').at(-1) ?? '') ?? [],
+    })
   }
 
   tell(resource: string, object: ApiObject): void {

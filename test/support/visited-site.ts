@@ -30,14 +30,16 @@ const podOf = (name: string, nodeName: string, script: string): object => ({
     nodeName,
     terminationGracePeriodSeconds: 0,
     volumes: [{ name: 'notes', hostPath: { path: notes, type: 'DirectoryOrCreate' } }],
-    containers: [{
-      name,
-      image: 'busybox',
-      imagePullPolicy: 'IfNotPresent',
-      command: ['sh', '-c', script],
-      env: [{ name: 'MACHINE', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } }],
-      volumeMounts: [{ name: 'notes', mountPath: '/notes' }],
-    }],
+    containers: [
+      {
+        name,
+        image: 'busybox',
+        imagePullPolicy: 'IfNotPresent',
+        command: ['sh', '-c', script],
+        env: [{ name: 'MACHINE', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } }],
+        volumeMounts: [{ name: 'notes', mountPath: '/notes' }],
+      },
+    ],
   },
 })
 
@@ -66,7 +68,7 @@ export class Visits {
   /** Waits until the command succeeds on the machine. */
   async until(command: string): Promise<void> {
     const script = `if { ${command}; } > /dev/null 2>&1; then echo yes; else sleep 0.5; fi`
-    await eventually(command, async () => await this.#shell(script) === 'yes\n', patienceMs)
+    await eventually(command, async () => (await this.#shell(script)) === 'yes\n', patienceMs)
   }
 
   /** Waits for some more visits, and fails if any has failed since the first. */

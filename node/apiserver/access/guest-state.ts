@@ -13,14 +13,15 @@ interface StoredView {
 const known = new WeakMap<StoredValue, StoredView>()
 
 /** The state as the guest with this Node sees it. */
-export const stateFor = (node: string, store: StateReader): StateReader => shownState(store, {
-  touches: isPartlySeen,
-  see: (stored) => {
-    const view = viewOf(stored)
-    return view === undefined || view.node === node ? stored : view.others
-  },
-  hides: true,
-})
+export const stateFor = (node: string, store: StateReader): StateReader =>
+  shownState(store, {
+    touches: isPartlySeen,
+    see: (stored) => {
+      const view = viewOf(stored)
+      return view === undefined || view.node === node ? stored : view.others
+    },
+    hides: true,
+  })
 
 /** Undefined for kinds of which guests see all. */
 function viewOf(stored: StoredValue): StoredView | undefined {
@@ -28,7 +29,10 @@ function viewOf(stored: StoredValue): StoredView | undefined {
   if (found !== undefined) return found
   const view = guestViewOf(stored)
   if (view === undefined) return undefined
-  const made = { node: view.node, others: view.others === undefined ? undefined : { ...stored, value: Buffer.from(JSON.stringify(view.others)) } }
+  const made = {
+    node: view.node,
+    others: view.others === undefined ? undefined : { ...stored, value: Buffer.from(JSON.stringify(view.others)) },
+  }
   known.set(stored, made)
   return made
 }

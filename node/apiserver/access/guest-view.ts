@@ -13,21 +13,34 @@ export interface GuestView {
 
 /** By where objects of the kind are stored, from their text. */
 const views: ReadonlyMap<string, (text: string) => GuestView> = new Map([
-  ['/registry/core/pods/', (text: string): GuestView => {
-    const pod: Pod = JSON.parse(text)
-    return { node: pod.spec?.nodeName, others: outlineOf(pod) }
-  }],
-  ['/registry/core/persistentvolumes/', (text: string): GuestView => {
-    const volume: PersistentVolume = JSON.parse(text)
-    return { node: homeOf(volume), others: undefined }
-  }],
+  [
+    '/registry/core/pods/',
+    (text: string): GuestView => {
+      const pod: Pod = JSON.parse(text)
+      return { node: pod.spec?.nodeName, others: outlineOf(pod) }
+    },
+  ],
+  [
+    '/registry/core/persistentvolumes/',
+    (text: string): GuestView => {
+      const volume: PersistentVolume = JSON.parse(text)
+      return { node: homeOf(volume), others: undefined }
+    },
+  ],
 ])
 
 /** Whether there is anything under a prefix that does not look to guests as it is. */
-export const isPartlySeen = (prefix: string): boolean => [...views.keys()].some((place) => prefix.startsWith(place) || place.startsWith(prefix))
+export const isPartlySeen = (prefix: string): boolean =>
+  [...views.keys()].some((place) => prefix.startsWith(place) || place.startsWith(prefix))
 
 /** How a stored object looks to guests; undefined if all see it as it is. */
-export function guestViewOf({ key, value }: { readonly key: string; readonly value: Uint8Array }): GuestView | undefined {
+export function guestViewOf({
+  key,
+  value,
+}: {
+  readonly key: string
+  readonly value: Uint8Array
+}): GuestView | undefined {
   for (const [place, view] of views) if (key.startsWith(place)) return view(new TextDecoder().decode(value))
   return undefined
 }
@@ -43,5 +56,7 @@ function outlineOf({ metadata, spec, status }: Pod): Pod {
   }
 }
 
-const portsOf = ({ name, ports }: Container): Container =>
-  ({ name, ports: ports?.map(({ name: portName, containerPort, protocol }) => ({ name: portName, containerPort, protocol })) })
+const portsOf = ({ name, ports }: Container): Container => ({
+  name,
+  ports: ports?.map(({ name: portName, containerPort, protocol }) => ({ name: portName, containerPort, protocol })),
+})

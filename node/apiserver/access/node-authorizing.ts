@@ -41,18 +41,28 @@ interface Asked extends Extract<AccessAttributes, { readonly kind: 'resource' }>
 type Rule = (asked: Asked, view: NodeView) => true | string
 
 /** Built in, as the reference has them: kubelets work before the role `system:node` exists, and after somebody changed it. */
-const uniformRules = rulesOf(bootstrapPolicy().find((object) => object['kind'] === 'ClusterRole' && stringIn(object, 'metadata', 'name') === 'system:node'))
+const uniformRules = rulesOf(
+  bootstrapPolicy().find(
+    (object) => object['kind'] === 'ClusterRole' && stringIn(object, 'metadata', 'name') === 'system:node',
+  ),
+)
 
 const leaseNamespace = 'kube-node-lease'
 const allowed: Decision = { allowed: true, reason: '' }
 
 /** Whether a node may do what is asked. `selectedNode` is the value of `spec.nodeName` in the request's field selector. */
-export function decideForNode(node: string, asked: AccessAttributes, selectedNode: string | undefined, view: NodeView): Decision {
+export function decideForNode(
+  node: string,
+  asked: AccessAttributes,
+  selectedNode: string | undefined,
+  view: NodeView,
+): Decision {
   if (asked.kind === 'path') return { allowed: false, reason: '' }
   if (isForGuests(asked) && view.isGuest(node)) return allowed
   if (isForFollowers(asked) && view.isFollower?.(node) === true) return allowed
   const rule = rules.get(`${asked.group}/${asked.resource}`)
-  if (rule === undefined) return uniformRules.some((one) => covers(one, asked)) ? allowed : { allowed: false, reason: '' }
+  if (rule === undefined)
+    return uniformRules.some((one) => covers(one, asked)) ? allowed : { allowed: false, reason: '' }
   const answer = rule({ ...asked, node, selectedNode }, view)
   return answer === true ? allowed : { allowed: false, reason: answer }
 }
@@ -62,20 +72,34 @@ export function decideForNode(node: string, asked: AccessAttributes, selectedNod
  * certificates do without. Of Pods and volumes a guest sees only a part (guest-view.ts).
  */
 const followedByGuests: ReadonlySet<string> = new Set([
-  '/nodes', '/services', '/namespaces', '/pods', '/persistentvolumes', 'discovery.k8s.io/endpointslices', 'networking.k8s.io/networkpolicies',
+  '/nodes',
+  '/services',
+  '/namespaces',
+  '/pods',
+  '/persistentvolumes',
+  'discovery.k8s.io/endpointslices',
+  'networking.k8s.io/networkpolicies',
 ])
 
-function isForGuests({ verb, group, resource, subresource }: Extract<AccessAttributes, { readonly kind: 'resource' }>): boolean {
+function isForGuests({
+  verb,
+  group,
+  resource,
+  subresource,
+}: Extract<AccessAttributes, { readonly kind: 'resource' }>): boolean {
   if (subresource !== '') return false
   const kind = `${group}/${resource}`
   // Admission keeps it to saying how far it is with folders and copies.
-  return verb === 'list' || verb === 'watch' ? followedByGuests.has(kind) : verb === 'patch' && kind === '/persistentvolumes'
+  return verb === 'list' || verb === 'watch'
+    ? followedByGuests.has(kind)
+    : verb === 'patch' && kind === '/persistentvolumes'
 }
 
 const reading: readonly string[] = ['get', 'list', 'watch']
 
 /** A follower serves Ingresses and Gateways, so it reads of a holder what that one reads of its own state. */
-const isForFollowers = ({ verb, subresource }: Extract<AccessAttributes, { readonly kind: 'resource' }>): boolean => subresource === '' && reading.includes(verb)
+const isForFollowers = ({ verb, subresource }: Extract<AccessAttributes, { readonly kind: 'resource' }>): boolean =>
+  subresource === '' && reading.includes(verb)
 
 const changing: readonly string[] = ['create', 'update', 'patch']
 
@@ -86,53 +110,116 @@ function related(asked: Asked, isRelated: boolean): true | string {
 }
 
 /** Single objects of a namespace, also by list and watch. */
-const readable = (isRelated: (asked: Asked, view: NodeView) => boolean): Rule => (asked, view) => {
-  if (!reading.includes(asked.verb)) return 'can only read resources of this type'
-  if (asked.subresource !== '') return 'cannot read subresource'
-  if (asked.namespace === '') return 'can only read namespaced object of this type'
-  return related(asked, asked.name !== '' && isRelated(asked, view))
-}
+const readable =
+  (isRelated: (asked: Asked, view: NodeView) => boolean): Rule =>
+  (asked, view) => {
+    if (!reading.includes(asked.verb)) return 'can only read resources of this type'
+    if (asked.subresource !== '') return 'cannot read subresource'
+    if (asked.namespace === '') return 'can only read namespaced object of this type'
+    return related(asked, asked.name !== '' && isRelated(asked, view))
+  }
 
-const gettable = (isRelated: (asked: Asked, view: NodeView) => boolean): Rule => (asked, view) => {
-  if (asked.verb !== 'get') return 'can only get individual resources of this type'
-  if (asked.subresource !== '') return 'cannot get subresource'
-  return related(asked, asked.name !== '' && isRelated(asked, view))
-}
+const gettable =
+  (isRelated: (asked: Asked, view: NodeView) => boolean): Rule =>
+  (asked, view) => {
+    if (asked.verb !== 'get') return 'can only get individual resources of this type'
+    if (asked.subresource !== '') return 'cannot get subresource'
+    return related(asked, asked.name !== '' && isRelated(asked, view))
+  }
 
 const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
-  ['/secrets', readable((asked, view) => refers(asked, view, 'secrets') || isSecretOfVolume(asked, view) || isKeyOfOwnVolume(asked, view))],
+  [
+    '/secrets',
+    readable(
+      (asked, view) => refers(asked, view, 'secrets') || isSecretOfVolume(asked, view) || isKeyOfOwnVolume(asked, view),
+    ),
+  ],
   ['/configmaps', readable((asked, view) => refers(asked, view, 'configMaps'))],
-  ['/persistentvolumeclaims', (asked, view) => {
-    if (asked.subresource !== 'status') return gettable((one) => refers(one, view, 'claims'))(asked, view)
-    if (asked.verb !== 'update' && asked.verb !== 'patch') return 'can only get/update/patch this type'
-    return related(asked, refers(asked, view, 'claims'))
-  }],
-  ['/persistentvolumes', gettable((asked, view) => {
-    const volume: JsonOf<PersistentVolume> | undefined = view.find('', 'persistentvolumes', '', asked.name)
-    const claim = objectIn(volume, 'spec', 'claimRef')
-    return refers({ ...asked, namespace: stringIn(claim, 'namespace'), name: stringIn(claim, 'name') }, view, 'claims')
-  })],
-  ['storage.k8s.io/volumeattachments', gettable(({ node, name }, view) => {
-    const attachment: JsonOf<VolumeAttachment> | undefined = view.find('storage.k8s.io', 'volumeattachments', '', name)
-    return stringIn(attachment, 'spec', 'nodeName') === node
-  })],
-  ['/serviceaccounts', (asked, view) => {
-    if (asked.verb !== 'create' || asked.name === '') return 'can only create tokens for individual service accounts'
-    if (asked.subresource !== 'token') return 'can only create token subresource of serviceaccount'
-    return related(asked, somePod(asked, view, (pod, namespace) => namespace === asked.namespace && stringIn(pod, 'spec', 'serviceAccountName') === asked.name))
-  }],
-  ['coordination.k8s.io/leases', (asked) => {
-    if (!['get', ...changing, 'delete'].includes(asked.verb)) return 'can only get, create, update, patch, or delete a node lease'
-    if (asked.namespace !== leaseNamespace) return `can only access leases in the "${leaseNamespace}" system namespace`
-    return asked.verb === 'create' || asked.name === asked.node || 'can only access node lease with the same name as the requesting node'
-  }],
-  ['storage.k8s.io/csinodes', (asked) => {
-    if (!['get', ...changing, 'delete'].includes(asked.verb)) return 'can only get, create, update, patch, or delete a CSINode'
-    if (asked.subresource !== '') return 'cannot authorize CSINode subresources'
-    return asked.verb === 'create' || asked.name === asked.node || 'can only access CSINode with the same name as the requesting node'
-  }],
-  ['resource.k8s.io/resourceclaims', gettable((asked, view) =>
-    somePod(asked, view, (pod, namespace) => namespace === asked.namespace && deviceClaimsOf(pod).includes(asked.name)))],
+  [
+    '/persistentvolumeclaims',
+    (asked, view) => {
+      if (asked.subresource !== 'status') return gettable((one) => refers(one, view, 'claims'))(asked, view)
+      if (asked.verb !== 'update' && asked.verb !== 'patch') return 'can only get/update/patch this type'
+      return related(asked, refers(asked, view, 'claims'))
+    },
+  ],
+  [
+    '/persistentvolumes',
+    gettable((asked, view) => {
+      const volume: JsonOf<PersistentVolume> | undefined = view.find('', 'persistentvolumes', '', asked.name)
+      const claim = objectIn(volume, 'spec', 'claimRef')
+      return refers(
+        { ...asked, namespace: stringIn(claim, 'namespace'), name: stringIn(claim, 'name') },
+        view,
+        'claims',
+      )
+    }),
+  ],
+  [
+    'storage.k8s.io/volumeattachments',
+    gettable(({ node, name }, view) => {
+      const attachment: JsonOf<VolumeAttachment> | undefined = view.find(
+        'storage.k8s.io',
+        'volumeattachments',
+        '',
+        name,
+      )
+      return stringIn(attachment, 'spec', 'nodeName') === node
+    }),
+  ],
+  [
+    '/serviceaccounts',
+    (asked, view) => {
+      if (asked.verb !== 'create' || asked.name === '') return 'can only create tokens for individual service accounts'
+      if (asked.subresource !== 'token') return 'can only create token subresource of serviceaccount'
+      return related(
+        asked,
+        somePod(
+          asked,
+          view,
+          (pod, namespace) =>
+            namespace === asked.namespace && stringIn(pod, 'spec', 'serviceAccountName') === asked.name,
+        ),
+      )
+    },
+  ],
+  [
+    'coordination.k8s.io/leases',
+    (asked) => {
+      if (!['get', ...changing, 'delete'].includes(asked.verb))
+        return 'can only get, create, update, patch, or delete a node lease'
+      if (asked.namespace !== leaseNamespace)
+        return `can only access leases in the "${leaseNamespace}" system namespace`
+      return (
+        asked.verb === 'create' ||
+        asked.name === asked.node ||
+        'can only access node lease with the same name as the requesting node'
+      )
+    },
+  ],
+  [
+    'storage.k8s.io/csinodes',
+    (asked) => {
+      if (!['get', ...changing, 'delete'].includes(asked.verb))
+        return 'can only get, create, update, patch, or delete a CSINode'
+      if (asked.subresource !== '') return 'cannot authorize CSINode subresources'
+      return (
+        asked.verb === 'create' ||
+        asked.name === asked.node ||
+        'can only access CSINode with the same name as the requesting node'
+      )
+    },
+  ],
+  [
+    'resource.k8s.io/resourceclaims',
+    gettable((asked, view) =>
+      somePod(
+        asked,
+        view,
+        (pod, namespace) => namespace === asked.namespace && deviceClaimsOf(pod).includes(asked.name),
+      ),
+    ),
+  ],
   ['resource.k8s.io/resourceslices', decideSlice],
   ['/nodes', decideNode],
   ['/pods', decidePod],
@@ -145,7 +232,9 @@ function decideNode({ verb, subresource, node, name }: Asked): true | string {
   if (!reading.includes(verb)) return ''
   // Not by the object: a node looks for its own before there is one.
   if (name === node) return true
-  return name === '' ? `node '${node}' cannot read all nodes, only its own Node object` : `node '${node}' cannot read '${name}', only its own Node object`
+  return name === ''
+    ? `node '${node}' cannot read all nodes, only its own Node object`
+    : `node '${node}' cannot read '${name}', only its own Node object`
 }
 
 function decidePod(asked: Asked, view: NodeView): true | string {
@@ -171,7 +260,8 @@ function decideSlice(asked: Asked, view: NodeView): true | string {
   if (verb === 'list' || verb === 'watch' || verb === 'deletecollection') {
     return selectedNode === node || 'can only list/watch/deletecollection resourceslices with nodeName field selector'
   }
-  if (!['get', ...changing, 'delete'].includes(verb)) return 'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection'
+  if (!['get', ...changing, 'delete'].includes(verb))
+    return 'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection'
   const slice: JsonOf<ResourceSlice> | undefined = view.find('resource.k8s.io', 'resourceslices', '', name)
   return related(asked, stringIn(slice, 'spec', 'nodeName') === node)
 }
@@ -194,7 +284,8 @@ function referencesOf(pod: JsonOf<Pod>): PodReferences {
 
 /** Whether this holds for a Pod of the node. One that the node made up itself gives it no rights. */
 function somePod({ node }: Asked, view: NodeView, holds: (pod: JsonOf<Pod>, namespace: string) => boolean): boolean {
-  for (const pod of view.podsOn(node)) if (holds(pod, stringIn(pod, 'metadata', 'namespace')) && !isMirrorPod(pod)) return true
+  for (const pod of view.podsOn(node))
+    if (holds(pod, stringIn(pod, 'metadata', 'namespace')) && !isMirrorPod(pod)) return true
   return false
 }
 
@@ -204,21 +295,39 @@ const refers = (asked: Asked, view: NodeView, kind: keyof PodReferences): boolea
 /** Whether a volume that a Pod of the node uses needs the Secret. */
 function isSecretOfVolume(asked: Asked, view: NodeView): boolean {
   const secret = `${asked.namespace}/${asked.name}`
-  return somePod(asked, view, (pod, namespace) => [...referencesOf(pod).claims].some((name) => {
-    const claim: JsonOf<PersistentVolumeClaim> | undefined = view.find('', 'persistentvolumeclaims', namespace, name)
-    const volume: JsonOf<PersistentVolume> | undefined = view.find('', 'persistentvolumes', '', stringIn(claim, 'spec', 'volumeName'))
-    const holder = objectIn(volume, 'spec', 'claimRef')
-    return volume !== undefined && stringIn(holder, 'namespace') === namespace && stringIn(holder, 'name') === name && volumeSecrets(volume).includes(secret)
-  }))
+  return somePod(asked, view, (pod, namespace) =>
+    [...referencesOf(pod).claims].some((name) => {
+      const claim: JsonOf<PersistentVolumeClaim> | undefined = view.find('', 'persistentvolumeclaims', namespace, name)
+      const volume: JsonOf<PersistentVolume> | undefined = view.find(
+        '',
+        'persistentvolumes',
+        '',
+        stringIn(claim, 'spec', 'volumeName'),
+      )
+      const holder = objectIn(volume, 'spec', 'claimRef')
+      return (
+        volume !== undefined &&
+        stringIn(holder, 'namespace') === namespace &&
+        stringIn(holder, 'name') === name &&
+        volumeSecrets(volume).includes(secret)
+      )
+    }),
+  )
 }
 
 /** Whether the Secret opens the copies of one of the node's volumes. A node that only holds copies never gets it. */
 function isKeyOfOwnVolume({ node, namespace, name }: Asked, view: NodeView): boolean {
   const key = keyOfSecret(name)
   if (namespace !== copiesNamespace || key === undefined) return false
-  return [...view.volumes()].map((volume) => JSON.stringify(volume)).filter((text) => text.includes(key)).some((text) => {
-    const volume: PersistentVolume = JSON.parse(text)
-    const sources = isToBeFilled(volume) ? sourcesOf(volume) : []
-    return homeOf(volume) === node && (assignmentOf(volume)?.key === key || sources.some(({ repository }) => keyOfRepository(repository) === key))
-  })
+  return [...view.volumes()]
+    .map((volume) => JSON.stringify(volume))
+    .filter((text) => text.includes(key))
+    .some((text) => {
+      const volume: PersistentVolume = JSON.parse(text)
+      const sources = isToBeFilled(volume) ? sourcesOf(volume) : []
+      return (
+        homeOf(volume) === node &&
+        (assignmentOf(volume)?.key === key || sources.some(({ repository }) => keyOfRepository(repository) === key))
+      )
+    })
 }

@@ -24,6 +24,9 @@ export class PodsByNode {
     if (node === '') return []
     const storage = this.#storage
     const { items } = storage.store.range(storage.prefix(this.#kind, ''), { only: onNode(storage, this.#kind, node) })
-    return items.values().map((stored) => storage.decode(this.#kind, stored)).filter((pod: JsonOf<Pod>) => stringIn(pod, 'spec', 'nodeName') === node)
+    return items
+      .values()
+      .map((stored) => storage.decode(this.#kind, stored))
+      .filter((pod: JsonOf<Pod>) => stringIn(pod, 'spec', 'nodeName') === node)
   }
 }

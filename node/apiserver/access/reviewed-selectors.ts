@@ -16,7 +16,10 @@ const root = 'spec.resourceAttributes'
 
 /** A field selector can only say that a field is one value, or is not. */
 function termOf(requirement: JsonObject): string | undefined {
-  const sign = new Map([['In', '='], ['NotIn', '!=']]).get(stringIn(requirement, 'operator'))
+  const sign = new Map([
+    ['In', '='],
+    ['NotIn', '!='],
+  ]).get(stringIn(requirement, 'operator'))
   const [value, ...more] = stringsIn(requirement, 'values')
   if (sign === undefined || value === undefined || more.length > 0) return undefined
   const escaped = (text: string): string => text.replaceAll(/[\\,=]/g, '\\$&')
@@ -26,8 +29,12 @@ function termOf(requirement: JsonObject): string | undefined {
 /** Reads the selectors of `spec.resourceAttributes`. */
 export function reviewedSelectors(attributes: JsonObject): ReviewedSelectors {
   const terms = objectsIn(attributes, 'fieldSelector', 'requirements').map(termOf)
-  const text = stringIn(attributes, 'fieldSelector', 'rawSelector') || terms.filter((term) => term !== undefined).join(',')
+  const text =
+    stringIn(attributes, 'fieldSelector', 'rawSelector') || terms.filter((term) => term !== undefined).join(',')
   const isReadable = parseFieldSelector(text).ok
   const isWhole = isReadable && !terms.includes(undefined)
-  return { fieldSelector: isReadable ? text : '', evaluationError: isWhole ? undefined : `${root}.fieldSelector ignored due to parse error` }
+  return {
+    fieldSelector: isReadable ? text : '',
+    evaluationError: isWhole ? undefined : `${root}.fieldSelector ignored due to parse error`,
+  }
 }

@@ -4,7 +4,12 @@ import { stringIn } from '../../objects/access.ts'
 import { CostExceeded } from '../../objects/cel/compile.ts'
 import { compileExpression } from '../../objects/cel/expression.ts'
 import type { Compiled } from '../../objects/cel/expression.ts'
-import { authorizerOf, authorizerType, resourceCheckOf, resourceCheckType } from '../../objects/cel/library/authorizer.ts'
+import {
+  authorizerOf,
+  authorizerType,
+  resourceCheckOf,
+  resourceCheckType,
+} from '../../objects/cel/library/authorizer.ts'
 import type { Authorize } from '../../objects/cel/library/authorizer.ts'
 import { callCostMost } from '../../objects/cel/limits.ts'
 import { dynType } from '../../objects/cel/types.ts'
@@ -35,8 +40,11 @@ export type Evaluate = (expression: string, surroundings: Surroundings) => Value
 const declarations = {
   ...patchDeclarations,
   variables: new Map([
-    ...['object', 'oldObject', 'request', 'params', 'namespaceObject', 'variables'].map((name) => [name, dynType] as const),
-    ['authorizer', authorizerType], ['authorizer.requestResource', resourceCheckType],
+    ...['object', 'oldObject', 'request', 'params', 'namespaceObject', 'variables'].map(
+      (name) => [name, dynType] as const,
+    ),
+    ['authorizer', authorizerType],
+    ['authorizer.requestResource', resourceCheckType],
   ]),
 }
 
@@ -76,21 +84,42 @@ class LazyMap extends CelMap {
 
 /** Evaluates expressions about the request of a review. */
 export function aboutRequest(review: JsonObject, authorize: Authorize): Evaluate {
-  const target = { group: stringIn(review, 'resource', 'group'), resource: stringIn(review, 'resource', 'resource'), subresource: stringIn(review, 'subResource'), namespace: stringIn(review, 'namespace'), name: stringIn(review, 'name') }
+  const target = {
+    group: stringIn(review, 'resource', 'group'),
+    resource: stringIn(review, 'resource', 'resource'),
+    subresource: stringIn(review, 'subResource'),
+    namespace: stringIn(review, 'namespace'),
+    name: stringIn(review, 'name'),
+  }
   const own = new Map<string, Value>([
-    ['object', celValue(review.object ?? null)], ['oldObject', celValue(review.oldObject ?? null)], ['request', celValue(review)],
-    ['authorizer', authorizerOf(authorize)], ['authorizer.requestResource', resourceCheckOf(authorize, target)],
+    ['object', celValue(review.object ?? null)],
+    ['oldObject', celValue(review.oldObject ?? null)],
+    ['request', celValue(review)],
+    ['authorizer', authorizerOf(authorize)],
+    ['authorizer.requestResource', resourceCheckOf(authorize, target)],
   ])
   return (text, { params = null, namespaceObject = null, variables = new Map(), budget }) => {
     const expression = readExpression(text)
     if ('problem' in expression) throw new CelError(`compilation failed: ${expression.problem}`)
-    const around = new Map<string, Value>([['params', celValue(params)], ['namespaceObject', celValue(namespaceObject)], ['variables', new LazyMap(variables)]])
+    const around = new Map<string, Value>([
+      ['params', celValue(params)],
+      ['namespaceObject', celValue(namespaceObject)],
+      ['variables', new LazyMap(variables)],
+    ])
     try {
-      return expression.evaluate((name) => (own.has(name) ? own : around).get(name), Math.min(callCostMost, budget.left), (cost) => {
-        budget.left -= cost
-      }).value
+      return expression.evaluate(
+        (name) => (own.has(name) ? own : around).get(name),
+        Math.min(callCostMost, budget.left),
+        (cost) => {
+          budget.left -= cost
+        },
+      ).value
     } catch (error) {
-      throw error instanceof CostExceeded && budget.left < 0 ? new CostExceeded('validation failed due to running out of cost budget, no further validation rules will be run') : error
+      throw error instanceof CostExceeded && budget.left < 0
+        ? new CostExceeded(
+            'validation failed due to running out of cost budget, no further validation rules will be run',
+          )
+        : error
     }
   }
 }

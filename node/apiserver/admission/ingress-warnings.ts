@@ -29,15 +29,23 @@ async function ofIngress(ingress: Ingress, namespace: string, world: AdmissionWo
 function ofClass(own: IngressClass): readonly string[] {
   if (own.spec?.controller !== ownIngressController) return []
   const bare: Ingress = { metadata: {}, spec: { ingressClassName: own.metadata.name ?? '' } }
-  return objectionsTo(bare, { classes: [own] }).map((objection) => `For every Ingress of this class: ${objectionText(objection)}`)
+  return objectionsTo(bare, { classes: [own] }).map(
+    (objection) => `For every Ingress of this class: ${objectionText(objection)}`,
+  )
 }
 
 export const ingressWarnings: AdmissionPlugin = {
   name: 'IngressWarnings',
   handles: ({ operation, definition, subresource }) =>
-    (operation === 'create' || operation === 'update') && subresource === '' && definition.group === group && ['ingresses', 'ingressclasses'].includes(definition.resource),
+    (operation === 'create' || operation === 'update') &&
+    subresource === '' &&
+    definition.group === group &&
+    ['ingresses', 'ingressclasses'].includes(definition.resource),
   admit: async ({ definition, object, namespace, warn }, world) => {
-    const texts = definition.resource === 'ingresses' ? await ofIngress(asTyped<Ingress>(object), namespace, world) : ofClass(asTyped<IngressClass>(object))
+    const texts =
+      definition.resource === 'ingresses'
+        ? await ofIngress(asTyped<Ingress>(object), namespace, world)
+        : ofClass(asTyped<IngressClass>(object))
     for (const text of texts) warn(text)
     return object
   },

@@ -21,7 +21,11 @@ export function inSpokenRelease(request: AdmissionRequest, world: AdmissionWorld
 
 function told({ definition, name, warn }: AdmissionRequest, { object, warnings, refusals }: Storable): JsonObject {
   if (refusals.length > 0) {
-    throw invalid(definition, name, refusals.map(({ field, why }) => ({ type: 'FieldValueForbidden', field, detail: `Forbidden: ${why}` })))
+    throw invalid(
+      definition,
+      name,
+      refusals.map(({ field, why }) => ({ type: 'FieldValueForbidden', field, detail: `Forbidden: ${why}` })),
+    )
   }
   for (const warning of warnings) warn(warning)
   return object

@@ -13,12 +13,19 @@ async function driverOf(volume: JsonObject, pod: JsonObject, world: AdmissionWor
   const claimName = stringIn(volume, 'persistentVolumeClaim', 'claimName') || ownClaim
   if (claimName === '') return stringIn(volume, 'csi', 'driver')
   const claim = await findFresh(world, '', 'persistentvolumeclaims', stringIn(pod, 'metadata', 'namespace'), claimName)
-  return stringIn(await findFresh(world, '', 'persistentvolumes', '', stringIn(claim, 'spec', 'volumeName')), 'spec', 'csi', 'driver')
+  return stringIn(
+    await findFresh(world, '', 'persistentvolumes', '', stringIn(claim, 'spec', 'volumeName')),
+    'spec',
+    'csi',
+    'driver',
+  )
 }
 
 async function isNamedByPod(audience: string, pod: JsonObject, world: AdmissionWorld): Promise<boolean> {
   const volumes = objectsIn(pod, 'spec', 'volumes')
-  const projections = volumes.flatMap((volume) => objectsIn(volume, 'projected', 'sources')).filter((source) => has(source, 'serviceAccountToken'))
+  const projections = volumes
+    .flatMap((volume) => objectsIn(volume, 'projected', 'sources'))
+    .filter((source) => has(source, 'serviceAccountToken'))
   if (projections.some((source) => stringIn(source, 'serviceAccountToken', 'audience') === audience)) return true
   for (const volume of volumes) {
     const name = await driverOf(volume, pod, world)
@@ -29,11 +36,23 @@ async function isNamedByPod(audience: string, pod: JsonObject, world: AdmissionW
 }
 
 /** Why the node may not have a token for the audience of this request; undefined if it may. No audience means the API itself. */
-export async function audienceRefusal({ object, user, namespace, name }: AdmissionRequest, pod: JsonObject, world: AdmissionWorld): Promise<string | undefined> {
+export async function audienceRefusal(
+  { object, user, namespace, name }: AdmissionRequest,
+  pod: JsonObject,
+  world: AdmissionWorld,
+): Promise<string | undefined> {
   const [audience = '', ...more] = stringsIn(object, 'spec', 'audiences')
   if (more.length > 0) return 'node may only request 0 or 1 audiences'
   if (await isNamedByPod(audience, pod, world)) return undefined
-  const asked = { kind: 'resource', verb: 'request-serviceaccounts-token-audience', group: '', resource: audience, subresource: '', namespace, name } as const
+  const asked = {
+    kind: 'resource',
+    verb: 'request-serviceaccounts-token-audience',
+    group: '',
+    resource: audience,
+    subresource: '',
+    namespace,
+    name,
+  } as const
   if (authorize(user, asked, world.rbac).allowed) return undefined
   return `audience ${JSON.stringify(audience)} not found in pod spec volume, ${user.name} is not authorized to request tokens for this audience`
 }

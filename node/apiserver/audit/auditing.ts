@@ -30,10 +30,17 @@ export class Auditing {
   constructor(deps: AuditingDeps) {
     this.#deps = deps
     const { place } = deps
-    this.#setting = place === undefined ? undefined : new StoredSetting(deps, auditSetting.name, async (data) => {
-      const [{ Auditor }, { auditSettingOf }, files] = await Promise.all([import('./auditor.ts'), import('./setting.ts'), this.#logFiles(place)])
-      return new Auditor({ ...deps, files }, await auditSettingOf(data, deps.logger))
-    })
+    this.#setting =
+      place === undefined
+        ? undefined
+        : new StoredSetting(deps, auditSetting.name, async (data) => {
+            const [{ Auditor }, { auditSettingOf }, files] = await Promise.all([
+              import('./auditor.ts'),
+              import('./setting.ts'),
+              this.#logFiles(place),
+            ])
+            return new Auditor({ ...deps, files }, await auditSettingOf(data, deps.logger))
+          })
   }
 
   /** Who audits a request that arrives now; undefined if nobody does. */

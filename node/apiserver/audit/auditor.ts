@@ -44,7 +44,16 @@ export class Auditor {
     const { method, path, query, userAgent } = call
     const isLong = info.verb === 'watch'
     const target = query.size === 0 ? path : `${path}?${query}`
-    const trail = this.begin({ method, target, query, info, headers: { 'user-agent': userAgent }, address: '', isLong, hasObjects: info.kind === 'resource' && !isLong })
+    const trail = this.begin({
+      method,
+      target,
+      query,
+      info,
+      headers: { 'user-agent': userAgent },
+      address: '',
+      isLong,
+      hasObjects: info.kind === 'resource' && !isLong,
+    })
     trail.authenticated(call.user)
     try {
       await trail.sent(call.body)
@@ -52,7 +61,8 @@ export class Auditor {
       const code = 'code' in answer ? answer.code : 200
       trail.answered(answer)
       trail.started(code)
-      if (isLong && !call.signal().aborted) call.signal().addEventListener('abort', () => trail.ended(code), { once: true })
+      if (isLong && !call.signal().aborted)
+        call.signal().addEventListener('abort', () => trail.ended(code), { once: true })
       else trail.ended(code)
       return answer
     } catch (error) {

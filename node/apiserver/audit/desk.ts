@@ -52,12 +52,18 @@ async function ownLog(files: LogFiles, query: URLSearchParams): Promise<JsonObje
 
 function otherLog(at: KubeletEndpoint, call: Call): Promise<Answer> {
   const limit = AbortSignal.timeout(peerTimeoutMs)
-  const options = { ...requestTo(at), path: `${call.path}?${call.query}`, signal: AbortSignal.any([limit, call.signal()]) }
+  const options = {
+    ...requestTo(at),
+    path: `${call.path}?${call.query}`,
+    signal: AbortSignal.any([limit, call.signal()]),
+  }
   return new Promise<Answer>((resolve, reject) => {
     request(options, (answer) => {
       const code = answer.statusCode ?? 502
       text(answer).then((body) => resolve({ kind: 'text', code, contentType: 'application/json', text: body }), reject)
-    }).on('error', reject).end()
+    })
+      .on('error', reject)
+      .end()
   }).catch((error: unknown) => {
     throw serviceUnavailable(limit.aborted ? `no answer within ${peerTimeoutMs / 1000} s` : messageOf(error), 0)
   })
@@ -67,7 +73,8 @@ function otherLog(at: KubeletEndpoint, call: Call): Promise<Answer> {
 export async function answerAudit(place: AuditPlace, files: LogFiles, call: Call): Promise<Answer> {
   if (call.method !== 'GET') throw methodNotAllowed()
   const peer = call.path.slice(teamPaths.audit.length + 1)
-  if (peer === '') return { kind: 'value', code: 200, value: { peers: place.peers().toSorted(), formerPeers: place.formerPeers() } }
+  if (peer === '')
+    return { kind: 'value', code: 200, value: { peers: place.peers().toSorted(), formerPeers: place.formerPeers() } }
   if (peer === place.self) return { kind: 'value', code: 200, value: await ownLog(files, call.query) }
   if (!place.peers().includes(peer)) throw notFound({ group: '', resource: 'peers' }, peer)
   const at = place.endpoint(peer)

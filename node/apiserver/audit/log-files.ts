@@ -60,10 +60,12 @@ export class LogFiles {
 
   /** The files, oldest first. */
   async segments(): Promise<readonly Segment[]> {
-    const found = await Promise.all((await this.#numbers()).map(async (number) => {
-      const facts = await stat(this.#path(number)).catch(ifMissing(undefined))
-      return facts === undefined ? [] : [{ number, sizeBytes: facts.size, writtenMs: facts.mtimeMs }]
-    }))
+    const found = await Promise.all(
+      (await this.#numbers()).map(async (number) => {
+        const facts = await stat(this.#path(number)).catch(ifMissing(undefined))
+        return facts === undefined ? [] : [{ number, sizeBytes: facts.size, writtenMs: facts.mtimeMs }]
+      }),
+    )
     return found.flat()
   }
 
@@ -71,7 +73,13 @@ export class LogFiles {
   async read(number: number, offset: number): Promise<{ readonly lines: readonly string[]; readonly offset: number }> {
     const bytes = await readFile(this.#path(number)).catch(ifMissing(Buffer.alloc(0)))
     const end = Math.max(offset, bytes.lastIndexOf(lineEnd) + 1)
-    return { lines: bytes.toString('utf8', offset, end).split('\n').filter((line) => line !== ''), offset: end }
+    return {
+      lines: bytes
+        .toString('utf8', offset, end)
+        .split('\n')
+        .filter((line) => line !== ''),
+      offset: end,
+    }
   }
 
   #path(number: number): string {
@@ -80,7 +88,10 @@ export class LogFiles {
 
   async #numbers(): Promise<readonly number[]> {
     const names = await readdir(this.#directory).catch(ifMissing([]))
-    return names.filter((name) => /^\d{10}\.log$/.test(name)).map((name) => Number.parseInt(name, 10)).toSorted((a, b) => a - b)
+    return names
+      .filter((name) => /^\d{10}\.log$/.test(name))
+      .map((name) => Number.parseInt(name, 10))
+      .toSorted((a, b) => a - b)
   }
 
   /** Never rejects. */
@@ -100,7 +111,7 @@ export class LogFiles {
 
   /** Writes as many of the lines as fit into one file; answers how many. */
   async #writeSome(lines: readonly Buffer[]): Promise<number> {
-    let file = this.#newest ?? await this.#open()
+    let file = this.#newest ?? (await this.#open())
     if (file.sizeBytes + (lines[0]?.length ?? 0) > segmentMostBytes) file = await this.#begin(file.number + 1, 0)
     let roomBytes = segmentMostBytes - file.sizeBytes
     const firstTooMany = lines.findIndex((line) => (roomBytes -= line.length) < 0)
@@ -125,12 +136,13 @@ export class LogFiles {
   async #begin(number: number, sizeBytes: number): Promise<{ readonly number: number; sizeBytes: number }> {
     const kept = Math.max(1, Math.floor(this.#mostBytes / segmentMostBytes))
     for (const old of await this.#numbers()) if (old <= number - kept) await rm(this.#path(old), { force: true })
-    return this.#newest = { number, sizeBytes }
+    return (this.#newest = { number, sizeBytes })
   }
 
   #lost(count: number, error: unknown): void {
     this.#deps.metrics.counter(auditErrors).add({ plugin: 'log' }, count)
-    if (!this.#isFailing) this.#deps.logger.error('events are missing from the audit log', { directory: this.#directory, error })
+    if (!this.#isFailing)
+      this.#deps.logger.error('events are missing from the audit log', { directory: this.#directory, error })
     this.#isFailing = true
   }
 }

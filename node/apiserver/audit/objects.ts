@@ -35,15 +35,26 @@ const untyped = { apiVersion: undefined, kind: undefined }
 /** The object or the list of an answer; undefined for texts and streams. */
 export function answeredValue(storage: Pick<Storage, 'decodeOnce'>, answer: Answer): JsonObject | undefined {
   switch (answer.kind) {
-    case 'value': return answer.value
-    case 'object': return storage.decodeOnce(answer.definition, { value: answer.bytes, revision: answer.revision })
-    case 'list': return {
-      kind: `${answer.definition.kind}List`,
-      apiVersion: apiVersionOf(answer.definition),
-      metadata: { resourceVersion: String(answer.revision), continue: answer.continueToken },
-      items: answer.items.map((stored) => withFields(storage.decodeOnce(answer.definition, stored), answer.definition.form === undefined ? untyped : {})),
-    }
-    case 'text': case 'stream': case 'watch': return undefined
+    case 'value':
+      return answer.value
+    case 'object':
+      return storage.decodeOnce(answer.definition, { value: answer.bytes, revision: answer.revision })
+    case 'list':
+      return {
+        kind: `${answer.definition.kind}List`,
+        apiVersion: apiVersionOf(answer.definition),
+        metadata: { resourceVersion: String(answer.revision), continue: answer.continueToken },
+        items: answer.items.map((stored) =>
+          withFields(
+            storage.decodeOnce(answer.definition, stored),
+            answer.definition.form === undefined ? untyped : {},
+          ),
+        ),
+      }
+    case 'text':
+    case 'stream':
+    case 'watch':
+      return undefined
   }
 }
 

@@ -22,9 +22,11 @@ export function withoutSecrets(value: Json): Json {
     const items = value.map(withoutSecrets)
     return items.every((item, index) => item === value[index]) ? value : items
   }
-  if (value['kind'] === 'Secret' && ['data', 'stringData', 'metadata'].some((field) => field in value)) return outlineOf(value)
+  if (value['kind'] === 'Secret' && ['data', 'stringData', 'metadata'].some((field) => field in value))
+    return outlineOf(value)
   // The items of a list do not name their kind.
-  if (value['kind'] === 'SecretList' && 'items' in value) return { apiVersion: value['apiVersion'], kind: value['kind'], items: withheld }
+  if (value['kind'] === 'SecretList' && 'items' in value)
+    return { apiVersion: value['apiVersion'], kind: value['kind'], items: withheld }
   const fields = Object.entries(value).map(([name, field = null]) => [name, withoutSecrets(field)] as const)
   return fields.every(([name, field]) => field === (value[name] ?? null)) ? value : Object.fromEntries(fields)
 }
@@ -41,11 +43,14 @@ function textWithoutSecrets(text: string): string {
 }
 
 /** Annotations that cannot repeat anything of the object. Policies and webhooks may put into theirs what they like. */
-const harmless = /^(authorization\.k8s\.io|mutation\.webhook\.admission\.k8s\.io|failed-open\.\w+\.webhook\.admission\.k8s\.io)\//
+const harmless =
+  /^(authorization\.k8s\.io|mutation\.webhook\.admission\.k8s\.io|failed-open\.\w+\.webhook\.admission\.k8s\.io)\//
 
 /** The annotations of a request about a Secret: it is seen who has said something, but not what. */
 export function annotationsWithoutSecrets(annotations: { readonly [key: string]: string }): JsonObject {
-  return Object.fromEntries(Object.entries(annotations).map(([key, value]) => [key, harmless.test(key) ? value : withheld]))
+  return Object.fromEntries(
+    Object.entries(annotations).map(([key, value]) => [key, harmless.test(key) ? value : withheld]),
+  )
 }
 
 /** The status of such a request. The words of a refusal may quote what was sent or what is stored. */

@@ -19,7 +19,8 @@ export interface AuditSetting {
 export async function readAuditData(data: JsonObject): Promise<Read<AuditSetting>> {
   const megabytes = Number(stringIn(data, auditSetting.megabytes) || usualMegabytes)
   const isInRange = Number.isInteger(megabytes) && megabytes >= leastMegabytes && megabytes <= mostMegabytes
-  if (!isInRange) return { problems: [`${auditSetting.megabytes} must be a whole number from ${leastMegabytes} to ${mostMegabytes}`] }
+  if (!isInRange)
+    return { problems: [`${auditSetting.megabytes} must be a whole number from ${leastMegabytes} to ${mostMegabytes}`] }
   const file = await fileIn(data, auditSetting.file, [auditSetting.megabytes])
   const policy = 'problems' in file ? file : readAuditPolicy(file.value)
   return 'problems' in policy ? policy : { value: { policy: policy.value, sizeBytes: megabytes * 1_000_000 } }

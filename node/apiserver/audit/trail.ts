@@ -8,7 +8,13 @@ import type { StatusBody } from '../../client/types.ts'
 import type { User } from '../../identity/users.ts'
 import { objectIn, stringIn } from '../../objects/access.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
-import { type Asked, type AuditPolicy, type AuditStage, auditVerdict, type AuditVerdict } from '../../objects/team/audit-policy.ts'
+import {
+  type Asked,
+  type AuditPolicy,
+  type AuditStage,
+  auditVerdict,
+  type AuditVerdict,
+} from '../../objects/team/audit-policy.ts'
 import { attributesOf } from '../access/authorizing.ts'
 import type { Answer, Body } from '../call.ts'
 import type { RequestInfo } from '../request-info.ts'
@@ -50,7 +56,9 @@ function userInfo({ name, uid, groups, extra }: User): JsonObject {
 
 /** What proxies say comes first. Only the last address is more than a claim. */
 function sourcesOf({ headers, address }: Arrival): readonly string[] | undefined {
-  const claimed = [headers['x-forwarded-for'] ?? [], headers['x-real-ip'] ?? []].flat().flatMap((header) => header.split(','))
+  const claimed = [headers['x-forwarded-for'] ?? [], headers['x-real-ip'] ?? []]
+    .flat()
+    .flatMap((header) => header.split(','))
   const sources = [...new Set(claimed.map((one) => one.trim()))].filter((one) => isIP(one) !== 0)
   if (address !== '' && sources.at(-1) !== address) sources.push(address)
   return sources.length === 0 ? undefined : sources
@@ -74,10 +82,18 @@ export class AuditTrail implements Annotated {
   #response: Json | undefined
 
   constructor(deps: TrailDeps, arrival: Arrival) {
-    const { info, query, method, headers: { 'audit-id': given } } = arrival
+    const {
+      info,
+      query,
+      method,
+      headers: { 'audit-id': given },
+    } = arrival
     this.#deps = deps
     this.#arrival = arrival
-    this.#asked = info.kind === 'path' ? { ...info, verb: method.toLowerCase() } : attributesOf(info, query.get('fieldSelector') ?? '')
+    this.#asked =
+      info.kind === 'path'
+        ? { ...info, verb: method.toLowerCase() }
+        : attributesOf(info, query.get('fieldSelector') ?? '')
     this.#isSecret = isAboutSecrets(this.#asked)
     this.#receivedMs = deps.clock.wallMs()
     this.id = typeof given === 'string' && /^[\w.:-]{1,128}$/.test(given) ? given : deps.uid()
@@ -189,7 +205,8 @@ export class AuditTrail implements Annotated {
   /** A read, and a request that was not allowed, have got nowhere near the data. */
   #shownStatus(): JsonObject | undefined {
     const wasAllowed = this.#annotations[decisionAnnotation] === 'allow'
-    const mayQuote = this.#isSecret && wasAllowed && this.#arrival.method !== 'GET' && this.#status?.['status'] === 'Failure'
+    const mayQuote =
+      this.#isSecret && wasAllowed && this.#arrival.method !== 'GET' && this.#status?.['status'] === 'Failure'
     return mayQuote ? statusWithoutSecrets(this.#status ?? {}) : this.#status
   }
 

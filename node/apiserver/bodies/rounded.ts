@@ -2,7 +2,8 @@
 import { isObject } from '../../objects/encoding.ts'
 import type { Json } from '../../objects/json.ts'
 
-const isBeyondExact = (value: number): boolean => Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) <= 2 ** 63
+const isBeyondExact = (value: number): boolean =>
+  Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) <= 2 ** 63
 
 /** The path of the first such number, with a dot in front; undefined if there is none. What `known` has at the same place is passed over. */
 function roundedPath(value: Json | undefined, known: Json | undefined): string | undefined {
@@ -25,5 +26,7 @@ function roundedPath(value: Json | undefined, known: Json | undefined): string |
 /** A warning if an object has such a number where `known`, from which it was made, has another. */
 export function roundingWarnings(object: Json, known: Json | undefined): readonly string[] {
   const path = roundedPath(object, known)
-  return path === undefined ? [] : [`${path.slice(1)} may have been rounded: Shoal keeps whole numbers exactly only up to 2^53`]
+  return path === undefined
+    ? []
+    : [`${path.slice(1)} may have been rounded: Shoal keeps whole numbers exactly only up to 2^53`]
 }

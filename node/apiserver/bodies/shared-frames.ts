@@ -25,10 +25,19 @@ export class SharedFrames {
   }
 
   /** As renderFrame. */
-  render(definition: ResourceDefinition, frame: WatchFrame, form: Representation, include: IncludeObject, columns: boolean): Uint8Array {
-    if (frame.kind !== 'object' || form.as !== 'object') return renderFrame(this.#renderer, definition, frame, form, include, columns)
+  render(
+    definition: ResourceDefinition,
+    frame: WatchFrame,
+    form: Representation,
+    include: IncludeObject,
+    columns: boolean,
+  ): Uint8Array {
+    if (frame.kind !== 'object' || form.as !== 'object')
+      return renderFrame(this.#renderer, definition, frame, form, include, columns)
     const known = this.#lines.get(frame.revision) ?? []
-    for (const line of known) if (line.definition === definition && line.frame.bytes === frame.bytes && line.frame.type === frame.type) return line.bytes
+    for (const line of known)
+      if (line.definition === definition && line.frame.bytes === frame.bytes && line.frame.type === frame.type)
+        return line.bytes
     const bytes = renderFrame(this.#renderer, definition, frame, form, include, columns)
     if (this.#sizeBytes >= sharedLinesBytes) return bytes
     if (this.#lines.size === 0) atEndOfTurn(() => this.#forget())

@@ -2,11 +2,16 @@
 import type { Exchange, Headers } from '../exchange.ts'
 
 /** Nothing inline, nothing from other hosts, no frame around it. */
-const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+const policy =
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 const guarded: Headers = {
-  'content-security-policy': policy, 'x-content-type-options': 'nosniff', 'x-frame-options': 'DENY', 'referrer-policy': 'no-referrer',
-  'cross-origin-opener-policy': 'same-origin', 'cross-origin-resource-policy': 'same-origin',
+  'content-security-policy': policy,
+  'x-content-type-options': 'nosniff',
+  'x-frame-options': 'DENY',
+  'referrer-policy': 'no-referrer',
+  'cross-origin-opener-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
 }
 
 /** Why there is no session, though whoever wants one may have it. */
@@ -20,7 +25,13 @@ export function send(exchange: Exchange, code: number, headers: Headers, bytes: 
 
 /** The same with JSON that nobody may keep. */
 export const sendJson = (exchange: Exchange, code: number, value: object, headers: Headers = {}): number =>
-  send(exchange, code, { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers }, Buffer.from(JSON.stringify(value)))
+  send(
+    exchange,
+    code,
+    { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers },
+    Buffer.from(JSON.stringify(value)),
+  )
 
 /** The same with words that the page shows. */
-export const say = (exchange: Exchange, code: number, message: string, headers: Headers = {}): number => sendJson(exchange, code, { message }, headers)
+export const say = (exchange: Exchange, code: number, message: string, headers: Headers = {}): number =>
+  sendJson(exchange, code, { message }, headers)

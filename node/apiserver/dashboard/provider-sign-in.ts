@@ -33,13 +33,20 @@ const attemptCookie = ({ headers }: Exchange, value: string, seconds: number): s
 
 async function clientOf(provider: Provider | undefined): Promise<ProviderClient> {
   if (provider === undefined) throw unauthorized('The cluster knows no such provider.')
-  const { authenticator: { issuer }, keys } = provider
+  const {
+    authenticator: { issuer },
+    keys,
+  } = provider
   const known = await keys.current()
   if (known === undefined) throw unauthorized('The provider does not answer. `shoal oidc status` says why.')
   return { address: issuer, metadata: known.metadata, clientId: issuer.audiences[0] ?? '' }
 }
 
-async function leave({ authenticator }: ProviderSignInDeps, exchange: Exchange, query: URLSearchParams): Promise<number> {
+async function leave(
+  { authenticator }: ProviderSignInDeps,
+  exchange: Exchange,
+  query: URLSearchParams,
+): Promise<number> {
   const signIn = await authenticator.signIn()
   const issuer = query.get('issuer') ?? ''
   const client = await clientOf(signIn?.providers.find(issuer))
@@ -47,10 +54,18 @@ async function leave({ authenticator }: ProviderSignInDeps, exchange: Exchange, 
   const { url, attempt } = await beginSignIn(client, redirectUri(exchange), scopes)
   const place = query.get('place') ?? ''
   const kept = new URLSearchParams({ ...attempt, issuer, place: place.length > placeMostChars ? '' : place })
-  return send(exchange, 303, { location: url, 'cache-control': 'no-store', 'set-cookie': attemptCookie(exchange, kept.toString(), attemptSeconds) })
+  return send(exchange, 303, {
+    location: url,
+    'cache-control': 'no-store',
+    'set-cookie': attemptCookie(exchange, kept.toString(), attemptSeconds),
+  })
 }
 
-async function comeBack({ authenticator, codes }: ProviderSignInDeps, exchange: Exchange, query: URLSearchParams): Promise<number> {
+async function comeBack(
+  { authenticator, codes }: ProviderSignInDeps,
+  exchange: Exchange,
+  query: URLSearchParams,
+): Promise<number> {
   const kept = new URLSearchParams(cookieValue(exchange.headers, signInCookieName(exchange.headers)))
   const field = (name: string): string => kept.get(name) ?? ''
   const attempt = { state: field('state'), nonce: field('nonce'), verifier: field('verifier') }
@@ -63,7 +78,11 @@ async function comeBack({ authenticator, codes }: ProviderSignInDeps, exchange: 
   const code = await codes.give({ user: sessionUserOf(bearer), seconds: defaultSessionSeconds })
   if (code === undefined) throw unauthorized(unsigned)
   const place = field('place') === '' ? '' : `&place=${encodeURIComponent(field('place'))}`
-  return send(exchange, 303, { location: `/dashboard/#code=${code}${place}`, 'cache-control': 'no-store', 'set-cookie': attemptCookie(exchange, '', 0) })
+  return send(exchange, 303, {
+    location: `/dashboard/#code=${code}${place}`,
+    'cache-control': 'no-store',
+    'set-cookie': attemptCookie(exchange, '', 0),
+  })
 }
 
 /** The browser is on its way and runs no script of ours, so it gets a page of its own. */
@@ -88,6 +107,11 @@ export async function signInAtProvider(deps: ProviderSignInDeps, exchange: Excha
     return await (path === '/dashboard/callback' ? comeBack(deps, exchange, query) : leave(deps, exchange, query))
   } catch (error) {
     if (!(error instanceof ApiError || error instanceof ShoalError)) throw error
-    return send(exchange, 403, { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' }, refusalPage(error.message))
+    return send(
+      exchange,
+      403,
+      { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' },
+      refusalPage(error.message),
+    )
   }
 }

@@ -20,7 +20,9 @@ export function plainSource(file: string): string {
   const source = readFileSync(file, 'utf8')
   // Node leaves blanks where types were. Those that were written, as in a string, stay.
   const isWritten = (blanks: string, at: number): boolean => source.startsWith(blanks, at)
-  const code = stripTypeScriptTypes(source).replaceAll(/ {2,}/g, (blanks, at: number) => (isWritten(blanks, at) ? blanks : ' '))
+  const code = stripTypeScriptTypes(source).replaceAll(/ {2,}/g, (blanks, at: number) =>
+    isWritten(blanks, at) ? blanks : ' ',
+  )
   return code.replaceAll(comments, (comment) => comment.replaceAll(/[^\n]/g, '')).replaceAll(/ +$/gm, '')
 }
 
@@ -45,7 +47,10 @@ function readPart(file: string): Part {
   const exports: string[] = []
   const body = plainSource(file).replaceAll(taken, (_, word: string, list: string, from: string) => {
     assert(from.startsWith('.'), `${file} imports ${from}, which browsers are not given`)
-    for (const entry of list.split(',').map((one) => one.trim()).filter((one) => one !== '')) {
+    for (const entry of list
+      .split(',')
+      .map((one) => one.trim())
+      .filter((one) => one !== '')) {
       const [name = '', alias = name] = entry.split(' as ')
       imports.set(alias, { file: join(dirname(file), from), name })
       if (word === 'export') exports.push(alias)
@@ -54,7 +59,10 @@ function readPart(file: string): Part {
   })
   const statements = body.split(beforeStatement).map((text) => {
     const name = declaration.exec(text)?.[1]
-    assert(name !== undefined || !/^(import|export)\b/.test(text), `${file} imports or exports in a way that cannot be linked`)
+    assert(
+      name !== undefined || !/^(import|export)\b/.test(text),
+      `${file} imports or exports in a way that cannot be linked`,
+    )
     if (name !== undefined && text.startsWith('export')) exports.push(name)
     return { name, text: text.replace(/^export +/, '') }
   })
@@ -96,12 +104,23 @@ export function linkedSource(entry: string): string {
     const known = variables.get(file)
     if (known !== undefined) return known
     const { imports, statements, exports, needed } = required(parts.get(file), 'a file that is needed')
-    const byFile = Map.groupBy([...imports].filter(([alias]) => needed.has(alias)), ([, origin]) => origin.file)
-    const heads = [...byFile].map(([from, names]) => `const { ${names.map(([alias, { name }]) => (alias === name ? name : `${name}: ${alias}`)).join(', ')} } = ${link(from)};\n`)
-    const body = statements.filter(({ name }) => name === undefined || needed.has(name)).map(({ text }) => text).join('')
+    const byFile = Map.groupBy(
+      [...imports].filter(([alias]) => needed.has(alias)),
+      ([, origin]) => origin.file,
+    )
+    const heads = [...byFile].map(
+      ([from, names]) =>
+        `const { ${names.map(([alias, { name }]) => (alias === name ? name : `${name}: ${alias}`)).join(', ')} } = ${link(from)};\n`,
+    )
+    const body = statements
+      .filter(({ name }) => name === undefined || needed.has(name))
+      .map(({ text }) => text)
+      .join('')
     const variable = `$${variables.size}`
     variables.set(file, variable)
-    texts.push(`const ${variable} = (() => {\n${heads.join('')}${body.replaceAll(/\n\s*/g, '\n')}\nreturn { ${exports.filter((name) => needed.has(name)).join(', ')} }\n})();`)
+    texts.push(
+      `const ${variable} = (() => {\n${heads.join('')}${body.replaceAll(/\n\s*/g, '\n')}\nreturn { ${exports.filter((name) => needed.has(name)).join(', ')} }\n})();`,
+    )
     return variable
   }
   const variable = link(entry)

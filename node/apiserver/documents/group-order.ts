@@ -36,7 +36,9 @@ const addedPriority = 1_000
 
 /** The groups, the most important first, then by name. Groups of other servers have the priority that their APIServices state. */
 export function inOrderOfPriority(groups: Iterable<string>, remotes: readonly Stated[]): readonly string[] {
-  const stated = new Map(remotes.toSorted((a, b) => a.priority - b.priority).map(({ group, priority }) => [group, priority]))
+  const stated = new Map(
+    remotes.toSorted((a, b) => a.priority - b.priority).map(({ group, priority }) => [group, priority]),
+  )
   const priorityOf = (group: string): number => priorities[group] ?? stated.get(group) ?? addedPriority
   return [...groups].sort((a, b) => priorityOf(b) - priorityOf(a) || (a < b ? -1 : 1))
 }

@@ -16,14 +16,22 @@ export interface DaemonFacts {
 
 const component = 'kube-apiserver'
 const group = 'config.k8s.io'
-const forPeople = 'Warning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.'
+const forPeople =
+  'Warning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.'
 const paths = ['/flagz', '/healthz', '/livez', '/metrics', '/readyz', '/statusz', '/version']
 
 function page(kind: 'Statusz' | 'Flagz', accept: string, fields: JsonObject, lines: readonly string[]): Answer {
-  const asked = accept.split(',').map((range) => range.split(';').map((part) => part.trim()))
+  const asked = accept
+    .split(',')
+    .map((range) => range.split(';').map((part) => part.trim()))
     .find((parts) => parts.includes(`as=${kind}`) && parts.includes(`g=${group}`))
   const version = ['v1beta1', 'v1alpha1'].find((known) => asked?.includes(`v=${known}`))
-  if (version !== undefined) return { kind: 'value', code: 200, value: { kind, apiVersion: `${group}/${version}`, metadata: { name: component }, ...fields } }
+  if (version !== undefined)
+    return {
+      kind: 'value',
+      code: 200,
+      value: { kind, apiVersion: `${group}/${version}`, metadata: { name: component }, ...fields },
+    }
   const text = ['', `${component} ${kind.toLowerCase()}`, forPeople, '', ...lines, ''].join('\n')
   return { kind: 'text', code: 200, contentType: 'text/plain; charset=utf-8', text }
 }
@@ -34,11 +42,29 @@ export function statusz({ startedMs, nowMs, release }: DaemonFacts, accept: stri
   const startTime = timestamp(startedMs)
   const binaryVersion = versionOf(newestRelease).slice(1)
   const up = `${Math.floor(uptimeSeconds / 3600)} hr ${Math.floor(uptimeSeconds / 60) % 60} min ${uptimeSeconds % 60} sec`
-  const lines = [`Started: ${startTime}`, `Up: ${up}`, `Binary version: ${binaryVersion}`, `Emulation version: ${release}`, `Paths: ${paths.join(' ')}`]
-  return page('Statusz', accept, { startTime, uptimeSeconds, goVersion: '', binaryVersion, emulationVersion: release, paths }, lines)
+  const lines = [
+    `Started: ${startTime}`,
+    `Up: ${up}`,
+    `Binary version: ${binaryVersion}`,
+    `Emulation version: ${release}`,
+    `Paths: ${paths.join(' ')}`,
+  ]
+  return page(
+    'Statusz',
+    accept,
+    { startTime, uptimeSeconds, goVersion: '', binaryVersion, emulationVersion: release, paths },
+    lines,
+  )
 }
 
 /** The flags are Shoal's own. */
 export function flagz({ flags }: DaemonFacts, accept: string): Answer {
-  return page('Flagz', accept, { flags }, Object.entries(flags).map(([flag, value]) => `${flag}=${value}`).sort())
+  return page(
+    'Flagz',
+    accept,
+    { flags },
+    Object.entries(flags)
+      .map(([flag, value]) => `${flag}=${value}`)
+      .sort(),
+  )
 }

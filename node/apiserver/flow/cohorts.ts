@@ -45,7 +45,8 @@ export class Cohorts {
     if (waits) await this.#wait()
     await endOfTurn()
     // Node accepts one connection in a turn, and crowds make turns long. So they wait for some short turns.
-    for (let turns = 0; this.#hasAcceptedSinceAsked() && this.#size > 1 && turns < acceptedFirstMost; turns++) await endOfTurn()
+    for (let turns = 0; this.#hasAcceptedSinceAsked() && this.#size > 1 && turns < acceptedFirstMost; turns++)
+      await endOfTurn()
     this.#crowd = this.#size + this.#underWay()
     this.#gathering = undefined
   }

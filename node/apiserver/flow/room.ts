@@ -7,7 +7,14 @@ import type { Counter, Metrics } from '../../base/metrics.ts'
 import { mastersGroup, nodesGroup, serviceAccountOf } from '../../identity/users.ts'
 import type { User } from '../../identity/users.ts'
 import {
-  maxAnswerBytesWaiting, maxBodyBytesWaiting, maxConnections, maxReadsInFlight, maxStrangers, maxWatches, maxWritesInFlight, watchesOfEachNode,
+  maxAnswerBytesWaiting,
+  maxBodyBytesWaiting,
+  maxConnections,
+  maxReadsInFlight,
+  maxStrangers,
+  maxWatches,
+  maxWritesInFlight,
+  watchesOfEachNode,
 } from '../limits.ts'
 import { refusedTotal } from '../metrics.ts'
 import { RetryAfter } from './retry-after.ts'
@@ -20,11 +27,18 @@ export type Limit = 'reads' | 'writes' | 'watches' | 'bodies' | 'answers' | 'con
 export type Release = () => void
 
 const mostForOne: { readonly [limit in Limit]: number } = {
-  reads: maxReadsInFlight, writes: maxWritesInFlight, watches: maxWatches, bodies: maxBodyBytesWaiting, answers: maxAnswerBytesWaiting, connections: maxConnections, strangers: maxStrangers,
+  reads: maxReadsInFlight,
+  writes: maxWritesInFlight,
+  watches: maxWatches,
+  bodies: maxBodyBytesWaiting,
+  answers: maxAnswerBytesWaiting,
+  connections: maxConnections,
+  strangers: maxStrangers,
 }
 
 /** Whose room it is. */
-const poolOf = ({ groups }: User): string => (groups.includes(mastersGroup) ? 'administrators' : groups.includes(nodesGroup) ? 'nodes' : 'others')
+const poolOf = ({ groups }: User): string =>
+  groups.includes(mastersGroup) ? 'administrators' : groups.includes(nodesGroup) ? 'nodes' : 'others'
 
 /** Who shares what one may have: whoever may make service accounts in a namespace could be as many users as he likes. */
 function holderOf({ name }: User): string {
@@ -95,7 +109,8 @@ export class Room {
 
   #pool(name: string, limit: Limit): Shares {
     const pools = this.#pools.get(limit) ?? new Map<string, Shares>()
-    const pool = pools.get(name) ?? new Shares(mostForOne[limit], name === 'nodes' && limit === 'watches' ? watchesOfEachNode : 0)
+    const pool =
+      pools.get(name) ?? new Shares(mostForOne[limit], name === 'nodes' && limit === 'watches' ? watchesOfEachNode : 0)
     if (!pools.has(name)) this.#pools.set(limit, pools.set(name, pool))
     return pool
   }

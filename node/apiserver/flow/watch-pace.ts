@@ -45,7 +45,8 @@ export class WatchPace {
   }
 
   #letRest(watch: Paced, nowMs: number): void {
-    if (this.#resting.push(watch) === 1) this.#clock.after(watch.restsUntilMs - nowMs, () => this.#write(this.#resting.splice(0)))
+    if (this.#resting.push(watch) === 1)
+      this.#clock.after(watch.restsUntilMs - nowMs, () => this.#write(this.#resting.splice(0)))
   }
 
   #write(watches: readonly Paced[]): void {

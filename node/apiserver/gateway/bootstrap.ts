@@ -3,7 +3,15 @@
 import type { Transport } from '../../client/types.ts'
 import { stringIn } from '../../objects/access.ts'
 import { gatewayGroup, gatewayRelease, ownGatewayClass, ownGatewayController } from '../../objects/gateway/names.ts'
-import { addDefinition, bootstrapKinds, findDefinition, isUntouched, readMark, replaceDefinition, writeMark } from '../bundled-kinds.ts'
+import {
+  addDefinition,
+  bootstrapKinds,
+  findDefinition,
+  isUntouched,
+  readMark,
+  replaceDefinition,
+  writeMark,
+} from '../bundled-kinds.ts'
 
 /** On the namespace kube-system: the release whose definitions the cluster has had. */
 export const gatewayAnnotation = 'shoal.dev/gateway-api'
@@ -13,7 +21,10 @@ const manager = 'shoal-gateway-api'
 const ownClass = {
   path: `/apis/${gatewayGroup}/v1/gatewayclasses`,
   object: {
-    apiVersion: `${gatewayGroup}/v1`, kind: 'GatewayClass', metadata: { name: ownGatewayClass }, spec: { controllerName: ownGatewayController, description: 'Every peer serves it, as it does Ingress' },
+    apiVersion: `${gatewayGroup}/v1`,
+    kind: 'GatewayClass',
+    metadata: { name: ownGatewayClass },
+    spec: { controllerName: ownGatewayController, description: 'Every peer serves it, as it does Ingress' },
   },
 }
 
@@ -21,27 +32,38 @@ const ownClass = {
 function hasHad(mark: string, release: string): boolean {
   const numbers = (text: string): readonly number[] => text.match(/\d+/g)?.map(Number) ?? []
   const had = numbers(mark)
-  const difference = numbers(release).map((part, at) => (had[at] ?? 0) - part).find((one) => one !== 0)
+  const difference = numbers(release)
+    .map((part, at) => (had[at] ?? 0) - part)
+    .find((one) => one !== 0)
   return (difference ?? 0) >= 0
 }
 
 /** Makes what is missing, unless that was done before. False: the kinds are not served yet, so call it again soon. */
 export async function bootstrapGatewayApi(transport: Transport, signal?: AbortSignal): Promise<boolean> {
-  if (await readMark(transport, gatewayAnnotation, signal) !== undefined) return true
+  if ((await readMark(transport, gatewayAnnotation, signal)) !== undefined) return true
   const { gatewayDefinitions: definitions } = await import('./definitions.ts')
-  return bootstrapKinds(transport, { annotation: gatewayAnnotation, mark: gatewayRelease, manager, definitions, objects: [ownClass] }, signal)
+  return bootstrapKinds(
+    transport,
+    { annotation: gatewayAnnotation, mark: gatewayRelease, manager, definitions, objects: [ownClass] },
+    signal,
+  )
 }
 
 /**
  * Brings Shoal's own definitions up to this release. `isAgreed` says that every peer serves its kinds; until then it answers false,
  * so call it again later.
  */
-export async function upgradeGatewayApi(transport: Transport, isAgreed: boolean, signal?: AbortSignal): Promise<boolean> {
+export async function upgradeGatewayApi(
+  transport: Transport,
+  isAgreed: boolean,
+  signal?: AbortSignal,
+): Promise<boolean> {
   const mark = await readMark(transport, gatewayAnnotation, signal)
   if (mark === undefined || hasHad(mark, gatewayRelease)) return true
   if (!isAgreed) return false
   // Whoever replaced or removed this one manages Gateway API themselves, and gets no kinds of another release beside theirs.
-  if (isUntouched(await findDefinition(transport, `gateways.${gatewayGroup}`, signal), manager)) await upgradeDefinitions(transport, mark, signal)
+  if (isUntouched(await findDefinition(transport, `gateways.${gatewayGroup}`, signal), manager))
+    await upgradeDefinitions(transport, mark, signal)
   await writeMark(transport, gatewayAnnotation, gatewayRelease, signal)
   return true
 }
@@ -52,7 +74,9 @@ async function upgradeDefinitions(transport: Transport, mark: string, signal: Ab
     const name = stringIn(definition, 'metadata', 'name')
     const found = await findDefinition(transport, name, signal)
     const since = laterDefinitions.get(name)
-    if (found === undefined && since !== undefined && !hasHad(mark, since)) await addDefinition(transport, manager, definition, signal)
-    if (found !== undefined && isUntouched(found, manager)) await replaceDefinition(transport, manager, found, definition, signal)
+    if (found === undefined && since !== undefined && !hasHad(mark, since))
+      await addDefinition(transport, manager, definition, signal)
+    if (found !== undefined && isUntouched(found, manager))
+      await replaceDefinition(transport, manager, found, definition, signal)
   }
 }

@@ -22,7 +22,12 @@ interface Definition {
   readonly since?: string
 }
 
-const column = (name: string, jsonPath: string, more: JsonObject = {}): JsonObject => ({ name, type: 'string', jsonPath, ...more })
+const column = (name: string, jsonPath: string, more: JsonObject = {}): JsonObject => ({
+  name,
+  type: 'string',
+  jsonPath,
+  ...more,
+})
 const age = column('Age', '.metadata.creationTimestamp', { type: 'date' })
 const condition = (type: string): JsonObject => column(type, `.status.conditions[?(@.type=="${type}")].status`)
 
@@ -30,52 +35,120 @@ const added = { since: 'v1.6.1', stored: 'v1', hasStatus: true } as const
 
 const kinds: readonly Definition[] = [
   {
-    kind: 'GatewayClass', plural: 'gatewayclasses', shortNames: ['gc'], scope: 'Cluster', schema: gatewayClassSchema, stored: 'v1', hasStatus: true,
-    columns: [column('Controller', '.spec.controllerName'), condition('Accepted'), age, column('Description', '.spec.description', { priority: 1 })],
+    kind: 'GatewayClass',
+    plural: 'gatewayclasses',
+    shortNames: ['gc'],
+    scope: 'Cluster',
+    schema: gatewayClassSchema,
+    stored: 'v1',
+    hasStatus: true,
+    columns: [
+      column('Controller', '.spec.controllerName'),
+      condition('Accepted'),
+      age,
+      column('Description', '.spec.description', { priority: 1 }),
+    ],
   },
   {
-    kind: 'Gateway', plural: 'gateways', shortNames: ['gtw'], schema: gatewaySchema, stored: 'v1', hasStatus: true,
-    columns: [column('Class', '.spec.gatewayClassName'), column('Address', '.status.addresses[*].value'), condition('Programmed'), age],
+    kind: 'Gateway',
+    plural: 'gateways',
+    shortNames: ['gtw'],
+    schema: gatewaySchema,
+    stored: 'v1',
+    hasStatus: true,
+    columns: [
+      column('Class', '.spec.gatewayClassName'),
+      column('Address', '.status.addresses[*].value'),
+      condition('Programmed'),
+      age,
+    ],
   },
-  { kind: 'HTTPRoute', plural: 'httproutes', schema: httpRouteSchema, stored: 'v1', hasStatus: true, columns: [column('Hostnames', '.spec.hostnames'), age] },
-  { kind: 'ReferenceGrant', plural: 'referencegrants', shortNames: ['refgrant'], schema: referenceGrantSchema, stored: 'v1beta1', hasStatus: false, columns: [age] },
-  { ...added, kind: 'GRPCRoute', plural: 'grpcroutes', schema: grpcRouteSchema, columns: [column('Hostnames', '.spec.hostnames'), age] },
+  {
+    kind: 'HTTPRoute',
+    plural: 'httproutes',
+    schema: httpRouteSchema,
+    stored: 'v1',
+    hasStatus: true,
+    columns: [column('Hostnames', '.spec.hostnames'), age],
+  },
+  {
+    kind: 'ReferenceGrant',
+    plural: 'referencegrants',
+    shortNames: ['refgrant'],
+    schema: referenceGrantSchema,
+    stored: 'v1beta1',
+    hasStatus: false,
+    columns: [age],
+  },
+  {
+    ...added,
+    kind: 'GRPCRoute',
+    plural: 'grpcroutes',
+    schema: grpcRouteSchema,
+    columns: [column('Hostnames', '.spec.hostnames'), age],
+  },
   { ...added, kind: 'TLSRoute', plural: 'tlsroutes', schema: tlsRouteSchema, columns: [age] },
   { ...added, kind: 'TCPRoute', plural: 'tcproutes', schema: transportRouteSchema, columns: [age] },
   { ...added, kind: 'UDPRoute', plural: 'udproutes', schema: transportRouteSchema, columns: [age] },
   {
-    ...added, kind: 'ListenerSet', plural: 'listenersets', shortNames: ['lset'], schema: listenerSetSchema,
+    ...added,
+    kind: 'ListenerSet',
+    plural: 'listenersets',
+    shortNames: ['lset'],
+    schema: listenerSetSchema,
     columns: [condition('Accepted'), condition('Programmed'), age],
   },
   {
-    ...added, kind: 'BackendTLSPolicy', plural: 'backendtlspolicies', shortNames: ['btlspolicy'], schema: backendTlsPolicySchema, columns: [age],
+    ...added,
+    kind: 'BackendTLSPolicy',
+    plural: 'backendtlspolicies',
+    shortNames: ['btlspolicy'],
+    schema: backendTlsPolicySchema,
+    columns: [age],
     labels: { 'gateway.networking.k8s.io/policy': 'Direct' },
   },
 ]
 
 /** For the names of the definitions that Shoal did not have from the start: the release with which they came. */
-export const laterDefinitions: ReadonlyMap<string, string> =
-  new Map(kinds.flatMap(({ plural, since }) => (since === undefined ? [] : [[`${plural}.${gatewayGroup}`, since] as const])))
+export const laterDefinitions: ReadonlyMap<string, string> = new Map(
+  kinds.flatMap(({ plural, since }) => (since === undefined ? [] : [[`${plural}.${gatewayGroup}`, since] as const])),
+)
 
 /** The definitions as they are created. */
-export const gatewayDefinitions: readonly JsonObject[] = kinds.map(({ kind, plural, shortNames = [], scope = 'Namespaced', schema, columns, stored, hasStatus, labels, since }) => ({
-  apiVersion: 'apiextensions.k8s.io/v1',
-  kind: 'CustomResourceDefinition',
-  metadata: {
-    name: `${plural}.${gatewayGroup}`,
-    ...(labels === undefined ? {} : { labels }),
-    annotations: {
-      // Groups of Kubernetes must say where they were agreed on.
-      'api-approved.kubernetes.io': 'https://github.com/kubernetes-sigs/gateway-api/pull/4530',
-      // What other gateways look for before they serve these kinds.
-      'gateway.networking.k8s.io/bundle-version': gatewayRelease, 'gateway.networking.k8s.io/channel': 'standard',
+export const gatewayDefinitions: readonly JsonObject[] = kinds.map(
+  ({ kind, plural, shortNames = [], scope = 'Namespaced', schema, columns, stored, hasStatus, labels, since }) => ({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: {
+      name: `${plural}.${gatewayGroup}`,
+      ...(labels === undefined ? {} : { labels }),
+      annotations: {
+        // Groups of Kubernetes must say where they were agreed on.
+        'api-approved.kubernetes.io': 'https://github.com/kubernetes-sigs/gateway-api/pull/4530',
+        // What other gateways look for before they serve these kinds.
+        'gateway.networking.k8s.io/bundle-version': gatewayRelease,
+        'gateway.networking.k8s.io/channel': 'standard',
+      },
     },
-  },
-  spec: {
-    group: gatewayGroup, scope,
-    names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase(), shortNames: [...shortNames], categories: ['gateway-api'] },
-    versions: (since === undefined ? ['v1', 'v1beta1'] : ['v1']).map((name) => ({
-      name, served: true, storage: name === stored, schema: { openAPIV3Schema: schema }, additionalPrinterColumns: [...columns], ...(hasStatus ? { subresources: { status: {} } } : {}),
-    })),
-  },
-}))
+    spec: {
+      group: gatewayGroup,
+      scope,
+      names: {
+        kind,
+        listKind: `${kind}List`,
+        plural,
+        singular: kind.toLowerCase(),
+        shortNames: [...shortNames],
+        categories: ['gateway-api'],
+      },
+      versions: (since === undefined ? ['v1', 'v1beta1'] : ['v1']).map((name) => ({
+        name,
+        served: true,
+        storage: name === stored,
+        schema: { openAPIV3Schema: schema },
+        additionalPrinterColumns: [...columns],
+        ...(hasStatus ? { subresources: { status: {} } } : {}),
+      })),
+    },
+  }),
+)

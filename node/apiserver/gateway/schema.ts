@@ -11,23 +11,55 @@ export interface Fields {
 export function object(fields: Fields, more: JsonObject = {}): JsonObject {
   const entries = Object.entries(fields)
   const required = entries.flatMap(([name]) => (name.endsWith('!') ? [name.slice(0, -1)] : []))
-  return { type: 'object', properties: Object.fromEntries(entries.map(([name, schema]) => [name.replace('!', ''), schema])), ...(required.length === 0 ? {} : { required }), ...more }
+  return {
+    type: 'object',
+    properties: Object.fromEntries(entries.map(([name, schema]) => [name.replace('!', ''), schema])),
+    ...(required.length === 0 ? {} : { required }),
+    ...more,
+  }
 }
 
-export const text = (maxLength: number, more: JsonObject = {}): JsonObject => ({ type: 'string', minLength: 1, maxLength, ...more })
-export const choice = (...values: readonly (string | number)[]): JsonObject => ({ type: typeof values[0] === 'number' ? 'integer' : 'string', enum: [...values] })
-export const whole = (minimum: number, maximum?: number): JsonObject => ({ type: 'integer', format: 'int32', minimum, ...(maximum === undefined ? {} : { maximum }) })
+export const text = (maxLength: number, more: JsonObject = {}): JsonObject => ({
+  type: 'string',
+  minLength: 1,
+  maxLength,
+  ...more,
+})
+export const choice = (...values: readonly (string | number)[]): JsonObject => ({
+  type: typeof values[0] === 'number' ? 'integer' : 'string',
+  enum: [...values],
+})
+export const whole = (minimum: number, maximum?: number): JsonObject => ({
+  type: 'integer',
+  format: 'int32',
+  minimum,
+  ...(maximum === undefined ? {} : { maximum }),
+})
 
 export const withDefault = (schema: JsonObject, value: string | number): JsonObject => ({ ...schema, default: value })
 
 /** A list that is replaced as a whole. */
-export const list = (items: JsonObject, maxItems: number, more: JsonObject = {}): JsonObject => ({ type: 'array', 'x-kubernetes-list-type': 'atomic', maxItems, items, ...more })
+export const list = (items: JsonObject, maxItems: number, more: JsonObject = {}): JsonObject => ({
+  type: 'array',
+  'x-kubernetes-list-type': 'atomic',
+  maxItems,
+  items,
+  ...more,
+})
 /** A list that is merged by a field of its items. */
-export const listBy = (key: string, items: JsonObject, maxItems: number, more: JsonObject = {}): JsonObject =>
-  ({ type: 'array', 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': [key], maxItems, items, ...more })
+export const listBy = (key: string, items: JsonObject, maxItems: number, more: JsonObject = {}): JsonObject => ({
+  type: 'array',
+  'x-kubernetes-list-type': 'map',
+  'x-kubernetes-list-map-keys': [key],
+  maxItems,
+  items,
+  ...more,
+})
 
 /** What must hold, in CEL, and what is said if it does not. */
-export const rules = (...all: readonly (readonly [rule: string, message: string])[]): JsonObject => ({ 'x-kubernetes-validations': all.map(([rule, message]) => ({ rule, message })) })
+export const rules = (...all: readonly (readonly [rule: string, message: string])[]): JsonObject => ({
+  'x-kubernetes-validations': all.map(([rule, message]) => ({ rule, message })),
+})
 
 const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?'
 const subdomain = `${label}(\\.${label})*`
@@ -45,15 +77,38 @@ export const preciseHostname = text(253, { pattern: `^${subdomain}$` })
 export const controllerName = text(253, { pattern: `^${subdomain}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$` })
 export const headerName = text(256, { pattern: "^[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+$" })
 export const flag: JsonObject = { type: 'boolean' }
-export const words: JsonObject = { type: 'object', additionalProperties: { type: 'string', maxLength: 4096 }, maxProperties: 16 }
+export const words: JsonObject = {
+  type: 'object',
+  additionalProperties: { type: 'string', maxLength: 4096 },
+  maxProperties: 16,
+}
 
 /** A selector of labels, as everywhere in Kubernetes. */
-export const selector = object({
-  matchLabels: { type: 'object', additionalProperties: { type: 'string' } },
-  matchExpressions: { type: 'array', 'x-kubernetes-list-type': 'atomic', items: object({ 'key!': { type: 'string' }, 'operator!': { type: 'string' }, values: { type: 'array', 'x-kubernetes-list-type': 'atomic', items: { type: 'string' } } }) },
-}, { 'x-kubernetes-map-type': 'atomic' })
+export const selector = object(
+  {
+    matchLabels: { type: 'object', additionalProperties: { type: 'string' } },
+    matchExpressions: {
+      type: 'array',
+      'x-kubernetes-list-type': 'atomic',
+      items: object({
+        'key!': { type: 'string' },
+        'operator!': { type: 'string' },
+        values: { type: 'array', 'x-kubernetes-list-type': 'atomic', items: { type: 'string' } },
+      }),
+    },
+  },
+  { 'x-kubernetes-map-type': 'atomic' },
+)
 
-export const conditions = listBy('type', object({
-  'type!': text(316), 'status!': choice('True', 'False', 'Unknown'), 'reason!': text(1024, { pattern: '^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$' }),
-  'message!': { type: 'string', maxLength: 32_768 }, 'lastTransitionTime!': { type: 'string', format: 'date-time' }, observedGeneration: { type: 'integer', format: 'int64', minimum: 0 },
-}), 8)
+export const conditions = listBy(
+  'type',
+  object({
+    'type!': text(316),
+    'status!': choice('True', 'False', 'Unknown'),
+    'reason!': text(1024, { pattern: '^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$' }),
+    'message!': { type: 'string', maxLength: 32_768 },
+    'lastTransitionTime!': { type: 'string', format: 'date-time' },
+    observedGeneration: { type: 'integer', format: 'int64', minimum: 0 },
+  }),
+  8,
+)

@@ -6,9 +6,13 @@ import type { RequestInfo } from '../request-info.ts'
 
 /** The exchange, whose answer begins its warnings with that of the kind that is asked for. */
 export function withDeprecation(exchange: Exchange, info: RequestInfo): Exchange {
-  const text = info.kind === 'resource' ? resourceByName(info.group, info.version, info.resource)?.deprecation : undefined
+  const text =
+    info.kind === 'resource' ? resourceByName(info.group, info.version, info.resource)?.deprecation : undefined
   if (text === undefined) return exchange
-  const warned = (headers: Headers): Headers => ({ ...headers, warning: [warningHeaders([text]), headers['warning'] ?? []].flat() })
+  const warned = (headers: Headers): Headers => ({
+    ...headers,
+    warning: [warningHeaders([text]), headers['warning'] ?? []].flat(),
+  })
   return {
     ...exchange,
     respond: (code, headers, parts) => exchange.respond(code, warned(headers), parts),

@@ -5,10 +5,14 @@ import type { Sink } from '../exchange.ts'
 import { answerPieceBytes } from '../limits.ts'
 
 /** Sends all parts; ends early if the client is gone. */
-export async function pour(sink: Pick<Sink, 'write' | 'end'>, parts: Iterable<Uint8Array>, isCompressed: boolean): Promise<void> {
+export async function pour(
+  sink: Pick<Sink, 'write' | 'end'>,
+  parts: Iterable<Uint8Array>,
+  isCompressed: boolean,
+): Promise<void> {
   const pieces = inPieces(parts, answerPieceBytes)
   for (const piece of isCompressed ? gzipped(pieces) : pieces) {
-    if (!await sink.write(piece)) return
+    if (!(await sink.write(piece))) return
     await endOfTurn()
   }
   sink.end()

@@ -1,13 +1,26 @@
 // Counts and times requests under the labels of the reference. Only names of kinds that are served become labels: each set of labels
 // takes memory for good, and anybody may ask for anything.
 import type { Counter, Histogram, LabelValues, Metrics } from '../../base/metrics.ts'
-import { clientCertificateSeconds, requestSeconds, requestSliSeconds, requestsTotal, terminationsTotal } from '../metrics.ts'
+import {
+  clientCertificateSeconds,
+  requestSeconds,
+  requestSliSeconds,
+  requestsTotal,
+  terminationsTotal,
+} from '../metrics.ts'
 import type { RequestLabel } from '../metrics.ts'
 import type { RequestInfo } from '../request-info.ts'
 
 /** As the reference names them here: by method, but for lists, watches and deletions of many. */
 const verbs: ReadonlyMap<string, string> = new Map([
-  ['get', 'GET'], ['list', 'LIST'], ['watch', 'WATCH'], ['create', 'POST'], ['update', 'PUT'], ['patch', 'PATCH'], ['delete', 'DELETE'], ['deletecollection', 'DELETECOLLECTION'],
+  ['get', 'GET'],
+  ['list', 'LIST'],
+  ['watch', 'WATCH'],
+  ['create', 'POST'],
+  ['update', 'PUT'],
+  ['patch', 'PATCH'],
+  ['delete', 'DELETE'],
+  ['deletecollection', 'DELETECOLLECTION'],
 ])
 
 function scopeOf(info: RequestInfo): string {
@@ -20,7 +33,13 @@ function scopeOf(info: RequestInfo): string {
 export function labelsOf(info: RequestInfo, isServed: boolean): LabelValues<RequestLabel> {
   const place = info.kind === 'resource' && isServed ? info : { group: '', version: '', resource: '', subresource: '' }
   return {
-    verb: verbs.get(info.verb) ?? 'other', group: place.group, version: place.version, resource: place.resource, subresource: place.subresource, scope: scopeOf(info), component: 'apiserver',
+    verb: verbs.get(info.verb) ?? 'other',
+    group: place.group,
+    version: place.version,
+    resource: place.resource,
+    subresource: place.subresource,
+    scope: scopeOf(info),
+    component: 'apiserver',
   }
 }
 

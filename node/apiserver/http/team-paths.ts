@@ -7,10 +7,16 @@ import type { TeamDeskDeps } from '../team/desk.ts'
 const isBelow = (path: string, root: string): boolean => path === root || path.startsWith(`${root}/`)
 
 /** The answer to a request that was allowed; undefined if its path is none of these. */
-export function answerTeamPath(deps: TeamDeskDeps & { readonly auditing: Pick<Auditing, 'answer'> }, call: Call): Promise<Answer> | undefined {
+export function answerTeamPath(
+  deps: TeamDeskDeps & { readonly auditing: Pick<Auditing, 'answer'> },
+  call: Call,
+): Promise<Answer> | undefined {
   const { path } = call
   if (!path.startsWith('/shoal/')) return undefined
   if (isBelow(path, teamPaths.audit)) return deps.auditing.answer(call)
-  if (isBelow(path, teamPaths.users)) return import('../team/desk.ts').then(({ answerUsers }) => answerUsers(deps, call))
-  return path === teamPaths.oidc ? import('../team/desk.ts').then(({ answerProviders }) => answerProviders(deps, call)) : undefined
+  if (isBelow(path, teamPaths.users))
+    return import('../team/desk.ts').then(({ answerUsers }) => answerUsers(deps, call))
+  return path === teamPaths.oidc
+    ? import('../team/desk.ts').then(({ answerProviders }) => answerProviders(deps, call))
+    : undefined
 }

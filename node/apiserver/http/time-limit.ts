@@ -12,7 +12,10 @@ export class TimeLimit {
 
   /** Without `forMs` there is no limit. */
   constructor(clock: Clock, forMs: number | undefined) {
-    this.#timer = forMs === undefined ? undefined : clock.after(forMs, () => this.#end(requestTimeout('request did not complete within the allotted timeout')))
+    this.#timer =
+      forMs === undefined
+        ? undefined
+        : clock.after(forMs, () => this.#end(requestTimeout('request did not complete within the allotted timeout')))
   }
 
   /** Aborted when the time is over, or nobody waits any more. */

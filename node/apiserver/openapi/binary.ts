@@ -28,17 +28,22 @@ const anyValue = (value: Json | undefined): Uint8Array => field(2, JSON.stringif
 
 /** NamedAny: name 1, value 2. */
 function extensions(number: number, object: JsonObject): readonly Uint8Array[] {
-  return Object.keys(object).filter((key) => key.startsWith('x-')).map((key) => field(number, field(1, key), field(2, anyValue(object[key]))))
+  return Object.keys(object)
+    .filter((key) => key.startsWith('x-'))
+    .map((key) => field(number, field(1, key), field(2, anyValue(object[key]))))
 }
 
 /** Definitions and Properties: NamedSchema 1, with name 1 and value 2. */
 function namedSchemas(schemas: JsonObject): Uint8Array {
-  return Buffer.concat(Object.keys(schemas).map((name) => field(1, field(1, name), field(2, schemaBytes(objectIn(schemas, name))))))
+  return Buffer.concat(
+    Object.keys(schemas).map((name) => field(1, field(1, name), field(2, schemaBytes(objectIn(schemas, name))))),
+  )
 }
 
 /** Schema: $ref 1, format 2, description 4, required 19, enum 20, additionalProperties 21, type 22, items 23, properties 25, extensions 31. */
 function schemaBytes(schema: JsonObject): Uint8Array {
-  const inner = (number: number, value: Json | undefined): readonly Uint8Array[] => (isObject(value) ? [field(number, field(1, schemaBytes(value)))] : [])
+  const inner = (number: number, value: Json | undefined): readonly Uint8Array[] =>
+    isObject(value) ? [field(number, field(1, schemaBytes(value)))] : []
   return Buffer.concat([
     ...text(1, stringIn(schema, '$ref')),
     ...text(2, stringIn(schema, 'format')),
@@ -55,11 +60,13 @@ function schemaBytes(schema: JsonObject): Uint8Array {
 
 /** Operation: parameters 8, extensions 13. */
 function patchBytes(patch: JsonObject): Uint8Array {
-  const parameters = objectsIn(patch, 'parameters').filter((parameter) => parameter['in'] === 'query').map((parameter) => {
-    // QueryParameterSubSchema: in 2, name 4, inside NonBodyParameter 3, Parameter 2, ParametersItem 1.
-    const query = field(3, field(2, 'query'), field(4, stringIn(parameter, 'name')))
-    return field(8, field(1, field(2, query)))
-  })
+  const parameters = objectsIn(patch, 'parameters')
+    .filter((parameter) => parameter['in'] === 'query')
+    .map((parameter) => {
+      // QueryParameterSubSchema: in 2, name 4, inside NonBodyParameter 3, Parameter 2, ParametersItem 1.
+      const query = field(3, field(2, 'query'), field(4, stringIn(parameter, 'name')))
+      return field(8, field(1, field(2, query)))
+    })
   return Buffer.concat([...parameters, ...extensions(13, patch)])
 }
 
@@ -71,5 +78,10 @@ export function binaryOf(document: JsonObject): Uint8Array {
     return isObject(patch) ? [field(2, field(1, path), field(2, field(8, patchBytes(patch))))] : []
   })
   const info = field(2, field(1, stringIn(document, 'info', 'title')), field(2, stringIn(document, 'info', 'version')))
-  return Buffer.concat([field(1, '2.0'), info, field(8, Buffer.concat(paths)), field(9, namedSchemas(objectIn(document, 'definitions')))])
+  return Buffer.concat([
+    field(1, '2.0'),
+    info,
+    field(8, Buffer.concat(paths)),
+    field(9, namedSchemas(objectIn(document, 'definitions'))),
+  ])
 }

@@ -51,7 +51,10 @@ function describe(entry: Entry, { kinds, entries }: Api): Described {
 function operationsIn(api: Api, schemas: Schemas): readonly Operation[] {
   for (const kind of api.kinds) if (kind.form?.schema !== undefined) schemas.addCustom(kind, kind.form.schema)
   const isCustom = api.kinds.some(({ form }) => form !== undefined)
-  return [...(isCustom ? [] : [discoveryOperation(api.group, api.version)]), ...api.entries.flatMap((entry) => operationsOf(describe(entry, api)))]
+  return [
+    ...(isCustom ? [] : [discoveryOperation(api.group, api.version)]),
+    ...api.entries.flatMap((entry) => operationsOf(describe(entry, api))),
+  ]
 }
 
 function version3(operations: readonly Operation[], schemas: Schemas, info: JsonObject): JsonObject {
@@ -89,12 +92,19 @@ class Edition {
       }
     }
     const contents = all.map((kind) => `${kind.definition}${JSON.stringify(kind.form?.schema) ?? ''}`)
-    this.#hash = createHash('sha256').update(served.release).update(contents.join()).digest('hex').slice(0, 32).toUpperCase()
+    this.#hash = createHash('sha256')
+      .update(served.release)
+      .update(contents.join())
+      .digest('hex')
+      .slice(0, 32)
+      .toUpperCase()
   }
 
   /** Where the documents of version 3 are. */
   index(): JsonObject {
-    return Object.fromEntries(this.#apis.keys().map((root) => [root, { serverRelativeURL: `${openApiIndex}/${root}?hash=${this.#hash}` }]))
+    return Object.fromEntries(
+      this.#apis.keys().map((root) => [root, { serverRelativeURL: `${openApiIndex}/${root}?hash=${this.#hash}` }]),
+    )
   }
 
   /** Undefined if no such group and version is served. */
@@ -105,13 +115,19 @@ class Edition {
 
   version2(isBinary: boolean): Uint8Array {
     return this.#kept(isBinary ? 'binary' : 'json', (schemas, info) => {
-      const document = version2([...this.#apis.values()].flatMap((api) => operationsIn(api, schemas)), schemas, info)
+      const document = version2(
+        [...this.#apis.values()].flatMap((api) => operationsIn(api, schemas)),
+        schemas,
+        info,
+      )
       return isBinary ? binaryOf(document) : bytesOf(document)
     })
   }
 
   #kept(key: string, make: (schemas: Schemas, info: JsonObject) => Uint8Array): Uint8Array {
-    const bytes = this.#made.get(key) ?? make(new Schemas(this.#release), { title: 'Kubernetes', version: versionOf(this.#release) })
+    const bytes =
+      this.#made.get(key) ??
+      make(new Schemas(this.#release), { title: 'Kubernetes', version: versionOf(this.#release) })
     this.#made.set(key, bytes)
     return bytes
   }
@@ -120,7 +136,9 @@ class Edition {
 /** Answers the paths below /openapi/. */
 export class OpenApi {
   readonly #rest: Pick<Rest, 'kinds' | 'release'>
-  #last: { readonly kinds: readonly ResourceDefinition[]; readonly release: Release; readonly edition: Edition } | undefined
+  #last:
+    | { readonly kinds: readonly ResourceDefinition[]; readonly release: Release; readonly edition: Edition }
+    | undefined
 
   constructor(rest: Pick<Rest, 'kinds' | 'release'>) {
     this.#rest = rest
@@ -129,11 +147,14 @@ export class OpenApi {
   /** `others`: what the index says of documents that other servers have. */
   async answer(path: string, accept: string, others: () => Promise<JsonObject>): Promise<Answer> {
     if (path === openApiIndex) {
-      const paths = { ...await others(), ...this.#edition().index() }
+      const paths = { ...(await others()), ...this.#edition().index() }
       return { kind: 'text', code: 200, contentType: plainType, text: JSON.stringify({ paths }) }
     }
     const isBinary = path === '/openapi/v2' && accept.includes('protobuf')
-    const text = path === '/openapi/v2' ? this.#edition().version2(isBinary) : this.#edition().version3(path.replace(`${openApiIndex}/`, ''))
+    const text =
+      path === '/openapi/v2'
+        ? this.#edition().version2(isBinary)
+        : this.#edition().version3(path.replace(`${openApiIndex}/`, ''))
     if (text === undefined) return { kind: 'text', code: 404, contentType: plainType, text: '' }
     return { kind: 'text', code: 200, contentType: isBinary ? binaryType : 'application/json', text }
   }
@@ -141,7 +162,12 @@ export class OpenApi {
   #edition(): Edition {
     const { kinds } = this.#rest
     const [all, release, last] = [kinds.all, this.#rest.release(), this.#last]
-    if (last?.release === release && last.kinds.length === all.length && all.every((kind, at) => kind === last.kinds[at])) return last.edition
+    if (
+      last?.release === release &&
+      last.kinds.length === all.length &&
+      all.every((kind, at) => kind === last.kinds[at])
+    )
+      return last.edition
     this.#last = { kinds: all, release, edition: new Edition({ kinds, release, remotes: [] }) }
     return this.#last.edition
   }

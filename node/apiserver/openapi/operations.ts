@@ -39,7 +39,8 @@ export interface Described extends Entry {
   readonly answersDeleted: boolean
 }
 
-const query = (type: Parameter['type'], ...names: readonly string[]): readonly Parameter[] => names.map((name) => ({ name, in: 'query', type }))
+const query = (type: Parameter['type'], ...names: readonly string[]): readonly Parameter[] =>
+  names.map((name) => ({ name, in: 'query', type }))
 
 const selecting = [
   ...query('string', 'continue', 'fieldSelector', 'labelSelector', 'resourceVersion', 'resourceVersionMatch'),
@@ -70,12 +71,18 @@ const anyType = ['*/*']
 const objectTypes = ['application/json', 'application/yaml']
 const streamTypes = [...objectTypes, 'application/json;stream=watch']
 const strategic = 'application/strategic-merge-patch+json'
-const patchTypes = ['application/json-patch+json', 'application/merge-patch+json', strategic, 'application/apply-patch+yaml']
+const patchTypes = [
+  'application/json-patch+json',
+  'application/merge-patch+json',
+  strategic,
+  'application/apply-patch+yaml',
+]
 
 const capital = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1)
 
 /** `api/v1` or `apis/apps/v1`: the document that a group and version has. */
-export const rootOf = (group: string, version: string): string => (group === '' ? `api/${version}` : `apis/${group}/${version}`)
+export const rootOf = (group: string, version: string): string =>
+  group === '' ? `api/${version}` : `apis/${group}/${version}`
 
 /** `RbacAuthorizationV1`, and the tag `rbacAuthorization_v1`. */
 function namesOf(group: string, version: string): { readonly api: string; readonly tag: string } {
@@ -88,7 +95,16 @@ function namesOf(group: string, version: string): { readonly api: string; readon
 export function discoveryOperation(group: string, version: string): Operation {
   const { api, tag } = namesOf(group, version)
   const answer = `${meta}.APIResourceList`
-  return { path: `/${rootOf(group, version)}/`, method: 'get', id: `get${api}APIResources`, tag, parameters: [], codes: [200], answer, answerTypes: objectTypes }
+  return {
+    path: `/${rootOf(group, version)}/`,
+    method: 'get',
+    id: `get${api}APIResources`,
+    tag,
+    parameters: [],
+    codes: [200],
+    answer,
+    answerTypes: objectTypes,
+  }
 }
 
 /** What differs between the operations of one resource. `tail` is the path below the group and version. */
@@ -112,43 +128,100 @@ function connectSteps({ api, noun, item }: Place, subresource: string): readonly
   })
 }
 
-function verbStep(verb: string, { api, noun, collection, item }: Place, described: Described, definition: string): Step | undefined {
+function verbStep(
+  verb: string,
+  { api, noun, collection, item }: Place,
+  described: Described,
+  definition: string,
+): Step | undefined {
   const sent = { definition, types: anyType, isRequired: true }
   const options = { definition: `${meta}.DeleteOptions`, types: anyType, isRequired: false }
-  const patch = { definition: `${meta}.Patch`, types: patchTypes.filter((type) => type !== strategic || !described.isCustom), isRequired: true }
+  const patch = {
+    definition: `${meta}.Patch`,
+    types: patchTypes.filter((type) => type !== strategic || !described.isCustom),
+    isRequired: true,
+  }
   const status = `${meta}.Status`
   const written = { parameters: writing, body: sent, answer: definition }
   const steps: { readonly [verb: string]: Step } = {
     get: { method: 'get', action: 'get', id: `read${api}${noun}`, tail: item, answer: definition },
-    list: { method: 'get', action: 'list', id: `list${api}${noun}`, tail: collection, parameters: listing, answer: `${definition}List`, answerTypes: streamTypes },
-    create: { method: 'post', action: 'post', id: `create${api}${noun}`, tail: collection, ...written, codes: [200, 201, 202] },
+    list: {
+      method: 'get',
+      action: 'list',
+      id: `list${api}${noun}`,
+      tail: collection,
+      parameters: listing,
+      answer: `${definition}List`,
+      answerTypes: streamTypes,
+    },
+    create: {
+      method: 'post',
+      action: 'post',
+      id: `create${api}${noun}`,
+      tail: collection,
+      ...written,
+      codes: [200, 201, 202],
+    },
     update: { method: 'put', action: 'put', id: `replace${api}${noun}`, tail: item, ...written, codes: [200, 201] },
     patch: {
-      method: 'patch', action: 'patch', id: `patch${api}${noun}`, tail: item,
-      ...written, parameters: [...writing, ...query('boolean', 'force')], body: patch, codes: [200, 201],
+      method: 'patch',
+      action: 'patch',
+      id: `patch${api}${noun}`,
+      tail: item,
+      ...written,
+      parameters: [...writing, ...query('boolean', 'force')],
+      body: patch,
+      codes: [200, 201],
     },
     delete: {
-      method: 'delete', action: 'delete', id: `delete${api}${noun}`, tail: item,
-      parameters: deleting, body: options, answer: described.answersDeleted ? definition : status, codes: [200, 202],
+      method: 'delete',
+      action: 'delete',
+      id: `delete${api}${noun}`,
+      tail: item,
+      parameters: deleting,
+      body: options,
+      answer: described.answersDeleted ? definition : status,
+      codes: [200, 202],
     },
     deletecollection: {
-      method: 'delete', action: 'deletecollection', id: `delete${api}Collection${noun}`, tail: collection,
-      parameters: [...selecting, ...deleting], body: options, answer: status,
+      method: 'delete',
+      action: 'deletecollection',
+      id: `delete${api}Collection${noun}`,
+      tail: collection,
+      parameters: [...selecting, ...deleting],
+      body: options,
+      answer: status,
     },
   }
   return steps[verb]
 }
 
 /** Lists of all namespaces, and the older paths for watching. */
-function widerSteps({ api, noun, collection, item }: Place, { name, owner, namespaced, verbs, isCustom, definition }: Described): readonly Step[] {
+function widerSteps(
+  { api, noun, collection, item }: Place,
+  { name, owner, namespaced, verbs, isCustom, definition }: Described,
+): readonly Step[] {
   const read = { method: 'get', parameters: listing, answerTypes: streamTypes }
   const watched = { ...read, answer: `${meta}.WatchEvent` }
   const isWatched = verbs.includes('watch') && !isCustom
   return [
-    namespaced && verbs.includes('list') && { ...read, action: 'list', id: `list${api}${owner}ForAllNamespaces`, tail: name, answer: `${definition}List` },
+    namespaced &&
+      verbs.includes('list') && {
+        ...read,
+        action: 'list',
+        id: `list${api}${owner}ForAllNamespaces`,
+        tail: name,
+        answer: `${definition}List`,
+      },
     isWatched && { ...watched, action: 'watch', id: `watch${api}${noun}`, tail: `watch/${item}` },
     isWatched && { ...watched, action: 'watchlist', id: `watch${api}${noun}List`, tail: `watch/${collection}` },
-    isWatched && namespaced && { ...watched, action: 'watchlist', id: `watch${api}${owner}ListForAllNamespaces`, tail: `watch/${name}` },
+    isWatched &&
+      namespaced && {
+        ...watched,
+        action: 'watchlist',
+        id: `watch${api}${owner}ListForAllNamespaces`,
+        tail: `watch/${name}`,
+      },
   ].filter((step) => step !== false)
 }
 
@@ -160,10 +233,22 @@ function stepsOf(described: Described, api: string): readonly Step[] {
   const noun = `${namespaced ? 'Namespaced' : ''}${owner}${capital(subresource)}`
   const place = { api, noun, item, collection: subresource === '' ? collection : item }
   if (subresource === 'log') {
-    return [{ method: 'get', action: 'get', id: `read${api}${noun}`, tail: item, parameters: logging, answerTypes: ['text/plain', ...objectTypes] }]
+    return [
+      {
+        method: 'get',
+        action: 'get',
+        id: `read${api}${noun}`,
+        tail: item,
+        parameters: logging,
+        answerTypes: ['text/plain', ...objectTypes],
+      },
+    ]
   }
   if (definition === undefined) return connectSteps(place, subresource)
-  return [...verbs.flatMap((verb) => verbStep(verb, place, described, definition) ?? []), ...(subresource === '' ? widerSteps(place, described) : [])]
+  return [
+    ...verbs.flatMap((verb) => verbStep(verb, place, described, definition) ?? []),
+    ...(subresource === '' ? widerSteps(place, described) : []),
+  ]
 }
 
 /** All operations of a resource or a subresource. */
@@ -171,9 +256,21 @@ export function operationsOf(described: Described): readonly Operation[] {
   const { group, version, kind, exchanged = { group, version } } = described
   const { api, tag } = namesOf(group, version)
   return stepsOf(described, api).map(({ tail, parameters = [], ...step }) => {
-    const inPath = [...tail.matchAll(/\{(\w+)\}/g)].map(([, name = '']): Parameter => ({ name, in: 'path', type: 'string' }))
+    const inPath = [...tail.matchAll(/\{(\w+)\}/g)].map(([, name = '']): Parameter => ({
+      name,
+      in: 'path',
+      type: 'string',
+    }))
     const pretty = step.action === 'connect' ? [] : query('string', 'pretty')
     const all = [...inPath, ...pretty, ...parameters].sort((a, b) => Number(a.name > b.name) - Number(a.name < b.name))
-    return { path: `/${rootOf(group, version)}/${tail}`, tag, kind: { ...exchanged, kind }, codes: [200], answerTypes: objectTypes, ...step, parameters: all }
+    return {
+      path: `/${rootOf(group, version)}/${tail}`,
+      tag,
+      kind: { ...exchanged, kind },
+      codes: [200],
+      answerTypes: objectTypes,
+      ...step,
+      parameters: all,
+    }
   })
 }

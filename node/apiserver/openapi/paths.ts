@@ -25,16 +25,20 @@ function pathItem(operations: readonly Operation[], dialect: Dialect): JsonObjec
     ...(parameter.in === 'path' ? { required: true } : {}),
     ...dialect.typed({ type: parameter.type, uniqueItems: true }),
   })
-  const isShared = (parameter: Parameter): boolean => operations.every(({ parameters }) => parameters.some((other) => isSame(other, parameter)))
+  const isShared = (parameter: Parameter): boolean =>
+    operations.every(({ parameters }) => parameters.some((other) => isSame(other, parameter)))
   const methods = operations.map((operation) => {
     const answers = operation.codes.map((code) => [code, { description: meanings[code], ...dialect.answer(operation) }])
     const own = operation.parameters.filter((parameter) => !isShared(parameter)).map(written)
-    const described = withFields({ tags: [operation.tag], operationId: operation.id }, {
-      ...dialect.request(operation, own),
-      responses: { ...Object.fromEntries(answers), 401: { description: 'Unauthorized' } },
-      'x-kubernetes-action': operation.action,
-      [kindKey]: operation.kind,
-    })
+    const described = withFields(
+      { tags: [operation.tag], operationId: operation.id },
+      {
+        ...dialect.request(operation, own),
+        responses: { ...Object.fromEntries(answers), 401: { description: 'Unauthorized' } },
+        'x-kubernetes-action': operation.action,
+        [kindKey]: operation.kind,
+      },
+    )
     return [operation.method, described]
   })
   const shared = operations[0]?.parameters.filter(isShared).map(written) ?? []

@@ -33,7 +33,10 @@ const time: JsonObject = { type: 'string', format: 'date-time' }
 /** Scalars that have a schema of their own, with its package. */
 const namedScalars: { readonly [scalar in Scalar]?: readonly [home: string, schema: JsonObject] } = {
   Quantity: ['io.k8s.apimachinery.pkg.api.resource', { oneOf: [{ type: 'string' }, { type: 'number' }] }],
-  IntOrString: ['io.k8s.apimachinery.pkg.util.intstr', { oneOf: [{ type: 'integer' }, { type: 'string' }], format: 'int-or-string' }],
+  IntOrString: [
+    'io.k8s.apimachinery.pkg.util.intstr',
+    { oneOf: [{ type: 'integer' }, { type: 'string' }], format: 'int-or-string' },
+  ],
   RawExtension: ['io.k8s.apimachinery.pkg.runtime', { type: 'object' }],
   FieldsV1: [meta, { type: 'object' }],
   Time: [meta, time],
@@ -44,10 +47,14 @@ const zeros: { readonly [scalar in Scalar]?: Json } = { string: '', bool: false,
 
 /** Definitions of which a value may be anything. */
 const isAnything = ({ name }: Definition): boolean => /\.JSON(SchemaPropsOr\w+)?$/.test(name)
-const orNothing = <T extends string | readonly Json[]>(value: T): T | undefined => (value.length === 0 ? undefined : value)
+const orNothing = <T extends string | readonly Json[]>(value: T): T | undefined =>
+  value.length === 0 ? undefined : value
 /** Beside a reference nothing else may stand. */
 const withNotes = (type: JsonObject, notes: JsonObject): JsonObject =>
-  withFields(type['$ref'] !== undefined && Object.values(notes).some((note) => note !== undefined) ? { allOf: [type] } : type, notes)
+  withFields(
+    type['$ref'] !== undefined && Object.values(notes).some((note) => note !== undefined) ? { allOf: [type] } : type,
+    notes,
+  )
 
 /** The schemas of one document: each that is referred to is added, with all that it refers to. */
 export class Schemas {
@@ -80,12 +87,23 @@ export class Schemas {
     const selectable = { 'x-kubernetes-selectable-fields': orNothing(labels.map((fieldPath) => ({ fieldPath }))) }
     const whole = this.#withTypeFields(this.#spelledOut(schema), 'ObjectMeta')
     this.#byName.set(definition, withFields(whole, { [kindKey]: [{ group, version, kind }], ...selectable }))
-    const list = { type: 'object', required: ['items'], properties: { items: { type: 'array', items: this.refer(definition) } } }
-    this.#byName.set(`${definition}List`, withFields(this.#withTypeFields(list, 'ListMeta'), { [kindKey]: [{ group, version, kind: `${kind}List` }], ...selectable }))
+    const list = {
+      type: 'object',
+      required: ['items'],
+      properties: { items: { type: 'array', items: this.refer(definition) } },
+    }
+    this.#byName.set(
+      `${definition}List`,
+      withFields(this.#withTypeFields(list, 'ListMeta'), {
+        [kindKey]: [{ group, version, kind: `${kind}List` }],
+        ...selectable,
+      }),
+    )
   }
 
   #withTypeFields(schema: JsonObject, metadata: 'ObjectMeta' | 'ListMeta'): JsonObject {
-    const described = (field: string, type: JsonObject): JsonObject => withNotes(type, { description: descriptionOf('*', field) })
+    const described = (field: string, type: JsonObject): JsonObject =>
+      withNotes(type, { description: descriptionOf('*', field) })
     const shared = {
       apiVersion: described('apiVersion', { type: 'string' }),
       kind: described('kind', { type: 'string' }),
@@ -100,28 +118,40 @@ export class Schemas {
     const properties = Object.entries(objectIn(schema, 'properties')).map(([name, value]) => [name, inner(value)])
     const below = withFields(schema, {
       properties: properties.length === 0 ? undefined : Object.fromEntries(properties),
-      anyOf: schema['anyOf'] ?? (isTrue(schema, 'x-kubernetes-int-or-string') ? [{ type: 'integer' }, { type: 'string' }] : undefined),
+      anyOf:
+        schema['anyOf'] ??
+        (isTrue(schema, 'x-kubernetes-int-or-string') ? [{ type: 'integer' }, { type: 'string' }] : undefined),
       items: inner(schema['items']),
       additionalProperties: inner(schema['additionalProperties']),
     })
     if (!isTrue(schema, 'x-kubernetes-embedded-resource')) return below
-    return { ...this.#withTypeFields(below, 'ObjectMeta'), required: [...new Set([...stringsIn(schema, 'required'), 'kind', 'apiVersion'])] }
+    return {
+      ...this.#withTypeFields(below, 'ObjectMeta'),
+      required: [...new Set([...stringsIn(schema, 'required'), 'kind', 'apiVersion'])],
+    }
   }
 
   #ofDefinition(definition: Definition): JsonObject {
     const { name, scalar, kinds, mapType } = definition
     const description = orNothing(descriptionOf(name))
-    if (scalar !== undefined || isAnything(definition)) return withFields(namedScalars[scalar ?? 'any']?.[1] ?? {}, { description })
+    if (scalar !== undefined || isAnything(definition))
+      return withFields(namedScalars[scalar ?? 'any']?.[1] ?? {}, { description })
     const fields = [...definition.fields.values()].filter((field) => hasField(this.#release, name, field.name))
     const described = kinds.map((kind) => kind.split('/')).map(([group, version, kind]) => ({ group, version, kind }))
-    return withFields({ type: 'object' }, {
-      description,
-      required: orNothing(fields.filter((field) => field.isMandatory).map((field) => field.name)),
-      properties: fields.length === 0 ? undefined : Object.fromEntries(fields.map((field) => [field.name, this.#ofField(name, field)])),
-      [kindKey]: orNothing(described),
-      'x-kubernetes-map-type': orNothing(mapType),
-      'x-kubernetes-unions': unionsOf(fields),
-    })
+    return withFields(
+      { type: 'object' },
+      {
+        description,
+        required: orNothing(fields.filter((field) => field.isMandatory).map((field) => field.name)),
+        properties:
+          fields.length === 0
+            ? undefined
+            : Object.fromEntries(fields.map((field) => [field.name, this.#ofField(name, field)])),
+        [kindKey]: orNothing(described),
+        'x-kubernetes-map-type': orNothing(mapType),
+        'x-kubernetes-unions': unionsOf(fields),
+      },
+    )
   }
 
   #ofField(owner: string, field: FieldFacts): JsonObject {
@@ -140,12 +170,17 @@ export class Schemas {
   #ofType(type: FieldType, values: readonly string[]): JsonObject {
     const item = (of: FieldType): JsonObject => withNotes(this.#ofType(of, values), { default: zeroOf(of) })
     switch (type.kind) {
-      case 'array': return { type: 'array', items: item(type.of) }
-      case 'map': return { type: 'object', additionalProperties: item(type.of) }
-      case 'object': return this.refer(type.definition)
+      case 'array':
+        return { type: 'array', items: item(type.of) }
+      case 'map':
+        return { type: 'object', additionalProperties: item(type.of) }
+      case 'object':
+        return this.refer(type.definition)
       case 'scalar': {
         const plain = plainScalars[type.scalar]
-        return plain === undefined ? this.refer(`${namedScalars[type.scalar]?.[0]}.${type.scalar}`) : withFields(plain, { enum: orNothing(values) })
+        return plain === undefined
+          ? this.refer(`${namedScalars[type.scalar]?.[0]}.${type.scalar}`)
+          : withFields(plain, { enum: orNothing(values) })
       }
     }
   }
@@ -157,7 +192,11 @@ function zeroOf(type: FieldType): Json | undefined {
 }
 
 function unionsOf(fields: readonly FieldFacts[]): Json | undefined {
-  const members = fields.filter(({ union }) => union.startsWith('member:')).map(({ name, union }) => [name, union.slice('member:'.length)])
+  const members = fields
+    .filter(({ union }) => union.startsWith('member:'))
+    .map(({ name, union }) => [name, union.slice('member:'.length)])
   const discriminator = fields.find(({ union }) => union === 'discriminator')?.name
-  return members.length === 0 ? undefined : [withFields({ 'fields-to-discriminateBy': Object.fromEntries(members) }, { discriminator })]
+  return members.length === 0
+    ? undefined
+    : [withFields({ 'fields-to-discriminateBy': Object.fromEntries(members) }, { discriminator })]
 }

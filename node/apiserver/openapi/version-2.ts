@@ -19,10 +19,13 @@ function withoutHalves(schema: JsonObject): JsonObject {
   const isNullable = (...path: readonly string[]): boolean => isTrue(schema, ...path, 'nullable')
   const isOpen = isTrue(schema, keepsUnknown) || isNullable()
   const losesType = isNullable() || (isOpen && ['object', 'array'].includes(stringIn(schema, 'type')))
-  const required = stringsIn(schema, 'required').filter((name) => !isNullable('properties', name) && !isNullable('additionalProperties'))
+  const required = stringsIn(schema, 'required').filter(
+    (name) => !isNullable('properties', name) && !isNullable('additionalProperties'),
+  )
   return withFields(schema, {
     nullable: undefined,
-    required: required.length === 0 || (isOpen && isTrue(schema, 'x-kubernetes-embedded-resource')) ? undefined : required,
+    required:
+      required.length === 0 || (isOpen && isTrue(schema, 'x-kubernetes-embedded-resource')) ? undefined : required,
     ...(isOpen ? { properties: undefined, items: undefined } : {}),
     ...(losesType ? { type: undefined } : {}),
   })
@@ -33,9 +36,14 @@ function converted(given: JsonObject): JsonObject {
   const inner = (value: Json | undefined): Json | undefined => (isObject(value) ? converted(value) : value)
   const reference = stringIn(schema, '$ref') || stringIn(objectsIn(schema, 'allOf')[0], '$ref')
   // Either a number or a text: a text says both.
-  const isNumberOrText = schema['type'] === undefined && objectsIn(schema, 'oneOf').some(({ type }) => type === 'string')
+  const isNumberOrText =
+    schema['type'] === undefined && objectsIn(schema, 'oneOf').some(({ type }) => type === 'string')
   return withFields(schema, {
-    allOf: undefined, oneOf: undefined, anyOf: undefined, not: undefined, default: undefined,
+    allOf: undefined,
+    oneOf: undefined,
+    anyOf: undefined,
+    not: undefined,
+    default: undefined,
     $ref: reference === '' ? undefined : reference.replace(referencePrefix, '#/definitions/'),
     type: isNumberOrText ? 'string' : schema['type'],
     properties: schema['properties'] === undefined ? undefined : mapSchemas(objectIn(schema, 'properties'), converted),
@@ -65,10 +73,25 @@ export function version2(operations: readonly Operation[], schemas: Schemas, inf
     typed: (type) => type,
     answer: ({ answer }) => ({ schema: answer === undefined ? { type: 'string' } : refer(answer) }),
     request: ({ action, body, answerTypes }, own) => {
-      const sent = body === undefined ? [] : [{ name: 'body', in: 'body', ...(body.isRequired ? { required: true } : {}), schema: refer(body.definition) }]
+      const sent =
+        body === undefined
+          ? []
+          : [
+              {
+                name: 'body',
+                in: 'body',
+                ...(body.isRequired ? { required: true } : {}),
+                schema: refer(body.definition),
+              },
+            ]
       const parameters = [...sent, ...own]
       const consumes = body?.types ?? (action === undefined ? answerTypes : ['*/*'])
-      return { consumes, produces: answerTypes, schemes: ['https'], parameters: parameters.length === 0 ? undefined : parameters }
+      return {
+        consumes,
+        produces: answerTypes,
+        schemes: ['https'],
+        parameters: parameters.length === 0 ? undefined : parameters,
+      }
     },
   }
   const paths = pathsOf(operations, dialect)

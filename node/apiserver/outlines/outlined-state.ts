@@ -19,7 +19,12 @@ function outlineOf(stored: StoredValue, outliner: Outliner): StoredValue {
 }
 
 /** What the verbs work with for a call of this Node's machine, or of somebody else: `rest` itself, unless it reads outlines. */
-export function outlinedFor(call: Pick<Call, 'method' | 'query'>, node: string | undefined, definition: ResourceDefinition, rest: Rest): Rest {
+export function outlinedFor(
+  call: Pick<Call, 'method' | 'query'>,
+  node: string | undefined,
+  definition: ResourceDefinition,
+  rest: Rest,
+): Rest {
   if (call.method !== 'GET' || call.query.get(outlinesParameter) !== 'true') return rest
   const place = rest.storage.prefix(definition, '')
   const outliner = outlinerAt(place)

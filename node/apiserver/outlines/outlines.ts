@@ -41,8 +41,14 @@ function sliceOutline(slice: EndpointSlice): EndpointSlice {
 }
 
 /** A machine that shuts down finds its own Pods by their uids. */
-const endpointOutline = ({ addresses, conditions, hints, hostname, nodeName, targetRef }: Endpoint): Endpoint =>
-  ({ addresses, conditions, hints, hostname, nodeName, targetRef: targetRef?.uid === undefined ? undefined : { uid: targetRef.uid } })
+const endpointOutline = ({ addresses, conditions, hints, hostname, nodeName, targetRef }: Endpoint): Endpoint => ({
+  addresses,
+  conditions,
+  hints,
+  hostname,
+  nodeName,
+  targetRef: targetRef?.uid === undefined ? undefined : { uid: targetRef.uid },
+})
 
 function nodeOutline(node: Node): Node {
   const { metadata, spec, status } = node
@@ -63,8 +69,11 @@ function nodeOutline(node: Node): Node {
 }
 
 /** Only trouble needs its words. */
-const conditionOutline = ({ type, status, message }: NodeCondition): NodeCondition =>
-  ({ type, status, message: type !== 'Ready' && status === 'True' ? message : undefined })
+const conditionOutline = ({ type, status, message }: NodeCondition): NodeCondition => ({
+  type,
+  status,
+  message: type !== 'Ready' && status === 'True' ? message : undefined,
+})
 
 /** Volumes grow all the time. Other machines ask only which folders are kept, and for how long. */
 function withoutFolderSizes(node: Node): ObjectMeta['annotations'] {

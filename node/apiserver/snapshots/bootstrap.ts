@@ -9,11 +9,20 @@ const bundle: Bundle = {
   annotation: 'shoal.dev/volume-snapshots',
   manager: 'shoal-volume-snapshots',
   definitions: snapshotDefinitions,
-  objects: [{
-    path: `/apis/${snapshotGroup}/v1/volumesnapshotclasses`,
-    object: { apiVersion: `${snapshotGroup}/v1`, kind: 'VolumeSnapshotClass', metadata: { name: ownSnapshotClass }, driver: ownProvisioner, deletionPolicy: 'Delete' },
-  }],
+  objects: [
+    {
+      path: `/apis/${snapshotGroup}/v1/volumesnapshotclasses`,
+      object: {
+        apiVersion: `${snapshotGroup}/v1`,
+        kind: 'VolumeSnapshotClass',
+        metadata: { name: ownSnapshotClass },
+        driver: ownProvisioner,
+        deletionPolicy: 'Delete',
+      },
+    },
+  ],
 }
 
 /** Makes what is missing, unless that was done before. False: the kinds are not served yet, so call it again soon. */
-export const bootstrapSnapshots = (transport: Transport, signal?: AbortSignal): Promise<boolean> => bootstrapKinds(transport, bundle, signal)
+export const bootstrapSnapshots = (transport: Transport, signal?: AbortSignal): Promise<boolean> =>
+  bootstrapKinds(transport, bundle, signal)

@@ -14,7 +14,12 @@ import { changeObject } from '../verbs/changing.ts'
 import type { WriteOptions } from '../verbs/write-options.ts'
 
 /** Answers warnings for the client once the Pod may go; throws 429 until then. */
-export async function moveVolumesFirst(rest: Rest, call: Call, evicted: JsonObject, options: WriteOptions): Promise<readonly string[]> {
+export async function moveVolumesFirst(
+  rest: Rest,
+  call: Call,
+  evicted: JsonObject,
+  options: WriteOptions,
+): Promise<readonly string[]> {
   const pod: Pod = typed(evicted)
   const node = findObject(rest, '', 'nodes', '', pod.spec?.nodeName ?? '')
   if (node === undefined) return []
@@ -25,8 +30,20 @@ export async function moveVolumesFirst(rest: Rest, call: Call, evicted: JsonObje
     const { name = '', namespace = '' } = claim.metadata
     const request = Object.entries(asking({ volume: volume.metadata.name ?? '', source: current, because: 'drain' }))
     const changes = Object.fromEntries(request.map(([key, value]) => [key, value ?? undefined]))
-    const make = (old: JsonObject) => ({ object: withMetadata(old, { annotations: withFields(objectIn(old, 'metadata', 'annotations'), changes), resourceVersion: undefined }) })
-    await changeObject(rest, call, { definition: persistentVolumeClaims, namespace, name, subresource: '', options, make })
+    const make = (old: JsonObject) => ({
+      object: withMetadata(old, {
+        annotations: withFields(objectIn(old, 'metadata', 'annotations'), changes),
+        resourceVersion: undefined,
+      }),
+    })
+    await changeObject(rest, call, {
+      definition: persistentVolumeClaims,
+      namespace,
+      name,
+      subresource: '',
+      options,
+      make,
+    })
   }
   throw failure(429, 'TooManyRequests', plan.message, { causes: [{ reason: 'VolumeMoving', message: plan.message }] })
 }

@@ -39,10 +39,12 @@ const takenBack = 'this kubeconfig was taken back, or has expired'
 const cutOff = 'this peer reaches no quorum, so it cannot know whether the kubeconfig still counts; ask another peer'
 
 /** Whether {@link Authenticator.lapse} can ever say something of this user. */
-export const mayLapse = ({ extra }: User): boolean => extra !== undefined && (kubeconfigFact in extra || issuerFact in extra)
+export const mayLapse = ({ extra }: User): boolean =>
+  extra !== undefined && (kubeconfigFact in extra || issuerFact in extra)
 
 /** The user for a session that is made of such a token. It ends if the cluster stops believing the token's provider. */
-export const sessionUserOf = ({ user, issuer }: Bearer): User => (issuer === undefined ? user : { ...user, extra: { ...user.extra, [issuerFact]: [issuer] } })
+export const sessionUserOf = ({ user, issuer }: Bearer): User =>
+  issuer === undefined ? user : { ...user, extra: { ...user.extra, [issuerFact]: [issuer] } }
 
 export class Authenticator {
   readonly kubeconfigs: Kubeconfigs
@@ -55,7 +57,7 @@ export class Authenticator {
     this.kubeconfigs = new Kubeconfigs(deps.storage)
     this.#setting = new StoredSetting(deps, authenticationSetting.name, async (data) => {
       const { signInOf } = await import('./sign-in-setting.ts')
-      return this.#last = await signInOf(deps, data, this.#last)
+      return (this.#last = await signInOf(deps, data, this.#last))
     })
     deps.metrics.lookUp(async () => (await this.signIn())?.providers.families() ?? [])
   }
@@ -126,6 +128,6 @@ export class Authenticator {
 
   /** A kubeconfig may have been made or taken back through another peer a moment ago. */
   async #catchUp(): Promise<void> {
-    if (await this.#deps.storage.fresh() !== undefined) throw serviceUnavailable(cutOff)
+    if ((await this.#deps.storage.fresh()) !== undefined) throw serviceUnavailable(cutOff)
   }
 }

@@ -27,8 +27,10 @@ function shown({ id, user, groups, by, madeMs, expiresMs }: KubeconfigRecord): J
 }
 
 function checkName(name: string, what: string): void {
-  const refuse = (why: string): Error => badRequest(`${JSON.stringify(name.slice(0, personNameMostChars))} cannot name a ${what}: ${why}`)
-  if (name === '' || name.length > personNameMostChars) throw refuse(`it must have 1 to ${personNameMostChars} characters`)
+  const refuse = (why: string): Error =>
+    badRequest(`${JSON.stringify(name.slice(0, personNameMostChars))} cannot name a ${what}: ${why}`)
+  if (name === '' || name.length > personNameMostChars)
+    throw refuse(`it must have 1 to ${personNameMostChars} characters`)
   if (/\p{C}/u.test(name) || name !== name.trim()) throw refuse('it has characters that cannot be seen')
   if (/^(system|shoal):/.test(name)) throw refuse("names that begin with system: or shoal: are the cluster's own")
 }
@@ -43,23 +45,39 @@ async function addKubeconfig({ rest, authenticator }: TeamDeskDeps, call: Call):
   await rest.storage.freshForWrite()
   requireNewRelease(rest, 'personal kubeconfigs')
   const madeMs = rest.clock.wallMs()
-  const added = await authenticator.kubeconfigs.add({ user, groups, by: call.user.name, madeMs, expiresMs: madeMs + seconds * 1000 })
-  if (added === undefined) throw forbiddenPath(`the cluster has ${kubeconfigsMost} personal kubeconfigs, and takes no more`)
+  const added = await authenticator.kubeconfigs.add({
+    user,
+    groups,
+    by: call.user.name,
+    madeMs,
+    expiresMs: madeMs + seconds * 1000,
+  })
+  if (added === undefined)
+    throw forbiddenPath(`the cluster has ${kubeconfigsMost} personal kubeconfigs, and takes no more`)
   return answerOf({ ...shown(added.record), token: added.token }, 201)
 }
 
 /** Answers a request for /shoal/users, or for a path below it. */
 export async function answerUsers(deps: TeamDeskDeps, call: Call): Promise<Answer> {
-  const { rest, authenticator: { kubeconfigs } } = deps
+  const {
+    rest,
+    authenticator: { kubeconfigs },
+  } = deps
   const id = call.path.slice(teamPaths.users.length + 1)
   if (call.method === 'GET' && id === '') {
     await rest.storage.fresh()
-    return answerOf({ items: kubeconfigs.all().filter(({ expiresMs }) => expiresMs > rest.clock.wallMs()).map(shown) })
+    return answerOf({
+      items: kubeconfigs
+        .all()
+        .filter(({ expiresMs }) => expiresMs > rest.clock.wallMs())
+        .map(shown),
+    })
   }
   if (call.method !== (id === '' ? 'POST' : 'DELETE')) throw methodNotAllowed()
-  if (!isAdministrator(call.user, rest.rbac)) throw forbiddenPath('only an administrator of the cluster makes personal kubeconfigs and takes them back')
+  if (!isAdministrator(call.user, rest.rbac))
+    throw forbiddenPath('only an administrator of the cluster makes personal kubeconfigs and takes them back')
   if (id === '') return addKubeconfig(deps, call)
-  if (!await kubeconfigs.remove(id)) throw notFound({ group: '', resource: 'kubeconfigs' }, id)
+  if (!(await kubeconfigs.remove(id))) throw notFound({ group: '', resource: 'kubeconfigs' }, id)
   return answerOf({ id })
 }
 
@@ -68,10 +86,19 @@ export async function answerProviders({ rest, authenticator }: TeamDeskDeps, cal
   if (call.method !== 'GET') throw methodNotAllowed()
   await rest.storage.fresh()
   const signIn = await authenticator.signIn()
-  const providers = await Promise.all((signIn?.providers.all ?? []).map(async ({ authenticator: { issuer }, keys }) => {
-    const known = await keys.recent()
-    const scopes = scopesFor(signIn?.scopes ?? [], known?.metadata)
-    return { issuer: issuer.url, scopes, audiences: issuer.audiences, certificateAuthority: issuer.ca || undefined, keys: known?.count ?? 0, problem: keys.problem }
-  }))
+  const providers = await Promise.all(
+    (signIn?.providers.all ?? []).map(async ({ authenticator: { issuer }, keys }) => {
+      const known = await keys.recent()
+      const scopes = scopesFor(signIn?.scopes ?? [], known?.metadata)
+      return {
+        issuer: issuer.url,
+        scopes,
+        audiences: issuer.audiences,
+        certificateAuthority: issuer.ca || undefined,
+        keys: known?.count ?? 0,
+        problem: keys.problem,
+      }
+    }),
+  )
   return answerOf({ providers, chosenScopes: signIn?.scopes, anonymousPaths: signIn?.anonymousPaths })
 }

@@ -34,7 +34,11 @@ export const isPersonalToken = (token: string): boolean => token.startsWith('sho
 
 /** Whom the record stands for. */
 export function personOf({ id, user, groups }: KubeconfigRecord): User {
-  return authenticated({ name: user, groups: [...groups, kubeconfigGroup(id)], extra: { [credentialFact]: [`KUBECONFIG=${id}`], [kubeconfigFact]: [id] } })
+  return authenticated({
+    name: user,
+    groups: [...groups, kubeconfigGroup(id)],
+    extra: { [credentialFact]: [`KUBECONFIG=${id}`], [kubeconfigFact]: [id] },
+  })
 }
 
 export class Kubeconfigs {
@@ -60,13 +64,22 @@ export class Kubeconfigs {
   }
 
   /** Makes a token and forgets those that have expired; undefined if the cluster has too many. Throws the API's refusals without a quorum. */
-  async add(wanted: Omit<KubeconfigRecord, 'id' | 'digest'>): Promise<{ readonly record: KubeconfigRecord; readonly token: string } | undefined> {
-    const { true: expired = [], false: valid = [] } = Object.groupBy(this.all(), ({ expiresMs }) => String(expiresMs <= wanted.madeMs))
+  async add(
+    wanted: Omit<KubeconfigRecord, 'id' | 'digest'>,
+  ): Promise<{ readonly record: KubeconfigRecord; readonly token: string } | undefined> {
+    const { true: expired = [], false: valid = [] } = Object.groupBy(this.all(), ({ expiresMs }) =>
+      String(expiresMs <= wanted.madeMs),
+    )
     if (valid.length >= kubeconfigsMost) return undefined
     const id = randomBytes(6).toString('hex')
     const token = `shoal.${id}.${randomBytes(32).toString('base64url')}`
     const record = { ...wanted, id, digest: digestOf(token) }
-    const put: Write = { kind: 'put', key: prefix + id, value: new TextEncoder().encode(JSON.stringify(record)), terminating: false }
+    const put: Write = {
+      kind: 'put',
+      key: prefix + id,
+      value: new TextEncoder().encode(JSON.stringify(record)),
+      terminating: false,
+    }
     const forgotten = expired.slice(0, 100).map((one): Write => ({ kind: 'delete', key: prefix + one.id }))
     await this.#storage.commit({ conditions: [], writes: [put, ...forgotten] })
     return { record, token }
@@ -75,7 +88,10 @@ export class Kubeconfigs {
   /** Takes one back; answers whether there was one. Throws the API's refusals without a quorum. */
   async remove(id: string): Promise<boolean> {
     const key = prefix + id
-    const result = await this.#storage.commit({ conditions: [{ kind: 'present', key, live: false }], writes: [{ kind: 'delete', key }] })
+    const result = await this.#storage.commit({
+      conditions: [{ kind: 'present', key, live: false }],
+      writes: [{ kind: 'delete', key }],
+    })
     return result.kind === 'applied'
   }
 }

@@ -50,7 +50,7 @@ export class OpenStreams {
 
   async #check(): Promise<void> {
     const { authenticator, clock, hasQuorum } = this.#deps
-    this.#cutOffSinceMs = hasQuorum() ? undefined : this.#cutOffSinceMs ?? clock.bootMs()
+    this.#cutOffSinceMs = hasQuorum() ? undefined : (this.#cutOffSinceMs ?? clock.bootMs())
     const isCutOff = clock.bootMs() - (this.#cutOffSinceMs ?? Infinity) >= cutOffMostMs
     for (const open of this.#open) {
       const isPersonal = open.user.extra?.[kubeconfigFact] !== undefined

@@ -4,5 +4,6 @@ import { forbiddenPath } from '../status.ts'
 
 /** Throws 403, naming `what` is wanted, while a peer of an earlier release belongs to the cluster. */
 export function requireNewRelease(cluster: { release(): Release }, what: string): void {
-  if (!speaks({ release: cluster.release() }, '1.36')) throw forbiddenPath(`${what} must wait until all machines run this release (\`shoal upgrade\`)`)
+  if (!speaks({ release: cluster.release() }, '1.36'))
+    throw forbiddenPath(`${what} must wait until all machines run this release (\`shoal upgrade\`)`)
 }

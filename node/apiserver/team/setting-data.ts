@@ -9,7 +9,10 @@ import { readRaw } from '../bodies/body.ts'
 /** It is read as the YAML of a request is: in the same dialect, and within the same limits. */
 async function parse(text: string): Promise<Read<JsonObject>> {
   try {
-    const { value, yamlDuplicates = [] } = await readRaw({ contentType: 'application/yaml', bytes: () => Promise.resolve(Buffer.from(text)) }, 'configuration')
+    const { value, yamlDuplicates = [] } = await readRaw(
+      { contentType: 'application/yaml', bytes: () => Promise.resolve(Buffer.from(text)) },
+      'configuration',
+    )
     if (yamlDuplicates.length > 0) return { problems: yamlDuplicates }
     return isObject(value) ? { value } : { problems: ['it is no map of fields'] }
   } catch (error) {
@@ -23,6 +26,9 @@ async function parse(text: string): Promise<Read<JsonObject>> {
 export async function fileIn(data: JsonObject, file: string, others: readonly string[]): Promise<Read<JsonObject>> {
   const keys = [file, ...others]
   const unknown = Object.keys(data).filter((key) => !keys.includes(key))
-  if (unknown.length > 0) return { problems: [`the key ${unknown.join(', ')} has no effect: the keys are ${keys.join(' and ')}`] }
-  return stringIn(data, file).trim() === '' ? { problems: [`${file} is missing or empty`] } : parse(stringIn(data, file))
+  if (unknown.length > 0)
+    return { problems: [`the key ${unknown.join(', ')} has no effect: the keys are ${keys.join(' and ')}`] }
+  return stringIn(data, file).trim() === ''
+    ? { problems: [`${file} is missing or empty`] }
+    : parse(stringIn(data, file))
 }

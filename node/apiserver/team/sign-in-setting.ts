@@ -38,8 +38,13 @@ const closed: Authentication = { jwt: [], anonymousPaths: [] }
 /** Puts the data into effect. What cannot be read has not come through admission: an older release has stored it. */
 export async function signInOf(deps: ProvidersDeps, data: JsonObject, before: SignIn | undefined): Promise<SignIn> {
   const read = await readSignInData(data)
-  if ('problems' in read) deps.logger.error('the authentication configuration is wrong, so no OpenID provider is believed', { problems: read.problems })
+  if ('problems' in read)
+    deps.logger.error('the authentication configuration is wrong, so no OpenID provider is believed', {
+      problems: read.problems,
+    })
   const { jwt, anonymousPaths } = 'problems' in read ? closed : read.value
-  const scopes = stringIn(data, authenticationSetting.scopes).split(/[\s,]+/).filter((scope) => scope !== '')
+  const scopes = stringIn(data, authenticationSetting.scopes)
+    .split(/[\s,]+/)
+    .filter((scope) => scope !== '')
   return { providers: new Providers(deps, jwt, before?.providers), anonymousPaths, scopes }
 }

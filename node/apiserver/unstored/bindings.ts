@@ -11,7 +11,18 @@ import { readWriteOptions } from '../verbs/write-options.ts'
 import type { Unstored } from './types.ts'
 
 const definition = completeKind(
-  { group: '', version: 'v1', resource: 'bindings', singular: 'binding', kind: 'Binding', namespaced: true, shortNames: [], categories: [], verbs: ['create'], columns: [] },
+  {
+    group: '',
+    version: 'v1',
+    resource: 'bindings',
+    singular: 'binding',
+    kind: 'Binding',
+    namespaced: true,
+    shortNames: [],
+    categories: [],
+    verbs: ['create'],
+    columns: [],
+  },
   { definition: 'io.k8s.api.core.v1.Binding', cells: () => [] },
 )
 
@@ -21,10 +32,21 @@ export const bindings: Unstored = {
   answer: async ({ rest }, call, { namespace, name: inPath }) => {
     if (namespace === '' || inPath !== '') throw methodNotAllowed()
     const options = readWriteOptions(call, 'CreateOptions')
-    const object = placeInNamespace((await readObject(call.body, definition, options.fieldValidation)).object, definition, namespace)
+    const object = placeInNamespace(
+      (await readObject(call.body, definition, options.fieldValidation)).object,
+      definition,
+      namespace,
+    )
     const name = stringIn(object, 'metadata', 'name')
     if (name === '') throw badRequest('Name parameter required.')
-    await admitObject(rest, call.user, { definition, namespace, name, rest: '' }, { subresource: '', kind: definition.kind }, object, options.dryRun)
+    await admitObject(
+      rest,
+      call.user,
+      { definition, namespace, name, rest: '' },
+      { subresource: '', kind: definition.kind },
+      object,
+      options.dryRun,
+    )
     const pods = required(rest.kinds.stored('', 'pods'), 'the kind Pod')
     return bindPod(rest, call, { definition: pods, namespace, name }, object, options)
   },

@@ -16,24 +16,41 @@ const column = (name: string): Column => ({ name, type: 'string', format: name =
 function cells(status: JsonObject): readonly Json[] {
   const [healthy] = objectsIn(status, 'conditions')
   const isHealthy = stringIn(healthy, 'status') === 'True'
-  return [stringIn(status, 'metadata', 'name'), isHealthy ? 'Healthy' : 'Unhealthy', stringIn(healthy, 'message'), stringIn(healthy, 'error')]
+  return [
+    stringIn(status, 'metadata', 'name'),
+    isHealthy ? 'Healthy' : 'Unhealthy',
+    stringIn(healthy, 'message'),
+    stringIn(healthy, 'error'),
+  ]
 }
 
 const definition = completeKind(
   {
-    group: '', version: 'v1', resource: 'componentstatuses', singular: 'componentstatus', kind: 'ComponentStatus', namespaced: false,
-    shortNames: ['cs'], categories: [], verbs: ['get', 'list'], columns: ['Name', 'Status', 'Message', 'Error'].map(column),
+    group: '',
+    version: 'v1',
+    resource: 'componentstatuses',
+    singular: 'componentstatus',
+    kind: 'ComponentStatus',
+    namespaced: false,
+    shortNames: ['cs'],
+    categories: [],
+    verbs: ['get', 'list'],
+    columns: ['Name', 'Status', 'Message', 'Error'].map(column),
   },
   { definition: 'io.k8s.api.core.v1.ComponentStatus', cells },
 )
 
 function component(name: string, isHealthy: boolean, otherwise: string): JsonObject {
-  return { metadata: { name }, conditions: [{ type: 'Healthy', status: isHealthy ? 'True' : 'False', message: isHealthy ? 'ok' : otherwise }] }
+  return {
+    metadata: { name },
+    conditions: [{ type: 'Healthy', status: isHealthy ? 'True' : 'False', message: isHealthy ? 'ok' : otherwise }],
+  }
 }
 
 async function components({ rest, isWorking }: UnstoredDeps): Promise<readonly JsonObject[]> {
-  const hasQuorum = await rest.storage.fresh() === undefined
-  const ofWork = (name: string, work: Work): JsonObject => component(name, hasQuorum && isWorking(work), 'no peer does this work now; see shoal status')
+  const hasQuorum = (await rest.storage.fresh()) === undefined
+  const ofWork = (name: string, work: Work): JsonObject =>
+    component(name, hasQuorum && isWorking(work), 'no peer does this work now; see shoal status')
   return [
     ofWork('controller-manager', 'controllers'),
     component('etcd-0', hasQuorum, 'this peer reaches no quorum; see shoal doctor'),
@@ -49,11 +66,19 @@ export const componentStatuses: Unstored = {
     if (name !== '') {
       const found = all.find((one) => stringIn(one, 'metadata', 'name') === name)
       if (found === undefined) throw notFound(definition, name)
-      return { kind: 'value', code: 200, definition, value: { kind: definition.kind, apiVersion: 'v1', ...found }, warnings }
+      return {
+        kind: 'value',
+        code: 200,
+        definition,
+        value: { kind: definition.kind, apiVersion: 'v1', ...found },
+        warnings,
+      }
     }
     const { selection } = readListOptions(call.query, definition)
     const revision = deps.rest.storage.store.revision()
-    const items = all.filter((one) => selects(selection, definition, one)).map((one) => ({ key: '', value: encodeObject(one), revision, createRevision: revision, terminating: false }))
+    const items = all
+      .filter((one) => selects(selection, definition, one))
+      .map((one) => ({ key: '', value: encodeObject(one), revision, createRevision: revision, terminating: false }))
     return { kind: 'list', definition, items, revision }
   },
 }

@@ -8,4 +8,7 @@ export const unstored: readonly Unstored[] = [bindings, componentStatuses]
 
 /** The one that is served there, or undefined. */
 export const unstoredOf = (group: string, version: string, resource: string): Unstored | undefined =>
-  unstored.find(({ definition }) => definition.resource === resource && definition.group === group && definition.version === version)
+  unstored.find(
+    ({ definition }) =>
+      definition.resource === resource && definition.group === group && definition.version === version,
+  )

@@ -21,7 +21,12 @@ function authorOf({ path, user, userAgent, headers, fence }: Caller): Author | u
     return typeof value === 'string' && value !== '' ? value : undefined
   }
   const [command, session] = [said('kubectl-command', commandFact), said('kubectl-session', sessionFact)]
-  return { user: user.name, agent: userAgent, ...(command === undefined ? {} : { command }), ...(session === undefined ? {} : { session }) }
+  return {
+    user: user.name,
+    agent: userAgent,
+    ...(command === undefined ? {} : { command }),
+    ...(session === undefined ? {} : { session }),
+  }
 }
 
 /** The writes with a note of who makes them, if the journal keeps them. */

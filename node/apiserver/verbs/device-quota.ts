@@ -15,9 +15,16 @@ export interface Counted {
 }
 
 /** Counts both kinds for the write of a Pod or a claim that adds `own`. Undefined if the quota has no limit that both may use. */
-export function countWithDevices(rest: Rest, { group, resource }: ResourceDefinition, namespace: string, quota: JsonObject, own: Usage): Counted | undefined {
+export function countWithDevices(
+  rest: Rest,
+  { group, resource }: ResourceDefinition,
+  namespace: string,
+  quota: JsonObject,
+  own: Usage,
+): Counted | undefined {
   const isConcerned = (group === '' && resource === 'pods') || isDeviceClaimKind(group, resource)
-  const classes = isConcerned && mayLimitClaims(quota) ? [...allObjects(rest, deviceClaimKind.group, 'deviceclasses')] : []
+  const classes =
+    isConcerned && mayLimitClaims(quota) ? [...allObjects(rest, deviceClaimKind.group, 'deviceclasses')] : []
   if (classes.length === 0) return undefined
   const kinds = [rest.kinds.stored('', 'pods'), rest.kinds.stored(deviceClaimKind.group, deviceClaimKind.resource)]
   const counts = kinds.flatMap((kind) => (kind === undefined ? [] : [...quotaCounts(rest.storage, kind, namespace)]))
@@ -26,6 +33,9 @@ export function countWithDevices(rest: Rest, { group, resource }: ResourceDefini
   const after = withClaimedDevices(usedOf(quota, [...counts, [added, 1]]), classes)
   // A claim that its Pod has paid for adds nothing, and is still listed: two that meet must not both count on the same Pod.
   const touched = [...withClaimedDevices(own, classes)].filter(([, { nanos }]) => nanos > 0n)
-  const more = touched.map(([name, { format }]) => [name, { format, nanos: (after.get(name)?.nanos ?? 0n) - (used.get(name)?.nanos ?? 0n) }] as const)
+  const more = touched.map(
+    ([name, { format }]) =>
+      [name, { format, nanos: (after.get(name)?.nanos ?? 0n) - (used.get(name)?.nanos ?? 0n) }] as const,
+  )
   return { used, more: new Map(more) }
 }

@@ -30,8 +30,15 @@ export async function checkFaults(rest: Rest, call: Call, written: Written): Pro
   const fresh = found.length >= findingsMost ? found : await freshFaults(rest, call, written, found)
   // Kubernetes names the older form of an Event, in which it checks both.
   const named = definition.group === 'events.k8s.io' ? { group: '', kind: definition.kind } : definition
-  if (fresh.length > 0) throw invalid(named, metadataText(object, 'name'), old === undefined ? fresh : causesOfUpdate(definition, object, fresh, context))
-  const warnings = found.map(({ field, detail }) => `${field}: ${detail} (kept as it was stored; a new object would be refused)`)
+  if (fresh.length > 0)
+    throw invalid(
+      named,
+      metadataText(object, 'name'),
+      old === undefined ? fresh : causesOfUpdate(definition, object, fresh, context),
+    )
+  const warnings = found.map(
+    ({ field, detail }) => `${field}: ${detail} (kept as it was stored; a new object would be refused)`,
+  )
   call.wasStored?.(warnings)
   return warnings
 }
@@ -47,11 +54,17 @@ function faultsOfWrite({ definition, object, old, context }: Written): readonly 
 /** All that is wrong with a stored object. The checks of an update pass over what has not changed, so it is judged as a new one too. */
 function faultsOfStored({ definition, context }: Written, stored: JsonObject): readonly FieldError[] {
   const unchanged = definition.validate(stored, stored, context)
-  const asNew = context.subresource === '' ? definition.validate(stored, undefined, { ...context, operation: 'create' }) : []
+  const asNew =
+    context.subresource === '' ? definition.validate(stored, undefined, { ...context, operation: 'create' }) : []
   return [...unchanged, ...besides(asNew, unchanged)]
 }
 
-async function freshFaults(rest: Rest, call: Call, written: Written, found: readonly FieldError[]): Promise<readonly FieldError[]> {
+async function freshFaults(
+  rest: Rest,
+  call: Call,
+  written: Written,
+  found: readonly FieldError[],
+): Promise<readonly FieldError[]> {
   const { definition, object, old } = written
   // The rules of a custom resource are its author's, who has said which of them an update may leave broken.
   if (definition.form !== undefined) return found
@@ -66,7 +79,8 @@ async function freshFaults(rest: Rest, call: Call, written: Written, found: read
 const inAnyItem = ({ field, detail }: FieldError): string => `${field.replaceAll(/\[\d+\]/g, '[]')}: ${detail}`
 
 /** The same fault in a template and in what is made of it. */
-const wherever = (fault: FieldError): string => inAnyItem({ ...fault, field: fault.field.slice(fault.field.lastIndexOf('.') + 1) })
+const wherever = (fault: FieldError): string =>
+  inAnyItem({ ...fault, field: fault.field.slice(fault.field.lastIndexOf('.') + 1) })
 
 /** What is left when each known fault has excused one. */
 function besides(found: readonly FieldError[], known: readonly FieldError[]): readonly FieldError[] {
@@ -79,7 +93,7 @@ async function faultsOfMakers(rest: Rest, { object, context }: Written): Promise
   const faults: FieldError[] = []
   for (const maker of makersOf(rest, object)) {
     const kind = kindOf(rest, maker)
-    const checked = await kind?.loadChecked?.() ?? kind
+    const checked = (await kind?.loadChecked?.()) ?? kind
     if (checked !== undefined && checked.form === undefined) faults.push(...checked.validate(maker, undefined, context))
   }
   return faults
@@ -93,7 +107,8 @@ function makersOf(rest: Rest, object: JsonObject): readonly JsonObject[] {
   const namespace = metadataText(object, 'namespace')
   const owner = objectsIn(object, 'metadata', 'ownerReferences').find((one) => isTrue(one, 'controller'))
   const kind = owner === undefined ? undefined : kindOf(rest, owner)
-  const stored = kind === undefined ? undefined : findObject(rest, kind.group, kind.resource, namespace, stringIn(owner, 'name'))
+  const stored =
+    kind === undefined ? undefined : findObject(rest, kind.group, kind.resource, namespace, stringIn(owner, 'name'))
   const controllers = stored !== undefined && metadataText(stored, 'uid') === stringIn(owner, 'uid') ? [stored] : []
   if (object['kind'] !== 'PersistentVolumeClaim') return controllers
   const withoutOrdinal = metadataText(object, 'name').replace(/-\d+$/, '')

@@ -19,7 +19,11 @@ export interface Place {
 const names: RowIndex = { prefix: '', valuesOf: ({ key }) => [key.slice(key.lastIndexOf('/') + 1)] }
 
 /** Defaults and conversions may show what is not stored, and a text with escapes is not found in stored bytes. */
-function byNode(storage: Storage, definition: ResourceDefinition, fields: readonly FieldRequirement[]): Narrowing | undefined {
+function byNode(
+  storage: Storage,
+  definition: ResourceDefinition,
+  fields: readonly FieldRequirement[],
+): Narrowing | undefined {
   const node = definition.storedAs === undefined ? exactValue(fields, 'spec.nodeName') : undefined
   return node !== undefined && /^[\w.-]+$/.test(node) ? onNode(storage, definition, node) : undefined
 }
@@ -29,7 +33,10 @@ const labelIndexes = new Map<string, RowIndex>()
 
 /** Machines watch the Pods that their network policies mean. Other kinds may be stored otherwise than they are shown, as Secrets are. */
 function byLabel({ group, resource }: ResourceDefinition, { labels }: Selection): Narrowing | undefined {
-  const label = group === '' && resource === 'pods' ? labels.find(({ operator, values }) => operator === 'In' && values.length === 1) : undefined
+  const label =
+    group === '' && resource === 'pods'
+      ? labels.find(({ operator, values }) => operator === 'In' && values.length === 1)
+      : undefined
   const value = label?.values[0]
   if (label === undefined || value === undefined) return undefined
   const textsIn = textsNamed(label.key)
@@ -46,15 +53,30 @@ function nameIn(fields: readonly FieldRequirement[]): string | undefined {
 }
 
 /** Where a list finds all that is selected. */
-export function placeToRead(storage: Storage, definition: ResourceDefinition, namespace: string, { fields }: Selection): Place {
+export function placeToRead(
+  storage: Storage,
+  definition: ResourceDefinition,
+  namespace: string,
+  { fields }: Selection,
+): Place {
   const prefix = storage.prefix(definition, namespace)
   const name = namespace !== '' || !definition.namespaced ? nameIn(fields) : undefined
-  return name === undefined ? { prefix, only: byNode(storage, definition, fields) } : { prefix: prefix + name, only: undefined }
+  return name === undefined
+    ? { prefix, only: byNode(storage, definition, fields) }
+    : { prefix: prefix + name, only: undefined }
 }
 
 /** Where a watch hears of all that is selected. */
-export function placeToWatch(storage: Storage, definition: ResourceDefinition, namespace: string, selection: Selection): Place {
+export function placeToWatch(
+  storage: Storage,
+  definition: ResourceDefinition,
+  namespace: string,
+  selection: Selection,
+): Place {
   const name = nameIn(selection.fields)
-  const only = name === undefined ? byNode(storage, definition, selection.fields) ?? byLabel(definition, selection) : { index: names, value: name }
+  const only =
+    name === undefined
+      ? (byNode(storage, definition, selection.fields) ?? byLabel(definition, selection))
+      : { index: names, value: name }
   return { prefix: storage.prefix(definition, namespace), only }
 }

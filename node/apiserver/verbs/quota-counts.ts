@@ -17,7 +17,11 @@ const footprints = new Footprints<StoredValue>()
 const talliesByStore = new WeakMap<StateReader, Map<string, Tally>>()
 
 /** How many of the objects have each footprint. The answer holds until the state changes. */
-export function quotaCounts(storage: Storage, definition: ResourceDefinition, namespace: string): ReadonlyMap<Footprint, number> {
+export function quotaCounts(
+  storage: Storage,
+  definition: ResourceDefinition,
+  namespace: string,
+): ReadonlyMap<Footprint, number> {
   const { store } = storage
   const { group, resource } = definition
   const prefix = storage.prefix(definition, namespace)
@@ -28,7 +32,10 @@ export function quotaCounts(storage: Storage, definition: ResourceDefinition, na
   if (size < quotaFollowsFrom) return countAll()
   const tallies = talliesOf(store)
   const last = tallies.get(prefix)
-  const counts = last === undefined ? countAll() : corrected(last, store, prefix, (stored) => footprints.of(group, resource, stored, read))
+  const counts =
+    last === undefined
+      ? countAll()
+      : corrected(last, store, prefix, (stored) => footprints.of(group, resource, stored, read))
   tallies.set(prefix, { revision: store.revision(), counts })
   return counts
 }
@@ -42,7 +49,12 @@ function talliesOf(store: StateReader): Map<string, Tally> {
 }
 
 /** Of an object that has changed several times, only the first and the last version are looked at. */
-function corrected({ revision, counts }: Tally, store: StateReader, prefix: string, footprintOf: (stored: StoredValue) => Footprint): Map<Footprint, number> {
+function corrected(
+  { revision, counts }: Tally,
+  store: StateReader,
+  prefix: string,
+  footprintOf: (stored: StoredValue) => Footprint,
+): Map<Footprint, number> {
   const seen = new Set<string>()
   for (const event of store.changes(prefix, revision)) {
     const { key } = event.kind === 'put' ? event.value : event.previous

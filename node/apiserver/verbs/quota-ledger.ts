@@ -47,7 +47,8 @@ const ticketsOf = (namespace: string): string => `${noteOf(namespace)}/`
 export const mayLeaveTickets = ({ featureLevel }: Rest): boolean => (featureLevel?.() ?? sizeLevel) >= sizeLevel
 
 /** Whether objects of the kind are the quotas themselves. */
-export const isQuota = ({ group, resource }: ResourceDefinition): boolean => group === '' && resource === 'resourcequotas'
+export const isQuota = ({ group, resource }: ResourceDefinition): boolean =>
+  group === '' && resource === 'resourcequotas'
 
 /** The entry for a write that was counted on the copy as it is now. */
 export function ledgerEntry(rest: Rest, namespace: string, { amounts, room, isAlone }: Taking): LedgerEntry {
@@ -56,30 +57,43 @@ export function ledgerEntry(rest: Rest, namespace: string, { amounts, room, isAl
   const prefix = ticketsOf(namespace)
   const note = store.get(key)
   const unit = unitOf(note)
-  const sameNote: Condition = note === undefined ? { kind: 'absent', key } : { kind: 'version', key, version: note.revision }
+  const sameNote: Condition =
+    note === undefined ? { kind: 'absent', key } : { kind: 'version', key, version: note.revision }
   const unseenMost = isAlone ? 0 : unitsIn(room, unit)
   const mayShare = !isAlone && mayLeaveTickets(rest)
   const isYoung = note !== undefined && store.revision() - note.revision < quotaNoteRevisions
   const isWithinUnit = [...amounts].every(([name, amount]) => amount <= (unit.get(name) ?? 0n))
   if (mayShare && isYoung && isWithinUnit) {
     const ticket: Write = { kind: 'put', key: prefix + rest.ids.uid(), value: new Uint8Array(), terminating: false }
-    return { conditions: [sameNote, { kind: 'limit', prefix, limit: store.count(prefix) + 1 + unseenMost }], writes: [ticket] }
+    return {
+      conditions: [sameNote, { kind: 'limit', prefix, limit: store.count(prefix) + 1 + unseenMost }],
+      writes: [ticket],
+    }
   }
   // One large object must not keep the unit large for ever.
   const nextUnit = isYoung ? largerOf(unit, amounts) : amounts
-  return { conditions: [sameNote, { kind: 'limit', prefix, limit: unseenMost }], writes: newNote(rest, namespace, mayShare ? nextUnit : new Map()) }
+  return {
+    conditions: [sameNote, { kind: 'limit', prefix, limit: unseenMost }],
+    writes: newNote(rest, namespace, mayShare ? nextUnit : new Map()),
+  }
 }
 
 /** What else is written when an object of this kind goes: a quota leaves no tickets behind. */
 export function ledgerClosing(rest: Rest, definition: ResourceDefinition, namespace: string): readonly Write[] {
-  return isQuota(definition) && rest.storage.store.count(ticketsOf(namespace)) > 0 ? newNote(rest, namespace, new Map()) : []
+  return isQuota(definition) && rest.storage.store.count(ticketsOf(namespace)) > 0
+    ? newNote(rest, namespace, new Map())
+    : []
 }
 
 /** Tickets go only with their note, so under one note their number tells how many writes there were. */
 function newNote({ storage }: Rest, namespace: string, unit: Amounts): readonly Write[] {
-  const note: Note = unit.size === 0 ? {} : { unit: Object.fromEntries([...unit].map(([name, amount]) => [name, String(amount)])) }
+  const note: Note =
+    unit.size === 0 ? {} : { unit: Object.fromEntries([...unit].map(([name, amount]) => [name, String(amount)])) }
   const removals = storage.store.range(ticketsOf(namespace)).items.map(({ key }): Write => ({ kind: 'delete', key }))
-  return [{ kind: 'put', key: noteOf(namespace), value: Buffer.from(JSON.stringify(note)), terminating: false }, ...removals]
+  return [
+    { kind: 'put', key: noteOf(namespace), value: Buffer.from(JSON.stringify(note)), terminating: false },
+    ...removals,
+  ]
 }
 
 function unitOf(stored: StoredValue | undefined): Amounts {

@@ -16,7 +16,8 @@ export interface WakesOptions {
 /** Sets the timers of one watch. */
 export function startWakes(clock: Clock, { lifeMs, bookmarks, bookmark, end }: WakesOptions): Timer {
   const ending = clock.after(lifeMs, end)
-  const last = bookmarks !== 'none' && lifeMs > lastBookmarkMs ? clock.after(lifeMs - lastBookmarkMs, bookmark) : undefined
+  const last =
+    bookmarks !== 'none' && lifeMs > lastBookmarkMs ? clock.after(lifeMs - lastBookmarkMs, bookmark) : undefined
   let regular: Timer | undefined
   const repeat = (): void => {
     // Many watches need not wake the daemon one by one.

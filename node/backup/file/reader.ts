@@ -12,7 +12,17 @@ import { unlessEmpty } from '../../objects/volumes/copies/stored.ts'
 import { backupDamaged, backupSealed, backupTooLarge, backupTooNew, notABackup, wrongPassphrase } from '../errors.ts'
 import { frameMostBytes, restoreMostBytes } from '../limits.ts'
 import { keyOf, openFrame, readingsOf } from './sealing.ts'
-import { type Backup, type BackupHead, type BackupKeys, type BackupVolume, firstVersion, formatVersion, type ReadEntry, type Seal, signature } from './types.ts'
+import {
+  type Backup,
+  type BackupHead,
+  type BackupKeys,
+  type BackupVolume,
+  firstVersion,
+  formatVersion,
+  type ReadEntry,
+  type Seal,
+  signature,
+} from './types.ts'
 import { markBytes, skippableMagic } from './writer.ts'
 
 const expand = promisify(zstdDecompress)
@@ -85,18 +95,34 @@ async function readHead(from: Taker): Promise<{ readonly head: BackupHead; reado
   const start = await from.take(headMostBytes)
   const first = start.indexOf('\n')
   const second = start.indexOf('\n', first + 1)
-  if (!start.toString('latin1').startsWith(signature)) throw notABackup.make({ reason: start.length === 0 ? 'the file is empty' : `it does not begin with "${signature.trim()}"` })
+  if (!start.toString('latin1').startsWith(signature))
+    throw notABackup.make({
+      reason: start.length === 0 ? 'the file is empty' : `it does not begin with "${signature.trim()}"`,
+    })
   const version = Number(start.toString('latin1', signature.length, Math.max(first, 0)))
   if (Number.isInteger(version) && version > formatVersion) throw backupTooNew.make({ version, known: formatVersion })
-  if (first < 0 || second < 0 || !(Number.isInteger(version) && version >= firstVersion)) throw backupDamaged.make({ found: 'its first lines are not whole' })
+  if (first < 0 || second < 0 || !(Number.isInteger(version) && version >= firstVersion))
+    throw backupDamaged.make({ found: 'its first lines are not whole' })
   const head = parsed(start.toString('utf8', first + 1, second))
   const { cluster, revision, objects, made, newest, seal, volumes } = head
-  if (typeof cluster !== 'string' || typeof revision !== 'number' || typeof objects !== 'number' || typeof made !== 'string' || typeof newest !== 'string') throw backupDamaged.make({ found: 'it does not say of what it is' })
+  if (
+    typeof cluster !== 'string' ||
+    typeof revision !== 'number' ||
+    typeof objects !== 'number' ||
+    typeof made !== 'string' ||
+    typeof newest !== 'string'
+  )
+    throw backupDamaged.make({ found: 'it does not say of what it is' })
   from.giveBack(start.subarray(second + 1))
   const isSealed = isObject(seal) && typeof seal['salt'] === 'string' && typeof seal['cost'] === 'number'
   const sealing = isSealed ? { seal: { salt: String(seal['salt']), cost: Number(seal['cost']) } } : {}
-  const counts = isObject(volumes) ? { volumes: { saved: numberIn(volumes, 'saved') ?? 0, lacking: numberIn(volumes, 'lacking') ?? 0 } } : {}
-  return { head: { cluster, revision, objects, made, newest, ...sealing, ...counts }, bytes: start.subarray(0, second + 1) }
+  const counts = isObject(volumes)
+    ? { volumes: { saved: numberIn(volumes, 'saved') ?? 0, lacking: numberIn(volumes, 'lacking') ?? 0 } }
+    : {}
+  return {
+    head: { cluster, revision, objects, made, newest, ...sealing, ...counts },
+    bytes: start.subarray(0, second + 1),
+  }
 }
 
 /** The frames, each with whether it is the last. */
@@ -141,7 +167,11 @@ export interface Reading {
 }
 
 /** All of a backup, or the entries that are wanted. Throws SHOAL_BACKUP_TOO_LARGE, SHOAL_NOT_A_BACKUP, SHOAL_BACKUP_TOO_NEW, SHOAL_BACKUP_DAMAGED, SHOAL_BACKUP_SEALED or SHOAL_WRONG_PASSPHRASE. */
-export async function readBackup(content: AsyncIterable<Uint8Array>, passphrase: string | undefined, { keeps = () => true, mostBytes = restoreMostBytes, rest }: Reading = {}): Promise<Backup> {
+export async function readBackup(
+  content: AsyncIterable<Uint8Array>,
+  passphrase: string | undefined,
+  { keeps = () => true, mostBytes = restoreMostBytes, rest }: Reading = {},
+): Promise<Backup> {
   const from = new Taker(content)
   const { head, bytes } = await readHead(from)
   if (head.seal !== undefined && passphrase === undefined) throw backupSealed.make({})
@@ -176,7 +206,7 @@ export async function readBackup(content: AsyncIterable<Uint8Array>, passphrase:
     // Copied, so that no line keeps a whole frame in memory.
     const text = kept.map(({ line }) => line).join('')
     let at = 0
-    for (const { line, about } of kept) entries.push(new TextEntry(about, text, at, at += line.length))
+    for (const { line, about } of kept) entries.push(new TextEntry(about, text, at, (at += line.length)))
     number++
     await rest?.()
   }
@@ -204,7 +234,8 @@ function parsed(line: string): JsonObject {
 }
 
 function checked({ key, revision, object, encrypted }: JsonObject): Pick<ReadEntry, 'key' | 'revision'> {
-  if (typeof key !== 'string' || typeof revision !== 'number') throw backupDamaged.make({ found: 'an object in it has no key' })
+  if (typeof key !== 'string' || typeof revision !== 'number')
+    throw backupDamaged.make({ found: 'an object in it has no key' })
   if (!isObject(object) && typeof encrypted !== 'string') throw backupDamaged.make({ found: `${key} is empty` })
   return { key, revision }
 }
@@ -216,7 +247,8 @@ function volumeIn(value: Json): BackupVolume {
   if (written === undefined && lack !== undefined) return { claim, lack }
   const repository = stringIn(written, 'repository')
   const [snapshot] = snapshotIn(written ?? null)
-  if (snapshot === undefined || !isRepositoryName(repository)) throw backupDamaged.make({ found: `it names no copy of the volume of ${claim}` })
+  if (snapshot === undefined || !isRepositoryName(repository))
+    throw backupDamaged.make({ found: `it names no copy of the volume of ${claim}` })
   return { claim, copy: { ...snapshot, repository }, lack }
 }
 
@@ -227,9 +259,15 @@ function keysIn(value: Json): BackupKeys {
     if (typeof at !== 'string') throw backupDamaged.make({ found: `its keys have no ${path.join(' ')}` })
     return at
   }
-  const data = isObject(value) && Array.isArray(value['data']) ? value['data'].filter((one) => typeof one === 'string') : []
+  const data =
+    isObject(value) && Array.isArray(value['data']) ? value['data'].filter((one) => typeof one === 'string') : []
   return {
     authority: { certificate: text('authority', 'certificate'), privateKey: text('authority', 'privateKey') },
-    token: { keyId: text('token', 'keyId'), publicKey: text('token', 'publicKey'), privateKey: text('token', 'privateKey') }, data,
+    token: {
+      keyId: text('token', 'keyId'),
+      publicKey: text('token', 'publicKey'),
+      privateKey: text('token', 'privateKey'),
+    },
+    data,
   }
 }

@@ -21,10 +21,17 @@ export function newSeal(passphrase: string): Seal {
 
 /** The key of a file. Takes some tenths of a second, in the thread pool. */
 export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer> {
-  if (!Number.isInteger(cost) || cost < 1 || cost > passphraseCostMost) throw backupDamaged.make({ found: 'its seal is none' })
+  if (!Number.isInteger(cost) || cost < 1 || cost > passphraseCostMost)
+    throw backupDamaged.make({ found: 'its seal is none' })
   const N = 2 ** cost
   return new Promise((resolve, reject) => {
-    scrypt(passphrase.normalize('NFC'), Buffer.from(salt, 'base64'), 32, { N, r: blockSize, p: 1, maxmem: 256 * N * blockSize }, (error, key) => (error === null ? resolve(key) : reject(error)))
+    scrypt(
+      passphrase.normalize('NFC'),
+      Buffer.from(salt, 'base64'),
+      32,
+      { N, r: blockSize, p: 1, maxmem: 256 * N * blockSize },
+      (error, key) => (error === null ? resolve(key) : reject(error)),
+    )
   })
 }
 
@@ -34,8 +41,18 @@ export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer>
  */
 export function readingsOf(passphrase: string): readonly string[] {
   const marked = `\uFEFF${passphrase}`
-  const inUtf16 = ['\r\n', '\n', ''].flatMap((end) => [Buffer.from(marked + end, 'utf16le'), Buffer.from(marked + end, 'utf16le').swap16()])
-  return [...new Set([passphrase, passphrase.trim(), marked, ...inUtf16.map((bytes) => bytes.toString().split('\n')[0] ?? '')])]
+  const inUtf16 = ['\r\n', '\n', ''].flatMap((end) => [
+    Buffer.from(marked + end, 'utf16le'),
+    Buffer.from(marked + end, 'utf16le').swap16(),
+  ])
+  return [
+    ...new Set([
+      passphrase,
+      passphrase.trim(),
+      marked,
+      ...inUtf16.map((bytes) => bytes.toString().split('\n')[0] ?? ''),
+    ]),
+  ]
 }
 
 /** Eleven bytes count, and the twelfth marks the last frame. */
@@ -53,9 +70,17 @@ export function sealFrame(key: Buffer, head: Uint8Array, number: number, isLast:
 }
 
 /** The frame, or undefined under another key, and if it is damaged: the algorithm does not tell these apart. */
-export function openFrame(key: Buffer, head: Uint8Array, number: number, isLast: boolean, sealed: Uint8Array): Buffer | undefined {
+export function openFrame(
+  key: Buffer,
+  head: Uint8Array,
+  number: number,
+  isLast: boolean,
+  sealed: Uint8Array,
+): Buffer | undefined {
   if (sealed.length < tagBytes) return undefined
-  const decipher = createDecipheriv('aes-256-gcm', key, nonceOf(number, isLast), { authTagLength: tagBytes }).setAAD(head)
+  const decipher = createDecipheriv('aes-256-gcm', key, nonceOf(number, isLast), { authTagLength: tagBytes }).setAAD(
+    head,
+  )
   decipher.setAuthTag(sealed.subarray(-tagBytes))
   const frame = decipher.update(sealed.subarray(0, -tagBytes))
   try {

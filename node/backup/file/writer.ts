@@ -6,7 +6,15 @@ import { promisify } from 'node:util'
 import { constants, zstdCompress } from 'node:zlib'
 import { frameBytes } from '../limits.ts'
 import { keyOf, newSeal, sealFrame } from './sealing.ts'
-import { type BackupEntry, type BackupHead, type BackupKeys, type BackupVolume, firstVersion, formatVersion, signature } from './types.ts'
+import {
+  type BackupEntry,
+  type BackupHead,
+  type BackupKeys,
+  type BackupVolume,
+  firstVersion,
+  formatVersion,
+  signature,
+} from './types.ts'
 
 const compress = promisify(zstdCompress)
 const options = { params: { [constants.ZSTD_c_checksumFlag]: 1 } }
@@ -31,10 +39,17 @@ export interface Sealing {
 }
 
 /** The file's bytes. Throws SHOAL_BAD_PASSPHRASE before the first. `rest` is awaited between frames. */
-export async function* writeBackup(about: Omit<BackupHead, 'seal'>, entries: Iterable<BackupEntry>, sealing?: Sealing, rest?: () => Promise<void>): AsyncGenerator<Uint8Array> {
+export async function* writeBackup(
+  about: Omit<BackupHead, 'seal'>,
+  entries: Iterable<BackupEntry>,
+  sealing?: Sealing,
+  rest?: () => Promise<void>,
+): AsyncGenerator<Uint8Array> {
   const seal = sealing === undefined ? undefined : newSeal(sealing.passphrase)
   const version = about.volumes === undefined ? firstVersion : formatVersion
-  const head = Buffer.from(`${signature}${version}\n${JSON.stringify({ ...about, ...(seal === undefined ? {} : { seal }) })}\n`)
+  const head = Buffer.from(
+    `${signature}${version}\n${JSON.stringify({ ...about, ...(seal === undefined ? {} : { seal }) })}\n`,
+  )
   const key = seal === undefined || sealing === undefined ? undefined : await keyOf(seal, sealing.passphrase)
   yield head
   let number = 0
@@ -85,7 +100,10 @@ class Lines {
 }
 
 /** Lines in runs of about a frame's size, each valid until the next is asked for. The last line counts the entries, so that a file that was cut off shows. */
-function* frames(entries: Iterable<BackupEntry>, sealing: Sealing | undefined): Generator<{ readonly lines: Buffer; readonly isLast: boolean }> {
+function* frames(
+  entries: Iterable<BackupEntry>,
+  sealing: Sealing | undefined,
+): Generator<{ readonly lines: Buffer; readonly isLast: boolean }> {
   const lines = new Lines()
   let count = 0
   const { keys, volumes = [] } = sealing ?? {}
@@ -104,5 +122,9 @@ const line = (value: object): string => `${JSON.stringify(value)}\n`
 /** The object's own bytes are JSON in one line already. */
 function addEntry(lines: Lines, { key, revision, value, isEncrypted }: BackupEntry): void {
   if (isEncrypted) lines.text(line({ key, revision, encrypted: Buffer.from(value).toString('base64') }))
-  else lines.text(`{"key":${JSON.stringify(key)},"revision":${revision},"object":`).bytes(value).text('}\n')
+  else
+    lines
+      .text(`{"key":${JSON.stringify(key)},"revision":${revision},"object":`)
+      .bytes(value)
+      .text('}\n')
 }

@@ -30,25 +30,42 @@ export interface BucketAccess extends Keys {
 /** Reads an address `s3://bucket/prefix?endpoint=…&region=…`; what it leaves out comes from the environment. Pure but for the file of profiles. */
 export async function bucketAccess(address: string, environment: Environment): Promise<BucketAccess> {
   const url = URL.parse(address)
-  const unknown = [...url?.searchParams.keys() ?? []].find((name) => name !== 'endpoint' && name !== 'region')
+  const unknown = [...(url?.searchParams.keys() ?? [])].find((name) => name !== 'endpoint' && name !== 'region')
   if (url === null || url.protocol !== 's3:' || url.host === '' || unknown !== undefined) {
-    throw badPlace.make({ address, expected: 's3://BUCKET/PREFIX, which may end with ?endpoint=https://HOST&region=NAME' })
+    throw badPlace.make({
+      address,
+      expected: 's3://BUCKET/PREFIX, which may end with ?endpoint=https://HOST&region=NAME',
+    })
   }
   if (url.hash !== '') throw badPlace.make({ address, expected: '%23 for the sign # in a prefix' })
   const region = url.searchParams.get('region') ?? given(environment, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? 'us-east-1'
-  const server = url.searchParams.get('endpoint') ?? given(environment, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL') ?? `https://s3.${region}.amazonaws.com`
-  if (!/^https?:$/.test(URL.parse(server)?.protocol ?? '')) throw badPlace.make({ address, expected: 'an endpoint such as https://minio.example:9000' })
+  const server =
+    url.searchParams.get('endpoint') ??
+    given(environment, 'AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL') ??
+    `https://s3.${region}.amazonaws.com`
+  if (!/^https?:$/.test(URL.parse(server)?.protocol ?? ''))
+    throw badPlace.make({ address, expected: 'an endpoint such as https://minio.example:9000' })
   // A percent sign that escapes nothing stays as it is.
   const prefix = unescape(url.pathname).replace(/^\/+|\/+$/g, '')
-  const keys = keysIn(environment) ?? await keysInFile(address, environment)
+  const keys = keysIn(environment) ?? (await keysInFile(address, environment))
   if (/[^!-~]/.test(keys.accessKeyId + (keys.sessionToken ?? ''))) {
-    throw noBucketAccess.make({ address, reason: 'the access key or its session token has a space or another sign that no key has' })
+    throw noBucketAccess.make({
+      address,
+      reason: 'the access key or its session token has a space or another sign that no key has',
+    })
   }
-  return { endpoint: `${server.replace(/\/+$/, '')}/${url.host}`, region, prefix: prefix === '' ? '' : `${prefix}/`, ...keys }
+  return {
+    endpoint: `${server.replace(/\/+$/, '')}/${url.host}`,
+    region,
+    prefix: prefix === '' ? '' : `${prefix}/`,
+    ...keys,
+  }
 }
 
 /** The variables that give this access again, for peers that have neither this environment nor these files. */
-export function variablesOf({ endpoint, region, accessKeyId, secretAccessKey, sessionToken }: BucketAccess): { readonly [name: string]: string } {
+export function variablesOf({ endpoint, region, accessKeyId, secretAccessKey, sessionToken }: BucketAccess): {
+  readonly [name: string]: string
+} {
   return {
     AWS_ACCESS_KEY_ID: accessKeyId,
     AWS_SECRET_ACCESS_KEY: secretAccessKey,
@@ -71,13 +88,18 @@ function keysIn(settings: Environment, spelled = (name: string): string => name)
 }
 
 async function keysInFile(address: string, environment: Environment): Promise<Keys> {
-  const file = given(environment, 'AWS_SHARED_CREDENTIALS_FILE') ?? join(environment['HOME'] ?? '/root', '.aws/credentials')
-  const bytes = await readFile(file).catch(ifMissing(undefined)).catch((error: unknown) => {
-    throw noBucketAccess.make({ address, reason: `${file} cannot be read (${messageOf(error)})` }, error)
-  })
-  if (bytes === undefined) throw noBucketAccess.make({ address, reason: `there are no keys in the environment, and no file ${file}` })
+  const file =
+    given(environment, 'AWS_SHARED_CREDENTIALS_FILE') ?? join(environment['HOME'] ?? '/root', '.aws/credentials')
+  const bytes = await readFile(file)
+    .catch(ifMissing(undefined))
+    .catch((error: unknown) => {
+      throw noBucketAccess.make({ address, reason: `${file} cannot be read (${messageOf(error)})` }, error)
+    })
+  if (bytes === undefined)
+    throw noBucketAccess.make({ address, reason: `there are no keys in the environment, and no file ${file}` })
   const profile = given(environment, 'AWS_PROFILE') ?? 'default'
   const keys = keysIn(profileIn(savedText(bytes), profile), (name) => name.toLowerCase())
-  if (keys === undefined) throw noBucketAccess.make({ address, reason: `${file} has no keys for the profile ${profile}` })
+  if (keys === undefined)
+    throw noBucketAccess.make({ address, reason: `${file} has no keys for the profile ${profile}` })
   return keys
 }

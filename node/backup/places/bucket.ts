@@ -29,23 +29,40 @@ export class BucketPlace implements Place {
   async save(name: string, content: AsyncIterable<Uint8Array>): Promise<number> {
     const key = this.#access.prefix + name
     const written = new Written()
-    const isConfirmed = await this.#doing(`save ${name}`, (files) => files.put(key, inParts(written.passing(content), this.#partBytes)))
-    const difference = await this.#doing(`read back ${name}`, (files) => this.#difference(files, key, written, isConfirmed))
+    const isConfirmed = await this.#doing(`save ${name}`, (files) =>
+      files.put(key, inParts(written.passing(content), this.#partBytes)),
+    )
+    const difference = await this.#doing(`read back ${name}`, (files) =>
+      this.#difference(files, key, written, isConfirmed),
+    )
     if (difference === undefined) return written.sizeBytes
     // Left there, it would pass for the newest backup.
-    const stays = await this.remove(name).then(() => '', (error: unknown) => `; ${messageOf(error)}`)
+    const stays = await this.remove(name).then(
+      () => '',
+      (error: unknown) => `; ${messageOf(error)}`,
+    )
     throw placeFailed.make({ address: this.address, doing: `save ${name}`, reason: difference + stays })
   }
 
   /** Careful people give out keys that may only add. Then a listing must do, or else the server's word, which has checked the digests. */
-  async #difference(files: BucketFiles, key: string, written: Written, isConfirmed: boolean): Promise<string | undefined> {
+  async #difference(
+    files: BucketFiles,
+    key: string,
+    written: Written,
+    isConfirmed: boolean,
+  ): Promise<string | undefined> {
     const content = await files.get(key).catch(ifDenied)
     if (content !== undefined) return written.differenceTo(content)
     this.warning = `the keys do not allow reading ${this.address}, so what was saved there was not read back`
     const listing = await files.list(key, false).catch(ifDenied)
-    if (listing === undefined) return isConfirmed ? undefined : 'the server has not said that it has all of it, and the keys do not allow looking'
+    if (listing === undefined)
+      return isConfirmed
+        ? undefined
+        : 'the server has not said that it has all of it, and the keys do not allow looking'
     const listedBytes = listing.files.find(({ name }) => name === key)?.sizeBytes
-    return listedBytes === written.sizeBytes ? undefined : `${written.sizeBytes} bytes were written, and the bucket lists ${listedBytes ?? 'no such file'}`
+    return listedBytes === written.sizeBytes
+      ? undefined
+      : `${written.sizeBytes} bytes were written, and the bucket lists ${listedBytes ?? 'no such file'}`
   }
 
   open(name: string, range?: ByteRange): Promise<Readable> {
@@ -102,11 +119,16 @@ function ifDenied(error: unknown): undefined {
 function reasonOf(error: unknown): string {
   const first: unknown = error instanceof AggregateError ? error.errors[0] : error
   const isOfTime = ['CERT_NOT_YET_VALID', 'CERT_HAS_EXPIRED'].includes(failureCode(first) ?? '')
-  return isOfTime ? `${messageOf(first)} by this machine's clock, which says ${new Date().toISOString()}` : messageOf(first)
+  return isOfTime
+    ? `${messageOf(first)} by this machine's clock, which says ${new Date().toISOString()}`
+    : messageOf(first)
 }
 
 /** The same bytes in parts of equal size; the last one may be shorter. */
-export async function* inParts(content: AsyncIterable<Uint8Array>, sizeBytes: number): AsyncGenerator<Uint8Array, undefined> {
+export async function* inParts(
+  content: AsyncIterable<Uint8Array>,
+  sizeBytes: number,
+): AsyncGenerator<Uint8Array, undefined> {
   let waiting: Uint8Array[] = []
   let waitingBytes = 0
   for await (const chunk of content) {

@@ -22,7 +22,9 @@ function rowIn(lines: readonly string[]): Profile | undefined {
 
 /** The settings under `[profile]`. Those in front of all profiles, and those of a table, are of the profile `default`. */
 export function profileIn(text: string, profile: string): Profile {
-  const lines = linesOf(text).map((line) => line.replace(/(^|\s)[#;].*/, '').trim()).filter((line) => line !== '')
+  const lines = linesOf(text)
+    .map((line) => line.replace(/(^|\s)[#;].*/, '').trim())
+    .filter((line) => line !== '')
   const row = rowIn(lines)
   if (row !== undefined) return profile === 'default' ? row : {}
   const found: { [name: string]: string } = {}

@@ -52,7 +52,9 @@ export class FolderPlace implements Place {
 
   list(prefix: string): Promise<readonly Kept[]> {
     const folder = prefix.slice(0, prefix.lastIndexOf('/') + 1)
-    return this.#doing('list files', async () => this.#described((await this.#namesIn(folder, false)).filter((name) => name.startsWith(prefix))))
+    return this.#doing('list files', async () =>
+      this.#described((await this.#namesIn(folder, false)).filter((name) => name.startsWith(prefix))),
+    )
   }
 
   listBelow(folder: string): Promise<readonly Kept[]> {
@@ -63,7 +65,10 @@ export class FolderPlace implements Place {
     return this.#doing('list files', async () => {
       await stat(this.address)
       const found = await readdir(join(this.address, folder), { withFileTypes: true }).catch(ifMissing([]))
-      return found.filter((one) => one.isDirectory()).map(({ name }) => name).sort()
+      return found
+        .filter((one) => one.isDirectory())
+        .map(({ name }) => name)
+        .sort()
     })
   }
 
@@ -150,8 +155,14 @@ async function syncFolder(folder: string): Promise<void> {
 }
 
 const words: { readonly [code: string]: string } = {
-  ENOSPC: 'the disk is full', EDQUOT: 'the disk quota is used up', ENOENT: 'there is no such file or folder', ENOTDIR: 'it is no folder',
-  EACCES: 'this user may not', EROFS: 'it can only be read', EIO: 'the disk fails', ESTALE: 'the share is gone',
+  ENOSPC: 'the disk is full',
+  EDQUOT: 'the disk quota is used up',
+  ENOENT: 'there is no such file or folder',
+  ENOTDIR: 'it is no folder',
+  EACCES: 'this user may not',
+  EROFS: 'it can only be read',
+  EIO: 'the disk fails',
+  ESTALE: 'the share is gone',
 }
 
 /** What a failed system call means to people. */

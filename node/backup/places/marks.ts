@@ -21,7 +21,9 @@ const nameOf = ({ backup, repository, snapshot }: Mark): string => `${marksFolde
 export async function marksAt(place: Place): Promise<readonly Mark[]> {
   return (await place.listBelow(marksFolder)).flatMap(({ name }) => {
     const [, backup, repository, snapshot] = /^(.+)_([^_]+)_([\da-f]+)$/.exec(name.slice(marksFolder.length + 1)) ?? []
-    return backup === undefined || repository === undefined || snapshot === undefined ? [] : [{ backup, repository, snapshot }]
+    return backup === undefined || repository === undefined || snapshot === undefined
+      ? []
+      : [{ backup, repository, snapshot }]
   })
 }
 
@@ -34,11 +36,16 @@ export async function saveMark(place: Place, mark: Mark): Promise<void> {
 export const removeMark = (place: Place, mark: Mark): Promise<void> => place.remove(nameOf(mark))
 
 /** The snapshots that a repository of the place has, with their whole ids. */
-export async function snapshotsAt(place: Place, repository: string): Promise<readonly { readonly id: string; readonly savedMs: number }[]> {
+export async function snapshotsAt(
+  place: Place,
+  repository: string,
+): Promise<readonly { readonly id: string; readonly savedMs: number }[]> {
   const folder = `${repositoriesFolder}/${repository}/snapshots/`
   return (await place.list(folder)).map(({ name, savedMs }) => ({ id: name.slice(folder.length), savedMs }))
 }
 
 /** Whether the place has this snapshot. */
-export const hasSnapshot = async (place: Place, copy: { readonly repository: string; readonly id: string }): Promise<boolean> =>
-  (await snapshotsAt(place, copy.repository)).some(({ id }) => id.startsWith(copy.id))
+export const hasSnapshot = async (
+  place: Place,
+  copy: { readonly repository: string; readonly id: string },
+): Promise<boolean> => (await snapshotsAt(place, copy.repository)).some(({ id }) => id.startsWith(copy.id))

@@ -21,6 +21,7 @@ export const isBucket = (address: string): boolean => address.startsWith('s3:')
  */
 export async function openPlace(address: string, environment: Environment): Promise<Place> {
   if (isBucket(address)) return new BucketPlace(address, await bucketAccess(address, environment))
-  if (!isAbsolute(address)) throw badPlace.make({ address, expected: 'the whole path of a folder, or s3://BUCKET/PREFIX' })
+  if (!isAbsolute(address))
+    throw badPlace.make({ address, expected: 'the whole path of a folder, or s3://BUCKET/PREFIX' })
   return new FolderPlace(address)
 }

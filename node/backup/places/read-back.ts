@@ -11,7 +11,7 @@ export class Written {
   }
 
   /** The same bytes. */
-  async* passing(content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  async *passing(content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of content) {
       this.#add(chunk)
       yield chunk
@@ -22,8 +22,11 @@ export class Written {
   async differenceTo(content: AsyncIterable<Uint8Array>): Promise<string | undefined> {
     const read = new Written()
     for await (const chunk of content) read.#add(chunk)
-    if (read.#sizeBytes !== this.#sizeBytes) return `${this.#sizeBytes} bytes were written, and ${read.#sizeBytes} are read back`
-    return read.#sum.digest().equals(this.#sum.copy().digest()) ? undefined : 'other bytes are read back than were written'
+    if (read.#sizeBytes !== this.#sizeBytes)
+      return `${this.#sizeBytes} bytes were written, and ${read.#sizeBytes} are read back`
+    return read.#sum.digest().equals(this.#sum.copy().digest())
+      ? undefined
+      : 'other bytes are read back than were written'
   }
 
   #add(chunk: Uint8Array): void {

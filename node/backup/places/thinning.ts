@@ -22,7 +22,12 @@ export function surplusOf(names: readonly string[], { count, newest }: Keeping):
 }
 
 /** The marks that hold nothing any more. They are written before their backup, so those of a young one that is missing stay. Pure. */
-export function staleMarks(marks: readonly Mark[], present: readonly string[], removed: readonly string[], { cluster, newest }: Keeping): readonly Mark[] {
+export function staleMarks(
+  marks: readonly Mark[],
+  present: readonly string[],
+  removed: readonly string[],
+  { cluster, newest }: Keeping,
+): readonly Mark[] {
   const isYoung = (name: string): boolean => Math.abs((madeMs(newest) ?? 0) - (madeMs(name) ?? 0)) < unfinishedMs
   const isGone = (name: string): boolean => removed.includes(name) || (!present.includes(name) && !isYoung(name))
   return marks.filter(({ backup }) => backup.startsWith(clusterPrefix(cluster)) && isGone(backup))
@@ -34,7 +39,10 @@ export async function thinOut(place: Place, keeping: Keeping): Promise<readonly 
   const removed: string[] = []
   const refusals: unknown[] = []
   for (const name of surplusOf(present, keeping)) {
-    await place.remove(name).then(() => removed.push(name), (error: unknown) => refusals.push(error))
+    await place.remove(name).then(
+      () => removed.push(name),
+      (error: unknown) => refusals.push(error),
+    )
     if (refusals.length === refusalsMost) break
   }
   for (const mark of staleMarks(await marksAt(place), present, removed, keeping)) await removeMark(place, mark)

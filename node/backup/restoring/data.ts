@@ -10,12 +10,12 @@ import { bucketHolder, placeSecretOf } from '../../objects/volumes/copies/names.
 /** What a restore has found for a claim whose data the backup was to have. */
 export type Data =
   | {
-    readonly copy: Copy
-    /** Why it is older than the backup. */
-    readonly lack?: string | undefined
-    /** The Node that gets the volume; otherwise the claim's Pod decides. */
-    readonly node?: string | undefined
-  }
+      readonly copy: Copy
+      /** Why it is older than the backup. */
+      readonly lack?: string | undefined
+      /** The Node that gets the volume; otherwise the claim's Pod decides. */
+      readonly node?: string | undefined
+    }
   | { readonly missing: string }
 
 /** The id of the volume's key, if the volume kept copies in the bucket of the schedule. */
@@ -26,7 +26,9 @@ export function bucketKeyOf(volume: PersistentVolume | undefined): string | unde
 
 /** The copy in a folder or bucket that a volume, or a placeholder, is still to be filled from. */
 export const awaitedCopyOf = (volume: PersistentVolume | undefined): Copy | undefined =>
-  (volume !== undefined && isToBeFilled(volume) ? sourcesOf(volume).find(({ holder }) => placeSecretOf(holder) !== undefined) : undefined)
+  volume !== undefined && isToBeFilled(volume)
+    ? sourcesOf(volume).find(({ holder }) => placeSecretOf(holder) !== undefined)
+    : undefined
 
 /** A copy, and when the place says that it got it. */
 export interface Dated {

@@ -21,12 +21,22 @@ export interface Kinship {
 
 /** Networks and namespaces first, and last what judges or starts others. */
 const early = [
-  'networking.k8s.io/servicecidrs', 'core/namespaces', 'apiextensions.k8s.io/customresourcedefinitions',
-  'core/secrets', 'core/persistentvolumeclaims', 'core/persistentvolumes', 'core/configmaps', 'core/serviceaccounts',
+  'networking.k8s.io/servicecidrs',
+  'core/namespaces',
+  'apiextensions.k8s.io/customresourcedefinitions',
+  'core/secrets',
+  'core/persistentvolumeclaims',
+  'core/persistentvolumes',
+  'core/configmaps',
+  'core/serviceaccounts',
 ]
 const late = [
-  'core/pods', 'core/resourcequotas', 'apiregistration.k8s.io/apiservices', 'admissionregistration.k8s.io/mutatingadmissionpolicybindings',
-  'admissionregistration.k8s.io/mutatingwebhookconfigurations', 'admissionregistration.k8s.io/validatingwebhookconfigurations',
+  'core/pods',
+  'core/resourcequotas',
+  'apiregistration.k8s.io/apiservices',
+  'admissionregistration.k8s.io/mutatingadmissionpolicybindings',
+  'admissionregistration.k8s.io/mutatingwebhookconfigurations',
+  'admissionregistration.k8s.io/validatingwebhookconfigurations',
 ]
 
 const rankOf = ({ resource }: Place): number => {
@@ -38,7 +48,10 @@ const none: readonly string[] = []
 
 export function kinshipOf(object: JsonObject): Kinship {
   const { ownerReferences } = metadataOf(object)
-  return { uid: stringIn(object, 'metadata', 'uid'), owners: Array.isArray(ownerReferences) ? ownerReferences.map((owner) => stringIn(owner, 'uid')) : none }
+  return {
+    uid: stringIn(object, 'metadata', 'uid'),
+    owners: Array.isArray(ownerReferences) ? ownerReferences.map((owner) => stringIn(owner, 'uid')) : none,
+  }
 }
 
 /** Owners that own each other are cut here; nobody has so many above them. */
@@ -48,7 +61,10 @@ const mostOwners = 20
 const portion = 2_000
 
 /** The candidates by how many owners are above them, then by kind, then as they were. `rest` is awaited now and then. */
-export async function inOrder(candidates: readonly Candidate[], rest: () => Promise<void>): Promise<readonly Candidate[]> {
+export async function inOrder(
+  candidates: readonly Candidate[],
+  rest: () => Promise<void>,
+): Promise<readonly Candidate[]> {
   const forEach = async (look: (one: Candidate) => void): Promise<void> => {
     for (const [at, one] of candidates.entries()) {
       if (at % portion === 0) await rest()
@@ -65,7 +81,9 @@ export async function inOrder(candidates: readonly Candidate[], rest: () => Prom
     const above = one.owners
     const known = above.length === 0 ? 0 : depths.get(one)
     if (known !== undefined || below > mostOwners) return known ?? 0
-    const depth = above.flatMap((uid) => byUid.get(uid) ?? []).reduce((most, owner) => Math.max(most, depthOf(owner, below + 1) + 1), 0)
+    const depth = above
+      .flatMap((uid) => byUid.get(uid) ?? [])
+      .reduce((most, owner) => Math.max(most, depthOf(owner, below + 1) + 1), 0)
     depths.set(one, depth)
     return depth
   }
@@ -73,6 +91,10 @@ export async function inOrder(candidates: readonly Candidate[], rest: () => Prom
   await forEach((one) => void ((levels[depthOf(one, 0)] ??= [])[rankOf(one.place)] ??= []).push(one))
   // Nobody may have some of the ranks, which `forEach` passes over; `flat` takes ten times as long.
   const ordered: Candidate[] = []
-  levels.forEach((level) => level.forEach((same) => { for (const one of same) ordered.push(one) }))
+  levels.forEach((level) =>
+    level.forEach((same) => {
+      for (const one of same) ordered.push(one)
+    }),
+  )
   return ordered
 }

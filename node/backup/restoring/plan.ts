@@ -23,7 +23,13 @@ export interface RestoreView extends VolumeView {
 }
 
 /** Of these the present one counts: something runs on it, or nobody may change it. */
-const kept = new Set(['core/pods', 'core/persistentvolumes', 'core/persistentvolumeclaims', 'batch/jobs', 'apps/controllerrevisions'])
+const kept = new Set([
+  'core/pods',
+  'core/persistentvolumes',
+  'core/persistentvolumeclaims',
+  'batch/jobs',
+  'apps/controllerrevisions',
+])
 
 const serviceResource = 'core/services'
 /** One that is there keeps its finalizer, which belongs to its allocation; its spec cannot have changed. */
@@ -32,14 +38,18 @@ const deviceClaimResource = 'resource.k8s.io/resourceclaims'
 /** Plans one object. */
 export function planObject({ key, place, object }: Candidate, view: RestoreView): Outcome {
   const now = view.now(key)
-  if (place.resource === 'core/nodes') return now === undefined ? { kind: 'keep' } : planNode(key, object, now, view.isSameCluster)
-  if (place.resource === serviceResource) return planService(key, withOwners(object, view.uidNow), now, view.ranges ?? earlierNetwork)
+  if (place.resource === 'core/nodes')
+    return now === undefined ? { kind: 'keep' } : planNode(key, object, now, view.isSameCluster)
+  if (place.resource === serviceResource)
+    return planService(key, withOwners(object, view.uidNow), now, view.ranges ?? earlierNetwork)
   if (now !== undefined) return planPresent(key, place.resource, withOwners(object, view.uidNow), now)
-  if (place.resource === 'core/pods') return { kind: 'create', object: asNew({ apiVersion: 'v1', kind: 'Pod', ...object }) }
+  if (place.resource === 'core/pods')
+    return { kind: 'create', object: asNew({ apiVersion: 'v1', kind: 'Pod', ...object }) }
   if (place.resource === 'core/persistentvolumeclaims') return planClaim(key, withOwners(object, view.uidNow), view)
   if (place.resource === 'core/persistentvolumes') return planVolume(key, object, view)
   // Its devices were for Pods that are gone, and others may have them by now.
-  if (place.resource === deviceClaimResource) return { kind: 'make', puts: [{ key, object: withFields(withOwners(object, view.uidNow), { status: {} }) }] }
+  if (place.resource === deviceClaimResource)
+    return { kind: 'make', puts: [{ key, object: withFields(withOwners(object, view.uidNow), { status: {} }) }] }
   return { kind: 'make', puts: [{ key, object: returned(withOwners(object, view.uidNow), place.resource, view) }] }
 }
 
@@ -48,19 +58,31 @@ function planService(key: string, before: JsonObject, now: JsonObject | undefine
   if (now !== undefined) return planPresent(key, serviceResource, object, now)
   const puts = [{ key, object }]
   if (lost.length === 0) return { kind: 'make', puts }
-  return { kind: 'make', puts, note: `had ${lost.join(', ')} outside the ranges of this cluster, and gets what is free within them` }
+  return {
+    kind: 'make',
+    puts,
+    note: `had ${lost.join(', ')} outside the ranges of this cluster, and gets what is free within them`,
+  }
 }
 
 /** A token names the cluster that signed it; the controller fills in another. */
 function returned(object: JsonObject, resource: string, { isSameCluster }: RestoreView): JsonObject {
   if (resource !== 'core/secrets' || isSameCluster) return object
   const { uid, creationTimestamp } = metadataOf(object)
-  return mapField(asNew({ apiVersion: 'v1', kind: 'Secret', ...object }), 'metadata', (metadata) => withFields(metadata, { uid, creationTimestamp }))
+  return mapField(asNew({ apiVersion: 'v1', kind: 'Secret', ...object }), 'metadata', (metadata) =>
+    withFields(metadata, { uid, creationTimestamp }),
+  )
 }
 
 function planPresent(key: string, resource: string, before: JsonObject, now: JsonObject): Outcome {
   const isManaged = controllerOf(now) !== undefined || stringIn(now, 'type') === 'kubernetes.io/service-account-token'
-  if (kept.has(resource) || resource === deviceClaimResource || isManaged || valueIn(now, 'metadata', 'deletionTimestamp') !== undefined) return { kind: 'keep' }
+  if (
+    kept.has(resource) ||
+    resource === deviceClaimResource ||
+    isManaged ||
+    valueIn(now, 'metadata', 'deletionTimestamp') !== undefined
+  )
+    return { kind: 'keep' }
   const object = setBack(before, now)
   const fields = differing(content(object), content(now))
   return fields.length === 0 ? { kind: 'keep' } : { kind: 'change', puts: [{ key, object }], fields }
@@ -70,7 +92,11 @@ function planPresent(key: string, resource: string, before: JsonObject, now: Jso
 function setBack(before: JsonObject, now: JsonObject): JsonObject {
   const { uid, creationTimestamp } = metadataOf(now)
   const generation = numberIn(now, 'metadata', 'generation')
-  const metadata = withFields(metadataOf(before), { uid, creationTimestamp, generation: generation === undefined ? undefined : generation + 1 })
+  const metadata = withFields(metadataOf(before), {
+    uid,
+    creationTimestamp,
+    generation: generation === undefined ? undefined : generation + 1,
+  })
   const back = withFields(before, { metadata, status: now['status'] })
   const address = { clusterIP: valueIn(now, 'spec', 'clusterIP'), clusterIPs: valueIn(now, 'spec', 'clusterIPs') }
   return address.clusterIP === undefined ? back : mapField(back, 'spec', (spec) => withFields(spec, address))
@@ -79,7 +105,10 @@ function setBack(before: JsonObject, now: JsonObject): JsonObject {
 /** What people say with an object. */
 function content(object: JsonObject): JsonObject {
   const { labels, annotations, ownerReferences, finalizers } = metadataOf(object)
-  return withFields(object, { status: undefined, metadata: withFields({}, { labels, annotations, ownerReferences, finalizers }) })
+  return withFields(object, {
+    status: undefined,
+    metadata: withFields({}, { labels, annotations, ownerReferences, finalizers }),
+  })
 }
 
 const fieldsMost = 5
@@ -89,5 +118,7 @@ export function differing(before: Json | undefined, now: Json | undefined, path 
   if (isEqual(before, now)) return []
   if (!isObject(before) || !isObject(now)) return [path]
   const names = [...new Set([...Object.keys(before), ...Object.keys(now)])]
-  return names.flatMap((name) => differing(before[name], now[name], path === '' ? name : `${path}.${name}`)).slice(0, fieldsMost)
+  return names
+    .flatMap((name) => differing(before[name], now[name], path === '' ? name : `${path}.${name}`))
+    .slice(0, fieldsMost)
 }

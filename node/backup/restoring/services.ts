@@ -1,7 +1,16 @@
 // A Service of a backup in a cluster that has other ranges: it keeps the addresses and node ports that lie within them, and gives up the
 // others. Pure; who writes the Service fills the gaps.
 import type { ObjectRanges } from '../../base/cluster-network.ts'
-import { mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
+import {
+  mapField,
+  mapItems,
+  numberIn,
+  objectIn,
+  objectsIn,
+  stringIn,
+  stringsIn,
+  withFields,
+} from '../../objects/access.ts'
 import { addressNumber, addressRange } from '../../objects/address-ranges.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
@@ -33,7 +42,9 @@ function withoutAddresses(spec: JsonObject, lost: readonly string[]): JsonObject
 }
 
 function withPortsOf(present: JsonObject, spec: JsonObject, ranges: ObjectRanges): JsonObject {
-  const byName = new Map(objectsIn(present, 'ports').map((port) => [stringIn(port, 'name'), numberIn(port, 'nodePort')]))
+  const byName = new Map(
+    objectsIn(present, 'ports').map((port) => [stringIn(port, 'name'), numberIn(port, 'nodePort')]),
+  )
   const fitted = mapItems(spec, 'ports', (port) => {
     const isOutside = isPortOutside(numberIn(port, 'nodePort'), ranges)
     return isOutside ? withFields(port, { nodePort: byName.get(stringIn(port, 'name')) }) : port

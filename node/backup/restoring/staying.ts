@@ -18,22 +18,34 @@ export interface Place {
 export function placeOf(key: string): Place {
   const parts = key.split('/')
   const [, , group = '', resource = '', ...rest] = key.includes('%') ? parts.map(decodeURIComponent) : parts
-  return { resource: `${group}/${resource}`, namespace: rest.length > 1 ? rest[0] ?? '' : '', name: rest.at(-1) ?? '' }
+  return {
+    resource: `${group}/${resource}`,
+    namespace: rest.length > 1 ? (rest[0] ?? '') : '',
+    name: rest.at(-1) ?? '',
+  }
 }
 
 /** Of machines, of the moment, or made from other objects. */
 const never = new Set([
-  'core/events', 'events.k8s.io/events', 'coordination.k8s.io/leases', 'storage.k8s.io/csinodes', 'storage.k8s.io/csistoragecapacities', 'storage.k8s.io/volumeattachments',
-  'certificates.k8s.io/certificatesigningrequests', 'resource.k8s.io/resourceslices',
+  'core/events',
+  'events.k8s.io/events',
+  'coordination.k8s.io/leases',
+  'storage.k8s.io/csinodes',
+  'storage.k8s.io/csistoragecapacities',
+  'storage.k8s.io/volumeattachments',
+  'certificates.k8s.io/certificatesigningrequests',
+  'resource.k8s.io/resourceslices',
 ])
 
 /** Labels of what controllers make for Services; what people have made themselves has none. */
 const managed: { readonly [resource: string]: string } = {
-  'core/endpoints': 'endpoints.kubernetes.io/managed-by', 'discovery.k8s.io/endpointslices': 'endpointslice.kubernetes.io/managed-by',
+  'core/endpoints': 'endpoints.kubernetes.io/managed-by',
+  'discovery.k8s.io/endpointslices': 'endpointslice.kubernetes.io/managed-by',
 }
 const serviceName = 'kubernetes.io/service-name'
 
-const ofApi = (namespace: string, name: string): boolean => [apiService, apiBalancer].some((one) => one.namespace === namespace && one.name === name)
+const ofApi = (namespace: string, name: string): boolean =>
+  [apiService, apiBalancer].some((one) => one.namespace === namespace && one.name === name)
 
 /** The one that manages an object, by its uid. */
 export function controllerOf(object: JsonObject): { readonly uid: string; readonly kind: string } | undefined {
@@ -47,15 +59,23 @@ export function staysAway({ resource, namespace, name }: Place, object: JsonObje
   if (never.has(resource) || (resource === 'core/configmaps' && name === 'kube-root-ca.crt')) return 'cluster'
   if (resource === 'core/services' && ofApi(namespace, name)) return 'cluster'
   if (resource === 'networking.k8s.io/servicecidrs' && name === ownServiceCidr) return 'cluster'
-  if (resource === 'networking.k8s.io/ipaddresses' && stringIn(object, 'metadata', 'labels', managedByLabel) === allocatorName) return 'cluster'
+  if (
+    resource === 'networking.k8s.io/ipaddresses' &&
+    stringIn(object, 'metadata', 'labels', managedByLabel) === allocatorName
+  )
+    return 'cluster'
   if (label !== undefined) {
     const service = resource === 'core/endpoints' ? name : stringIn(object, 'metadata', 'labels', serviceName)
-    return ofApi(namespace, service) || valueIn(object, 'metadata', 'labels', label) !== undefined ? 'cluster' : undefined
+    return ofApi(namespace, service) || valueIn(object, 'metadata', 'labels', label) !== undefined
+      ? 'cluster'
+      : undefined
   }
   // It was on its way out.
   if (valueIn(object, 'metadata', 'deletionTimestamp') !== undefined) return 'ended'
   const manager = controllerOf(object)
   // What a Pod has for itself goes with it: another Pod gets another.
   if (resource === 'core/pods' ? manager !== undefined : manager?.kind === 'Pod') return 'cluster'
-  return resource === 'core/pods' && ['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase')) ? 'ended' : undefined
+  return resource === 'core/pods' && ['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase'))
+    ? 'ended'
+    : undefined
 }

@@ -9,7 +9,12 @@ export interface Put {
 
 export type Outcome =
   /** All in one transaction. `data`: a claim gets what was found of its data, or begins empty although the backup was to have that. */
-  | { readonly kind: 'make'; readonly puts: readonly Put[]; readonly note?: string; readonly data?: 'found' | 'missing' }
+  | {
+      readonly kind: 'make'
+      readonly puts: readonly Put[]
+      readonly note?: string
+      readonly data?: 'found' | 'missing'
+    }
   /** By the API, as somebody would who makes it for the first time. */
   | { readonly kind: 'create'; readonly object: JsonObject }
   /** `fields` are those that differ. */

@@ -12,7 +12,13 @@ import { recordAnnotation } from '../../objects/volumes/copies/record.ts'
 import { requestAnnotation, requestsOf } from '../../objects/volumes/copies/requests.ts'
 import { undeletedAnnotation } from '../../objects/volumes/deleted.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
-import { awaitedBy, fillIfMissing, isPlaceholder, placeholderFor, restoringFrom } from '../../objects/volumes/restoring.ts'
+import {
+  awaitedBy,
+  fillIfMissing,
+  isPlaceholder,
+  placeholderFor,
+  restoringFrom,
+} from '../../objects/volumes/restoring.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
 import type { Data } from './data.ts'
 import type { Outcome } from './types.ts'
@@ -23,7 +29,11 @@ export interface VolumeView {
   /** Whether a machine of this name is in the cluster. */
   readonly hasNode: (name: string) => boolean
   /** A volume by its name: its key, what it was, and what it is now. */
-  readonly volume: (name: string) => { readonly key: string; readonly before: JsonObject | undefined; readonly now: JsonObject | undefined }
+  readonly volume: (name: string) => {
+    readonly key: string
+    readonly before: JsonObject | undefined
+    readonly now: JsonObject | undefined
+  }
   /** What was found of the data of the claim under this key. */
   readonly data?: ((key: string) => Data | undefined) | undefined
   /** Whether this machine keeps the folder of this volume, which was deleted. */
@@ -37,11 +47,17 @@ export const typed = <T>(object: JsonObject): T => JSON.parse(JSON.stringify(obj
 const untyped = (object: PersistentVolume): JsonObject => JSON.parse(JSON.stringify(object))
 
 const annotated = (object: JsonObject, changes: JsonObject): JsonObject =>
-  mapField(object, 'metadata', (metadata) => mapField(metadata, 'annotations', (annotations) => withFields(annotations, changes)))
+  mapField(object, 'metadata', (metadata) =>
+    mapField(metadata, 'annotations', (annotations) => withFields(annotations, changes)),
+  )
 
 /** Without its copies: the cluster of the backup may still run, and two clusters must never write to one repository. */
 function forOtherCluster(volume: JsonObject): JsonObject {
-  const names = [assignmentAnnotation, recordAnnotation, ...requestsOf(typed(volume)).map(({ by }) => requestAnnotation(by))]
+  const names = [
+    assignmentAnnotation,
+    recordAnnotation,
+    ...requestsOf(typed(volume)).map(({ by }) => requestAnnotation(by)),
+  ]
   const had = names.filter((name) => valueIn(volume, 'metadata', 'annotations', name) !== undefined)
   return had.length === 0 ? volume : annotated(volume, Object.fromEntries(had.map((name) => [name, undefined])))
 }
@@ -58,12 +74,16 @@ function lostBy(volume: JsonObject, { isSameCluster, hasNode }: VolumeView): str
   // Only its home can have the data of a volume that lies on one machine.
   const home = homeOf(typed(volume))
   if (home !== undefined && !hasNode(home)) return `its data was on ${home}, which is not in this cluster`
-  return isSameCluster && stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' ? 'its data was deleted with its volume' : undefined
+  return isSameCluster && stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete'
+    ? 'its data was deleted with its volume'
+    : undefined
 }
 
 function claimedBy(volume: JsonObject, claim: JsonObject): JsonObject {
   const { namespace, name, uid } = metadataOf(claim)
-  return mapField(volume, 'spec', (spec) => withFields(spec, { claimRef: { kind: 'PersistentVolumeClaim', apiVersion: 'v1', namespace, name, uid } }))
+  return mapField(volume, 'spec', (spec) =>
+    withFields(spec, { claimRef: { kind: 'PersistentVolumeClaim', apiVersion: 'v1', namespace, name, uid } }),
+  )
 }
 
 /** A deleted volume with the folder that its peer has kept. Its copies have gone on since the backup, so they begin anew. */
@@ -85,11 +105,16 @@ export function planClaim(key: string, claim: JsonObject, view: VolumeView): Out
   const { claim: emptied, isEmpty } = returnClaim(annotated(claim, { [restoringFrom]: undefined }), volume)
   if (!isEmpty && volume !== undefined) {
     // With the uid that it had, the claim is bound as it was.
-    const puts = [{ key, object: claim }, { key: volumeKey, object: claimedBy(volume, claim) }]
+    const puts = [
+      { key, object: claim },
+      { key: volumeKey, object: claimedBy(volume, claim) },
+    ]
     const home = homeOf(typed(volume))
-    if (kept !== undefined) return { kind: 'make', puts, note: `has its data as it was when it was deleted, which ${home} has kept` }
+    if (kept !== undefined)
+      return { kind: 'make', puts, note: `has its data as it was when it was deleted, which ${home} has kept` }
     if (now !== undefined || data === undefined) return { kind: 'make', puts }
-    if ('missing' in data) return { kind: 'make', puts, data: 'missing', note: `has only what ${home} has kept of it: ${data.missing}` }
+    if ('missing' in data)
+      return { kind: 'make', puts, data: 'missing', note: `has only what ${home} has kept of it: ${data.missing}` }
     return { kind: 'make', puts, data: 'found', note: `is filled only if ${home} has not kept its data` }
   }
   const pending = withFields(emptied, { status: { phase: 'Pending' } })
@@ -111,9 +136,23 @@ function planFilled(key: string, claim: JsonObject, { copy, node, before }: Fill
   const policy = before === undefined ? undefined : stringIn(before, 'spec', 'persistentVolumeReclaimPolicy')
   const placeholder = placeholderFor(typed<PersistentVolumeClaim>(claim), [copy], view.attempt ?? '0', policy)
   const name = placeholder.metadata.name ?? ''
-  const waiting = mapField(annotated(claim, { [restoringFrom]: name, [selectedNode]: node }), 'spec', (spec) => withFields(spec, { dataSource: undefined, dataSourceRef: undefined }))
-  const stamped = mapField(untyped(placeholder), 'metadata', (metadata) => withFields(metadata, { uid: `${metadataOf(claim).uid}-${view.attempt}`, creationTimestamp: metadataOf(claim).creationTimestamp }))
-  return { kind: 'make', puts: [{ key, object: waiting }, { key: view.volume(name).key, object: stamped }], data: 'found' }
+  const waiting = mapField(annotated(claim, { [restoringFrom]: name, [selectedNode]: node }), 'spec', (spec) =>
+    withFields(spec, { dataSource: undefined, dataSourceRef: undefined }),
+  )
+  const stamped = mapField(untyped(placeholder), 'metadata', (metadata) =>
+    withFields(metadata, {
+      uid: `${metadataOf(claim).uid}-${view.attempt}`,
+      creationTimestamp: metadataOf(claim).creationTimestamp,
+    }),
+  )
+  return {
+    kind: 'make',
+    puts: [
+      { key, object: waiting },
+      { key: view.volume(name).key, object: stamped },
+    ],
+    data: 'found',
+  }
 }
 
 /** A volume that is not there now, and did not come with its claim. */

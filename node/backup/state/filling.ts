@@ -9,10 +9,18 @@ import type { StateReader } from '../../store/types.ts'
 import { nodeNamed, subjectsIn } from './objects.ts'
 
 /** All of them. A peer that cannot fill a volume says so by an event, and tries again. */
-export async function fillingVolumes({ store, client }: { readonly store: StateReader; readonly client: Client }): Promise<readonly FillingVolume[]> {
+export async function fillingVolumes({
+  store,
+  client,
+}: {
+  readonly store: StateReader
+  readonly client: Client
+}): Promise<readonly FillingVolume[]> {
   const waiting = subjectsIn(store).filter(({ volume }) => isToBeFilled(volume))
   if (waiting.length === 0) return []
-  const { items } = await client.resource(events).list({ fieldSelector: 'involvedObject.kind=PersistentVolume,reason=ProvisioningFailed' })
+  const { items } = await client
+    .resource(events)
+    .list({ fieldSelector: 'involvedObject.kind=PersistentVolume,reason=ProvisioningFailed' })
   return waiting.map(({ claim, volume }) => {
     const peer = homeOf(volume)
     const home = peer === undefined ? undefined : nodeNamed(store, peer)

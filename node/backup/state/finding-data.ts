@@ -3,7 +3,13 @@
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { Copy } from '../../objects/volumes/copies/copies.ts'
-import { isRepositoryName, keyField, keyOfRepository, keySecretName, placeHolder } from '../../objects/volumes/copies/names.ts'
+import {
+  isRepositoryName,
+  keyField,
+  keyOfRepository,
+  keySecretName,
+  placeHolder,
+} from '../../objects/volumes/copies/names.ts'
 import { keyClosed } from '../errors.ts'
 import type { BackupVolume } from '../file/types.ts'
 import { repositoriesFolder, snapshotsAt } from '../places/marks.ts'
@@ -14,7 +20,11 @@ import { scheduleSecret } from '../schedule.ts'
 import { type PlaceFields, type PlaceSecret, placeSecretFor } from './place-secrets.ts'
 
 /** The snapshots of a repository with their instants, which only its key tells. */
-export type ListSnapshots = (place: Place, repository: string, password: string) => Promise<readonly { readonly id: string; readonly at: string }[]>
+export type ListSnapshots = (
+  place: Place,
+  repository: string,
+  password: string,
+) => Promise<readonly { readonly id: string; readonly at: string }[]>
 
 /** What the search goes by. */
 export interface Search {
@@ -39,14 +49,17 @@ export class DataFinder {
   constructor(search: Search) {
     this.#search = search
     const { passphrase: _passphrase, ...scheduled } = search.secret(scheduleSecret.name) ?? {}
-    const places = [search.source ?? {}, scheduled].filter(({ to }) => to !== undefined).map((fields) => placeSecretFor(fields, search.peer))
+    const places = [search.source ?? {}, scheduled]
+      .filter(({ to }) => to !== undefined)
+      .map((fields) => placeSecretFor(fields, search.peer))
     this.#places = places.filter(({ id }, at) => places.findIndex((other) => other.id === id) === at)
   }
 
   /** The data of a claim that had this volume; undefined if it was saved nowhere, and was not to be. */
   async find(saved: BackupVolume | undefined, volume: PersistentVolume | undefined): Promise<Data | undefined> {
     const key = bucketKeyOf(volume)
-    if (saved?.copy === undefined && key === undefined) return saved === undefined ? undefined : { missing: `the backup lacks it: ${saved.lack}` }
+    if (saved?.copy === undefined && key === undefined)
+      return saved === undefined ? undefined : { missing: `the backup lacks it: ${saved.lack}` }
     const reasons: string[] = []
     for (const secret of this.#places) {
       try {
@@ -71,7 +84,11 @@ export class DataFinder {
     return secret !== undefined
   }
 
-  async #findAt({ name, fields }: PlaceSecret, named: BackupVolume['copy'], key: string | undefined): Promise<Copy | undefined> {
+  async #findAt(
+    { name, fields }: PlaceSecret,
+    named: BackupVolume['copy'],
+    key: string | undefined,
+  ): Promise<Copy | undefined> {
     const place = await openPlace(fields['to'] ?? '', fields)
     const holder = placeHolder(name)
     const found: Dated[] = []
@@ -79,7 +96,8 @@ export class DataFinder {
       const file = (await snapshotsAt(place, named.repository)).find(({ id }) => id.startsWith(named.id))
       if (file !== undefined) found.push({ copy: { ...named, holder }, savedMs: file.savedMs })
     }
-    if (key !== undefined && (found.length === 0 || this.#search.wantsNewest)) found.push(...await this.#keptAt(place, holder, key))
+    if (key !== undefined && (found.length === 0 || this.#search.wantsNewest))
+      found.push(...(await this.#keptAt(place, holder, key)))
     return newestCopyOf(found, this.#search.nowMs)
   }
 
@@ -89,9 +107,13 @@ export class DataFinder {
     if (password === undefined) throw keyClosed.make({ secret: keySecretName(key) })
     const found: Dated[] = []
     const failures: unknown[] = []
-    for (const repository of (await place.folders(repositoriesFolder)).filter((name) => isRepositoryName(name) && keyOfRepository(name) === key)) {
+    for (const repository of (await place.folders(repositoriesFolder)).filter(
+      (name) => isRepositoryName(name) && keyOfRepository(name) === key,
+    )) {
       const files = await snapshotsAt(place, repository)
-      const snapshots = await this.#search.listSnapshots(place, repository, password).catch((error: unknown) => void failures.push(error))
+      const snapshots = await this.#search
+        .listSnapshots(place, repository, password)
+        .catch((error: unknown) => void failures.push(error))
       for (const { id, at } of snapshots ?? []) {
         const savedMs = files.find((file) => file.id.startsWith(id))?.savedMs ?? 0
         found.push({ copy: { holder, repository, id, at, round: 0, bytes: 0 }, savedMs })

@@ -18,10 +18,12 @@ function objectAt<T>(store: StateReader, key: string): T | undefined {
 }
 
 /** A Node by its name. */
-export const nodeNamed = (store: StateReader, name: string): Node | undefined => objectAt(store, nodesPrefix + encodeURIComponent(name))
+export const nodeNamed = (store: StateReader, name: string): Node | undefined =>
+  objectAt(store, nodesPrefix + encodeURIComponent(name))
 
 /** A claim by `namespace/name`. */
-export const claimNamed = (store: StateReader, key: string): PersistentVolumeClaim | undefined => objectAt(store, claimsPrefix + key)
+export const claimNamed = (store: StateReader, key: string): PersistentVolumeClaim | undefined =>
+  objectAt(store, claimsPrefix + key)
 
 /** The volumes whose names begin so. */
 export const volumesNamed = (store: StateReader, prefix = ''): readonly PersistentVolume[] =>
@@ -30,5 +32,7 @@ export const volumesNamed = (store: StateReader, prefix = ''): readonly Persiste
 /** The claims whose data belongs into a backup. */
 export function subjectsIn(store: StateReader): readonly Subject[] {
   const claims = store.range(claimsPrefix).items.map((stored): PersistentVolumeClaim => JSON.parse(textOf(stored)))
-  return claims.flatMap((claim) => subjectOf(claim, (name) => objectAt(store, volumesPrefix + encodeURIComponent(name))) ?? [])
+  return claims.flatMap(
+    (claim) => subjectOf(claim, (name) => objectAt(store, volumesPrefix + encodeURIComponent(name))) ?? [],
+  )
 }

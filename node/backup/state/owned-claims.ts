@@ -13,16 +13,30 @@ const hadData = ({ object }: Candidate): boolean =>
   stringIn(object, 'spec', 'volumeName') !== '' || stringIn(object, 'metadata', 'annotations', restoringFrom) !== ''
 
 /** Whether this is such a claim. */
-export const isOwnedClaim = (candidate: Candidate): boolean => candidate.owners.length > 0 && candidate.key.startsWith(claimsPrefix) && hadData(candidate)
+export const isOwnedClaim = (candidate: Candidate): boolean =>
+  candidate.owners.length > 0 && candidate.key.startsWith(claimsPrefix) && hadData(candidate)
 
 /** The claim as nobody's. */
 export function disowned({ key, place, uid, object }: Candidate): Candidate {
-  return { key, place, uid, owners: [], object: mapField(object, 'metadata', (metadata) => withFields(metadata, { ownerReferences: undefined })) }
+  return {
+    key,
+    place,
+    uid,
+    owners: [],
+    object: mapField(object, 'metadata', (metadata) => withFields(metadata, { ownerReferences: undefined })),
+  }
 }
 
 /** Gives a claim that came back those of its owners that are there. */
-export async function giveOwnersBack(client: Client, { place, object }: Candidate, uidNow: (uid: string) => string | undefined): Promise<void> {
+export async function giveOwnersBack(
+  client: Client,
+  { place, object }: Candidate,
+  uidNow: (uid: string) => string | undefined,
+): Promise<void> {
   const ownerReferences = objectsIn(withOwners(object, uidNow), 'metadata', 'ownerReferences')
   if (ownerReferences.length === 0) return
-  await client.resource(persistentVolumeClaims).patch(place.name, place.namespace, { metadata: { ownerReferences } }).catch(ifNotFound(undefined))
+  await client
+    .resource(persistentVolumeClaims)
+    .patch(place.name, place.namespace, { metadata: { ownerReferences } })
+    .catch(ifNotFound(undefined))
 }

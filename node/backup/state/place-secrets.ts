@@ -32,10 +32,16 @@ export function placeSecretFor(given: PlaceFields, peer: string): PlaceSecret {
 export async function saveSecret(client: Client, name: string, fields: PlaceFields): Promise<void> {
   const resource = client.resource(secrets)
   try {
-    await resource.create({ metadata: { namespace: copiesNamespace, name }, type: 'shoal.dev/backup', stringData: fields })
+    await resource.create({
+      metadata: { namespace: copiesNamespace, name },
+      type: 'shoal.dev/backup',
+      stringData: fields,
+    })
   } catch (error) {
     if (!isAlreadyExists(error)) throw error
-    const data = Object.fromEntries(Object.entries(fields).map(([field, text]) => [field, Buffer.from(text).toString('base64')]))
-    await resource.update({ ...await resource.get(name, copiesNamespace), data })
+    const data = Object.fromEntries(
+      Object.entries(fields).map(([field, text]) => [field, Buffer.from(text).toString('base64')]),
+    )
+    await resource.update({ ...(await resource.get(name, copiesNamespace)), data })
   }
 }

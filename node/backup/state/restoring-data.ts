@@ -22,7 +22,8 @@ import { fieldsIn } from './scheduled.ts'
 const podsPrefix = '/registry/core/pods/'
 
 /** Whether a restore of any namespace needs this entry, for the data of its volumes. */
-export const isForData = (key: string): boolean => key.startsWith(systemSecretsPrefix + keySecretName('')) || key === systemSecretsPrefix + scheduleSecret.name
+export const isForData = (key: string): boolean =>
+  key.startsWith(systemSecretsPrefix + keySecretName('')) || key === systemSecretsPrefix + scheduleSecret.name
 
 /** What a restore knows. */
 export interface DataView extends Omit<Search, 'secret'> {
@@ -68,9 +69,13 @@ export class RestoredData {
       const volume = this.#volumeOf(object)
       // A claim that was waiting for its data itself goes on waiting for the same.
       const awaited = awaitedCopyOf(volume)
-      const data = await this.#finder.find(saved ?? (awaited === undefined ? undefined : { claim, copy: awaited }), volume)
+      const data = await this.#finder.find(
+        saved ?? (awaited === undefined ? undefined : { claim, copy: awaited }),
+        volume,
+      )
       // One that no Pod would ask for is not left waiting on a place that may be gone by then.
-      if (data !== undefined) this.#found.set(key, 'copy' in data && !this.#isUsed(claim) ? { ...data, node: peer } : data)
+      if (data !== undefined)
+        this.#found.set(key, 'copy' in data && !this.#isUsed(claim) ? { ...data, node: peer } : data)
     }
     const places = new Set([...this.#finder.used].map(({ name }) => systemSecretsPrefix + name))
     const keys = this.#keys().filter((one) => !has(one.key) && !candidates.some(({ key }) => key === one.key))
@@ -87,7 +92,9 @@ export class RestoredData {
   described(keys: readonly string[]): readonly RestoredVolume[] {
     const begun = keys.flatMap((key) => {
       const data = this.of(key)
-      return data === undefined || 'missing' in data ? [] : [{ claim: key.slice(claimsPrefix.length), at: data.copy.at, lack: data.lack }]
+      return data === undefined || 'missing' in data
+        ? []
+        : [{ claim: key.slice(claimsPrefix.length), at: data.copy.at, lack: data.lack }]
     })
     return [...this.#resumed, ...begun]
   }
@@ -106,7 +113,9 @@ export class RestoredData {
 
   #keys(): readonly Candidate[] {
     const copies = [...this.#found.values()].flatMap((data) => ('copy' in data ? [data.copy] : []))
-    const keys = new Set(copies.map(({ repository }) => systemSecretsPrefix + keySecretName(keyOfRepository(repository))))
+    const keys = new Set(
+      copies.map(({ repository }) => systemSecretsPrefix + keySecretName(keyOfRepository(repository))),
+    )
     return [...keys].flatMap((key) => {
       const object = this.#object(key)
       return object === undefined ? [] : [{ key, place: placeOf(key), object, ...kinshipOf(object) }]
@@ -115,10 +124,16 @@ export class RestoredData {
 
   /** Whether a Pod that had not ended had the claim. */
   #isUsed(claim: string): boolean {
-    this.#used ??= new Set(this.#view.backup.entries.filter(({ key }) => key.startsWith(podsPrefix)).flatMap(({ key, object }) => {
-      if (['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase'))) return []
-      return objectsIn(object, 'spec', 'volumes').map((volume) => `${placeOf(key).namespace}/${stringIn(volume, 'persistentVolumeClaim', 'claimName')}`)
-    }))
+    this.#used ??= new Set(
+      this.#view.backup.entries
+        .filter(({ key }) => key.startsWith(podsPrefix))
+        .flatMap(({ key, object }) => {
+          if (['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase'))) return []
+          return objectsIn(object, 'spec', 'volumes').map(
+            (volume) => `${placeOf(key).namespace}/${stringIn(volume, 'persistentVolumeClaim', 'claimName')}`,
+          )
+        }),
+    )
     return this.#used.has(claim)
   }
 

@@ -29,7 +29,17 @@ import { allocationExhausted } from '../../resources/errors.ts'
 import { authorWrite } from '../../store/journal/author.ts'
 import type { StateReader } from '../../store/types.ts'
 import { badSelector, dataMissing, noKeysInside, restoreBrokeOff, secretsClosed } from '../errors.ts'
-import { restoreAttempts, restoreCommitMs, restoreLinesMost, restorePace, restorePauseMs, restorePortion, restoreWriteBytes, restoreWritePace, restoreWrites } from './limits.ts'
+import {
+  restoreAttempts,
+  restoreCommitMs,
+  restoreLinesMost,
+  restorePace,
+  restorePauseMs,
+  restorePortion,
+  restoreWriteBytes,
+  restoreWritePace,
+  restoreWrites,
+} from './limits.ts'
 import { concealing, openSealed, revealing } from '../../peer/keys/secrets-at-rest.ts'
 import type { ListSnapshots } from './finding-data.ts'
 import { nodeNamed, nodesPrefix, volumesPrefix } from './objects.ts'
@@ -75,20 +85,35 @@ export interface RestoreWish {
 }
 
 /** Restores a file. Throws the errors of `readBackup`, SHOAL_SECRETS_CLOSED, SHOAL_BAD_SELECTOR, SHOAL_VOLUME_DATA_MISSING, and SHOAL_RESTORE_BROKE_OFF. */
-export async function restoreBackup(parts: RestoringParts, content: AsyncIterable<Uint8Array>, wish: RestoreWish): Promise<RestoreReport> {
+export async function restoreBackup(
+  parts: RestoringParts,
+  content: AsyncIterable<Uint8Array>,
+  wish: RestoreWish,
+): Promise<RestoreReport> {
   const selector = selectorIn(wish)
   const pace = new Pace(parts.clock, restorePace)
-  const backup = await readBackup(content, wish.passphrase, { keeps: (key) => isForData(key) || mayNeed(placeOf(key), wish), rest: () => pace.rest() })
+  const backup = await readBackup(content, wish.passphrase, {
+    keeps: (key) => isForData(key) || mayNeed(placeOf(key), wish),
+    rest: () => pace.rest(),
+  })
   if (wish.takesKeys && backup.keys === undefined) throw noKeysInside.make({})
   const report = await new Restorer(parts, backup, wish, selector, pace).run()
   if (!wish.takesKeys || backup.keys === undefined || wish.isTrial || report.asks) return report
   const { keys } = parts.peer
-  if (keys.authorityCertificate() !== backup.keys.authority.certificate) await keys.replace(parts.clock.wallMs(), backup.keys)
-  return { ...report, notes: [...report.notes, 'the cluster signs by the keys of the backup: kubeconfigs of then open it, at its new address'] }
+  if (keys.authorityCertificate() !== backup.keys.authority.certificate)
+    await keys.replace(parts.clock.wallMs(), backup.keys)
+  return {
+    ...report,
+    notes: [
+      ...report.notes,
+      'the cluster signs by the keys of the backup: kubeconfigs of then open it, at its new address',
+    ],
+  }
 }
 
 /** What is in another namespace does not matter. */
-const mayNeed = ({ namespace }: Place, wish: RestoreWish): boolean => wish.namespace === undefined || namespace === '' || namespace === wish.namespace
+const mayNeed = ({ namespace }: Place, wish: RestoreWish): boolean =>
+  wish.namespace === undefined || namespace === '' || namespace === wish.namespace
 
 function selectorIn({ selector }: RestoreWish): LabelSelector | undefined {
   if (selector === undefined) return undefined
@@ -146,26 +171,47 @@ class Restorer {
   /** What comes back under the uid that it had. */
   readonly #returning = new Set<string>()
   /** All of it is one change for `shoal diff` and `shoal undo`. */
-  readonly #author = authorWrite({ user: 'shoal-admin', agent: 'shoal', command: 'shoal restore', session: randomUUID() })
+  readonly #author = authorWrite({
+    user: 'shoal-admin',
+    agent: 'shoal',
+    command: 'shoal restore',
+    session: randomUUID(),
+  })
   readonly #data: RestoredData
   readonly #attempt: string
   readonly #notes: string[] = []
   readonly #failed: string[] = []
   #done = 0
 
-  constructor(parts: RestoringParts, backup: Backup, wish: RestoreWish, selector: LabelSelector | undefined, pace: Pace) {
+  constructor(
+    parts: RestoringParts,
+    backup: Backup,
+    wish: RestoreWish,
+    selector: LabelSelector | undefined,
+    pace: Pace,
+  ) {
     this.#parts = parts
     this.#pace = pace
     this.#writePace = new Pace(parts.clock, restoreWritePace)
     this.#backup = backup
     this.#wish = wish
     this.#selector = selector
-    this.#state = revealing(parts.store, () => parts.peer.keys.dataKey(), () => parts.peer.keys.dataKeys()?.earlier)
+    this.#state = revealing(
+      parts.store,
+      () => parts.peer.keys.dataKey(),
+      () => parts.peer.keys.dataKeys()?.earlier,
+    )
     const nowMs = parts.clock.wallMs()
     this.#attempt = String(Math.floor(nowMs / 1000))
     this.#data = new RestoredData({
-      backup, nowMs, peer: parts.name, listSnapshots: parts.listSnapshots, source: wish.source, wantsNewest: wish.wantsNewest === true,
-      open: (entry) => entry.object ?? this.#opened(entry), store: parts.store,
+      backup,
+      nowMs,
+      peer: parts.name,
+      listSnapshots: parts.listSnapshots,
+      source: wish.source,
+      wantsNewest: wish.wantsNewest === true,
+      open: (entry) => entry.object ?? this.#opened(entry),
+      store: parts.store,
     })
     for (const entry of backup.entries) {
       const object = entry.key.startsWith(volumesPrefix) ? entry.object : undefined
@@ -176,9 +222,15 @@ class Restorer {
   async run(): Promise<RestoreReport> {
     const wanted = await this.#data.find(await this.#candidates())
     const owned = new Set(wanted.filter((one) => isOwnedClaim(one) && this.#parts.store.get(one.key) === undefined))
-    const ordered = await inOrder(wanted.map((one) => (owned.has(one) ? disowned(one) : one)), () => this.#pace.rest())
+    const ordered = await inOrder(
+      wanted.map((one) => (owned.has(one) ? disowned(one) : one)),
+      () => this.#pace.rest(),
+    )
     // A schedule makes a backup at once, which must not be of half a cluster.
-    const candidates = [...ordered.filter(({ key }) => key !== scheduleSecretKey), ...ordered.filter(({ key }) => key === scheduleSecretKey)]
+    const candidates = [
+      ...ordered.filter(({ key }) => key !== scheduleSecretKey),
+      ...ordered.filter(({ key }) => key === scheduleSecretKey),
+    ]
     const planned: Planned[] = []
     const written = new Set<string>()
     const claims = { found: new Array<Candidate>(), missing: new Array<Candidate>() }
@@ -189,7 +241,8 @@ class Restorer {
       if (outcome.kind === 'keep') continue
       planned.push({ candidate, kind: outcome.kind, fields: outcome.kind === 'change' ? outcome.fields : [] })
       if (outcome.kind === 'make') for (const { key } of outcome.puts.slice(1)) written.add(key)
-      if (outcome.kind === 'make' && outcome.note !== undefined) this.#notes.push(`${titleOf(candidate)} ${outcome.note}`)
+      if (outcome.kind === 'make' && outcome.note !== undefined)
+        this.#notes.push(`${titleOf(candidate)} ${outcome.note}`)
       if (outcome.kind === 'make' && outcome.data !== undefined) claims[outcome.data].push(candidate)
     }
     this.#checkData(claims.found, claims.missing)
@@ -199,8 +252,14 @@ class Restorer {
     if (acts) await this.#act(planned, [...owned])
     const volumes = this.#data.described((acts ? this.#thoseBack(claims.found) : claims.found).map(({ key }) => key))
     return {
-      made: this.#backup.head.made, isOther: !this.#isSameCluster, asks, counts: { made: planned.length - changed, changed, kept: candidates.length - planned.length },
-      lines: planned.slice(0, restoreLinesMost).map(lineOf), notes: this.#notes, failed: this.#failed, volumes,
+      made: this.#backup.head.made,
+      isOther: !this.#isSameCluster,
+      asks,
+      counts: { made: planned.length - changed, changed, kept: candidates.length - planned.length },
+      lines: planned.slice(0, restoreLinesMost).map(lineOf),
+      notes: this.#notes,
+      failed: this.#failed,
+      volumes,
     }
   }
 
@@ -209,10 +268,17 @@ class Restorer {
     const [first] = missing
     const data = first === undefined ? undefined : this.#data.of(first.key)
     if (first !== undefined && data !== undefined && 'missing' in data && this.#wish.withoutVolumes !== true) {
-      throw dataMissing.make({ claims: missing.length, first: `${first.place.namespace}/${first.place.name}`, reason: data.missing })
+      throw dataMissing.make({
+        claims: missing.length,
+        first: `${first.place.namespace}/${first.place.name}`,
+        reason: data.missing,
+      })
     }
     if (found.length > 0) checkVolumesLevel(this.#parts.store)
-    for (const claim of this.#data.living) this.#notes.push(`${claim} is there, and keeps its data; to get that of the backup, stop its Pods and delete it first`)
+    for (const claim of this.#data.living)
+      this.#notes.push(
+        `${claim} is there, and keeps its data; to get that of the backup, stop its Pods and delete it first`,
+      )
   }
 
   /** Whether the object that is there now is the one of the backup. */
@@ -241,9 +307,15 @@ class Restorer {
       const place = placeOf(entry.key)
       const read = entry.object
       const object = read ?? this.#opened(entry)
-      const candidate = object === undefined ? undefined : read === undefined ? { key: entry.key, place, object, ...kinshipOf(object) } : new Returning(entry, place, read)
+      const candidate =
+        object === undefined
+          ? undefined
+          : read === undefined
+            ? { key: entry.key, place, object, ...kinshipOf(object) }
+            : new Returning(entry, place, read)
       if (candidate !== undefined) this.#keysByUid.set(candidate.uid, entry.key)
-      if (place.resource === 'core/namespaces' && candidate !== undefined && this.#state.get(entry.key) === undefined) namespaces.set(place.name, candidate)
+      if (place.resource === 'core/namespaces' && candidate !== undefined && this.#state.get(entry.key) === undefined)
+        namespaces.set(place.name, candidate)
       if (!this.#isWanted(place, object)) continue
       if (object === undefined || candidate === undefined) closed.push(`${place.namespace}/${place.name}`)
       else if (staysAway(place, object) === undefined) {
@@ -258,7 +330,8 @@ class Restorer {
       found.push(...[...missing].flatMap((name) => namespaces.get(name) ?? []))
     }
     const [first] = closed
-    if (first !== undefined && !this.#wish.withoutSecrets) throw secretsClosed.make({ cluster: this.#backup.head.cluster, secrets: closed.length, first })
+    if (first !== undefined && !this.#wish.withoutSecrets)
+      throw secretsClosed.make({ cluster: this.#backup.head.cluster, secrets: closed.length, first })
     if (closed.length > 0) this.#notes.push(`${closed.length} Secrets stay away, for nothing here opens them`)
     return found
   }
@@ -267,19 +340,29 @@ class Restorer {
   #opened({ key, encrypted }: ReadEntry): JsonObject | undefined {
     const data = this.#parts.peer.keys.dataKeys()
     if (data === undefined || encrypted === undefined) return undefined
-    const plain = openSealed(key, encrypted, data.key) ?? (data.earlier === undefined ? undefined : openSealed(key, encrypted, data.earlier))
+    const plain =
+      openSealed(key, encrypted, data.key) ??
+      (data.earlier === undefined ? undefined : openSealed(key, encrypted, data.earlier))
     return plain === undefined ? undefined : decodeObject(plain, undefined, 0)
   }
 
   #isWanted(place: Place, object: JsonObject | undefined): boolean {
     const { namespace } = this.#wish
     if (namespace !== undefined) {
-      const own = place.resource === 'core/namespaces' ? place.name : place.resource === 'core/persistentvolumes' ? stringIn(object, 'spec', 'claimRef', 'namespace') : place.namespace
+      const own =
+        place.resource === 'core/namespaces'
+          ? place.name
+          : place.resource === 'core/persistentvolumes'
+            ? stringIn(object, 'spec', 'claimRef', 'namespace')
+            : place.namespace
       if (own !== namespace) return false
     }
     if (this.#selector === undefined) return true
     const labels = valueIn(object, 'metadata', 'labels')
-    return matchesLabels(this.#selector, typeof labels === 'object' && labels !== null && !Array.isArray(labels) ? labels as JsonObject : undefined)
+    return matchesLabels(
+      this.#selector,
+      typeof labels === 'object' && labels !== null && !Array.isArray(labels) ? (labels as JsonObject) : undefined,
+    )
   }
 
   readonly #now = (key: string): JsonObject | undefined => {
@@ -292,8 +375,11 @@ class Restorer {
 
   get #view(): RestoreView {
     return {
-      isSameCluster: this.#isSameCluster, now: this.#now, ranges: this.#parts.ranges,
-      data: (key) => this.#data.of(key), attempt: this.#attempt,
+      isSameCluster: this.#isSameCluster,
+      now: this.#now,
+      ranges: this.#parts.ranges,
+      data: (key) => this.#data.of(key),
+      attempt: this.#attempt,
       uidNow: (uid) => {
         const key = this.#keysByUid.get(uid)
         if (key === undefined) return undefined
@@ -342,7 +428,8 @@ class Restorer {
       }
       await flush()
       // Only an owner that is there: a claim whose owner is missing is deleted.
-      const uidThere = (uid: string): string | undefined => unlessEmpty(stringIn(this.#now(this.#keysByUid.get(uid) ?? ''), 'metadata', 'uid'))
+      const uidThere = (uid: string): string | undefined =>
+        unlessEmpty(stringIn(this.#now(this.#keysByUid.get(uid) ?? ''), 'metadata', 'uid'))
       for (const claim of owned) if (this.#isBack(claim)) await giveOwnersBack(this.#parts.client, claim, uidThere)
     } catch (error) {
       throw restoreBrokeOff.make({ done: this.#done, all: planned.length, reason: messageOf(error) }, error)
@@ -350,12 +437,24 @@ class Restorer {
   }
 
   /** `beside` goes into the same transaction. Undefined for a Service that finds a range used up: the report names it, and the rest goes on. */
-  #prepared(candidate: Candidate, outcome: Exclude<Outcome, { kind: 'keep' | 'create' }>, beside: readonly Prepared[] = []): Prepared | undefined {
+  #prepared(
+    candidate: Candidate,
+    outcome: Exclude<Outcome, { kind: 'keep' | 'create' }>,
+    beside: readonly Prepared[] = [],
+  ): Prepared | undefined {
     const { clock, ranges } = this.#parts
-    const isPending = (key: string): boolean => beside.some(({ writes }) => writes.some((write) => write.kind === 'put' && write.key === key))
+    const isPending = (key: string): boolean =>
+      beside.some(({ writes }) => writes.some((write) => write.kind === 'put' && write.key === key))
     const note = (text: string): void => void this.#notes.push(text)
     try {
-      return prepare(candidate, outcome.puts, { state: this.#state, now: this.#now, nowMs: clock.wallMs(), ranges, isPending, note })
+      return prepare(candidate, outcome.puts, {
+        state: this.#state,
+        now: this.#now,
+        nowMs: clock.wallMs(),
+        ranges,
+        isPending,
+        note,
+      })
     } catch (error) {
       if (!allocationExhausted.is(error)) throw error
       this.#failed.push(`${titleOf(candidate)}: ${error.message}`)
@@ -366,7 +465,10 @@ class Restorer {
   /** Writes objects together, and one by one if somebody else has changed one of them. */
   async #write(items: readonly Prepared[]): Promise<void> {
     if (items.length === 0) return
-    const isWhole = await this.#commit({ conditions: items.flatMap((one) => one.conditions), writes: items.flatMap((one) => one.writes) })
+    const isWhole = await this.#commit({
+      conditions: items.flatMap((one) => one.conditions),
+      writes: items.flatMap((one) => one.writes),
+    })
     await this.#writePace.rest()
     if (isWhole) this.#done += items.length
     else for (const { candidate } of items) await this.#again(candidate)
@@ -385,14 +487,23 @@ class Restorer {
     }
     const { namespace } = candidate.place
     const isEnding = namespace !== '' && this.#state.get(namespaceKey(namespace))?.terminating !== false
-    this.#failed.push(`${titleOf(candidate)}: ${isEnding ? `the namespace ${namespace} is missing, or still being deleted` : 'others change it, or what it needs'}`)
+    this.#failed.push(
+      `${titleOf(candidate)}: ${isEnding ? `the namespace ${namespace} is missing, or still being deleted` : 'others change it, or what it needs'}`,
+    )
   }
 
   /** Whether it was applied. What may have been is looked at again. */
   async #commit({ conditions, writes }: Transaction): Promise<boolean> {
     const { peer } = this.#parts
     try {
-      return (await concealing(peer.agreed, () => peer.keys.dataKey()).commit({ conditions, writes: [...writes, this.#author] }, restoreCommitMs)).kind === 'applied'
+      return (
+        (
+          await concealing(peer.agreed, () => peer.keys.dataKey()).commit(
+            { conditions, writes: [...writes, this.#author] },
+            restoreCommitMs,
+          )
+        ).kind === 'applied'
+      )
     } catch (error) {
       if (!noAgreement.is(error) || !['maybe', 'overloaded', 'behind'].includes(error.details.reason)) throw error
       return false
@@ -402,7 +513,8 @@ class Restorer {
   /** Pods of nobody start anew, and are judged as new ones are. Their service account may come a moment later. */
   async #create(candidate: Candidate, object: JsonObject): Promise<void> {
     const path = `/api/v1/namespaces/${encodeURIComponent(candidate.place.namespace)}/pods`
-    const wasStored = (warnings: readonly string[]): void => void this.#notes.push(`${titleOf(candidate)}: ${warnings.join('; ')}`)
+    const wasStored = (warnings: readonly string[]): void =>
+      void this.#notes.push(`${titleOf(candidate)}: ${warnings.join('; ')}`)
     for (let attempt = 1; ; attempt++) {
       try {
         await this.#parts.client.transport.send({ method: 'POST', path, body: object, wasStored })
@@ -417,6 +529,8 @@ class Restorer {
   }
 }
 
-const titleOf = ({ place: { resource, namespace, name } }: Candidate): string => `${resource} ${namespace === '' ? name : `${namespace}/${name}`}`
+const titleOf = ({ place: { resource, namespace, name } }: Candidate): string =>
+  `${resource} ${namespace === '' ? name : `${namespace}/${name}`}`
 
-const lineOf = ({ candidate, kind, fields }: Planned): string => (kind === 'change' ? `~ ${titleOf(candidate)} (${fields.join(', ')})` : `+ ${titleOf(candidate)}`)
+const lineOf = ({ candidate, kind, fields }: Planned): string =>
+  kind === 'change' ? `~ ${titleOf(candidate)} (${fields.join(', ')})` : `+ ${titleOf(candidate)}`

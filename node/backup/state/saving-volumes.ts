@@ -37,7 +37,11 @@ export interface VolumesOrder {
 }
 
 /** What the place has of each volume when all are there, or waiting is of no more use. */
-export async function saveVolumes(parts: SavingParts, place: Place, order: VolumesOrder): Promise<readonly BackupVolume[]> {
+export async function saveVolumes(
+  parts: SavingParts,
+  place: Place,
+  order: VolumesOrder,
+): Promise<readonly BackupVolume[]> {
   const found: BackupVolume[] = []
   for (const outcome of await new Asking(parts, order).run()) found.push(await asSaved(place, outcome))
   return found
@@ -46,7 +50,10 @@ export async function saveVolumes(parts: SavingParts, place: Place, order: Volum
 /** Takes an asker's request from a volume. */
 export async function withdraw(client: Client, volume: PersistentVolume, by: string): Promise<void> {
   const patch = { metadata: { annotations: { [requestAnnotation(by)]: null } } }
-  await client.resource(persistentVolumes).patch(volume.metadata.name ?? '', undefined, patch).catch(ifNotFound(undefined))
+  await client
+    .resource(persistentVolumes)
+    .patch(volume.metadata.name ?? '', undefined, patch)
+    .catch(ifNotFound(undefined))
 }
 
 interface Outcome extends Subject {
@@ -113,14 +120,26 @@ const elsewhere = 'its copy is not where this peer looks: a folder must be the s
 
 /** A backup that lacks a volume takes over its last copy: otherwise a machine that is gone for long would see that one thinned out. */
 async function asSaved(place: Place, { claim, volume, standing }: Outcome): Promise<BackupVolume> {
-  if (standing.kind === 'saved' && await hasSnapshot(place, standing.copy)) return { claim, copy: named(standing.copy) }
-  const lack = standing.kind === 'held up' ? standing.reason : standing.kind === 'saved' ? elsewhere : 'its copy takes longer, and goes on'
+  if (standing.kind === 'saved' && (await hasSnapshot(place, standing.copy)))
+    return { claim, copy: named(standing.copy) }
+  const lack =
+    standing.kind === 'held up'
+      ? standing.reason
+      : standing.kind === 'saved'
+        ? elsewhere
+        : 'its copy takes longer, and goes on'
   for (const copy of [...copiesOf(volume), ...sourcesOf(volume)]) {
-    if (placeSecretOf(copy.holder) === undefined || !await hasSnapshot(place, copy)) continue
+    if (placeSecretOf(copy.holder) === undefined || !(await hasSnapshot(place, copy))) continue
     // One that is still being filled from this very copy has nothing newer.
     return isToBeFilled(volume) ? { claim, copy: named(copy) } : { claim, copy: named(copy), lack }
   }
   return { claim, lack }
 }
 
-const named = ({ repository, id, round, at, bytes }: Copy): BackupVolume['copy'] => ({ repository, id, round, at, bytes })
+const named = ({ repository, id, round, at, bytes }: Copy): BackupVolume['copy'] => ({
+  repository,
+  id,
+  round,
+  at,
+  bytes,
+})

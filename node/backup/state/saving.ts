@@ -39,7 +39,12 @@ export async function saveObjects(parts: TakingParts, place: Place, sealed: Seal
 }
 
 /** Saves volumes and objects. A volume that cannot be saved is named in the answer, and keeps nothing else from it. */
-export async function saveWithVolumes(parts: TakingParts & SavingParts, place: Place, sealed: Sealed, order: VolumesOrder): Promise<Saved> {
+export async function saveWithVolumes(
+  parts: TakingParts & SavingParts,
+  place: Place,
+  sealed: Sealed,
+  order: VolumesOrder,
+): Promise<Saved> {
   checkVolumesLevel(parts.store)
   checkPassphrase(sealed.passphrase)
   // No Pod is frozen for a place that is not there.

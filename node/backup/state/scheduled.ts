@@ -23,10 +23,17 @@ export function scheduleFields(state: Pick<StateReader, 'get'>): { readonly [nam
 
 /** The fields of a Secret as texts. */
 export const fieldsIn = (secret: JsonObject): { readonly [name: string]: string } =>
-  Object.fromEntries(Object.entries(objectIn(secret, 'data')).map(([name, value]) => [name, Buffer.from(String(value), 'base64').toString().trim()]))
+  Object.fromEntries(
+    Object.entries(objectIn(secret, 'data')).map(([name, value]) => [
+      name,
+      Buffer.from(String(value), 'base64').toString().trim(),
+    ]),
+  )
 
 /** The schedule, with what opens the bucket. Throws SHOAL_BAD_SCHEDULE. */
-export function readSchedule(state: Pick<StateReader, 'get'>): { readonly schedule: Schedule; readonly access: { readonly [name: string]: string } } | undefined {
+export function readSchedule(
+  state: Pick<StateReader, 'get'>,
+): { readonly schedule: Schedule; readonly access: { readonly [name: string]: string } } | undefined {
   const access = scheduleFields(state)
   return access === undefined ? undefined : { schedule: scheduleIn(access), access }
 }
@@ -35,11 +42,24 @@ export function readSchedule(state: Pick<StateReader, 'get'>): { readonly schedu
 export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRecord | undefined {
   const record = parseObject(store.get(scheduleRecordKey)?.value)
   if (record === undefined) return undefined
-  const text = <Name extends string>(name: Name): { readonly [name in Name]?: string } => (typeof record[name] === 'string' ? { [name]: record[name] } as { readonly [name in Name]: string } : {})
-  const number = <Name extends string>(name: Name): { readonly [name in Name]?: number } => (typeof record[name] === 'number' ? { [name]: record[name] } as { readonly [name in Name]: number } : {})
+  const text = <Name extends string>(name: Name): { readonly [name in Name]?: string } =>
+    typeof record[name] === 'string' ? ({ [name]: record[name] } as { readonly [name in Name]: string }) : {}
+  const number = <Name extends string>(name: Name): { readonly [name in Name]?: number } =>
+    typeof record[name] === 'number' ? ({ [name]: record[name] } as { readonly [name in Name]: number }) : {}
   return {
-    to: '', every: '', ...text('to'), ...text('every'), ...number('savedMs'), ...number('begunMs'), ...text('name'), ...number('sizeBytes'),
-    ...number('volumes'), ...text('lacking'), ...text('unthinned'), ...number('failedMs'), ...text('reason'),
+    to: '',
+    every: '',
+    ...text('to'),
+    ...text('every'),
+    ...number('savedMs'),
+    ...number('begunMs'),
+    ...text('name'),
+    ...number('sizeBytes'),
+    ...number('volumes'),
+    ...text('lacking'),
+    ...text('unthinned'),
+    ...number('failedMs'),
+    ...text('reason'),
   }
 }
 
@@ -50,7 +70,9 @@ export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | un
   const { to, every, savedMs, name, sizeBytes, volumes, lacking, unthinned, reason = lacking } = record
   const failedMs = record.failedMs ?? (lacking === undefined ? undefined : savedMs)
   return {
-    to, every, ...(savedMs === undefined ? {} : { saved: timestamp(savedMs), name: name ?? '', sizeBytes: sizeBytes ?? 0 }),
+    to,
+    every,
+    ...(savedMs === undefined ? {} : { saved: timestamp(savedMs), name: name ?? '', sizeBytes: sizeBytes ?? 0 }),
     ...(volumes === undefined ? {} : { volumes }),
     ...(unthinned === undefined ? {} : { unthinned }),
     ...(failedMs === undefined ? {} : { failed: timestamp(failedMs), reason: reason ?? '' }),

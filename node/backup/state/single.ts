@@ -14,20 +14,37 @@ import { scheduleFields } from './scheduled.ts'
 import type { Sealed, TakingParts } from './taking.ts'
 
 /** Makes it. `name` is this peer's. Throws as `saveWithVolumes`. */
-export async function saveSingle(parts: TakingParts & SavingParts & { readonly name: string }, fields: PlaceFields, sealed: Sealed): Promise<SavedReport> {
+export async function saveSingle(
+  parts: TakingParts & SavingParts & { readonly name: string },
+  fields: PlaceFields,
+  sealed: Sealed,
+): Promise<SavedReport> {
   const { store, client, peer } = parts
   checkVolumesLevel(store)
   const place = await openPlace(fields['to'] ?? '', fields)
   const secret = placeSecretFor(fields, parts.name)
-  const scheduled = scheduleFields(revealing(store, () => peer.keys.dataKey(), () => peer.keys.dataKeys()?.earlier))
+  const scheduled = scheduleFields(
+    revealing(
+      store,
+      () => peer.keys.dataKey(),
+      () => peer.keys.dataKeys()?.earlier,
+    ),
+  )
   const isScheduled = scheduled !== undefined && placeSecretFor(scheduled, parts.name).id === secret.id
   if (!isScheduled) await saveSecret(client, secret.name, secret.fields)
   const by = `${scheduleAsker}-${secret.id}`
   const to = isScheduled ? bucketHolder : placeHolder(secret.name)
-  const { name, sizeBytes, head, volumes = [] } = await saveWithVolumes(parts, place, sealed, { by, to, patienceMs: shortPatienceMs, timeoutMs: singleTimeoutMs })
+  const {
+    name,
+    sizeBytes,
+    head,
+    volumes = [],
+  } = await saveWithVolumes(parts, place, sealed, { by, to, patienceMs: shortPatienceMs, timeoutMs: singleTimeoutMs })
   // A request that is not answered would be tried for ever.
   const lacking = new Set(volumes.filter(({ lack }) => lack !== undefined).map(({ claim }) => claim))
   for (const { claim, volume } of subjectsIn(store)) if (lacking.has(claim)) await withdraw(client, volume, by)
-  const saved = volumes.flatMap(({ claim, copy, lack }) => (copy === undefined || lack !== undefined ? [] : [{ claim, at: copy.at, sizeBytes: copy.bytes }]))
+  const saved = volumes.flatMap(({ claim, copy, lack }) =>
+    copy === undefined || lack !== undefined ? [] : [{ claim, at: copy.at, sizeBytes: copy.bytes }],
+  )
   return { name, sizeBytes, objects: head.objects, newest: head.newest, volumes: saved, lacks: lacksOf(volumes) }
 }

@@ -42,13 +42,20 @@ export async function takeBackup({ store, peer, clock }: TakingParts, sealed?: S
   const pace = new Pace(clock, backupPace)
   const { revision, rows } = await rowsOf(store, pace)
   const head = {
-    cluster: peer.identity.file.cluster, revision, objects: rows.length, made: timestamp(clock.wallMs()), newest: timestamp(store.appliedTimeMs()),
+    cluster: peer.identity.file.cluster,
+    revision,
+    objects: rows.length,
+    made: timestamp(clock.wallMs()),
+    newest: timestamp(store.appliedTimeMs()),
     ...(sealed?.volumes === undefined ? {} : { volumes: countsOf(sealed.volumes) }),
   }
   const data = peer.keys.dataKeys()
   const open = (row: StoredValue): Uint8Array | undefined => {
     if (sealed === undefined || data === undefined) return undefined
-    return openSealed(row.key, row.value, data.key) ?? (data.earlier === undefined ? undefined : openSealed(row.key, row.value, data.earlier))
+    return (
+      openSealed(row.key, row.value, data.key) ??
+      (data.earlier === undefined ? undefined : openSealed(row.key, row.value, data.earlier))
+    )
   }
   const sealing = sealed === undefined ? undefined : { passphrase: sealed.passphrase, keys, volumes: sealed.volumes }
   return { head, content: writeBackup(head, entriesOf(rows, open), sealing, () => pace.rest()) }
@@ -60,14 +67,20 @@ function countsOf(volumes: readonly BackupVolume[]): NonNullable<BackupHead['vol
 }
 
 /** All objects at one revision. Where so much is written that history forgets it meanwhile, it begins anew. */
-async function rowsOf(store: StateReader, pace: Pace): Promise<{ readonly revision: number; readonly rows: readonly StoredValue[] }> {
+async function rowsOf(
+  store: StateReader,
+  pace: Pace,
+): Promise<{ readonly revision: number; readonly rows: readonly StoredValue[] }> {
   for (let attempt = 1; ; attempt++) {
     const revision = store.revision()
     const rows: StoredValue[] = []
     try {
       for (let remaining = 1; remaining > 0;) {
         const after = rows.at(-1)?.key
-        const part = store.rangeAt(revision, objectPrefix, { limit: backupPortion, ...(after === undefined ? {} : { after }) })
+        const part = store.rangeAt(revision, objectPrefix, {
+          limit: backupPortion,
+          ...(after === undefined ? {} : { after }),
+        })
         rows.push(...part.items)
         remaining = part.remaining
         await pace.rest()
@@ -80,7 +93,10 @@ async function rowsOf(store: StateReader, pace: Pace): Promise<{ readonly revisi
 }
 
 /** In a sealed file Secrets are as people wrote them; one that nobody can open stays as it is. */
-function* entriesOf(rows: readonly StoredValue[], open: (row: StoredValue) => Uint8Array | undefined): Generator<BackupEntry> {
+function* entriesOf(
+  rows: readonly StoredValue[],
+  open: (row: StoredValue) => Uint8Array | undefined,
+): Generator<BackupEntry> {
   for (const row of rows) {
     const { key, revision, value } = row
     const plain = key.startsWith(secretsPrefix) ? open(row) : value
@@ -93,12 +109,19 @@ function keysOf({ keys, peers }: Pick<Peer, 'keys' | 'peers'>): BackupKeys {
   const authority = keys.authority()
   const [token] = keys.tokenVerifiers()
   const privateKey = token === undefined ? undefined : keys.tokenPrivateKey(token.keyId)
-  if (authority === undefined || token === undefined || privateKey === undefined) throw keysElsewhere.make({ holders: namesOf(keys, peers) })
+  if (authority === undefined || token === undefined || privateKey === undefined)
+    throw keysElsewhere.make({ holders: namesOf(keys, peers) })
   const { key, earlier } = keys.dataKeys() ?? {}
-  return { authority, token: { ...token, privateKey }, data: [key, earlier].flatMap((one) => (one === undefined ? [] : [one.toString('base64')])) }
+  return {
+    authority,
+    token: { ...token, privateKey },
+    data: [key, earlier].flatMap((one) => (one === undefined ? [] : [one.toString('base64')])),
+  }
 }
 
 const namesOf = (keys: ClusterKeys, peers: Peer['peers']): readonly string[] => {
   const signers = keys.signers()
-  return peers().filter(({ peer }) => signers.includes(peer)).map(({ name }) => name)
+  return peers()
+    .filter(({ peer }) => signers.includes(peer))
+    .map(({ name }) => name)
 }

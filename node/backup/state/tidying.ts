@@ -23,7 +23,10 @@ export async function tidyPlaceholders({ store, client }: SavingParts): Promise<
       const patch = { metadata: { annotations: { [restoringFrom]: null } } }
       await client.resource(persistentVolumeClaims).patch(name, namespace, patch).catch(ifNotFound(undefined))
     }
-    await client.resource(persistentVolumes).delete(placeholder.metadata.name ?? '').catch(ifNotFound(undefined))
+    await client
+      .resource(persistentVolumes)
+      .delete(placeholder.metadata.name ?? '')
+      .catch(ifNotFound(undefined))
   }
 }
 
@@ -31,23 +34,32 @@ export async function tidyPlaceholders({ store, client }: SavingParts): Promise<
 export async function tidyRequests({ store, client }: SavingParts, isScheduled: boolean): Promise<void> {
   for (const volume of volumesNamed(store)) {
     for (const { by, to = '' } of requestsOf(volume).filter(isOfBackup)) {
-      const isWanted = by === scheduleAsker ? isScheduled : store.get(systemSecretsPrefix + (placeSecretOf(to) ?? '')) !== undefined
+      const isWanted =
+        by === scheduleAsker ? isScheduled : store.get(systemSecretsPrefix + (placeSecretOf(to) ?? '')) !== undefined
       if (!isWanted) await withdraw(client, volume, by)
     }
   }
 }
 
-const holdersOf = (volume: PersistentVolume): readonly (string | undefined)[] =>
-  [...requestsOf(volume).map(({ to }) => to), ...[...sourcesOf(volume), ...repositoriesOf(volume)].map(({ holder }) => holder)]
+const holdersOf = (volume: PersistentVolume): readonly (string | undefined)[] => [
+  ...requestsOf(volume).map(({ to }) => to),
+  ...[...sourcesOf(volume), ...repositoriesOf(volume)].map(({ holder }) => holder),
+]
 
 /**
  * Removes the Secrets of places that no volume names, and that were `unnamed` the last time, too: a new one is there before its volumes
  * name it. Answers those for the next time.
  */
-export async function tidyPlaces({ store, client }: SavingParts, unnamed: readonly string[]): Promise<readonly string[]> {
-  const names = store.range(systemSecretsPrefix + placeSecretPrefix).items.map(({ key }) => key.slice(systemSecretsPrefix.length))
+export async function tidyPlaces(
+  { store, client }: SavingParts,
+  unnamed: readonly string[],
+): Promise<readonly string[]> {
+  const names = store
+    .range(systemSecretsPrefix + placeSecretPrefix)
+    .items.map(({ key }) => key.slice(systemSecretsPrefix.length))
   const holders = new Set(names.length === 0 ? [] : volumesNamed(store).flatMap(holdersOf))
   const idle = names.filter((name) => !holders.has(placeHolder(name)))
-  for (const name of idle.filter((one) => unnamed.includes(one))) await client.resource(secrets).delete(name, copiesNamespace).catch(ifNotFound(undefined))
+  for (const name of idle.filter((one) => unnamed.includes(one)))
+    await client.resource(secrets).delete(name, copiesNamespace).catch(ifNotFound(undefined))
   return idle.filter((name) => !unnamed.includes(name))
 }

@@ -40,7 +40,9 @@ export interface World {
 export const namespaceKey = (name: string): string => `/registry/core/namespaces/${encodeURIComponent(name)}`
 
 /** Kinds that have unique values, by their resources. */
-const unique = new Map(resources.flatMap((one) => (one.allocate === undefined ? [] : [[`${one.group || 'core'}/${one.resource}`, one]])))
+const unique = new Map(
+  resources.flatMap((one) => (one.allocate === undefined ? [] : [[`${one.group || 'core'}/${one.resource}`, one]])),
+)
 
 /** Prepares an object with what is written beside it. Throws `allocationExhausted`. */
 export function prepare(candidate: Candidate, puts: readonly Put[], world: World): Prepared {
@@ -65,11 +67,25 @@ export function prepare(candidate: Candidate, puts: readonly Put[], world: World
 }
 
 /** With the unique values that it had, or others where these are taken. */
-function allocated(definition: ResourceDefinition, object: JsonObject, now: JsonObject | undefined, world: World, { place }: Candidate): JsonObject {
+function allocated(
+  definition: ResourceDefinition,
+  object: JsonObject,
+  now: JsonObject | undefined,
+  world: World,
+  { place }: Candidate,
+): JsonObject {
   const { state, nowMs, note, ranges, isPending = () => false } = world
   const isTaken = (key: string): boolean => state.get(key) !== undefined || isPending(key)
-  const context: StrategyContext = { nowMs, operation: now === undefined ? 'create' : 'update', subresource: '', random: { uid: () => randomUUID(), suffix: () => '' }, ranges, stored: storedIn(world) }
-  const allocate = (wanted: JsonObject): JsonObject => definition.allocate?.(wanted, now, (key) => isTaken(allocationKey(key)), context) ?? wanted
+  const context: StrategyContext = {
+    nowMs,
+    operation: now === undefined ? 'create' : 'update',
+    subresource: '',
+    random: { uid: () => randomUUID(), suffix: () => '' },
+    ranges,
+    stored: storedIn(world),
+  }
+  const allocate = (wanted: JsonObject): JsonObject =>
+    definition.allocate?.(wanted, now, (key) => isTaken(allocationKey(key)), context) ?? wanted
   try {
     return allocate(object)
   } catch (error) {
@@ -81,8 +97,18 @@ function allocated(definition: ResourceDefinition, object: JsonObject, now: Json
 
 const storedIn = ({ state, now }: World): StoredObjects => ({
   find: (group, resource, name) => now(`/registry/${group}/${resource}/${encodeURIComponent(name)}`),
-  all: (group, resource) => state.range(`/registry/${group}/${resource}/`).items.map(({ key }) => now(key)).filter((object) => object !== undefined),
+  all: (group, resource) =>
+    state
+      .range(`/registry/${group}/${resource}/`)
+      .items.map(({ key }) => now(key))
+      .filter((object) => object !== undefined),
 })
 
-const withoutOwn = (service: JsonObject): JsonObject => mapField(service, 'spec', (spec) =>
-  mapItems(withFields(spec, { clusterIP: undefined, clusterIPs: undefined, healthCheckNodePort: undefined }), 'ports', (port) => withFields(port, { nodePort: undefined })))
+const withoutOwn = (service: JsonObject): JsonObject =>
+  mapField(service, 'spec', (spec) =>
+    mapItems(
+      withFields(spec, { clusterIP: undefined, clusterIPs: undefined, healthCheckNodePort: undefined }),
+      'ports',
+      (port) => withFields(port, { nodePort: undefined }),
+    ),
+  )

@@ -23,9 +23,16 @@ export interface Subject {
 }
 
 /** The claim with its volume, if that is one of Shoal's own. What is on its way out, or lives only as long as a Pod, is not restored. */
-export function subjectOf(claim: PersistentVolumeClaim, volumeNamed: (name: string) => PersistentVolume | undefined): Subject | undefined {
+export function subjectOf(
+  claim: PersistentVolumeClaim,
+  volumeNamed: (name: string) => PersistentVolume | undefined,
+): Subject | undefined {
   const { namespace, name, deletionTimestamp, ownerReferences = [] } = claim.metadata
-  if (deletionTimestamp !== undefined || ownerReferences.some(({ kind, controller }) => kind === 'Pod' && controller === true)) return undefined
+  if (
+    deletionTimestamp !== undefined ||
+    ownerReferences.some(({ kind, controller }) => kind === 'Pod' && controller === true)
+  )
+    return undefined
   const volume = volumeNamed((isBound(claim) ? claim.spec?.volumeName : awaitedBy(claim)) ?? '')
   if (volume === undefined || (isBound(claim) && !isOwnVolume(volume))) return undefined
   return { claim: `${namespace}/${name}`, volume }
@@ -38,11 +45,16 @@ export type Standing =
   | { readonly kind: 'held up'; readonly reason: string }
 
 /** How far a volume is with a request, which is undefined until it stands on the volume. `home` is the Node of its peer. */
-export function standingOf(volume: PersistentVolume, request: CopyRequest | undefined, home: Node | undefined): Standing {
+export function standingOf(
+  volume: PersistentVolume,
+  request: CopyRequest | undefined,
+  home: Node | undefined,
+): Standing {
   if (isToBeFilled(volume)) return { kind: 'held up', reason: 'it is still being filled from a copy' }
   const [copy] = request === undefined ? [] : answersTo(volume, request)
   if (copy !== undefined) return { kind: 'saved', copy }
-  if (home === undefined || isUnreachable(home)) return { kind: 'held up', reason: `its peer ${homeOf(volume)} is gone` }
+  if (home === undefined || isUnreachable(home))
+    return { kind: 'held up', reason: `its peer ${homeOf(volume)} is gone` }
   const failure = request === undefined ? undefined : failureOf(volume, request)
   return failure === undefined ? { kind: 'under way' } : { kind: 'held up', reason: failure.reason }
 }

@@ -3,7 +3,15 @@
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { configMaps, secrets } from '../../client/resource-types.ts'
-import { accountName, acmeNamespace, readAccountStatus, readSettings, revisionOf, settingsSecret, termsNotAgreed } from '../../objects/acme/account.ts'
+import {
+  accountName,
+  acmeNamespace,
+  readAccountStatus,
+  readSettings,
+  revisionOf,
+  settingsSecret,
+  termsNotAgreed,
+} from '../../objects/acme/account.ts'
 import type { AccountSettings, AccountStatus } from '../../objects/acme/account.ts'
 import { confirmed } from '../confirming.ts'
 import { poll } from '../polling.ts'
@@ -21,7 +29,9 @@ export async function settingsIn(client: Client): Promise<AccountSettings | unde
 
 /** How the account stands, as far as the peer that orders has said. */
 export async function statusIn(client: Client): Promise<AccountStatus | undefined> {
-  return readAccountStatus(await client.resource(configMaps).get(accountName, acmeNamespace).catch(ifNotFound(undefined)))
+  return readAccountStatus(
+    await client.resource(configMaps).get(accountName, acmeNamespace).catch(ifNotFound(undefined)),
+  )
 }
 
 /** Puts settings into force, or takes them away. */
@@ -37,7 +47,11 @@ export async function writeSettings(client: Client, settings: AccountSettings | 
 export const anew = (settings: AccountSettings): AccountSettings => ({ ...settings, retry: new Date().toISOString() })
 
 /** Has the cluster try the settings. Unless they work, those of `before` are put back. */
-async function tried(client: Client, wanted: AccountSettings, before: AccountSettings | undefined): Promise<AccountStatus> {
+async function tried(
+  client: Client,
+  wanted: AccountSettings,
+  before: AccountSettings | undefined,
+): Promise<AccountStatus> {
   const settings = anew(wanted)
   await writeSettings(client, settings)
   const status = await poll(async () => {
@@ -45,7 +59,10 @@ async function tried(client: Client, wanted: AccountSettings, before: AccountSet
     return found?.revision === revisionOf(settings) ? found : undefined
   }, waiting)
   if (status === undefined || status.problem !== undefined) await writeSettings(client, before)
-  if (status === undefined) throw accountNotMade.make({ reason: 'no peer took it up. `shoal status` shows whether all run, and of which version they are' })
+  if (status === undefined)
+    throw accountNotMade.make({
+      reason: 'no peer took it up. `shoal status` shows whether all run, and of which version they are',
+    })
   return status
 }
 
@@ -56,21 +73,33 @@ async function agrees(context: CliContext, flags: Flags, terms: string): Promise
 }
 
 /** Makes the account, or changes it, by the flags. It shows the terms and asks, if they were not agreed to before. */
-export async function setUpAccount(context: CliContext, client: Client, flags: Flags, lists: FlagLists = {}): Promise<void> {
+export async function setUpAccount(
+  context: CliContext,
+  client: Client,
+  flags: Flags,
+  lists: FlagLists = {},
+): Promise<void> {
   const before = await settingsIn(client)
   const settings = settingsFrom(context, flags, lists, before)
   let status = await tried(client, settings, before)
   if (status.problem?.reason === termsNotAgreed && status.terms !== undefined) {
-    if (!await agrees(context, flags, status.terms)) throw accountNotMade.make({ reason: 'its terms were not agreed to. Without a terminal, --agree-terms does that' })
+    if (!(await agrees(context, flags, status.terms)))
+      throw accountNotMade.make({ reason: 'its terms were not agreed to. Without a terminal, --agree-terms does that' })
     status = await tried(client, { ...settings, agreedTerms: status.terms }, before)
   }
   if (status.problem !== undefined) throw accountNotMade.make({ reason: status.problem.message })
-  context.out(`The cluster has an account at ${new URL(status.directory).host}. Hosts of Ingresses and Gateways now get their certificates from there.`)
+  context.out(
+    `The cluster has an account at ${new URL(status.directory).host}. Hosts of Ingresses and Gateways now get their certificates from there.`,
+  )
 }
 
 /** For `deploy --email`: makes the account unless the cluster has one. An account that is there is not changed. */
 export async function ensureAccount(context: CliContext, client: Client, flags: Flags): Promise<void> {
   const [settings, status] = await Promise.all([settingsIn(client), statusIn(client)])
-  if (settings === undefined || status?.url === undefined) return setUpAccount(context, client, { 'email': flags['email'], 'agree-terms': flags['agree-terms'] })
-  if (settings.email !== flags['email']) context.err('The cluster has an account for certificates already, with another address. `shoal acme setup --email` changes it.')
+  if (settings === undefined || status?.url === undefined)
+    return setUpAccount(context, client, { email: flags['email'], 'agree-terms': flags['agree-terms'] })
+  if (settings.email !== flags['email'])
+    context.err(
+      'The cluster has an account for certificates already, with another address. `shoal acme setup --email` changes it.',
+    )
 }

@@ -15,21 +15,30 @@ export const accountFlags = [
 
 /** Of `acme setup` alone. Each can also be a variable: SHOAL_ACME_DIRECTORY for --directory. */
 export const authorityFlags = [
-  ['--directory <url>', "the authority's ACME directory, or `staging` for Let's Encrypt's test (default: Let's Encrypt)"],
+  [
+    '--directory <url>',
+    "the authority's ACME directory, or `staging` for Let's Encrypt's test (default: Let's Encrypt)",
+  ],
   ['--ca <file>', "PEM of who signed the authority's own HTTPS certificate, if it is a private one"],
   ['--profile <name>', "the authority's name for a kind of certificate, such as shortlived"],
   ['--eab-key-id <id>', 'external account binding, which some authorities ask for'],
   ['--eab-hmac-key <key>', 'its key; SHOAL_ACME_EAB_HMAC_KEY keeps it out of the list of processes'],
   ['--dns-server <address>', "ask this server where names lead, not the peers' own; may be repeated"],
-  ['--public-address <address>', 'an address or name that leads to the cluster, though not from inside; may be repeated'],
+  [
+    '--public-address <address>',
+    'an address or name that leads to the cluster, though not from inside; may be repeated',
+  ],
 ] as const
 
 const staging = 'https://acme-staging-v02.api.letsencrypt.org/directory'
 
 /** How each value must look, and what is said if it does not. */
 const forms: { readonly [flag: string]: readonly [isGood: (value: string) => boolean, expected: string] } = {
-  'email': [(value) => /^[^\s@,?]+@[^\s@,?]+\.[^\s@,?]+$/.test(value), 'one address such as you@example.org'],
-  'directory': [(value) => value === 'staging' || URL.parse(value)?.protocol === 'https:', 'a URL that begins with https://, or staging'],
+  email: [(value) => /^[^\s@,?]+@[^\s@,?]+\.[^\s@,?]+$/.test(value), 'one address such as you@example.org'],
+  directory: [
+    (value) => value === 'staging' || URL.parse(value)?.protocol === 'https:',
+    'a URL that begins with https://, or staging',
+  ],
   'dns-server': [isServer, 'an IP address, with a port if that is not 53'],
   'public-address': [(value) => isIP(value) !== 0 || /^[\w-]+(\.[\w-]+)+$/.test(value), 'an IP address or a host name'],
 }
@@ -45,24 +54,41 @@ export function certificatesIn(file: string): string {
   try {
     const bytes = readFileSync(file)
     // Without its zero bytes, PEM in UTF-16 reads as any other.
-    const blocks = bytes.toString('latin1').replaceAll('\0', '').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
-    return (blocks ?? [bytes]).map((block) => new X509Certificate(block).toString()).join('').trim()
+    const blocks = bytes
+      .toString('latin1')
+      .replaceAll('\0', '')
+      .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
+    return (blocks ?? [bytes])
+      .map((block) => new X509Certificate(block).toString())
+      .join('')
+      .trim()
   } catch (error) {
-    throw badArgument.make({ argument: `--ca ${file}`, expected: `a file with certificates (${messageOf(error)})` }, error)
+    throw badArgument.make(
+      { argument: `--ca ${file}`, expected: `a file with certificates (${messageOf(error)})` },
+      error,
+    )
   }
 }
 
 /** The settings after this command line. What belongs to one authority is not carried over to another. */
-export function settingsFrom({ environment }: Pick<CliContext, 'environment'>, flags: Flags, lists: FlagLists, before: AccountSettings | undefined): AccountSettings {
+export function settingsFrom(
+  { environment }: Pick<CliContext, 'environment'>,
+  flags: Flags,
+  lists: FlagLists,
+  before: AccountSettings | undefined,
+): AccountSettings {
   const given = (flag: string): readonly string[] | undefined => {
-    const typed = typeof flags[flag] === 'string' ? lists[flag] ?? [flags[flag]] : undefined
-    const values = (typed ?? environment[`SHOAL_ACME_${flag.toUpperCase().replaceAll('-', '_')}`]?.split(','))?.map((value) => value.trim())
+    const typed = typeof flags[flag] === 'string' ? (lists[flag] ?? [flags[flag]]) : undefined
+    const values = (typed ?? environment[`SHOAL_ACME_${flag.toUpperCase().replaceAll('-', '_')}`]?.split(','))?.map(
+      (value) => value.trim(),
+    )
     const [isGood, expected = ''] = forms[flag] ?? []
     const bad = values?.find((value) => value !== '' && isGood?.(value) === false)
     if (bad !== undefined) throw badArgument.make({ argument: `--${flag} ${bad}`, expected })
     return values
   }
-  const list = (flag: string, kept: readonly string[]): readonly string[] => given(flag)?.filter((value) => value !== '') ?? kept
+  const list = (flag: string, kept: readonly string[]): readonly string[] =>
+    given(flag)?.filter((value) => value !== '') ?? kept
   const one = (flag: string, kept: string): string => (given(flag) ?? [kept]).at(-1) ?? ''
   const blank = readSettings({ metadata: {} })
   const earlier = before ?? blank
@@ -81,6 +107,7 @@ export function settingsFrom({ environment }: Pick<CliContext, 'environment'>, f
     publicAddresses: list('public-address', earlier.publicAddresses),
     retry: earlier.retry,
   }
-  if ((settings.eabKeyId === '') !== (settings.eabHmacKey === '')) throw badArgument.make({ argument: '--eab-key-id and --eab-hmac-key', expected: 'both or neither' })
+  if ((settings.eabKeyId === '') !== (settings.eabHmacKey === ''))
+    throw badArgument.make({ argument: '--eab-key-id and --eab-hmac-key', expected: 'both or neither' })
   return settings
 }

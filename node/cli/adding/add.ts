@@ -64,14 +64,18 @@ async function resolve(route: Route | undefined): Promise<readonly string[]> {
 }
 
 /** Logs in to the machines and looks at them. */
-async function reach(shells: readonly Shell[], launcher: string, { askPassword, progress }: AddDeps): Promise<readonly Reached[]> {
+async function reach(
+  shells: readonly Shell[],
+  launcher: string,
+  { askPassword, progress }: AddDeps,
+): Promise<readonly Reached[]> {
   const opened = new Map<Shell, Machine>()
   const open = (shell: Shell): Promise<Machine> => openMachine(shell, launcher, askPassword)
   // One after the other where ssh and sudo may ask, so that it is clear whose question it is.
   if (askPassword !== undefined) for (const shell of shells) opened.set(shell, await open(shell))
   return severalAtOnce(shells, async (shell) => {
     const { host } = shell
-    const machine = opened.get(shell) ?? await open(shell)
+    const machine = opened.get(shell) ?? (await open(shell))
     const survey = readSurvey(host, await machine.run({ name: 'survey' }))
     const route = await shell.route()
     progress.step(`${host}: ${survey.system} ${survey.release} on ${survey.architecture}`)
@@ -87,7 +91,11 @@ async function reachLocal(project: string, deps: AddDeps): Promise<Reached | und
   return local
 }
 
-async function packFor(plan: Plan, { project, node, work }: AddOptions, progress: Progress): Promise<ReadonlyMap<Processor, string>> {
+async function packFor(
+  plan: Plan,
+  { project, node, work }: AddOptions,
+  progress: Progress,
+): Promise<ReadonlyMap<Processor, string>> {
   const archives = new Map<Processor, string>()
   for (const { needsArchive, processor } of plan.newcomers) {
     if (!needsArchive || archives.has(processor)) continue
@@ -97,11 +105,19 @@ async function packFor(plan: Plan, { project, node, work }: AddOptions, progress
   return archives
 }
 
-async function bringKubeconfig(inviter: Reached, fullPeers: readonly Found[], file: string, progress: Progress): Promise<void> {
+async function bringKubeconfig(
+  inviter: Reached,
+  fullPeers: readonly Found[],
+  file: string,
+  progress: Progress,
+): Promise<void> {
   const routes = [inviter, ...fullPeers].flatMap(({ route }) => route ?? [])
   const { context, server, isReached } = await fetchKubeconfig(inviter.machine, routes, file)
   progress.step(`${context} is the current context of ${file}, with the server ${server}`)
-  if (!isReached) progress.step(`${server} does not answer from here: open that port in the firewall, or forward it by ssh (docs/add.md)`)
+  if (!isReached)
+    progress.step(
+      `${server} does not answer from here: open that port in the firewall, or forward it by ssh (docs/add.md)`,
+    )
 }
 
 async function addThrough(shells: readonly Shell[], options: AddOptions, deps: AddDeps): Promise<void> {
@@ -115,14 +131,20 @@ async function addThrough(shells: readonly Shell[], options: AddOptions, deps: A
   const plan = planAdd({ hosts, via, local, build, asGuests, initFlags })
   for (const { host, name } of plan.members) progress.step(`${host}: is in the cluster already, as ${name}`)
   const all = local === undefined ? remote : [...remote, local]
-  const inviter = required(all.find(({ host }) => host === plan.inviter), 'the machine that invites')
-  if (initFlags.length > 0 && inviter.survey.membership !== undefined) progress.step(`the cluster exists: ${initFlags.join(' ')} has no effect`)
+  const inviter = required(
+    all.find(({ host }) => host === plan.inviter),
+    'the machine that invites',
+  )
+  if (initFlags.length > 0 && inviter.survey.membership !== undefined)
+    progress.step(`the cluster exists: ${initFlags.join(' ')} has no effect`)
 
   const archives = await packFor(plan, options, progress)
   const machines = new Map(all.map(({ host, machine }) => [host, machine]))
   const failed = await carryOut(plan, { machines, archives, build, asGuests, initFlags, progress, report })
   if (kubeconfig !== undefined && !failed.includes(plan.inviter)) {
-    const fullPeers = hosts.filter(({ host, survey }) => survey.membership?.isFullPeer ?? (!asGuests && !failed.includes(host)))
+    const fullPeers = hosts.filter(
+      ({ host, survey }) => survey.membership?.isFullPeer ?? (!asGuests && !failed.includes(host)),
+    )
     await bringKubeconfig(inviter, fullPeers, kubeconfig, progress)
   }
   if (failed.length > 0) throw addUnfinished.make({ hosts: failed })
@@ -132,7 +154,9 @@ async function addThrough(shells: readonly Shell[], options: AddOptions, deps: A
 export async function add(options: AddOptions, deps: AddDeps): Promise<void> {
   const destinations = new Set([...options.hosts, ...(options.via === undefined ? [] : [options.via])])
   const mayAsk = deps.askPassword !== undefined
-  const shells = [...destinations].map((destination, index) => sshShell({ destination, controlSocket: join(options.work, `ssh-${index}`), mayAsk }))
+  const shells = [...destinations].map((destination, index) =>
+    sshShell({ destination, controlSocket: join(options.work, `ssh-${index}`), mayAsk }),
+  )
   try {
     await addThrough(shells, options, deps)
   } finally {

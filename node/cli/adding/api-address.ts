@@ -44,7 +44,9 @@ export function probeApi(server: string, authority: string): Promise<Probe> {
 }
 
 /** The first server that the certificate names, else the first that answers; undefined if none does. Pure. */
-export function bestAddress(probed: readonly { readonly server: string; readonly probe: Probe }[]): ApiAddress | undefined {
+export function bestAddress(
+  probed: readonly { readonly server: string; readonly probe: Probe }[],
+): ApiAddress | undefined {
   const named = probed.find(({ probe }) => probe === 'named')
   if (named !== undefined) return { server: named.server, tlsServerName: undefined }
   const reached = probed.find(({ probe }) => probe === 'unnamed')

@@ -44,16 +44,22 @@ export interface NativePackage {
 /** The native packages for Linux that a daemon runs with, by the text of package-lock.json. Pure. */
 export function nativePackages(lock: string): readonly NativePackage[] {
   const { packages }: { readonly packages: { readonly [folder: string]: LockedPackage } } = JSON.parse(lock)
-  return Object.entries(packages).flatMap(([folder, { version = '', integrity = '', dev, devOptional, cpu, os = 'linux' }]) => {
-    const isForTests = dev === true || devOptional === true
-    if (cpu === undefined || isForTests || ![os].flat().includes('linux')) return []
-    const name = folder.replace(/.*node_modules\//, '')
-    return [{ folder, specifier: `${name}@${version}`, integrity, processors: [cpu].flat() }]
-  })
+  return Object.entries(packages).flatMap(
+    ([folder, { version = '', integrity = '', dev, devOptional, cpu, os = 'linux' }]) => {
+      const isForTests = dev === true || devOptional === true
+      if (cpu === undefined || isForTests || ![os].flat().includes('linux')) return []
+      const name = folder.replace(/.*node_modules\//, '')
+      return [{ folder, specifier: `${name}@${version}`, integrity, processors: [cpu].flat() }]
+    },
+  )
 }
 
 /** Downloads a package and unpacks it in the tree. None of its scripts runs. */
-async function fetchPackage({ folder, specifier, integrity }: NativePackage, tree: string, { processor, work }: ArchiveOptions): Promise<void> {
+async function fetchPackage(
+  { folder, specifier, integrity }: NativePackage,
+  tree: string,
+  { processor, work }: ArchiveOptions,
+): Promise<void> {
   const refusal = (reason: string): Error => noPackagesForProcessor.make({ processor, reason })
   const downloads = mkdtempSync(join(work, 'npm-'))
   const packing = ['pack', '--prefer-offline', '--ignore-scripts', '--loglevel=error', specifier]
@@ -81,7 +87,10 @@ async function fitToProcessor(tree: string, options: ArchiveOptions): Promise<vo
   }
   const nodePackage = join(tree, `node_modules/node-linux-${processor}`)
   if (!existsSync(join(nodePackage, 'bin/node'))) {
-    throw noPackagesForProcessor.make({ processor, reason: 'this copy has no package-lock.json that names them, as after `npm install -g`' })
+    throw noPackagesForProcessor.make({
+      processor,
+      reason: 'this copy has no package-lock.json that names them, as after `npm install -g`',
+    })
   }
   // Headers and manuals, a third of the package.
   for (const part of ['include', 'share']) rmSync(join(nodePackage, part), { recursive: true, force: true })

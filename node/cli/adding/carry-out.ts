@@ -27,7 +27,10 @@ export interface Means {
 const worthTelling = /^(?:shoal: (?=installing|going on without)|(?=waiting: ))(.*)/
 
 /** Does the work for all items, for some at a time; answers in their order. */
-export async function severalAtOnce<Item, Result>(items: readonly Item[], work: (item: Item) => Promise<Result>): Promise<readonly Result[]> {
+export async function severalAtOnce<Item, Result>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<Result>,
+): Promise<readonly Result[]> {
   const results: Result[] = []
   const queue = items.entries()
   const takeTurns = async (): Promise<void> => {

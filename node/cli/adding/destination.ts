@@ -38,8 +38,16 @@ export function routeOf(configuration: string): Route {
 /** RFC 6890. The ranges for documentation count as public: they stand for such addresses, and no real network has them. */
 const notPublic = new BlockList()
 const specialRanges = [
-  ['0.0.0.0', 8], ['10.0.0.0', 8], ['100.64.0.0', 10], ['127.0.0.0', 8], ['169.254.0.0', 16],
-  ['172.16.0.0', 12], ['192.0.0.0', 24], ['192.168.0.0', 16], ['198.18.0.0', 15], ['224.0.0.0', 3],
+  ['0.0.0.0', 8],
+  ['10.0.0.0', 8],
+  ['100.64.0.0', 10],
+  ['127.0.0.0', 8],
+  ['169.254.0.0', 16],
+  ['172.16.0.0', 12],
+  ['192.0.0.0', 24],
+  ['192.168.0.0', 16],
+  ['198.18.0.0', 15],
+  ['224.0.0.0', 3],
 ] as const
 for (const [network, prefix] of specialRanges) notPublic.addSubnet(network, prefix)
 

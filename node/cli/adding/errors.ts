@@ -5,14 +5,16 @@ import { defineError } from '../../base/errors.ts'
 export const sshFailed = defineError<{ host: string; reason: string }>({
   code: 'SHOAL_SSH_FAILED',
   message: ({ host, reason }) => `${host}: ssh failed: ${reason}`,
-  remedy: 'Make `ssh HOST true` work; keys, ports and jump hosts belong in ~/.ssh/config. Without a terminal the key of the host must be known already.',
+  remedy:
+    'Make `ssh HOST true` work; keys, ports and jump hosts belong in ~/.ssh/config. Without a terminal the key of the host must be known already.',
 })
 
 /** The user on the machine cannot become root. */
 export const notRoot = defineError<{ host: string; reason: string }>({
   code: 'SHOAL_ADD_NEEDS_ROOT',
   message: ({ host, reason }) => `${host}: cannot become root: ${reason}`,
-  remedy: 'Log in as root, or as a user who may run every command by sudo. If sudo asks for a password, run `shoal add` in a terminal.',
+  remedy:
+    'Log in as root, or as a user who may run every command by sudo. If sudo asks for a password, run `shoal add` in a terminal.',
 })
 
 /** Shoal does not run on such a machine. */
@@ -26,7 +28,8 @@ export const machineUnfit = defineError<{ host: string; reason: string }>({
 export const machineOccupied = defineError<{ host: string; reason: string }>({
   code: 'SHOAL_MACHINE_OCCUPIED',
   message: ({ host, reason }) => `${host}: ${reason}`,
-  remedy: 'No machine was changed. There, `journalctl -u shoal` says what the daemon waits for, `systemctl restart shoal` starts it anew, and `shoal leave` frees a removed peer.',
+  remedy:
+    'No machine was changed. There, `journalctl -u shoal` says what the daemon waits for, `systemctl restart shoal` starts it anew, and `shoal leave` frees a removed peer.',
 })
 
 /** Members of several clusters were named. */
@@ -47,14 +50,16 @@ export const nobodyInvites = defineError<{ reason: string }>({
 export const nameInUse = defineError<{ host: string; name: string }>({
   code: 'SHOAL_ADD_NAME_IN_USE',
   message: ({ host, name }) => `${host}: its SHOAL_NAME, ${name}, is the name of another machine`,
-  remedy: 'No machine was changed. Change or delete that line in its /etc/default/shoal; if the other machine is gone for good, `shoal peer remove NAME` frees the name.',
+  remedy:
+    'No machine was changed. Change or delete that line in its /etc/default/shoal; if the other machine is gone for good, `shoal peer remove NAME` frees the name.',
 })
 
 /** Node or a native package for the machine's processor is not to be had. */
 export const noPackagesForProcessor = defineError<{ processor: string; reason: string }>({
   code: 'SHOAL_NO_PACKAGES_FOR_PROCESSOR',
   message: ({ processor, reason }) => `could not get Node and the native packages for ${processor}: ${reason}`,
-  remedy: 'No machine was changed. Run `shoal add` from a clone, with npm and its registry in reach, or on a machine with that type of processor.',
+  remedy:
+    'No machine was changed. Run `shoal add` from a clone, with npm and its registry in reach, or on a machine with that type of processor.',
 })
 
 /** A command on the machine has failed. */

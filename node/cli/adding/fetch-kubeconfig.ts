@@ -26,7 +26,8 @@ const knownLines = [
  * Whether the text says no more than a daemon would. A kubeconfig can name programs that kubectl runs, and can replace the entries of
  * other clusters; a machine that was broken into must not get that far on the user's own.
  */
-export const isPlainKubeconfig = (text: string): boolean => text.split('\n').every((line) => knownLines.some((known) => known.test(line)))
+export const isPlainKubeconfig = (text: string): boolean =>
+  text.split('\n').every((line) => knownLines.some((known) => known.test(line)))
 
 /**
  * Asks `peer` for a kubeconfig and merges it into `file`. `routes` lead to full peers, the one to `peer` first.
@@ -35,7 +36,8 @@ export const isPlainKubeconfig = (text: string): boolean => text.split('\n').eve
 export async function fetchKubeconfig(peer: Machine, routes: readonly Route[], file: string): Promise<Fetched> {
   const text = await peer.run({ name: 'kubeconfig' })
   const origin = `of ${peer.host}`
-  if (!isPlainKubeconfig(text)) throw badKubeconfig.make({ file: origin, reason: 'it has more than a server and certificates' })
+  if (!isPlainKubeconfig(text))
+    throw badKubeconfig.make({ file: origin, reason: 'it has more than a server and certificates' })
   const { server: own, ca } = await parseKubeconfig(text, origin)
   const bySsh = routes.filter(({ isProxied }) => !isProxied).map(({ hostName }) => onHost(own, hostName))
   // The peer's own choice comes first: it may be the address that all live peers share.

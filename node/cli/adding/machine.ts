@@ -89,7 +89,8 @@ async function elevationOn(shell: Shell, launcher: string, askPassword: AskPassw
   const unasked = await attempt(shell, launcher, withoutPassword, { name: 'root' })
   if (unasked.status === 0) return withoutPassword
   if (!wantsPassword.test(unasked.stderr)) throw notRoot.make({ host, reason: reasonIn(unasked) })
-  if (askPassword === undefined) throw notRoot.make({ host, reason: 'sudo asks for a password, and there is no terminal to type it on' })
+  if (askPassword === undefined)
+    throw notRoot.make({ host, reason: 'sudo asks for a password, and there is no terminal to type it on' })
   for (let tries = 0; tries < maxPasswordTries; tries++) {
     const password = await askPassword(host)
     // The password alone: after a wrong one sudo would take the script for a second try.
@@ -109,7 +110,11 @@ async function* only(text: string): Input {
  * Logs in and becomes root. `launcher` is the command `shoal` on that machine; `askPassword` is undefined where nobody can be asked.
  * Throws SHOAL_SSH_FAILED, SHOAL_ADD_NEEDS_ROOT, SHOAL_ADD_STEP_FAILED.
  */
-export async function openMachine(shell: Shell, launcher: string, askPassword: AskPassword | undefined): Promise<Machine> {
+export async function openMachine(
+  shell: Shell,
+  launcher: string,
+  askPassword: AskPassword | undefined,
+): Promise<Machine> {
   const elevation = await elevationOn(shell, launcher, askPassword)
   return {
     host: shell.host,

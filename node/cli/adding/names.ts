@@ -13,7 +13,11 @@ const maxNameChars = 58
 
 /** The host name as a DNS name (RFC 1123). */
 function usable(hostName: string): string {
-  const labels = hostName.toLowerCase().replaceAll(/[^a-z0-9.-]/g, '-').slice(0, maxNameChars).split('.')
+  const labels = hostName
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9.-]/g, '-')
+    .slice(0, maxNameChars)
+    .split('.')
   const trimmed = labels.map((label) => label.replaceAll(/^-+|-+$/g, '')).filter((label) => label !== '')
   return trimmed.length === 0 ? 'machine' : trimmed.join('.')
 }
@@ -27,7 +31,10 @@ export function chooseNames(machines: readonly Unnamed[], taken: readonly string
     used.add(name)
   }
   const unnamed = (): readonly Unnamed[] => machines.filter(({ host }) => !names.has(host))
-  for (const { host, survey: { configuredName: name } } of machines) {
+  for (const {
+    host,
+    survey: { configuredName: name },
+  } of machines) {
     if (used.has(name)) throw nameInUse.make({ host, name })
     if (name !== '') give(host, name)
   }

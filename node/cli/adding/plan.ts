@@ -55,8 +55,14 @@ export interface Plan {
   readonly members: readonly { readonly host: string; readonly name: string }[]
 }
 
-const processors: ReadonlyMap<string, Processor> = new Map([['amd64', 'x64'], ['arm64', 'arm64']])
-const oldestReleases: ReadonlyMap<string, number> = new Map([['debian', 12], ['ubuntu', 22]])
+const processors: ReadonlyMap<string, Processor> = new Map([
+  ['amd64', 'x64'],
+  ['arm64', 'arm64'],
+])
+const oldestReleases: ReadonlyMap<string, number> = new Map([
+  ['debian', 12],
+  ['ubuntu', 22],
+])
 const sshPort = 22
 
 /** Host names that the API has too; a cluster lets no guest in under them. */
@@ -66,7 +72,8 @@ const isFullPeer = ({ survey }: Found): boolean => survey.membership?.isFullPeer
 const isMember = ({ survey }: Found): boolean => survey.membership !== undefined
 
 /** Whether the machine on which the command runs has a say: only if no other one is known to invite. */
-export const needsLocal = (hosts: readonly Found[], via: Found | undefined): boolean => via === undefined && !hosts.some(isFullPeer)
+export const needsLocal = (hosts: readonly Found[], via: Found | undefined): boolean =>
+  via === undefined && !hosts.some(isFullPeer)
 
 /** Throws SHOAL_MACHINE_UNFIT unless Shoal runs on the machine. */
 function processorOf({ host, survey }: Found): Processor {
@@ -122,7 +129,9 @@ function checkDistinct(hosts: readonly Found[]): void {
 function checkOneCluster(members: readonly Found[]): void {
   const clusterOf = ({ survey }: Found): string => survey.membership?.cluster ?? ''
   if (new Set(members.map(clusterOf)).size <= 1) return
-  throw differentClusters.make({ members: members.map((member) => `${member.host} (${clusterOf(member).slice(0, 8)})`) })
+  throw differentClusters.make({
+    members: members.map((member) => `${member.host} (${clusterOf(member).slice(0, 8)})`),
+  })
 }
 
 /** A full peer of the cluster that is meant; undefined if there is no cluster yet. */
@@ -135,7 +144,8 @@ function existingInviter({ hosts, via, local }: Situation): Found | undefined {
   checkOneCluster(members)
   const inviter = members.find(isFullPeer)
   const [lesser] = members
-  if (inviter === undefined && lesser !== undefined) throw nobodyInvites.make({ reason: `${lesser.host} is a guest or a witness` })
+  if (inviter === undefined && lesser !== undefined)
+    throw nobodyInvites.make({ reason: `${lesser.host} is a guest or a witness` })
   return inviter
 }
 
@@ -145,11 +155,15 @@ export function planAdd(situation: Situation): Plan {
   const first = required(hosts[0], 'a host')
   checkDistinct(hosts)
   const existing = existingInviter(situation)
-  if (existing === undefined && asGuests) throw nobodyInvites.make({ reason: 'there is no cluster yet, and a guest cannot make one' })
+  if (existing === undefined && asGuests)
+    throw nobodyInvites.make({ reason: 'there is no cluster yet, and a guest cannot make one' })
   const inviter = existing ?? first
   // If the first host is a member, an earlier run of the same command may have made the cluster with these flags.
   if (initFlags.length > 0 && inviter !== first) {
-    throw badArgument.make({ argument: initFlags.join(' '), expected: `these only for a new cluster; ${inviter.host} is in one already` })
+    throw badArgument.make({
+      argument: initFlags.join(' '),
+      expected: `these only for a new cluster; ${inviter.host} is in one already`,
+    })
   }
   const fresh = hosts.filter((found) => !isMember(found))
   const peerNames = inviter.survey.membership?.names ?? []
@@ -159,6 +173,8 @@ export function planAdd(situation: Situation): Plan {
   return {
     inviter: inviter.host,
     newcomers: fresh.map((found) => newcomerOf(found, nameOf(found), build, hasTunnel)),
-    members: hosts.flatMap(({ host, survey }) => (survey.membership === undefined ? [] : [{ host, name: survey.membership.name }])),
+    members: hosts.flatMap(({ host, survey }) =>
+      survey.membership === undefined ? [] : [{ host, name: survey.membership.name }],
+    ),
   }
 }

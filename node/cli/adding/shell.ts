@@ -10,7 +10,13 @@ import { type CommandResult, killedStatus } from '../../platform/standing-shells
 import { programMissing } from '../errors.ts'
 import { checkDestination, type Route, routeOf } from './destination.ts'
 import { sshFailed } from './errors.ts'
-import { connectTimeoutSeconds, idleConnectionSeconds, maxOutputChars, maxReasonChars, stepTimeoutMs } from './limits.ts'
+import {
+  connectTimeoutSeconds,
+  idleConnectionSeconds,
+  maxOutputChars,
+  maxReasonChars,
+  stepTimeoutMs,
+} from './limits.ts'
 
 /** What a command reads. */
 export type Input = AsyncIterable<string | Uint8Array>
@@ -36,20 +42,32 @@ export const printable = (text: string): string => text.replaceAll(/[^\P{Control
 export const reasonIn = ({ status, stderr }: CommandResult): string =>
   printable(stderr).trim().slice(-maxReasonChars) || `exit status ${status}`
 
-async function runWithInput(file: string, args: readonly string[], input: Input, onLine?: (line: string) => void): Promise<CommandResult> {
+async function runWithInput(
+  file: string,
+  args: readonly string[],
+  input: Input,
+  onLine?: (line: string) => void,
+): Promise<CommandResult> {
   const child = spawn(file, args, { timeout: stepTimeoutMs })
   let stdout = ''
   let stderr = ''
-  child.stdout.setEncoding('utf8').on('data', (text: string) => { stdout = (stdout + text).slice(0, maxOutputChars) })
-  child.stderr.setEncoding('utf8').on('data', (text: string) => { stderr = (stderr + text).slice(-maxOutputChars) })
-  if (onLine !== undefined) for (const output of [child.stdout, child.stderr]) createInterface({ input: output }).on('line', onLine)
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    stdout = (stdout + text).slice(0, maxOutputChars)
+  })
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    stderr = (stderr + text).slice(-maxOutputChars)
+  })
+  if (onLine !== undefined)
+    for (const output of [child.stdout, child.stderr]) createInterface({ input: output }).on('line', onLine)
   const ended = new Promise<number>((resolve, reject) => {
     child.once('error', reject)
     child.once('close', (status) => resolve(status ?? killedStatus))
   })
   const sent = pipeline(Readable.from(input), child.stdin).catch((error: unknown) => {
     // A command that fails does not read to the end; its status tells why.
-    const wasNotRead = ['EPIPE', 'ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE', 'ERR_STREAM_DESTROYED'].includes(failureCode(error) ?? '')
+    const wasNotRead = ['EPIPE', 'ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE', 'ERR_STREAM_DESTROYED'].includes(
+      failureCode(error) ?? '',
+    )
     if (!wasNotRead) throw error
   })
   const [status] = await Promise.all([ended, sent])
@@ -94,7 +112,9 @@ export function sshShell({ destination, controlSocket, mayAsk }: SshOptions): Sh
     host: destination,
     run: async (command, input, onLine) => {
       const result = await runWithInput('ssh', [...target, command], input, onLine).catch((error: unknown) => {
-        throw failureCode(error) === 'ENOENT' ? programMissing.make({ program: 'ssh', package: 'openssh-client' }, error) : error
+        throw failureCode(error) === 'ENOENT'
+          ? programMissing.make({ program: 'ssh', package: 'openssh-client' }, error)
+          : error
       })
       if (result.status === sshFailureStatus) throw failure(result)
       return result

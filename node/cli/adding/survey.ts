@@ -50,7 +50,8 @@ export function fieldsOf(answer: string): (key: string) => string {
   return (key) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1) ?? ''
 }
 
-const field = (value: unknown, name: string): unknown => (typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined)
+const field = (value: unknown, name: string): unknown =>
+  typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined
 
 function text(value: unknown, name: string): string {
   const found = field(value, name)
@@ -73,13 +74,19 @@ function namesIn(status: unknown): readonly string[] {
 }
 
 function membershipOf(host: string, value: (key: string) => string): Membership | undefined {
-  if (value('daemon') === 'joining') throw machineOccupied.make({ host, reason: 'its daemon is still joining a cluster, or starting as a member of one' })
+  if (value('daemon') === 'joining')
+    throw machineOccupied.make({
+      host,
+      reason: 'its daemon is still joining a cluster, or starting as a member of one',
+    })
   if (value('peer') === '') return undefined
   // If it were taken for a new machine, a second cluster might be made beside its own.
-  if (value('daemon') !== 'member') throw machineOccupied.make({ host, reason: 'it has the data of a peer, and no daemon answers' })
+  if (value('daemon') !== 'member')
+    throw machineOccupied.make({ host, reason: 'it has the data of a peer, and no daemon answers' })
   const peer = parsed(host, value('peer'))
   const status = parsed(host, value('status'))
-  if (field(status, 'removed') === true) throw machineOccupied.make({ host, reason: 'it was removed from its cluster, and still has its data' })
+  if (field(status, 'removed') === true)
+    throw machineOccupied.make({ host, reason: 'it was removed from its cluster, and still has its data' })
   return {
     cluster: text(status, 'cluster'),
     name: text(peer, 'name'),

@@ -27,7 +27,8 @@ export interface Entrances {
 }
 
 /** Where programs for the web usually listen. Of any other port nobody knows what it speaks. */
-const isWebPort = (port: number): boolean => [80, 4000, 4200, 5000, 5173, 9000, 9090].includes(port) || [30, 80, 88].includes(Math.floor(port / 100))
+const isWebPort = (port: number): boolean =>
+  [80, 4000, 4200, 5000, 5173, 9000, 9090].includes(port) || [30, 80, 88].includes(Math.floor(port / 100))
 
 function schemeOf({ protocol, target }: PublishedPort): string {
   if (protocol !== 'tcp') return `${protocol}://`
@@ -43,7 +44,8 @@ function portLine(published: PublishedPort): string {
 }
 
 function certificateNotes({ host, certificate }: Site): readonly string[] {
-  if (certificate.state === 'ordering') return [`${host} has no certificate yet. The cluster goes on trying; \`shoal acme status\` shows how far it is.`]
+  if (certificate.state === 'ordering')
+    return [`${host} has no certificate yet. The cluster goes on trying; \`shoal acme status\` shows how far it is.`]
   return certificate.causes.map(({ what, remedy }) => `${what}. ${remedy}`.trim())
 }
 
@@ -52,13 +54,20 @@ export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonl
   // Where a certificate was tried, that has shown where the name leads.
   const untried = sites.filter(({ isNew, certificate }) => isNew && certificate.state === 'none')
   const names = untried.map(({ host }) => host).join(' and ')
-  const dns = untried.length === 0 || peers.length === 0 ? [] : [`In DNS, ${names} must lead to the cluster: ${peers.join(', ')}`]
-  const https = untried.length > 0 && hasAccount === false ? ['For HTTPS, deploy with --email ADDRESS: then hosts get their certificates by themselves.'] : []
-  const refusals = ports.flatMap(({ service, refusal }) => (refusal === undefined ? [] : [`warning: ${service}: ${refusal}`]))
+  const dns =
+    untried.length === 0 || peers.length === 0 ? [] : [`In DNS, ${names} must lead to the cluster: ${peers.join(', ')}`]
+  const https =
+    untried.length > 0 && hasAccount === false
+      ? ['For HTTPS, deploy with --email ADDRESS: then hosts get their certificates by themselves.']
+      : []
+  const refusals = ports.flatMap(({ service, refusal }) =>
+    refusal === undefined ? [] : [`warning: ${service}: ${refusal}`],
+  )
   return [...refusals, ...sites.flatMap(certificateNotes), ...dns, ...https]
 }
 
-const urlOf = ({ host, certificate: { state } }: Site): string => `${state === 'valid' || state === 'passthrough' ? 'https' : 'http'}://${host}`
+const urlOf = ({ host, certificate: { state } }: Site): string =>
+  `${state === 'valid' || state === 'passthrough' ? 'https' : 'http'}://${host}`
 
 /** The ports, and then the URLs. */
 export function addressesOf({ sites, ports }: Entrances): readonly string[] {

@@ -12,7 +12,8 @@ type Wanted = Pick<Conversion, 'builds' | 'images'> & { readonly neverPulled: re
 function secretOf({ id, file, variable = '' }: WantedBuild['secrets'][number], environment: Environment): BuildSecret {
   if (file !== undefined) return { id, file }
   const value = environment[variable]
-  if (value === undefined) throw badArgument.make({ argument: `the build secret ${id}`, expected: `the variable ${variable} to be set` })
+  if (value === undefined)
+    throw badArgument.make({ argument: `the build secret ${id}`, expected: `the variable ${variable} to be set` })
   return { id, value }
 }
 
@@ -21,7 +22,8 @@ const basesOf = ({ additionalContexts }: WantedBuild): readonly string[] =>
 
 /** Each after the builds of the services that it builds on. Where they form a circle, the builder names what it lacks. Pure. */
 function inBuildOrder(builds: readonly WantedBuild[]): readonly WantedBuild[] {
-  const isFree = (build: WantedBuild): boolean => !builds.some(({ services }) => basesOf(build).some((base) => services.includes(base)))
+  const isFree = (build: WantedBuild): boolean =>
+    !builds.some(({ services }) => basesOf(build).some((base) => services.includes(base)))
   const first = builds.filter(isFree)
   return first.length === 0 ? builds : [...first, ...inBuildOrder(builds.filter((build) => !isFree(build)))]
 }
@@ -37,12 +39,18 @@ function imageBuildOf(build: WantedBuild, all: readonly WantedBuild[], environme
     ...rest,
     platforms: platform === undefined ? build.platforms : [platform],
     secrets: secrets.map((secret) => secretOf(secret, environment)),
-    additionalContexts: Object.fromEntries(Object.entries(additionalContexts).map(([name, context]) => [name, asSenderKnowsIt(context)])),
+    additionalContexts: Object.fromEntries(
+      Object.entries(additionalContexts).map(([name, context]) => [name, asSenderKnowsIt(context)]),
+    ),
   }
 }
 
 /** One after another: builders use all processors, and their lines would mix. */
-export async function sendImages(sender: ImageSender, { builds, images, neverPulled }: Wanted, environment: Environment): Promise<ConvertOptions> {
+export async function sendImages(
+  sender: ImageSender,
+  { builds, images, neverPulled }: Wanted,
+  environment: Environment,
+): Promise<ConvertOptions> {
   const sent: (readonly [service: string, image: SentImage])[] = []
   for (const build of inBuildOrder(builds)) {
     const image = await sender.build(build.services[0] ?? '', imageBuildOf(build, builds, environment))

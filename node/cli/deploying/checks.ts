@@ -40,17 +40,21 @@ export function lostAnnotations(removed: readonly ProjectObject[]): readonly str
 /** People guard a site by annotations of its Ingress. Throws SHOAL_HOST_MOVES if its host would go to another Ingress that lacks one of them. */
 export function checkAnnotations({ namespace, hosts }: Conversion, live: readonly ProjectObject[]): void {
   for (const { host, ingress } of hosts) {
-    const next = live.find(({ kind, metadata }) => kind === 'Ingress' && metadata.name === ingress)?.metadata.annotations ?? {}
+    const next =
+      live.find(({ kind, metadata }) => kind === 'Ingress' && metadata.name === ingress)?.metadata.annotations ?? {}
     const present = live.find((object) => hostsOf(object).includes(host))
     const annotations = addedAnnotations(present).filter((key) => !(key in next))
-    if (present !== undefined && annotations.length > 0) throw hostMoves.make({ host, namespace, from: present.metadata.name, to: ingress, annotations })
+    if (present !== undefined && annotations.length > 0)
+      throw hostMoves.make({ host, namespace, from: present.metadata.name, to: ingress, annotations })
   }
 }
 
 /** One warning for each volume that asks to come back by itself, and would not from the only public machine. */
 export async function comeBackWarnings(client: Client, { objects }: Conversion): Promise<readonly string[]> {
-  const asking = objects.filter(({ metadata: { annotations } }) =>
-    (annotations?.[comeBackSetting] ?? 'never') !== 'never' && annotations?.[oneLineSetting] !== 'true')
+  const asking = objects.filter(
+    ({ metadata: { annotations } }) =>
+      (annotations?.[comeBackSetting] ?? 'never') !== 'never' && annotations?.[oneLineSetting] !== 'true',
+  )
   if (asking.length === 0) return []
   const listed = await client.resource(nodes).list({}).catch(ifOutOfReach(undefined))
   const server = lonePublicMachine(listed?.items ?? [])

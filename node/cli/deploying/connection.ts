@@ -37,14 +37,20 @@ async function greet(transport: Transport, server: string): Promise<void> {
   } catch (error) {
     if (unreachableServers.is(error)) throw clusterOutOfReach.make({ server, reason: messageOf(error.cause) }, error)
     const isStranger = error instanceof ApiError && [401, 403].includes(error.code)
-    const why = error instanceof ApiError && error.code === 401 && error.message !== 'Unauthorized' ? `: ${error.message}` : ''
-    if (isStranger) throw badKubeconfig.make({ file: `for ${server}`, reason: `the cluster does not know its user${why}` }, error)
+    const why =
+      error instanceof ApiError && error.code === 401 && error.message !== 'Unauthorized' ? `: ${error.message}` : ''
+    if (isStranger)
+      throw badKubeconfig.make({ file: `for ${server}`, reason: `the cluster does not know its user${why}` }, error)
     throw error
   }
 }
 
 /** Runs `use` with the cluster that the flags name, and closes the connection afterwards. */
-export async function withConnection<T>(context: CliContext, flags: Flags, use: (connection: Connection) => Promise<T>): Promise<T> {
+export async function withConnection<T>(
+  context: CliContext,
+  flags: Flags,
+  use: (connection: Connection) => Promise<T>,
+): Promise<T> {
   const access = await accessOf(context, flags).catch((error: unknown) => {
     throw daemonUnreachable.is(error) ? noCluster.make({}, error) : error
   })
@@ -55,7 +61,15 @@ export async function withConnection<T>(context: CliContext, flags: Flags, use: 
   const holder = `${context.environment['USER'] ?? 'somebody'} on ${hostname()} (${randomUUID().slice(0, 8)})`
   try {
     await greet(transport, access.server)
-    return await use({ server: access.server, access, client: createClient(patientTransport(transport, clock, say)), transport, clock, say, holder })
+    return await use({
+      server: access.server,
+      access,
+      client: createClient(patientTransport(transport, clock, say)),
+      transport,
+      clock,
+      say,
+      holder,
+    })
   } catch (error) {
     throw error instanceof ApiError ? requestRefused.make({ message: error.message }, error) : error
   } finally {

@@ -47,16 +47,23 @@ function printManifests({ context, project, converting }: Run): void {
   const conversion = convert(project, converting)
   warn(context, conversion)
   const unbuilt = conversion.builds.flatMap(({ services }) => services)
-  if (unbuilt.length > 0) context.err(`nothing is built, so these have a placeholder for their image: ${unbuilt.join(', ')}`)
+  if (unbuilt.length > 0)
+    context.err(`nothing is built, so these have a placeholder for their image: ${unbuilt.join(', ')}`)
   context.out(manifestsOf(conversion.objects))
 }
 
 /** Two folders of one name are one project to the cluster, and the second would remove all of the first. */
-async function mayReplace({ context, flags }: Run, { namespace, workloads, inactive }: Conversion, live: readonly ProjectObject[]): Promise<boolean> {
+async function mayReplace(
+  { context, flags }: Run,
+  { namespace, workloads, inactive }: Conversion,
+  live: readonly ProjectObject[],
+): Promise<boolean> {
   const running = new Set(live.filter(isWorkload).map(serviceOf))
   const named = new Set([...workloads.map(({ name }) => name), ...inactive])
   if (running.size === 0 || !running.isDisjointFrom(named)) return true
-  context.err(`The cluster has a project ${namespace} with other services, which would all be removed: ${[...running].join(', ')}.`)
+  context.err(
+    `The cluster has a project ${namespace} with other services, which would all be removed: ${[...running].join(', ')}.`,
+  )
   context.err('If that is another application, give this one a name of its own with --project-name.')
   return confirmed(flags, 'deploy', namespace)
 }
@@ -78,11 +85,21 @@ async function untilInterrupted<T>({ say }: Connection, work: (signal: AbortSign
   }
 }
 
-async function build({ context, flags, project }: Run, { transport, say }: Connection, conversion: Conversion, signal: AbortSignal): Promise<ConvertOptions> {
+async function build(
+  { context, flags, project }: Run,
+  { transport, say }: Connection,
+  conversion: Conversion,
+  signal: AbortSignal,
+): Promise<ConvertOptions> {
   const { environment, err } = context
   const builderOutput = flags['verbose'] === true ? err : undefined
-  const sender = imageSender({ transport, environment, progress: say, builderOutput, warn: (line) => err(`warning: ${line}`), signal }, conversion.namespace)
-  const neverPulled = project.services.filter(({ pullPolicy }) => pullPolicy === 'never').flatMap(({ image }) => image ?? [])
+  const sender = imageSender(
+    { transport, environment, progress: say, builderOutput, warn: (line) => err(`warning: ${line}`), signal },
+    conversion.namespace,
+  )
+  const neverPulled = project.services
+    .filter(({ pullPolicy }) => pullPolicy === 'never')
+    .flatMap(({ image }) => image ?? [])
   try {
     return await sendImages(sender, { ...conversion, neverPulled }, environment)
   } catch (error) {
@@ -91,19 +108,33 @@ async function build({ context, flags, project }: Run, { transport, say }: Conne
 }
 
 /** An explanation that cannot be had must not keep the deployment from going back, so it is asked for once. */
-async function explain({ err }: CliContext, { transport }: Connection, namespace: string, { object }: Workload): Promise<void> {
+async function explain(
+  { err }: CliContext,
+  { transport }: Connection,
+  namespace: string,
+  { object }: Workload,
+): Promise<void> {
   const subject = { kind: object.kind, namespace, name: object.metadata.name }
-  const lines = await whyLines(createClient(transport), subject).catch((error: unknown) => [`Why it fails cannot be told: ${messageOf(error)}`])
+  const lines = await whyLines(createClient(transport), subject).catch((error: unknown) => [
+    `Why it fails cannot be told: ${messageOf(error)}`,
+  ])
   for (const line of ['', ...lines, '']) err(line)
 }
 
 function volumeNotes(namespace: string, { unusedVolumes }: Deployed): readonly string[] {
   if (unusedVolumes.length === 0) return []
-  return [`Volumes that the project uses no more are kept. To delete them with their data: kubectl delete pvc -n ${namespace} ${unusedVolumes.join(' ')}`]
+  return [
+    `Volumes that the project uses no more are kept. To delete them with their data: kubectl delete pvc -n ${namespace} ${unusedVolumes.join(' ')}`,
+  ]
 }
 
 /** The options of the command line, with what the cluster knows of earlier deployments. */
-async function optionsAfter({ flags, converting }: Run, { client, say }: Connection, namespace: string, live: readonly ProjectObject[]): Promise<ConvertOptions> {
+async function optionsAfter(
+  { flags, converting }: Run,
+  { client, say }: Connection,
+  namespace: string,
+  live: readonly ProjectObject[],
+): Promise<ConvertOptions> {
   // External volumes are not among the project's objects.
   const { items } = await client.resource(persistentVolumeClaims).list({ namespace })
   const claims = new Set(items.map(({ metadata }) => metadata.name ?? ''))
@@ -128,18 +159,25 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   for (const warning of await comeBackWarnings(client, unbuilt)) context.err(warning)
   await checkHosts(client, unbuilt)
   checkAnnotations(unbuilt, live)
-  if (!await mayReplace(run, unbuilt, live)) return 1
+  if (!(await mayReplace(run, unbuilt, live))) return 1
   if (flags['email'] !== undefined) await ensureAccount(context, client, flags)
   return untilInterrupted(connection, async (signal) => {
     const built = await build(run, connection, unbuilt, signal)
     const conversion = withHostFlags(convert(project, { ...converting, ...built }), converting)
-    const deps = { ...connection, signal, explain: (workload: Workload) => explain(context, connection, namespace, workload) }
+    const deps = {
+      ...connection,
+      signal,
+      explain: (workload: Workload) => explain(context, connection, namespace, workload),
+    }
     const deployed = await deploy(conversion, deps, run.deploying)
     const entrances = await readEntrances(connection, conversion, live, signal)
     say(`${namespace} ${deployed.hasChanged ? 'is deployed' : 'is up to date'}`)
     const left = await readOwn({ client, namespace }, draft)
-    const removed = live.filter(({ metadata }) => !left.some((object) => object.kind === 'Ingress' && object.metadata.name === metadata.name))
-    for (const note of [...volumeNotes(namespace, deployed), ...lostAnnotations(removed), ...notesOf(entrances)]) context.err(note)
+    const removed = live.filter(
+      ({ metadata }) => !left.some((object) => object.kind === 'Ingress' && object.metadata.name === metadata.name),
+    )
+    for (const note of [...volumeNotes(namespace, deployed), ...lostAnnotations(removed), ...notesOf(entrances)])
+      context.err(note)
     for (const address of addressesOf(entrances)) context.out(address)
     if (deployed.unwell.length > 0) throw servicesUnwell.make({ services: deployed.unwell })
     return 0
@@ -147,12 +185,24 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
 }
 
 /** Answers the exit status. `argument` is an image or a folder. */
-export async function runDeploy(given: CliContext, argument: string | undefined, flags: Flags, lists: FlagLists): Promise<number> {
+export async function runDeploy(
+  given: CliContext,
+  argument: string | undefined,
+  flags: Flags,
+  lists: FlagLists,
+): Promise<number> {
   const context = { ...given, environment: callersEnvironment(given.environment) }
-  const timeoutMs = flags['timeout'] === undefined ? undefined : integerFlag(flags, 'timeout', 0, 1, dayInSeconds) * 1000
+  const timeoutMs =
+    flags['timeout'] === undefined ? undefined : integerFlag(flags, 'timeout', 0, 1, dayInSeconds) * 1000
   const converting = requestedOptions(context.environment, flags, lists)
   const project = requestedProject(context.environment, argument, flags, lists)
-  const run: Run = { context, flags, project, converting, deploying: { timeoutMs, goesBack: flags['rollback'] !== false } }
+  const run: Run = {
+    context,
+    flags,
+    project,
+    converting,
+    deploying: { timeoutMs, goesBack: flags['rollback'] !== false },
+  }
   if (flags['dry-run'] === true) {
     printManifests(run)
     return 0

@@ -30,20 +30,34 @@ type Sites = Pick<Entrances, 'sites' | 'hasAccount'>
 
 /** The certificates are judged as `shoal why` judges them. */
 function sitesIn(world: World, { namespace, hosts }: Conversion, before: readonly ProjectObject[]): Sites {
-  const hasAccount = world.marked(kinds.configMaps, acmeNamespace, acmeLabel)?.some(({ metadata }) => metadata.name === accountName)
+  const hasAccount = world
+    .marked(kinds.configMaps, acmeNamespace, acmeLabel)
+    ?.some(({ metadata }) => metadata.name === accountName)
   const known = before.flatMap(hostsOf)
   const sites = hosts.flatMap(({ host, ingress: name }): readonly Site[] => {
     const ingress = ifThere(world.get(kinds.ingresses, namespace, name))
     if (ingress === undefined) return []
     const found = ingressCertificate(ingress, host, world)
     // For a moment the peer that orders has not seen the Ingress.
-    const isAboutToBeOrdered = found.state === 'none' && hasAccount === true && whyLeftAlone(ingress.metadata) === undefined
-    return [{ host, isNew: !known.includes(host), certificate: isAboutToBeOrdered ? { state: 'ordering', causes: [] } : found }]
+    const isAboutToBeOrdered =
+      found.state === 'none' && hasAccount === true && whyLeftAlone(ingress.metadata) === undefined
+    return [
+      {
+        host,
+        isNew: !known.includes(host),
+        certificate: isAboutToBeOrdered ? { state: 'ordering', causes: [] } : found,
+      },
+    ]
   })
   return { sites, hasAccount }
 }
 
-async function awaitSites({ client, clock, say }: Connection, conversion: Conversion, before: readonly ProjectObject[], signal: AbortSignal): Promise<Sites> {
+async function awaitSites(
+  { client, clock, say }: Connection,
+  conversion: Conversion,
+  before: readonly ProjectObject[],
+  signal: AbortSignal,
+): Promise<Sites> {
   const untilMs = clock.bootMs() + certificateWaitMs
   for (let isFirst = true; ; isFirst = false) {
     const found = await explained(client, (world) => sitesIn(world, conversion, before))
@@ -54,17 +68,32 @@ async function awaitSites({ client, clock, say }: Connection, conversion: Conver
   }
 }
 
-async function refusalOf({ client, clock }: Connection, { namespace = '', uid = '' }: ObjectMeta, { port, protocol }: PublishedPort): Promise<string | undefined> {
+async function refusalOf(
+  { client, clock }: Connection,
+  { namespace = '', uid = '' }: ObjectMeta,
+  { port, protocol }: PublishedPort,
+): Promise<string | undefined> {
   const holds = ({ reason, message = '', lastTimestamp }: Event): boolean =>
-    reason === 'PortTaken' && message.startsWith(`Port ${port}/${protocol} `)
-    && clock.wallMs() - Date.parse(lastTimestamp ?? '') < refusalHoldsMs
+    reason === 'PortTaken' &&
+    message.startsWith(`Port ${port}/${protocol} `) &&
+    clock.wallMs() - Date.parse(lastTimestamp ?? '') < refusalHoldsMs
   const message = (await eventsOf(client, namespace, uid)).findLast(holds)?.message
   // A service that was renamed had the port until the end of this deployment.
   const holder = new RegExp(`the Service ${namespace}/(\\S+) has it`).exec(message ?? '')?.[1]
-  return holder === undefined ? message : client.resource(services).get(holder, namespace).then(() => message, ifNotFound(undefined))
+  return holder === undefined
+    ? message
+    : client
+        .resource(services)
+        .get(holder, namespace)
+        .then(() => message, ifNotFound(undefined))
 }
 
-async function locate(connection: Connection, { namespace, workloads }: Conversion, machines: readonly Node[], published: PublishedPort): Promise<OpenedPort> {
+async function locate(
+  connection: Connection,
+  { namespace, workloads }: Conversion,
+  machines: readonly Node[],
+  published: PublishedPort,
+): Promise<OpenedPort> {
   const { client } = connection
   if (published.through === undefined) {
     const name = workloads.find(({ service }) => service === published.service)?.name
@@ -73,16 +102,28 @@ async function locate(connection: Connection, { namespace, workloads }: Conversi
     return { ...published, address: published.address ?? outerAddress(machine) }
   }
   const { metadata, spec, status } = await client.resource(services).get(published.through, namespace)
-  const opened = spec?.ports?.find(({ port, protocol }) => port === published.target && protocol?.toLowerCase() === published.protocol)
+  const opened = spec?.ports?.find(
+    ({ port, protocol }) => port === published.target && protocol?.toLowerCase() === published.protocol,
+  )
   const address = status?.loadBalancer?.ingress?.[0]?.ip ?? readyAddresses(machines)[0]
   const refusal = await refusalOf(connection, metadata, published)
   return { ...published, address: published.address ?? address, port: published.port ?? opened?.nodePort, refusal }
 }
 
 /** `before`: the project's objects before the deployment. `signal` ends the wait. */
-export async function readEntrances(connection: Connection, conversion: Conversion, before: readonly ProjectObject[], signal: AbortSignal): Promise<Entrances> {
+export async function readEntrances(
+  connection: Connection,
+  conversion: Conversion,
+  before: readonly ProjectObject[],
+  signal: AbortSignal,
+): Promise<Entrances> {
   const { client } = connection
-  const { items: machines } = await client.resource(nodes).list().catch(ifOutOfReach({ items: [] }))
-  const ports = await Promise.all(conversion.ports.map((published) => locate(connection, conversion, machines, published)))
-  return { ...await awaitSites(connection, conversion, before, signal), peers: readyAddresses(machines), ports }
+  const { items: machines } = await client
+    .resource(nodes)
+    .list()
+    .catch(ifOutOfReach({ items: [] }))
+  const ports = await Promise.all(
+    conversion.ports.map((published) => locate(connection, conversion, machines, published)),
+  )
+  return { ...(await awaitSites(connection, conversion, before, signal)), peers: readyAddresses(machines), ports }
 }

@@ -4,19 +4,22 @@ import { defineError } from '../../base/errors.ts'
 export const noCluster = defineError<Record<string, never>>({
   code: 'SHOAL_NO_CLUSTER',
   message: () => 'there is no kubeconfig here, and no daemon on this machine answers',
-  remedy: '`shoal add HOST` makes a cluster and fetches its kubeconfig; `shoal up` makes one on this machine; --kubeconfig names one that you have.',
+  remedy:
+    '`shoal add HOST` makes a cluster and fetches its kubeconfig; `shoal up` makes one on this machine; --kubeconfig names one that you have.',
 })
 
 export const clusterOutOfReach = defineError<{ readonly server: string; readonly reason: string }>({
   code: 'SHOAL_CLUSTER_OUT_OF_REACH',
   message: ({ server, reason }) => `the cluster at ${server} cannot be reached: ${reason}`,
-  remedy: 'Check that this peer runs and that its port is open to you. Any other peer does as well: name it with --server.',
+  remedy:
+    'Check that this peer runs and that its port is open to you. Any other peer does as well: name it with --server.',
 })
 
 export const hostTaken = defineError<{ readonly text: string }>({
   code: 'SHOAL_HOST_TAKEN',
   message: ({ text }) => `the project would get no requests. ${text}`,
-  remedy: 'Choose another host, or first take this one from the other project: `shoal undeploy`, or deploy that with --no-host. Nothing was changed.',
+  remedy:
+    'Choose another host, or first take this one from the other project: `shoal undeploy`, or deploy that with --no-host. Nothing was changed.',
 })
 
 export const hostMoves = defineError<{
@@ -29,5 +32,6 @@ export const hostMoves = defineError<{
   code: 'SHOAL_HOST_MOVES',
   message: ({ host, namespace, from, to, annotations }) =>
     `${host} would move from the Ingress ${namespace}/${from} to ${to}, without what may guard it: ${annotations.join(', ')}`,
-  remedy: 'Deploy the new service under another host first, and give its Ingress these annotations. Or remove them from the old one.',
+  remedy:
+    'Deploy the new service under another host first, and give its Ingress these annotations. Or remove them from the old one.',
 })

@@ -16,7 +16,8 @@ export function hostFlagsText({ hosts = [], port }: HostFlags): string {
 /** Those of the last deployment, if it had a `--host`. */
 export function hostFlagsIn(live: readonly ProjectObject[]): HostFlags | undefined {
   const text = live.map(({ metadata }) => metadata.annotations?.[annotation]).find((value) => value !== undefined) ?? ''
-  const valuesOf = (flag: string): readonly string[] => [...text.matchAll(new RegExp(`--${flag} (\\S+)`, 'g'))].map(([, value = '']) => value)
+  const valuesOf = (flag: string): readonly string[] =>
+    [...text.matchAll(new RegExp(`--${flag} (\\S+)`, 'g'))].map(([, value = '']) => value)
   const hosts = valuesOf('host')
   return hosts.length === 0 ? undefined : { hosts, port: valuesOf('port').map(Number)[0] }
 }

@@ -14,7 +14,9 @@ const callerPrefix = 'SHOAL_CALLER_'
 /** The variables as the user's shell had them: the launcher sets some for Node, and keeps what they were under other names. */
 export function callersEnvironment(environment: Environment): Environment {
   const entries = Object.entries(environment)
-  const kept = entries.filter(([name]) => name.startsWith(callerPrefix)).map(([name, value]) => [name.slice(callerPrefix.length), value] as const)
+  const kept = entries
+    .filter(([name]) => name.startsWith(callerPrefix))
+    .map(([name, value]) => [name.slice(callerPrefix.length), value] as const)
   const untouched = entries.filter(([name]) => !name.startsWith(callerPrefix) && !kept.some(([own]) => own === name))
   return Object.fromEntries([...untouched, ...kept.filter(([, value]) => value !== '')])
 }
@@ -25,25 +27,47 @@ const isPath = (argument: string): boolean => /^[./]/.test(argument)
 function folderOf(argument: string | undefined): string {
   const folder = resolve(argument ?? '.')
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) return folder
-  throw badArgument.make({ argument: argument ?? folder, expected: 'an image or a folder; a compose file is named with -f' })
+  throw badArgument.make({
+    argument: argument ?? folder,
+    expected: 'an image or a folder; a compose file is named with -f',
+  })
 }
 
 /** Of the image or folder in `argument`, else of the folder in which the command runs. */
-export function requestedProject(environment: Environment, argument: string | undefined, flags: Flags, lists: FlagLists): Project {
+export function requestedProject(
+  environment: Environment,
+  argument: string | undefined,
+  flags: Flags,
+  lists: FlagLists,
+): Project {
   const name = typeof flags['project-name'] === 'string' ? flags['project-name'] : undefined
   if (argument === undefined || isPath(argument) || /\.ya?ml$/.test(argument)) {
-    return readProject({ folder: folderOf(argument), environment, name, files: lists['file'], envFiles: lists['env-file'], profiles: lists['profile'] })
+    return readProject({
+      folder: folderOf(argument),
+      environment,
+      name,
+      files: lists['file'],
+      envFiles: lists['env-file'],
+      profiles: lists['profile'],
+    })
   }
   const misplaced = ['file', 'env-file', 'profile'].find((flag) => flags[flag] !== undefined)
   if (misplaced === undefined) return imageProject(argument, name)
-  throw badArgument.make({ argument: `--${misplaced}`, expected: 'a compose project, and not an image; -e gives an image its variables' })
+  throw badArgument.make({
+    argument: `--${misplaced}`,
+    expected: 'a compose project, and not an image; -e gives an image its variables',
+  })
 }
 
 function variableOf(given: string, environment: Environment): readonly [string, string] {
   const equals = given.indexOf('=')
   if (equals > 0) return [given.slice(0, equals), given.slice(equals + 1)]
   const value = equals < 0 && Object.hasOwn(environment, given) ? environment[given] : undefined
-  if (value === undefined) throw badArgument.make({ argument: `--env ${given}`, expected: 'NAME=VALUE, or the name of a variable that is set' })
+  if (value === undefined)
+    throw badArgument.make({
+      argument: `--env ${given}`,
+      expected: 'NAME=VALUE, or the name of a variable that is set',
+    })
   return [given, value]
 }
 

@@ -9,21 +9,34 @@ import { withConnection } from './connection.ts'
 import { requestedProject } from './request.ts'
 
 /** Answers the exit status. Without a `name` it is the project of this folder. */
-export async function runUndeploy(context: CliContext, name: string | undefined, flags: Flags, lists: FlagLists): Promise<number> {
+export async function runUndeploy(
+  context: CliContext,
+  name: string | undefined,
+  flags: Flags,
+  lists: FlagLists,
+): Promise<number> {
   const namespace = namespaceOf(name ?? requestedProject(context.environment, undefined, flags, lists).name)
   return withConnection(context, flags, async (connection) => {
     const objects = await readDeployed(connection.client, namespace)
     const doomed = flags['volumes'] === true ? objects.filter(isVolume).map(({ metadata }) => metadata.name) : []
     connection.say(`taking ${namespace} out of ${connection.server}`)
     if (doomed.length > 0) {
-      context.err(`These volumes will be deleted with their data: ${doomed.join(', ')}. \`shoal undo\` brings it back only while the disks have room to keep it.`)
-      if (!await confirmed(flags, 'undeploy --volumes', namespace)) return 1
+      context.err(
+        `These volumes will be deleted with their data: ${doomed.join(', ')}. \`shoal undo\` brings it back only while the disks have room to keep it.`,
+      )
+      if (!(await confirmed(flags, 'undeploy --volumes', namespace))) return 1
     }
     const kept = await undeploy(namespace, doomed, connection)
     for (const warning of lostAnnotations(objects)) context.err(warning)
     context.out(`${namespace} is removed.`)
-    if (kept.length > 0) context.out(`Its volumes stay for the next deployment: ${kept.join(', ')}. \`shoal undeploy ${namespace} --volumes\` deletes them.`)
-    else context.out(`Its namespace stays, with any certificates. \`kubectl delete namespace ${namespace}\` removes that too.`)
+    if (kept.length > 0)
+      context.out(
+        `Its volumes stay for the next deployment: ${kept.join(', ')}. \`shoal undeploy ${namespace} --volumes\` deletes them.`,
+      )
+    else
+      context.out(
+        `Its namespace stays, with any certificates. \`kubectl delete namespace ${namespace}\` removes that too.`,
+      )
     return 0
   })
 }

@@ -39,16 +39,28 @@ export function judge(before: DaemonState['state'], seen: Observed): 'back' | 'f
 }
 
 /** Looks until the judgement is made; true when the daemon is back. `nowMs` is a clock that never goes back. */
-export async function comesBack(before: DaemonState['state'], look: () => Promise<Look>, nowMs: () => number, everyMs = lookEveryMs): Promise<boolean> {
+export async function comesBack(
+  before: DaemonState['state'],
+  look: () => Promise<Look>,
+  nowMs: () => number,
+  everyMs = lookEveryMs,
+): Promise<boolean> {
   const beganMs = nowMs()
   let steady: { readonly pid: number; readonly sinceMs: number } | undefined
-  const verdict = await poll(async () => {
-    const seen = await look()
-    const pid = isAsBefore(before, seen.daemon) ? seen.daemon?.pid : undefined
-    if (pid === undefined) steady = undefined
-    else if (steady?.pid !== pid) steady = { pid, sinceMs: nowMs() }
-    const judged = judge(before, { ...seen, waitedMs: nowMs() - beganMs, steadyMs: steady === undefined ? 0 : nowMs() - steady.sinceMs })
-    return judged === 'wait' ? undefined : judged
-  }, { everyMs, timeoutMs: Number.POSITIVE_INFINITY })
+  const verdict = await poll(
+    async () => {
+      const seen = await look()
+      const pid = isAsBefore(before, seen.daemon) ? seen.daemon?.pid : undefined
+      if (pid === undefined) steady = undefined
+      else if (steady?.pid !== pid) steady = { pid, sinceMs: nowMs() }
+      const judged = judge(before, {
+        ...seen,
+        waitedMs: nowMs() - beganMs,
+        steadyMs: steady === undefined ? 0 : nowMs() - steady.sinceMs,
+      })
+      return judged === 'wait' ? undefined : judged
+    },
+    { everyMs, timeoutMs: Number.POSITIVE_INFINITY },
+  )
   return verdict === 'back'
 }

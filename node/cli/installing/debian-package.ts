@@ -1,6 +1,16 @@
 // Makes a Debian package of this copy, with dpkg-deb alone: program, units and configuration where `shoal install` puts them, and what
 // Debian's tools want to know of them. What happens when it is installed, upgraded and removed is told by the scripts in debian/.
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { runCommand } from '../../platform/processes.ts'
@@ -21,7 +31,16 @@ export interface DebianPackageOptions {
 }
 
 /** What a peer runs; Docker's packages bring the first two in one. */
-const needed = ['containerd | containerd.io', 'runc | containerd.io', 'containernetworking-plugins', 'nftables', 'iproute2', 'conntrack', 'socat', 'init-system-helpers'] as const
+const needed = [
+  'containerd | containerd.io',
+  'runc | containerd.io',
+  'containernetworking-plugins',
+  'nftables',
+  'iproute2',
+  'conntrack',
+  'socat',
+  'init-system-helpers',
+] as const
 
 /**
  * The launcher installs these at `shoal init`, `shoal join` and an upgrade. If the package depended on them or recommended them, apt would
@@ -32,7 +51,8 @@ const suggested = ['wireguard-tools', 'wireguard-go', 'natpmpc', 'miniupnpc', 'r
 const scripts = ['preinst', 'postinst', 'prerm', 'postrm'] as const
 
 /** The version with the time of the package after it, so that each is newer than the one before, and apt takes it. */
-export const packageVersion = (version: string, now: Date): string => `${version}+${now.toISOString().slice(0, 19).replaceAll(/\D/g, '')}`
+export const packageVersion = (version: string, now: Date): string =>
+  `${version}+${now.toISOString().slice(0, 19).replaceAll(/\D/g, '')}`
 
 /** Debian's description of the package (Debian Policy, chapter 5). */
 export const control = (version: string, architecture: string, sizeKiB: number): string => `Package: shoal
@@ -56,7 +76,10 @@ async function must(step: string, file: string, args: readonly string[]): Promis
 }
 
 /** Writes the package; a half one never bears its name. Throws SHOAL_BUNDLE_FAILED. */
-export async function makeDebianPackage({ project, node, archive, now, staysHere = false }: DebianPackageOptions, progress: Progress): Promise<void> {
+export async function makeDebianPackage(
+  { project, node, archive, now, staysHere = false }: DebianPackageOptions,
+  progress: Progress,
+): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'shoal-deb-'))
   try {
     const root = join(work, 'root')
@@ -74,15 +97,25 @@ export async function makeDebianPackage({ project, node, archive, now, staysHere
     mkdirSync(join(root, 'usr/bin'))
     symlinkSync(join(place, 'shoal'), join(root, 'usr/bin/shoal'))
     progress.step('the project, its packages and Node are copied')
-    const sizeKiB = Number.parseInt(await must('measure the package', 'du', ['--summarize', '--block-size=1024', root]), 10)
+    const sizeKiB = Number.parseInt(
+      await must('measure the package', 'du', ['--summarize', '--block-size=1024', root]),
+      10,
+    )
     const { version }: { readonly version: string } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
     put('DEBIAN/control', control(packageVersion(version, now), process.arch === 'arm64' ? 'arm64' : 'amd64', sizeKiB))
     put('DEBIAN/conffiles', '/etc/default/shoal\n/etc/shoal/containerd.toml\n')
-    for (const script of scripts) copyFileSync(join(project, 'node/cli/installing/debian', script), join(root, 'DEBIAN', script))
+    for (const script of scripts)
+      copyFileSync(join(project, 'node/cli/installing/debian', script), join(root, 'DEBIAN', script))
     for (const script of scripts) chmodSync(join(root, 'DEBIAN', script), 0o755)
     // What a private umask made would be closed to the users of the machine.
     await must('open the package to all users', 'chmod', ['--recursive', 'u=rwX,go=rX', root])
-    await must('write the package', 'dpkg-deb', ['--root-owner-group', ...(staysHere ? ['-Znone'] : ['-Zgzip', '-z3']), '--build', root, resolve(`${archive}.part`)])
+    await must('write the package', 'dpkg-deb', [
+      '--root-owner-group',
+      ...(staysHere ? ['-Znone'] : ['-Zgzip', '-z3']),
+      '--build',
+      root,
+      resolve(`${archive}.part`),
+    ])
     renameSync(`${archive}.part`, archive)
     progress.step(`${archive} is written`)
   } finally {

@@ -10,17 +10,26 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { BuildOptions, BuildResult, Plugin } from 'esbuild'
 import { required } from '../../../protocol/base/assert.ts'
 import { expecting, failureCode } from '../../platform/failures.ts'
-import { installedPackages, linkedFolder, type LinkedProgram, linkedProgram, stateOf } from '../../platform/linked-program.ts'
+import {
+  installedPackages,
+  linkedFolder,
+  type LinkedProgram,
+  linkedProgram,
+  stateOf,
+} from '../../platform/linked-program.ts'
 import { lineBytes, sourceNames } from '../../platform/source-positions.ts'
 
 /** Scripts, by name: the threads of every daemon, and its edge process. */
 const scripts = {
-  daemon: 'node/start.ts', 'peer-thread': 'node/peer/thread/worker.ts', 'log-writer': 'node/store/log/log-writer.ts',
+  daemon: 'node/start.ts',
+  'peer-thread': 'node/peer/thread/worker.ts',
+  'log-writer': 'node/store/log/log-writer.ts',
   edge: 'node/network/edge/entry.ts',
 } as const
 /** Modules, by name. */
 const modules = {
-  start: 'node/start.ts', trim: 'node/platform/tuning/trim-worker.ts',
+  start: 'node/start.ts',
+  trim: 'node/platform/tuning/trim-worker.ts',
   passwords: 'node/network/ingress/annotated/password-worker.ts',
 } as const
 
@@ -29,7 +38,10 @@ export const entries: readonly string[] = [...new Set([...Object.values(scripts)
 
 /** Threads and processes, each with the file that a `Worker` or `programAt` is given. */
 const threads: readonly (readonly [source: string, file: string])[] = [
-  [scripts['peer-thread'], 'peer-thread.cjs'], [scripts['log-writer'], 'log-writer.cjs'], [scripts.edge, 'edge.cjs'], [modules.trim, 'trim.js'],
+  [scripts['peer-thread'], 'peer-thread.cjs'],
+  [scripts['log-writer'], 'log-writer.cjs'],
+  [scripts.edge, 'edge.cjs'],
+  [modules.trim, 'trim.js'],
   [modules.passwords, 'passwords.js'],
 ]
 
@@ -48,21 +60,28 @@ const ownAddress = ['import.meta', 'url'].join('.')
 const scriptForm = { banner: "(function (require, linkedAddress, keepLinkedCode) { 'use strict';", footer: '})' }
 
 /** A package in CommonJS that is loaded late has all that it exports in its default export alone, or in that one's. */
-const plainPackage = "function plain(all) { return 'default' in all && Object.keys(all).every((name) => /^(default|__esModule)$/.test(name)) ? plain(all.default) : all }"
+const plainPackage =
+  "function plain(all) { return 'default' in all && Object.keys(all).every((name) => /^(default|__esModule)$/.test(name)) ? plain(all.default) : all }"
 
 /** The text of one of our sources, which may start a thread, load a package late, or ask for its place, as it has to be beside the linked files. */
 export function placed(text: string, path: string): string {
   const place = `new URL('../../../${path}', import.meta.url)`
   const late = text.replaceAll(/(?<!typeof )import\('[^'.][^']*'\)/g, (load) => `${load}.then(${plainPackage})`)
-  return late.replaceAll(/(new Worker|programAt)\(new URL\('([^']+)', import\.meta\.url\)|import\.meta\.(url|dirname|filename)/g, (_, starter: string, thread: string | undefined, what: string) => {
-    if (thread !== undefined) {
-      const [, file] = required(threads.find(([source]) => source === join(dirname(path), thread)), 'an entry for each thread')
-      const beside = `'./${file}'`
-      return `${starter}(new URL(${beside}, import.meta.url)`
-    }
-    if (what === 'url') return `${place}.href`
-    return `process.getBuiltinModule('node:url').fileURLToPath(${what === 'filename' ? place : `new URL('.', ${place})`})`
-  })
+  return late.replaceAll(
+    /(new Worker|programAt)\(new URL\('([^']+)', import\.meta\.url\)|import\.meta\.(url|dirname|filename)/g,
+    (_, starter: string, thread: string | undefined, what: string) => {
+      if (thread !== undefined) {
+        const [, file] = required(
+          threads.find(([source]) => source === join(dirname(path), thread)),
+          'an entry for each thread',
+        )
+        const beside = `'./${file}'`
+        return `${starter}(new URL(${beside}, import.meta.url)`
+      }
+      if (what === 'url') return `${place}.href`
+      return `process.getBuiltinModule('node:url').fileURLToPath(${what === 'filename' ? place : `new URL('.', ${place})`})`
+    },
+  )
 }
 
 const positions = 'node/platform/source-positions.ts'
@@ -76,7 +95,10 @@ const builtins: Plugin = {
   name: 'builtins',
   setup: (build) => {
     build.onResolve({ filter: /^[a-z]/ }, ({ path }) => (isBuiltin(path) ? { path, namespace: 'builtin' } : undefined))
-    build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({ contents: `module.exports = process.getBuiltinModule('${path}')`, loader: 'js' }))
+    build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('${path}')`,
+      loader: 'js',
+    }))
   },
 }
 
@@ -92,9 +114,15 @@ const places = (project: string): Plugin => ({
       return { contents: isEntry ? `import '${join(project, positions)}'; ${text}` : text, loader: 'ts' }
     })
     // It looks for its compiled part beside itself.
-    build.onLoad({ filter: /\/classic-level\/binding\.js$/ }, () => ({ contents: "module.exports = require('classic-level/binding.js')", loader: 'js' }))
+    build.onLoad({ filter: /\/classic-level\/binding\.js$/ }, () => ({
+      contents: "module.exports = require('classic-level/binding.js')",
+      loader: 'js',
+    }))
     // It asks V8 who calls it, for which V8 counts the lines of the whole script. Only pino's transports need the answer, and we use none.
-    build.onLoad({ filter: /\/pino\/lib\/caller\.js$/ }, () => ({ contents: 'module.exports = () => []', loader: 'js' }))
+    build.onLoad({ filter: /\/pino\/lib\/caller\.js$/ }, () => ({
+      contents: 'module.exports = () => []',
+      loader: 'js',
+    }))
   },
 })
 
@@ -127,7 +155,10 @@ const lateParts = (found: Map<string, string>): Plugin => ({
       if (!path.startsWith('.')) found.set(lateFile(path), path)
       return { path: `./${lateFile(path)}.js`, external: true }
     })
-    build.onLoad({ filter: /\/platform\/linked\/kept-code\.ts$/ }, () => ({ contents: 'export const keepCompiledCode = keepLinkedCode', loader: 'js' }))
+    build.onLoad({ filter: /\/platform\/linked\/kept-code\.ts$/ }, () => ({
+      contents: 'export const keepCompiledCode = keepLinkedCode',
+      loader: 'js',
+    }))
   },
 })
 
@@ -137,20 +168,50 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
   // Only who links needs it: it is a program of its own.
   const { build } = await import('esbuild')
   const common: BuildOptions & { metafile: true; write: false } = {
-    absWorkingDir: project, outdir: join(project, linkedFolder, 'linked'), tsconfigRaw: '{}', bundle: true, platform: 'node', target: 'node24', mainFields: ['module', 'main'],
+    absWorkingDir: project,
+    outdir: join(project, linkedFolder, 'linked'),
+    tsconfigRaw: '{}',
+    bundle: true,
+    platform: 'node',
+    target: 'node24',
+    mainFields: ['module', 'main'],
     // Native parts are files of their own, and programs too.
     external: ['classic-level/binding.js', 'msgpackr-extract', 'koffi', 'esbuild'],
-    legalComments: 'none', sourcemap: 'external', sourcesContent: false, metafile: true, write: false, logLevel: 'silent',
+    legalComments: 'none',
+    sourcemap: 'external',
+    sourcesContent: false,
+    metafile: true,
+    write: false,
+    logLevel: 'silent',
   }
   const late = new Map<string, string>()
   const own = [builtins, places(project)]
   return [
     await build({
-      ...common, entryPoints: scripts, format: 'cjs', banner: { js: scriptForm.banner }, footer: { js: scriptForm.footer },
-      define: { [ownAddress]: 'linkedAddress' }, supported: { 'dynamic-import': false }, plugins: [lateParts(late), ...own],
+      ...common,
+      entryPoints: scripts,
+      format: 'cjs',
+      banner: { js: scriptForm.banner },
+      footer: { js: scriptForm.footer },
+      define: { [ownAddress]: 'linkedAddress' },
+      supported: { 'dynamic-import': false },
+      plugins: [lateParts(late), ...own],
     }),
-    await build({ ...common, entryPoints: { ...modules, ...Object.fromEntries(late) }, chunkNames: '[name]-[hash]', splitting: true, format: 'esm', banner: { js: banner }, plugins: own }),
-    await build({ ...common, entryPoints: { 'linked-script': scriptRunner }, format: 'cjs', outExtension: { '.js': '.cjs' } }),
+    await build({
+      ...common,
+      entryPoints: { ...modules, ...Object.fromEntries(late) },
+      chunkNames: '[name]-[hash]',
+      splitting: true,
+      format: 'esm',
+      banner: { js: banner },
+      plugins: own,
+    }),
+    await build({
+      ...common,
+      entryPoints: { 'linked-script': scriptRunner },
+      format: 'cjs',
+      outExtension: { '.js': '.cjs' },
+    }),
   ]
 }
 
@@ -158,7 +219,8 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
  * Without the letters beyond ASCII that esbuild leaves in comments: a single one makes V8 take two bytes for each letter of the file.
  * In texts it writes them as \\u....
  */
-const plain = (text: string): string => text.replaceAll(/^\s*(?:\*|\/[*/]).*$/gm, (comment) => comment.replaceAll(/[^\0-\x7f]/g, '?'))
+const plain = (text: string): string =>
+  text.replaceAll(/^\s*(?:\*|\/[*/]).*$/gm, (comment) => comment.replaceAll(/[^\0-\x7f]/g, '?'))
 
 /**
  * Without indentation, a seventh of the text, all of which stays in a daemon's memory. A line loses it only if the source map has moved on
@@ -180,9 +242,15 @@ function unindented(text: string, map: SourceMap): string {
 /** Fills the folder `fresh` and gives it its name, which is answered. */
 function write(project: string, fresh: string, results: readonly Linked[]): string {
   const top = join(project, linkedFolder)
-  const texts = new Map(results.flatMap(({ outputFiles }) => outputFiles.map(({ path, text }) => [basename(path), text] as const)))
-  for (const name of Object.keys(scripts)) texts.set(`${name}.cjs`, `require('./linked-script.cjs').runLinkedScript(require.resolve('./${name}.js'))`)
-  const folder = createHash('sha256').update([...texts.values()].join('\0')).digest('hex').slice(0, 16)
+  const texts = new Map(
+    results.flatMap(({ outputFiles }) => outputFiles.map(({ path, text }) => [basename(path), text] as const)),
+  )
+  for (const name of Object.keys(scripts))
+    texts.set(`${name}.cjs`, `require('./linked-script.cjs').runLinkedScript(require.resolve('./${name}.js'))`)
+  const folder = createHash('sha256')
+    .update([...texts.values()].join('\0'))
+    .digest('hex')
+    .slice(0, 16)
   const sources: string[] = []
   const numbers = new Map<string, number>()
   const numberOf = (source: string): number => {
@@ -193,7 +261,9 @@ function write(project: string, fresh: string, results: readonly Linked[]): stri
   }
   for (const [name, text] of texts) {
     if (name.endsWith('.map')) continue
-    const map = name.endsWith('.cjs') ? undefined : new SourceMap(JSON.parse(texts.get(`${name}.map`) ?? '{}') as SourceMapPayload)
+    const map = name.endsWith('.cjs')
+      ? undefined
+      : new SourceMap(JSON.parse(texts.get(`${name}.map`) ?? '{}') as SourceMapPayload)
     writeFileSync(join(fresh, name), plain(map === undefined ? text : unindented(text, map)))
     if (map !== undefined) writeFileSync(join(fresh, `${name}.lines`), linesOf(text, map, numberOf))
   }
@@ -210,8 +280,11 @@ function write(project: string, fresh: string, results: readonly Linked[]): stri
 
 /** Removes what no daemon can still run, by age. */
 function tidyUp(top: string): void {
-  const programs = readdirSync(top, { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => ({ name, madeMs: statSync(join(top, name)).mtimeMs }))
-  for (const { name } of programs.sort((a, b) => b.madeMs - a.madeMs).slice(keptPrograms)) rmSync(join(top, name), { recursive: true, force: true })
+  const programs = readdirSync(top, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => ({ name, madeMs: statSync(join(top, name)).mtimeMs }))
+  for (const { name } of programs.sort((a, b) => b.madeMs - a.madeMs).slice(keptPrograms))
+    rmSync(join(top, name), { recursive: true, force: true })
 }
 
 /**
@@ -240,7 +313,9 @@ async function linkInto(project: string, fresh: string): Promise<boolean> {
   for (let attempt = 0; attempt < attempts; attempt++) {
     const startSecond = Math.floor(Date.now() / 1000)
     const results = await linkSources(project)
-    const files = [...new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))].filter((path) => !/(^|\/)node_modules\/|^builtin:/.test(path)).concat(installedPackages)
+    const files = [...new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))]
+      .filter((path) => !/(^|\/)node_modules\/|^builtin:/.test(path))
+      .concat(installedPackages)
     const inputs = Object.fromEntries(files.map((path) => [path, stateOf(project, path)]))
     if (Object.values(inputs).some((state) => Number(state.split(' ')[1]) >= startSecond)) {
       await sleep(1_000)

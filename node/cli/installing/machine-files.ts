@@ -10,7 +10,12 @@ import { copyTree } from './tree.ts'
 export const place = '/opt/shoal'
 
 /** The systemd units, whose files are in docs/. */
-export const units = ['shoal-containerd.service', 'shoal-warden.service', 'shoal.service', 'shoal-shutdown.service'] as const
+export const units = [
+  'shoal-containerd.service',
+  'shoal-warden.service',
+  'shoal.service',
+  'shoal-shutdown.service',
+] as const
 
 /** Below /etc or /usr/lib. The last file by name counts, and unattended-upgrades brings one that gives 30 s. */
 export const logindFile = 'systemd/logind.conf.d/zz-shoal.conf'
@@ -50,8 +55,10 @@ export async function fillProgram(project: string, node: string, folder: string)
   mkdirSync(images)
   // An installed copy has them elsewhere than an archive.
   const bundled = [join(project, 'bundle/images'), join(project, 'images')].find((one) => existsSync(one))
-  if (bundled !== undefined) for (const name of readdirSync(bundled)) copyFileSync(join(bundled, name), join(images, name))
+  if (bundled !== undefined)
+    for (const name of readdirSync(bundled)) copyFileSync(join(bundled, name), join(images, name))
   const packages = join(project, 'bundle/packages')
   const pause = join(images, '00-pause.tar')
-  if (!existsSync(pause)) await buildImage(pauseRecipe, pause, existsSync(packages) ? packages : join(project, '.cache/packages'))
+  if (!existsSync(pause))
+    await buildImage(pauseRecipe, pause, existsSync(packages) ? packages : join(project, '.cache/packages'))
 }

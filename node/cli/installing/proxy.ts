@@ -11,7 +11,13 @@ import { certificatesIn } from '../acme/settings.ts'
 import { badArgument } from '../errors.ts'
 
 /** By these, programs are told of further authorities. */
-const authorityVariables = ['SSL_CERT_FILE', 'NODE_EXTRA_CA_CERTS', 'CURL_CA_BUNDLE', 'REQUESTS_CA_BUNDLE', 'AWS_CA_BUNDLE'] as const
+const authorityVariables = [
+  'SSL_CERT_FILE',
+  'NODE_EXTRA_CA_CERTS',
+  'CURL_CA_BUNDLE',
+  'REQUESTS_CA_BUNDLE',
+  'AWS_CA_BUNDLE',
+] as const
 
 /** What `update-ca-certificates` writes. Daemon and runtime read it themselves. */
 const systemBundle = '/etc/ssl/certs/ca-certificates.crt'
@@ -97,7 +103,10 @@ export function takeAuthorities({ root, environment, ca }: ProxySources): readon
   const trusted = certificatesOf([...rootCertificates, existsSync(bundle) ? certificatesIn(bundle) : ''].join('\n'))
   const known = new Set(trusted.map(({ fingerprint256 }) => fingerprint256))
   for (const certificate of named.filter(({ fingerprint256 }) => !known.has(fingerprint256))) {
-    const path = join(authorityFolder, `${certificate.fingerprint256.replaceAll(':', '').slice(0, 16).toLowerCase()}.pem`)
+    const path = join(
+      authorityFolder,
+      `${certificate.fingerprint256.replaceAll(':', '').slice(0, 16).toLowerCase()}.pem`,
+    )
     if (existsSync(join(root, path))) continue
     replaceFile(join(root, path), certificate.toString(), 0o644)
     notes.push(`the authority ${JSON.stringify(certificate.subject.replaceAll('\n', ', '))} is trusted (${path})`)

@@ -12,7 +12,8 @@ export async function runIn(namespace: Namespace, command: readonly string[], in
   const enter = namespace === undefined ? [] : ['nsenter', '-t', String(namespace), '-n']
   const [file = '', ...args] = [...enter, ...command]
   const { status, stdout, stderr } = await runCommand(file, args, input === undefined ? {} : { input })
-  if (status !== 0) throw yardFailed.make({ step: `run ${command.join(' ')}`, reason: `${stderr.trim()}\n${input ?? ''}`.trim() })
+  if (status !== 0)
+    throw yardFailed.make({ step: `run ${command.join(' ')}`, reason: `${stderr.trim()}\n${input ?? ''}`.trim() })
   return stdout
 }
 
@@ -32,6 +33,8 @@ export function startUntilReady(step: string, file: string, args: readonly strin
     const child = spawn(file, [...args], { stdio: ['ignore', 'pipe', 'inherit'] })
     child.stdout.once('data', () => resolve(child))
     child.once('error', (error) => reject(yardFailed.make({ step, reason: error.message }, error)))
-    child.once('exit', (status) => reject(yardFailed.make({ step, reason: `its process ended with status ${status}; yard.log says why` })))
+    child.once('exit', (status) =>
+      reject(yardFailed.make({ step, reason: `its process ended with status ${status}; yard.log says why` })),
+    )
   })
 }

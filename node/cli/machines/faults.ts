@@ -22,25 +22,29 @@ const delayMostMs = 5_000
 const flagActions = { to: 'move', mtu: 'line', loss: 'line', delay: 'line' }
 
 function lineChange(word: string | undefined, flags: Flags): LineChange {
-  if (word !== undefined && word !== 'up' && word !== 'down') throw badArgument.make({ argument: word, expected: 'down or up' })
+  if (word !== undefined && word !== 'up' && word !== 'down')
+    throw badArgument.make({ argument: word, expected: 'down or up' })
   const change = {
     ...(word === undefined ? {} : { isUp: word === 'up' }),
     ...(flags['mtu'] === undefined ? {} : { mtuBytes: integerFlag(flags, 'mtu', 0, mtuLeastBytes, goodLine.mtuBytes) }),
     ...(flags['loss'] === undefined ? {} : { lossPercent: integerFlag(flags, 'loss', 0, 0, 100) }),
     ...(flags['delay'] === undefined ? {} : { delayMs: integerFlag(flags, 'delay', 0, 0, delayMostMs) }),
   }
-  if (Object.keys(change).length === 0) throw badArgument.make({ argument: 'line', expected: 'down, up, --mtu, --loss or --delay after the name' })
+  if (Object.keys(change).length === 0)
+    throw badArgument.make({ argument: 'line', expected: 'down, up, --mtu, --loss or --delay after the name' })
   return change
 }
 
 /** The fault of `shoal machine ACTION NAME WORD`; undefined for other actions. Throws SHOAL_BAD_ARGUMENT for what does not go with the action. */
 export function faultOf(action: string, word: string | undefined, flags: Flags): Fault | undefined {
   for (const [flag, owner] of Object.entries(flagActions)) {
-    if (flags[flag] !== undefined && action !== owner) throw badArgument.make({ argument: `--${flag}`, expected: `it only with ${owner}` })
+    if (flags[flag] !== undefined && action !== owner)
+      throw badArgument.make({ argument: `--${flag}`, expected: `it only with ${owner}` })
   }
   if (action === 'line') return { kind: 'line', change: lineChange(word, flags) }
   if (action === 'router') {
-    if (word !== 'restart' && word !== 'readdress') throw badArgument.make({ argument: word ?? 'router', expected: 'restart or readdress after the name' })
+    if (word !== 'restart' && word !== 'readdress')
+      throw badArgument.make({ argument: word ?? 'router', expected: 'restart or readdress after the name' })
     return { kind: 'router', action: word }
   }
   if (word !== undefined) throw badArgument.make({ argument: word, expected: 'nothing after the name' })

@@ -14,7 +14,12 @@ export interface Founding {
 }
 
 /** The flag of each range. */
-export const rangeFlags = [['podRange', 'pod-range'], ['serviceRange', 'service-range'], ['nodePorts', 'node-ports'], ['tunnelRange', 'tunnel-range']] as const
+export const rangeFlags = [
+  ['podRange', 'pod-range'],
+  ['serviceRange', 'service-range'],
+  ['nodePorts', 'node-ports'],
+  ['tunnelRange', 'tunnel-range'],
+] as const
 
 /** What this machine can do. */
 export interface Abilities {
@@ -33,12 +38,19 @@ export function checkSameFounding(made: Founding | undefined, asked: Founding): 
   const whole = made === undefined ? asFounding(earlierNetwork) : { ...asFounding(defaultNetwork), ...made }
   for (const [field, flag] of [['overlay', 'overlay'], ...rangeFlags] as const) {
     if (asked[field] === undefined || asked[field] === whole[field]) continue
-    throw madeOtherwise.make({ asked: `--${flag} ${asked[field]}`, made: whole[field] === undefined ? `without --${flag}` : `with --${flag} ${whole[field]}` })
+    throw madeOtherwise.make({
+      asked: `--${flag} ${asked[field]}`,
+      made: whole[field] === undefined ? `without --${flag}` : `with --${flag} ${whole[field]}`,
+    })
   }
 }
 
 /** The overlay of a new cluster. Throws if a tunnel is asked for, or needed for homes, and there can be none. */
-export function chooseOverlay(asked: OverlayKind | undefined, hasHomes: boolean, { rootless, missing }: Abilities): OverlayKind {
+export function chooseOverlay(
+  asked: OverlayKind | undefined,
+  hasHomes: boolean,
+  { rootless, missing }: Abilities,
+): OverlayKind {
   if (asked === 'vxlan') return asked
   if (!rootless && missing === undefined) return 'wireguard'
   if (asked === undefined && !hasHomes) return 'vxlan'
@@ -47,7 +59,10 @@ export function chooseOverlay(asked: OverlayKind | undefined, hasHomes: boolean,
 }
 
 /** The placements of a yard; `asked` is true for `--homes` without a list. Throws SHOAL_MADE_OTHERWISE. */
-export function chooseHomes(before: { readonly homes?: readonly Placement[] } | undefined, asked: readonly Placement[] | true | undefined): readonly Placement[] | undefined {
+export function chooseHomes(
+  before: { readonly homes?: readonly Placement[] } | undefined,
+  asked: readonly Placement[] | true | undefined,
+): readonly Placement[] | undefined {
   if (before === undefined) return asked === true ? usualPlacements : asked
   const made = before.homes?.join(',')
   const isSame = asked === true ? made !== undefined : asked === undefined || asked.join(',') === made

@@ -24,21 +24,24 @@ const linkName = (id: string): string => `shoal-${id}`
 const innerName = (id: string): string => `shoal-${id}-y`
 
 /** The network namespace itself is the file that is locked: it is what the yards share, and it leaves nothing behind. */
-const locked = <T>(work: () => Promise<T>): Promise<T> => withFileLock('/proc/self/ns/net', AbortSignal.timeout(lockTimeoutMs), work)
+const locked = <T>(work: () => Promise<T>): Promise<T> =>
+  withFileLock('/proc/self/ns/net', AbortSignal.timeout(lockTimeoutMs), work)
 
 /**
  * A third octet whose network is in none of `routes`. `earlier` is preferred; with `mustStay`, no other will do.
  * Throws SHOAL_SUBNET_TAKEN.
  */
 export function chooseSubnet(routes: string, earlier: number | undefined, mustStay: boolean): number {
-  const userOf = (subnet: number): string | undefined => routes.split('\n').find((route) => route.includes(`10.213.${subnet}.`))
+  const userOf = (subnet: number): string | undefined =>
+    routes.split('\n').find((route) => route.includes(`10.213.${subnet}.`))
   if (earlier !== undefined) {
     const route = userOf(earlier)
     if (route === undefined) return earlier
     if (mustStay) throw subnetTaken.make({ network: `10.213.${earlier}.0/24`, route: route.trim() })
   }
   const free = Array.from({ length: subnetCount }, (_, subnet) => subnet).find((subnet) => userOf(subnet) === undefined)
-  if (free === undefined) throw yardFailed.make({ step: 'find a network for the machines', reason: 'every /24 of 10.213.0.0/16 is in use' })
+  if (free === undefined)
+    throw yardFailed.make({ step: 'find a network for the machines', reason: 'every /24 of 10.213.0.0/16 is in use' })
   return free
 }
 
@@ -48,7 +51,11 @@ export function claimSubnet(id: string, earlier: number | undefined, mustStay: b
     const link = linkName(id)
     // An `up` that was interrupted may have left one.
     await runCommand('ip', ['link', 'del', link])
-    const subnet = chooseSubnet(await runIn(undefined, ['ip', '-4', 'route', 'show', 'table', 'all']), earlier, mustStay)
+    const subnet = chooseSubnet(
+      await runIn(undefined, ['ip', '-4', 'route', 'show', 'table', 'all']),
+      earlier,
+      mustStay,
+    )
     await ip(
       undefined,
       `link add ${link} type veth peer name ${innerName(id)}`,
@@ -65,7 +72,10 @@ export function forwardFor(id: string, subnet: number): Promise<void> {
   const network = `10.213.${subnet}.0/24`
   const rule = `ip saddr ${network} ip daddr != ${network} masquerade`
   return locked(async () => {
-    await nft(undefined, `table ip ${linkName(id)} {\n chain post {\n  type nat hook postrouting priority srcnat;\n  ${rule}\n }\n}\n`)
+    await nft(
+      undefined,
+      `table ip ${linkName(id)} {\n chain post {\n  type nat hook postrouting priority srcnat;\n  ${rule}\n }\n}\n`,
+    )
     if (readFileSync(forwardSetting, 'utf8').trim() !== '0') return
     await nft(undefined, `table ip ${forwardMark}\n`)
     writeFileSync(forwardSetting, '1')
@@ -75,9 +85,16 @@ export function forwardFor(id: string, subnet: number): Promise<void> {
 /** Hands the other end of the claimed link to the yard, whose first process is `init`, as its way out. */
 export async function linkHost({ id, subnet, homes }: YardConfig, init: number): Promise<void> {
   // With homes the host is behind the router in the middle, and so needs no route to their addresses.
-  const attach = homes === undefined ? 'link set host0 master yard0' : `addr add 10.213.${subnet}.${yardHost}/24 dev host0`
+  const attach =
+    homes === undefined ? 'link set host0 master yard0' : `addr add 10.213.${subnet}.${yardHost}/24 dev host0`
   await ip(undefined, `link set ${innerName(id)} netns ${init}`)
-  await ip(init, `link set ${innerName(id)} name host0`, attach, 'link set host0 up', `route add default via 10.213.${subnet}.${hostNumber}`)
+  await ip(
+    init,
+    `link set ${innerName(id)} name host0`,
+    attach,
+    'link set host0 up',
+    `route add default via 10.213.${subnet}.${hostNumber}`,
+  )
   await forwardFor(id, subnet)
 }
 

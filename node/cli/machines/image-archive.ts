@@ -23,7 +23,8 @@ export async function openImageArchive(path: string, input: () => Readable): Pro
   const expected = 'an existing archive, as `docker save` writes it, or a folder in the OCI layout'
   if (path !== '-' && !existsSync(path)) throw badArgument.make({ argument: path, expected })
   if (path !== '-' && statSync(path).isDirectory()) {
-    if (!existsSync(join(path, 'index.json')) && !existsSync(join(path, 'manifest.json'))) throw badArgument.make({ argument: path, expected: 'index.json in this folder, as the OCI layout has it' })
+    if (!existsSync(join(path, 'index.json')) && !existsSync(join(path, 'manifest.json')))
+      throw badArgument.make({ argument: path, expected: 'index.json in this folder, as the OCI layout has it' })
     return packFolder(path)
   }
   return unpacked(path, path === '-' ? input() : createReadStream(path))
@@ -43,7 +44,11 @@ async function unpacked(path: string, source: Readable): Promise<Readable> {
   }
   const packing = packings.find(({ magic }) => head.toString('hex').startsWith(magic))
   if (packing === undefined) return Readable.from(whole())
-  if (packing.unpack === undefined) throw badArgument.make({ argument: path, expected: `an archive that is plain, or packed with gzip or zstd; this one is packed with ${packing.name}` })
+  if (packing.unpack === undefined)
+    throw badArgument.make({
+      argument: path,
+      expected: `an archive that is plain, or packed with gzip or zstd; this one is packed with ${packing.name}`,
+    })
   const unpack = packing.unpack()
   const packed = Readable.from(whole())
   packed.on('error', (error) => unpack.destroy(error))
@@ -51,7 +56,10 @@ async function unpacked(path: string, source: Readable): Promise<Readable> {
     try {
       yield* packed.pipe(unpack)
     } catch (error) {
-      throw badArgument.make({ argument: path, expected: `a whole archive; this one is damaged or cut off: ${messageOf(error)}` }, error)
+      throw badArgument.make(
+        { argument: path, expected: `a whole archive; this one is damaged or cut off: ${messageOf(error)}` },
+        error,
+      )
     }
   }
   return Readable.from(plain(), { objectMode: false })

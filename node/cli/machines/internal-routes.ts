@@ -9,19 +9,26 @@ import { machineLayout, type YardConfig } from './layout.ts'
 
 const rangeOf = ({ subnet }: YardConfig): string => `10.214.${subnet}.0/24`
 
-const hasOwnRange = ({ homes, founding }: YardConfig): boolean => homes === undefined && founding?.overlay === 'wireguard' && founding.tunnelRange === undefined
+const hasOwnRange = ({ homes, founding }: YardConfig): boolean =>
+  homes === undefined && founding?.overlay === 'wireguard' && founding.tunnelRange === undefined
 
 /** What the cluster is made with. */
-export const withTunnelRange = (config: YardConfig): Founding | undefined => (hasOwnRange(config) ? { ...config.founding, tunnelRange: rangeOf(config) } : config.founding)
+export const withTunnelRange = (config: YardConfig): Founding | undefined =>
+  hasOwnRange(config) ? { ...config.founding, tunnelRange: rangeOf(config) } : config.founding
 
 /** The routes end with the host's link to the yard. */
 export async function routeInternalAddresses(config: YardConfig): Promise<void> {
   if (!hasOwnRange(config)) return
-  const sockets = Array.from({ length: config.peers }, (_, at) => machineLayout(config.home, config.subnet, at + 1).socket)
+  const sockets = Array.from(
+    { length: config.peers },
+    (_, at) => machineLayout(config.home, config.subnet, at + 1).socket,
+  )
   const { peers, network } = await askAny<ClusterStatus>(sockets, { path: '/status', timeoutMs: 30_000 })
   // A cluster that people have made themselves on these machines has another range.
   if (network?.tunnel !== rangeOf(config)) return
-  const lines = peers.flatMap(({ address, tunnelAddress }) => (tunnelAddress === undefined ? [] : [`route replace ${tunnelAddress} via ${address}\n`]))
+  const lines = peers.flatMap(({ address, tunnelAddress }) =>
+    tunnelAddress === undefined ? [] : [`route replace ${tunnelAddress} via ${address}\n`],
+  )
   const { status, stderr } = await runCommand('ip', ['-batch', '-'], { input: lines.join('') })
   if (status !== 0) throw yardFailed.make({ step: "route the Nodes' addresses", reason: stderr.trim() })
 }

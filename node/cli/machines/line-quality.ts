@@ -13,7 +13,8 @@ export interface LineQuality {
 export const goodLine: LineQuality = { mtuBytes: 1500, lossPercent: 0, delayMs: 0 }
 
 /** Whether the line does nothing to its frames. */
-export const isGood = ({ mtuBytes, lossPercent, delayMs }: LineQuality): boolean => mtuBytes === goodLine.mtuBytes && lossPercent === 0 && delayMs === 0
+export const isGood = ({ mtuBytes, lossPercent, delayMs }: LineQuality): boolean =>
+  mtuBytes === goodLine.mtuBytes && lossPercent === 0 && delayMs === 0
 
 /** On their way in one direction. More are dropped, as by the full queue of a router. */
 export const framesOnTheWayMost = 8_192

@@ -79,6 +79,11 @@ export class Line {
     const args = [...nodeOptions, script, near, far, JSON.stringify(quality)]
     this.#carrier = await startUntilReady('make a bad line, which needs /dev/net/tun', this.#program.node, args)
     this.#quality = quality
-    await ip(undefined, `link add ${this.#farBridge} ${withoutArp} up type bridge`, `link set ${near} master ${this.#bridge} up`, `link set ${far} master ${this.#farBridge} up`)
+    await ip(
+      undefined,
+      `link add ${this.#farBridge} ${withoutArp} up type bridge`,
+      `link set ${near} master ${this.#bridge} up`,
+      `link set ${far} master ${this.#farBridge} up`,
+    )
   }
 }

@@ -73,7 +73,8 @@ export function parsePlacements(text: string): readonly Placement[] {
 }
 
 /** Of machine `number`, from 1. */
-export const placeOf = (networks: Networks, number: number): Place => required(networks.places[number - 1], 'the place of a machine')
+export const placeOf = (networks: Networks, number: number): Place =>
+  required(networks.places[number - 1], 'the place of a machine')
 
 /** Home `number`, from 1. */
 export const homeOf = (networks: Networks, number: number): Home => required(networks.homes[number - 1], 'a home')
@@ -93,11 +94,15 @@ function lowestFreeHost(networks: Networks, home: number): number {
 function nextMovedHost({ lastHost }: Networks, taken: readonly number[]): number {
   const { first, count } = movedHosts
   const inTurn = Array.from({ length: count }, (_, step) => first + ((lastHost + 1 - first + step) % count))
-  return required(inTurn.find((host) => !taken.includes(host)), 'a free address')
+  return required(
+    inTurn.find((host) => !taken.includes(host)),
+    'a free address',
+  )
 }
 
 function withHome(networks: Networks, kind: RouterKind): Networks {
-  if (networks.homes.length >= homesMost) throw badArgument.make({ argument: `a new home (${kind})`, expected: `at most ${homesMost} homes` })
+  if (networks.homes.length >= homesMost)
+    throw badArgument.make({ argument: `a new home (${kind})`, expected: `at most ${homesMost} homes` })
   return { ...networks, homes: [...networks.homes, { kind, host: networks.homes.length + 1 }] }
 }
 
@@ -138,7 +143,10 @@ export function withMoveToNewHome(networks: Networks, number: number, kind: Rout
 
 /** With another public address for the router of `home`. */
 export function withReaddress(networks: Networks, home: number): Networks {
-  const host = nextMovedHost(networks, networks.homes.map((each) => each.host))
+  const host = nextMovedHost(
+    networks,
+    networks.homes.map((each) => each.host),
+  )
   return { ...networks, homes: networks.homes.with(home - 1, { ...homeOf(networks, home), host }), lastHost: host }
 }
 
@@ -149,7 +157,8 @@ export interface YardShape {
 }
 
 /** The first three octets of the machines that stand in no home. */
-export const yardPrefix = ({ subnet, homes }: YardShape): string => (homes === undefined ? `10.213.${subnet}` : publicPrefix)
+export const yardPrefix = ({ subnet, homes }: YardShape): string =>
+  homes === undefined ? `10.213.${subnet}` : publicPrefix
 
 /** One machine, as each side sees it. */
 export interface MachineAddresses {

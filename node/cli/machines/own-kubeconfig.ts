@@ -4,8 +4,15 @@ import { askAny } from '../asking.ts'
 import { type YardConfig, yardLayout } from './layout.ts'
 
 /** Has one of the daemons behind `sockets` make one, and puts it in the place of the one that is there. */
-export async function writeOwnKubeconfig({ home, apiPort }: Pick<YardConfig, 'home' | 'apiPort'>, sockets: readonly string[], timeoutMs: number): Promise<string> {
-  const text = await askAny<string>(sockets, { path: `/kubeconfig?server=${encodeURIComponent(`https://127.0.0.1:${apiPort}`)}`, timeoutMs })
+export async function writeOwnKubeconfig(
+  { home, apiPort }: Pick<YardConfig, 'home' | 'apiPort'>,
+  sockets: readonly string[],
+  timeoutMs: number,
+): Promise<string> {
+  const text = await askAny<string>(sockets, {
+    path: `/kubeconfig?server=${encodeURIComponent(`https://127.0.0.1:${apiPort}`)}`,
+    timeoutMs,
+  })
   const { kubeconfig } = yardLayout(home)
   rmSync(kubeconfig, { force: true })
   writeFileSync(kubeconfig, text, { mode: 0o600 })

@@ -15,11 +15,19 @@ const leastAtOnce = 4
 /** The pace for `peers` machines on a machine with `cores` cores. */
 export function paceFor(peers: number, cores: number): Pace {
   const share = peers / Math.max(1, cores)
-  return { atOnce: Math.max(leastAtOnce, cores * 2), daemonMs: 30_000 + share * 10_000, readyMs: 90_000 + share * 20_000 }
+  return {
+    atOnce: Math.max(leastAtOnce, cores * 2),
+    daemonMs: 30_000 + share * 10_000,
+    readyMs: 90_000 + share * 20_000,
+  }
 }
 
 /** Runs `step` for each, at most so many at a time. The first failure ends it; steps that run are not waited for. */
-export async function inTurns<T>(items: readonly T[], atOnce: number, step: (item: T) => Promise<unknown>): Promise<void> {
+export async function inTurns<T>(
+  items: readonly T[],
+  atOnce: number,
+  step: (item: T) => Promise<unknown>,
+): Promise<void> {
   const left = items[Symbol.iterator]()
   let failed = false
   const work = async (): Promise<void> => {

@@ -8,12 +8,18 @@ const sharedPorts = '61000-65535'
 const mappingTimeout = '5m'
 const protocols = ['udp', 'tcp'] as const
 
-const block = (head: string, lines: readonly string[]): readonly string[] => [`${head} {`, ...lines.map((line) => `  ${line}`), '}']
+const block = (head: string, lines: readonly string[]): readonly string[] => [
+  `${head} {`,
+  ...lines.map((line) => `  ${line}`),
+  '}',
+]
 
-const chain = (name: string, hook: string, rules: readonly string[]): readonly string[] => block(`chain ${name}`, [`type ${hook};`, ...rules])
+const chain = (name: string, hook: string, rules: readonly string[]): readonly string[] =>
+  block(`chain ${name}`, [`type ${hook};`, ...rules])
 
 /** Replaces the table in one transaction, whether it is there or not. */
-const table = (lines: readonly string[]): string => ['table ip router', 'delete table ip router', ...block('table ip router', lines), ''].join('\n')
+const table = (lines: readonly string[]): string =>
+  ['table ip router', 'delete table ip router', ...block('table ip router', lines), ''].join('\n')
 
 /**
  * Linux lets two machines share an outer port while they speak to different ends, and changes it when they meet. A mapping must not
@@ -21,7 +27,11 @@ const table = (lines: readonly string[]): string => ['table ip router', 'delete 
  */
 function translation(kind: RouterKind, hosts: readonly number[]): readonly string[] {
   if (kind === 'symmetric') return ['oifname "wan" masquerade fully-random']
-  const later = hosts.slice(1).map((host) => `oifname "wan" ip saddr ${lanPrefix}.${host} meta l4proto { tcp, udp } masquerade to :${sharedPorts}`)
+  const later = hosts
+    .slice(1)
+    .map(
+      (host) => `oifname "wan" ip saddr ${lanPrefix}.${host} meta l4proto { tcp, udp } masquerade to :${sharedPorts}`,
+    )
   return [...later, 'oifname "wan" masquerade']
 }
 
@@ -29,8 +39,13 @@ function translation(kind: RouterKind, hosts: readonly number[]): readonly strin
 function openMappings(): readonly string[] {
   const map = ['type inet_service : ipv4_addr . inet_service', 'flags dynamic, timeout', `timeout ${mappingTimeout}`]
   const inner = 'ct original ip saddr . ct original proto-src'
-  const notes = protocols.map((name) => `oifname "wan" meta l4proto ${name} ct direction original update @${name}_mappings { ${name} sport : ${inner} }`)
-  const leads = protocols.map((name) => `iifname "wan" fib daddr type local dnat ip to ${name} dport map @${name}_mappings`)
+  const notes = protocols.map(
+    (name) =>
+      `oifname "wan" meta l4proto ${name} ct direction original update @${name}_mappings { ${name} sport : ${inner} }`,
+  )
+  const leads = protocols.map(
+    (name) => `iifname "wan" fib daddr type local dnat ip to ${name} dport map @${name}_mappings`,
+  )
   return [
     ...protocols.flatMap((name) => block(`map ${name}_mappings`, map)),
     ...chain('note', 'filter hook postrouting priority srcnat + 1', notes),
@@ -42,13 +57,18 @@ function openMappings(): readonly string[] {
 export function homeRouterRules(networks: Networks, home: number): string {
   const { kind } = homeOf(networks, home)
   const hosts = hostsIn(networks, home)
-  const managed = hosts.map((host) => `iifname "manage" ip daddr ${managementPrefix}.${home}.${host} dnat to ${lanPrefix}.${host}`)
+  const managed = hosts.map(
+    (host) => `iifname "manage" ip daddr ${managementPrefix}.${home}.${host} dnat to ${lanPrefix}.${host}`,
+  )
   // A packet that the router accepts becomes a flow, which takes the port from the machine that wants to answer it.
   const unasked = kind === 'careless' ? [] : ['iifname "wan" ct state new drop']
   return table([
     ...(kind === 'cone' ? openMappings() : []),
     ...chain('manage', 'nat hook prerouting priority dstnat', managed),
-    ...chain('translate', 'nat hook postrouting priority srcnat', [...translation(kind, hosts), 'iifname "manage" masquerade']),
+    ...chain('translate', 'nat hook postrouting priority srcnat', [
+      ...translation(kind, hosts),
+      'iifname "manage" masquerade',
+    ]),
     ...chain('arrive', 'filter hook input priority filter', unasked),
     ...chain('across', 'filter hook forward priority filter; policy drop', [
       ...(kind === 'no-udp' ? ['oifname "wan" meta l4proto udp drop'] : []),
@@ -64,6 +84,8 @@ export function homeRouterRules(networks: Networks, home: number): string {
 export function middleRouterRules(): string {
   return table([
     ...chain('translate', 'nat hook postrouting priority srcnat', ['oifname "host0" masquerade']),
-    ...chain('refuse', 'filter hook prerouting priority raw', [`iifname != "manage*" ip daddr { ${lanPrefix}.0/24, ${managementPrefix}.0.0/16 } drop`]),
+    ...chain('refuse', 'filter hook prerouting priority raw', [
+      `iifname != "manage*" ip daddr { ${lanPrefix}.0/24, ${managementPrefix}.0.0/16 } drop`,
+    ]),
   ])
 }

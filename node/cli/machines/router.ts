@@ -85,6 +85,14 @@ export class Router {
 
 /** conntrack fails if it finds nothing to delete, as when the last flow has just ended; its words tell that from a failure. */
 async function forgetFlows(pid: number, source: string): Promise<void> {
-  const { stderr } = await runCommand('nsenter', ['-t', String(pid), '-n', 'conntrack', '--delete', '--orig-src', source])
+  const { stderr } = await runCommand('nsenter', [
+    '-t',
+    String(pid),
+    '-n',
+    'conntrack',
+    '--delete',
+    '--orig-src',
+    source,
+  ])
   if (!stderr.includes('have been deleted')) throw yardFailed.make({ step: 'restart a router', reason: stderr.trim() })
 }

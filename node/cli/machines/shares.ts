@@ -9,10 +9,16 @@ export const usualPeers = 3
 type Shares = Required<Pick<YardConfig, 'peers' | 'guests'>>
 
 /** Of a cluster that is there, `up` adds what is missing: never fewer peers, never fewer guests. `full` left out: as many as there are. */
-export function sharesOf(before: Partial<Shares> | undefined, wanted: { readonly full: number | undefined; readonly guests: number }): Shares {
+export function sharesOf(
+  before: Partial<Shares> | undefined,
+  wanted: { readonly full: number | undefined; readonly guests: number },
+): Shares {
   const { peers: had = 0, guests = [] } = before ?? {}
   const hadFull = had - guests.length
   const moreFull = Math.max(0, (wanted.full ?? (hadFull === 0 ? usualPeers : hadFull)) - hadFull)
   const moreGuests = Math.max(0, wanted.guests - guests.length)
-  return { peers: had + moreFull + moreGuests, guests: [...guests, ...Array.from({ length: moreGuests }, (_, i) => had + moreFull + i + 1)] }
+  return {
+    peers: had + moreFull + moreGuests,
+    guests: [...guests, ...Array.from({ length: moreGuests }, (_, i) => had + moreFull + i + 1)],
+  }
 }

@@ -17,7 +17,11 @@ function signal(pid: number, name: 'SIGSTOP' | 'SIGCONT'): void {
 export function stopProcesses(init: number): void {
   const stopped = new Set<number>()
   // One may have started another before the signal reached it.
-  for (let found = withDescendants(init); found.length > 0; found = withDescendants(init).filter((pid) => !stopped.has(pid))) {
+  for (
+    let found = withDescendants(init);
+    found.length > 0;
+    found = withDescendants(init).filter((pid) => !stopped.has(pid))
+  ) {
     for (const pid of found) {
       signal(pid, 'SIGSTOP')
       stopped.add(pid)

@@ -9,7 +9,17 @@ import { ip, nft, type Namespace } from './commands.ts'
 import { addressIpv6, hardwareAddress, type YardConfig, yardLayout } from './layout.ts'
 import { goodLine } from './line-quality.ts'
 import { Line, type LineChange } from './line.ts'
-import { addressesOf, type MachineAddresses, type Networks, placeOf, routersPrefix, withMachine, withReaddress, yardHost, yardPrefix } from './networks.ts'
+import {
+  addressesOf,
+  type MachineAddresses,
+  type Networks,
+  placeOf,
+  routersPrefix,
+  withMachine,
+  withReaddress,
+  yardHost,
+  yardPrefix,
+} from './networks.ts'
 import { middleRouterRules } from './router-rules.ts'
 import { Router, routersBridge } from './router.ts'
 import { readNetworks } from './yard-process.ts'
@@ -107,7 +117,8 @@ export class Wiring {
 
   /** Starts the routers that `networks` has more, and keeps it. */
   async #adopt(networks: Networks): Promise<void> {
-    while (this.#routers.length < networks.homes.length) this.#routers.push(await Router.start(this.#config, networks, this.#routers.length + 1))
+    while (this.#routers.length < networks.homes.length)
+      this.#routers.push(await Router.start(this.#config, networks, this.#routers.length + 1))
     this.#networks = networks
     const file = yardLayout(this.#config.home).networks
     // Others read it at any moment.
@@ -133,7 +144,10 @@ export class Wiring {
     const port = portOf(number)
     const namespace = this.#portNamespace(number)
     await this.#removeOldLink(number)
-    await ip(namespace, `link add ${port} type veth peer name eth0 address ${hardwareAddress(this.#config.subnet, number)} netns ${init}`)
+    await ip(
+      namespace,
+      `link add ${port} type veth peer name eth0 address ${hardwareAddress(this.#config.subnet, number)} netns ${init}`,
+    )
     await this.#plugIn({ number, init, linkUp: true })
     await ip(init, 'link set eth0 up', ...this.#addressCommands(number))
   }
@@ -169,12 +183,16 @@ export class Wiring {
   async move(machine: Wired, networks: Networks): Promise<void> {
     const { number, init } = machine
     const left = this.router(number)
-    const dropAddresses = [`addr del ${this.addresses(number).own}/24 dev eth0`, ...this.#ipv6Commands('del', placeOf(this.#networks, number).host, 'eth0')]
+    const dropAddresses = [
+      `addr del ${this.addresses(number).own}/24 dev eth0`,
+      ...this.#ipv6Commands('del', placeOf(this.#networks, number).host, 'eth0'),
+    ]
     if (init === undefined) await this.#removeOldLink(number)
     await this.#adopt(networks)
     const entered = this.router(number)
     for (const router of new Set([left, entered])) await router?.writeRules(networks)
-    if (left === undefined && entered !== undefined) await this.#ownLine(number).change({ ...goodLine, isUp: true }, false)
+    if (left === undefined && entered !== undefined)
+      await this.#ownLine(number).change({ ...goodLine, isUp: true }, false)
     if (init === undefined) return
     await ip(init, ...dropAddresses)
     if (left !== entered) {

@@ -20,17 +20,31 @@ const usualTail = 50
 const followEveryMs = 1_000
 
 /** Which machines keep a log. */
-const askKeepers = ({ transport }: Connection): ReturnType<typeof askNewPath> => askNewPath(transport, teamPaths.audit, 'audit log')
-const askPeers = async (connection: Connection): Promise<readonly string[]> => stringsIn(await askKeepers(connection), 'peers')
+const askKeepers = ({ transport }: Connection): ReturnType<typeof askNewPath> =>
+  askNewPath(transport, teamPaths.audit, 'audit log')
+const askPeers = async (connection: Connection): Promise<readonly string[]> =>
+  stringsIn(await askKeepers(connection), 'peers')
 
 /** Puts a policy into force: that of the file, else the present one, else the usual one. */
-export async function setUpAudit(context: CliContext, connection: Connection, file: string | undefined, flags: Flags): Promise<void> {
+export async function setUpAudit(
+  context: CliContext,
+  connection: Connection,
+  file: string | undefined,
+  flags: Flags,
+): Promise<void> {
   const given = file === undefined ? undefined : textOfFile(file)
   await askPeers(connection)
   const present = await readSetting(connection.client, settingName)
   const size = typeof flags['megabytes'] === 'string' ? flags['megabytes'] : present?.[sizeKey]
-  await writeSetting(connection.client, settingName, { [fileKey]: given ?? present?.[fileKey] ?? usualAuditPolicy, [sizeKey]: size }, file ?? 'the setting')
-  context.out('All peers record requests now. `shoal audit log` reads them, and `shoal audit policy` prints what is recorded.')
+  await writeSetting(
+    connection.client,
+    settingName,
+    { [fileKey]: given ?? present?.[fileKey] ?? usualAuditPolicy, [sizeKey]: size },
+    file ?? 'the setting',
+  )
+  context.out(
+    'All peers record requests now. `shoal audit log` reads them, and `shoal audit policy` prints what is recorded.',
+  )
 }
 
 /** Prints the policy as it was written. */
@@ -43,22 +57,37 @@ export async function showPolicy(context: CliContext, { client }: Connection): P
 /** Takes the policy away. */
 export async function switchAuditOff(context: CliContext, { client }: Connection): Promise<void> {
   const wasOn = await removeSetting(client, settingName)
-  context.out(wasOn ? 'No more requests are recorded. What has been recorded can still be read.' : 'The audit log is off already.')
+  context.out(
+    wasOn
+      ? 'No more requests are recorded. What has been recorded can still be read.'
+      : 'The audit log is off already.',
+  )
 }
 
 function filterOf(flags: Flags, nowMs: number): AuditFilter {
-  const values = auditFilterFields.flatMap((field) => (typeof flags[field] === 'string' ? [[field, flags[field]] as const] : []))
-  const times = ['since', 'until'].flatMap((flag) => (typeof flags[flag] === 'string' ? [[flag, String(pastTime(flags[flag], nowMs, flag))] as const] : []))
+  const values = auditFilterFields.flatMap((field) =>
+    typeof flags[field] === 'string' ? [[field, flags[field]] as const] : [],
+  )
+  const times = ['since', 'until'].flatMap((flag) =>
+    typeof flags[flag] === 'string' ? [[flag, String(pastTime(flags[flag], nowMs, flag))] as const] : [],
+  )
   return { ...Object.fromEntries([...values, ...times]), ...(flags['failed'] === true ? { failed: 'true' } : {}) }
 }
 
 const formerText = (names: readonly string[]): string =>
   `${someOf(names)} held the state earlier. What was recorded then is not shown here: it lies in /var/lib/shoal/audit on each of them`
 
-const missingText = ({ name, failure }: PeerLog): string => `${name} did not answer, so events of that peer are missing: ${failure}`
+const missingText = ({ name, failure }: PeerLog): string =>
+  `${name} did not answer, so events of that peer are missing: ${failure}`
 
 /** Prints what comes, until the command is ended. Each peer is asked by itself, so one that is silent holds up no other. */
-async function follow({ err }: CliContext, connection: Connection, logs: readonly PeerLog[], logOf: (name: string) => PeerLog, print: (event: JsonObject) => void): Promise<never> {
+async function follow(
+  { err }: CliContext,
+  connection: Connection,
+  logs: readonly PeerLog[],
+  logOf: (name: string) => PeerLog,
+  print: (event: JsonObject) => void,
+): Promise<never> {
   const followed = new Map(logs.map((log) => [log.name, log]))
   const busy = new Set<PeerLog>()
   const broken = Promise.withResolvers<never>()
@@ -83,10 +112,14 @@ async function follow({ err }: CliContext, connection: Connection, logs: readonl
 
 /** Prints the events that the flags ask for; answers whether all peers have answered. */
 export async function showAuditLog(context: CliContext, connection: Connection, flags: Flags): Promise<boolean> {
-  if (flags['follow'] === true && flags['until'] !== undefined) throw badArgument.make({ argument: 'audit log', expected: 'either --follow or --until' })
+  if (flags['follow'] === true && flags['until'] !== undefined)
+    throw badArgument.make({ argument: 'audit log', expected: 'either --follow or --until' })
   const nowMs = connection.clock.wallMs()
   const filter = filterOf(flags, nowMs)
-  const tail = flags['tail'] === undefined && filter.since !== undefined ? undefined : integerFlag(flags, 'tail', usualTail, 0, 100_000)
+  const tail =
+    flags['tail'] === undefined && filter.since !== undefined
+      ? undefined
+      : integerFlag(flags, 'tail', usualTail, 0, 100_000)
   const logOf = (name: string): PeerLog => new PeerLog(connection.transport, name, filter)
   const keepers = await askKeepers(connection)
   const logs = stringsIn(keepers, 'peers').map(logOf)
@@ -101,6 +134,7 @@ export async function showAuditLog(context: CliContext, connection: Connection, 
   const former = stringsIn(keepers, 'formerPeers')
   if (former.length > 0) context.err(formerText(former))
   if (flags['follow'] === true) await follow(context, connection, logs, logOf, print)
-  if (printed === 0) context.err('No event matches. `shoal audit policy` shows whether requests are recorded, and which.')
+  if (printed === 0)
+    context.err('No event matches. `shoal audit policy` shows whether requests are recorded, and which.')
   return missing.length === 0
 }

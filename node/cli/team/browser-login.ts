@@ -22,7 +22,9 @@ async function listen(server: Server, ports: readonly number[]): Promise<number>
       if (failureCode(error) !== 'EADDRINUSE') throw signInRefused.make({ why: messageOf(error) }, error)
     }
   }
-  throw signInRefused.make({ why: `another program listens on port ${ports.join(' and ')} of this machine, where the browser must come back` })
+  throw signInRefused.make({
+    why: `another program listens on port ${ports.join(' and ')} of this machine, where the browser must come back`,
+  })
 }
 
 interface Return {
@@ -38,17 +40,31 @@ function browserReturn(server: Server, state: string): Promise<Return> {
       if (query?.get('state') === state) resolve({ query, response })
       else response.writeHead(404).end()
     })
-    setTimeout(() => reject(signInRefused.make({ why: `the browser has not come back within ${loginMostMs / 60_000} minutes` })), loginMostMs).unref()
+    setTimeout(
+      () => reject(signInRefused.make({ why: `the browser has not come back within ${loginMostMs / 60_000} minutes` })),
+      loginMostMs,
+    ).unref()
   })
 }
 
 function tell(response: ServerResponse, code: number, text: string): Promise<void> {
-  response.writeHead(code, { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff', connection: 'close' })
-  return new Promise((resolve) => (response.destroyed ? resolve() : void response.once('close', resolve).end(`${text}\n`)))
+  response.writeHead(code, {
+    'content-type': 'text/plain; charset=utf-8',
+    'x-content-type-options': 'nosniff',
+    connection: 'close',
+  })
+  return new Promise((resolve) =>
+    response.destroyed ? resolve() : void response.once('close', resolve).end(`${text}\n`),
+  )
 }
 
 /** The tokens of whoever signs in. Throws SHOAL_OIDC_SIGN_IN_REFUSED and SHOAL_OIDC_PROVIDER_FAILED. */
-export async function browserLogin(context: CliContext, client: ProviderClient, scopes: readonly string[], ports: readonly number[]): Promise<ProviderTokens> {
+export async function browserLogin(
+  context: CliContext,
+  client: ProviderClient,
+  scopes: readonly string[],
+  ports: readonly number[],
+): Promise<ProviderTokens> {
   const server = createServer()
   const redirectUri = `http://localhost:${await listen(server, ports)}`
   try {

@@ -18,19 +18,33 @@ export interface Person {
 export function addressFor({ err }: Pick<CliContext, 'err'>, access: KubeconfigAccess, { address }: Flags): string {
   if (typeof address !== 'string') {
     const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(URL.parse(access.server)?.hostname ?? '')
-    if (isLocal) err(`The kubeconfig names ${access.server}, which leads to the cluster on this machine only. --address names another.`)
+    if (isLocal)
+      err(
+        `The kubeconfig names ${access.server}, which leads to the cluster on this machine only. --address names another.`,
+      )
     return access.server
   }
   const url = URL.parse(address)
-  if (url?.protocol !== 'https:') throw badArgument.make({ argument: `--address ${address}`, expected: 'an address such as https://cluster.example.org:6443' })
+  if (url?.protocol !== 'https:')
+    throw badArgument.make({
+      argument: `--address ${address}`,
+      expected: 'an address such as https://cluster.example.org:6443',
+    })
   return url.origin
 }
 
 /** The text. Its names differ from those of other clusters and people, so that files can be merged. Pure. */
-export function kubeconfigText({ ca, serverName }: KubeconfigAccess, server: string, { name, credentials, namespace }: Person): string {
+export function kubeconfigText(
+  { ca, serverName }: KubeconfigAccess,
+  server: string,
+  { name, credentials, namespace }: Person,
+): string {
   const cluster = `shoal-${createHash('sha256').update(ca).digest('hex').slice(0, 8)}`
   const user = `${name}@${cluster}`
-  const trust = { 'certificate-authority-data': Buffer.from(ca).toString('base64') || undefined, 'tls-server-name': serverName }
+  const trust = {
+    'certificate-authority-data': Buffer.from(ca).toString('base64') || undefined,
+    'tls-server-name': serverName,
+  }
   const config = {
     apiVersion: 'v1',
     kind: 'Config',

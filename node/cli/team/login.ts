@@ -33,12 +33,15 @@ interface Login {
 
 function loginOf(flags: Flags): Login {
   const { issuer, 'client-id': clientId } = flags
-  if (typeof issuer !== 'string' || typeof clientId !== 'string') throw badArgument.make({ argument: 'oidc token', expected: '--issuer and --client-id' })
+  if (typeof issuer !== 'string' || typeof clientId !== 'string')
+    throw badArgument.make({ argument: 'oidc token', expected: '--issuer and --client-id' })
   return {
     issuer,
     clientId,
     ca: Buffer.from(String(flags['ca-data'] ?? ''), 'base64').toString(),
-    scopes: String(flags['scopes'] ?? '').split(/[\s,]+/).filter((scope) => scope !== ''),
+    scopes: String(flags['scopes'] ?? '')
+      .split(/[\s,]+/)
+      .filter((scope) => scope !== ''),
     ports: flags['port'] === undefined ? loginPorts : [integerFlag(flags, 'port', 0, 1, 65_535)],
   }
 }
@@ -58,17 +61,28 @@ function jsonOf(text: string): Json {
 
 async function cachedTokens(file: string): Promise<ProviderTokens> {
   const kept = jsonOf(await readFile(file, 'utf8').catch(ifMissing('')))
-  return { idToken: stringIn(kept, 'idToken'), expiresMs: numberIn(kept, 'expiresMs') ?? 0, refreshToken: stringIn(kept, 'refreshToken') || undefined }
+  return {
+    idToken: stringIn(kept, 'idToken'),
+    expiresMs: numberIn(kept, 'expiresMs') ?? 0,
+    refreshToken: stringIn(kept, 'refreshToken') || undefined,
+  }
 }
 
 const isGood = ({ expiresMs }: ProviderTokens): boolean => expiresMs - Date.now() > renewedBeforeEndMs
 
 /** kubectl runs this command for every call, so what speaks to the provider is loaded only here. */
-async function newTokens(context: CliContext, { issuer, clientId, ca, scopes, ports }: Login, refreshToken: string | undefined): Promise<ProviderTokens> {
-  const [{ discoverProvider, scopesFor }, { refreshSignIn }, { browserLogin }, { machineAuthorities }] = await Promise.all([
-    import('../../platform/openid/provider.ts'), import('../../platform/openid/code-flow.ts'), import('./browser-login.ts'),
-    import('../../platform/outside/route.ts'),
-  ])
+async function newTokens(
+  context: CliContext,
+  { issuer, clientId, ca, scopes, ports }: Login,
+  refreshToken: string | undefined,
+): Promise<ProviderTokens> {
+  const [{ discoverProvider, scopesFor }, { refreshSignIn }, { browserLogin }, { machineAuthorities }] =
+    await Promise.all([
+      import('../../platform/openid/provider.ts'),
+      import('../../platform/openid/code-flow.ts'),
+      import('./browser-login.ts'),
+      import('../../platform/outside/route.ts'),
+    ])
   // The cluster's authority may be that of an address which only the peers use.
   const address = { url: issuer, discoveryUrl: '', ca: [ca, machineAuthorities()].join('\n') }
   const client = { address, clientId, metadata: await discoverProvider(address) }
@@ -83,7 +97,9 @@ async function newTokens(context: CliContext, { issuer, clientId, ca, scopes, po
 
 async function tokensFor(context: CliContext, login: Login): Promise<ProviderTokens> {
   const folder = cacheFolder(context)
-  const name = createHash('sha256').update(JSON.stringify([login.issuer, login.clientId, login.ca, login.scopes])).digest('hex')
+  const name = createHash('sha256')
+    .update(JSON.stringify([login.issuer, login.clientId, login.ca, login.scopes]))
+    .digest('hex')
   const file = join(folder, `${name}.json`)
   const cached = await cachedTokens(file)
   if (isGood(cached)) return cached
@@ -102,8 +118,16 @@ async function tokensFor(context: CliContext, login: Login): Promise<ProviderTok
 /** Prints an ExecCredential, in the version that the caller has named. */
 export async function printCredential(context: CliContext, flags: Flags): Promise<void> {
   const { idToken, expiresMs } = await tokensFor(context, loginOf(flags))
-  const apiVersion = stringIn(jsonOf(context.environment['KUBERNETES_EXEC_INFO'] ?? ''), 'apiVersion') || 'client.authentication.k8s.io/v1'
-  context.out(JSON.stringify({ apiVersion, kind: 'ExecCredential', status: { token: idToken, expirationTimestamp: timestamp(expiresMs) } }))
+  const apiVersion =
+    stringIn(jsonOf(context.environment['KUBERNETES_EXEC_INFO'] ?? ''), 'apiVersion') ||
+    'client.authentication.k8s.io/v1'
+  context.out(
+    JSON.stringify({
+      apiVersion,
+      kind: 'ExecCredential',
+      status: { token: idToken, expirationTimestamp: timestamp(expiresMs) },
+    }),
+  )
 }
 
 /** Forgets all tokens of this person on this machine. */
@@ -111,5 +135,9 @@ export async function logOut(context: CliContext): Promise<void> {
   const folder = cacheFolder(context)
   const files = (await readdir(folder).catch(ifMissing([]))).filter((name) => !name.endsWith('.lock'))
   for (const name of files) await rm(join(folder, name), { force: true })
-  context.out(files.length === 0 ? 'Nobody is signed in here.' : 'You are signed out on this machine. Your browser may still be signed in at the provider.')
+  context.out(
+    files.length === 0
+      ? 'Nobody is signed in here.'
+      : 'You are signed out on this machine. Your browser may still be signed in at the provider.',
+  )
 }

@@ -58,14 +58,22 @@ export class PeerLog {
 
   async #segments(): Promise<readonly { readonly number: number; readonly sizeBytes: number }[]> {
     const sinceMs = Number(this.#filter.since ?? 0) - fileTimeSlackMs
-    const recent = objectsIn(await this.#ask({}), 'segments').filter((one) => (numberIn(one, 'writtenMs') ?? 0) >= sinceMs)
+    const recent = objectsIn(await this.#ask({}), 'segments').filter(
+      (one) => (numberIn(one, 'writtenMs') ?? 0) >= sinceMs,
+    )
     return recent.map((one) => ({ number: numberIn(one, 'number') ?? 0, sizeBytes: numberIn(one, 'sizeBytes') ?? 0 }))
   }
 
-  async #page(segment: number, offset: number): Promise<{ readonly events: readonly JsonObject[]; readonly offset: number } | undefined> {
+  async #page(
+    segment: number,
+    offset: number,
+  ): Promise<{ readonly events: readonly JsonObject[]; readonly offset: number } | undefined> {
     const page = await this.#ask({ ...this.#filter, segment: String(segment), offset: String(offset) })
     if (page === undefined) return undefined
-    const events = objectsIn(page, 'events').map((event) => ({ ...event, annotations: { ...objectIn(event, 'annotations'), [peerAnnotation]: this.name } }))
+    const events = objectsIn(page, 'events').map((event) => ({
+      ...event,
+      annotations: { ...objectIn(event, 'annotations'), [peerAnnotation]: this.name },
+    }))
     return { events, offset: numberIn(page, 'offset') ?? offset }
   }
 
@@ -85,7 +93,9 @@ export class PeerLog {
 
 /** The unread events of all, oldest first. Only one page of each peer is in memory. */
 export async function* mergedByTime(logs: readonly PeerLog[]): AsyncGenerator<JsonObject> {
-  const nextOf = async (events: AsyncGenerator<JsonObject>): Promise<readonly { events: AsyncGenerator<JsonObject>; event: JsonObject; timeMs: number }[]> => {
+  const nextOf = async (
+    events: AsyncGenerator<JsonObject>,
+  ): Promise<readonly { events: AsyncGenerator<JsonObject>; event: JsonObject; timeMs: number }[]> => {
     const next = await events.next()
     return next.done === true ? [] : [{ events, event: next.value, timeMs: eventTimeMs(next.value) }]
   }
@@ -94,12 +104,18 @@ export async function* mergedByTime(logs: readonly PeerLog[]): AsyncGenerator<Js
     const oldest = heads.sort((a, b) => a.timeMs - b.timeMs).shift()
     if (oldest === undefined) return
     yield oldest.event
-    heads.unshift(...await nextOf(oldest.events))
+    heads.unshift(...(await nextOf(oldest.events)))
   }
 }
 
 /** The last events of all, oldest first. */
-export async function lastByTime(logs: readonly PeerLog[], count: number, nowMs: number): Promise<readonly JsonObject[]> {
-  const events = (await Promise.all(logs.map((log) => log.last(count, nowMs)))).flat().toSorted((a, b) => eventTimeMs(a) - eventTimeMs(b))
+export async function lastByTime(
+  logs: readonly PeerLog[],
+  count: number,
+  nowMs: number,
+): Promise<readonly JsonObject[]> {
+  const events = (await Promise.all(logs.map((log) => log.last(count, nowMs))))
+    .flat()
+    .toSorted((a, b) => eventTimeMs(a) - eventTimeMs(b))
   return events.slice(Math.max(0, events.length - count))
 }

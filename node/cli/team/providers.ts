@@ -19,8 +19,10 @@ const providerFlags = ['issuer', 'client-id', 'ca', 'username-claim', 'groups-cl
 /** Keeps the provider's people and groups apart from all others, such as `system:masters`. */
 const prefix = 'oidc:'
 
-const flagText = (flags: Flags, name: string): string | undefined => (typeof flags[name] === 'string' ? flags[name] : undefined)
-const askProviders = ({ transport }: Connection): Promise<Json> => askNewPath(transport, teamPaths.oidc, 'OpenID Connect')
+const flagText = (flags: Flags, name: string): string | undefined =>
+  typeof flags[name] === 'string' ? flags[name] : undefined
+const askProviders = ({ transport }: Connection): Promise<Json> =>
+  askNewPath(transport, teamPaths.oidc, 'OpenID Connect')
 
 interface Simple {
   readonly url: string
@@ -33,19 +35,25 @@ interface Simple {
 function simpleConfiguration({ url, clientId, ca, usernameClaim, groupsClaim }: Simple): string {
   const issuer = { url, audiences: [clientId], ...(ca === '' ? {} : { certificateAuthority: `${ca}\n` }) }
   const claimMappings = { username: { claim: usernameClaim, prefix }, groups: { claim: groupsClaim, prefix } }
-  return dump({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt: [{ issuer, claimMappings }] }, { lineWidth: -1 })
+  return dump(
+    { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt: [{ issuer, claimMappings }] },
+    { lineWidth: -1 },
+  )
 }
 
 /** Whether flags could have made this configuration: then nothing is lost if other flags replace it. */
 function isSimple(text: string): boolean {
   const [first] = objectsIn(asJson(load(text)), 'jwt')
-  return text === simpleConfiguration({
-    url: stringIn(first, 'issuer', 'url'),
-    clientId: stringsIn(first, 'issuer', 'audiences')[0] ?? '',
-    ca: stringIn(first, 'issuer', 'certificateAuthority').trim(),
-    usernameClaim: stringIn(first, 'claimMappings', 'username', 'claim'),
-    groupsClaim: stringIn(first, 'claimMappings', 'groups', 'claim'),
-  })
+  return (
+    text ===
+    simpleConfiguration({
+      url: stringIn(first, 'issuer', 'url'),
+      clientId: stringsIn(first, 'issuer', 'audiences')[0] ?? '',
+      ca: stringIn(first, 'issuer', 'certificateAuthority').trim(),
+      usernameClaim: stringIn(first, 'claimMappings', 'username', 'claim'),
+      groupsClaim: stringIn(first, 'claimMappings', 'groups', 'claim'),
+    })
+  )
 }
 
 function wantedConfiguration(file: string | undefined, flags: Flags, present: string | undefined): string {
@@ -55,29 +63,62 @@ function wantedConfiguration(file: string | undefined, flags: Flags, present: st
   if (file !== undefined) return textOfFile(file)
   if (!hasFlags && present !== undefined && flags['scopes'] !== undefined) return present
   const [url, clientId] = [flagText(flags, 'issuer'), flagText(flags, 'client-id')]
-  if (url === undefined || clientId === undefined) throw refuse('--issuer and --client-id, or a file with an AuthenticationConfiguration')
-  if (present !== undefined && !isSimple(present)) throw refuse('a file, since the cluster has rules that flags would drop. `shoal oidc config` prints the present one')
+  if (url === undefined || clientId === undefined)
+    throw refuse('--issuer and --client-id, or a file with an AuthenticationConfiguration')
+  if (present !== undefined && !isSimple(present))
+    throw refuse(
+      'a file, since the cluster has rules that flags would drop. `shoal oidc config` prints the present one',
+    )
   const ca = certificatesIn(flagText(flags, 'ca') ?? '')
-  return simpleConfiguration({ url, clientId, ca, usernameClaim: flagText(flags, 'username-claim') ?? 'email', groupsClaim: flagText(flags, 'groups-claim') ?? 'groups' })
+  return simpleConfiguration({
+    url,
+    clientId,
+    ca,
+    usernameClaim: flagText(flags, 'username-claim') ?? 'email',
+    groupsClaim: flagText(flags, 'groups-claim') ?? 'groups',
+  })
 }
 
 function statusText(status: Json, server: string): string {
   const providers = objectsIn(status, 'providers')
-  const rows = providers.map((one) => [stringIn(one, 'issuer'), stringsIn(one, 'audiences')[0] ?? '', String(numberIn(one, 'keys') ?? 0)])
+  const rows = providers.map((one) => [
+    stringIn(one, 'issuer'),
+    stringsIn(one, 'audiences')[0] ?? '',
+    String(numberIn(one, 'keys') ?? 0),
+  ])
   const problems = providers.map((one) => stringIn(one, 'problem')).filter((problem) => problem !== '')
-  const redirects = ['The client at a provider needs these redirect addresses:', `  http://localhost:${loginPorts[0]}   for kubectl`, `  ${server}/dashboard/callback   for the dashboard`]
+  const redirects = [
+    'The client at a provider needs these redirect addresses:',
+    `  http://localhost:${loginPorts[0]}   for kubectl`,
+    `  ${server}/dashboard/callback   for the dashboard`,
+  ]
   const openPaths = stringsIn(status, 'anonymousPaths').join(', ') || 'no path'
-  const anonymous = objectIn(status)['anonymousPaths'] === undefined ? [] : [`Without credentials the API answers at ${openPaths}.`]
-  const paragraphs = providers.length === 0 ? [['The cluster has no OpenID provider.']] : [table([['ISSUER', 'CLIENT', 'KEYS'], ...rows]), problems, redirects]
-  return [...paragraphs, anonymous].filter((lines) => lines.length > 0).map((lines) => lines.join('\n')).join('\n\n')
+  const anonymous =
+    objectIn(status)['anonymousPaths'] === undefined ? [] : [`Without credentials the API answers at ${openPaths}.`]
+  const paragraphs =
+    providers.length === 0
+      ? [['The cluster has no OpenID provider.']]
+      : [table([['ISSUER', 'CLIENT', 'KEYS'], ...rows]), problems, redirects]
+  return [...paragraphs, anonymous]
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n')
 }
 
 /** Puts the configuration into force, and has a peer try the providers. */
-export async function setUpProviders(context: CliContext, connection: Connection, file: string | undefined, flags: Flags): Promise<void> {
+export async function setUpProviders(
+  context: CliContext,
+  connection: Connection,
+  file: string | undefined,
+  flags: Flags,
+): Promise<void> {
   const { client, server } = connection
   await askProviders(connection)
   const present = await readSetting(client, settingName)
-  const data = { [fileKey]: wantedConfiguration(file, flags, present?.[fileKey]), [scopesKey]: flagText(flags, 'scopes') ?? present?.[scopesKey] }
+  const data = {
+    [fileKey]: wantedConfiguration(file, flags, present?.[fileKey]),
+    [scopesKey]: flagText(flags, 'scopes') ?? present?.[scopesKey],
+  }
   await writeSetting(client, settingName, data, file ?? 'the configuration')
   const status = await askProviders(connection)
   context.out(`The configuration is in effect on all peers.\n\n${statusText(status, server)}`)
@@ -102,7 +143,7 @@ export async function showConfiguration(context: CliContext, { client }: Connect
 
 /** Takes the configuration away. */
 export async function removeProviders(context: CliContext, { client }: Connection): Promise<void> {
-  if (!await removeSetting(client, settingName)) throw noProvider.make({})
+  if (!(await removeSetting(client, settingName))) throw noProvider.make({})
   context.out('The cluster believes no OpenID provider any more. `shoal undo` brings the configuration back.')
 }
 
@@ -110,14 +151,34 @@ export async function removeProviders(context: CliContext, { client }: Connectio
 function execOf(provider: JsonObject, chosenScopes: readonly string[], isKubelogin: boolean): JsonObject {
   const [url, clientId = ''] = [stringIn(provider, 'issuer'), ...stringsIn(provider, 'audiences')]
   const ca = Buffer.from(stringIn(provider, 'certificateAuthority')).toString('base64')
-  const given = (flag: string, ...values: readonly string[]): readonly string[] => values.filter((value) => value !== '').map((value) => `--${flag}=${value}`)
+  const given = (flag: string, ...values: readonly string[]): readonly string[] =>
+    values.filter((value) => value !== '').map((value) => `--${flag}=${value}`)
   const common = { apiVersion: 'client.authentication.k8s.io/v1', interactiveMode: 'IfAvailable' }
   if (!isKubelogin) {
-    const args = ['oidc', 'token', ...given('issuer', url), ...given('client-id', clientId), ...given('scopes', chosenScopes.join(',')), ...given('ca-data', ca)]
-    return { ...common, command: 'shoal', args, installHint: 'Put the command shoal on your PATH, or ask for a kubeconfig that uses kubelogin.' }
+    const args = [
+      'oidc',
+      'token',
+      ...given('issuer', url),
+      ...given('client-id', clientId),
+      ...given('scopes', chosenScopes.join(',')),
+      ...given('ca-data', ca),
+    ]
+    return {
+      ...common,
+      command: 'shoal',
+      args,
+      installHint: 'Put the command shoal on your PATH, or ask for a kubeconfig that uses kubelogin.',
+    }
   }
   const extraScopes = given('oidc-extra-scope', ...stringsIn(provider, 'scopes'))
-  const args = ['oidc-login', 'get-token', ...given('oidc-issuer-url', url), ...given('oidc-client-id', clientId), ...extraScopes, ...given('certificate-authority-data', ca)]
+  const args = [
+    'oidc-login',
+    'get-token',
+    ...given('oidc-issuer-url', url),
+    ...given('oidc-client-id', clientId),
+    ...extraScopes,
+    ...given('certificate-authority-data', ca),
+  ]
   return { ...common, command: 'kubectl', args }
 }
 
@@ -127,10 +188,19 @@ export async function teamKubeconfig(context: CliContext, connection: Connection
   const status = await askProviders(connection)
   const providers = objectsIn(status, 'providers')
   if (providers.length === 0) throw noProvider.make({})
-  const provider = flags['issuer'] === undefined ? providers[0] : providers.find(({ issuer }) => issuer === flags['issuer'])
-  if (provider === undefined) throw badArgument.make({ argument: '--issuer', expected: providers.map((one) => stringIn(one, 'issuer')).join(' or ') })
+  const provider =
+    flags['issuer'] === undefined ? providers[0] : providers.find(({ issuer }) => issuer === flags['issuer'])
+  if (provider === undefined)
+    throw badArgument.make({
+      argument: '--issuer',
+      expected: providers.map((one) => stringIn(one, 'issuer')).join(' or '),
+    })
   const credentials = { exec: execOf(provider, stringsIn(status, 'chosenScopes'), flags['kubelogin'] === true) }
-  const text = kubeconfigText(access, addressFor(context, access, flags), { name: 'oidc', credentials, namespace: flagText(flags, 'namespace') })
+  const text = kubeconfigText(access, addressFor(context, access, flags), {
+    name: 'oidc',
+    credentials,
+    namespace: flagText(flags, 'namespace'),
+  })
   if (flags['merge'] !== true) return context.out(text)
   const file = ownKubeconfig(context.environment)
   context.out(`${await mergeKubeconfig(file, text)} is the current context of ${file}`)

@@ -18,7 +18,8 @@ export type SettingData = { readonly [key: string]: string | undefined }
 export const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null))
 
 /** What the API answers at one of Shoal's own paths. */
-export const askJson = async (transport: Transport, request: ApiRequest): Promise<Json> => asJson(await transport.send(request))
+export const askJson = async (transport: Transport, request: ApiRequest): Promise<Json> =>
+  asJson(await transport.send(request))
 
 /** The same for a path that earlier releases do not have. Throws SHOAL_CLUSTER_TOO_OLD, naming `what` they lack. */
 export async function askNewPath(transport: Transport, path: string, what: string): Promise<Json> {
@@ -31,7 +32,8 @@ export async function askNewPath(transport: Transport, path: string, what: strin
 
 /** The text of a file that a person names, in whichever Unicode encoding. */
 export function textOfFile(file: string): string {
-  const refuse = (why: string): Error => badArgument.make({ argument: file, expected: `a file with YAML or JSON (${why})` })
+  const refuse = (why: string): Error =>
+    badArgument.make({ argument: file, expected: `a file with YAML or JSON (${why})` })
   let text: string | undefined
   try {
     text = readText(file === '-' ? '/dev/stdin' : file, file)
@@ -45,16 +47,22 @@ export function textOfFile(file: string): string {
 /** Undefined if the cluster does not have the setting. */
 export async function readSetting(client: Client, name: string): Promise<SettingData | undefined> {
   const found = await client.resource(configMaps).get(name, settingsNamespace).catch(ifNotFound(undefined))
-  return found === undefined ? undefined : found.data ?? {}
+  return found === undefined ? undefined : (found.data ?? {})
 }
 
 /** Puts a setting into force. Throws SHOAL_SETTING_REFUSED, naming `file`, if the cluster finds it wrong. */
 export async function writeSetting(client: Client, name: string, given: SettingData, file: string): Promise<void> {
   const api = client.resource(configMaps)
-  const data = Object.fromEntries(Object.entries(given).flatMap(([key, value]) => (value === undefined || value === '' ? [] : [[key, value] as const])))
+  const data = Object.fromEntries(
+    Object.entries(given).flatMap(([key, value]) =>
+      value === undefined || value === '' ? [] : [[key, value] as const],
+    ),
+  )
   const present = await api.get(name, settingsNamespace).catch(ifNotFound(undefined))
   try {
-    await (present === undefined ? api.create({ metadata: { name, namespace: settingsNamespace }, data }) : api.update({ ...present, data }))
+    await (present === undefined
+      ? api.create({ metadata: { name, namespace: settingsNamespace }, data })
+      : api.update({ ...present, data }))
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== 422) throw error
     const causes = objectsIn(asJson(error.status), 'details', 'causes').map((cause) => stringIn(cause, 'message'))
@@ -64,5 +72,8 @@ export async function writeSetting(client: Client, name: string, given: SettingD
 
 /** Takes a setting away; answers whether there was one. */
 export function removeSetting(client: Client, name: string): Promise<boolean> {
-  return client.resource(configMaps).delete(name, settingsNamespace).then(() => true, ifNotFound(false))
+  return client
+    .resource(configMaps)
+    .delete(name, settingsNamespace)
+    .then(() => true, ifNotFound(false))
 }

@@ -13,7 +13,13 @@ import { lineProgress } from '../progress.ts'
 import type { Verb } from '../verb.ts'
 
 /** Flags of `shoal init` that are passed on to it, each with what its value is. */
-const initFlags = [['overlay', 'kind'], ['pod-range', 'range'], ['service-range', 'range'], ['node-ports', 'range'], ['tunnel-range', 'range']] as const
+const initFlags = [
+  ['overlay', 'kind'],
+  ['pod-range', 'range'],
+  ['service-range', 'range'],
+  ['node-ports', 'range'],
+  ['tunnel-range', 'range'],
+] as const
 
 /** Asks for each host: a machine that is not trusted must not be sent the password of another unless the user says so. */
 function passwordAsker(): AskPassword {
@@ -50,21 +56,31 @@ export const addVerb: Verb = {
   usage: 'add <hosts...>',
   summary: 'install Shoal on machines over ssh and join them to a cluster; without one, the first makes it',
   flags: [
-    ['--via <host>', 'a full peer of the cluster to join (default: one among the hosts, else this machine if it is one)'],
+    [
+      '--via <host>',
+      'a full peer of the cluster to join (default: one among the hosts, else this machine if it is one)',
+    ],
     ['--new', 'not the cluster of this machine: unless a host is a member of one, the first makes a new one'],
     ['--guest', 'as guests, machines that you do not trust: Pods, no state, no vote and no keys'],
     ['--no-kubeconfig', "leave kubectl's own file as it is"],
     ...initFlags.map(([name, value]) => [`--${name} <${value}>`, 'for a new cluster, as for `shoal init`'] as const),
   ],
-  examples: ['shoal add root@alpha.example.org pi@beta pi@gamma', 'shoal add --via root@alpha.example.org --guest ssh://me@shop:2222'],
+  examples: [
+    'shoal add root@alpha.example.org pi@beta pi@gamma',
+    'shoal add --via root@alpha.example.org --guest ssh://me@shop:2222',
+  ],
   run: async (context, hosts, flags) => {
-    if (flags['new'] === true && flags['via'] !== undefined) throw badArgument.make({ argument: '--new --via', expected: 'one of the two' })
+    if (flags['new'] === true && flags['via'] !== undefined)
+      throw badArgument.make({ argument: '--new --via', expected: 'one of the two' })
     const options = {
       hosts,
       via: typeof flags['via'] === 'string' ? flags['via'] : undefined,
       ignoresLocal: flags['new'] === true,
       asGuests: flags['guest'] === true,
-      initFlags: wordsOf(flags, initFlags.map(([name]) => name)),
+      initFlags: wordsOf(
+        flags,
+        initFlags.map(([name]) => name),
+      ),
       kubeconfig: flags['kubeconfig'] === false ? undefined : ownKubeconfig(context.environment),
       project: join(dirname(context.main), '..'),
       node: context.node,

@@ -50,7 +50,7 @@ class Passing {
     return new Passing(await readBackupHead(Readable.from([bytes])), bytes, rest)
   }
 
-  async* bytes(): AsyncGenerator<Uint8Array> {
+  async *bytes(): AsyncGenerator<Uint8Array> {
     for (let chunk: Uint8Array | undefined = this.#first; chunk !== undefined; chunk = await next(this.#rest)) {
       this.sizeBytes += chunk.length
       yield chunk
@@ -63,12 +63,21 @@ async function next(content: AsyncIterator<Uint8Array>): Promise<Uint8Array | un
     const found = await content.next()
     return found.done === true ? undefined : found.value
   } catch (error) {
-    throw error instanceof ShoalError ? error : requestRefused.make({ message: `the daemon broke off in the middle, and nothing was saved (${messageOf(error)})` }, error)
+    throw error instanceof ShoalError
+      ? error
+      : requestRefused.make(
+          { message: `the daemon broke off in the middle, and nothing was saved (${messageOf(error)})` },
+          error,
+        )
   }
 }
 
 /** What was saved, in words. */
-export function describeSaved({ objects, newest, seal }: BackupHead, sizeBytes: number, where: string): readonly string[] {
+export function describeSaved(
+  { objects, newest, seal }: BackupHead,
+  sizeBytes: number,
+  where: string,
+): readonly string[] {
   return [
     `${objects} ${objects === 1 ? 'object' : 'objects'} as of ${newest} are in ${where} (${sizeText(sizeBytes)})`,
     seal === undefined
@@ -86,53 +95,103 @@ async function schedule(context: CliContext, flags: Flags, target: string, every
   }
   everyIn(every)
   const keep = keepIn(typeof flags['keep'] === 'string' ? flags['keep'] : undefined)
-  if (flags['keys'] === true) throw badArgument.make({ argument: '--keys', expected: 'a backup without --every: keys belong in a drawer' })
+  if (flags['keys'] === true)
+    throw badArgument.make({ argument: '--keys', expected: 'a backup without --every: keys belong in a drawer' })
   const place = await placeFields(context, target)
   const { to } = place
   const passphrase = await sealingOf(flags)
   const withVolumes = flags['volumes'] === true
-  const fields = { ...place, every, keep, ...(passphrase === undefined ? {} : { passphrase }), ...(withVolumes ? { volumes: true } : {}) }
+  const fields = {
+    ...place,
+    every,
+    keep,
+    ...(passphrase === undefined ? {} : { passphrase }),
+    ...(withVolumes ? { volumes: true } : {}),
+  }
   await askDaemon(context, flags, { method: 'PUT', path: '/backup/schedule', body: { fields } })
-  context.out(`The peers save ${withVolumes ? 'objects and volumes' : 'all objects'} to ${to} every ${every}, and keep the last ${keep}. The first one is made now.`)
-  if (place['AWS_SESSION_TOKEN'] !== undefined) context.err('These keys end with their session, and the backups with them. Set the schedule again with keys that last.')
-  const first = await poll(async () => {
-    const { backup } = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
-    return backup?.to === to && backup.every === every ? backup : undefined
-  }, { everyMs: pollMs, timeoutMs: firstTimeoutMs })
-  if (first === undefined) throw notReady.make({ what: 'the first backup was not made', seconds: firstTimeoutMs / 1000, hint: 'the peers go on with it; `shoal status` says how it ended' })
-  if (first.failed !== undefined) throw requestRefused.make({ message: `the first backup failed: ${first.reason}. The peers try again; \`shoal status\` says how it goes` })
-  if (withVolumes && first.volumes === undefined) throw requestRefused.make({ message: 'the first backup has no volumes: a peer runs an older Shoal. `shoal upgrade` mends that' })
-  const data = first.volumes === undefined ? '' : `, with the data of ${first.volumes} ${first.volumes === 1 ? 'volume' : 'volumes'}`
+  context.out(
+    `The peers save ${withVolumes ? 'objects and volumes' : 'all objects'} to ${to} every ${every}, and keep the last ${keep}. The first one is made now.`,
+  )
+  if (place['AWS_SESSION_TOKEN'] !== undefined)
+    context.err(
+      'These keys end with their session, and the backups with them. Set the schedule again with keys that last.',
+    )
+  const first = await poll(
+    async () => {
+      const { backup } = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
+      return backup?.to === to && backup.every === every ? backup : undefined
+    },
+    { everyMs: pollMs, timeoutMs: firstTimeoutMs },
+  )
+  if (first === undefined)
+    throw notReady.make({
+      what: 'the first backup was not made',
+      seconds: firstTimeoutMs / 1000,
+      hint: 'the peers go on with it; `shoal status` says how it ended',
+    })
+  if (first.failed !== undefined)
+    throw requestRefused.make({
+      message: `the first backup failed: ${first.reason}. The peers try again; \`shoal status\` says how it goes`,
+    })
+  if (withVolumes && first.volumes === undefined)
+    throw requestRefused.make({
+      message: 'the first backup has no volumes: a peer runs an older Shoal. `shoal upgrade` mends that',
+    })
+  const data =
+    first.volumes === undefined
+      ? ''
+      : `, with the data of ${first.volumes} ${first.volumes === 1 ? 'volume' : 'volumes'}`
   context.out(`${first.name} is there (${sizeText(first.sizeBytes ?? 0)})${data}`)
   if (first.unthinned !== undefined) context.err(`Older backups stay: ${first.unthinned}`)
-  if (passphrase === undefined) context.out('Secrets in it open only in this cluster. If all machines may be lost at once, add --seal')
+  if (passphrase === undefined)
+    context.out('Secrets in it open only in this cluster. If all machines may be lost at once, add --seal')
   return 0
 }
 
 export const backupVerb: Verb = {
   usage: 'backup [target]',
-  summary: 'save all objects into a file, a folder or a bucket, or - for a pipe; any full peer can, without a majority too',
+  summary:
+    'save all objects into a file, a folder or a bucket, or - for a pipe; any full peer can, without a majority too',
   flags: [
     ['--every <time>', 'on a schedule, by the peers themselves: 30m, 6h, 1d; never ends that'],
     ['--keep <n>', 'how many of the schedule are kept (default 30)'],
     ['--seal', 'seal it by a passphrase: then its Secrets open in another cluster, too'],
-    ['--volumes', 'with the data of all local-path volumes, into a folder or bucket; always sealed, and needs a majority'],
+    [
+      '--volumes',
+      'with the data of all local-path volumes, into a folder or bucket; always sealed, and needs a majority',
+    ],
     ['--keys', 'with the keys by which the cluster signs and encrypts; always sealed'],
-    passphraseFlag, ...targetFlags,
+    passphraseFlag,
+    ...targetFlags,
   ],
-  examples: ['shoal backup', 'shoal backup --seal home.backup', 'shoal backup s3://backups/home --every 6h --keep 28 --volumes', 'shoal backup - | ssh nas "cat > home.backup"'],
+  examples: [
+    'shoal backup',
+    'shoal backup --seal home.backup',
+    'shoal backup s3://backups/home --every 6h --keep 28 --volumes',
+    'shoal backup - | ssh nas "cat > home.backup"',
+  ],
   run: async (context, [target = '.'], flags) => {
     if (typeof flags['every'] === 'string') return schedule(context, flags, target, flags['every'])
-    if (target === '-' && process.stdout.isTTY) throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
+    if (target === '-' && process.stdout.isTTY)
+      throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
     if (flags['volumes'] === true) await checkHoldsVolumes(target)
     const passphrase = await sealingOf(flags)
     if (flags['volumes'] === true) return backUpWithVolumes(context, flags, target, passphrase)
     const body = passphrase === undefined ? {} : { passphrase, keys: flags['keys'] === true }
-    const passing = await Passing.begin(await askDaemon<Readable>(context, flags, { method: 'POST', path: '/backup', body, takesStream: true, timeoutMs: silenceMs }))
+    const passing = await Passing.begin(
+      await askDaemon<Readable>(context, flags, {
+        method: 'POST',
+        path: '/backup',
+        body,
+        takesStream: true,
+        timeoutMs: silenceMs,
+      }),
+    )
     let where = 'the pipe'
     if (target === '-') await pipeline(passing.bytes(), process.stdout, { end: false })
     else where = await saveAt(context, target, backupName(passing.head.cluster, Date.now()), passing.bytes())
-    for (const line of describeSaved(passing.head, passing.sizeBytes, where)) (target === '-' ? context.err : context.out)(line)
+    for (const line of describeSaved(passing.head, passing.sizeBytes, where))
+      (target === '-' ? context.err : context.out)(line)
     return 0
   },
 }

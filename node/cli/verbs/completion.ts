@@ -13,7 +13,10 @@ export function followers(verbs: readonly Verb[]): ReadonlyMap<string, readonly 
   for (const { usage, flags } of verbs.filter(({ hidden }) => hidden !== true)) {
     const words = usage.split(' ').filter((word) => !/^[<[]/.test(word))
     for (const [at, word] of words.entries()) add(words.slice(0, at).join(' '), [word])
-    add(words.join(' '), flags.flatMap(([flag]) => /--[a-z-]+/.exec(flag)?.[0] ?? []))
+    add(
+      words.join(' '),
+      flags.flatMap(([flag]) => /--[a-z-]+/.exec(flag)?.[0] ?? []),
+    )
   }
   return new Map([...found].map(([beginning, words]) => [beginning, [...words]]))
 }
@@ -21,8 +24,12 @@ export function followers(verbs: readonly Verb[]): ReadonlyMap<string, readonly 
 /** For bash, and for zsh, which knows how to read that. Pure. */
 export function completionScript(verbs: readonly Verb[], shell: 'bash' | 'zsh'): string {
   // Longer beginnings first: the first that fits counts. Arguments may follow.
-  const cases = [...followers(verbs)].sort(([a], [b]) => b.length - a.length)
-    .map(([beginning, words]) => `    '${beginning}'${beginning === '' ? '' : `|'${beginning} '*`}) words='${words.join(' ')}' ;;`)
+  const cases = [...followers(verbs)]
+    .sort(([a], [b]) => b.length - a.length)
+    .map(
+      ([beginning, words]) =>
+        `    '${beginning}'${beginning === '' ? '' : `|'${beginning} '*`}) words='${words.join(' ')}' ;;`,
+    )
   return `${shell === 'zsh' ? 'autoload -U +X bashcompinit && bashcompinit\n' : ''}_shoal() {
   local at='' word words=''
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do

@@ -4,7 +4,10 @@ import { clusterFlags } from '../kube-client.ts'
 import type { Verb } from '../verb.ts'
 
 const fileFlags = [
-  ['-f, --file <file>', 'a compose file; later ones override earlier ones (default: compose.yaml and its override file)'],
+  [
+    '-f, --file <file>',
+    'a compose file; later ones override earlier ones (default: compose.yaml and its override file)',
+  ],
   ['--env-file <file>', 'variables for the compose files, in place of .env; may be repeated'],
 ] as const
 
@@ -12,14 +15,20 @@ export const deployVerb: Verb = {
   usage: 'deploy [image]',
   summary: 'run the compose file or the Dockerfile of this folder, or an image, in the cluster',
   flags: [
-    ['--host <name>', 'serve it under this host name; as SERVICE=NAME if there are several; may be repeated (default: as last time)'],
+    [
+      '--host <name>',
+      'serve it under this host name; as SERVICE=NAME if there are several; may be repeated (default: as last time)',
+    ],
     ['--no-host', 'forget the --host of earlier deployments'],
     ['--port <n>', 'the port on which the container answers'],
     ...accountFlags,
     ['-e, --env <name=value>', "a variable for every container; a name alone takes the shell's value; may be repeated"],
     ...fileFlags,
     ['--profile <name>', 'also deploy the services of this profile; may be repeated'],
-    ['-p, --project-name <name>', 'of the project and its namespace (default: `name` in the file, else that of the folder or image)'],
+    [
+      '-p, --project-name <name>',
+      'of the project and its namespace (default: `name` in the file, else that of the folder or image)',
+    ],
     ['--dry-run', 'print the objects as YAML; it needs no cluster and builds nothing'],
     ['--timeout <seconds>', 'how long a service may take to get ready (default 300)'],
     ['--no-rollback', 'leave a deployment that fails as it is'],
@@ -32,13 +41,20 @@ export const deployVerb: Verb = {
     'shoal deploy -f compose.yaml -f compose.production.yaml',
     'shoal deploy ghcr.io/you/app:1.4 --host app.example.org --port 3000',
   ],
-  run: async (context, [image], flags, lists = {}) => (await import('../deploying/deploy.ts')).runDeploy(context, image, flags, lists),
+  run: async (context, [image], flags, lists = {}) =>
+    (await import('../deploying/deploy.ts')).runDeploy(context, image, flags, lists),
 }
 
 export const undeployVerb: Verb = {
   usage: 'undeploy [project]',
   summary: 'remove what `shoal deploy` made of a project, by default the one of this folder; its volumes stay',
-  flags: [['--volumes', 'also delete its volumes, with their data'], ['--yes', 'do not ask'], ...fileFlags, ...clusterFlags],
+  flags: [
+    ['--volumes', 'also delete its volumes, with their data'],
+    ['--yes', 'do not ask'],
+    ...fileFlags,
+    ...clusterFlags,
+  ],
   examples: ['shoal undeploy', 'shoal undeploy shop --volumes'],
-  run: async (context, [project], flags, lists = {}) => (await import('../deploying/undeploy.ts')).runUndeploy(context, project, flags, lists),
+  run: async (context, [project], flags, lists = {}) =>
+    (await import('../deploying/undeploy.ts')).runUndeploy(context, project, flags, lists),
 }

@@ -9,36 +9,56 @@ import type { CliContext, Flags, Verb } from '../verb.ts'
 export const journalTimeoutMs = 120_000
 
 /** `deployment/web`, which people also write as `deployment web`. */
-export const whatOf = ([what, name]: readonly string[]): string | undefined => (name === undefined ? what : `${what}/${name}`)
+export const whatOf = ([what, name]: readonly string[]): string | undefined =>
+  name === undefined ? what : `${what}/${name}`
 
 /** What the flags say of the changes that are meant. */
-export function wishOf(flags: Flags, what: string | undefined, nowMs: number): { readonly what?: string; readonly namespace?: string; readonly sinceMs?: number } {
+export function wishOf(
+  flags: Flags,
+  what: string | undefined,
+  nowMs: number,
+): { readonly what?: string; readonly namespace?: string; readonly sinceMs?: number } {
   const [namespace, since] = [flags['namespace'], flags['since']]
   return {
-    ...(what === undefined ? {} : { what }), ...(typeof namespace === 'string' ? { namespace } : {}), ...(typeof since === 'string' ? { sinceMs: pastTime(since, nowMs) } : {}),
+    ...(what === undefined ? {} : { what }),
+    ...(typeof namespace === 'string' ? { namespace } : {}),
+    ...(typeof since === 'string' ? { sinceMs: pastTime(since, nowMs) } : {}),
   }
 }
 
 /** For a span, what this machine's clock shows now: the daemon counts the span by the cluster's. */
 export const ownClock = ({ since }: Flags): { readonly clockMs?: number } =>
-  (typeof since === 'string' && durationMs(since) !== undefined ? { clockMs: Date.now() } : {})
+  typeof since === 'string' && durationMs(since) !== undefined ? { clockMs: Date.now() } : {}
 
 const usualSpan = '24h'
 
 export const diffVerb: Verb = {
   usage: 'diff [what] [name]',
-  summary: 'what was changed in the cluster, and by whom; with an object (KIND/NAME) or the number of a change, which fields',
+  summary:
+    'what was changed in the cluster, and by whom; with an object (KIND/NAME) or the number of a change, which fields',
   flags: [
-    ['--since <time>', `how long ago (90m, 2d) or when (14:05, 2026-01-31); default ${usualSpan}, or everything about [what]`], ['-n, --namespace <name>', 'only in this namespace'],
-    ['--all', 'also what the cluster deleted by itself'], ['--json', 'as JSON'], ...targetFlags,
+    [
+      '--since <time>',
+      `how long ago (90m, 2d) or when (14:05, 2026-01-31); default ${usualSpan}, or everything about [what]`,
+    ],
+    ['-n, --namespace <name>', 'only in this namespace'],
+    ['--all', 'also what the cluster deleted by itself'],
+    ['--json', 'as JSON'],
+    ...targetFlags,
   ],
   examples: ['shoal diff --since 1h', 'shoal diff deployment/web -n shop', 'shoal diff 48213'],
   run: async (context: CliContext, args, flags) => {
     const what = whatOf(args)
     const asked = what === undefined ? { since: usualSpan, ...flags } : flags
     const body = { ...wishOf(asked, what, Date.now()), ...ownClock(asked), all: flags['all'] === true }
-    const view = await askDaemon<ChangesView>(context, flags, { method: 'POST', path: '/changes', body, timeoutMs: journalTimeoutMs })
-    for (const line of flags['json'] === true ? [JSON.stringify(view, null, 2)] : diffLines(view, what !== undefined)) context.out(line)
+    const view = await askDaemon<ChangesView>(context, flags, {
+      method: 'POST',
+      path: '/changes',
+      body,
+      timeoutMs: journalTimeoutMs,
+    })
+    for (const line of flags['json'] === true ? [JSON.stringify(view, null, 2)] : diffLines(view, what !== undefined))
+      context.out(line)
     return 0
   },
 }

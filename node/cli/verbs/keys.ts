@@ -16,14 +16,22 @@ const sayEveryMs = 60_000
 const ownTimeoutMs = 30_000
 
 /** What people have to make anew, one line each. */
-export function madeAnew(invitations: readonly InvitationSummary[], { tokenSecrets, keepsKubeconfigs }: RotationView, nowMs: number): readonly string[] {
+export function madeAnew(
+  invitations: readonly InvitationSummary[],
+  { tokenSecrets, keepsKubeconfigs }: RotationView,
+  nowMs: number,
+): readonly string[] {
   const open = invitations.filter(({ usesLeft, expires }) => usesLeft > 0 && Date.parse(expires) > nowMs)
   return [
     'sessions of the dashboard: shoal dashboard',
     'tokens that were made by hand: kubectl create token (Pods get theirs by themselves)',
-    ...(keepsKubeconfigs === true ? [] : ['kubeconfigs, and certificates that were signed for users: shoal kubeconfig']),
+    ...(keepsKubeconfigs === true
+      ? []
+      : ['kubeconfigs, and certificates that were signed for users: shoal kubeconfig']),
     ...(open.length === 0 ? [] : [`invitations (shoal token create): ${open.map(({ id }) => id).join(', ')}`]),
-    ...(tokenSecrets.length === 0 ? [] : [`copies outside the cluster of the tokens in these Secrets, which get new ones: ${tokenSecrets.join(', ')}`]),
+    ...(tokenSecrets.length === 0
+      ? []
+      : [`copies outside the cluster of the tokens in these Secrets, which get new ones: ${tokenSecrets.join(', ')}`]),
   ]
 }
 
@@ -37,7 +45,11 @@ export async function renewOwn(context: CliContext, flags: Flags, progress: Prog
 /** Says what ends with the present keys. */
 export async function sayMadeAnew(context: CliContext, flags: Flags): Promise<void> {
   const invitations = await askDaemon<readonly InvitationSummary[]>(context, flags, { path: '/tokens' })
-  const lines = madeAnew(invitations, await askDaemon<RotationView>(context, flags, { path: '/keys/rotation' }), Date.now())
+  const lines = madeAnew(
+    invitations,
+    await askDaemon<RotationView>(context, flags, { path: '/keys/rotation' }),
+    Date.now(),
+  )
   context.out('The present keys end five minutes after the new ones are there. These have to be made anew:')
   for (const line of lines) context.out(`  ${line}`)
 }
@@ -60,17 +72,25 @@ export const keysRotateVerb: Verb = {
     await askDaemon(context, flags, { method: 'POST', path: '/keys/rotation' })
     progress.step('the cluster makes new keys; this goes on without the command, too')
     let isMoving = false
-    const end = await poll(async () => {
-      const view = await ask()
-      if (view.stage === 'moving' && !isMoving) {
-        progress.step(`the new keys are in use; the old ones end at ${view.ends}`)
-        await renewOwn(context, flags, progress)
-      }
-      isMoving ||= view.stage === 'moving'
-      if (view.stage === 'moving') often.step(`certificates, tokens and Secrets move over until ${view.ends}`)
-      return view.stage === 'done' ? view : undefined
-    }, { everyMs: pollMs, timeoutMs: endTimeoutMs })
-    if (end === undefined) throw notReady.make({ what: 'the old keys still hold', seconds: endTimeoutMs / 1000, hint: 'the cluster goes on by itself once it has a majority; `shoal status` shows what is missing' })
+    const end = await poll(
+      async () => {
+        const view = await ask()
+        if (view.stage === 'moving' && !isMoving) {
+          progress.step(`the new keys are in use; the old ones end at ${view.ends}`)
+          await renewOwn(context, flags, progress)
+        }
+        isMoving ||= view.stage === 'moving'
+        if (view.stage === 'moving') often.step(`certificates, tokens and Secrets move over until ${view.ends}`)
+        return view.stage === 'done' ? view : undefined
+      },
+      { everyMs: pollMs, timeoutMs: endTimeoutMs },
+    )
+    if (end === undefined)
+      throw notReady.make({
+        what: 'the old keys still hold',
+        seconds: endTimeoutMs / 1000,
+        hint: 'the cluster goes on by itself once it has a majority; `shoal status` shows what is missing',
+      })
     progress.step('the old keys open nothing any more')
     return 0
   },

@@ -26,16 +26,29 @@ interface Move {
 
 async function ask(context: CliContext, flags: Flags, { timeoutMs: _timeoutMs, ...body }: Move): Promise<MoveProgress> {
   try {
-    return await askDaemon<MoveProgress>({ ...context, isWatched: false }, flags, { method: 'POST', path: '/overlay', body, timeoutMs: 60_000 })
+    return await askDaemon<MoveProgress>({ ...context, isWatched: false }, flags, {
+      method: 'POST',
+      path: '/overlay',
+      body,
+      timeoutMs: 60_000,
+    })
   } catch (error) {
-    const isPassing = daemonUnreachable.is(error) || daemonStarts.is(error) || (requestRefused.is(error) && passingCodes.includes(error.details.code ?? ''))
+    const isPassing =
+      daemonUnreachable.is(error) ||
+      daemonStarts.is(error) ||
+      (requestRefused.is(error) && passingCodes.includes(error.details.code ?? ''))
     if (!isPassing) throw error
     return { kind: 'wait', name: '', why: messageOf(error) }
   }
 }
 
 /** Resolves when all steps are taken, or to what one of them has waited for too long. */
-async function takeSteps(context: CliContext, flags: Flags, move: Move, progress: Progress): Promise<Stuck | undefined> {
+async function takeSteps(
+  context: CliContext,
+  flags: Flags,
+  move: Move,
+  progress: Progress,
+): Promise<Stuck | undefined> {
   let steppedMs = performance.now()
   let stuck: Stuck | undefined
   for (;;) {
@@ -58,7 +71,10 @@ export const overlayVerb: Verb = {
   summary: 'move the cluster onto the tunnel (wireguard), or back to vxlan: machine by machine, while Pods run',
   flags: [
     ['--tunnel-range <cidr>', 'addresses of the machines in the tunnel (default: a range that no machine uses)'],
-    ['--timeout <seconds>', `how long a machine may take before the cluster turns back (default: ${usualTimeoutSeconds})`],
+    [
+      '--timeout <seconds>',
+      `how long a machine may take before the cluster turns back (default: ${usualTimeoutSeconds})`,
+    ],
     ...targetFlags,
   ],
   examples: ['shoal overlay wireguard'],
@@ -66,21 +82,32 @@ export const overlayVerb: Verb = {
     const to = overlays.find((known) => known === kind.toLowerCase())
     if (to === undefined) throw badArgument.make({ argument: kind, expected: overlays.join(' or ') })
     const seconds = Number(flags['timeout'] ?? usualTimeoutSeconds)
-    if (!(seconds > 0)) throw badArgument.make({ argument: `--timeout ${String(flags['timeout'])}`, expected: 'a number of seconds' })
+    if (!(seconds > 0))
+      throw badArgument.make({ argument: `--timeout ${String(flags['timeout'])}`, expected: 'a number of seconds' })
     const range = typeof flags['tunnel-range'] === 'string' ? flags['tunnel-range'] : ''
-    if (range !== '' && to === 'vxlan') throw badArgument.make({ argument: '--tunnel-range', expected: 'it only with wireguard' })
+    if (range !== '' && to === 'vxlan')
+      throw badArgument.make({ argument: '--tunnel-range', expected: 'it only with wireguard' })
     // A daemon that is not there at all is told at once.
     await askDaemon(context, flags, { path: '/status' })
     const progress = lineProgress(context.out, () => performance.now())
     const move: Move = { to, range, passedOver: [], timeoutMs: seconds * 1_000 }
     const stuck = await takeSteps(context, flags, move, progress)
     if (stuck === undefined) {
-      context.out(to === 'wireguard' ? 'All traffic between the machines goes through WireGuard.' : "Pods' traffic between the machines goes through VXLAN, and is not encrypted.")
+      context.out(
+        to === 'wireguard'
+          ? 'All traffic between the machines goes through WireGuard.'
+          : "Pods' traffic between the machines goes through VXLAN, and is not encrypted.",
+      )
       return 0
     }
     if (to === 'vxlan') throw moveStuck.make(stuck)
     progress.step(`turning back: ${stuck.name === '' ? '' : `${stuck.name}: `}${stuck.why}`)
-    const back: Move = { to: 'vxlan', range: '', passedOver: [stuck.name], timeoutMs: Math.max(seconds, usualTimeoutSeconds) * 1_000 }
+    const back: Move = {
+      to: 'vxlan',
+      range: '',
+      passedOver: [stuck.name],
+      timeoutMs: Math.max(seconds, usualTimeoutSeconds) * 1_000,
+    }
     const stuckAgain = await takeSteps(context, flags, back, progress)
     throw stuckAgain === undefined ? moveUndone.make(stuck) : moveStuck.make(stuckAgain)
   },

@@ -21,7 +21,11 @@ const namingOf = (given: string): Naming => ({
   choose: (files) => {
     const { name, ofEach } = newestOf(files, Date.now())
     if (name === undefined) throw notABackup.make({ reason: `there is none in ${given}` })
-    if (ofEach.length > 1) throw badArgument.make({ argument: given, expected: `one file, for it has backups of several clusters; their newest are ${ofEach.join(' and ')}` })
+    if (ofEach.length > 1)
+      throw badArgument.make({
+        argument: given,
+        expected: `one file, for it has backups of several clusters; their newest are ${ofEach.join(' and ')}`,
+      })
     return name
   },
 })
@@ -49,12 +53,15 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
   const shown = isTrial ? lines : lines.filter((line) => asks && line.startsWith('~'))
   const hidden = isTrial ? counts.made + counts.changed - lines.length : 0
   const would = isTrial || asks
-  const summary = counts.made + counts.changed === 0
-    ? `Nothing is missing or was changed: ${plural(counts.kept)} ${would ? 'stay' : 'stayed'} as they are`
-    : `${plural(counts.made)} ${would ? 'would come back' : 'came back'}, ${counts.changed} ${would ? 'would be' : 'were'} set back to what they were, ${counts.kept} ${would ? 'stay' : 'stayed'} as they are`
+  const summary =
+    counts.made + counts.changed === 0
+      ? `Nothing is missing or was changed: ${plural(counts.kept)} ${would ? 'stay' : 'stayed'} as they are`
+      : `${plural(counts.made)} ${would ? 'would come back' : 'came back'}, ${counts.changed} ${would ? 'would be' : 'were'} set back to what they were, ${counts.kept} ${would ? 'stay' : 'stayed'} as they are`
   return [
     `Backup of ${made}${isOther ? ', made by another cluster' : ''}`,
-    ...shown, ...(hidden > 0 ? [`and ${hidden} more`] : []), ...notes,
+    ...shown,
+    ...(hidden > 0 ? [`and ${hidden} more`] : []),
+    ...notes,
     ...volumes.map((volume) => dataLine(volume, would)),
     summary,
     ...failed.map((line) => `not restored: ${line}`),
@@ -63,7 +70,11 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
 
 /** The exit status of a restore that was done, once its claims have their data. */
 async function finished(context: CliContext, flags: Flags, { failed, volumes = [] }: RestoreReport): Promise<number> {
-  const isFilled = await awaitData(context, flags, volumes.map(({ claim }) => claim))
+  const isFilled = await awaitData(
+    context,
+    flags,
+    volumes.map(({ claim }) => claim),
+  )
   return isFilled && failed.length === 0 ? 0 : 1
 }
 
@@ -78,31 +89,50 @@ export const restoreVerb: Verb = {
     ['--without-secrets', 'leave out Secrets that nothing here can open'],
     ['--without-volumes', 'let claims begin empty whose data the backup lacks, or that is not found beside it'],
     ['--yes', 'do not ask before objects that are there are set back'],
-    passphraseFlag, ...targetFlags,
+    passphraseFlag,
+    ...targetFlags,
   ],
-  examples: ['shoal restore home.backup', 'shoal restore home.backup --namespace shop --dry-run', 'shoal restore s3://backups/home'],
+  examples: [
+    'shoal restore home.backup',
+    'shoal restore home.backup --namespace shop --dry-run',
+    'shoal restore s3://backups/home',
+  ],
   run: async (context, [given = ''], flags) => {
     const source = given === '-' ? undefined : await sourceAt(context, given, namingOf(given))
     const passphrase = await passphraseOf(flags, source)
     const isTrial = flags['dry-run'] === true
     const headers = {
       ...(passphrase === undefined ? {} : { [passphraseHeader]: encodeURIComponent(passphrase) }),
-      ...(source === undefined ? {} : { [placeHeader]: String(new URLSearchParams(await placeFields(context, source.place))) }),
+      ...(source === undefined
+        ? {}
+        : { [placeHeader]: String(new URLSearchParams(await placeFields(context, source.place))) }),
     }
     const ask = async (mayChange: boolean): Promise<RestoreReport> => {
       const query = new URLSearchParams()
-      for (const name of ['namespace', 'selector'] as const) if (typeof flags[name] === 'string') query.set(name, flags[name])
+      for (const name of ['namespace', 'selector'] as const)
+        if (typeof flags[name] === 'string') query.set(name, flags[name])
       if (isTrial) query.set('trial', '')
       if (mayChange) query.set('change', '')
-      for (const name of ['keys', 'without-secrets', 'without-volumes'] as const) if (flags[name] === true) query.set(name, '')
+      for (const name of ['keys', 'without-secrets', 'without-volumes'] as const)
+        if (flags[name] === true) query.set(name, '')
       if (source?.isChosen === true) query.set('newest', '')
-      return askDaemon<RestoreReport>(context, flags, { method: 'POST', path: `/restore?${query}`, headers, ...(source === undefined ? { stream: process.stdin } : { openStream: source.open }), timeoutMs: silenceMs })
+      return askDaemon<RestoreReport>(context, flags, {
+        method: 'POST',
+        path: `/restore?${query}`,
+        headers,
+        ...(source === undefined ? { stream: process.stdin } : { openStream: source.open }),
+        timeoutMs: silenceMs,
+      })
     }
     const first = await ask(flags['yes'] === true)
     for (const line of describeRestore(first, isTrial)) context.out(line)
     if (isTrial) return first.failed.length === 0 ? 0 : 1
     if (!first.asks) return finished(context, flags, first)
-    if (source === undefined) throw badArgument.make({ argument: '-', expected: '--yes with it, or a file: a pipe cannot be read again after you were asked' })
+    if (source === undefined)
+      throw badArgument.make({
+        argument: '-',
+        expected: '--yes with it, or a file: a pipe cannot be read again after you were asked',
+      })
     if (!(await confirmed(flags, 'restore', 'restore'))) {
       context.out('Nothing was done.')
       return 1

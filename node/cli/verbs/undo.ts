@@ -17,17 +17,25 @@ const actTimeoutMs = 30 * 60_000
 type Wish = ReturnType<typeof wishOf> & { readonly until?: number }
 
 const ask = (context: CliContext, flags: Flags, wish: Wish, isDone: boolean): Promise<UndoView> =>
-  askDaemon<UndoView>(context, flags, { method: 'POST', path: '/undo', body: { ...wish, ...ownClock(flags), force: flags['force'] === true, do: isDone }, timeoutMs: isDone ? actTimeoutMs : journalTimeoutMs })
+  askDaemon<UndoView>(context, flags, {
+    method: 'POST',
+    path: '/undo',
+    body: { ...wish, ...ownClock(flags), force: flags['force'] === true, do: isDone },
+    timeoutMs: isDone ? actTimeoutMs : journalTimeoutMs,
+  })
 
 /** The plan, once nothing of it is still being deleted. */
 async function settledPlan(context: CliContext, flags: Flags, wish: Wish): Promise<UndoView> {
   let plan = await ask(context, flags, wish, false)
   if (plan.going.length === 0 || flags['dry-run'] === true) return plan
   context.err(`${plan.going.join(', ')}: still being deleted, and can only come back after that. Waiting...`)
-  const isGone = await pollUntil(async () => {
-    plan = await ask(context, flags, wish, false)
-    return plan.going.length === 0
-  }, { everyMs: goingPollMs, timeoutMs: goingTimeoutMs })
+  const isGone = await pollUntil(
+    async () => {
+      plan = await ask(context, flags, wish, false)
+      return plan.going.length === 0
+    },
+    { everyMs: goingPollMs, timeoutMs: goingTimeoutMs },
+  )
   if (!isGone) throw stillGoing.make({ objects: plan.going })
   return plan
 }
@@ -36,8 +44,13 @@ export const undoVerb: Verb = {
   usage: 'undo [what] [name]',
   summary: 'take back the last change of a person, the change of this number, or the last one of an object (KIND/NAME)',
   flags: [
-    ['--since <time>', 'all changes of people since then: how long ago (90m, 2d) or when (14:05, 2026-01-31)'], ['-n, --namespace <name>', 'only in this namespace'],
-    ['--dry-run', 'only say what would be done'], ['--yes', 'do not ask'], ['--force', 'also what somebody else has changed since'], ['--json', 'as JSON'], ...targetFlags,
+    ['--since <time>', 'all changes of people since then: how long ago (90m, 2d) or when (14:05, 2026-01-31)'],
+    ['-n, --namespace <name>', 'only in this namespace'],
+    ['--dry-run', 'only say what would be done'],
+    ['--yes', 'do not ask'],
+    ['--force', 'also what somebody else has changed since'],
+    ['--json', 'as JSON'],
+    ...targetFlags,
   ],
   examples: ['shoal undo', 'shoal undo namespace/shop', 'shoal undo 48213 --dry-run', 'shoal undo --since 1h -n shop'],
   run: async (context, args, flags) => {
@@ -51,7 +64,8 @@ export const undoVerb: Verb = {
     const isDry = flags['dry-run'] === true
     if (!isJson || isDry || plan.steps.length === 0) say(plan, false)
     if (isDry) {
-      if (plan.going.length > 0 && !isJson) context.out(`Still being deleted, and can only come back after that: ${plan.going.join(', ')}`)
+      if (plan.going.length > 0 && !isJson)
+        context.out(`Still being deleted, and can only come back after that: ${plan.going.join(', ')}`)
       return 0
     }
     if (plan.steps.length === 0) return plan.conflicts.length === 0 ? 0 : 1
@@ -59,7 +73,12 @@ export const undoVerb: Verb = {
       context.out('Nothing was done.')
       return 1
     }
-    const done = await ask(context, flags, { ...wish, until: Math.max(...plan.changes.map(({ id }) => Number(id))) }, true)
+    const done = await ask(
+      context,
+      flags,
+      { ...wish, until: Math.max(...plan.changes.map(({ id }) => Number(id))) },
+      true,
+    )
     say(done, true)
     return done.steps.some(({ error }) => error !== undefined) || done.conflicts.length > 0 ? 1 : 0
   },

@@ -43,8 +43,17 @@ async function send(context: CliContext, flags: Flags, file: string | undefined,
   const folder = mkdtempSync(join(tmpdir(), 'shoal-upgrade-'))
   try {
     const archive = file ?? join(folder, 'shoal.tar.gz')
-    if (file === undefined) await makeBundle({ project: join(dirname(context.main), '..'), node: context.node, archive, packages: [] }, progress)
-    return await askDaemon(context, flags, { method: 'POST', path: '/upgrade', stream: createReadStream(archive), timeoutMs: sendTimeoutMs })
+    if (file === undefined)
+      await makeBundle(
+        { project: join(dirname(context.main), '..'), node: context.node, archive, packages: [] },
+        progress,
+      )
+    return await askDaemon(context, flags, {
+      method: 'POST',
+      path: '/upgrade',
+      stream: createReadStream(archive),
+      timeoutMs: sendTimeoutMs,
+    })
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
@@ -56,44 +65,56 @@ async function nameClosedRoutes(context: CliContext, flags: Flags): Promise<void
     const lines = await closedRoutesAt(String(await askDaemon(context, flags, { path: '/kubeconfig' })))
     if (lines.length > 0) context.out(['These routes answer 503 in this version:', ...lines].join('\n'))
   } catch (error) {
-    context.err(`Could not look for Ingresses that answer 503 in this version (${messageOf(error)}). \`shoal ingress\` names them.`)
+    context.err(
+      `Could not look for Ingresses that answer 503 in this version (${messageOf(error)}). \`shoal ingress\` names them.`,
+    )
   }
 }
 
 /** `runs the new version: 412; waits for its turn: 588`. */
 const countWords = (machines: Standings): string =>
-  namesByText(machines, ({ standing, failed }) => (failed ? 'failed' : standing)).map(([standing, names]) => `${standing}: ${names.length}`).join('; ')
+  namesByText(machines, ({ standing, failed }) => (failed ? 'failed' : standing))
+    .map(([standing, names]) => `${standing}: ${names.length}`)
+    .join('; ')
 
 /** Says each change until nobody has anything left to do. Of many machines it names only those that fail, and counts the others. */
 async function follow(context: CliContext, flags: Flags, progress: Progress): Promise<UpgradeStatus | undefined> {
   const said = new Map<string, string>()
   const counting = seldom(progress, countEveryMs, () => performance.now())
   let heardMs = performance.now()
-  return poll(async () => {
-    try {
-      const status = await statusNow(context, flags)
-      heardMs = performance.now()
-      const machines = status?.machines ?? []
-      const isLarge = machines.length > fewMachines
-      if (isLarge) counting.step(`${countWords(machines)}${status?.waitsFor === undefined ? '' : ` (waits for ${status.waitsFor})`}`)
-      for (const { name, standing } of machines.filter(({ failed }) => failed || !isLarge)) {
-        if (said.get(name) !== standing) progress.step(`${name} ${standing}`)
-        said.set(name, standing)
+  return poll(
+    async () => {
+      try {
+        const status = await statusNow(context, flags)
+        heardMs = performance.now()
+        const machines = status?.machines ?? []
+        const isLarge = machines.length > fewMachines
+        if (isLarge)
+          counting.step(
+            `${countWords(machines)}${status?.waitsFor === undefined ? '' : ` (waits for ${status.waitsFor})`}`,
+          )
+        for (const { name, standing } of machines.filter(({ failed }) => failed || !isLarge)) {
+          if (said.get(name) !== standing) progress.step(`${name} ${standing}`)
+          said.set(name, standing)
+        }
+        return status === undefined || status.over ? { status } : undefined
+      } catch (error) {
+        const mayReturn = daemonUnreachable.is(error) || daemonStarts.is(error) || requestRefused.is(error)
+        if (!mayReturn || performance.now() - heardMs > silentMostMs) throw error
+        return undefined
       }
-      return status === undefined || status.over ? { status } : undefined
-    } catch (error) {
-      const mayReturn = daemonUnreachable.is(error) || daemonStarts.is(error) || requestRefused.is(error)
-      if (!mayReturn || performance.now() - heardMs > silentMostMs) throw error
-      return undefined
-    }
-  }, { everyMs: lookEveryMs, timeoutMs: Number.POSITIVE_INFINITY }).then((end) => end?.status)
+    },
+    { everyMs: lookEveryMs, timeoutMs: Number.POSITIVE_INFINITY },
+  ).then((end) => end?.status)
 }
 
 /** Names the machines that need another package, and says how to make it; answers what to call the rest. */
 function tellOthers(context: CliContext, machines: readonly OtherProcessor[] = []): string {
   if (machines.length === 0) return 'all machines'
-  context.out(`${someOf(machines.map(({ name, processor }) => `${name} (${processor})`))}: not upgraded, since the package is for another type of processor. ` +
-    'Run `shoal bundle FILE` of the same version on a machine with such a processor, then `shoal upgrade FILE` here')
+  context.out(
+    `${someOf(machines.map(({ name, processor }) => `${name} (${processor})`))}: not upgraded, since the package is for another type of processor. ` +
+      'Run `shoal bundle FILE` of the same version on a machine with such a processor, then `shoal upgrade FILE` here',
+  )
   return 'all others'
 }
 
@@ -108,24 +129,37 @@ function conclude(context: CliContext, status: UpgradeStatus | undefined, isAbor
   const missing = status?.machines.filter(({ standing }) => standing.startsWith('is off')).map(({ name }) => name) ?? []
   const machines = status?.machines ?? []
   // In a small cluster one failure takes all back.
-  const failed = machines.length > fewMachines ? machines.filter((machine) => machine.failed).map(({ name }) => name) : []
-  if (failed.length > 0) context.out(`${someOf(failed)}: not upgraded. \`shoal upgrade --status\` says why; when that is mended, upgrade again`)
+  const failed =
+    machines.length > fewMachines ? machines.filter((machine) => machine.failed).map(({ name }) => name) : []
+  if (failed.length > 0)
+    context.out(
+      `${someOf(failed)}: not upgraded. \`shoal upgrade --status\` says why; when that is mended, upgrade again`,
+    )
   const fitting = tellOthers(context, status?.otherProcessors)
   const all = failed.length === 0 ? fitting : 'all others'
-  context.out(missing.length === 0 ? `${all} run version ${status?.version ?? ''}` : `${all} that are on run version ${status?.version ?? ''}; ${someOf(missing)} will when they return`)
+  context.out(
+    missing.length === 0
+      ? `${all} run version ${status?.version ?? ''}`
+      : `${all} that are on run version ${status?.version ?? ''}; ${someOf(missing)} will when they return`,
+  )
   return failed.length === 0 ? 0 : 1
 }
 
 export const upgradeVerb: Verb = {
   usage: 'upgrade [file]',
-  summary: 'bring all machines of the cluster to another version, one after the other (of many, several at a time), while Pods run on; back again if one fails. Without a file: to the version of this command',
+  summary:
+    'bring all machines of the cluster to another version, one after the other (of many, several at a time), while Pods run on; back again if one fails. Without a file: to the version of this command',
   flags: [
     ['--status', 'show how far the last upgrade is'],
     ['--json', 'with --status: as JSON'],
     ['--abort', 'end the upgrade that is under way: all go back to the version that they had'],
     ...targetFlags,
   ],
-  examples: ['./shoal upgrade            # from a clone, to its version', 'shoal bundle shoal.tar.gz && shoal upgrade shoal.tar.gz', 'shoal upgrade --status'],
+  examples: [
+    './shoal upgrade            # from a clone, to its version',
+    'shoal bundle shoal.tar.gz && shoal upgrade shoal.tar.gz',
+    'shoal upgrade --status',
+  ],
   run: async (context, [file], flags) => {
     if (flags['status'] === true) {
       const now = await statusNow(context, flags)
@@ -133,7 +167,8 @@ export const upgradeVerb: Verb = {
       context.out(JSON.stringify(now ?? null, null, 2))
       return 0
     }
-    if (file !== undefined && !existsSync(file)) throw badArgument.make({ argument: file, expected: 'a package that `shoal bundle` wrote' })
+    if (file !== undefined && !existsSync(file))
+      throw badArgument.make({ argument: file, expected: 'a package that `shoal bundle` wrote' })
     const progress = lineProgress(context.out, () => performance.now())
     if (flags['abort'] === true) await askDaemon(context, flags, { method: 'POST', path: '/upgrade/abort' })
     else {
@@ -145,7 +180,9 @@ export const upgradeVerb: Verb = {
         context.out(`${tellOthers(context, otherProcessors)} run this build of version ${version} already`)
         return 0
       }
-      progress.step(`the package of version ${version} is with the peers; they go on by themselves if this command ends`)
+      progress.step(
+        `the package of version ${version} is with the peers; they go on by themselves if this command ends`,
+      )
     }
     return conclude(context, await follow(context, flags, progress), flags['abort'] === true)
   },
@@ -157,7 +194,9 @@ function show(context: CliContext, status: UpgradeStatus | undefined): number {
     return 0
   }
   const { version, aim, over, why, waitsFor, machines } = status
-  context.out(`${aim === 'forward' ? 'to' : 'back from'} version ${version}: ${over ? 'done' : 'under way'}${why === undefined ? '' : ` (${why})`}`)
+  context.out(
+    `${aim === 'forward' ? 'to' : 'back from'} version ${version}: ${over ? 'done' : 'under way'}${why === undefined ? '' : ` (${why})`}`,
+  )
   if (waitsFor !== undefined) context.out(`waits for ${waitsFor}`)
   for (const line of standingLines(machines)) context.out(line)
   return 0
@@ -165,8 +204,11 @@ function show(context: CliContext, status: UpgradeStatus | undefined): number {
 
 /** A line for each machine; of many, one for each standing, failures first. */
 function standingLines(machines: Standings): readonly string[] {
-  if (machines.length <= fewMachines) return table([['PEER', 'STANDING'], ...machines.map(({ name, standing }) => [name, standing])])
+  if (machines.length <= fewMachines)
+    return table([['PEER', 'STANDING'], ...machines.map(({ name, standing }) => [name, standing])])
   const lines = (isFailed: boolean): readonly string[] =>
-    namesByText(machines, ({ standing, failed }) => (failed === isFailed ? standing : undefined)).map(([standing, names]) => `${someOf(names)}: ${standing}`)
+    namesByText(machines, ({ standing, failed }) => (failed === isFailed ? standing : undefined)).map(
+      ([standing, names]) => `${someOf(names)}: ${standing}`,
+    )
   return [countWords(machines), '', ...firstLines(lines(true), '--json'), ...lines(false)]
 }

@@ -18,18 +18,28 @@ const silenceMs = 600_000
 const isVolumeName = (text: string): boolean => /^pvc-[a-z0-9-]+$/.test(text)
 
 const pathOf = (claim: string, mayBeVolume = false): string => {
-  if (!/^[^/]+\/[^/]+$/.test(claim) && !(mayBeVolume && isVolumeName(claim))) throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
+  if (!/^[^/]+\/[^/]+$/.test(claim) && !(mayBeVolume && isVolumeName(claim)))
+    throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
   return `/volumes/content?claim=${encodeURIComponent(claim)}`
 }
 
 export const volumeBackupVerb: Verb = {
   usage: 'volume backup <claim> [target]',
-  summary: 'save what is in the volume of a claim, or in one that is set aside, into a file, a folder or a bucket, or - for a pipe; its Pods go on',
+  summary:
+    'save what is in the volume of a claim, or in one that is set aside, into a file, a folder or a bucket, or - for a pipe; its Pods go on',
   flags: targetFlags,
-  examples: ['shoal volume backup default/data-counter-1', 'shoal volume backup default/data-counter-1 s3://backups/home'],
+  examples: [
+    'shoal volume backup default/data-counter-1',
+    'shoal volume backup default/data-counter-1 s3://backups/home',
+  ],
   run: async (context, [claim = '', target = '.'], flags) => {
-    if (target === '-' && process.stdout.isTTY) throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
-    const content = await askDaemon<Readable>(context, flags, { path: pathOf(claim, true), takesStream: true, timeoutMs: silenceMs })
+    if (target === '-' && process.stdout.isTTY)
+      throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
+    const content = await askDaemon<Readable>(context, flags, {
+      path: pathOf(claim, true),
+      takesStream: true,
+      timeoutMs: silenceMs,
+    })
     if (target === '-') await pipeline(content, process.stdout, { end: false })
     else context.out(`${claim} is in ${await saveAt(context, target, volumeFileName(claim, Date.now()), content)}`)
     return 0
@@ -38,23 +48,35 @@ export const volumeBackupVerb: Verb = {
 
 export const volumeRestoreVerb: Verb = {
   usage: 'volume restore <claim> <source>',
-  summary: 'put what was saved in place of all that is in the volume of a claim; from a file, a pipe (-), or the newest in a folder or bucket',
+  summary:
+    'put what was saved in place of all that is in the volume of a claim; from a file, a pipe (-), or the newest in a folder or bucket',
   flags: [['--yes', 'do not ask'], ...targetFlags],
   examples: ['shoal volume restore default/data-counter-1 /mnt/nas/backups'],
   run: async (context, [claim = '', given = ''], flags) => {
     const path = pathOf(claim)
     const choose = (files: readonly Kept[]): string => {
-      const newest = newestArchive(claim, files.map(({ name }) => name))
+      const newest = newestArchive(
+        claim,
+        files.map(({ name }) => name),
+      )
       if (newest === undefined) throw notAVolumeArchive.make({ claim, place: given })
       return newest
     }
-    const openStream = given === '-' ? undefined : (await sourceAt(context, given, { prefix: volumePrefix(claim), isFile: isArchiveName, choose })).open
+    const openStream =
+      given === '-'
+        ? undefined
+        : (await sourceAt(context, given, { prefix: volumePrefix(claim), isFile: isArchiveName, choose })).open
     context.out(`All that is in the volume of ${claim} now is replaced.`)
     if (!(await confirmed(flags, 'volume restore', claim))) {
       context.out('Nothing was done.')
       return 1
     }
-    await askDaemon(context, flags, { method: 'POST', path, ...(openStream === undefined ? { stream: process.stdin } : { openStream }), timeoutMs: silenceMs })
+    await askDaemon(context, flags, {
+      method: 'POST',
+      path,
+      ...(openStream === undefined ? { stream: process.stdin } : { openStream }),
+      timeoutMs: silenceMs,
+    })
     context.out(`${claim} has what was saved. Start its Pods again.`)
     return 0
   },

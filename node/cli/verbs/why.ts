@@ -10,26 +10,39 @@ import type { IsStale } from '../why/lines.ts'
 /** What is to be printed, once there is a client. */
 type Question = (client: Client, isStale: IsStale) => Promise<readonly string[]>
 
-const expected = 'a URL, the name of a Pod, or a kind with a name, as in deployment/web, service/web, ingress/web, pvc/data, namespace/shop or node/peer-1'
+const expected =
+  'a URL, the name of a Pod, or a kind with a name, as in deployment/web, service/web, ingress/web, pvc/data, namespace/shop or node/peer-1'
 
 async function aboutUrl(target: string, namespace: string | undefined): Promise<Question> {
   const url = URL.parse(target)
-  if (url === null || !['http:', 'https:'].includes(url.protocol)) throw badArgument.make({ argument: target, expected: 'a URL that begins with http:// or https://' })
+  if (url === null || !['http:', 'https:'].includes(url.protocol))
+    throw badArgument.make({ argument: target, expected: 'a URL that begins with http:// or https://' })
   const [{ urlLines }, { scopeOf }] = await Promise.all([import('../why/url-lines.ts'), import('../why/reading.ts')])
   return async (client, isStale) => urlLines(client, url, await scopeOf(client, namespace), undefined, isStale)
 }
 
 async function aboutObject(target: string, namespace: string): Promise<Question> {
-  const [{ whyLines }, { isNamespaced, kindNamed }] = await Promise.all([import('../why/lines.ts'), import('../../objects/why/subjects.ts')])
+  const [{ whyLines }, { isNamespaced, kindNamed }] = await Promise.all([
+    import('../why/lines.ts'),
+    import('../../objects/why/subjects.ts'),
+  ])
   const [first = '', second] = target.split('/')
   const [word, name] = second === undefined ? ['pod', first] : [first, second]
   const kind = kindNamed(word)
   if (kind === undefined || name === '') throw badArgument.make({ argument: target, expected })
   const where = isNamespaced(kind) ? ` in the namespace ${namespace}` : ''
-  const hint = second !== undefined ? '' : name.includes('.') ? ` (a site is asked about as https://${name})` : ` (other kinds are named as in deployment/${name})`
-  return (client, isStale) => whyLines(client, { kind: word, namespace, name }, isStale).catch((error: unknown) => {
-    throw isNotFound(error) ? requestRefused.make({ message: `there is no ${kind.kind} ${name}${where}${hint}` }, error) : error
-  })
+  const hint =
+    second !== undefined
+      ? ''
+      : name.includes('.')
+        ? ` (a site is asked about as https://${name})`
+        : ` (other kinds are named as in deployment/${name})`
+  return (client, isStale) =>
+    whyLines(client, { kind: word, namespace, name }, isStale).catch((error: unknown) => {
+      throw isNotFound(error)
+        ? requestRefused.make({ message: `there is no ${kind.kind} ${name}${where}${hint}` }, error)
+        : error
+    })
 }
 
 async function aboutAll(namespace: string | undefined): Promise<Question> {
@@ -44,11 +57,13 @@ async function answer(context: CliContext, flags: Flags, question: Question, nam
   const freshness = new Freshness()
   const isStale = (): boolean => freshness.ageMs !== undefined
   const print = async (client: Client): Promise<void> => {
-    const lines = await freshness.afterElection(() => question(client, isStale)).finally(() => {
-      // Also before an error: an object that an old copy lacks may exist.
-      if (freshness.ageMs !== undefined) context.out(noQuorumLine(freshness.ageMs))
-    })
-    const details = isStale() ? [...await noQuorumDetails(client, namespace), ''] : []
+    const lines = await freshness
+      .afterElection(() => question(client, isStale))
+      .finally(() => {
+        // Also before an error: an object that an old copy lacks may exist.
+        if (freshness.ageMs !== undefined) context.out(noQuorumLine(freshness.ageMs))
+      })
+    const details = isStale() ? [...(await noQuorumDetails(client, namespace)), ''] : []
     for (const line of [...details, ...lines]) context.out(line)
   }
   await withClient(context, flags, print, { onHeaders: (headers) => freshness.observe(headers) })
@@ -58,10 +73,22 @@ export const whyVerb: Verb = {
   usage: 'why [what]',
   summary: 'why a URL, a workload or anything else does not work, and what to do about it',
   flags: [...clusterFlags, ['-n, --namespace <name>', 'default: default for an object, and all for a URL or nothing']],
-  examples: ['shoal why', 'shoal why https://shop.example.org/cart', 'shoal why web-7d4b9-x2x4v', 'shoal why deployment/web -n shop', 'shoal why service/web', 'shoal why namespace/shop'],
+  examples: [
+    'shoal why',
+    'shoal why https://shop.example.org/cart',
+    'shoal why web-7d4b9-x2x4v',
+    'shoal why deployment/web -n shop',
+    'shoal why service/web',
+    'shoal why namespace/shop',
+  ],
   run: async (context, [target], flags) => {
     const namespace = typeof flags['namespace'] === 'string' ? flags['namespace'] : undefined
-    const asked = target === undefined ? aboutAll(namespace) : target.includes('://') ? aboutUrl(target, namespace) : aboutObject(target, namespace ?? 'default')
+    const asked =
+      target === undefined
+        ? aboutAll(namespace)
+        : target.includes('://')
+          ? aboutUrl(target, namespace)
+          : aboutObject(target, namespace ?? 'default')
     await answer(context, flags, await asked, namespace)
     return 0
   },

@@ -36,11 +36,13 @@ export function availabilityLines({ hosts, sites }: AvailabilityReport, isVerbos
     return [title, ...indented(first(reasons, reasonLines))]
   }
 
-  const exposureLines = (kind: string) => ({ names, risks, unknown }: Exposure): readonly string[] => {
-    const lines = [...first(unknown, (text) => [`not judged: ${text}`]), ...first(risks, riskLines)]
-    const title = `${kind}${names.length > 1 ? 's' : ''} ${named(names)}`
-    return lines.length === 0 ? [`${title}: survives any one`] : [title, ...indented(lines)]
-  }
+  const exposureLines =
+    (kind: string) =>
+    ({ names, risks, unknown }: Exposure): readonly string[] => {
+      const lines = [...first(unknown, (text) => [`not judged: ${text}`]), ...first(risks, riskLines)]
+      const title = `${kind}${names.length > 1 ? 's' : ''} ${named(names)}`
+      return lines.length === 0 ? [`${title}: survives any one`] : [title, ...indented(lines)]
+    }
 
   const exposures = [...first(hosts, exposureLines('host')), ...first(sites, exposureLines('site'))]
   const notes = remedies.map((remedy, at) => `[${at + 1}] ${remedy}`)

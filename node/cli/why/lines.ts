@@ -40,10 +40,15 @@ async function titledLines(client: Client, answer: Answer, home: string): Promis
 }
 
 /** The lines of causes that are about one object. */
-export async function linesOfCauses(client: Client, about: Pick<Asked, 'namespace' | 'name'>, causes: readonly Cause[], home = about.namespace): Promise<readonly string[]> {
+export async function linesOfCauses(
+  client: Client,
+  about: Pick<Asked, 'namespace' | 'name'>,
+  causes: readonly Cause[],
+  home = about.namespace,
+): Promise<readonly string[]> {
   const lines: string[] = []
   for (const cause of causes) {
-    lines.push(...await causeLines(client, about, cause))
+    lines.push(...(await causeLines(client, about, cause)))
     for (const next of cause.behind ?? []) lines.push(...indented(await titledLines(client, next, home)))
   }
   return lines
@@ -52,7 +57,7 @@ export async function linesOfCauses(client: Client, about: Pick<Asked, 'namespac
 async function answerLines(client: Client, answer: Answer): Promise<readonly string[]> {
   const { subject, causes, well } = answer
   const home = subject.kind.kind === 'Namespace' ? subject.name : subject.namespace
-  return [...(isWell(answer) ? [plainLine(well)] : []), ...await linesOfCauses(client, subject, causes, home)]
+  return [...(isWell(answer) ? [plainLine(well)] : []), ...(await linesOfCauses(client, subject, causes, home))]
 }
 
 /** What is wrong with the object, what to do, and how the logs of failing containers end; one line if all is well. Rejects if it is not there. */
@@ -62,7 +67,8 @@ export async function whyLines(
   isStale?: IsStale,
 ): Promise<readonly string[]> {
   const kind = kindNamed(word)
-  if (kind === undefined) throw badArgument.make({ argument: `${word}/${name}`, expected: 'a kind that `shoal why` explains' })
+  if (kind === undefined)
+    throw badArgument.make({ argument: `${word}/${name}`, expected: 'a kind that `shoal why` explains' })
   const subject = { kind, namespace: isNamespaced(kind) ? namespace : '', name }
   const answer = await explained(client, (world) => why(subject, world))
   if (typeof answer !== 'string') return answerLines(client, isStale?.() ? { ...answer, well: noFaultKnown } : answer)
@@ -79,9 +85,11 @@ export async function troubleLines(
 ): Promise<readonly string[]> {
   const answers = await explained(client, (world) => whyAll(namespaces, world))
   if (answers.length === 0 && isStale?.()) return [noFaultKnown]
-  if (answers.length === 0) return [namespaces.includes('') ? 'Nothing is in trouble.' : `Nothing is in trouble in ${listed(namespaces)}.`]
+  if (answers.length === 0)
+    return [namespaces.includes('') ? 'Nothing is in trouble.' : `Nothing is in trouble in ${listed(namespaces)}.`]
   const lines: string[] = []
-  for (const answer of answers.slice(0, mostTroubles)) lines.push(...(lines.length === 0 ? [] : ['']), ...await titledLines(client, answer, ''))
+  for (const answer of answers.slice(0, mostTroubles))
+    lines.push(...(lines.length === 0 ? [] : ['']), ...(await titledLines(client, answer, '')))
   const others = answers.slice(mostTroubles).map((answer) => titleOf(answer, ''))
   return others.length === 0 ? lines : [...lines, '', `${others.length} more are not well:`, ...indented(others)]
 }

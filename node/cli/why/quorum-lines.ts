@@ -19,12 +19,15 @@ async function missingMachines(client: Client): Promise<readonly string[]> {
 }
 
 function leasedPods(world: World): readonly string[] {
-  return world.surveyed(kinds.pods).filter(isPodActive).flatMap((pod) => {
-    const { namespace = '', name } = pod.metadata
-    const node = pod.spec?.nodeName
-    const isLeased = needsLease(pod, (claim) => ifThere(world.get(kinds.claims, namespace, claim)))
-    return isLeased && node !== undefined ? [`${namespace}/${name} on ${node}`] : []
-  })
+  return world
+    .surveyed(kinds.pods)
+    .filter(isPodActive)
+    .flatMap((pod) => {
+      const { namespace = '', name } = pod.metadata
+      const node = pod.spec?.nodeName
+      const isLeased = needsLease(pod, (claim) => ifThere(world.get(kinds.claims, namespace, claim)))
+      return isLeased && node !== undefined ? [`${namespace}/${name} on ${node}`] : []
+    })
 }
 
 /** The one line that needs no further request. */

@@ -13,7 +13,8 @@ import type { Reached, Resolver } from './visit.ts'
 
 function requestOf(url: URL): Request {
   const path = normalPath(url.pathname)
-  const matches: Request['matches'] = (pattern, part) => patternOf(part === 'whole' ? pattern : `(?i)(?:${pattern}).*`)?.(path) === true
+  const matches: Request['matches'] = (pattern, part) =>
+    patternOf(part === 'whole' ? pattern : `(?i)(?:${pattern}).*`)?.(path) === true
   return { isSecure: url.protocol === 'https:', host: hostOf(url), port: portOf(url), path, matches }
 }
 
@@ -34,11 +35,15 @@ export async function urlLines(
 ): Promise<readonly string[]> {
   // The name of a Service leads somewhere only inside the cluster.
   const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc(?:\.cluster\.local)?$/.exec(hostOf(url)) ?? []
-  if (name !== undefined && namespace !== undefined) return whyLines(client, { kind: 'Service', namespace, name }, isStale)
+  if (name !== undefined && namespace !== undefined)
+    return whyLines(client, { kind: 'Service', namespace, name }, isStale)
   const reached = await visit(url, resolver)
   const next = securedUrl(url, reached)
-  if (next !== undefined) return [`ok  It redirects to ${next.href}`, ...await urlLines(client, next, namespaces, resolver, isStale)]
-  const { passed, causes } = await explained(client, (world) => whyUrl({ request: requestOf(url), ...reached }, world.surveying(namespaces)))
+  if (next !== undefined)
+    return [`ok  It redirects to ${next.href}`, ...(await urlLines(client, next, namespaces, resolver, isStale))]
+  const { passed, causes } = await explained(client, (world) =>
+    whyUrl({ request: requestOf(url), ...reached }, world.surveying(namespaces)),
+  )
   const told = await linesOfCauses(client, { namespace: '', name: '' }, causes)
   const well = isStale?.() ? 'The site answers, also without a quorum.' : 'All is well.'
   return [...passed.map((link) => plainLine(`ok  ${link}`)), ...(isWell({ causes }) ? [well] : []), ...told]

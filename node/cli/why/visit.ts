@@ -38,8 +38,12 @@ export const portOf = (url: URL): number => Number(url.port || (url.protocol ===
 function ask(url: URL, address: string): Promise<Asked> {
   const isSecure = url.protocol === 'https:'
   const options = {
-    host: address, port: portOf(url), path: `${url.pathname}${url.search}`, headers: { host: url.host, 'user-agent': 'shoal-why' },
-    agent: false, signal: AbortSignal.timeout(answerTimeoutMs),
+    host: address,
+    port: portOf(url),
+    path: `${url.pathname}${url.search}`,
+    headers: { host: url.host, 'user-agent': 'shoal-why' },
+    agent: false,
+    signal: AbortSignal.timeout(answerTimeoutMs),
   }
   const tls = { servername: isIP(hostOf(url)) === 0 ? hostOf(url) : '', rejectUnauthorized: false }
   return new Promise((resolve) => {
@@ -47,7 +51,9 @@ function ask(url: URL, address: string): Promise<Asked> {
     let distrust: string | undefined
     const sent = isSecure ? httpsRequest({ ...options, ...tls }) : httpRequest(options)
     sent.on('socket', (socket) => {
-      socket.once('connect', () => { at = isSecure ? 'tls' : 'answer' })
+      socket.once('connect', () => {
+        at = isSecure ? 'tls' : 'answer'
+      })
       socket.once('secureConnect', () => {
         at = 'answer'
         if (socket instanceof TLSSocket && !socket.authorized) distrust = String(socket.authorizationError)
@@ -58,7 +64,10 @@ function ask(url: URL, address: string): Promise<Asked> {
       sent.destroy()
     })
     sent.on('error', (error) => {
-      const code = error.name === 'AbortError' ? `nothing within ${answerTimeoutMs / 1000} s` : failureCode(error) ?? error.message
+      const code =
+        error.name === 'AbortError'
+          ? `nothing within ${answerTimeoutMs / 1000} s`
+          : (failureCode(error) ?? error.message)
       resolve({ address, distrust, failure: { at, code } })
     })
     sent.end()

@@ -101,7 +101,8 @@ export class LocalInformers extends Informers {
   #showSlices(serviceKey: string): void {
     const service = this.#services.cache.get(serviceKey)
     const stored = this.#storedSlicesOf(serviceKey)
-    const reported = this.#pods.cache.inNamespace(service?.metadata.namespace)
+    const reported = this.#pods.cache
+      .inNamespace(service?.metadata.namespace)
       .filter(({ metadata }) => this.#reports.get(metadata.uid) !== undefined)
     const wanted = service === undefined ? stored : localSlices(service, stored, reported, this.#node())
     const changes = new Map<string, EndpointSlice | undefined>()

@@ -59,13 +59,15 @@ function without(slice: EndpointSlice, isLeftOut: (uid: string | undefined) => b
 
 function slicesOfPods(service: Service, pods: readonly Pod[], node: Node | undefined): readonly EndpointSlice[] {
   const { namespace, name = '' } = service.metadata
-  return familiesOf(service).flatMap((family) => podAddresses(service, pods, family).map((address) => ({
-    // No stored slice has a colon in its name.
-    metadata: { namespace, name: `${name}:${family}:${address.target.uid}`, labels: { [serviceNameLabel]: name } },
-    addressType: family,
-    ports: address.ports,
-    endpoints: [endpointOf(address, () => node, trafficDistributionOf(service))],
-  })))
+  return familiesOf(service).flatMap((family) =>
+    podAddresses(service, pods, family).map((address) => ({
+      // No stored slice has a colon in its name.
+      metadata: { namespace, name: `${name}:${family}:${address.target.uid}`, labels: { [serviceNameLabel]: name } },
+      addressType: family,
+      ports: address.ports,
+      endpoints: [endpointOf(address, () => node, trafficDistributionOf(service))],
+    })),
+  )
 }
 
 /** The slice as with `PreferSameNode`. Hints leave open connections, DNS and load balancer addresses alone. */

@@ -78,7 +78,7 @@ export class AnswerFiles {
   /** Brings a file up to date; answers its size. It stays as it is where nothing but signs of life of Nodes is new. Throws Damaged. */
   async write(head: Head, changes: Changes): Promise<number> {
     const path = this.#pathOf(head.asked)
-    if (!await this.#differs(head, changes)) return (await stat(path)).size
+    if (!(await this.#differs(head, changes))) return (await stat(path)).size
     const part = `${path}.part`
     const file = await open(part, 'w', 0o600)
     let sizeBytes = 0
@@ -116,7 +116,8 @@ export class AnswerFiles {
 
   async *#lines(head: Head, { objects, replaces }: Changes): AsyncGenerator<string> {
     yield `${headMark}${JSON.stringify(head)}`
-    if (!replaces) for await (const { key, text } of this.read(head.asked)) if (!objects.has(key)) yield `${key}\t${text}`
+    if (!replaces)
+      for await (const { key, text } of this.read(head.asked)) if (!objects.has(key)) yield `${key}\t${text}`
     for (const [key, object] of objects) if (object !== undefined) yield `${key}\t${textOf(object, head)}`
   }
 
@@ -148,7 +149,11 @@ export class AnswerFiles {
 
 /** Nothing on this machine reads who wrote which field, and that is a third of an object. The items of a list have its kind. */
 const textOf = (object: ApiObject, { list }: Head): string =>
-  JSON.stringify({ ...object, ...(list === undefined ? {} : { apiVersion: undefined, kind: undefined }), metadata: { ...object.metadata, managedFields: undefined } })
+  JSON.stringify({
+    ...object,
+    ...(list === undefined ? {} : { apiVersion: undefined, kind: undefined }),
+    metadata: { ...object.metadata, managedFields: undefined },
+  })
 
 /** What is worth a write: every Node says every few minutes that it lives. */
 const lasting = (text: string): string => text.replaceAll(/"(?:resourceVersion|lastHeartbeatTime)":"[^"]*"/g, '')
@@ -171,5 +176,12 @@ function readHead(path: string): Head | undefined {
 }
 
 function isHead(value: unknown): value is Head {
-  return typeof value === 'object' && value !== null && 'asked' in value && typeof value.asked === 'string' && 'version' in value && typeof value.version === 'number'
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'asked' in value &&
+    typeof value.asked === 'string' &&
+    'version' in value &&
+    typeof value.version === 'number'
+  )
 }

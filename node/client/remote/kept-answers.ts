@@ -4,7 +4,15 @@
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import { ApiError } from '../errors.ts'
-import { keptMostBytes, keptRetryMs, keptUnaskedClusterWideMinutes, keptUnaskedMinutes, keptWriteBytesPerMs, keptWriteDelayMs, unfinishedListsMost } from '../limits.ts'
+import {
+  keptMostBytes,
+  keptRetryMs,
+  keptUnaskedClusterWideMinutes,
+  keptUnaskedMinutes,
+  keptWriteBytesPerMs,
+  keptWriteDelayMs,
+  unfinishedListsMost,
+} from '../limits.ts'
 import { keyOf, versionOf } from '../object-cache.ts'
 import type { ApiObject, ApiRequest, ApiWatchEvent } from '../types.ts'
 import { AnswerFiles, Damaged, type Head } from './answer-files.ts'
@@ -53,7 +61,8 @@ export class KeptAnswers {
     this.#files = new AnswerFiles(deps.directory)
     try {
       const found = this.#files.open((name) => deps.logger.warn('a damaged copy of an answer was deleted', { name }))
-      for (const { sizeBytes, ...head } of found) this.#kept.set(head.asked, { head, sizeBytes, objects: new Map(), replaces: false, unaskedMinutes: 0 })
+      for (const { sizeBytes, ...head } of found)
+        this.#kept.set(head.asked, { head, sizeBytes, objects: new Map(), replaces: false, unaskedMinutes: 0 })
     } catch (error) {
       deps.logger.warn('answers cannot be kept for a start without a connection', { directory: deps.directory, error })
     }
@@ -70,7 +79,8 @@ export class KeptAnswers {
 
   /** A server refused this. That there is nothing is worth keeping; what there was goes. */
   refused(request: ApiRequest, { status }: ApiError): void {
-    if (status.code === 403 || status.code === 404) this.#replace({ asked: askedOf(request), list: undefined, refusal: status, version: 0 }, [])
+    if (status.code === 403 || status.code === 404)
+      this.#replace({ asked: askedOf(request), list: undefined, refusal: status, version: 0 }, [])
   }
 
   /** Works the events of a watch into its list. */
@@ -103,7 +113,8 @@ export class KeptAnswers {
     }
     for (const { asked, matches, isOne } of widerThan(request)) {
       const wider = this.#kept.get(asked)
-      const objects = wider?.head.list === undefined ? undefined : await this.#inTurn(() => this.#objects(wider, matches))
+      const objects =
+        wider?.head.list === undefined ? undefined : await this.#inTurn(() => this.#objects(wider, matches))
       if (wider === undefined || objects === undefined) continue
       if (!isOne) return listOf(wider.head, objects)
       const { apiVersion, kind = '' } = wider.head.list ?? {}
@@ -144,7 +155,10 @@ export class KeptAnswers {
     if (known !== undefined) {
       known.unaskedMinutes = 0
       // Most answers are asked for again and again, and are what they were. A watch may be further than a list that was under way.
-      const isKnown = head.refusal === undefined ? known.head.refusal === undefined && known.head.version >= head.version : known.head.refusal?.code === head.refusal.code
+      const isKnown =
+        head.refusal === undefined
+          ? known.head.refusal === undefined && known.head.version >= head.version
+          : known.head.refusal?.code === head.refusal.code
       if (isKnown) return
     }
     const kept: Kept = known ?? { head, sizeBytes: 0, objects: new Map(), replaces: true, unaskedMinutes: 0 }
@@ -182,7 +196,10 @@ export class KeptAnswers {
       kept.sizeBytes = await this.#files.write(head, { objects, replaces })
       this.#makeRoom()
     } catch (error) {
-      this.#deps.logger.warn('an answer could not be written for a start without a connection', { asked: head.asked, error })
+      this.#deps.logger.warn('an answer could not be written for a start without a connection', {
+        asked: head.asked,
+        error,
+      })
       if (error instanceof Damaged) return this.#forget(kept)
       if (!kept.replaces) kept.objects = new Map([...objects, ...kept.objects])
       kept.replaces ||= replaces
@@ -191,11 +208,16 @@ export class KeptAnswers {
   }
 
   /** Its objects with what waits to be written; undefined if they cannot be read. */
-  async #objects(kept: Kept, matches: (key: string) => boolean = () => true): Promise<readonly ApiObject[] | undefined> {
+  async #objects(
+    kept: Kept,
+    matches: (key: string) => boolean = () => true,
+  ): Promise<readonly ApiObject[] | undefined> {
     const found: ApiObject[] = []
     try {
       // What was kept as an object is one.
-      if (!kept.replaces) for await (const { key, text } of this.#files.read(kept.head.asked)) if (!kept.objects.has(key) && matches(key)) found.push(JSON.parse(text) as ApiObject)
+      if (!kept.replaces)
+        for await (const { key, text } of this.#files.read(kept.head.asked))
+          if (!kept.objects.has(key) && matches(key)) found.push(JSON.parse(text) as ApiObject)
     } catch (error) {
       this.#deps.logger.warn('the kept copy of an answer is damaged', { asked: kept.head.asked, error })
       this.#forget(kept)
@@ -209,7 +231,8 @@ export class KeptAnswers {
     if (!this.#deps.isConnected()) return
     for (const kept of this.#kept.values()) {
       const { asked, list } = kept.head
-      const mostMinutes = list === undefined && isClusterWide(asked) ? keptUnaskedClusterWideMinutes : keptUnaskedMinutes
+      const mostMinutes =
+        list === undefined && isClusterWide(asked) ? keptUnaskedClusterWideMinutes : keptUnaskedMinutes
       if ((this.#followers.get(asked) ?? 0) > 0) kept.unaskedMinutes = 0
       else if (++kept.unaskedMinutes > mostMinutes) this.#forget(kept)
     }
@@ -218,9 +241,14 @@ export class KeptAnswers {
   #makeRoom(): void {
     let sizeBytes = [...this.#kept.values()].reduce((sum, kept) => sum + kept.sizeBytes, 0)
     if (sizeBytes <= keptMostBytes) return
-    for (const kept of [...this.#kept.values()].sort((a, b) => b.unaskedMinutes - a.unaskedMinutes || b.sizeBytes - a.sizeBytes)) {
+    for (const kept of [...this.#kept.values()].sort(
+      (a, b) => b.unaskedMinutes - a.unaskedMinutes || b.sizeBytes - a.sizeBytes,
+    )) {
       if (sizeBytes <= keptMostBytes) return
-      this.#deps.logger.warn('there is no room to keep an answer for a start without a connection', { asked: kept.head.asked, sizeBytes: kept.sizeBytes })
+      this.#deps.logger.warn('there is no room to keep an answer for a start without a connection', {
+        asked: kept.head.asked,
+        sizeBytes: kept.sizeBytes,
+      })
       sizeBytes -= kept.sizeBytes
       this.#forget(kept)
     }
@@ -248,9 +276,18 @@ function listOf({ list, version }: Head, items: readonly ApiObject[]): unknown {
 }
 
 function isObject(value: unknown): value is ApiObject {
-  return typeof value === 'object' && value !== null && 'metadata' in value && typeof value.metadata === 'object' && value.metadata !== null && 'name' in value.metadata
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'metadata' in value &&
+    typeof value.metadata === 'object' &&
+    value.metadata !== null &&
+    'name' in value.metadata
+  )
 }
 
 function isList(value: unknown): value is List {
-  return typeof value === 'object' && value !== null && 'items' in value && Array.isArray(value.items) && 'metadata' in value
+  return (
+    typeof value === 'object' && value !== null && 'items' in value && Array.isArray(value.items) && 'metadata' in value
+  )
 }

@@ -7,7 +7,7 @@ import type { ApiRequest, Transport } from '../types.ts'
 export const outlinesParameter = 'shoalOutlines'
 
 const inOutline = (request: ApiRequest): ApiRequest =>
-  (request.method === 'GET' ? { ...request, query: { ...request.query, [outlinesParameter]: 'true' } } : request)
+  request.method === 'GET' ? { ...request, query: { ...request.query, [outlinesParameter]: 'true' } } : request
 
 /** The transport for informers that are content with outlines. What is read through it must not be written back. */
 export const withOutlines = (transport: Transport): Transport => ({

@@ -52,7 +52,10 @@ export class Servers {
     signal.throwIfAborted()
     const left = this.#inOrder()
     for (let many = 1; left.length > 0 && !this.#isClosed; many *= 4) {
-      const tried = left.splice(0, many).map((server) => this.#sessionTo(server)).map((session) => ({ session, answers: this.#answers(session) }))
+      const tried = left
+        .splice(0, many)
+        .map((server) => this.#sessionTo(server))
+        .map((session) => ({ session, answers: this.#answers(session) }))
       for (const { session, answers } of tried) {
         const isThere = await unlessAborted(answers, signal)
         signal.throwIfAborted()
@@ -90,7 +93,9 @@ export class Servers {
   /** After the attached ones the others come in any order, so that the machines of a server that died spread over all that are left. */
   #inOrder(): string[] {
     const servers = this.#deps.servers()
-    const ordered = [...new Set([this.#preferred, ...this.#deps.attached?.() ?? []])].filter((server) => servers.includes(server))
+    const ordered = [...new Set([this.#preferred, ...(this.#deps.attached?.() ?? [])])].filter((server) =>
+      servers.includes(server),
+    )
     const left = servers.filter((server) => !ordered.includes(server))
     while (left.length > 0) ordered.push(...left.splice(randomInt(left.length), 1))
     return ordered
@@ -137,4 +142,5 @@ export class Servers {
   }
 }
 
-const isSame = (one: Credentials, other: Credentials): boolean => one.ca === other.ca && one.certificate === other.certificate && one.key === other.key
+const isSame = (one: Credentials, other: Credentials): boolean =>
+  one.ca === other.ca && one.certificate === other.certificate && one.key === other.key

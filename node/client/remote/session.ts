@@ -6,7 +6,13 @@ import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'n
 import type { Clock } from '../../base/clock.ts'
 import { connectionLost } from '../errors.ts'
 import { textOf } from '../http-answers.ts'
-import { httpHeadersTimeoutMs, missedBeatsMost, serverAnswersWithinMs, serverHeardLatelyMs, serverReadMs } from '../limits.ts'
+import {
+  httpHeadersTimeoutMs,
+  missedBeatsMost,
+  serverAnswersWithinMs,
+  serverHeardLatelyMs,
+  serverReadMs,
+} from '../limits.ts'
 import type { ApiRequest } from '../types.ts'
 
 /** PEM: whom to believe, and who this machine is. */
@@ -54,11 +60,21 @@ export class Session {
     this.#clock = clock
     const { ca, certificate: cert, key, dial } = credentials
     const { hostname, port } = new URL(server)
-    const target = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443), ca, cert, key, ALPNProtocols: ['h2'] }
+    const target = {
+      host: hostname.replace(/^\[|\]$/g, ''),
+      port: Number(port || 443),
+      ca,
+      cert,
+      key,
+      ALPNProtocols: ['h2'],
+    }
     this.#socket = dial?.(target, (error) => this.#http2.destroy(error)) ?? connectTls(target)
     // Node would wait for the server to end its side too, which one that is gone never does.
     this.#socket.once('finish', () => this.#socket.destroy())
-    this.#http2 = connect(server, { createConnection: () => this.#socket, settings: { enablePush: false, initialWindowSize: windowBytes } })
+    this.#http2 = connect(server, {
+      createConnection: () => this.#socket,
+      settings: { enablePush: false, initialWindowSize: windowBytes },
+    })
     this.#http2.once('connect', () => {
       // Node also reports the connection of a session that was ended while it dialled.
       if (!this.#http2.destroyed) this.#http2.setLocalWindowSize(windowBytes)
@@ -123,7 +139,11 @@ export class Session {
 
   /** One request, and its answer in full. */
   async send(request: ApiRequest, signal: AbortSignal | undefined): Promise<Whole> {
-    const { code, oldRevision, body } = await this.#begin(request, signal, request.method === 'GET' ? serverReadMs : httpHeadersTimeoutMs)
+    const { code, oldRevision, body } = await this.#begin(
+      request,
+      signal,
+      request.method === 'GET' ? serverReadMs : httpHeadersTimeoutMs,
+    )
     return { code, oldRevision, text: await textOf(body) }
   }
 
@@ -189,11 +209,19 @@ export class Session {
     this.#sign = undefined
   }
 
-  #begin(request: ApiRequest, signal: AbortSignal | undefined, withinMs: number, among?: Set<ClientHttp2Stream>): Promise<Begun> {
+  #begin(
+    request: ApiRequest,
+    signal: AbortSignal | undefined,
+    withinMs: number,
+    among?: Set<ClientHttp2Stream>,
+  ): Promise<Begun> {
     const { promise, resolve, reject } = Promise.withResolvers<Begun>()
     let stream: ClientHttp2Stream
     try {
-      stream = this.#http2.request(headersOf(request), { endStream: request.body === undefined, ...(signal === undefined ? {} : { signal }) })
+      stream = this.#http2.request(headersOf(request), {
+        endStream: request.body === undefined,
+        ...(signal === undefined ? {} : { signal }),
+      })
     } catch (error) {
       // It closed a moment ago.
       return Promise.reject(this.#lost(false, error))
@@ -204,10 +232,16 @@ export class Session {
       timer.cancel()
       this.#heardMs = this.#clock.bootMs()
       const revision = headers['x-shoal-revision']
-      resolve({ code: headers[':status'] ?? 0, oldRevision: revision === undefined ? undefined : Number(revision), body: this.#bodyOf(stream, signal) })
+      resolve({
+        code: headers[':status'] ?? 0,
+        oldRevision: revision === undefined ? undefined : Number(revision),
+        body: this.#bodyOf(stream, signal),
+      })
     })
     let failure: Error | undefined
-    stream.once('error', (error) => { failure = error })
+    stream.once('error', (error) => {
+      failure = error
+    })
     stream.once('close', () => {
       timer.cancel()
       among?.delete(stream)
@@ -233,7 +267,10 @@ export class Session {
 function headersOf(request: ApiRequest): { readonly [name: string]: string } {
   const query = new URLSearchParams(request.query).toString()
   return {
-    ':method': request.method, ':path': query === '' ? request.path : `${request.path}?${query}`, accept: 'application/json', 'user-agent': 'shoal',
+    ':method': request.method,
+    ':path': query === '' ? request.path : `${request.path}?${query}`,
+    accept: 'application/json',
+    'user-agent': 'shoal',
     ...(request.body === undefined ? {} : { 'content-type': request.contentType ?? 'application/json' }),
   }
 }

@@ -6,13 +6,24 @@ import { ifAlreadyExists } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
 import {
-  csiDrivers as driverType, nodes as nodeType, persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType, volumeAttachments as attachmentType,
+  csiDrivers as driverType,
+  nodes as nodeType,
+  persistentVolumeClaims as claimType,
+  persistentVolumes as volumeType,
+  pods as podType,
+  volumeAttachments as attachmentType,
 } from '../../client/resource-types.ts'
 import type { Node, PersistentVolume, Pod } from '../../objects/generated/core-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
-import { attachedName, type CsiVolume, csiVolumeOf, isAttachable, isOwnAttachment } from '../../objects/volumes/attachments.ts'
+import {
+  attachedName,
+  type CsiVolume,
+  csiVolumeOf,
+  isAttachable,
+  isOwnAttachment,
+} from '../../objects/volumes/attachments.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
 import { isBound } from '../../objects/volumes/matching.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
@@ -74,21 +85,29 @@ class AttachDetachController implements Controller {
   }
 
   watch(sink: KeySink): () => void {
-    const usersOf = (claimKey: string): void => this.#pods.cache.byIndex(claimIndex, claimKey).map(nodeOf).filter((name) => name !== '').forEach((name) => sink.add(name))
+    const usersOf = (claimKey: string): void =>
+      this.#pods.cache
+        .byIndex(claimIndex, claimKey)
+        .map(nodeOf)
+        .filter((name) => name !== '')
+        .forEach((name) => sink.add(name))
     /** Nodes whose Pods use this volume, under whatever name. */
     const waitingFor = (volume: PersistentVolume | undefined): void => {
-      for (const one of volume === undefined ? [] : this.#sameAs(volume)) usersOf(`${one.spec?.claimRef?.namespace}/${one.spec?.claimRef?.name}`)
+      for (const one of volume === undefined ? [] : this.#sameAs(volume))
+        usersOf(`${one.spec?.claimRef?.namespace}/${one.spec?.claimRef?.name}`)
     }
     return together(
       this.#nodes.onChange(({ object, previous, kind }) => {
         if (kind !== 'updated' || !sameJson(relevant(object), relevant(previous))) sink.add(object.metadata.name ?? '')
       }),
       this.#pods.onChange(({ object, previous, kind }) => {
-        const isSame = kind === 'updated' && nodeOf(object) === nodeOf(previous) && isPodTerminal(object) === isPodTerminal(previous)
+        const isSame =
+          kind === 'updated' && nodeOf(object) === nodeOf(previous) && isPodTerminal(object) === isPodTerminal(previous)
         if (!isSame && nodeOf(object) !== '' && claimKeysOf(object).length > 0) sink.add(nodeOf(object))
       }),
       this.#claims.onChange(({ object, previous }) => {
-        if (isBound(object) && (previous === undefined || !isBound(previous))) usersOf(`${object.metadata.namespace}/${object.metadata.name}`)
+        if (isBound(object) && (previous === undefined || !isBound(previous)))
+          usersOf(`${object.metadata.namespace}/${object.metadata.name}`)
       }),
       this.#volumes.onChange(({ object, kind }) => {
         if (kind === 'added') waitingFor(object)
@@ -105,7 +124,8 @@ class AttachDetachController implements Controller {
     const node = this.#nodes.cache.get(nodeName)
     let plan = this.#plan(nodeName, node, false)
     const isGone = node === undefined || isUnreachable(node)
-    if (plan.isHeldBack && isGone && await this.#deps.takeover.nodeIsOver(nodeName)) plan = this.#plan(nodeName, node, true)
+    if (plan.isHeldBack && isGone && (await this.#deps.takeover.nodeIsOver(nodeName)))
+      plan = this.#plan(nodeName, node, true)
     const end = this.#begin(plan)
     try {
       await this.#act(node, plan)
@@ -119,7 +139,9 @@ class AttachDetachController implements Controller {
   #plan(nodeName: string, node: Node | undefined, isOver: boolean): AttachPlan {
     const own = this.#attachments.cache.byIndex(nodeIndex, nodeName).filter((one) => isOwnAttachment(one))
     return planAttachments({
-      nodeName, node, isOver,
+      nodeName,
+      node,
+      isOver,
       wanted: node === undefined ? [] : this.#wantedOn(nodeName),
       attachments: new Map(own.map((one) => [one.metadata.name ?? '', one])),
       holders: (csi) => this.#holders(csi, nodeName),
@@ -133,7 +155,7 @@ class AttachDetachController implements Controller {
         const csi = csiVolumeOf(volume)
         if (csi === undefined || !isAttachable(this.#drivers.cache.get(csi.driver))) continue
         const name = attachedName(csi)
-        found.set(name, { volume, csi, pods: [...found.get(name)?.pods ?? [], pod] })
+        found.set(name, { volume, csi, pods: [...(found.get(name)?.pods ?? []), pod] })
       }
     }
     return [...found.values()]
@@ -142,7 +164,7 @@ class AttachDetachController implements Controller {
   #volumesOf(pod: Pod): readonly PersistentVolume[] {
     return claimKeysOf(pod).flatMap((key) => {
       const claim = this.#claims.cache.get(key)
-      return claim !== undefined && isBound(claim) ? this.#volumes.cache.get(claim.spec?.volumeName ?? '') ?? [] : []
+      return claim !== undefined && isBound(claim) ? (this.#volumes.cache.get(claim.spec?.volumeName ?? '') ?? []) : []
     })
   }
 
@@ -155,12 +177,25 @@ class AttachDetachController implements Controller {
   #holders(csi: CsiVolume, nodeName: string): readonly Holder[] {
     const name = attachedName(csi)
     const volumes = this.#volumes.cache.byIndex(attachedIndex, name)
-    const podsOn = (node: string): readonly string[] => volumes.flatMap(({ spec }) => this.#pods.cache.byIndex(claimIndex, `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`))
-      .filter((pod) => nodeOf(pod) === node && !isPodTerminal(pod)).map(({ metadata }) => metadata.name ?? '')
-    const attached = volumes.flatMap(({ metadata }) => this.#attachments.cache.byIndex(volumeIndex, metadata.name ?? ''))
-      .map((attachment): Holder => ({ nodeName: attachment.spec.nodeName, attachment, pods: podsOn(attachment.spec.nodeName) }))
+    const podsOn = (node: string): readonly string[] =>
+      volumes
+        .flatMap(({ spec }) =>
+          this.#pods.cache.byIndex(claimIndex, `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`),
+        )
+        .filter((pod) => nodeOf(pod) === node && !isPodTerminal(pod))
+        .map(({ metadata }) => metadata.name ?? '')
+    const attached = volumes
+      .flatMap(({ metadata }) => this.#attachments.cache.byIndex(volumeIndex, metadata.name ?? ''))
+      .map((attachment): Holder => ({
+        nodeName: attachment.spec.nodeName,
+        attachment,
+        pods: podsOn(attachment.spec.nodeName),
+      }))
     const begun = this.#beginning.get(name)
-    return [...attached, ...(begun === undefined ? [] : [{ nodeName: begun, attachment: undefined, pods: podsOn(begun) }])].filter((one) => one.nodeName !== nodeName)
+    return [
+      ...attached,
+      ...(begun === undefined ? [] : [{ nodeName: begun, attachment: undefined, pods: podsOn(begun) }]),
+    ].filter((one) => one.nodeName !== nodeName)
   }
 
   /** Two Nodes that want a volume are looked at side by side: whose plan is first has it. The answer ends it. */
@@ -179,17 +214,32 @@ class AttachDetachController implements Controller {
     if (node !== undefined && plan.listed !== undefined) {
       const { name = '', uid, resourceVersion } = node.metadata
       const status = { volumesAttached: plan.listed.length === 0 ? null : plan.listed }
-      this.#nodes.assume(await client.resource(nodeType).patch(name, undefined, { metadata: { uid, resourceVersion }, status }, { subresource: 'status' }))
+      this.#nodes.assume(
+        await client
+          .resource(nodeType)
+          .patch(name, undefined, { metadata: { uid, resourceVersion }, status }, { subresource: 'status' }),
+      )
     }
     await Promise.all([
       ...plan.detach.map((attachment) => deleteObject(client, this.#attachments, attachment)),
-      ...plan.attach.map((attachment) => client.resource(attachmentType).create(attachment).then((made) => this.#attachments.assume(made), ifAlreadyExists(undefined))),
+      ...plan.attach.map((attachment) =>
+        client
+          .resource(attachmentType)
+          .create(attachment)
+          .then((made) => this.#attachments.assume(made), ifAlreadyExists(undefined)),
+      ),
     ])
   }
 
   #tell(nodeName: string, { tell }: AttachPlan): void {
-    this.#telling.tell(nodeName, tell.flatMap(({ pods, type, reason, message }) => pods.map((pod) => ({
-      text: `${pod.metadata.uid} ${message}`, say: () => this.#events.event(referenceTo(podType, pod), type, reason, message),
-    }))))
+    this.#telling.tell(
+      nodeName,
+      tell.flatMap(({ pods, type, reason, message }) =>
+        pods.map((pod) => ({
+          text: `${pod.metadata.uid} ${message}`,
+          say: () => this.#events.event(referenceTo(podType, pod), type, reason, message),
+        })),
+      ),
+    )
   }
 }

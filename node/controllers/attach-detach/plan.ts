@@ -58,7 +58,8 @@ const isEnding = (attachment: VolumeAttachment): boolean => attachment.metadata.
 
 /** Whether several Nodes may have the volume at once. One that does not say how it may be used may. */
 const isShared = ({ spec }: PersistentVolume): boolean =>
-  (spec?.accessModes ?? []).length === 0 || spec?.accessModes?.some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany') === true
+  (spec?.accessModes ?? []).length === 0 ||
+  spec?.accessModes?.some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany') === true
 
 /** What to write for a Node, and what to tell its Pods. */
 export function planAttachments(view: AttachView): AttachPlan {
@@ -75,9 +76,13 @@ export function planAttachments(view: AttachView): AttachPlan {
     listed: node === undefined || sameJson(listed, node.status?.volumesAttached ?? []) ? undefined : listed,
     detach: unwanted.filter(([id]) => !isUsed(id)).map(([, one]) => one),
     isHeldBack: unwanted.some(([id]) => isUsed(id)),
-    attach: waiting.filter(([id, one]) => !attachments.has(id) && blockersOf(view, one).length === 0).map(([id, one]) => attachmentFor(id, nodeName, one)),
+    attach: waiting
+      .filter(([id, one]) => !attachments.has(id) && blockersOf(view, one).length === 0)
+      .map(([id, one]) => attachmentFor(id, nodeName, one)),
     tell: [
-      ...[...wanted.values()].filter(({ csi }) => listed.some(({ name }) => name === attachedName(csi)) && isNew(attachedName(csi))).map(succeeded),
+      ...[...wanted.values()]
+        .filter(({ csi }) => listed.some(({ name }) => name === attachedName(csi)) && isNew(attachedName(csi)))
+        .map(succeeded),
       ...waiting.flatMap(([id, one]) => failed(one, attachments.get(id), blockersOf(view, one)) ?? []),
     ],
   }
@@ -90,7 +95,11 @@ function idOf(name: string, nodeName: string): string | undefined {
 }
 
 /** The kubelet may mount what is here; what others have listed stays. */
-function list({ node, nodeName, attachments }: AttachView, wanted: ReadonlyMap<string, WantedVolume>, isUsed: (id: string) => boolean): readonly AttachedVolume[] {
+function list(
+  { node, nodeName, attachments }: AttachView,
+  wanted: ReadonlyMap<string, WantedVolume>,
+  isUsed: (id: string) => boolean,
+): readonly AttachedVolume[] {
   const isAttached = (id: string): boolean => {
     const one = attachments.get(id)
     return one?.status?.attached === true && !isEnding(one)
@@ -99,7 +108,10 @@ function list({ node, nodeName, attachments }: AttachView, wanted: ReadonlyMap<s
     const id = idOf(name, nodeName)
     return id === undefined || (isAttached(id) && (wanted.has(id) || isUsed(id)))
   })
-  const more = [...wanted].filter(([id]) => isAttached(id)).map(([, { csi }]) => attachedName(csi)).filter((name) => !kept.some((one) => one.name === name))
+  const more = [...wanted]
+    .filter(([id]) => isAttached(id))
+    .map(([, { csi }]) => attachedName(csi))
+    .filter((name) => !kept.some((one) => one.name === name))
   return [...kept, ...more.map((name) => ({ name, devicePath: '' }))]
 }
 
@@ -108,21 +120,41 @@ function blockersOf({ holders }: AttachView, { volume, csi }: WantedVolume): rea
 }
 
 function attachmentFor(name: string, nodeName: string, { volume, csi }: WantedVolume): VolumeAttachment {
-  return { metadata: { name }, spec: { attacher: csi.driver, nodeName, source: { persistentVolumeName: volume.metadata.name } } }
+  return {
+    metadata: { name },
+    spec: { attacher: csi.driver, nodeName, source: { persistentVolumeName: volume.metadata.name } },
+  }
 }
 
-const succeeded = ({ volume, pods }: WantedVolume): AttachTell =>
-  ({ pods, type: 'Normal', reason: 'SuccessfulAttachVolume', message: `AttachVolume.Attach succeeded for volume "${volume.metadata.name}" ` })
+const succeeded = ({ volume, pods }: WantedVolume): AttachTell => ({
+  pods,
+  type: 'Normal',
+  reason: 'SuccessfulAttachVolume',
+  message: `AttachVolume.Attach succeeded for volume "${volume.metadata.name}" `,
+})
 
-function failed({ volume, pods }: WantedVolume, own: VolumeAttachment | undefined, blockers: readonly Holder[]): AttachTell | undefined {
+function failed(
+  { volume, pods }: WantedVolume,
+  own: VolumeAttachment | undefined,
+  blockers: readonly Holder[],
+): AttachTell | undefined {
   const say = (message: string): AttachTell => ({ pods, type: 'Warning', reason: 'FailedAttachVolume', message })
   const error = own?.status?.attachError?.message
   if (error !== undefined) return say(`AttachVolume.Attach failed for volume "${volume.metadata.name}" : ${error}`)
   // One that is being detached is a matter of moments, unless that fails.
-  const held = own === undefined ? blockers.filter(({ attachment }) => attachment === undefined || !isEnding(attachment) || attachment.status?.detachError !== undefined) : []
+  const held =
+    own === undefined
+      ? blockers.filter(
+          ({ attachment }) =>
+            attachment === undefined || !isEnding(attachment) || attachment.status?.detachError !== undefined,
+        )
+      : []
   if (held.length === 0) return undefined
   const users = held.flatMap((one) => one.pods)
-  const why = users.length > 0 ? `Volume is already used by pod(s) ${users.join(', ')}` : "Volume is already exclusively attached to one node and can't be attached to another"
+  const why =
+    users.length > 0
+      ? `Volume is already used by pod(s) ${users.join(', ')}`
+      : "Volume is already exclusively attached to one node and can't be attached to another"
   const refusals = held.flatMap(({ attachment }) => attachment?.status?.detachError?.message ?? [])
   return say(`Multi-Attach error for volume "${volume.metadata.name}" ${[why, ...refusals].join(': ')}`)
 }

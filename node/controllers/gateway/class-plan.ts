@@ -6,7 +6,10 @@ import { claim, withClaims } from './conditions.ts'
 
 /** The conditions of a class of Shoal's. */
 export function classConditions({ metadata, spec, status }: GatewayClass, nowMs: number): readonly Condition[] {
-  const fault = spec.parametersRef === undefined ? undefined : { reason: 'InvalidParameters', message: 'Shoal takes no parameters: leave parametersRef out.' }
+  const fault =
+    spec.parametersRef === undefined
+      ? undefined
+      : { reason: 'InvalidParameters', message: 'Shoal takes no parameters: leave parametersRef out.' }
   return withClaims(status?.conditions, [claim('Accepted', fault)], metadata.generation, nowMs)
 }
 

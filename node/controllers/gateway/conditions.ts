@@ -15,7 +15,7 @@ export function claim(type: string, fault: Fault | undefined, remark = ''): Clai
 
 /** A condition that is there only while something is amiss. */
 export const warning = (type: string, fault: Fault | undefined): readonly Claim[] =>
-  (fault === undefined ? [] : [{ type, status: 'True', reason: fault.reason, message: fault.message }])
+  fault === undefined ? [] : [{ type, status: 'True', reason: fault.reason, message: fault.message }]
 
 const isSet = (value: object | undefined): boolean => value !== undefined && Object.keys(value).length > 0
 
@@ -27,15 +27,30 @@ export function withoutEffect(fields: { readonly [name: string]: object | undefi
 
 /** What Shoal says; of these none stays that does not hold any more. */
 const ownConditions: ReadonlySet<string> = new Set([
-  'Accepted', 'Programmed', 'ResolvedRefs', 'Conflicted', 'PartiallyInvalid', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode',
+  'Accepted',
+  'Programmed',
+  'ResolvedRefs',
+  'Conflicted',
+  'PartiallyInvalid',
+  'OverlappingTLSConfig',
+  'InsecureFrontendValidationMode',
 ])
 
 /** Conditions of others stay; a time changes with its status only. */
-export function withClaims(before: readonly Condition[] | undefined, claims: readonly Claim[], generation: number | undefined, nowMs: number): readonly Condition[] {
+export function withClaims(
+  before: readonly Condition[] | undefined,
+  claims: readonly Claim[],
+  generation: number | undefined,
+  nowMs: number,
+): readonly Condition[] {
   const set = claims.map((one): Condition => {
     const old = before?.find(({ type }) => type === one.type)
     const observed = generation === undefined ? {} : { observedGeneration: generation }
-    return { ...one, ...observed, lastTransitionTime: old?.status === one.status ? old.lastTransitionTime : timestamp(nowMs) }
+    return {
+      ...one,
+      ...observed,
+      lastTransitionTime: old?.status === one.status ? old.lastTransitionTime : timestamp(nowMs),
+    }
   })
   return [...(before ?? []).filter(({ type }) => !ownConditions.has(type)), ...set]
 }

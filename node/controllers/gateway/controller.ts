@@ -23,8 +23,15 @@ const everything = 'everything'
 export function gatewayController(deps: ControllerDeps): Controller {
   const { client, informers, clock } = deps
   const objects = new GatewayObjects(informers)
-  const [usedServices, usedSecrets] = [new Lookups(informers.of(services).cache), new Lookups(informers.of(secrets).cache)]
-  const [ingressInformer, classInformer, nodeInformer] = [informers.of(ingresses), informers.of(ingressClasses), informers.of(nodes)]
+  const [usedServices, usedSecrets] = [
+    new Lookups(informers.of(services).cache),
+    new Lookups(informers.of(secrets).cache),
+  ]
+  const [ingressInformer, classInformer, nodeInformer] = [
+    informers.of(ingresses),
+    informers.of(ingressClasses),
+    informers.of(nodes),
+  ]
 
   const writeClass = async (own: GatewayClass): Promise<void> => {
     const status = classStatus(own, clock.wallMs())
@@ -60,7 +67,11 @@ export function gatewayController(deps: ControllerDeps): Controller {
   }
 
   const watch = (sink: KeySink): (() => void) => {
-    const { changed: all, cancel } = new Gathering(clock, () => objects.routeCount + ingressInformer.cache.size, () => sink.add(everything))
+    const { changed: all, cancel } = new Gathering(
+      clock,
+      () => objects.routeCount + ingressInformer.cache.size,
+      () => sink.add(everything),
+    )
     // Most clusters have no Gateway.
     const ifUsed = (): void => {
       if (objects.further !== undefined) all()
@@ -77,7 +88,11 @@ export function gatewayController(deps: ControllerDeps): Controller {
         if (usedSecrets.concern(keyOf(object))) all()
       }),
       nodeInformer.onChange(({ kind, object, previous }) => {
-        if (kind === 'deleted' || !sameJson(readyAddresses([object]), previous === undefined ? [] : readyAddresses([previous]))) ifUsed()
+        if (
+          kind === 'deleted' ||
+          !sameJson(readyAddresses([object]), previous === undefined ? [] : readyAddresses([previous]))
+        )
+          ifUsed()
       }),
     )
   }

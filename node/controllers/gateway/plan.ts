@@ -4,7 +4,14 @@ import { overlap } from '../../objects/gateway/hostnames.ts'
 import { isServed, type ListenerView, type SetView, terminatesTls } from '../../objects/gateway/listeners.ts'
 import { fullName } from '../../objects/gateway/names.ts'
 import type { RouteView } from '../../objects/gateway/routes.ts'
-import type { Fault, Gateway, GatewayAddress, GatewayStatus, ListenerSet, ListenerStatus } from '../../objects/gateway/types.ts'
+import type {
+  Fault,
+  Gateway,
+  GatewayAddress,
+  GatewayStatus,
+  ListenerSet,
+  ListenerStatus,
+} from '../../objects/gateway/types.ts'
 import { type Claim, claim, warning, withClaims, withoutEffect } from './conditions.ts'
 
 export { classConditions } from './class-plan.ts'
@@ -25,15 +32,38 @@ export interface GatewayFacts {
 }
 
 /** Whether a Gateway gets the addresses that it asks for. Every peer serves all Gateways, so only theirs can be had. */
-function addressesOf({ spec }: Gateway, peers: readonly string[]): { readonly addresses: readonly GatewayAddress[]; readonly refused?: Fault; readonly missing?: Fault } {
+function addressesOf(
+  { spec }: Gateway,
+  peers: readonly string[],
+): { readonly addresses: readonly GatewayAddress[]; readonly refused?: Fault; readonly missing?: Fault } {
   const all = peers.map((value): GatewayAddress => ({ type: 'IPAddress', value }))
   const wanted = (spec.addresses ?? []).filter(({ value = '' }) => value !== '')
   const [strange] = (spec.addresses ?? []).filter(({ type = 'IPAddress' }) => type !== 'IPAddress')
-  if (strange !== undefined) return { addresses: [], refused: { reason: 'UnsupportedAddress', message: `Shoal has no addresses of the type ${strange.type}. Leave spec.addresses out.` } }
+  if (strange !== undefined)
+    return {
+      addresses: [],
+      refused: {
+        reason: 'UnsupportedAddress',
+        message: `Shoal has no addresses of the type ${strange.type}. Leave spec.addresses out.`,
+      },
+    }
   const away = wanted.find(({ value }) => !peers.includes(value ?? ''))
-  if (away !== undefined) return { addresses: [], missing: { reason: 'AddressNotUsable', message: `${away.value} is not the address of a peer that is Ready. Leave spec.addresses out.` } }
-  if (all.length === 0) return { addresses: [], missing: { reason: 'AddressNotAssigned', message: 'No peer is Ready.' } }
-  return { addresses: wanted.length === 0 ? all.slice(0, statusAddressesMost) : wanted.map(({ value }) => ({ type: 'IPAddress', value })) }
+  if (away !== undefined)
+    return {
+      addresses: [],
+      missing: {
+        reason: 'AddressNotUsable',
+        message: `${away.value} is not the address of a peer that is Ready. Leave spec.addresses out.`,
+      },
+    }
+  if (all.length === 0)
+    return { addresses: [], missing: { reason: 'AddressNotAssigned', message: 'No peer is Ready.' } }
+  return {
+    addresses:
+      wanted.length === 0
+        ? all.slice(0, statusAddressesMost)
+        : wanted.map(({ value }) => ({ type: 'IPAddress', value })),
+  }
 }
 
 /** Gateway API reference, GatewayStatus, `addresses`. */
@@ -42,9 +72,17 @@ const statusAddressesMost = 16
 /** Browsers reuse a connection for every host of its certificate, and are then answered 421. */
 function overlapOf(view: ListenerView, all: readonly ListenerView[]): Fault | undefined {
   const { port, hostname = '' } = view.listener
-  const isRival = (one: ListenerView): boolean => isServed(one) && terminatesTls(one.listener) && one.listener.port === port
-  if (!isRival(view) || !all.some((one) => one !== view && isRival(one) && overlap(one.listener.hostname ?? '', hostname))) return undefined
-  return { reason: 'OverlappingHostnames', message: `Another listener of port ${port} is for some of its hosts too. The more specific one has them.` }
+  const isRival = (one: ListenerView): boolean =>
+    isServed(one) && terminatesTls(one.listener) && one.listener.port === port
+  if (
+    !isRival(view) ||
+    !all.some((one) => one !== view && isRival(one) && overlap(one.listener.hostname ?? '', hostname))
+  )
+    return undefined
+  return {
+    reason: 'OverlappingHostnames',
+    message: `Another listener of port ${port} is for some of its hosts too. The more specific one has them.`,
+  }
 }
 
 function listenerStatus(view: ListenerView, { listeners, routes, nowMs }: GatewayFacts): ListenerStatus {
@@ -56,11 +94,20 @@ function listenerStatus(view: ListenerView, { listeners, routes, nowMs }: Gatewa
     claim('Accepted', unacceptable ?? conflict, withoutEffect({ 'tls.options': listener.tls?.options })),
     claim('ResolvedRefs', unresolved),
     claim('Programmed', isServed(view) ? undefined : unserved),
-    conflict === undefined ? claim('Conflicted', { reason: 'NoConflicts', message: '' }) : { type: 'Conflicted', status: 'True', ...conflict },
+    conflict === undefined
+      ? claim('Conflicted', { reason: 'NoConflicts', message: '' })
+      : { type: 'Conflicted', status: 'True', ...conflict },
     ...warning('OverlappingTLSConfig', overlapOf(view, listeners)),
   ]
-  const attached = routes.filter(({ parents }) => parents.some(({ refused, attachments }) => refused === undefined && attachments.some(({ at }) => at === view)))
-  return { name: listener.name, supportedKinds: kinds, attachedRoutes: attached.length, conditions: withClaims(before, claims, metadata.generation, nowMs) }
+  const attached = routes.filter(({ parents }) =>
+    parents.some(({ refused, attachments }) => refused === undefined && attachments.some(({ at }) => at === view)),
+  )
+  return {
+    name: listener.name,
+    supportedKinds: kinds,
+    attachedRoutes: attached.length,
+    conditions: withClaims(before, claims, metadata.generation, nowMs),
+  }
 }
 
 const namesOf = (views: readonly ListenerView[]): string => views.map(({ listener }) => listener.name).join(', ')
@@ -69,33 +116,54 @@ const namesOf = (views: readonly ListenerView[]): string => views.map(({ listene
 function unservedOf(own: readonly ListenerView[]): { readonly some?: Fault; readonly all?: Fault } {
   const invalid = own.filter((one) => !isServed(one))
   if (invalid.length === 0) return {}
-  const fault = { reason: 'ListenersNotValid', message: `These listeners are not served, see their conditions: ${namesOf(invalid)}.` }
+  const fault = {
+    reason: 'ListenersNotValid',
+    message: `These listeners are not served, see their conditions: ${namesOf(invalid)}.`,
+  }
   return invalid.length === own.length ? { some: fault, all: fault } : { some: fault }
 }
 
 /** Some listeners that are not valid do not keep the others from their work. */
 function acceptance(refused: Fault | undefined, some: Fault | undefined, remark = ''): Claim {
-  return refused === undefined && some !== undefined ? { type: 'Accepted', status: 'True', ...some } : claim('Accepted', refused, remark)
+  return refused === undefined && some !== undefined
+    ? { type: 'Accepted', status: 'True', ...some }
+    : claim('Accepted', refused, remark)
 }
 
-const listenersOf = ({ listeners }: GatewayFacts, set: ListenerSet | undefined): readonly ListenerView[] => listeners.filter((one) => one.set === set)
+const listenersOf = ({ listeners }: GatewayFacts, set: ListenerSet | undefined): readonly ListenerView[] =>
+  listeners.filter((one) => one.set === set)
 
 /** What is wrong with a Gateway, whatever its listeners are. */
 function refusalOf({ gateway, peers }: GatewayFacts): Fault | undefined {
-  const parameters = { reason: 'InvalidParameters', message: 'Shoal takes no parameters: leave infrastructure.parametersRef out.' }
-  return addressesOf(gateway, peers).refused ?? (gateway.spec.infrastructure?.parametersRef === undefined ? undefined : parameters)
+  const parameters = {
+    reason: 'InvalidParameters',
+    message: 'Shoal takes no parameters: leave infrastructure.parametersRef out.',
+  }
+  return (
+    addressesOf(gateway, peers).refused ??
+    (gateway.spec.infrastructure?.parametersRef === undefined ? undefined : parameters)
+  )
 }
 
 function setRefusal({ set, isAllowed }: SetView, facts: GatewayFacts): Fault | undefined {
   const parent = fullName(facts.gateway)
-  if (!isAllowed) return { reason: 'NotAllowed', message: `The Gateway ${parent} lets no ListenerSets of this namespace in, see its allowedListeners.` }
-  if (refusalOf(facts) !== undefined) return { reason: 'ParentNotAccepted', message: `The Gateway ${parent} is not accepted, see its conditions.` }
+  if (!isAllowed)
+    return {
+      reason: 'NotAllowed',
+      message: `The Gateway ${parent} lets no ListenerSets of this namespace in, see its allowedListeners.`,
+    }
+  if (refusalOf(facts) !== undefined)
+    return { reason: 'ParentNotAccepted', message: `The Gateway ${parent} is not accepted, see its conditions.` }
   return unservedOf(listenersOf(facts, set)).all
 }
 
 /** The status of one of the cluster's own Gateways. */
 export function gatewayStatus(
-  gateway: Gateway, listeners: readonly ListenerView[], routes: readonly RouteView[], peers: readonly string[], nowMs: number,
+  gateway: Gateway,
+  listeners: readonly ListenerView[],
+  routes: readonly RouteView[],
+  peers: readonly string[],
+  nowMs: number,
   { sets = [], clientCertificateFault }: Partial<Pick<GatewayFacts, 'sets' | 'clientCertificateFault'>> = {},
 ): GatewayStatus {
   const facts = { gateway, listeners, sets, routes, clientCertificateFault, peers, nowMs }
@@ -106,18 +174,31 @@ export function gatewayStatus(
   const noneServed = listeners.some(isServed) ? undefined : some
   const invalid = refused ?? noneServed
   const unresolved = own.filter((one) => one.unresolved !== undefined)
-  const notResolved = { reason: 'ListenersNotResolved', message: `These listeners name what cannot be had, see their conditions: ${namesOf(unresolved)}.` }
-  const insecure = { reason: 'ConfigurationChanged', message: 'With AllowInsecureFallback, clients without a valid certificate are served too.' }
-  const remark = withoutEffect({ 'infrastructure.labels': infrastructure?.labels, 'infrastructure.annotations': infrastructure?.annotations })
+  const notResolved = {
+    reason: 'ListenersNotResolved',
+    message: `These listeners name what cannot be had, see their conditions: ${namesOf(unresolved)}.`,
+  }
+  const insecure = {
+    reason: 'ConfigurationChanged',
+    message: 'With AllowInsecureFallback, clients without a valid certificate are served too.',
+  }
+  const remark = withoutEffect({
+    'infrastructure.labels': infrastructure?.labels,
+    'infrastructure.annotations': infrastructure?.annotations,
+  })
   const claims: readonly Claim[] = [
     acceptance(refusalOf(facts) ?? noneServed, some, remark),
     claim('Programmed', missing ?? (invalid && { reason: 'Invalid', message: invalid.message })),
     claim('ResolvedRefs', clientCertificateFault ?? (unresolved.length === 0 ? undefined : notResolved)),
-    ...warning('InsecureFrontendValidationMode', listeners.some(({ clients }) => clients?.isOptional === true) ? insecure : undefined),
+    ...warning(
+      'InsecureFrontendValidationMode',
+      listeners.some(({ clients }) => clients?.isOptional === true) ? insecure : undefined,
+    ),
   ]
   const attachedListenerSets = sets.filter((one) => setRefusal(one, facts) === undefined).length
   // Definitions from before ListenerSets would drop the count, and it would be written again and again.
-  const isCounted = allowedListeners !== undefined || sets.length > 0 || gateway.status?.attachedListenerSets !== undefined
+  const isCounted =
+    allowedListeners !== undefined || sets.length > 0 || gateway.status?.attachedListenerSets !== undefined
   return {
     addresses,
     conditions: withClaims(gateway.status?.conditions, claims, gateway.metadata.generation, nowMs),
@@ -136,12 +217,23 @@ export function setStatus(view: SetView, facts: GatewayFacts): NonNullable<Liste
     acceptance(refused, unservedOf(own).some),
     claim('Programmed', refused ?? (missing && { reason: 'ParentNotProgrammed', message: missing.message })),
   ]
-  return { conditions: withClaims(status?.conditions, claims, metadata.generation, facts.nowMs), listeners: own.map((one) => listenerStatus(one, facts)) }
+  return {
+    conditions: withClaims(status?.conditions, claims, metadata.generation, facts.nowMs),
+    listeners: own.map((one) => listenerStatus(one, facts)),
+  }
 }
 
 /** What a ListenerSet should say whose Gateway does not exist; undefined unless it still says that it is accepted. */
 export function orphanStatus({ metadata, spec, status }: ListenerSet, nowMs: number): ListenerSet['status'] {
   if (!status?.conditions?.some((one) => one.type === 'Accepted' && one.status === 'True')) return undefined
   const gone = { reason: 'ParentNotAccepted', message: `There is no Gateway ${spec.parentRef.name}.` }
-  return { conditions: withClaims(status.conditions, [claim('Accepted', gone), claim('Programmed', gone)], metadata.generation, nowMs), listeners: [] }
+  return {
+    conditions: withClaims(
+      status.conditions,
+      [claim('Accepted', gone), claim('Programmed', gone)],
+      metadata.generation,
+      nowMs,
+    ),
+    listeners: [],
+  }
 }

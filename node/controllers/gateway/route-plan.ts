@@ -4,32 +4,52 @@ import { type PolicyIndex, targetFault } from '../../objects/gateway/backend-tls
 import { terminatesTls } from '../../objects/gateway/listeners.ts'
 import { fullName, gatewayGroup, ownGatewayController } from '../../objects/gateway/names.ts'
 import { type BackendView, filtersOf, type ParentView, type RouteView } from '../../objects/gateway/routes.ts'
-import type { AncestorStatus, BackendTlsPolicy, Fault, Gateway, ParentReference, ParentStatus } from '../../objects/gateway/types.ts'
+import type {
+  AncestorStatus,
+  BackendTlsPolicy,
+  Fault,
+  Gateway,
+  ParentReference,
+  ParentStatus,
+} from '../../objects/gateway/types.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import { type Claim, claim, warning, withClaims, withoutEffect } from './conditions.ts'
 
 /** In one order, whatever order the fields of a reference came in. */
 const keysOfParent = ['group', 'kind', 'namespace', 'name', 'sectionName', 'port']
-const isSameParent = (a: ParentReference, b: ParentReference): boolean => JSON.stringify(a, keysOfParent) === JSON.stringify(b, keysOfParent)
+const isSameParent = (a: ParentReference, b: ParentReference): boolean =>
+  JSON.stringify(a, keysOfParent) === JSON.stringify(b, keysOfParent)
 const isOwn = ({ controllerName }: ParentStatus | AncestorStatus): boolean => controllerName === ownGatewayController
 
-const backendsOf = ({ rules }: RouteView): readonly BackendView[] => rules.flatMap(({ backends, mirrors }) => [...backends, ...mirrors.values()])
+const backendsOf = ({ rules }: RouteView): readonly BackendView[] =>
+  rules.flatMap(({ backends, mirrors }) => [...backends, ...mirrors.values()])
 
 function unresolvedOf(view: RouteView): Fault | undefined {
   const isExtended = view.rules.some(({ rule }) => filtersOf(rule).some(({ type }) => type === 'ExtensionRef'))
-  if (isExtended) return { reason: 'InvalidKind', message: 'Shoal knows no kind that an ExtensionRef could name: the requests of its rule are refused.' }
+  if (isExtended)
+    return {
+      reason: 'InvalidKind',
+      message: 'Shoal knows no kind that an ExtensionRef could name: the requests of its rule are refused.',
+    }
   return backendsOf(view).find(({ fault }) => fault !== undefined)?.fault
 }
 
 function parentClaims({ refused, forfeited = [] }: ParentView, view: RouteView): readonly Claim[] {
   const dropped = view.rules.flatMap((rule, at) => (rule.dropped === undefined ? [] : [{ at, ...rule.dropped }]))
   const [first] = refused === undefined ? dropped : []
-  const partly = first && { reason: first.reason, message: `Dropped Rule ${dropped.map(({ at }) => at).join(', ')}: ${first.message}` }
+  const partly = first && {
+    reason: first.reason,
+    message: `Dropped Rule ${dropped.map(({ at }) => at).join(', ')}: ${first.message}`,
+  }
   const ignored = withoutEffect({
     retry: view.rules.find(({ rule }) => rule.retry !== undefined)?.rule.retry,
     sessionPersistence: view.rules.find(({ rule }) => rule.sessionPersistence !== undefined)?.rule.sessionPersistence,
   })
-  return [claim('Accepted', refused, forfeited[0]?.message ?? ignored), claim('ResolvedRefs', unresolvedOf(view)), ...warning('PartiallyInvalid', partly)]
+  return [
+    claim('Accepted', refused, forfeited[0]?.message ?? ignored),
+    claim('ResolvedRefs', unresolvedOf(view)),
+    ...warning('PartiallyInvalid', partly),
+  ]
 }
 
 /** What the status of a route says of its parents: of the cluster's own Gateways anew, and of others as before. */
@@ -49,7 +69,9 @@ export function servicesByGateway(routes: readonly RouteView[]): ReadonlyMap<Gat
   const all = new Map<Gateway, Set<Service>>()
   for (const view of routes) {
     const services = backendsOf(view).flatMap(({ service }) => service ?? [])
-    for (const { at: { gateway, listener } } of view.parents.flatMap(({ attachments }) => attachments)) {
+    for (const {
+      at: { gateway, listener },
+    } of view.parents.flatMap(({ attachments }) => attachments)) {
       if (listener.protocol !== 'HTTP' && !terminatesTls(listener)) continue
       const known = all.get(gateway) ?? new Set()
       all.set(gateway, known)
@@ -63,23 +85,50 @@ export function servicesByGateway(routes: readonly RouteView[]): ReadonlyMap<Gat
 const ancestorsMost = 16
 
 /** What a policy says of a Gateway that speaks to these Services; undefined if it targets none of them. */
-function policyClaims(policy: BackendTlsPolicy, index: PolicyIndex, services: ReadonlySet<Service>): readonly Claim[] | undefined {
-  const targets = [...services].flatMap((service) => (index.get(fullName(service)) ?? []).filter(({ view }) => view.policy === policy).map((one) => ({ service, one })))
+function policyClaims(
+  policy: BackendTlsPolicy,
+  index: PolicyIndex,
+  services: ReadonlySet<Service>,
+): readonly Claim[] | undefined {
+  const targets = [...services].flatMap((service) =>
+    (index.get(fullName(service)) ?? []).filter(({ view }) => view.policy === policy).map((one) => ({ service, one })),
+  )
   const view = targets[0]?.one.view
   if (view === undefined) return undefined
   const [misplaced] = targets.flatMap(({ service, one }) => targetFault(index, service, one) ?? [])
-  return [claim('Accepted', misplaced ?? view.refused, withoutEffect({ options: policy.spec.options })), claim('ResolvedRefs', view.unresolved)]
+  return [
+    claim('Accepted', misplaced ?? view.refused, withoutEffect({ options: policy.spec.options })),
+    claim('ResolvedRefs', view.unresolved),
+  ]
 }
 
 /** What the status of a policy says of Gateways: of the cluster's own anew, and of others as before. */
-export function policyAncestors(policy: BackendTlsPolicy, index: PolicyIndex, uses: ReadonlyMap<Gateway, ReadonlySet<Service>>, nowMs: number): readonly AncestorStatus[] {
+export function policyAncestors(
+  policy: BackendTlsPolicy,
+  index: PolicyIndex,
+  uses: ReadonlyMap<Gateway, ReadonlySet<Service>>,
+  nowMs: number,
+): readonly AncestorStatus[] {
   const before = policy.status?.ancestors ?? []
-  const own = [...uses].flatMap(([{ metadata: { namespace = '', name = '' } }, services]): readonly AncestorStatus[] => {
-    const claims = policyClaims(policy, index, services)
-    if (claims === undefined) return []
-    const ancestorRef = { group: gatewayGroup, kind: 'Gateway', namespace, name }
-    const old = before.find((one) => isOwn(one) && isSameParent(one.ancestorRef, ancestorRef))
-    return [{ ancestorRef, controllerName: ownGatewayController, conditions: withClaims(old?.conditions, claims, policy.metadata.generation, nowMs) }]
-  })
+  const own = [...uses].flatMap(
+    ([
+      {
+        metadata: { namespace = '', name = '' },
+      },
+      services,
+    ]): readonly AncestorStatus[] => {
+      const claims = policyClaims(policy, index, services)
+      if (claims === undefined) return []
+      const ancestorRef = { group: gatewayGroup, kind: 'Gateway', namespace, name }
+      const old = before.find((one) => isOwn(one) && isSameParent(one.ancestorRef, ancestorRef))
+      return [
+        {
+          ancestorRef,
+          controllerName: ownGatewayController,
+          conditions: withClaims(old?.conditions, claims, policy.metadata.generation, nowMs),
+        },
+      ]
+    },
+  )
   return [...before.filter((one) => !isOwn(one)), ...own].slice(0, ancestorsMost)
 }

@@ -18,29 +18,47 @@ import { policyAncestors, routeParents, servicesByGateway } from './route-plan.t
 import { writeStatus } from './write-status.ts'
 
 /** All that a pass looks at. */
-export type Observed = GatewaySnapshot & HostWorld & Pick<RouteWorld, 'service'> & {
-  /** The addresses of the peers that are Ready. */
-  readonly peers: readonly string[]
-}
+export type Observed = GatewaySnapshot &
+  HostWorld &
+  Pick<RouteWorld, 'service'> & {
+    /** The addresses of the peers that are Ready. */
+    readonly peers: readonly string[]
+  }
 
 /** Writes every status that is not as it should be. */
-export async function writeAll({ client, informers, clock }: ControllerDeps, further: FurtherInformers | undefined, observed: Observed): Promise<void> {
+export async function writeAll(
+  { client, informers, clock }: ControllerDeps,
+  further: FurtherInformers | undefined,
+  observed: Observed,
+): Promise<void> {
   const nowMs = clock.wallMs()
   const world = { ...observed, classes: observed.gatewayClasses }
   const listeners = viewListeners(world)
   const claims = hostClaims(observed)
-  const routes = viewRoutes([...observed.httpRoutes, ...observed.otherRoutes], { ...observed, listeners, isPattern }).map((view) => withoutTaken(view, claims))
+  const routes = viewRoutes([...observed.httpRoutes, ...observed.otherRoutes], {
+    ...observed,
+    listeners,
+    isPattern,
+  }).map((view) => withoutTaken(view, claims))
 
   for (const gateway of ownGateways(world)) {
     const facts = {
-      gateway, routes, nowMs,
+      gateway,
+      routes,
+      nowMs,
       listeners: listeners.filter((one) => one.gateway === gateway),
       sets: setsOf(gateway, world),
       clientCertificateFault: clientCertificateOf(gateway, world)?.fault,
       peers: observed.peers,
     }
-    await writeStatus(client, informers.of(gateways), gateway, gatewayStatus(gateway, facts.listeners, routes, facts.peers, nowMs, facts))
-    if (further !== undefined) for (const view of facts.sets) await writeStatus(client, further.listenerSets, view.set, setStatus(view, facts))
+    await writeStatus(
+      client,
+      informers.of(gateways),
+      gateway,
+      gatewayStatus(gateway, facts.listeners, routes, facts.peers, nowMs, facts),
+    )
+    if (further !== undefined)
+      for (const view of facts.sets) await writeStatus(client, further.listenerSets, view.set, setStatus(view, facts))
   }
 
   const writeRoutes = async <Route extends AnyRoute>(informer: Informer<Route>): Promise<void> => {
@@ -48,7 +66,8 @@ export async function writeAll({ client, informers, clock }: ControllerDeps, fur
       const route = informer.cache.get(keyOf(view.route))
       const parents = routeParents(view, nowMs)
       // One that has changed meanwhile is looked at in the next pass.
-      if (route === view.route && (parents.length > 0 || route.status !== undefined)) await writeStatus(client, informer, route, { parents })
+      if (route === view.route && (parents.length > 0 || route.status !== undefined))
+        await writeStatus(client, informer, route, { parents })
     }
   }
   await writeRoutes(informers.of(httpRoutes))
@@ -58,13 +77,17 @@ export async function writeAll({ client, informers, clock }: ControllerDeps, fur
 
   for (const set of observed.listenerSets) {
     const parent = gatewayOfSet(set)
-    const status = parent !== undefined && informers.of(gateways).cache.get(parent) === undefined ? orphanStatus(set, nowMs) : undefined
+    const status =
+      parent !== undefined && informers.of(gateways).cache.get(parent) === undefined
+        ? orphanStatus(set, nowMs)
+        : undefined
     if (status !== undefined) await writeStatus(client, further.listenerSets, set, status)
   }
 
   const [index, uses] = [indexPolicies(observed.policies, world), servicesByGateway(routes)]
   for (const policy of observed.policies) {
     const ancestors = policyAncestors(policy, index, uses, nowMs)
-    if (ancestors.length > 0 || policy.status !== undefined) await writeStatus(client, further.policies, policy, { ancestors })
+    if (ancestors.length > 0 || policy.status !== undefined)
+      await writeStatus(client, further.policies, policy, { ancestors })
   }
 }

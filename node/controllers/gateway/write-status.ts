@@ -7,7 +7,12 @@ import { sameJson } from '../../objects/pods/fnv.ts'
 import { patchStatus } from '../writing.ts'
 
 /** Sets these fields of the object's status. An object that was deleted, or whose kind was, needs none. */
-export async function writeStatus<T extends ApiObject & { readonly status?: object | undefined }>(client: Client, informer: Informer<T>, object: T, status: object): Promise<void> {
+export async function writeStatus<T extends ApiObject & { readonly status?: object | undefined }>(
+  client: Client,
+  informer: Informer<T>,
+  object: T,
+  status: object,
+): Promise<void> {
   if (sameJson({ ...object.status, ...status }, object.status ?? {})) return
   await patchStatus(client, informer, object, status).catch(ifNotFound(undefined))
 }

@@ -20,4 +20,5 @@ export function toleranceOf(behavior: HorizontalPodAutoscalerBehavior | undefine
 }
 
 /** Whether a ratio of use to target changes nothing. */
-export const isTolerated = (ratio: number, { up, down }: Tolerance = toleranceOf(undefined)): boolean => 1 - down <= ratio && ratio <= 1 + up
+export const isTolerated = (ratio: number, { up, down }: Tolerance = toleranceOf(undefined)): boolean =>
+  1 - down <= ratio && ratio <= 1 + up

@@ -9,7 +9,7 @@ import { brakeLeastPeers, evictionRate, heldReadyMs } from '../limits.ts'
  * this: they go by membership.
  */
 export const stillReadyMs = (member: MemberView | undefined, nowMs: number): number =>
-  (member?.state === 'dead' ? Math.max(0, member.sinceMs + heldReadyMs - nowMs) : 0)
+  member?.state === 'dead' ? Math.max(0, member.sinceMs + heldReadyMs - nowMs) : 0
 
 /** Hands out turns. A peer that takes the controllers over counts anew. */
 export class EvictionRate {

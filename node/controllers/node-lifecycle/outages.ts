@@ -24,10 +24,11 @@ export class Outages {
   /** Whether only the daemon of the member is down, and not yet for so long that its Pods should be replaced. */
   async isOutage({ peerId, state, sinceMs }: MemberView, node: Node, mostMs = daemonReturnMs): Promise<boolean> {
     if (state !== 'dead') this.#silent.delete(peerId)
-    if (state !== 'dead' || this.#silent.get(peerId) === sinceMs || this.#deps.clock.bootMs() - sinceMs >= mostMs) return false
+    if (state !== 'dead' || this.#silent.get(peerId) === sinceMs || this.#deps.clock.bootMs() - sinceMs >= mostMs)
+      return false
     const address = node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address
     const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port
-    const isRefused = address !== undefined && port !== undefined && await this.#deps.refuses(address, port)
+    const isRefused = address !== undefined && port !== undefined && (await this.#deps.refuses(address, port))
     if (!isRefused) this.#silent.set(peerId, sinceMs)
     return isRefused
   }

@@ -29,7 +29,11 @@ export class Retainer {
     // The machines of a site return one after the other, and the first must not cost the Pods of the others.
     const steady = membership.members().filter(({ state, sinceMs }) => state === 'alive' && sinceMs <= member.sinceMs)
     const { cache } = informers.of(nodeType)
-    return absenceOf(node, pods, steady.flatMap(({ name }) => cache.get(name) ?? []))
+    return absenceOf(
+      node,
+      pods,
+      steady.flatMap(({ name }) => cache.get(name) ?? []),
+    )
   }
 
   /** Marks those that are to be retained, each at the time at which it would have been evicted. */
@@ -66,7 +70,9 @@ export class Retainer {
     const { name = '', namespace, uid } = pod.metadata
     const patch = { metadata: { uid, annotations: { [retainedAnnotation]: value } } }
     // Through the status: a webhook for Pods may have run on this very Node, and be waiting for its replacement.
-    const written = await client.resource(podType).patch(name, namespace, patch, { subresource: 'status' })
+    const written = await client
+      .resource(podType)
+      .patch(name, namespace, patch, { subresource: 'status' })
       .catch(ifNotFound(undefined))
     if (written !== undefined) informers.of(podType).assume(written)
   }

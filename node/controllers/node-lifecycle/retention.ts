@@ -53,7 +53,10 @@ export function planRetention(pod: Pod, absence: Absence): Retention | undefined
 
 /** Of these taints, those for which the Pod is deleted. `defaultSeconds` is the cluster's default toleration. */
 export function deletingTaints(
-  pod: Pod, taints: readonly Taint[], absence: Absence, defaultSeconds: number,
+  pod: Pod,
+  taints: readonly Taint[],
+  absence: Absence,
+  defaultSeconds: number,
 ): readonly Taint[] {
   if (planRetention(pod, absence) !== undefined) return taints.filter(({ key }) => key !== taintUnreachable)
   const isIrreplaceable = controllerOf(pod.metadata) === undefined && pod.status?.phase === 'Running'

@@ -7,7 +7,8 @@ import type { Node, Taint } from '../../objects/generated/core-v1.ts'
 import { wasShutDown } from '../../objects/pods/shutdown.ts'
 import { taintNotReady } from '../../objects/pods/tolerations.ts'
 
-const tellsTime = (time: string | undefined, nowMs: number): time is string => time !== undefined && !isAhead(Date.parse(time), nowMs)
+const tellsTime = (time: string | undefined, nowMs: number): time is string =>
+  time !== undefined && !isAhead(Date.parse(time), nowMs)
 const identityOf = ({ key, value = '' }: Taint): string => `${key}=${value}`
 
 /** See the head of this file. */
@@ -28,12 +29,20 @@ export class TaintTimes {
     this.forget(name)
     const nowMs = this.#clock.wallMs()
     const isOfShutdown = (key: string): boolean => key === taintNotReady && wasShutDown(node)
-    const isUndated = ({ key, effect, timeAdded }: Taint): boolean => effect === 'NoExecute' && (isOfShutdown(key) || !tellsTime(timeAdded, nowMs))
+    const isUndated = ({ key, effect, timeAdded }: Taint): boolean =>
+      effect === 'NoExecute' && (isOfShutdown(key) || !tellsTime(timeAdded, nowMs))
     if (!taints.some(isUndated)) return node
     const orNow = (time: string | undefined): string => (tellsTime(time, nowMs) ? time : timestamp(nowMs))
-    const times = new Map(taints.filter(isUndated).map(identityOf).map((identity) => [identity, orNow(before?.get(identity))]))
+    const times = new Map(
+      taints
+        .filter(isUndated)
+        .map(identityOf)
+        .map((identity) => [identity, orNow(before?.get(identity))]),
+    )
     this.#seen.set(name, times)
-    const withTimes = taints.map((taint) => (isUndated(taint) ? { ...taint, timeAdded: times.get(identityOf(taint)) } : taint))
+    const withTimes = taints.map((taint) =>
+      isUndated(taint) ? { ...taint, timeAdded: times.get(identityOf(taint)) } : taint,
+    )
     return { ...node, spec: { ...node.spec, taints: withTimes } }
   }
 

@@ -5,20 +5,35 @@ import { ApiError, ifNotFound, isAlreadyExists } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { pods as podType, resourceClaims as claimType, resourceClaimTemplates as templateType } from '../../client/resource-types.ts'
+import {
+  pods as podType,
+  resourceClaims as claimType,
+  resourceClaimTemplates as templateType,
+} from '../../client/resource-types.ts'
 import { deviceClaimKeysOf, hasClaims, isOwnedBy } from '../../objects/devices/claims.ts'
 import type { Pod, PodResourceClaim, PodResourceClaimStatus } from '../../objects/generated/core-v1.ts'
 import type { ResourceClaim } from '../../objects/generated/resource-v1.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { deleteObject } from '../writing.ts'
-import { claimFrom, claimNameOf, entriesToMake, isDone, planClaim, planReservation, podsOf, withoutFinalizer } from './plan.ts'
+import {
+  claimFrom,
+  claimNameOf,
+  entriesToMake,
+  isDone,
+  planClaim,
+  planReservation,
+  podsOf,
+  withoutFinalizer,
+} from './plan.ts'
 
 const claimIndex = 'device claim'
 const templateIndex = 'claim template'
 const podIndex = 'pod'
 
 const templateKeysOf = ({ metadata, spec }: Pod): readonly string[] =>
-  (spec?.resourceClaims ?? []).flatMap(({ resourceClaimTemplateName: name }) => (name === undefined ? [] : [`${metadata.namespace}/${name}`]))
+  (spec?.resourceClaims ?? []).flatMap(({ resourceClaimTemplateName: name }) =>
+    name === undefined ? [] : [`${metadata.namespace}/${name}`],
+  )
 
 /** The controller of claims of devices. */
 export const claimsController = (deps: ControllerDeps): Controller => new ClaimsController(deps)
@@ -79,14 +94,20 @@ class ClaimsController implements Controller {
       if (await this.#make(pod, entry)) made.push({ name: entry.name, resourceClaimName: claimNameOf(pod, entry) })
     }
     if (made.length > 0) {
-      const others = (pod.status?.resourceClaimStatuses ?? []).filter((status) => !made.some((one) => one.name === status.name))
+      const others = (pod.status?.resourceClaimStatuses ?? []).filter(
+        (status) => !made.some((one) => one.name === status.name),
+      )
       const patch = { metadata: { uid }, status: { resourceClaimStatuses: [...others, ...made] } }
-      const patched = await this.#deps.client.resource(podType).patch(name, namespace, patch, { subresource: 'status' }).catch(ifNotFound(undefined))
+      const patched = await this.#deps.client
+        .resource(podType)
+        .patch(name, namespace, patch, { subresource: 'status' })
+        .catch(ifNotFound(undefined))
       if (patched !== undefined) this.#pods.assume(patched)
     }
     for (const claim of deviceClaimKeysOf(pod).map((claimKey) => this.#claims.cache.get(claimKey))) {
       const reserved = claim === undefined ? undefined : planReservation(pod, claim)
-      if (reserved !== undefined) this.#claims.assume(await this.#deps.client.resource(claimType).updateStatus(reserved))
+      if (reserved !== undefined)
+        this.#claims.assume(await this.#deps.client.resource(claimType).updateStatus(reserved))
     }
   }
 
@@ -95,11 +116,19 @@ class ClaimsController implements Controller {
     const { namespace } = pod.metadata
     const known = this.#claims.cache.get(`${namespace}/${claimNameOf(pod, entry)}`)
     if (known !== undefined && isOwnedBy(known, pod)) return true
-    const tell = (why: string): void => this.#events.event(referenceTo(podType, pod), 'Warning', 'FailedResourceClaimCreation', `PodResourceClaim ${entry.name}: ${why}`)
+    const tell = (why: string): void =>
+      this.#events.event(
+        referenceTo(podType, pod),
+        'Warning',
+        'FailedResourceClaimCreation',
+        `PodResourceClaim ${entry.name}: ${why}`,
+      )
     const templateName = entry.resourceClaimTemplateName
     const template = this.#templates.cache.get(`${namespace}/${templateName}`)
     if (template === undefined) {
-      tell(`resource claim template "${templateName}": resourceclaimtemplate.resource.k8s.io "${templateName}" not found`)
+      tell(
+        `resource claim template "${templateName}": resourceclaimtemplate.resource.k8s.io "${templateName}" not found`,
+      )
       return false
     }
     try {
@@ -108,7 +137,8 @@ class ClaimsController implements Controller {
     } catch (error) {
       // Its own claim from before shows in a moment.
       const isOwn = isAlreadyExists(error) && known === undefined
-      if (error instanceof ApiError && !isOwn) tell(`create ResourceClaim ${claimNameOf(pod, entry)}: ${messageOf(error)}`)
+      if (error instanceof ApiError && !isOwn)
+        tell(`create ResourceClaim ${claimNameOf(pod, entry)}: ${messageOf(error)}`)
       throw error
     }
   }
@@ -133,7 +163,10 @@ class ClaimsController implements Controller {
     const ended = new Set<string>()
     for (const { name, uid } of podsOf(claim)) {
       const known = this.#pods.cache.get(`${namespace}/${name}`)
-      const pod = known?.metadata.uid === uid ? known : await this.#deps.client.resource(podType).get(name, namespace).catch(ifNotFound(undefined))
+      const pod =
+        known?.metadata.uid === uid
+          ? known
+          : await this.#deps.client.resource(podType).get(name, namespace).catch(ifNotFound(undefined))
       if (pod?.metadata.uid !== uid || isDone(pod)) ended.add(uid)
     }
     return ended

@@ -1,7 +1,13 @@
 // What becomes of claims of devices as their Pods come and go: each Pod gets its own claim of a template, and a claim gives its devices back
 // when its last Pod has ended. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation".
 import {
-  claimFinalizer, generatedName, isOwnedBy, isReservedFor, podClaimAnnotation, referenceOf, withConsumers,
+  claimFinalizer,
+  generatedName,
+  isOwnedBy,
+  isReservedFor,
+  podClaimAnnotation,
+  referenceOf,
+  withConsumers,
 } from '../../objects/devices/claims.ts'
 import type { Pod, PodResourceClaim } from '../../objects/generated/core-v1.ts'
 import type { ResourceClaim, ResourceClaimTemplate } from '../../objects/generated/resource-v1.ts'
@@ -9,10 +15,14 @@ import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 
 /** Whether nothing of the Pod runs, and nothing ever will. */
-export const isDone = (pod: Pod): boolean => isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && (pod.spec?.nodeName ?? '') === '')
+export const isDone = (pod: Pod): boolean =>
+  isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && (pod.spec?.nodeName ?? '') === '')
 
 /** The entries of the Pod for which a claim must be made: none is named yet, or the one that is named is gone. */
-export function entriesToMake(pod: Pod, find: (name: string) => ResourceClaim | undefined): readonly PodResourceClaim[] {
+export function entriesToMake(
+  pod: Pod,
+  find: (name: string) => ResourceClaim | undefined,
+): readonly PodResourceClaim[] {
   if (pod.metadata.deletionTimestamp !== undefined || isPodTerminal(pod)) return []
   return (pod.spec?.resourceClaims ?? []).filter((entry) => {
     const reference = referenceOf(pod, entry)
@@ -43,10 +53,14 @@ export function claimFrom(template: ResourceClaimTemplate, pod: Pod, entry: PodR
 
 /** The claim with the Pod among its consumers, if no scheduler will enter it: the Pod was bound by hand. It must have its devices already. */
 export function planReservation(pod: Pod, claim: ResourceClaim): ResourceClaim | undefined {
-  const isBound = (pod.spec?.nodeName ?? '') !== '' && pod.metadata.deletionTimestamp === undefined && !isPodTerminal(pod)
+  const isBound =
+    (pod.spec?.nodeName ?? '') !== '' && pod.metadata.deletionTimestamp === undefined && !isPodTerminal(pod)
   const isOpen = claim.status?.allocation !== undefined && claim.metadata.deletionTimestamp === undefined
   if (!isBound || !isOpen || isReservedFor(claim, pod)) return undefined
-  return withConsumers(claim, [...claim.status?.reservedFor ?? [], { resource: 'pods', name: pod.metadata.name ?? '', uid: pod.metadata.uid ?? '' }])
+  return withConsumers(claim, [
+    ...(claim.status?.reservedFor ?? []),
+    { resource: 'pods', name: pod.metadata.name ?? '', uid: pod.metadata.uid ?? '' },
+  ])
 }
 
 /** A Pod as a claim names it. */
@@ -64,7 +78,8 @@ function owningPod(claim: ResourceClaim): PodName | undefined {
 }
 
 /** The Pods that use or own the claim. */
-export const podsOf = (claim: ResourceClaim): readonly PodName[] => [...consumingPods(claim), owningPod(claim)].filter((pod) => pod !== undefined)
+export const podsOf = (claim: ResourceClaim): readonly PodName[] =>
+  [...consumingPods(claim), owningPod(claim)].filter((pod) => pod !== undefined)
 
 /** The next write to a claim. */
 export type ClaimStep =
@@ -90,5 +105,8 @@ export function planClaim(claim: ResourceClaim, ended: ReadonlySet<string>): Cla
 
 /** The claim without the finalizer of schedulers. */
 export function withoutFinalizer(claim: ResourceClaim): ResourceClaim {
-  return { ...claim, metadata: { ...claim.metadata, finalizers: claim.metadata.finalizers?.filter((one) => one !== claimFinalizer) } }
+  return {
+    ...claim,
+    metadata: { ...claim.metadata, finalizers: claim.metadata.finalizers?.filter((one) => one !== claimFinalizer) },
+  }
 }

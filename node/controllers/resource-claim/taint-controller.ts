@@ -4,7 +4,11 @@ import { ifNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { pods as podType, resourceClaims as claimType, resourceSlices as sliceType } from '../../client/resource-types.ts'
+import {
+  pods as podType,
+  resourceClaims as claimType,
+  resourceSlices as sliceType,
+} from '../../client/resource-types.ts'
 import { deviceClaimKeysOf, deviceId, hasClaims, resultsOf } from '../../objects/devices/claims.ts'
 import { poolIdOf } from '../../objects/devices/slices.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
@@ -20,7 +24,10 @@ const poolIndex = 'pool'
 const waitMostMs = 3_600_000
 
 const disruption = {
-  type: 'DisruptionTarget', status: 'True', reason: 'DeletionByDeviceTaintManager', message: 'Device Taint manager: deleting due to NoExecute taint',
+  type: 'DisruptionTarget',
+  status: 'True',
+  reason: 'DeletionByDeviceTaintManager',
+  message: 'Device Taint manager: deleting due to NoExecute taint',
 }
 
 /** The controller of taints of devices. */
@@ -38,21 +45,26 @@ export function taintController({ informers, client, clock, events }: Controller
 
   async function evict(pod: Pod): Promise<void> {
     const condition = { ...disruption, observedGeneration: pod.metadata.generation }
-    await patchStatus(client, pods, pod, { conditions: withPodCondition(pod.status?.conditions, condition, timestamp(clock.wallMs())) })
-    if (await deleteObject(client, pods, pod)) recorder.event(referenceTo(podType, pod), 'Normal', 'DeviceTaintManagerEviction', 'Marking for deletion')
+    await patchStatus(client, pods, pod, {
+      conditions: withPodCondition(pod.status?.conditions, condition, timestamp(clock.wallMs())),
+    })
+    if (await deleteObject(client, pods, pod))
+      recorder.event(referenceTo(podType, pod), 'Normal', 'DeviceTaintManagerEviction', 'Marking for deletion')
   }
 
   return {
     name: 'devicetainteviction',
-    watch: (sink) => together(
-      pods.onChange(({ object }) => {
-        if (hasClaims(object)) sink.add(keyOf(object))
-      }),
-      claims.onChange(({ object }) => addConsumers(sink, object)),
-      slices.onChange(({ object }) => {
-        for (const claim of taintedDevicesOf(object).flatMap((id) => claims.cache.byIndex(deviceIndex, id))) addConsumers(sink, claim)
-      }),
-    ),
+    watch: (sink) =>
+      together(
+        pods.onChange(({ object }) => {
+          if (hasClaims(object)) sink.add(keyOf(object))
+        }),
+        claims.onChange(({ object }) => addConsumers(sink, object)),
+        slices.onChange(({ object }) => {
+          for (const claim of taintedDevicesOf(object).flatMap((id) => claims.cache.byIndex(deviceIndex, id)))
+            addConsumers(sink, claim)
+        }),
+      ),
     reconcile: async (key) => {
       const pod = pods.cache.get(key)
       if (pod === undefined) return settled

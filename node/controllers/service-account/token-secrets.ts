@@ -35,7 +35,8 @@ function heldToken({ data }: Secret, keyId: string | undefined): string | undefi
 }
 
 const accountIndex = 'tokenAccount'
-const accountKeyOf = ({ metadata }: Secret): string => `${metadata.namespace ?? ''}/${metadata.annotations?.[nameAnnotation] ?? ''}`
+const accountKeyOf = ({ metadata }: Secret): string =>
+  `${metadata.namespace ?? ''}/${metadata.annotations?.[nameAnnotation] ?? ''}`
 
 /** The controller of Secrets with tokens. Keys are Secrets. */
 export function tokenSecretController(deps: ControllerDeps): Controller {
@@ -46,19 +47,26 @@ export function tokenSecretController(deps: ControllerDeps): Controller {
 
   const issue = async (secret: Secret, account: string): Promise<string> => {
     const { name, namespace, uid } = secret.metadata
-    const answer = await deps.client.resource(accountType).post(account, namespace, 'token', {
-      apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest',
-      spec: { audiences: [], expirationSeconds: endlessSeconds, boundObjectRef: { apiVersion: 'v1', kind: 'Secret', name, uid } },
-    }) as TokenRequest // The path names the kind of the answer.
+    const answer = (await deps.client.resource(accountType).post(account, namespace, 'token', {
+      apiVersion: 'authentication.k8s.io/v1',
+      kind: 'TokenRequest',
+      spec: {
+        audiences: [],
+        expirationSeconds: endlessSeconds,
+        boundObjectRef: { apiVersion: 'v1', kind: 'Secret', name, uid },
+      },
+    })) as TokenRequest // The path names the kind of the answer.
     return btoa(answer.status?.token ?? '')
   }
 
   const reconcile = async (key: string): Promise<WorkResult> => {
     const secret = secrets.cache.get(key)
-    if (secret === undefined || secret.type !== tokenType || secret.metadata.deletionTimestamp !== undefined) return settled
+    if (secret === undefined || secret.type !== tokenType || secret.metadata.deletionTimestamp !== undefined)
+      return settled
     const { name = '', namespace = '', uid, annotations } = secret.metadata
     const accountName = annotations?.[nameAnnotation] ?? ''
-    const isOf = (account: { readonly metadata: { readonly uid?: string | undefined } } | undefined): boolean => [undefined, account?.metadata.uid].includes(annotations?.[uidAnnotation])
+    const isOf = (account: { readonly metadata: { readonly uid?: string | undefined } } | undefined): boolean =>
+      [undefined, account?.metadata.uid].includes(annotations?.[uidAnnotation])
     const known = accounts.cache.get(accountKeyOf(secret))
     if (!isOf(known)) {
       // This peer's copy may be older than the Secret.
@@ -67,19 +75,27 @@ export function tokenSecretController(deps: ControllerDeps): Controller {
       return settled
     }
     if (known === undefined) return settled
-    const data = { ...secret.data, 'ca.crt': btoa(deps.rootCa), namespace: btoa(namespace), token: heldToken(secret, deps.tokenKeyId) ?? await issue(secret, accountName) }
+    const data = {
+      ...secret.data,
+      'ca.crt': btoa(deps.rootCa),
+      namespace: btoa(namespace),
+      token: heldToken(secret, deps.tokenKeyId) ?? (await issue(secret, accountName)),
+    }
     const given = { ...annotations, [uidAnnotation]: known.metadata.uid ?? '' }
-    if (!sameJson(secret.data, data) || !sameJson(annotations, given)) secrets.assume(await client.update({ ...secret, metadata: { ...secret.metadata, annotations: given }, data }))
+    if (!sameJson(secret.data, data) || !sameJson(annotations, given))
+      secrets.assume(await client.update({ ...secret, metadata: { ...secret.metadata, annotations: given }, data }))
     return { againAfterMs: lookAgainMs }
   }
 
-  const watch = (sink: KeySink): (() => void) => together(
-    secrets.onChange(({ object }) => {
-      if (object.type === tokenType) sink.add(keyOf(object))
-    }),
-    accounts.onChange(({ kind, object }) => {
-      if (kind !== 'updated') for (const secret of secrets.cache.byIndex(accountIndex, keyOf(object))) sink.add(keyOf(secret))
-    }),
-  )
+  const watch = (sink: KeySink): (() => void) =>
+    together(
+      secrets.onChange(({ object }) => {
+        if (object.type === tokenType) sink.add(keyOf(object))
+      }),
+      accounts.onChange(({ kind, object }) => {
+        if (kind !== 'updated')
+          for (const secret of secrets.cache.byIndex(accountIndex, keyOf(object))) sink.add(keyOf(secret))
+      }),
+    )
   return { name: 'serviceaccounttoken', watch, reconcile }
 }

@@ -2,7 +2,11 @@
 // they are written (resources/networking/allocation.ts). Keys are addresses; see plan.ts.
 import { ifAlreadyExists } from '../../client/errors.ts'
 import { together } from '../../client/informer.ts'
-import { ipAddresses as addressType, serviceCidrs as cidrType, services as serviceType } from '../../client/resource-types.ts'
+import {
+  ipAddresses as addressType,
+  serviceCidrs as cidrType,
+  services as serviceType,
+} from '../../client/resource-types.ts'
 import { plainAddress } from '../../objects/address-ranges.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import { ownServiceCidr } from '../../objects/services/service-ranges.ts'
@@ -13,7 +17,8 @@ import { planAddress } from './plan.ts'
 const addressIndex = 'address'
 
 /** The Service's cluster addresses, in the form in which IPAddresses are named. */
-export const clusterAddressesOf = (service: Service | undefined): readonly string[] => (service?.spec?.clusterIPs ?? []).flatMap((text) => plainAddress(text) ?? [])
+export const clusterAddressesOf = (service: Service | undefined): readonly string[] =>
+  (service?.spec?.clusterIPs ?? []).flatMap((text) => plainAddress(text) ?? [])
 
 /** The controller of IPAddresses. */
 export function ipAddressController({ client, informers }: ControllerDeps): Controller {
@@ -23,7 +28,8 @@ export function ipAddressController({ client, informers }: ControllerDeps): Cont
   services.addIndex(addressIndex, clusterAddressesOf)
 
   const watch = (sink: KeySink): (() => void) => {
-    const addOf = (service: Service | undefined): void => clusterAddressesOf(service).forEach((address) => sink.add(address))
+    const addOf = (service: Service | undefined): void =>
+      clusterAddressesOf(service).forEach((address) => sink.add(address))
     return together(
       addresses.onChange(({ object }) => sink.add(object.metadata.name ?? '')),
       services.onChange(({ object, previous }) => [object, previous].forEach(addOf)),
@@ -41,7 +47,11 @@ export function ipAddressController({ client, informers }: ControllerDeps): Cont
       if (cidrs.cache.get(ownServiceCidr) === undefined) return settled
       const step = planAddress(address, services.cache.byIndex(addressIndex, address)[0], addresses.cache.get(address))
       if (step?.kind === 'delete') await deleteObject(client, addresses, step.object)
-      if (step?.kind === 'create') await client.resource(addressType).create(step.object).then((made) => addresses.assume(made), ifAlreadyExists(undefined))
+      if (step?.kind === 'create')
+        await client
+          .resource(addressType)
+          .create(step.object)
+          .then((made) => addresses.assume(made), ifAlreadyExists(undefined))
       return settled
     },
   }

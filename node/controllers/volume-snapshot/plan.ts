@@ -7,7 +7,13 @@ import { quantity, quantityUnits } from '../../objects/quantity.ts'
 import { folderFinalizer, provisionedBy, volumeProtection } from '../../objects/volumes/annotations.ts'
 import { isOwnVolume, ownProvisioner } from '../../objects/volumes/classes.ts'
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
-import { copiedAt, copyOf, type VolumeSnapshot, type VolumeSnapshotClass, type VolumeSnapshotContent } from '../../objects/volumes/snapshots.ts'
+import {
+  copiedAt,
+  copyOf,
+  type VolumeSnapshot,
+  type VolumeSnapshotClass,
+  type VolumeSnapshotContent,
+} from '../../objects/volumes/snapshots.ts'
 import { volumeFor } from '../persistent-volume/provisioning.ts'
 
 /** On a content: it stays until its copy is on its way out. */
@@ -33,31 +39,58 @@ export interface SnapshotView {
 export const contentName = ({ metadata }: VolumeSnapshot): string => `snapcontent-${metadata.uid ?? ''}`
 
 /** The next write for a snapshot. */
-export function planSnapshot({ snapshot, content, claim, volume, snapshotClass, now }: SnapshotView): SnapshotStep | undefined {
+export function planSnapshot({
+  snapshot,
+  content,
+  claim,
+  volume,
+  snapshotClass,
+  now,
+}: SnapshotView): SnapshotStep | undefined {
   const { spec, status, metadata } = snapshot
   if (metadata.deletionTimestamp !== undefined || status?.readyToUse === true) return undefined
   const say = (next: NonNullable<VolumeSnapshot['status']>): SnapshotStep => ({ kind: 'status', status: next })
-  const failed = (message: string): SnapshotStep | undefined => (status?.error?.message === message ? undefined : say({ readyToUse: false, error: { message, time: now } }))
+  const failed = (message: string): SnapshotStep | undefined =>
+    status?.error?.message === message ? undefined : say({ readyToUse: false, error: { message, time: now } })
   if (content !== undefined) {
     if (content.spec.driver !== ownProvisioner) return undefined
     const boundVolumeSnapshotContentName = content.metadata.name
     const { creationTime = 0, readyToUse, restoreSize } = content.status ?? {}
-    if (readyToUse === true) return say({ boundVolumeSnapshotContentName, readyToUse, creationTime: new Date(creationTime / 1_000_000).toISOString().replace(/\.\d+Z/, 'Z'), restoreSize: String(restoreSize ?? 0) })
-    return status?.boundVolumeSnapshotContentName === boundVolumeSnapshotContentName ? undefined : say({ boundVolumeSnapshotContentName, readyToUse: false })
+    if (readyToUse === true)
+      return say({
+        boundVolumeSnapshotContentName,
+        readyToUse,
+        creationTime: new Date(creationTime / 1_000_000).toISOString().replace(/\.\d+Z/, 'Z'),
+        restoreSize: String(restoreSize ?? 0),
+      })
+    return status?.boundVolumeSnapshotContentName === boundVolumeSnapshotContentName
+      ? undefined
+      : say({ boundVolumeSnapshotContentName, readyToUse: false })
   }
   const name = spec.source.persistentVolumeClaimName
   const className = spec.volumeSnapshotClassName
   // Of a class that is another driver's, or of none while nobody knows whose the claim is, somebody else speaks.
-  if (name === undefined || (className !== undefined && snapshotClass !== undefined && snapshotClass.driver !== ownProvisioner)) return undefined
-  if (claim === undefined || !isBound(claim)) return snapshotClass === undefined ? undefined : failed(`the claim ${name} ${claim === undefined ? 'does not exist' : 'has no volume yet'}`)
+  if (
+    name === undefined ||
+    (className !== undefined && snapshotClass !== undefined && snapshotClass.driver !== ownProvisioner)
+  )
+    return undefined
+  if (claim === undefined || !isBound(claim))
+    return snapshotClass === undefined
+      ? undefined
+      : failed(`the claim ${name} ${claim === undefined ? 'does not exist' : 'has no volume yet'}`)
   if (volume === undefined || !isOwnVolume(volume)) return undefined
-  if (className !== undefined && snapshotClass === undefined) return failed(`there is no VolumeSnapshotClass ${className}`)
+  if (className !== undefined && snapshotClass === undefined)
+    return failed(`there is no VolumeSnapshotClass ${className}`)
   return {
     kind: 'make content',
     content: {
       metadata: { name: contentName(snapshot), finalizers: [contentFinalizer] },
       spec: {
-        deletionPolicy: snapshotClass?.deletionPolicy ?? 'Delete', driver: ownProvisioner, source: { volumeHandle: volume.metadata.name }, sourceVolumeMode: 'Filesystem',
+        deletionPolicy: snapshotClass?.deletionPolicy ?? 'Delete',
+        driver: ownProvisioner,
+        source: { volumeHandle: volume.metadata.name },
+        sourceVolumeMode: 'Filesystem',
         ...(className === undefined ? {} : { volumeSnapshotClassName: className }),
         volumeSnapshotRef: { namespace: metadata.namespace, name: metadata.name, uid: metadata.uid },
       },
@@ -82,21 +115,34 @@ export interface ContentView {
 }
 
 /** The name of the volume that is the copy. A content that comes back from a backup has another uid, and still the copy that it had. */
-export const copyName = ({ metadata, spec, status }: VolumeSnapshotContent): string => spec.source.snapshotHandle ?? status?.snapshotHandle ?? `snapshot-${metadata.uid ?? ''}`
+export const copyName = ({ metadata, spec, status }: VolumeSnapshotContent): string =>
+  spec.source.snapshotHandle ?? status?.snapshotHandle ?? `snapshot-${metadata.uid ?? ''}`
 
 /** The next write for a content of ours. */
 export function planContent({ content, hasSnapshot, source, copy }: ContentView): ContentStep | undefined {
   const { metadata, spec, status } = content
   if (metadata.deletionTimestamp !== undefined) {
-    if (spec.deletionPolicy === 'Delete' && copy !== undefined && copy.metadata.deletionTimestamp === undefined) return { kind: 'delete copy' }
+    if (spec.deletionPolicy === 'Delete' && copy !== undefined && copy.metadata.deletionTimestamp === undefined)
+      return { kind: 'delete copy' }
     return metadata.finalizers?.includes(contentFinalizer) === true ? { kind: 'let go' } : undefined
   }
-  if (!hasSnapshot && (spec.volumeSnapshotRef.uid ?? '') !== '') return spec.deletionPolicy === 'Delete' ? { kind: 'delete' } : undefined
+  if (!hasSnapshot && (spec.volumeSnapshotRef.uid ?? '') !== '')
+    return spec.deletionPolicy === 'Delete' ? { kind: 'delete' } : undefined
   if (status?.readyToUse === true) return undefined
   const copied = copy?.metadata.annotations?.[copiedAt]
   if (copy !== undefined) {
     const restoreSize = quantityUnits(quantity(copy.spec?.capacity?.['storage'] ?? '0'))
-    return copied === undefined ? undefined : { kind: 'status', status: { snapshotHandle: copyName(content), creationTime: Date.parse(copied) * 1_000_000, restoreSize: Number(restoreSize), readyToUse: true } }
+    return copied === undefined
+      ? undefined
+      : {
+          kind: 'status',
+          status: {
+            snapshotHandle: copyName(content),
+            creationTime: Date.parse(copied) * 1_000_000,
+            restoreSize: Number(restoreSize),
+            readyToUse: true,
+          },
+        }
   }
   return source === undefined ? undefined : { kind: 'make copy', copy: copyFor(source, copyName(content)) }
 }
@@ -104,19 +150,39 @@ export function planContent({ content, hasSnapshot, source, copy }: ContentView)
 function copyFor(source: PersistentVolume, name: string): PersistentVolume {
   const path = source.spec?.local?.path ?? ''
   return {
-    metadata: { name, annotations: { [provisionedBy]: ownProvisioner, [copyOf]: source.metadata.name ?? '' }, finalizers: [volumeProtection, folderFinalizer] },
+    metadata: {
+      name,
+      annotations: { [provisionedBy]: ownProvisioner, [copyOf]: source.metadata.name ?? '' },
+      finalizers: [volumeProtection, folderFinalizer],
+    },
     spec: {
-      capacity: source.spec?.capacity, accessModes: ['ReadOnlyMany'], volumeMode: 'Filesystem', persistentVolumeReclaimPolicy: 'Delete', storageClassName: copiesClass,
-      local: { path: `${path.slice(0, path.lastIndexOf('/'))}/${name}` }, nodeAffinity: source.spec?.nodeAffinity,
+      capacity: source.spec?.capacity,
+      accessModes: ['ReadOnlyMany'],
+      volumeMode: 'Filesystem',
+      persistentVolumeReclaimPolicy: 'Delete',
+      storageClassName: copiesClass,
+      local: { path: `${path.slice(0, path.lastIndexOf('/'))}/${name}` },
+      nodeAffinity: source.spec?.nodeAffinity,
     },
   }
 }
 
 /** The volume for a claim that begins with this copy; undefined while its peer is not known. */
-export function volumeFrom(claim: PersistentVolumeClaim, storageClass: StorageClass, copy: PersistentVolume, nodes: readonly Node[]): PersistentVolume | undefined {
+export function volumeFrom(
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass,
+  copy: PersistentVolume,
+  nodes: readonly Node[],
+): PersistentVolume | undefined {
   const home = homeOf(copy)
   const node = nodes.find(({ metadata }) => (metadata.labels?.['kubernetes.io/hostname'] ?? metadata.name) === home)
   if (node === undefined) return undefined
   const volume = volumeFor(claim, storageClass, node)
-  return { ...volume, metadata: { ...volume.metadata, annotations: { ...volume.metadata.annotations, [copyOf]: copy.metadata.name ?? '' } } }
+  return {
+    ...volume,
+    metadata: {
+      ...volume.metadata,
+      annotations: { ...volume.metadata.annotations, [copyOf]: copy.metadata.name ?? '' },
+    },
+  }
 }

@@ -35,12 +35,14 @@ export interface Choice {
 
 const nameOf = (node: Node): string => node.metadata.name ?? ''
 const zoneOf = (node: Node | undefined): string => node?.metadata.labels?.[zoneLabel] ?? ''
-const hasCondition = (node: Node, type: string): boolean => node.status?.conditions?.some((one) => one.type === type && one.status === 'True') === true
+const hasCondition = (node: Node, type: string): boolean =>
+  node.status?.conditions?.some((one) => one.type === type && one.status === 'True') === true
 
 /** Whether the peer can begin to hold a copy now. */
 function isFit(node: Node, { avoided, sizeBytes }: ChoiceView): boolean {
   const disk = node.status?.capacity?.['ephemeral-storage']
-  const hasRoom = !hasCondition(node, 'DiskPressure') && (disk === undefined || quantityUnits(quantity(disk)) > sizeBytes)
+  const hasRoom =
+    !hasCondition(node, 'DiskPressure') && (disk === undefined || quantityUnits(quantity(disk)) > sizeBytes)
   const isWell = hasCondition(node, 'Ready') && !isUnreachable(node) && node.spec?.unschedulable !== true
   return isWell && hasRoom && !avoided.includes(nameOf(node))
 }
@@ -61,11 +63,15 @@ export function chooseHolders(view: ChoiceView): Choice {
   const holding = present.flatMap((name) => others.filter((node) => nameOf(node) === name))
   const failing = holding.filter((node) => isFailing(node, view))
   const working = holding.filter((node) => !failing.includes(node))
-  const candidates = others.filter((node) => !holding.includes(node) && isFit(node, view)).sort((a, b) =>
-    Number(hasCopy(nameOf(b))) - Number(hasCopy(nameOf(a)))
-    || Number(isGuestNode(a)) - Number(isGuestNode(b))
-    || load(nameOf(a)) - load(nameOf(b))
-    || (nameOf(a) < nameOf(b) ? -1 : 1))
+  const candidates = others
+    .filter((node) => !holding.includes(node) && isFit(node, view))
+    .sort(
+      (a, b) =>
+        Number(hasCopy(nameOf(b))) - Number(hasCopy(nameOf(a))) ||
+        Number(isGuestNode(a)) - Number(isGuestNode(b)) ||
+        load(nameOf(a)) - load(nameOf(b)) ||
+        (nameOf(a) < nameOf(b) ? -1 : 1),
+    )
   // One in another site comes first. One that fails is better than none: it may come back.
   const far = [...working, ...candidates].filter(isFar).slice(0, 1)
   const chosen = [...new Set([...far, ...working, ...candidates, ...failing])].slice(0, wanted)

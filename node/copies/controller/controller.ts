@@ -5,13 +5,26 @@ import type { Logger } from '../../base/logger.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { together } from '../../client/informer.ts'
-import { nodes as nodeType, persistentVolumeClaims, persistentVolumes, secrets as secretType, storageClasses } from '../../client/resource-types.ts'
+import {
+  nodes as nodeType,
+  persistentVolumeClaims,
+  persistentVolumes,
+  secrets as secretType,
+  storageClasses,
+} from '../../client/resource-types.ts'
 import { type ControllerFactory, type KeySink, settled } from '../../controllers/controller.ts'
 import { levelLookMs } from '../../controllers/limits.ts'
 import type { Node, PersistentVolume, Secret } from '../../objects/generated/core-v1.ts'
 import { assignmentAnnotation, assignmentOf, receiversOf } from '../../objects/volumes/copies/assignment.ts'
 import { isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import { bucketHolder, copiesNamespace, keyField, keySecretName, keySecretType, placeSecretOf } from '../../objects/volumes/copies/names.ts'
+import {
+  bucketHolder,
+  copiesNamespace,
+  keyField,
+  keySecretName,
+  keySecretType,
+  placeSecretOf,
+} from '../../objects/volumes/copies/names.ts'
 import { recordOf } from '../../objects/volumes/copies/record.ts'
 import { copiesLevel } from '../../objects/volumes/copies/settings.ts'
 import { sweepEveryMs } from '../limits.ts'
@@ -34,16 +47,25 @@ const isKey = ({ type, metadata }: Secret): boolean => type === keySecretType &&
 
 /** What the choice of holders asks of a Node. */
 const fitnessOf = (node: Node | undefined): string =>
-  JSON.stringify([node?.metadata.labels, node?.spec?.unschedulable, node?.spec?.taints, node?.status?.conditions?.map(({ status }) => status)])
+  JSON.stringify([
+    node?.metadata.labels,
+    node?.spec?.unschedulable,
+    node?.spec?.taints,
+    node?.status?.conditions?.map(({ status }) => status),
+  ])
 
 /** What the sweep asks of a volume. */
-const repositoryNames = (volume: PersistentVolume): readonly string[] => recordOf(volume).repositories.map(({ name }) => name)
+const repositoryNames = (volume: PersistentVolume): readonly string[] =>
+  recordOf(volume).repositories.map(({ name }) => name)
 
 /** Of how many other volumes a peer holds copies. It is counted when it is first asked, which for most volumes is never. */
 function loadBeside(volume: PersistentVolume, all: { list(): readonly PersistentVolume[] }): (node: string) => number {
   let byHolder: ReadonlyMap<string, readonly string[]> | undefined
   return (node) => {
-    byHolder ??= Map.groupBy(all.list().flatMap((other) => (other === volume ? [] : assignmentOf(other)?.holders ?? [])), (holder) => holder)
+    byHolder ??= Map.groupBy(
+      all.list().flatMap((other) => (other === volume ? [] : (assignmentOf(other)?.holders ?? []))),
+      (holder) => holder,
+    )
     return byHolder.get(node)?.length ?? 0
   }
 }
@@ -52,85 +74,121 @@ function newKey(volume: string, cluster: string): { readonly key: string; readon
   const key = randomBytes(8).toString('hex')
   const annotations = { [keyVolumeAnnotation]: volume, [keyClusterAnnotation]: cluster }
   const metadata = { name: keySecretName(key), namespace: copiesNamespace, annotations, finalizers: [keyFinalizer] }
-  return { key, secret: { metadata, type: keySecretType, immutable: true, data: { [keyField]: btoa(randomBytes(32).toString('hex')) } } }
+  return {
+    key,
+    secret: {
+      metadata,
+      type: keySecretType,
+      immutable: true,
+      data: { [keyField]: btoa(randomBytes(32).toString('hex')) },
+    },
+  }
 }
 
 /** Makes the controller. */
-export const copiesController = (parts: CopiesParts): ControllerFactory => (deps) => {
-  const { client, clock, informers } = deps
-  const volumes = informers.of(persistentVolumes)
-  const claims = informers.of(persistentVolumeClaims)
-  const classes = informers.of(storageClasses)
-  const nodes = informers.of(nodeType)
-  const secrets = informers.of(secretType)
-  const secretNamed = (name: string | undefined): Secret | undefined => secrets.cache.get(`${copiesNamespace}/${name}`)
-  const hasPlace = (holder: string): boolean => secretNamed(placeSecretOf(holder)) !== undefined
-  const view = (): SweepView =>
-    ({ cluster: parts.cluster, keys: secrets.cache.list().filter(isKey), volumes: volumes.cache.list(), nodes: nodes.cache.list(), nowMs: clock.wallMs() })
-  const sweeper = new Sweeper({ ...parts, client, clock, view })
-
-  function watch(sink: KeySink): () => void {
-    const add = (volume: PersistentVolume): void => sink.add(volume.metadata.name ?? '')
-    const addAssigned = (): void => volumes.cache.list().filter(({ metadata }) => metadata.annotations?.[assignmentAnnotation] !== undefined).forEach(add)
-    return together(
-      volumes.onChange(({ kind, object, previous }) => {
-        add(object)
-        if (isToBeFilled(object) || (previous !== undefined && isToBeFilled(previous))) addAssigned()
-        const isDropped = previous !== undefined && repositoryNames(previous).some((name) => !repositoryNames(object).includes(name))
-        if (kind === 'deleted' || isDropped) sink.add(sweepKey)
-      }),
-      claims.onChange(({ object, previous }) => {
-        for (const claim of [object, previous]) if (claim?.spec?.volumeName !== undefined) sink.add(claim.spec.volumeName)
-      }),
-      classes.onChange(({ object }) => volumes.cache.list().filter(({ spec }) => spec?.storageClassName === object.metadata.name).forEach(add)),
-      nodes.onChange(({ kind, object, previous }) => {
-        if (kind === 'deleted' || fitnessOf(object) !== fitnessOf(previous)) addAssigned()
-      }),
-      secrets.onChange(({ kind, object }) => {
-        if (object.metadata.namespace !== copiesNamespace) return
-        if (isKey(object) && kind === 'added') sink.add(sweepKey)
-        if (object.metadata.name === placeSecretOf(bucketHolder) || (isKey(object) && kind === 'deleted')) addAssigned()
-      }),
-    )
-  }
-
-  async function sweep(signal: AbortSignal): Promise<WorkResult> {
-    if (view().keys.length === 0) return settled
-    const receivers = volumes.cache.list().flatMap((volume) => assignmentOf(volume) ?? []).flatMap(receiversOf)
-    const places = [...new Set([bucketHolder, ...receivers])].filter(hasPlace)
-    await sweeper.sweep([...nodes.cache.list().map(({ metadata }) => metadata.name ?? ''), ...places], signal)
-    return { againAfterMs: sweepEveryMs }
-  }
-
-  async function assign(name: string, madeKey?: string): Promise<WorkResult> {
-    const volume = volumes.cache.get(name)
-    if (volume === undefined) return settled
-    const { claimRef, storageClassName = '' } = volume.spec ?? {}
-    const key = assignmentOf(volume)?.key
-    const plan = planAssignment({
-      volume,
-      claim: claims.cache.get(`${claimRef?.namespace}/${claimRef?.name}`),
-      storageClass: classes.cache.get(storageClassName),
+export const copiesController =
+  (parts: CopiesParts): ControllerFactory =>
+  (deps) => {
+    const { client, clock, informers } = deps
+    const volumes = informers.of(persistentVolumes)
+    const claims = informers.of(persistentVolumeClaims)
+    const classes = informers.of(storageClasses)
+    const nodes = informers.of(nodeType)
+    const secrets = informers.of(secretType)
+    const secretNamed = (name: string | undefined): Secret | undefined =>
+      secrets.cache.get(`${copiesNamespace}/${name}`)
+    const hasPlace = (holder: string): boolean => secretNamed(placeSecretOf(holder)) !== undefined
+    const view = (): SweepView => ({
+      cluster: parts.cluster,
+      keys: secrets.cache.list().filter(isKey),
+      volumes: volumes.cache.list(),
       nodes: nodes.cache.list(),
-      load: loadBeside(volume, volumes.cache),
-      hasBucket: hasPlace(bucketHolder),
-      key: madeKey ?? (key !== undefined && secretNamed(keySecretName(key)) !== undefined ? key : undefined),
-      sources: volumes.cache.list().filter(isToBeFilled).flatMap(sourcesOf),
       nowMs: clock.wallMs(),
     })
-    if (plan.kind === 'nothing') return settled
-    if ((deps.featureLevel?.() ?? copiesLevel) < copiesLevel) return { againAfterMs: levelLookMs }
-    if (plan.kind !== 'annotate') {
-      const made = newKey(name, parts.cluster)
-      secrets.assume(await client.resource(secretType).create(made.secret))
-      return assign(name, made.key)
-    }
-    const written = await client.resource(persistentVolumes)
-      .patch(name, undefined, { metadata: { uid: volume.metadata.uid, annotations: plan.annotations } })
-      .catch(ifNotFound(undefined))
-    if (written !== undefined) volumes.assume(written)
-    return settled
-  }
+    const sweeper = new Sweeper({ ...parts, client, clock, view })
 
-  return { name: 'volume-copies', watch, reconcile: (key, signal) => (key === sweepKey ? sweep(signal) : assign(key)) }
-}
+    function watch(sink: KeySink): () => void {
+      const add = (volume: PersistentVolume): void => sink.add(volume.metadata.name ?? '')
+      const addAssigned = (): void =>
+        volumes.cache
+          .list()
+          .filter(({ metadata }) => metadata.annotations?.[assignmentAnnotation] !== undefined)
+          .forEach(add)
+      return together(
+        volumes.onChange(({ kind, object, previous }) => {
+          add(object)
+          if (isToBeFilled(object) || (previous !== undefined && isToBeFilled(previous))) addAssigned()
+          const isDropped =
+            previous !== undefined && repositoryNames(previous).some((name) => !repositoryNames(object).includes(name))
+          if (kind === 'deleted' || isDropped) sink.add(sweepKey)
+        }),
+        claims.onChange(({ object, previous }) => {
+          for (const claim of [object, previous])
+            if (claim?.spec?.volumeName !== undefined) sink.add(claim.spec.volumeName)
+        }),
+        classes.onChange(({ object }) =>
+          volumes.cache
+            .list()
+            .filter(({ spec }) => spec?.storageClassName === object.metadata.name)
+            .forEach(add),
+        ),
+        nodes.onChange(({ kind, object, previous }) => {
+          if (kind === 'deleted' || fitnessOf(object) !== fitnessOf(previous)) addAssigned()
+        }),
+        secrets.onChange(({ kind, object }) => {
+          if (object.metadata.namespace !== copiesNamespace) return
+          if (isKey(object) && kind === 'added') sink.add(sweepKey)
+          if (object.metadata.name === placeSecretOf(bucketHolder) || (isKey(object) && kind === 'deleted'))
+            addAssigned()
+        }),
+      )
+    }
+
+    async function sweep(signal: AbortSignal): Promise<WorkResult> {
+      if (view().keys.length === 0) return settled
+      const receivers = volumes.cache
+        .list()
+        .flatMap((volume) => assignmentOf(volume) ?? [])
+        .flatMap(receiversOf)
+      const places = [...new Set([bucketHolder, ...receivers])].filter(hasPlace)
+      await sweeper.sweep([...nodes.cache.list().map(({ metadata }) => metadata.name ?? ''), ...places], signal)
+      return { againAfterMs: sweepEveryMs }
+    }
+
+    async function assign(name: string, madeKey?: string): Promise<WorkResult> {
+      const volume = volumes.cache.get(name)
+      if (volume === undefined) return settled
+      const { claimRef, storageClassName = '' } = volume.spec ?? {}
+      const key = assignmentOf(volume)?.key
+      const plan = planAssignment({
+        volume,
+        claim: claims.cache.get(`${claimRef?.namespace}/${claimRef?.name}`),
+        storageClass: classes.cache.get(storageClassName),
+        nodes: nodes.cache.list(),
+        load: loadBeside(volume, volumes.cache),
+        hasBucket: hasPlace(bucketHolder),
+        key: madeKey ?? (key !== undefined && secretNamed(keySecretName(key)) !== undefined ? key : undefined),
+        sources: volumes.cache.list().filter(isToBeFilled).flatMap(sourcesOf),
+        nowMs: clock.wallMs(),
+      })
+      if (plan.kind === 'nothing') return settled
+      if ((deps.featureLevel?.() ?? copiesLevel) < copiesLevel) return { againAfterMs: levelLookMs }
+      if (plan.kind !== 'annotate') {
+        const made = newKey(name, parts.cluster)
+        secrets.assume(await client.resource(secretType).create(made.secret))
+        return assign(name, made.key)
+      }
+      const written = await client
+        .resource(persistentVolumes)
+        .patch(name, undefined, { metadata: { uid: volume.metadata.uid, annotations: plan.annotations } })
+        .catch(ifNotFound(undefined))
+      if (written !== undefined) volumes.assume(written)
+      return settled
+    }
+
+    return {
+      name: 'volume-copies',
+      watch,
+      reconcile: (key, signal) => (key === sweepKey ? sweep(signal) : assign(key)),
+    }
+  }

@@ -6,11 +6,23 @@ import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { timeMs } from '../../objects/times.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../../objects/volumes/copies/assignment.ts'
-import { type Copy, fillAnnotation, isToBeFilled, newestCopy, ownCopiesOf } from '../../objects/volumes/copies/copies.ts'
+import {
+  type Copy,
+  fillAnnotation,
+  isToBeFilled,
+  newestCopy,
+  ownCopiesOf,
+} from '../../objects/volumes/copies/copies.ts'
 import { bucketHolder, keyOfRepository } from '../../objects/volumes/copies/names.ts'
 import { recordAnnotation, recordOf } from '../../objects/volumes/copies/record.ts'
 import { requestsOf } from '../../objects/volumes/copies/requests.ts'
-import { type CopySettings, hookIn, settingNames, settingsIn, type WrittenSettings } from '../../objects/volumes/copies/settings.ts'
+import {
+  type CopySettings,
+  hookIn,
+  settingNames,
+  settingsIn,
+  type WrittenSettings,
+} from '../../objects/volumes/copies/settings.ts'
 import { storedText } from '../../objects/volumes/copies/stored.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
@@ -47,19 +59,24 @@ function classSettings(storageClass: StorageClass): WrittenSettings {
 }
 
 function lackOf({ peers, toBucket }: CopySettings, found: number, hasBucket: boolean): string | undefined {
-  const ofPeers = found === 0 ? 'no other peer can hold a copy' : `only ${found} of ${peers} copies: no further peer can hold one`
+  const ofPeers =
+    found === 0 ? 'no other peer can hold a copy' : `only ${found} of ${peers} copies: no further peer can hold one`
   const isAlone = found === 0 && !toBucket
   const lacks = [
     ...(found < peers ? [ofPeers] : []),
     ...(isAlone ? ['add a machine, or annotate the claim with shoal.dev/copy-to-bucket=true'] : []),
-    ...(toBucket && !hasBucket ? ['no copy goes to a bucket, since the cluster makes no backups on a schedule (shoal backup --every)'] : []),
+    ...(toBucket && !hasBucket
+      ? ['no copy goes to a bucket, since the cluster makes no backups on a schedule (shoal backup --every)']
+      : []),
   ]
   return lacks.length === 0 ? undefined : lacks.join('; ')
 }
 
 function roundsOf(view: AssignmentView, settings: CopySettings, before: CopyAssignment | undefined): Rounds {
   const { volume, nodes, load, hasBucket, nowMs } = view
-  const avoided = Object.entries(before?.avoided ?? {}).filter(([, since]) => Math.abs(nowMs - (timeMs(since) ?? 0)) < avoidedMs)
+  const avoided = Object.entries(before?.avoided ?? {}).filter(
+    ([, since]) => Math.abs(nowMs - (timeMs(since) ?? 0)) < avoidedMs,
+  )
   const whole = ownCopiesOf(volume).filter(({ damage }) => damage === undefined)
   const { holders, givenUp } = chooseHolders({
     home: homeOf(volume) ?? '',
@@ -69,7 +86,9 @@ function roundsOf(view: AssignmentView, settings: CopySettings, before: CopyAssi
     failures: recordOf(volume).failures,
     hasCopy: (node) => whole.some(({ holder }) => holder === node),
     sizeBytes: newestCopy(volume)?.bytes ?? 0,
-    nodes, load, nowMs,
+    nodes,
+    load,
+    nowMs,
   })
   const isSinceKept = (timeMs(before?.since) ?? Number.POSITIVE_INFINITY) <= nowMs
   return {
@@ -90,7 +109,9 @@ function needsSources({ volume, nowMs }: AssignmentView, settings: CopySettings 
 }
 
 function annotating(volume: PersistentVolume, wanted: { readonly [name: string]: string | null }): AssignmentPlan {
-  const changes = Object.entries(wanted).filter(([name, text]) => (volume.metadata.annotations?.[name] ?? null) !== text)
+  const changes = Object.entries(wanted).filter(
+    ([name, text]) => (volume.metadata.annotations?.[name] ?? null) !== text,
+  )
   return changes.length === 0 ? { kind: 'nothing' } : { kind: 'annotate', annotations: Object.fromEntries(changes) }
 }
 
@@ -99,21 +120,40 @@ export function planAssignment(view: AssignmentView): AssignmentPlan {
   const { volume, claim, storageClass, key } = view
   if (!isOwnVolume(volume)) return { kind: 'nothing' }
   const before = assignmentOf(volume)
-  const isClaimed = claim !== undefined && claim.metadata.uid === volume.spec?.claimRef?.uid && claim.spec?.volumeName === volume.metadata.name
+  const isClaimed =
+    claim !== undefined &&
+    claim.metadata.uid === volume.spec?.claimRef?.uid &&
+    claim.spec?.volumeName === volume.metadata.name
   const ofClass = storageClass === undefined ? before?.ofClass : classSettings(storageClass)
   // A claim that has it no more may come back, so its copies stay; but it takes none that could push them out.
-  if (!isClaimed) return annotating(volume, before === undefined ? {} : { [assignmentAnnotation]: storedText({ key: before.key, holders: [], ofClass, requests: [] }) })
+  if (!isClaimed)
+    return annotating(
+      volume,
+      before === undefined
+        ? {}
+        : { [assignmentAnnotation]: storedText({ key: before.key, holders: [], ofClass, requests: [] }) },
+    )
   const settings = settingsIn(ofClass, claim.metadata.annotations)
   const requests = requestsOf(volume).filter(({ to }) => to !== homeOf(volume))
   const sources = needsSources(view, settings) ? {} : { [fillAnnotation]: null }
   // Copies that are turned off stay within reach while they are all that there is.
   const isAtHome = view.nodes.some((node) => node.metadata.name === homeOf(volume) && !isUnreachable(node))
   if (settings === undefined && before?.everyMs !== undefined && !isAtHome) return { kind: 'nothing' }
-  if (settings === undefined && requests.length === 0) return annotating(volume, { ...sources, [assignmentAnnotation]: null, [recordAnnotation]: null })
+  if (settings === undefined && requests.length === 0)
+    return annotating(volume, { ...sources, [assignmentAnnotation]: null, [recordAnnotation]: null })
   if (key === undefined) return { kind: 'key' }
   // A hook is for requested copies as well.
-  const rounds = settings === undefined ? { holders: [], hook: hookIn(ofClass, claim.metadata.annotations) } : roundsOf(view, settings, before)
+  const rounds =
+    settings === undefined
+      ? { holders: [], hook: hookIn(ofClass, claim.metadata.annotations) }
+      : roundsOf(view, settings, before)
   const pinned = view.sources.filter(({ repository }) => keyOfRepository(repository) === key).map(({ id }) => id)
-  const assignment: CopyAssignment = { key, ...rounds, ofClass, requests, pinned: pinned.length === 0 ? undefined : pinned }
+  const assignment: CopyAssignment = {
+    key,
+    ...rounds,
+    ofClass,
+    requests,
+    pinned: pinned.length === 0 ? undefined : pinned,
+  }
   return annotating(volume, { ...sources, [assignmentAnnotation]: storedText(assignment) })
 }

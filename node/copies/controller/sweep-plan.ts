@@ -29,7 +29,8 @@ export const keyIn = (secret: Secret): string => keyOfSecret(secret.metadata.nam
 
 function isUsed(secret: Secret, { volumes, nodes }: SweepView): boolean {
   const key = keyIn(secret)
-  const uses = (volume: PersistentVolume): boolean => assignmentOf(volume)?.key === key || sourcesOf(volume).some(({ repository }) => keyOfRepository(repository) === key)
+  const uses = (volume: PersistentVolume): boolean =>
+    assignmentOf(volume)?.key === key || sourcesOf(volume).some(({ repository }) => keyOfRepository(repository) === key)
   return volumes.some(uses) || isKeptForUndo(secret.metadata.annotations?.[keyVolumeAnnotation] ?? '', nodes)
 }
 
@@ -50,10 +51,15 @@ export interface Holding {
 }
 
 /** What becomes of a repository that a holder has. `foreign`: another cluster may write to it. `keyless`: nobody here can read it. */
-export function verdictOn({ holder, repositories }: Holding, repository: string, view: SweepView): 'keep' | 'remove' | 'foreign' | 'keyless' {
+export function verdictOn(
+  { holder, repositories }: Holding,
+  repository: string,
+  view: SweepView,
+): 'keep' | 'remove' | 'foreign' | 'keyless' {
   const key = keyOfRepository(repository)
   const secret = view.keys.find((one) => keyIn(one) === key)
-  if (placeSecretOf(holder) !== undefined && secret?.metadata.annotations?.[keyClusterAnnotation] !== view.cluster) return 'foreign'
+  if (placeSecretOf(holder) !== undefined && secret?.metadata.annotations?.[keyClusterAnnotation] !== view.cluster)
+    return 'foreign'
   if (secret === undefined) return 'keyless'
   if (view.volumes.flatMap(sourcesOf).some((copy) => copy.repository === repository)) return 'keep'
   const owner = view.volumes.find((volume) => assignmentOf(volume)?.key === key)
@@ -62,6 +68,8 @@ export function verdictOn({ holder, repositories }: Holding, repository: string,
   const isNew = firstRoundOf(repository) > recordOf(owner).round
   const named = repositoriesOf(owner)
   // A disk that was not mounted for a while comes back with the repository from before, and without the one that has replaced it.
-  const isReplaced = !getsCopies(owner, holder) || named.some(({ name, snapshots }) => snapshots.length > 0 && repositories.includes(name))
+  const isReplaced =
+    !getsCopies(owner, holder) ||
+    named.some(({ name, snapshots }) => snapshots.length > 0 && repositories.includes(name))
   return isNew || !isReplaced || named.some(({ name }) => name === repository) ? 'keep' : 'remove'
 }

@@ -35,10 +35,14 @@ export class Sweeper {
     const left = await Promise.all(holders.map((holder) => this.#sweepHolder(holder, signal)))
     for (const secret of view().keys) {
       const state = stateOfKey(secret, view())
-      const isNeeded = left.some((repositories) => repositories === undefined || repositories.some((name) => keyOfRepository(name) === keyIn(secret)))
+      const isNeeded = left.some(
+        (repositories) =>
+          repositories === undefined || repositories.some((name) => keyOfRepository(name) === keyIn(secret)),
+      )
       const isMarked = secret.metadata.annotations?.[keyUnusedAnnotation] !== undefined
       if (state === 'used' && isMarked) await this.#patch(secret, { annotations: { [keyUnusedAnnotation]: null } })
-      if (state === 'unmarked') await this.#patch(secret, { annotations: { [keyUnusedAnnotation]: timestamp(clock.wallMs()) } })
+      if (state === 'unmarked')
+        await this.#patch(secret, { annotations: { [keyUnusedAnnotation]: timestamp(clock.wallMs()) } })
       if (state === 'expired' && !isNeeded) await this.#delete(secret)
     }
   }
@@ -75,7 +79,10 @@ export class Sweeper {
   }
 
   async #patch({ metadata: { name = '', namespace, uid } }: Secret, metadata: JsonObject): Promise<void> {
-    await this.#deps.client.resource(secrets).patch(name, namespace, { metadata: { uid, ...metadata } }).catch(ifNotFound(undefined))
+    await this.#deps.client
+      .resource(secrets)
+      .patch(name, namespace, { metadata: { uid, ...metadata } })
+      .catch(ifNotFound(undefined))
   }
 
   async #delete(secret: Secret): Promise<void> {

@@ -17,7 +17,10 @@ const escaped = (path: string): string => path.replace(/[\\*?[]/g, '\\$&')
 
 /** The changes; undefined if the whole snapshot must be restored. */
 export function changesIn(diff: string): Changes | undefined {
-  const lines = diff.split('\n').filter((line) => line !== '').map(jsonIn)
+  const lines = diff
+    .split('\n')
+    .filter((line) => line !== '')
+    .map(jsonIn)
   // The last line shows that none is missing.
   if (stringIn(lines.at(-1), 'message_type') !== 'statistics') return undefined
   const remove: string[] = []
@@ -45,5 +48,7 @@ export function changesIn(diff: string): Changes | undefined {
 /** A guest writes the snapshots of its volumes, with any names in them. */
 function isPlain(path: string): boolean {
   const [first, ...names] = path.replace(/\/$/, '').split('/')
-  return first === '' && names.length > 0 && names.every((name) => !['', '.', '..'].includes(name) && !name.includes('\0'))
+  return (
+    first === '' && names.length > 0 && names.every((name) => !['', '.', '..'].includes(name) && !name.includes('\0'))
+  )
 }

@@ -57,14 +57,17 @@ export class Filler {
 
   constructor(deps: FillerDeps) {
     this.#deps = deps
-    this.#queue = new WorkQueue({
-      clock: deps.clock,
-      run: (name, signal) => this.#look(name, signal),
-      failed: (volume, error) => deps.logger.debug('the filling of a volume was broken off', { volume, error }),
-      // The last pass of a move, for which Pods are stopped.
-      isUrgent: (name) => this.#held.has(name),
-      overflowed: () => deps.volumes.list().forEach((volume) => this.consider(volume)),
-    }, queueLimits)
+    this.#queue = new WorkQueue(
+      {
+        clock: deps.clock,
+        run: (name, signal) => this.#look(name, signal),
+        failed: (volume, error) => deps.logger.debug('the filling of a volume was broken off', { volume, error }),
+        // The last pass of a move, for which Pods are stopped.
+        isUrgent: (name) => this.#held.has(name),
+        overflowed: () => deps.volumes.list().forEach((volume) => this.consider(volume)),
+      },
+      queueLimits,
+    )
   }
 
   /** Ends what runs. */
@@ -86,7 +89,12 @@ export class Filler {
   }
 
   #isMine(volume: PersistentVolume): boolean {
-    return isOwnVolume(volume) && homeOf(volume) === this.#deps.self && isToBeFilled(volume) && volume.metadata.deletionTimestamp === undefined
+    return (
+      isOwnVolume(volume) &&
+      homeOf(volume) === this.#deps.self &&
+      isToBeFilled(volume) &&
+      volume.metadata.deletionTimestamp === undefined
+    )
   }
 
   #isDue(volume: PersistentVolume | undefined): volume is PersistentVolume {
@@ -96,7 +104,9 @@ export class Filler {
 
   async #look(name: string, stopping: AbortSignal): Promise<WorkResult> {
     // What this machine knows may be from before the volume got its Pods, whose data would be replaced. A guest may list its volumes, not get them.
-    const { items: [volume] } = await this.#deps.client.resource(persistentVolumes).list({ fieldSelector: `metadata.name=${name}` }, stopping)
+    const {
+      items: [volume],
+    } = await this.#deps.client.resource(persistentVolumes).list({ fieldSelector: `metadata.name=${name}` }, stopping)
     if (!this.#isDue(volume)) return {}
     const abort = new AbortController()
     this.#running.set(name, { order: orderOf(volume), abort })
@@ -113,8 +123,10 @@ export class Filler {
     if (held !== undefined) return { state: 'filled', copy: held }
     // A machine that has kept its disk has newer data than any backup.
     const [first] = sources
-    const isThere = (): Promise<boolean> => stat(join(this.#deps.volumesDirectory, volume.metadata.name ?? '')).then(() => true, ifMissing(false))
-    if (first !== undefined && isFilledOnlyIfMissing(volume) && await isThere()) return { state: 'filled', copy: first }
+    const isThere = (): Promise<boolean> =>
+      stat(join(this.#deps.volumesDirectory, volume.metadata.name ?? '')).then(() => true, ifMissing(false))
+    if (first !== undefined && isFilledOnlyIfMissing(volume) && (await isThere()))
+      return { state: 'filled', copy: first }
     const reasons = new Map<string, string>()
     for (const copies of Map.groupBy(sources, instantOf).values()) {
       for (let tries = 0; tries < triesOfInstant; tries++) {
@@ -138,17 +150,29 @@ export class Filler {
     const { name = '' } = volume.metadata
     const held = this.#held.get(name)
     this.#held.delete(name)
-    const what = held === undefined ? `unpacks the copy that ${holderWords(copy.holder)} holds` : 'unpacks what has changed'
+    const what =
+      held === undefined ? `unpacks the copy that ${holderWords(copy.holder)} holds` : 'unpacks what has changed'
     let saying = Promise.resolve()
     const say = (message: string): void => {
-      saying = saying.then(() => this.#say(volume, fillingAnnotation(volume, { state: 'working', message })))
-        .catch((error: unknown) => logger.debug('the progress of a volume could not be written', { volume: name, error }))
+      saying = saying
+        .then(() => this.#say(volume, fillingAnnotation(volume, { state: 'working', message })))
+        .catch((error: unknown) =>
+          logger.debug('the progress of a volume could not be written', { volume: name, error }),
+        )
     }
     say(what)
     try {
       const { restic } = await repositories.open(name, copy, signal)
       const report = (percent: number): void => say(`${what}: ${percent} %`)
-      await unpack(folders, clock, { restic, copy, held, folder: join(volumesDirectory, name), workshop: folders.workshop(name), report, signal })
+      await unpack(folders, clock, {
+        restic,
+        copy,
+        held,
+        folder: join(volumesDirectory, name),
+        workshop: folders.workshop(name),
+        report,
+        signal,
+      })
       this.#held.set(name, copy)
     } finally {
       // The answer must be the last word.
@@ -159,15 +183,24 @@ export class Filler {
   async #answer(volume: PersistentVolume, outcome: Filling): Promise<WorkResult> {
     const { recorder, clock } = this.#deps
     if (isSuccessor(volume)) await this.#say(volume, fillingAnnotation(volume, outcome))
-    else if (outcome.state === 'filled') await this.#say(volume, { [filling]: null, [copiedAt]: timestamp(clock.wallMs()) })
+    else if (outcome.state === 'filled')
+      await this.#say(volume, { [filling]: null, [copiedAt]: timestamp(clock.wallMs()) })
     else {
-      recorder.event(referenceTo(persistentVolumes, volume), 'Warning', 'ProvisioningFailed', `The volume cannot be filled yet: ${outcome.message}`)
+      recorder.event(
+        referenceTo(persistentVolumes, volume),
+        'Warning',
+        'ProvisioningFailed',
+        `The volume cannot be filled yet: ${outcome.message}`,
+      )
       return { againAfterMs: againMs }
     }
     return {}
   }
 
-  async #say({ metadata: { name = '', uid } }: PersistentVolume, annotations: { readonly [name: string]: string | null }): Promise<void> {
+  async #say(
+    { metadata: { name = '', uid } }: PersistentVolume,
+    annotations: { readonly [name: string]: string | null },
+  ): Promise<void> {
     await this.#deps.client.resource(persistentVolumes).patch(name, undefined, { metadata: { uid, annotations } })
   }
 }

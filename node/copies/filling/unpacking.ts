@@ -52,9 +52,15 @@ export async function unpack(folders: VolumeFolders, clock: Clock, work: Unpacki
     } else {
       await rename(folder, next)
       await removeAll(workshop, changes.remove)
-      if (changes.patterns.length > 0) await restic.restore(copy.id, workshop, changes.patterns.map((pattern) => `--include=${pattern}`))
+      if (changes.patterns.length > 0)
+        await restic.restore(
+          copy.id,
+          workshop,
+          changes.patterns.map((pattern) => `--include=${pattern}`),
+        )
     }
-    if (await realpath(next) !== join(await realpath(workshop), name)) throw notCopied.make({ reason: 'the copy holds no folder' })
+    if ((await realpath(next)) !== join(await realpath(workshop), name))
+      throw notCopied.make({ reason: 'the copy holds no folder' })
     await sync(next)
     signal.throwIfAborted()
     await rename(next, folder)
@@ -81,9 +87,10 @@ async function removeAll(workshop: string, paths: readonly string[]): Promise<vo
 
 async function checkRoom(workshop: string, { bytes }: Copy): Promise<void> {
   const { bavail, bsize, blocks } = await statfs(workshop)
-  const freeBytes = bavail * bsize - Math.min(spareBytes, blocks * bsize / 20)
+  const freeBytes = bavail * bsize - Math.min(spareBytes, (blocks * bsize) / 20)
   const megabytes = (count: number): string => `${Math.max(0, Math.round(count / 1e6))} MB`
-  if (bytes > freeBytes) throw notCopied.make({ reason: `it takes ${megabytes(bytes)}, and the disk has room for ${megabytes(freeBytes)}` })
+  if (bytes > freeBytes)
+    throw notCopied.make({ reason: `it takes ${megabytes(bytes)}, and the disk has room for ${megabytes(freeBytes)}` })
 }
 
 /** Restic 0.14 says nothing of its progress. */
@@ -92,7 +99,7 @@ async function measuring(clock: Clock, { workshop, copy, report }: Unpacking, re
   const measure = async (): Promise<void> => {
     const kibibytes = Number.parseInt((await runCommand('du', ['-sk', '--', workshop])).stdout, 10) || 0
     if (isOver) return
-    report(Math.min(99, Math.floor(100 * kibibytes * 1024 / Math.max(1, copy.bytes))))
+    report(Math.min(99, Math.floor((100 * kibibytes * 1024) / Math.max(1, copy.bytes))))
     timer = clock.after(measureEveryMs, () => void measure())
   }
   let timer = clock.after(measureEveryMs, () => void measure())

@@ -52,31 +52,50 @@ export class Desk {
     const { self, holders, isFullPeer } = this.#deps
     const { method, headers } = exchange.request
     const target = targetOf(path)
-    if (target === undefined) throw repositoryRefused.make({ httpStatus: 400, reason: 'this is no path of a repository' })
+    if (target === undefined)
+      throw repositoryRefused.make({ httpStatus: 400, reason: 'this is no path of a repository' })
     if (holder !== self && !isFullPeer(self)) throw forbidden(`${self} is a guest, and passes no requests on`)
     const right = machine === undefined || isFullPeer(machine) ? undefined : this.#rightOf(machine, holder, target)
     const isReading = method === 'GET' || method === 'HEAD'
-    if (right?.may === 'nothing' || (right?.may === 'read' && !isReading)) throw forbidden(`${machine} is a guest, and this is no repository of its volumes`)
+    if (right?.may === 'nothing' || (right?.may === 'read' && !isReading))
+      throw forbidden(`${machine} is a guest, and this is no repository of its volumes`)
     const files = await holders.filesOf(holder, signal)
     if (right?.may === 'write' && target.is === 'file' && method === 'POST') {
-      await this.#count(files, holder, keyOfRepository(target.repository), Number(headers['content-length']), right.mostBytes)
+      await this.#count(
+        files,
+        holder,
+        keyOfRepository(target.repository),
+        Number(headers['content-length']),
+        right.mostBytes,
+      )
     }
     await serveFiles(files, target, exchange)
   }
 
   #rightOf(guest: string, holder: string, target: Target): GuestRight {
-    return target.is === 'holder' ? { may: 'nothing' } : guestRight(guest, holder, target.repository, this.#deps.volumes())
+    return target.is === 'holder'
+      ? { may: 'nothing' }
+      : guestRight(guest, holder, target.repository, this.#deps.volumes())
   }
 
   /** What was removed is not taken off: when the sum seems too large, it is counted anew. */
-  async #count(files: RepositoryFiles, holder: string, key: string, sizeBytes: number, mostBytes: number): Promise<void> {
+  async #count(
+    files: RepositoryFiles,
+    holder: string,
+    key: string,
+    sizeBytes: number,
+    mostBytes: number,
+  ): Promise<void> {
     const name = `${holder}/${key}`
     const addedBytes = Math.max(guestFileLeastBytes, sizeBytes || 0)
     const known = this.#used.get(name)
-    const used = known !== undefined && known.bytes + addedBytes <= mostBytes ? known : { bytes: await usedBytes(files, key) }
+    const used =
+      known !== undefined && known.bytes + addedBytes <= mostBytes ? known : { bytes: await usedBytes(files, key) }
     this.#used.set(name, used)
     if (used.bytes + addedBytes > mostBytes) {
-      throw holderFull.make({ reason: `the copies of a guest's volume may take ${guestSizeFactor} times what its claim asks for: raise spec.resources.requests.storage` })
+      throw holderFull.make({
+        reason: `the copies of a guest's volume may take ${guestSizeFactor} times what its claim asks for: raise spec.resources.requests.storage`,
+      })
     }
     used.bytes += addedBytes
   }
@@ -86,7 +105,7 @@ async function usedBytes(files: RepositoryFiles, key: string): Promise<number> {
   const repositories = (await files.repositories()).filter((name) => keyOfRepository(name) === key)
   let bytes = 0
   for (const repository of repositories) {
-    const sizes = [await files.size(repository, { kind: 'config', name: '' }) ?? 0]
+    const sizes = [(await files.size(repository, { kind: 'config', name: '' })) ?? 0]
     for (const kind of fileKinds) for (const { size } of await files.list(repository, kind)) sizes.push(size)
     bytes += sizes.reduce((sum, size) => sum + Math.max(guestFileLeastBytes, size), 0)
   }

@@ -12,7 +12,12 @@ import { guestExtraBytes, guestSizeFactor } from '../limits.ts'
 export type GuestRight = { readonly may: 'nothing' | 'read' } | { readonly may: 'write'; readonly mostBytes: number }
 
 /** The right of a guest to a repository of a holder. */
-export function guestRight(guest: string, holder: string, repository: string, volumes: readonly PersistentVolume[]): GuestRight {
+export function guestRight(
+  guest: string,
+  holder: string,
+  repository: string,
+  volumes: readonly PersistentVolume[],
+): GuestRight {
   const own = volumes.filter((volume) => homeOf(volume) === guest)
   const written = own.find((volume) => {
     const assignment = assignmentOf(volume)
@@ -22,6 +27,9 @@ export function guestRight(guest: string, holder: string, repository: string, vo
     const claimedBytes = quantityUnits(quantity(written.spec?.capacity?.['storage'] ?? '0'))
     return { may: 'write', mostBytes: claimedBytes * guestSizeFactor + guestExtraBytes }
   }
-  const isSource = own.filter(isToBeFilled).flatMap(sourcesOf).some((copy) => copy.holder === holder && copy.repository === repository)
+  const isSource = own
+    .filter(isToBeFilled)
+    .flatMap(sourcesOf)
+    .some((copy) => copy.holder === holder && copy.repository === repository)
   return { may: isSource ? 'read' : 'nothing' }
 }

@@ -69,19 +69,26 @@ export class Holders {
   }
 
   async #place(holder: string, name: string, signal: AbortSignal): Promise<RepositoryFiles> {
-    const fields = fieldsOf(await this.#deps.client.resource(secrets).get(name, copiesNamespace).catch(ifNotFound(undefined)))
-    if (fields['to'] === undefined) throw holderFailed.make({ reason: `there is no Secret ${copiesNamespace}/${name} that says where it is` })
+    const fields = fieldsOf(
+      await this.#deps.client.resource(secrets).get(name, copiesNamespace).catch(ifNotFound(undefined)),
+    )
+    if (fields['to'] === undefined)
+      throw holderFailed.make({ reason: `there is no Secret ${copiesNamespace}/${name} that says where it is` })
     // A folder may be on one machine only.
     const { peer = this.#deps.self } = fields
     if (peer !== this.#deps.self) return this.#through(peer, holder, signal)
-    const [{ openPlace }, { placeFiles }] = await Promise.all([import('../../backup/places/place.ts'), import('../repository/place-files.ts')])
+    const [{ openPlace }, { placeFiles }] = await Promise.all([
+      import('../../backup/places/place.ts'),
+      import('../repository/place-files.ts'),
+    ])
     return placeFiles(await openPlace(fields['to'], fields))
   }
 
   #anyFullPeer(): string {
     const { membership, isFullPeer } = this.#deps
     const found = membership.members().find(({ name, state }) => state === 'alive' && isFullPeer(name))
-    if (found === undefined) throw holderFailed.make({ reason: 'no full peer is reached, through which a guest gets there' })
+    if (found === undefined)
+      throw holderFailed.make({ reason: 'no full peer is reached, through which a guest gets there' })
     return found.name
   }
 

@@ -9,7 +9,9 @@ export const fileKinds = ['data', 'index', 'keys', 'snapshots', 'locks'] as cons
 export type FileKind = (typeof fileKinds)[number]
 
 /** A file of a repository. But for `config`, its name is the SHA-256 of its content. */
-export type FileName = { readonly kind: FileKind; readonly name: string } | { readonly kind: 'config'; readonly name: '' }
+export type FileName =
+  | { readonly kind: FileKind; readonly name: string }
+  | { readonly kind: 'config'; readonly name: '' }
 
 /** A file as a listing shows it; the fields are those of restic's REST protocol. */
 export interface ListedFile {

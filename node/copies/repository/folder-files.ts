@@ -82,7 +82,8 @@ export class FolderFiles implements RepositoryFiles {
     await mkdir(dirname(path), { recursive: true, mode: 0o700 })
     await rename(passing, path)
     // Also those above: another request may have made them a moment ago.
-    for (let folder = dirname(path); folder.startsWith(this.#directory); folder = dirname(folder)) await syncFolder(folder)
+    for (let folder = dirname(path); folder.startsWith(this.#directory); folder = dirname(folder))
+      await syncFolder(folder)
   }
 
   async #keepReserve(file: FileName, sizeBytes: number): Promise<void> {
@@ -91,7 +92,9 @@ export class FolderFiles implements RepositoryFiles {
     // Indexes may use half of it: without them nothing could be pruned to make room.
     if (bavail * bsize - sizeBytes >= (file.kind === 'data' ? reserveBytes : reserveBytes / 2)) return
     if (await this.#makeRoom()) return this.#keepReserve(file, sizeBytes)
-    throw holderFull.make({ reason: `its disk has no room for it: the last ${Math.round(reserveBytes / 2 ** 20)} MiB stay free` })
+    throw holderFull.make({
+      reason: `its disk has no room for it: the last ${Math.round(reserveBytes / 2 ** 20)} MiB stay free`,
+    })
   }
 
   async #passingPath(): Promise<string> {
@@ -104,10 +107,12 @@ export class FolderFiles implements RepositoryFiles {
 
   /** Removes, once, what a daemon left that was killed. */
   #tidy(): Promise<void> {
-    this.#tidied ??= rm(join(this.#directory, passingFolder), { recursive: true, force: true }).catch((error: unknown) => {
-      this.#tidied = undefined
-      throw error
-    })
+    this.#tidied ??= rm(join(this.#directory, passingFolder), { recursive: true, force: true }).catch(
+      (error: unknown) => {
+        this.#tidied = undefined
+        throw error
+      },
+    )
     return this.#tidied
   }
 

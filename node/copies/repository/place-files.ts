@@ -38,7 +38,7 @@ class PlaceFiles implements RepositoryFiles {
       return await this.#place.open(nameOf(repository, file), range)
     } catch (error) {
       // Only a place that answers, and does not list the file, is believed that it is missing.
-      if (await this.size(repository, file) === undefined) return undefined
+      if ((await this.size(repository, file)) === undefined) return undefined
       throw error
     }
   }
@@ -48,7 +48,8 @@ class PlaceFiles implements RepositoryFiles {
   }
 
   async remove(repository: string, file: FileName): Promise<void> {
-    const isMarked = file.kind === 'snapshots' && (await this.#marked(repository)).some((id) => file.name.startsWith(id))
+    const isMarked =
+      file.kind === 'snapshots' && (await this.#marked(repository)).some((id) => file.name.startsWith(id))
     if (!isMarked) await this.#place.remove(nameOf(repository, file))
   }
 

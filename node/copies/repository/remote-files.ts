@@ -38,7 +38,9 @@ export class RemoteFiles implements RepositoryFiles {
 
   async list(repository: string, kind: FileKind): Promise<readonly ListedFile[]> {
     const listed = listIn(await this.#listing(`${repository}/${kind}/`))
-    return listed.map((file) => ({ name: stringIn(file, 'name'), size: numberIn(file, 'size') ?? 0 })).filter(({ name }) => isDigest(name))
+    return listed
+      .map((file) => ({ name: stringIn(file, 'name'), size: numberIn(file, 'size') ?? 0 }))
+      .filter(({ name }) => isDigest(name))
   }
 
   async size(repository: string, file: FileName): Promise<number | undefined> {
@@ -49,7 +51,11 @@ export class RemoteFiles implements RepositoryFiles {
   }
 
   async read(repository: string, file: FileName, range?: ByteRange): Promise<Readable | undefined> {
-    const response = await this.#ask('GET', restPathOf(repository, file), range === undefined ? {} : { range: `bytes=${range.start}-${range.end}` })
+    const response = await this.#ask(
+      'GET',
+      restPathOf(repository, file),
+      range === undefined ? {} : { range: `bytes=${range.start}-${range.end}` },
+    )
     if (response.statusCode === 200 || response.statusCode === 206) return response
     if (response.statusCode !== 404) await bodyOf(response)
     response.resume()
@@ -70,23 +76,32 @@ export class RemoteFiles implements RepositoryFiles {
 
   async #listing(path: string): Promise<Json> {
     const listing = jsonIn(await bodyOf(await this.#ask('GET', path)))
-    if (!Array.isArray(listing)) throw holderFailed.make({ reason: 'it answers with something that is no list of files' })
+    if (!Array.isArray(listing))
+      throw holderFailed.make({ reason: 'it answers with something that is no list of files' })
     return listing
   }
 
-  #ask(method: string, path: string, headers: OutgoingHttpHeaders = {}, content: AsyncIterable<Uint8Array> = Readable.from([])): Promise<IncomingMessage> {
+  #ask(
+    method: string,
+    path: string,
+    headers: OutgoingHttpHeaders = {},
+    content: AsyncIterable<Uint8Array> = Readable.from([]),
+  ): Promise<IncomingMessage> {
     const { holder, address, signal } = this.#remote
     const { options, gone } = address()
     return new Promise((resolve, reject) => {
       const fail = (error: unknown): void => reject(unreached(gone.aborted ? gone.reason : error))
-      const outgoing = request({
-        ...options,
-        method,
-        headers,
-        path: `/shoal/copies/${encodeURIComponent(holder)}/${path}`,
-        signal: AbortSignal.any([signal, gone]),
-        timeout: holderConnectMs,
-      }, resolve)
+      const outgoing = request(
+        {
+          ...options,
+          method,
+          headers,
+          path: `/shoal/copies/${encodeURIComponent(holder)}/${path}`,
+          signal: AbortSignal.any([signal, gone]),
+          timeout: holderConnectMs,
+        },
+        resolve,
+      )
       // This one counts from the moment of the connection on.
       outgoing.setTimeout(holderSilentMs, () => outgoing.destroy(holderFailed.make({ reason: 'it does not answer' })))
       outgoing.on('error', fail)
@@ -95,7 +110,8 @@ export class RemoteFiles implements RepositoryFiles {
   }
 }
 
-const unreached = (error: unknown): Error => (error instanceof ShoalError ? error : holderFailed.make({ reason: `it is not reached (${messageOf(error)})` }, error))
+const unreached = (error: unknown): Error =>
+  error instanceof ShoalError ? error : holderFailed.make({ reason: `it is not reached (${messageOf(error)})` }, error)
 
 /** The body of a success. Throws holderFailed, holderFull. */
 async function bodyOf(response: IncomingMessage): Promise<string> {

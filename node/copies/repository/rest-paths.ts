@@ -27,7 +27,8 @@ export function targetOf(path: string): Target | undefined {
 }
 
 /** The path of a file. */
-export const restPathOf = (repository: string, { kind, name }: FileName): string => (kind === 'config' ? `${repository}/config` : `${repository}/${kind}/${name}`)
+export const restPathOf = (repository: string, { kind, name }: FileName): string =>
+  kind === 'config' ? `${repository}/config` : `${repository}/${kind}/${name}`
 
 /** The bytes that a `Range` header asks of a file; undefined if the file has not got them all. */
 export function rangeIn(header: string, sizeBytes: number): ByteRange | undefined {

@@ -22,16 +22,22 @@ export interface Exchange {
 
 /** Does what is asked. Rejects with what `files` do, with repositoryRefused, and with copyDamaged for a read of what is not there. */
 export async function serveFiles(files: RepositoryFiles, target: Target, exchange: Exchange): Promise<void> {
-  const { request: { method = 'GET' }, response } = exchange
-  const listing = (list: readonly unknown[]): void => void response.writeHead(200, { 'content-type': listingType }).end(JSON.stringify(list))
+  const {
+    request: { method = 'GET' },
+    response,
+  } = exchange
+  const listing = (list: readonly unknown[]): void =>
+    void response.writeHead(200, { 'content-type': listingType }).end(JSON.stringify(list))
   if (target.is === 'holder' && method === 'GET') return listing(await files.repositories())
   if (target.is === 'folder' && method === 'GET') return listing(await files.list(target.repository, target.kind))
-  if (target.is === 'file' && (method === 'GET' || method === 'HEAD')) return send(files, target.repository, target.file, exchange)
+  if (target.is === 'file' && (method === 'GET' || method === 'HEAD'))
+    return send(files, target.repository, target.file, exchange)
   if (target.is === 'file' && method === 'POST') await receive(files, target.repository, target.file, exchange.request)
   else if (target.is === 'file' && method === 'DELETE') await files.remove(target.repository, target.file)
   else if (target.is === 'repository' && method === 'DELETE') await files.removeAll(target.repository)
   // A repository comes into being with its first file.
-  else if (target.is !== 'repository' || method !== 'POST') throw repositoryRefused.make({ httpStatus: 405, reason: `${method} does nothing at this path` })
+  else if (target.is !== 'repository' || method !== 'POST')
+    throw repositoryRefused.make({ httpStatus: 405, reason: `${method} does nothing at this path` })
   response.writeHead(200).end()
 }
 
@@ -52,9 +58,18 @@ function statusOf(error: unknown): number {
   return holderFull.is(error) ? fullStatus : 500
 }
 
-async function receive(files: RepositoryFiles, repository: string, file: FileName, request: IncomingMessage): Promise<void> {
+async function receive(
+  files: RepositoryFiles,
+  repository: string,
+  file: FileName,
+  request: IncomingMessage,
+): Promise<void> {
   const sizeBytes = Number(request.headers['content-length'])
-  if (!(sizeBytes <= fileMostBytes)) throw repositoryRefused.make({ httpStatus: 413, reason: `a file must say its length, which is at most ${fileMostBytes} bytes` })
+  if (!(sizeBytes <= fileMostBytes))
+    throw repositoryRefused.make({
+      httpStatus: 413,
+      reason: `a file must say its length, which is at most ${fileMostBytes} bytes`,
+    })
   await files.save(repository, file, verified(request, file), sizeBytes)
 }
 
@@ -67,12 +82,18 @@ async function* verified(request: IncomingMessage, file: FileName): AsyncGenerat
     if (last !== undefined) yield last
     last = chunk
   }
-  if (file.kind !== 'config' && hash.digest('hex') !== file.name) throw repositoryRefused.make({ httpStatus: 400, reason: `${pathOf(file)} was changed on its way` })
+  if (file.kind !== 'config' && hash.digest('hex') !== file.name)
+    throw repositoryRefused.make({ httpStatus: 400, reason: `${pathOf(file)} was changed on its way` })
   // Held back until now: whoever knows the length would take the file for whole.
   if (last !== undefined) yield last
 }
 
-async function send(files: RepositoryFiles, repository: string, file: FileName, { request, response }: Exchange): Promise<void> {
+async function send(
+  files: RepositoryFiles,
+  repository: string,
+  file: FileName,
+  { request, response }: Exchange,
+): Promise<void> {
   const sizeBytes = await files.size(repository, file)
   if (request.method === 'HEAD') {
     response.writeHead(sizeBytes === undefined ? 404 : 200, { 'content-length': sizeBytes ?? 0 }).end()
@@ -86,7 +107,11 @@ async function send(files: RepositoryFiles, repository: string, file: FileName, 
   if (content === undefined) throw missing()
   const length = range.end - range.start + 1
   if (length === sizeBytes) response.writeHead(200, { 'content-length': length })
-  else response.writeHead(206, { 'content-length': length, 'content-range': `bytes ${range.start}-${range.end}/${sizeBytes}` })
+  else
+    response.writeHead(206, {
+      'content-length': length,
+      'content-range': `bytes ${range.start}-${range.end}/${sizeBytes}`,
+    })
   await pass(content, response)
 }
 

@@ -31,14 +31,16 @@ function locksInMemory(): RepositoryFiles {
     repositories: async () => [],
     list: async () => [...locks].map(([name, content]) => ({ name, size: content.length })),
     size: async (_, { name }) => locks.get(name)?.length,
-    read: async (_, { name }, range) => Readable.from([locks.get(name)?.subarray(range?.start, range === undefined ? undefined : range.end + 1)]),
+    read: async (_, { name }, range) =>
+      Readable.from([locks.get(name)?.subarray(range?.start, range === undefined ? undefined : range.end + 1)]),
     save: async (_, { name }, content) => void locks.set(name, await buffer(content)),
     remove: async (_, { name }) => void locks.delete(name),
     removeAll: async () => locks.clear(),
   }
 }
 
-const isLock = (target: Target): boolean => (target.is === 'folder' && target.kind === 'locks') || (target.is === 'file' && target.file.kind === 'locks')
+const isLock = (target: Target): boolean =>
+  (target.is === 'folder' && target.kind === 'locks') || (target.is === 'file' && target.file.kind === 'locks')
 
 function isSame(given: string, expected: string): boolean {
   const [left, right] = [Buffer.from(given), Buffer.from(expected)]
@@ -56,8 +58,13 @@ export async function openGateway(files: RepositoryFiles, repository: string): P
     const { url = '', headers } = exchange.request
     const [path = ''] = url.split('?')
     const target = targetOf(repository + path)
-    if (!isSame(headers.authorization ?? '', `Basic ${btoa(credentials)}`)) return answerFailure(exchange, repositoryRefused.make({ httpStatus: 401, reason: 'Unauthorized' }))
-    if (target === undefined) return answerFailure(exchange, repositoryRefused.make({ httpStatus: 404, reason: 'there is nothing at this path' }))
+    if (!isSame(headers.authorization ?? '', `Basic ${btoa(credentials)}`))
+      return answerFailure(exchange, repositoryRefused.make({ httpStatus: 401, reason: 'Unauthorized' }))
+    if (target === undefined)
+      return answerFailure(
+        exchange,
+        repositoryRefused.make({ httpStatus: 404, reason: 'there is nothing at this path' }),
+      )
     try {
       await serveFiles(isLock(target) ? locks : files, target, exchange)
     } catch (error) {
@@ -67,7 +74,10 @@ export async function openGateway(files: RepositoryFiles, repository: string): P
     }
   }
 
-  const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => void answer({ request, response }))
+  const server = createServer(
+    { requestTimeout: 0, keepAliveTimeout: 0 },
+    (request, response) => void answer({ request, response }),
+  )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const address = server.address()
   assert(typeof address === 'object' && address !== null, 'the gateway listens on a port')

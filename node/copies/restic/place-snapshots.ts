@@ -11,13 +11,28 @@ import { placeFiles } from '../repository/place-files.ts'
 import { Restic } from './restic.ts'
 
 /** Their ids, and the instants that they are of. Rejects as `Restic` does. */
-export async function listSnapshots(place: Place, repository: string, password: string): Promise<readonly { readonly id: string; readonly at: string }[]> {
+export async function listSnapshots(
+  place: Place,
+  repository: string,
+  password: string,
+): Promise<readonly { readonly id: string; readonly at: string }[]> {
   const cacheDirectory = await mkdtemp(join(tmpdir(), 'shoal-snapshots-'))
   try {
-    const restic = new Restic({ files: placeFiles(place), repository, password, cacheDirectory, signal: new AbortController().signal })
+    const restic = new Restic({
+      files: placeFiles(place),
+      repository,
+      password,
+      cacheDirectory,
+      signal: new AbortController().signal,
+    })
     const listed = objectsIn(jsonIn(await restic.run(['snapshots', '--json'])))
-    const snapshots = listed.map((snapshot) => ({ id: stringIn(snapshot, 'id'), atMs: Date.parse(stringIn(snapshot, 'time')) }))
-    return snapshots.filter(({ id, atMs }) => isSnapshotId(id) && !Number.isNaN(atMs)).map(({ id, atMs }) => ({ id, at: timestamp(atMs) }))
+    const snapshots = listed.map((snapshot) => ({
+      id: stringIn(snapshot, 'id'),
+      atMs: Date.parse(stringIn(snapshot, 'time')),
+    }))
+    return snapshots
+      .filter(({ id, atMs }) => isSnapshotId(id) && !Number.isNaN(atMs))
+      .map(({ id, atMs }) => ({ id, at: timestamp(atMs) }))
   } finally {
     await rm(cacheDirectory, { recursive: true, force: true })
   }

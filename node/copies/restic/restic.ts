@@ -56,12 +56,21 @@ export class Restic {
    * Saves a folder as a new snapshot, reading only files that differ from `parent`. The folder itself is the snapshot's one entry, so that its
    * owner and mode are saved too. It fails if a single file cannot be read.
    */
-  async backup({ folder, atMs }: { readonly folder: string; readonly atMs: number }, parent: string | undefined): Promise<{ readonly id: string; readonly bytes: number }> {
+  async backup(
+    { folder, atMs }: { readonly folder: string; readonly atMs: number },
+    parent: string | undefined,
+  ): Promise<{ readonly id: string; readonly bytes: number }> {
     // Without a parent restic would choose one by its time, and a clock may have been wrong.
     const since = parent === undefined ? ['--force'] : ['--parent', checked(parent)]
     const time = timestamp(atMs).replace('T', ' ').replace('Z', '')
-    const output = await this.run(['backup', '--json', '--quiet', '--host', 'shoal', '--time', time, ...since, '--', basename(folder)], dirname(folder))
-    const summary = output.split('\n').map(jsonIn).findLast((line) => stringIn(line, 'message_type') === 'summary')
+    const output = await this.run(
+      ['backup', '--json', '--quiet', '--host', 'shoal', '--time', time, ...since, '--', basename(folder)],
+      dirname(folder),
+    )
+    const summary = output
+      .split('\n')
+      .map(jsonIn)
+      .findLast((line) => stringIn(line, 'message_type') === 'summary')
     const id = stringIn(summary, 'snapshot_id')
     if (!isSnapshotId(id)) throw resticFailed.make({ status: 0, reason: 'restic has named no snapshot' })
     return { id: id.slice(0, idChars), bytes: numberIn(summary, 'total_bytes_processed') ?? 0 }
@@ -95,7 +104,7 @@ export class Restic {
 
   /** Reads all that the repository says of its files, from the holder and not from the cache, and the data of one of `checkParts` parts, counted from 0. */
   async check(part?: number): Promise<void> {
-    const data = part === undefined ? [] : [`--read-data-subset=${part % checkParts + 1}/${checkParts}`]
+    const data = part === undefined ? [] : [`--read-data-subset=${(part % checkParts) + 1}/${checkParts}`]
     try {
       await this.run(['check', '--quiet', ...data])
     } catch (error) {
@@ -112,10 +121,22 @@ export class Restic {
     await mkdir(temporary, { recursive: true, mode: 0o700 })
     const gateway = await openGateway(files, repository)
     try {
-      const env = environmentWith({ RESTIC_REPOSITORY: gateway.url, RESTIC_PASSWORD: password, RESTIC_CACHE_DIR: cacheDirectory, TMPDIR: temporary, TZ: 'UTC' })
-      const { status, stdout, stderr } = await runCommand('setpriv', [...expendable, ...(isBackground ? behind : []), 'restic', ...args], {
-        env, cwd: cwd ?? temporary, signal: AbortSignal.any([signal, gateway.failed]),
+      const env = environmentWith({
+        RESTIC_REPOSITORY: gateway.url,
+        RESTIC_PASSWORD: password,
+        RESTIC_CACHE_DIR: cacheDirectory,
+        TMPDIR: temporary,
+        TZ: 'UTC',
       })
+      const { status, stdout, stderr } = await runCommand(
+        'setpriv',
+        [...expendable, ...(isBackground ? behind : []), 'restic', ...args],
+        {
+          env,
+          cwd: cwd ?? temporary,
+          signal: AbortSignal.any([signal, gateway.failed]),
+        },
+      )
       signal.throwIfAborted()
       if (gateway.failed.aborted) throw asHolderFailure(gateway.failed.reason)
       if (status !== 0) throw resticFailed.make({ status, reason: reasonOf(status, stderr) })
@@ -132,17 +153,21 @@ function checked(id: string): string {
   return id
 }
 
-const asHolderFailure = (error: unknown): Error => (error instanceof ShoalError ? error : holderFailed.make({ reason: messageOf(error) }, error))
+const asHolderFailure = (error: unknown): Error =>
+  error instanceof ShoalError ? error : holderFailed.make({ reason: messageOf(error) }, error)
 
 /** Whether a run has failed for want of something here, and says nothing about the repository. */
 const isOfThisMachine = ({ status, reason }: { readonly status: number; readonly reason: string }): boolean =>
-  status >= notStarted || /no space left|quota exceeded|out of memory|cannot allocate|too many open files|read-only file system/i.test(reason)
+  status >= notStarted ||
+  /no space left|quota exceeded|out of memory|cannot allocate|too many open files|read-only file system/i.test(reason)
 
 /** One line of what restic has complained of, which with `--json` may be an object. */
 function complaintIn(line: string): string {
   const said = jsonIn(line)
   if (said === undefined) return line
-  return [stringIn(said, 'item'), stringIn(said, 'error', 'message') || stringIn(said, 'message')].filter((part) => part !== '').join(': ')
+  return [stringIn(said, 'item'), stringIn(said, 'error', 'message') || stringIn(said, 'message')]
+    .filter((part) => part !== '')
+    .join(': ')
 }
 
 function reasonOf(status: number, stderr: string): string {

@@ -35,14 +35,18 @@ export class Copier {
 
   constructor(deps: CopierDeps) {
     this.#deps = deps
-    this.#queue = new WorkQueue({
-      clock: deps.clock,
-      run: (name, signal) => this.#look(name, signal),
-      failed: (volume, error) => deps.logger.debug('a round of copies was broken off', { volume, error }),
-      // The first copies of other volumes may take hours.
-      isUrgent: (name) => this.#assignment(deps.volumes.get(name))?.requests.some(({ isLast }) => isLast === true) === true,
-      overflowed: () => deps.volumes.list().forEach((volume) => this.consider(volume)),
-    }, { capacity: roundsCapacity, concurrency: roundsAtOnce, backoffBaseMs: retryFirstMs, backoffMostMs: retryMostMs })
+    this.#queue = new WorkQueue(
+      {
+        clock: deps.clock,
+        run: (name, signal) => this.#look(name, signal),
+        failed: (volume, error) => deps.logger.debug('a round of copies was broken off', { volume, error }),
+        // The first copies of other volumes may take hours.
+        isUrgent: (name) =>
+          this.#assignment(deps.volumes.get(name))?.requests.some(({ isLast }) => isLast === true) === true,
+        overflowed: () => deps.volumes.list().forEach((volume) => this.consider(volume)),
+      },
+      { capacity: roundsCapacity, concurrency: roundsAtOnce, backoffBaseMs: retryFirstMs, backoffMostMs: retryMostMs },
+    )
   }
 
   /** Looks at what is left of volumes that have gone while the daemon did not run. */
@@ -65,7 +69,8 @@ export class Copier {
 
   /** Undefined unless this machine is to copy the volume. */
   #assignment(volume: PersistentVolume | undefined): CopyAssignment | undefined {
-    if (volume === undefined || homeOf(volume) !== this.#deps.self || isToBeFilled(volume) || isToBeCopied(volume)) return undefined
+    if (volume === undefined || homeOf(volume) !== this.#deps.self || isToBeFilled(volume) || isToBeCopied(volume))
+      return undefined
     const assignment = assignmentOf(volume)
     return assignment !== undefined && receiversOf(assignment).length > 0 ? assignment : undefined
   }
@@ -81,21 +86,36 @@ export class Copier {
     const planFor = (volume: PersistentVolume, assignment: CopyAssignment): RoundPlan => {
       const defersFirst = this.#firsts.size >= firstRoundsAtOnce
       if (defersFirst) this.#deferred.add(name)
-      return planRound({ volume, assignment, attempts: memory.attempts, bootMs: clock.bootMs(), wallMs: clock.wallMs(), defersFirst })
+      return planRound({
+        volume,
+        assignment,
+        attempts: memory.attempts,
+        bootMs: clock.bootMs(),
+        wallMs: clock.wallMs(),
+        defersFirst,
+      })
     }
     const seeming = planFor(known, assigned)
     if ('waitMs' in seeming) return { againAfterMs: seeming.waitMs }
     // A machine that returns may not know yet that another has taken its place, or what its own last round has written. A guest may list its volumes, not get them.
-    const { items: [volume] } = await client.resource(persistentVolumes).list({ fieldSelector: `metadata.name=${name}` }, stopping)
+    const {
+      items: [volume],
+    } = await client.resource(persistentVolumes).list({ fieldSelector: `metadata.name=${name}` }, stopping)
     const assignment = this.#assignment(volume)
     if (volume === undefined || assignment === undefined) return {}
     const plan = planFor(volume, assignment)
     if ('waitMs' in plan) return { againAfterMs: plan.waitMs }
     const begunMs = clock.bootMs()
-    const running = memory.running = new AbortController()
+    const running = (memory.running = new AbortController())
     if (plan.deliveries.some((delivery) => isFirst(delivery, volume))) this.#firsts.add(name)
     try {
-      await new Round(this.#deps, { volume, assignment, ...plan, learnt: memory.learnt, signal: AbortSignal.any([stopping, running.signal]) }).run()
+      await new Round(this.#deps, {
+        volume,
+        assignment,
+        ...plan,
+        learnt: memory.learnt,
+        signal: AbortSignal.any([stopping, running.signal]),
+      }).run()
     } finally {
       // Also ends what is still on its way to a holder that has failed.
       running.abort()

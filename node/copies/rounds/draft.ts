@@ -4,7 +4,14 @@ import { persistentVolumes } from '../../client/resource-types.ts'
 import { noInstant } from '../../kubelet/volumes/instant/errors.ts'
 import { repositoriesOf } from '../../objects/volumes/copies/copies.ts'
 import { holderWords } from '../../objects/volumes/copies/names.ts'
-import { type CopyFailure, type CopyRecord, recordAnnotation, recordOf, type Repository, type Snapshot } from '../../objects/volumes/copies/record.ts'
+import {
+  type CopyFailure,
+  type CopyRecord,
+  recordAnnotation,
+  recordOf,
+  type Repository,
+  type Snapshot,
+} from '../../objects/volumes/copies/record.ts'
 import { storedText } from '../../objects/volumes/copies/stored.ts'
 import { holderFull, notCopied, resticFailed } from '../errors.ts'
 import { reasonChars } from '../limits.ts'
@@ -70,7 +77,8 @@ export class Draft {
     const before = this.failureAt(holder)
     const failure = { holder, tags, reason, kind: kindOf(error), lacksInstant: noInstant.is(error) || undefined }
     this.#record = withFailure(this.#record, failure, this.#deps.clock.wallMs())
-    if (before?.reason !== this.failureAt(holder)?.reason) this.tell('Warning', 'CopyFailed', `No copy was brought to ${holderWords(holder)}: ${reason}`)
+    if (before?.reason !== this.failureAt(holder)?.reason)
+      this.tell('Warning', 'CopyFailed', `No copy was brought to ${holderWords(holder)}: ${reason}`)
   }
 
   /** The repository gets no further copy. Those of its snapshots that are still there stay, as a last resort. */
@@ -79,17 +87,28 @@ export class Draft {
     const snapshots = this.repository(destination).snapshots.filter(({ id }) => hasSnapshot(inventory, id))
     this.change(destination, { snapshots, damage: damage.slice(0, reasonChars) })
     this.#order.learnt.delete(destination.repository)
-    this.tell('Warning', 'CopyDamaged', `The copy that ${holderWords(destination.holder)} holds is damaged, and is made anew: ${damage}`)
+    this.tell(
+      'Warning',
+      'CopyDamaged',
+      `The copy that ${holderWords(destination.holder)} holds is damaged, and is made anew: ${damage}`,
+    )
   }
 
   /** Writes it on the volume, thinned out, unless it stands there so. */
   async write(): Promise<void> {
     const { client, clock } = this.#deps
-    const { volume: { metadata: { name = '', uid } }, assignment } = this.#order
+    const {
+      volume: {
+        metadata: { name = '', uid },
+      },
+      assignment,
+    } = this.#order
     const record = tidied(this.#record, assignment, clock.wallMs())
     const text = storedText(record)
     if (text === this.#written) return
-    await client.resource(persistentVolumes).patch(name, undefined, { metadata: { uid, annotations: { [recordAnnotation]: text } } })
+    await client
+      .resource(persistentVolumes)
+      .patch(name, undefined, { metadata: { uid, annotations: { [recordAnnotation]: text } } })
     this.#record = record
     this.#written = text
   }
@@ -98,7 +117,9 @@ export class Draft {
   tell(type: 'Normal' | 'Warning', reason: string, message: string): void {
     const { recorder, logger } = this.#deps
     const { metadata, spec } = this.#order.volume
-    if (spec?.claimRef !== undefined) recorder.event({ ...spec.claimRef, apiVersion: 'v1', kind: 'PersistentVolumeClaim' }, type, reason, message)
-    if (type === 'Warning') logger.warn('something is wrong with the copies of a volume', { volume: metadata.name, reason, message })
+    if (spec?.claimRef !== undefined)
+      recorder.event({ ...spec.claimRef, apiVersion: 'v1', kind: 'PersistentVolumeClaim' }, type, reason, message)
+    if (type === 'Warning')
+      logger.warn('something is wrong with the copies of a volume', { volume: metadata.name, reason, message })
   }
 }

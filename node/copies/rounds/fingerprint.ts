@@ -8,11 +8,19 @@ import { quietMinutes } from '../limits.ts'
  * A digest of the names, inodes, sizes and ctimes in a folder, whose path is absolute. Undefined if something has changed in the last
  * `minutes`, since a further change might not show; the search ends at the first such file.
  */
-export async function fingerprintOf(folder: string, signal: AbortSignal, minutes = quietMinutes): Promise<string | undefined> {
+export async function fingerprintOf(
+  folder: string,
+  signal: AbortSignal,
+  minutes = quietMinutes,
+): Promise<string | undefined> {
   const search = [folder, '-cmin', `-${minutes}`, '-printf', 'recent', '-quit', '-o', '-printf', '%i %s %C@ %p\\0']
   let isWhole = false
   // Files that go meanwhile, or cannot be read, are a change. What is wrong with them the copy will say.
-  const output: AsyncIterable<Buffer> = outputOf('nice', ['-n', '19', 'find', ...search], (status) => void (isWhole = status === 0))
+  const output: AsyncIterable<Buffer> = outputOf(
+    'nice',
+    ['-n', '19', 'find', ...search],
+    (status) => void (isWhole = status === 0),
+  )
   const hash = createHash('sha256')
   let lastByte: number | undefined
   for await (const chunk of output) {

@@ -8,15 +8,23 @@ export type Inventory = ReadonlyMap<string, number>
 
 /** What the repository has now. */
 export async function inventoryOf({ files, repository }: OpenRepository): Promise<Inventory> {
-  const lists = await Promise.all((['data', 'index', 'keys', 'snapshots'] as const).map((kind) => files.list(repository, kind)))
+  const lists = await Promise.all(
+    (['data', 'index', 'keys', 'snapshots'] as const).map((kind) => files.list(repository, kind)),
+  )
   return new Map(lists.flat().map(({ name, size }) => [name, size]))
 }
 
 /** Whether the repository has the snapshot whose id begins so. */
-export const hasSnapshot = (inventory: Inventory, id: string): boolean => inventory.keys().some((name) => name.startsWith(id))
+export const hasSnapshot = (inventory: Inventory, id: string): boolean =>
+  inventory.keys().some((name) => name.startsWith(id))
 
 /** Checks what the repository has now against what it had; `snapshots` must be there. Rejects with copyDamaged. */
-export async function verify(open: OpenRepository, now: Inventory, before: Inventory | undefined, snapshots: readonly string[]): Promise<void> {
+export async function verify(
+  open: OpenRepository,
+  now: Inventory,
+  before: Inventory | undefined,
+  snapshots: readonly string[],
+): Promise<void> {
   const lost = snapshots.find((id) => !hasSnapshot(now, id))
   if (lost !== undefined) throw copyDamaged.make({ reason: `the snapshot ${lost} is gone` })
   const isIntact = before?.entries().every(([name, size]) => now.get(name) === size) === true

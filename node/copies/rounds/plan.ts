@@ -44,16 +44,19 @@ function deliveryTo(holder: string, { volume, assignment }: RoundView): Delivery
 }
 
 /** Whether the holder gets all of the volume, and not only what has changed. */
-export const isFirst = ({ holder }: Delivery, volume: PersistentVolume): boolean => (currentAt(repositoriesOf(volume), holder)?.snapshots.length ?? 0) === 0
+export const isFirst = ({ holder }: Delivery, volume: PersistentVolume): boolean =>
+  (currentAt(repositoriesOf(volume), holder)?.snapshots.length ?? 0) === 0
 
 function isDeferred(delivery: Delivery, { volume, assignment, defersFirst }: RoundView): boolean {
-  const isAwaited = assignment.requests.some((request) => request.isLast === true && delivery.tags.includes(tagOf(request)))
+  const isAwaited = assignment.requests.some(
+    (request) => request.isLast === true && delivery.tags.includes(tagOf(request)),
+  )
   return defersFirst === true && isFirst(delivery, volume) && !isAwaited
 }
 
 function dueInMs({ holder, tags }: Delivery, { volume, assignment, attempts, bootMs, wallMs }: RoundView): number {
   const never = Number.POSITIVE_INFINITY
-  const everyMs = assignment.holders.includes(holder) ? assignment.everyMs ?? never : never
+  const everyMs = assignment.holders.includes(holder) ? (assignment.everyMs ?? never) : never
   if (everyMs === never && tags.length === 0) return never
   const attempt = attempts.get(holder)
   const failure = failureAt(volume, holder)
@@ -72,7 +75,9 @@ function dueInMs({ holder, tags }: Delivery, { volume, assignment, attempts, boo
 
 /** What to do now. */
 export function planRound(view: RoundView): RoundPlan {
-  const all = receiversOf(view.assignment).map((holder) => deliveryTo(holder, view)).filter((delivery) => !isDeferred(delivery, view))
+  const all = receiversOf(view.assignment)
+    .map((holder) => deliveryTo(holder, view))
+    .filter((delivery) => !isDeferred(delivery, view))
   const due = all.filter((delivery) => dueInMs(delivery, view) <= 0)
   if (due.length === 0) {
     const waitMs = Math.min(...all.map((delivery) => dueInMs(delivery, view)))
@@ -83,6 +88,7 @@ export function planRound(view: RoundView): RoundPlan {
   if (requested.length > 0) return { deliveries: requested }
   // Holders that are due soon share the instant, so that the Pods stand still once for all.
   const soonMs = (view.assignment.everyMs ?? 0) / 2
-  const isSoon = (delivery: Delivery): boolean => failureAt(view.volume, delivery.holder) === undefined && dueInMs(delivery, view) <= soonMs
+  const isSoon = (delivery: Delivery): boolean =>
+    failureAt(view.volume, delivery.holder) === undefined && dueInMs(delivery, view) <= soonMs
   return { deliveries: all.filter((delivery) => due.includes(delivery) || isSoon(delivery)) }
 }

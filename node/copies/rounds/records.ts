@@ -14,10 +14,18 @@ export const currentAt = (repositories: readonly Repository[], holder: string): 
 
 /** The repository at this address. */
 export const repositoryAt = (record: CopyRecord, { holder, repository }: RepositoryAddress): Repository =>
-  record.repositories.find((one) => one.holder === holder && one.name === repository) ?? { holder, name: repository, snapshots: [] }
+  record.repositories.find((one) => one.holder === holder && one.name === repository) ?? {
+    holder,
+    name: repository,
+    snapshots: [],
+  }
 
 /** With a repository changed, or added. */
-export function withRepository(record: CopyRecord, address: RepositoryAddress, change: Partial<Repository>): CopyRecord {
+export function withRepository(
+  record: CopyRecord,
+  address: RepositoryAddress,
+  change: Partial<Repository>,
+): CopyRecord {
   const before = repositoryAt(record, address)
   const all = record.repositories.includes(before) ? record.repositories : [...record.repositories, before]
   return { ...record, repositories: all.map((one) => (one === before ? { ...before, ...change } : one)) }
@@ -26,19 +34,31 @@ export function withRepository(record: CopyRecord, address: RepositoryAddress, c
 /** With a new snapshot, or one that is known to hold at a later time. */
 export function withSnapshot(record: CopyRecord, address: RepositoryAddress, snapshot: Snapshot): CopyRecord {
   const snapshots = [...repositoryAt(record, address).snapshots.filter(({ id }) => id !== snapshot.id), snapshot]
-  return { ...withRepository(record, address, { snapshots }), failures: record.failures.filter(({ holder }) => holder !== address.holder) }
+  return {
+    ...withRepository(record, address, { snapshots }),
+    failures: record.failures.filter(({ holder }) => holder !== address.holder),
+  }
 }
 
 /** Whether all of these requests had waited for the attempt that failed. */
-export const wasTried = (failure: CopyFailure, tags: readonly string[]): boolean => tags.every((tag) => failure.tags?.includes(tag))
+export const wasTried = (failure: CopyFailure, tags: readonly string[]): boolean =>
+  tags.every((tag) => failure.tags?.includes(tag))
 
 /** With a further attempt that has failed. */
-export function withFailure(record: CopyRecord, failure: Omit<CopyFailure, 'since' | 'tries'>, nowMs: number): CopyRecord {
+export function withFailure(
+  record: CopyRecord,
+  failure: Omit<CopyFailure, 'since' | 'tries'>,
+  nowMs: number,
+): CopyRecord {
   const before = record.failures.find(({ holder }) => holder === failure.holder)
-  const since = before?.kind === failure.kind && (timeMs(before.since) ?? nowMs) < nowMs ? before.since : timestamp(nowMs)
+  const since =
+    before?.kind === failure.kind && (timeMs(before.since) ?? nowMs) < nowMs ? before.since : timestamp(nowMs)
   const tries = before !== undefined && wasTried(before, failure.tags ?? []) ? before.tries + 1 : 1
   const others = record.failures.filter((one) => one !== before)
-  return { ...record, failures: [...others, { ...failure, reason: failure.reason.slice(0, reasonChars), since, tries }] }
+  return {
+    ...record,
+    failures: [...others, { ...failure, reason: failure.reason.slice(0, reasonChars), since, tries }],
+  }
 }
 
 /** At the end of a round: thinned out, and without what others have replaced for long enough. Nothing goes before its replacement is there. */
@@ -62,7 +82,9 @@ export function tidied(record: CopyRecord, assignment: CopyAssignment, nowMs: nu
 
   function stays({ holder, damage, snapshots, retiredAt }: Repository, index: number): boolean {
     if (snapshots.length === 0) return damage === undefined && receivers.includes(holder)
-    const laterDamaged = record.repositories.slice(index + 1).filter((one) => one.holder === holder && one.damage !== undefined)
+    const laterDamaged = record.repositories
+      .slice(index + 1)
+      .filter((one) => one.holder === holder && one.damage !== undefined)
     return laterDamaged.length < keptDamaged && nowMs - (timeMs(retiredAt) ?? nowMs) < keptUnusedMs
   }
 

@@ -41,7 +41,8 @@ export class Round {
   async run(): Promise<void> {
     const draft = this.#draft
     const ready: Destination[] = []
-    for (const delivery of this.#order.deliveries) await this.#trying([delivery], async () => void ready.push(await this.#prepare(delivery)))
+    for (const delivery of this.#order.deliveries)
+      await this.#trying([delivery], async () => void ready.push(await this.#prepare(delivery)))
     // A first copy may take hours, which the others must not wait for.
     ready.sort((a, b) => Number(draft.newest(a) === undefined) - Number(draft.newest(b) === undefined))
     if (ready.length > 0) await this.#trying(ready, () => this.#deliver(ready))
@@ -49,7 +50,10 @@ export class Round {
     await draft.write()
     for (const destination of ready) await keepUp(destination, draft, this.#order, this.#deps.clock.wallMs())
     await draft.write()
-    await this.#deps.repositories.keepCaches(this.#name, draft.record.repositories.map(({ name }) => name))
+    await this.#deps.repositories.keepCaches(
+      this.#name,
+      draft.record.repositories.map(({ name }) => name),
+    )
   }
 
   /** The holder's repository, which is whole: the one that it has, or else a new one. */
@@ -83,7 +87,12 @@ export class Round {
     learnt.set(repository, known)
     // A copy that is requested for a peer is a move's, whose Pod may be stopped.
     const isBackground = delivery.tags.length === 0 || placeSecretOf(delivery.holder) !== undefined
-    const open = await this.#deps.repositories.open(this.#name, { holder: delivery.holder, repository }, signal, isBackground)
+    const open = await this.#deps.repositories.open(
+      this.#name,
+      { holder: delivery.holder, repository },
+      signal,
+      isBackground,
+    )
     return { ...open, ...delivery, learnt: known }
   }
 
@@ -91,7 +100,8 @@ export class Round {
   async #verify(destination: Destination, ...more: readonly string[]): Promise<void> {
     const { files, repository, learnt } = destination
     const inventory = await inventoryOf(destination)
-    if (await files.size(repository, { kind: 'config', name: '' }) === undefined) throw copyDamaged.make({ reason: 'the repository is gone' })
+    if ((await files.size(repository, { kind: 'config', name: '' })) === undefined)
+      throw copyDamaged.make({ reason: 'the repository is gone' })
     const recorded = this.#draft.repository(destination).snapshots.map(({ id }) => id)
     await verify(destination, inventory, learnt.inventory, [...recorded, ...more])
     learnt.inventory = inventory
@@ -102,7 +112,8 @@ export class Round {
     const { assignment, signal } = this.#order
     const folder = await this.#folder()
     const awaited = assignment.requests.filter(({ isLast }) => isLast === true).map(tagOf)
-    if (destinations.some(({ tags }) => tags.some((tag) => awaited.includes(tag)))) await instants.whenUnused(this.#name, signal)
+    if (destinations.some(({ tags }) => tags.some((tag) => awaited.includes(tag))))
+      await instants.whenUnused(this.#name, signal)
     const [first] = destinations
     if (first !== undefined && destinations.length === 1 && this.#stillTags(first).length > 0) {
       return this.#backUp(first, { folder, atMs: clock.wallMs(), frozenMs: 0 }, undefined)
@@ -124,8 +135,14 @@ export class Round {
   /** The volume's folder. One that no Pod has used yet is not there, and counts as empty; one that had data is lost with its disk. */
   async #folder(): Promise<string> {
     const folder = join(this.#deps.volumesDirectory, this.#name)
-    if (copyWithData(this.#order.volume) === undefined || await stat(folder).catch(ifMissing(undefined)) !== undefined) return folder
-    throw notCopied.make({ reason: 'the folder of the volume is gone from its peer: have the claim come back from a copy' })
+    if (
+      copyWithData(this.#order.volume) === undefined ||
+      (await stat(folder).catch(ifMissing(undefined))) !== undefined
+    )
+      return folder
+    throw notCopied.make({
+      reason: 'the folder of the volume is gone from its peer: have the claim come back from a copy',
+    })
   }
 
   /** Those of a holder's requests that say that no Pod has the volume. */
@@ -138,16 +155,25 @@ export class Round {
   async #checkStill(delivery: Delivery): Promise<void> {
     const tags = this.#stillTags(delivery)
     if (tags.length === 0) return
-    const { items } = await this.#deps.client.resource(persistentVolumes).list({ fieldSelector: `metadata.name=${this.#name}` }, this.#order.signal)
+    const { items } = await this.#deps.client
+      .resource(persistentVolumes)
+      .list({ fieldSelector: `metadata.name=${this.#name}` }, this.#order.signal)
     const standing = items.flatMap(requestsOf).map(tagOf)
-    if (!tags.every((tag) => standing.includes(tag))) throw notCopied.make({ reason: 'the request for this copy was withdrawn' })
+    if (!tags.every((tag) => standing.includes(tag)))
+      throw notCopied.make({ reason: 'the request for this copy was withdrawn' })
   }
 
   /** If the volume is as it was for the holder's newest copy, that one counts as new; answers whether it is. */
   #confirm(destination: Destination, fingerprint: string | undefined, at: string): boolean {
     const { last } = destination.learnt
     const newest = this.#draft.newest(destination)
-    if (destination.tags.length > 0 || newest === undefined || last?.id !== newest.id || last.fingerprint !== fingerprint) return false
+    if (
+      destination.tags.length > 0 ||
+      newest === undefined ||
+      last?.id !== newest.id ||
+      last.fingerprint !== fingerprint
+    )
+      return false
     this.#draft.add(destination, { ...newest, at })
     return true
   }
@@ -169,14 +195,20 @@ export class Round {
       throw error
     }
     if (before !== undefined && before === beforeShrinking(draft.repository(destination).snapshots)) {
-      draft.tell('Normal', 'VolumeShrank', `The volume has lost more than half of its size. Its copy of ${before.at} is kept longer than others.`)
+      draft.tell(
+        'Normal',
+        'VolumeShrank',
+        `The volume has lost more than half of its size. Its copy of ${before.at} is kept longer than others.`,
+      )
     }
   }
 
   #cutBackIfFull(destination: Destination): void {
     const failure = this.#draft.failureAt(destination.holder)
     if (failure?.kind !== 'full' || failure.tries < cutBackFromTries) return
-    this.#draft.change(destination, { snapshots: cutBack(this.#draft.repository(destination).snapshots, this.#order.assignment) })
+    this.#draft.change(destination, {
+      snapshots: cutBack(this.#draft.repository(destination).snapshots, this.#order.assignment),
+    })
   }
 
   /** Notes a failure for those of these holders that have got no copy. */

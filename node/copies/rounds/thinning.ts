@@ -26,7 +26,10 @@ export function beforeShrinking(snapshots: readonly Snapshot[]): Snapshot | unde
 type Needs = Pick<CopyAssignment, 'requests' | 'pinned'>
 
 function needed(newestFirst: readonly Snapshot[], { requests, pinned = [] }: Needs): readonly Snapshot[] {
-  const isFor = (by: string) => ({ tags = [] }: Snapshot): boolean => tags.some((tag) => tag.startsWith(`${by}/`))
+  const isFor =
+    (by: string) =>
+    ({ tags = [] }: Snapshot): boolean =>
+      tags.some((tag) => tag.startsWith(`${by}/`))
   const requested = requests.flatMap(({ by, keep = 1 }) => newestFirst.filter(isFor(by)).slice(0, keep))
   return [...requested, ...newestFirst.filter(({ id }) => pinned.includes(id))]
 }
@@ -45,7 +48,11 @@ export function thinned(snapshots: readonly Snapshot[], needs: Needs, getsRounds
 
 /** Without some of the oldest, for a holder that has no room: a new copy is worth more than they are. */
 export function cutBack(snapshots: readonly Snapshot[], needs: Needs): readonly Snapshot[] {
-  const kept = new Set([...snapshots.slice(-keptLast), ...needed(snapshots.toReversed(), needs), beforeShrinking(snapshots)])
+  const kept = new Set([
+    ...snapshots.slice(-keptLast),
+    ...needed(snapshots.toReversed(), needs),
+    beforeShrinking(snapshots),
+  ])
   const given = snapshots.filter((snapshot) => !kept.has(snapshot)).slice(0, cutBackSnapshots)
   return snapshots.filter((snapshot) => !given.includes(snapshot))
 }

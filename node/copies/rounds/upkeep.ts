@@ -10,7 +10,12 @@ import { type Draft, kindOf } from './draft.ts'
 import type { Destination, RoundOrder } from './types.ts'
 
 /** Checks and prunes a repository, as far as that is due. The draft has been written: snapshots that it does not name are removed. */
-export async function keepUp(destination: Destination, draft: Draft, { assignment, signal }: RoundOrder, nowMs: number): Promise<void> {
+export async function keepUp(
+  destination: Destination,
+  draft: Draft,
+  { assignment, signal }: RoundOrder,
+  nowMs: number,
+): Promise<void> {
   const { holder, learnt } = destination
   const { damage, checkedAt } = draft.repository(destination)
   const isFull = draft.failureAt(holder)?.kind === 'full'
@@ -28,7 +33,12 @@ export async function keepUp(destination: Destination, draft: Draft, { assignmen
   } catch (error) {
     signal.throwIfAborted()
     if (copyDamaged.is(error)) await draft.damaged(destination, error.message)
-    else draft.tell('Warning', 'CopyNotMaintained', `The copies that ${holderWords(holder)} holds were not checked or thinned out: ${messageOf(error)}`)
+    else
+      draft.tell(
+        'Warning',
+        'CopyNotMaintained',
+        `The copies that ${holderWords(holder)} holds were not checked or thinned out: ${messageOf(error)}`,
+      )
   }
 }
 
@@ -41,7 +51,9 @@ async function check(destination: Destination, draft: Draft, nowMs: number): Pro
     if (kindOf(error) !== 'holder' || copyDamaged.is(error)) throw error
     // A disk that cannot read a file looks like a connection that breaks off.
     learnt.failedChecks = (learnt.failedChecks ?? 0) + 1
-    throw learnt.failedChecks < unreadableChecks ? error : copyDamaged.make({ reason: `it cannot be read: ${messageOf(error)}` }, error)
+    throw learnt.failedChecks < unreadableChecks
+      ? error
+      : copyDamaged.make({ reason: `it cannot be read: ${messageOf(error)}` }, error)
   }
   learnt.failedChecks = 0
   // Once a day a copy is taken whatever the fingerprint says.
@@ -55,7 +67,12 @@ async function unnamedSnapshots(destination: Destination, draft: Draft): Promise
   return listed.map(({ name }) => name).filter((name) => !snapshots.some(({ id }) => name.startsWith(id)))
 }
 
-async function prune(destination: Destination, draft: Draft, snapshots: readonly string[], isFull: boolean): Promise<void> {
+async function prune(
+  destination: Destination,
+  draft: Draft,
+  snapshots: readonly string[],
+  isFull: boolean,
+): Promise<void> {
   const { restic, learnt } = destination
   // The next round checks what is left.
   learnt.inventory = undefined

@@ -19,12 +19,13 @@ export async function withAvailability(report: DoctorReport, parts: Availability
   const { peer, client, clock, location } = parts
   const gone = peer.members.members().filter(({ state }) => state === 'dead' || state === 'left')
   const dead = new Set(gone.map(({ name }) => name))
-  const members = peer.peers()
+  const members = peer
+    .peers()
     .map(({ name, zone, peer: id }) => ({ name, zone, votes: peer.voters().includes(id), isAlive: !dead.has(name) }))
     .sort((a, b) => a.name.localeCompare(b.name))
   try {
     const { readAvailability } = await import('../../client/availability.ts')
-    const paths = report.paths ?? await location?.paths()
+    const paths = report.paths ?? (await location?.paths())
     return { ...report, availability: await readAvailability(client, members, paths?.pairs ?? [], clock.wallMs()) }
   } catch (error) {
     const text = `single points of failure could not be examined: ${messageOf(error)}`

@@ -15,11 +15,14 @@ import { ifNotFound } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
 import type { ControlRoutes } from './control-server.ts'
 
-const listSnapshots: ListSnapshots = async (...asked) => (await import('../../copies/restic/place-snapshots.ts')).listSnapshots(...asked)
+const listSnapshots: ListSnapshots = async (...asked) =>
+  (await import('../../copies/restic/place-snapshots.ts')).listSnapshots(...asked)
 
 function fieldsIn(asked: unknown): PlaceFields {
   const fields = fieldOf(asked, 'fields')
-  return typeof fields === 'object' && fields !== null ? Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)])) : {}
+  return typeof fields === 'object' && fields !== null
+    ? Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]))
+    : {}
 }
 
 function sealedIn(asked: unknown): Sealed | undefined {
@@ -43,17 +46,30 @@ export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnap
       if (scheduleIn(fields).withVolumes) checkVolumesLevel(parts.store)
       await saveSecret(parts.client, scheduleSecret.name, fields)
       // The first one is due at once, also where there was such a schedule already.
-      await parts.peer.agreed.commit({ conditions: [], writes: [{ kind: 'delete', key: scheduleRecordKey }] }, restoreCommitMs)
+      await parts.peer.agreed.commit(
+        { conditions: [], writes: [{ kind: 'delete', key: scheduleRecordKey }] },
+        restoreCommitMs,
+      )
     },
-    'DELETE /backup/schedule': () => parts.client.resource(secrets).delete(scheduleSecret.name, scheduleSecret.namespace).then(() => undefined, ifNotFound(undefined)),
+    'DELETE /backup/schedule': () =>
+      parts.client
+        .resource(secrets)
+        .delete(scheduleSecret.name, scheduleSecret.namespace)
+        .then(() => undefined, ifNotFound(undefined)),
     'POST /restore': ({ query, headers, stream }) => {
       const passphrase = headers?.[passphraseHeader]
       const place = headers?.[placeHeader]
       return restoreBackup({ ...parts, listSnapshots }, stream, {
-        namespace: query.get('namespace') ?? undefined, selector: query.get('selector') ?? undefined, passphrase: typeof passphrase === 'string' ? decodeURIComponent(passphrase) : undefined,
-        isTrial: query.has('trial'), mayChange: query.has('change'), withoutSecrets: query.has('without-secrets'), takesKeys: query.has('keys'),
+        namespace: query.get('namespace') ?? undefined,
+        selector: query.get('selector') ?? undefined,
+        passphrase: typeof passphrase === 'string' ? decodeURIComponent(passphrase) : undefined,
+        isTrial: query.has('trial'),
+        mayChange: query.has('change'),
+        withoutSecrets: query.has('without-secrets'),
+        takesKeys: query.has('keys'),
         source: typeof place === 'string' ? Object.fromEntries(new URLSearchParams(place)) : undefined,
-        wantsNewest: query.has('newest'), withoutVolumes: query.has('without-volumes'),
+        wantsNewest: query.has('newest'),
+        withoutVolumes: query.has('without-volumes'),
       })
     },
     'GET /restore/volumes': () => fillingVolumes(parts),

@@ -7,17 +7,23 @@ import type { MovingDeps } from '../tunnelling/moving.ts'
 import type { ControlRoutes } from './control-server.ts'
 
 /** One step of a move for each request. */
-export function overlayRoutes({ location, ...deps }: Omit<MovingDeps, 'asker'> & { readonly location: Pick<Location, 'asker'> }): ControlRoutes {
+export function overlayRoutes({
+  location,
+  ...deps
+}: Omit<MovingDeps, 'asker'> & { readonly location: Pick<Location, 'asker'> }): ControlRoutes {
   return {
     'POST /overlay': async ({ body }): Promise<MoveProgress> => {
       const wish = await body()
       const range = fieldOf(wish, 'range')
       const { takeStep } = await import('../tunnelling/moving.ts')
-      return takeStep({ ...deps, asker: required(location.asker(), 'a peer that runs') }, {
-        to: fieldOf(wish, 'to') === 'vxlan' ? 'vxlan' : 'wireguard',
-        range: typeof range === 'string' ? range : '',
-        passedOver: strings(fieldOf(wish, 'passedOver')),
-      })
+      return takeStep(
+        { ...deps, asker: required(location.asker(), 'a peer that runs') },
+        {
+          to: fieldOf(wish, 'to') === 'vxlan' ? 'vxlan' : 'wireguard',
+          range: typeof range === 'string' ? range : '',
+          passedOver: strings(fieldOf(wish, 'passedOver')),
+        },
+      )
     },
   }
 }

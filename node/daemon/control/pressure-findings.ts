@@ -5,4 +5,9 @@ import { shortagesOf } from '../../objects/pods/node-shortages.ts'
 
 /** Warnings: the peer itself works on. */
 export const pressureFindings = (nodes: readonly Node[]): DoctorReport['findings'] =>
-  nodes.flatMap((node) => shortagesOf(node).map(({ what, remedy }) => ({ level: 'warning' as const, text: `${node.metadata.name}: ${what}. ${remedy}` })))
+  nodes.flatMap((node) =>
+    shortagesOf(node).map(({ what, remedy }) => ({
+      level: 'warning' as const,
+      text: `${node.metadata.name}: ${what}. ${remedy}`,
+    })),
+  )

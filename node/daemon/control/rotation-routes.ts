@@ -17,7 +17,11 @@ export interface RotationParts {
 }
 
 /** The record as people read it. Pure. */
-export function rotationView(record: RotationRecord | undefined, tokenSecrets: readonly string[], nowMs: number): RotationView {
+export function rotationView(
+  record: RotationRecord | undefined,
+  tokenSecrets: readonly string[],
+  nowMs: number,
+): RotationView {
   if (record === undefined) return { stage: 'none', tokenSecrets }
   if (record.endedMs !== undefined) return { stage: 'done', tokenSecrets }
   if (record.begunMs === undefined) return { stage: 'wished', tokenSecrets }
@@ -35,8 +39,14 @@ export function rotationUnderWay(record: RotationRecord | undefined, nowMs: numb
 export function rotationRoutes({ peer, client, clock }: RotationParts): ControlRoutes {
   return {
     'GET /keys/rotation': async () => {
-      const { items } = await client.resource(secretType).list({ fieldSelector: 'type=kubernetes.io/service-account-token' })
-      const view = rotationView(peer.rotation.record(), items.map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`), clock.wallMs())
+      const { items } = await client
+        .resource(secretType)
+        .list({ fieldSelector: 'type=kubernetes.io/service-account-token' })
+      const view = rotationView(
+        peer.rotation.record(),
+        items.map(({ metadata }) => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`),
+        clock.wallMs(),
+      )
       return { ...view, keepsKubeconfigs: peer.keys.notesIssued() }
     },
     'POST /keys/rotation': () => peer.rotation.wish(),

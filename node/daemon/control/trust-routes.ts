@@ -29,7 +29,13 @@ async function whenGuestsAreKnown({ store, clock }: RemovalDeps): Promise<void> 
 /** Routes of `shoal token` and `shoal peer trust`. */
 export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoutes {
   return {
-    'GET /tokens': () => Promise.resolve(listInvitations(manage.store).map((one) => ({ ...one, hasExpired: Date.parse(one.expires) <= manage.clock.wallMs() }))),
+    'GET /tokens': () =>
+      Promise.resolve(
+        listInvitations(manage.store).map((one) => ({
+          ...one,
+          hasExpired: Date.parse(one.expires) <= manage.clock.wallMs(),
+        })),
+      ),
     'POST /tokens': async ({ body }) => {
       const asked = await body()
       const ttlSeconds = Number(fieldOf(asked, 'ttlSeconds') ?? 86_400)

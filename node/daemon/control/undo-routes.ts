@@ -13,13 +13,18 @@ const textOf = (body: unknown, field: string): string | undefined => {
 function wishOf(body: unknown, nowMs: number): Wish {
   const [sinceMs, until, clockMs] = [fieldOf(body, 'sinceMs'), fieldOf(body, 'until'), fieldOf(body, 'clockMs')]
   const shiftMs = typeof clockMs === 'number' ? nowMs - clockMs : 0
-  return { what: textOf(body, 'what'), namespace: textOf(body, 'namespace'), sinceMs: typeof sinceMs === 'number' ? sinceMs + shiftMs : undefined, ...(typeof until === 'number' ? { until } : {}) }
+  return {
+    what: textOf(body, 'what'),
+    namespace: textOf(body, 'namespace'),
+    sinceMs: typeof sinceMs === 'number' ? sinceMs + shiftMs : undefined,
+    ...(typeof until === 'number' ? { until } : {}),
+  }
 }
 
 /** Routes about changes. What answers them is loaded with the first question: most peers are never asked. */
 export function changeRoutes(deps: DeskDeps): ControlRoutes {
   let desk: ChangeDesk | undefined
-  const opened = async (): Promise<ChangeDesk> => desk ??= new (await import('../../undo/desk.ts')).ChangeDesk(deps)
+  const opened = async (): Promise<ChangeDesk> => (desk ??= new (await import('../../undo/desk.ts')).ChangeDesk(deps))
   return {
     'POST /changes': async ({ body }) => {
       const asked = await body()
@@ -27,7 +32,10 @@ export function changeRoutes(deps: DeskDeps): ControlRoutes {
     },
     'POST /undo': async ({ body }) => {
       const asked = await body()
-      return (await opened()).undo(wishOf(asked, deps.clock.wallMs()), { isForced: fieldOf(asked, 'force') === true, isDone: fieldOf(asked, 'do') === true })
+      return (await opened()).undo(wishOf(asked, deps.clock.wallMs()), {
+        isForced: fieldOf(asked, 'force') === true,
+        isDone: fieldOf(asked, 'do') === true,
+      })
     },
   }
 }

@@ -3,7 +3,11 @@
 import type { KubeletConnections } from '../../apiserver/kubelets/kubelet-connection.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound, isNotFound } from '../../client/errors.ts'
-import { persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType } from '../../client/resource-types.ts'
+import {
+  persistentVolumeClaims as claimType,
+  persistentVolumes as volumeType,
+  pods as podType,
+} from '../../client/resource-types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
@@ -28,9 +32,12 @@ async function volumeOf(client: Client, key: string): Promise<PersistentVolume |
     if (volume === undefined || !isSetAside(volume)) throw noSuchClaim.make({ claim: key })
     return volume
   }
-  const claim = await client.resource(claimType).get(name, namespace).catch((error: unknown) => {
-    throw isNotFound(error) ? noSuchClaim.make({ claim: key }) : error
-  })
+  const claim = await client
+    .resource(claimType)
+    .get(name, namespace)
+    .catch((error: unknown) => {
+      throw isNotFound(error) ? noSuchClaim.make({ claim: key }) : error
+    })
   return isBound(claim) ? client.resource(volumeType).get(claim.spec?.volumeName ?? '') : undefined
 }
 
@@ -54,7 +61,9 @@ export function volumeContentRoutes(parts: VolumeContentParts): ControlRoutes {
     'POST /volumes/content': async ({ query, stream }) => {
       const claim = query.get('claim') ?? ''
       const { peer, at, path } = await placeOf(parts, claim)
-      const users = (await parts.client.resource(podType).list({ namespace: claim.split('/')[0] ?? '' })).items.filter((pod) => !isPodTerminal(pod) && pod.spec?.nodeName !== undefined && claimKeysOf(pod).includes(claim))
+      const users = (await parts.client.resource(podType).list({ namespace: claim.split('/')[0] ?? '' })).items.filter(
+        (pod) => !isPodTerminal(pod) && pod.spec?.nodeName !== undefined && claimKeysOf(pod).includes(claim),
+      )
       if (users.length > 0) throw volumeInUse.make({ claim, pods: users.map(({ metadata }) => metadata.name ?? '') })
       await callKubelet(peer, at, { method: 'POST', path, timeoutMs: volumeSendTimeoutMs, stream })
     },

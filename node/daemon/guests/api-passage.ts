@@ -39,7 +39,10 @@ export class ApiPassage implements Startable {
   constructor(deps: ApiPassageDeps, options: ApiPassageOptions) {
     this.#deps = deps
     this.#options = options
-    this.#listener = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs }, (client) => void this.#lead(client))
+    this.#listener = createServer(
+      { allowHalfOpen: true, pauseOnConnect: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs },
+      (client) => void this.#lead(client),
+    )
     this.#listener.maxConnections = passagesMost
   }
 
@@ -120,7 +123,15 @@ export class ApiPassage implements Startable {
 /** Undefined if nobody takes the connection in time. */
 function connected(host: string, port: number): Promise<Socket | undefined> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs, timeout: passageConnectMs })
+    const socket = connect({
+      host,
+      port,
+      allowHalfOpen: true,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: keepAliveMs,
+      timeout: passageConnectMs,
+    })
     socket.once('connect', () => {
       socket.setTimeout(0)
       resolve(socket)

@@ -14,11 +14,22 @@ import { noHolder, otherPeerFailed } from '../errors.ts'
 import { holderConnectMs, holdersTriedMost, keepAliveMs } from '../limits.ts'
 
 /** They are about the machine that is asked, which answers them itself whatever it is. */
-const ownPaths: readonly string[] = ['/state', '/init', '/join', '/leave', '/rejoin', '/shutdown', '/kubeconfig', '/volumes/move-off']
+const ownPaths: readonly string[] = [
+  '/state',
+  '/init',
+  '/join',
+  '/leave',
+  '/rejoin',
+  '/shutdown',
+  '/kubeconfig',
+  '/volumes/move-off',
+]
 
 /** How a holder answers its followers. Its kubelet listens a moment before there are `routes`. */
 export function commandsOfFollowers(routes: Promise<ControlRoutes>, logger: Logger): ServeCommand {
-  const passedOn = routes.then((all) => Object.fromEntries(Object.entries(all).filter(([route]) => !ownPaths.includes(route.split(' ')[1] ?? ''))))
+  const passedOn = routes.then((all) =>
+    Object.fromEntries(Object.entries(all).filter(([route]) => !ownPaths.includes(route.split(' ')[1] ?? ''))),
+  )
   return async (target, exchange) => answerRequest(await passedOn, target, exchange, logger)
 }
 
@@ -31,7 +42,9 @@ export interface PassingDeps {
 }
 
 /** A request of the command, as far as a holder needs it. */
-export type Command = Pick<ControlCall, 'headers'> & Partial<Pick<ControlCall, 'stream'>> & NonNullable<ControlCall['line']>
+export type Command = Pick<ControlCall, 'headers'> &
+  Partial<Pick<ControlCall, 'stream'>> &
+  NonNullable<ControlCall['line']>
 
 const passedHeaders = ['content-type', 'content-length', passphraseHeader, placeHeader]
 
@@ -45,7 +58,9 @@ export class Passing {
   /** Whether any holder may answer, as far as this machine knows. */
   isInReach(): boolean {
     const holders = this.#deps.holders()
-    return this.#deps.membership.members().some(({ name, state }) => holders.includes(name) && (state === 'alive' || state === 'suspect'))
+    return this.#deps.membership
+      .members()
+      .some(({ name, state }) => holders.includes(name) && (state === 'alive' || state === 'suspect'))
   }
 
   /**
@@ -76,7 +91,9 @@ export class Passing {
     const path = `/shoal/command?${new URLSearchParams({ target }).toString()}`
     const outgoing = request({ ...requestTo(at, false), method, path, headers: sent })
     outgoing.setSocketKeepAlive(true, keepAliveMs)
-    const late = clock.after(holderConnectMs, () => outgoing.destroy(new RangeError(`no connection within ${holderConnectMs} ms`)))
+    const late = clock.after(holderConnectMs, () =>
+      outgoing.destroy(new RangeError(`no connection within ${holderConnectMs} ms`)),
+    )
     return new Promise<ClientRequest | string>((resolve) => {
       outgoing.on('error', (error) => resolve(messageOf(error)))
       // A connection whose certificate is refused has been destroyed by now, and the error follows.
@@ -87,7 +104,8 @@ export class Passing {
   async #send(holder: string, outgoing: ClientRequest, { stream }: Command): Promise<Relayed> {
     const { membership } = this.#deps
     const unfollow = membership.onChange(() => {
-      if (membership.members().some(({ name, state }) => name === holder && state === 'dead')) outgoing.destroy(new RangeError('it seems dead'))
+      if (membership.members().some(({ name, state }) => name === holder && state === 'dead'))
+        outgoing.destroy(new RangeError('it seems dead'))
     })
     outgoing.once('close', () => {
       unfollow()

@@ -21,7 +21,10 @@ export interface FollowerParts {
 }
 
 /** What a holder answers to a question; undefined if none does in time, so that what a follower knows itself is shown all the same. */
-async function askHolder<Answer>({ passing, clock }: Pick<FollowerParts, 'passing' | 'clock'>, target: string): Promise<Answer | undefined> {
+async function askHolder<Answer>(
+  { passing, clock }: Pick<FollowerParts, 'passing' | 'clock'>,
+  target: string,
+): Promise<Answer | undefined> {
   if (!passing.isInReach()) return undefined
   const ask = async (): Promise<Answer | undefined> => {
     try {
@@ -43,13 +46,20 @@ export function statusThrough(told: ClusterStatus, own: ClusterStatus): ClusterS
   const self = own.peers.find(({ pid }) => pid !== undefined)
   const peers = told.peers.map(({ pid: _pid, ...peer }) => {
     if (peer.peerId !== self?.peerId) return peer
-    return { ...peer, pid: required(self.pid, 'a process'), ...(self.trouble === undefined ? {} : { trouble: self.trouble }) }
+    return {
+      ...peer,
+      pid: required(self.pid, 'a process'),
+      ...(self.trouble === undefined ? {} : { trouble: self.trouble }),
+    }
   })
   return { ...told, peers, removed: own.removed }
 }
 
 /** The report of `shoal doctor` with what only the state shows. */
-export async function withFindingsOfState(report: DoctorReport, parts: Pick<FollowerParts, 'passing' | 'clock'>): Promise<DoctorReport> {
+export async function withFindingsOfState(
+  report: DoctorReport,
+  parts: Pick<FollowerParts, 'passing' | 'clock'>,
+): Promise<DoctorReport> {
   const told = await askHolder<DoctorReport>(parts, '/findings')
   if (told === undefined) return report
   // Volumes and single points of failure are only in the holder's report.
@@ -58,14 +68,18 @@ export async function withFindingsOfState(report: DoctorReport, parts: Pick<Foll
 
 /** The images that any object names. Without an answer nothing may be removed. */
 export async function namedInState(parts: Pick<FollowerParts, 'passing' | 'clock'>): Promise<NamedImages> {
-  const told = await askHolder<{ readonly images: readonly string[]; readonly isCurrent: boolean }>(parts, '/images/named')
+  const told = await askHolder<{ readonly images: readonly string[]; readonly isCurrent: boolean }>(
+    parts,
+    '/images/named',
+  )
   return { images: new Set(told?.images), isCurrent: told?.isCurrent === true }
 }
 
 /** They take the place of a guest's. */
 export function followerRoutes(parts: FollowerParts): ControlRoutes {
   const { passing, access, ownApi, ownStatus } = parts
-  const pass = (call: ControlCall): Promise<Relayed> => passing.pass({ ...call, ...required(call.line, 'the line of a request') }, call.argument)
+  const pass = (call: ControlCall): Promise<Relayed> =>
+    passing.pass({ ...call, ...required(call.line, 'the line of a request') }, call.argument)
   return {
     'GET /status': async ({ line }) => {
       const told = await askHolder<ClusterStatus>(parts, line?.target ?? '/status')

@@ -9,8 +9,15 @@ type Known = Pick<Peer, 'peers' | 'members' | 'identity'>
 
 /** Live membership of those that hold the state: what witnesses and guests send is not to be trusted. With `only`, of that one machine if it is trusted. */
 export function fullPeers(peer: Known, only?: string): MembershipView {
-  const isAsked = (record: PeerRecord): boolean => (only === undefined ? record.role === 'peer' : record.name === only && isTrusted(record))
-  const names = (): ReadonlySet<string> => new Set(peer.peers().filter(isAsked).map(({ name }) => name))
+  const isAsked = (record: PeerRecord): boolean =>
+    only === undefined ? record.role === 'peer' : record.name === only && isTrusted(record)
+  const names = (): ReadonlySet<string> =>
+    new Set(
+      peer
+        .peers()
+        .filter(isAsked)
+        .map(({ name }) => name),
+    )
   return {
     members: () => {
       const full = names()
@@ -24,7 +31,10 @@ export function fullPeers(peer: Known, only?: string): MembershipView {
 export function holdersToAsk(peer: Known & Pick<Peer, 'status'>): readonly string[] {
   const leader = peer.status()?.leader
   const rank = ({ state, peerId }: MemberView): number => (state === 'alive' ? Number(peerId !== leader) : 2)
-  return fullPeers(peer).members().toSorted((a, b) => rank(a) - rank(b)).map(({ name }) => name)
+  return fullPeers(peer)
+    .members()
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map(({ name }) => name)
 }
 
 /**
@@ -34,9 +44,13 @@ export function holdersToAsk(peer: Known & Pick<Peer, 'status'>): readonly strin
 export function fullPeerHosts(peer: Known, below: (bound: number) => number): readonly string[] {
   const records = peer.peers().length > 0 ? peer.peers() : peer.identity.file.peers
   const states = new Map(peer.members.members().map(({ name, state }) => [name, state]))
-  const hosts = (...wanted: readonly string[]): readonly string[] => records
-    .filter(({ name, role = 'peer' }) => role === 'peer' && name !== peer.identity.file.name && wanted.includes(states.get(name) ?? 'alive'))
-    .flatMap(({ addresses }) => hostsOf(addresses))
+  const hosts = (...wanted: readonly string[]): readonly string[] =>
+    records
+      .filter(
+        ({ name, role = 'peer' }) =>
+          role === 'peer' && name !== peer.identity.file.name && wanted.includes(states.get(name) ?? 'alive'),
+      )
+      .flatMap(({ addresses }) => hostsOf(addresses))
   const alive = hosts('alive')
   const first = alive.length === 0 ? 0 : below(alive.length)
   const living = [...alive.slice(first), ...alive.slice(0, first), ...hosts('suspect')]

@@ -34,15 +34,20 @@ const movesTopic = 'guest-moves-volumes'
 const done: Answer = { claims: [], busy: false }
 
 /** What a full peer does for guests that leave: the answer to a question, undefined when it is about something else. */
-export function guestFarewells(client: Client, manage: RemovalDeps): (from: PeerId, frame: Uint8Array) => Promise<Uint8Array | undefined> {
+export function guestFarewells(
+  client: Client,
+  manage: RemovalDeps,
+): (from: PeerId, frame: Uint8Array) => Promise<Uint8Array | undefined> {
   const take = async (name: string, { step, force }: Question): Promise<Answer> => {
     if (step === 'forget') {
       await forgetNode(client, name)
       // Another full peer may have been asked at the same time.
-      await removePeer(manage, name).catch((error: unknown) => { if (!peerUnknown.is(error)) throw error })
+      await removePeer(manage, name).catch((error: unknown) => {
+        if (!peerUnknown.is(error)) throw error
+      })
       return done
     }
-    if (!await isClosed(client, name)) {
+    if (!(await isClosed(client, name))) {
       const claims = force === true ? [] : await claimsAt(client, name)
       if (claims.length > 0) return { claims, busy: false }
       await closeNode(client, name)
@@ -54,11 +59,20 @@ export function guestFarewells(client: Client, manage: RemovalDeps): (from: Peer
     if (question?.['what'] !== topic && question?.['what'] !== movesTopic) return undefined
     const asker = readPeers(manage.store).find(({ peer }) => peer === from)
     if (question['what'] === movesTopic) {
-      const moves = asker?.role === 'guest' ? await moveOff({ client, store: manage.store }, asker.name, question['begins'] === true) : {}
+      const moves =
+        asker?.role === 'guest'
+          ? await moveOff({ client, store: manage.store }, asker.name, question['begins'] === true)
+          : {}
       return Buffer.from(JSON.stringify(moves))
     }
     // Who is in the table no more has left.
-    const answer = asker?.role === 'guest' ? await take(asker.name, { step: question['step'] === 'forget' ? 'forget' : 'drain', force: question['force'] === true }) : done
+    const answer =
+      asker?.role === 'guest'
+        ? await take(asker.name, {
+            step: question['step'] === 'forget' ? 'forget' : 'drain',
+            force: question['force'] === true,
+          })
+        : done
     return Buffer.from(JSON.stringify(answer))
   }
 }
@@ -71,7 +85,9 @@ export interface LeavingGuest {
 
 /** Has a full peer move the guest's volumes to others. An older one does not answer that: leaving then says what is in its way. Throws SHOAL_NO_FULL_PEER. */
 export async function moveOffGuest(peer: LeavingGuest['peer'], begins: boolean): Promise<MovesReport> {
-  const reply = peer.removed() ? undefined : await peer.askFullPeer(Buffer.from(JSON.stringify({ what: movesTopic, begins })))
+  const reply = peer.removed()
+    ? undefined
+    : await peer.askFullPeer(Buffer.from(JSON.stringify({ what: movesTopic, begins })))
   if (reply !== undefined && !('frame' in reply) && !begins) throw noFullPeer.make({ why: reply.why })
   const answer = reply !== undefined && 'frame' in reply ? parseObject(reply.frame) : undefined
   return { moving: strings(answer?.['moving']), failed: strings(answer?.['failed']) }

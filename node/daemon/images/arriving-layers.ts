@@ -35,7 +35,8 @@ export class ArrivingLayers {
   expect(namespace: string, layers: readonly Descriptor[]): void {
     const known = [...this.#awaited.values()].filter((awaited) => awaited.namespace === namespace)
     const added = layers.filter(({ digest }) => !this.#awaited.has(this.#fileOf(namespace, digest)))
-    if (known.length + added.length > awaitedLayers) throw tooManyRequests(`${known.length} layers of the namespace ${namespace} are on their way already`)
+    if (known.length + added.length > awaitedLayers)
+      throw tooManyRequests(`${known.length} layers of the namespace ${namespace} are on their way already`)
     for (const { digest, size } of layers) this.#await(namespace, digest, size)
   }
 
@@ -49,9 +50,15 @@ export class ArrivingLayers {
   async write(namespace: string, digest: string, offset: number, piece: Uint8Array): Promise<void> {
     const path = this.#fileOf(namespace, digest)
     const size = this.#awaited.get(path)?.size
-    const isExpected = size !== undefined && offset <= await this.arrived(namespace, digest)
-    if (!isExpected) throw failure(409, 'Conflict', `this peer does not wait for byte ${offset} of that layer, so its image must be offered again`)
-    if (offset + piece.length > size) throw badRequest(`the layer ${digest} was offered with ${size} bytes, and this piece goes beyond them`)
+    const isExpected = size !== undefined && offset <= (await this.arrived(namespace, digest))
+    if (!isExpected)
+      throw failure(
+        409,
+        'Conflict',
+        `this peer does not wait for byte ${offset} of that layer, so its image must be offered again`,
+      )
+    if (offset + piece.length > size)
+      throw badRequest(`the layer ${digest} was offered with ${size} bytes, and this piece goes beyond them`)
     this.#await(namespace, digest, size)
     await mkdir(dirname(path), { recursive: true, mode: 0o700 })
     const file = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600)
@@ -89,7 +96,9 @@ export class ArrivingLayers {
     const path = this.#fileOf(namespace, digest)
     this.#awaited.get(path)?.expiry.cancel()
     const expiry = this.#clock.after(uploadIdleMs, () => {
-      this.forget(namespace, digest).catch((error: unknown) => this.#logger.warn('what is left of an upload could not be removed', { path, error }))
+      this.forget(namespace, digest).catch((error: unknown) =>
+        this.#logger.warn('what is left of an upload could not be removed', { path, error }),
+      )
     })
     this.#awaited.set(path, { namespace, size, expiry })
   }

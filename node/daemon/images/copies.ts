@@ -35,7 +35,8 @@ export class Copies {
     for (const peer of this.#peers.candidates(image)) {
       if (having.length === count && !renews) break
       const holdings = await this.holdingsOf(peer)
-      if (holdings === undefined) failures.push(`${peer} does not say which images it has: it is starting, or runs an older version`)
+      if (holdings === undefined)
+        failures.push(`${peer} does not say which images it has: it is starting, or runs an older version`)
       else if (holds(holdings, image)) having.push(peer)
       else if (canKeep(image, this.#own, holdings)) lacking.push(peer)
     }

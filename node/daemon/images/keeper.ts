@@ -37,7 +37,8 @@ export interface KeeperOptions {
   readonly unusedMs: number
 }
 
-const namedOf = ({ images }: Holdings, named: NamedImages): readonly string[] => images.map(({ name }) => name).filter((name) => named.images.has(name))
+const namedOf = ({ images }: Holdings, named: NamedImages): readonly string[] =>
+  images.map(({ name }) => name).filter((name) => named.images.has(name))
 
 export class ImageKeeper implements Startable {
   readonly #deps: KeeperDeps
@@ -53,7 +54,8 @@ export class ImageKeeper implements Startable {
     this.#deps = deps
     this.#options = options
     this.#periodMs = Math.min(imageLookMs, options.unusedMs / 2)
-    const failed = (error: unknown): void => deps.logger.warn('the images of this machine could not be looked after', { error })
+    const failed = (error: unknown): void =>
+      deps.logger.warn('the images of this machine could not be looked after', { error })
     this.#looks = new CoalescedRun({ clock: deps.clock, run: () => this.#look(), failed }, this.#periodMs)
   }
 
@@ -87,7 +89,9 @@ export class ImageKeeper implements Startable {
   async handOver(): Promise<void> {
     const { store, peers, logger } = this.#deps
     // A machine whose runtime is broken must be able to leave, and has nothing to give.
-    const own = await store.holdings().catch((error: unknown) => logger.warn('the images of this machine could not be handed over', { error }))
+    const own = await store
+      .holdings()
+      .catch((error: unknown) => logger.warn('the images of this machine could not be handed over', { error }))
     if (own === undefined) return
     const copies = new Copies(peers, own)
     const lost: string[] = []

@@ -9,7 +9,15 @@ import { namingObjectsAtOnce } from '../limits.ts'
 const onlyTelling = ['/registry/core/nodes/', '/registry/core/events/']
 
 /** What makes Pods, that which runs now before its revisions. */
-const workloads = ['apps/deployments', 'apps/statefulsets', 'apps/daemonsets', 'batch/cronjobs', 'batch/jobs', 'apps/replicasets', 'core/pods']
+const workloads = [
+  'apps/deployments',
+  'apps/statefulsets',
+  'apps/daemonsets',
+  'batch/cronjobs',
+  'batch/jobs',
+  'apps/replicasets',
+  'core/pods',
+]
 
 const uploadedNames = new RegExp(uploadedPattern, 'g')
 /** That of a container is a name; that of a volume has the name as its `reference`. */
@@ -20,7 +28,7 @@ const decoder = new TextDecoder()
 /** The complete names in a JSON text: those of fields `image`, and of uploaded images wherever they stand. Pure. */
 export function imagesIn(text: string): readonly string[] {
   const inFields = [...text.matchAll(imageFields)].map(([, name = '']) => completeImageName(name))
-  return [...inFields, ...text.match(uploadedNames) ?? []]
+  return [...inFields, ...(text.match(uploadedNames) ?? [])]
 }
 
 /** Stored rows never change, so each is searched once, however many followers ask. */

@@ -39,7 +39,10 @@ export class ImagePeers implements Holders {
   }
 
   alive(): readonly string[] {
-    return this.#deps.membership.members().filter(({ name, state }) => state === 'alive' && name !== this.self).map(({ name }) => name)
+    return this.#deps.membership
+      .members()
+      .filter(({ name, state }) => state === 'alive' && name !== this.self)
+      .map(({ name }) => name)
   }
 
   onChange(listener: () => void): () => void {
@@ -52,7 +55,11 @@ export class ImagePeers implements Holders {
 
   async read(peer: string, image: string, layer?: string): Promise<Readable> {
     const query = new URLSearchParams({ name: image, ...(layer === undefined ? {} : { layer }) })
-    return readKubelet(peer, this.#endpoint(peer), { method: 'GET', path: `/shoal/image-part?${query.toString()}`, timeoutMs: imagePartTimeoutMs })
+    return readKubelet(peer, this.#endpoint(peer), {
+      method: 'GET',
+      path: `/shoal/image-part?${query.toString()}`,
+      timeoutMs: imagePartTimeoutMs,
+    })
   }
 
   async holdings(peer: string): Promise<Holdings | undefined> {

@@ -18,14 +18,22 @@ export function keeperOrder(image: string, peers: readonly string[]): readonly s
 export const holds = ({ images }: Holdings, image: string): boolean => images.some(({ name }) => name === image)
 
 /** Whether a peer can keep a copy: an image that was loaded by hand is passed on for one processor only. */
-export const canKeep = (image: string, own: Holdings, other: Holdings): boolean => isUploaded(image) || own.architecture === other.architecture
+export const canKeep = (image: string, own: Holdings, other: Holdings): boolean =>
+  isUploaded(image) || own.architecture === other.architecture
 
 /**
  * The image that stands for an offered one: the first that a workload names, and that differs in time stamps only. The sender says the
  * fingerprint, so one counts only if somebody who may write workloads has chosen that image.
  */
-export function sameContent(offered: string, fingerprint: string, held: readonly HeldImage[], inWorkloads: readonly string[]): string | undefined {
+export function sameContent(
+  offered: string,
+  fingerprint: string,
+  held: readonly HeldImage[],
+  inWorkloads: readonly string[],
+): string | undefined {
   if (fingerprint === '') return undefined
-  const alike = held.filter((image) => image.fingerprint === fingerprint && repositoryOf(image.name) === repositoryOf(offered))
+  const alike = held.filter(
+    (image) => image.fingerprint === fingerprint && repositoryOf(image.name) === repositoryOf(offered),
+  )
   return inWorkloads.find((name) => alike.some((image) => image.name === name))
 }

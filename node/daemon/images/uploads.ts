@@ -155,12 +155,18 @@ export class Uploads {
   }
 
   /** The layers that the user must send, which are awaited from now on. */
-  async #missing(namespace: string, image: DescribedImage, elsewhere: readonly Held[]): Promise<readonly MissingLayer[]> {
+  async #missing(
+    namespace: string,
+    image: DescribedImage,
+    elsewhere: readonly Held[],
+  ): Promise<readonly MissingLayer[]> {
     const { images } = this.#deps
     const here = await images.blobs()
     const lacking = image.layers.filter(({ digest }) => !here.has(digest))
     const nowhere = lacking.filter(({ digest }) => holderOf(digest, elsewhere) === undefined)
-    const begun = await Promise.all(nowhere.map(async (layer) => ({ ...layer, offset: await this.#layers.arrived(namespace, layer.digest) })))
+    const begun = await Promise.all(
+      nowhere.map(async (layer) => ({ ...layer, offset: await this.#layers.arrived(namespace, layer.digest) })),
+    )
     const missing = begun.filter(({ offset, size }) => offset < size)
     if (missing.length === 0) return []
     await images.checkRoom(lacking.reduce((sum, { size }) => sum + size, 0))
@@ -187,7 +193,8 @@ export class Uploads {
   }
 }
 
-const holderOf = (layer: string, held: readonly Held[]): Held | undefined => held.find(({ layers }) => layers?.includes(layer))
+const holderOf = (layer: string, held: readonly Held[]): Held | undefined =>
+  held.find(({ layers }) => layers?.includes(layer))
 
 function checkLabel(what: string, value: string): void {
   const [mistake] = dnsLabel(value)

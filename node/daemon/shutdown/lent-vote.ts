@@ -53,7 +53,9 @@ export class LentVote implements Startable {
       await writeFile(file, '', { flush: true })
       await giveVoteUp(this.#deps, name)
     } catch (error) {
-      logger.warn('no other peer votes in the place of this one: nothing is agreed while its machine is down', { error })
+      logger.warn('no other peer votes in the place of this one: nothing is agreed while its machine is down', {
+        error,
+      })
     }
     await this.#takeBack()
   }

@@ -28,23 +28,52 @@ export interface ShutdownParts {
 }
 
 /** Makes both; nothing happens before their start. */
-export function shutdownOf({ store, peer, clock, logger, informers, transport, kubelet, dataDirectory }: ShutdownParts): { readonly shutdown: Shutdown; readonly vote: LentVote } {
+export function shutdownOf({
+  store,
+  peer,
+  clock,
+  logger,
+  informers,
+  transport,
+  kubelet,
+  dataDirectory,
+}: ShutdownParts): { readonly shutdown: Shutdown; readonly vote: LentVote } {
   const { name } = peer.identity.file
   const self = peer.peerId
   const allNodes = informers.of(nodes).cache
   const hasSuccessor = (): boolean => {
-    const down = allNodes.list().filter(isShutDown).map(({ metadata }) => metadata.name)
-    const alive = peer.members.members().filter(({ state }) => state === 'alive').map(({ peerId }) => peerId)
-    return peer.peers().some((other) => other.role === 'peer' && other.peer !== self && alive.includes(other.peer) && !down.includes(other.name))
+    const down = allNodes
+      .list()
+      .filter(isShutDown)
+      .map(({ metadata }) => metadata.name)
+    const alive = peer.members
+      .members()
+      .filter(({ state }) => state === 'alive')
+      .map(({ peerId }) => peerId)
+    return peer
+      .peers()
+      .some(
+        (other) =>
+          other.role === 'peer' && other.peer !== self && alive.includes(other.peer) && !down.includes(other.name),
+      )
   }
   const keepsVote = (): boolean => peer.voters().length === 1 && onlyPublicPeer(peer.peers()) === self
   const handsLeadOver = (): boolean => peer.status()?.leader === self && !keepsVote()
   const vote = new LentVote({
-    store, clock, logger, self, name, file: join(dataDirectory, 'vote-lent'),
-    commit: peer.commit.bind(peer), voters: () => peer.voters(),
+    store,
+    clock,
+    logger,
+    self,
+    name,
+    file: join(dataDirectory, 'vote-lent'),
+    commit: peer.commit.bind(peer),
+    voters: () => peer.voters(),
   })
   const shutdown: Shutdown = new Shutdown({
-    clock, logger, name, client: createClient(transport),
+    clock,
+    logger,
+    name,
+    client: createClient(transport),
     pods: () => kubelet().pods(),
     nodes: () => allNodes.list(),
     slices: () => informers.of(endpointSlices).cache.list(),

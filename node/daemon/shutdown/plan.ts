@@ -22,9 +22,15 @@ export function stageOf(pod: Pod): Stage {
 /** Whether a Service would have no ready endpoint without the Pods of this one's machine. */
 export function isNeeded(pod: Pod, slices: readonly EndpointSlice[]): boolean {
   if (!isPodReady(pod)) return false
-  const hasPod = (slice: EndpointSlice): boolean => endpointsIn(slice).some(({ targetRef }) => targetRef?.uid === pod.metadata.uid)
+  const hasPod = (slice: EndpointSlice): boolean =>
+    endpointsIn(slice).some(({ targetRef }) => targetRef?.uid === pod.metadata.uid)
   const hasOther = (slice: EndpointSlice): boolean =>
-    endpointsIn(slice).some(({ nodeName, conditions }) => nodeName !== pod.spec?.nodeName && conditions?.ready !== false)
+    endpointsIn(slice).some(
+      ({ nodeName, conditions }) => nodeName !== pod.spec?.nodeName && conditions?.ready !== false,
+    )
   const servedElsewhere = new Set(slices.filter(hasOther).flatMap(serviceKeys))
-  return slices.filter(hasPod).flatMap(serviceKeys).some((service) => !servedElsewhere.has(service))
+  return slices
+    .filter(hasPod)
+    .flatMap(serviceKeys)
+    .some((service) => !servedElsewhere.has(service))
 }

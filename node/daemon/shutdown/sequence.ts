@@ -34,7 +34,8 @@ export interface SequenceDeps {
 }
 
 /** Resolves when nothing runs here any more, when time is over, or when the signal says that the shutdown was cancelled. */
-export const shutDownInOrder = (deps: SequenceDeps, cancelled: AbortSignal): Promise<void> => new Sequence(deps, cancelled).run()
+export const shutDownInOrder = (deps: SequenceDeps, cancelled: AbortSignal): Promise<void> =>
+  new Sequence(deps, cancelled).run()
 
 class Sequence {
   readonly #deps: SequenceDeps
@@ -55,7 +56,7 @@ class Sequence {
   }
 
   #pods(): readonly StoppablePod[] {
-    return this.#cancelled.aborted ? [] : this.#deps.pods() ?? []
+    return this.#cancelled.aborted ? [] : (this.#deps.pods() ?? [])
   }
 
   /** Until then the scheduler would send replacements here. */
@@ -69,7 +70,10 @@ class Sequence {
     const { nodes, name, slices, hasQuorum } = this.#deps
     const canMove = (): boolean => hasQuorum() && hasOtherNode(nodes(), name)
     if (!canMove()) return
-    const staying = stayingPods(this.#pods().map(({ pod }) => pod), nodes())
+    const staying = stayingPods(
+      this.#pods().map(({ pod }) => pod),
+      nodes(),
+    )
     const leaving = this.#pods().filter(({ pod }) => isReplaceable(pod) && !staying.has(pod))
     const awaited: StoppablePod[] = []
     let unanswered = leaving.length
@@ -93,28 +97,37 @@ class Sequence {
       await this.#deps.client.resource(pods).delete(name, namespace, { uid }).catch(ifNotFound(undefined))
       return !isUnique
     } catch (error) {
-      this.#deps.logger.warn('a Pod could not be handed to other machines before the shutdown', { pod: name, namespace, error })
+      this.#deps.logger.warn('a Pod could not be handed to other machines before the shutdown', {
+        pod: name,
+        namespace,
+        error,
+      })
       return false
     }
   }
 
   async #isUnique(pod: Pod): Promise<boolean> {
     const client = this.#deps.client.resource(persistentVolumeClaims)
-    const claims = await Promise.all(claimsOf(pod).map(({ name }) => client.get(name, pod.metadata.namespace).catch(ifNotFound(undefined))))
+    const claims = await Promise.all(
+      claimsOf(pod).map(({ name }) => client.get(name, pod.metadata.namespace).catch(ifNotFound(undefined))),
+    )
     return isUniquePod(pod, (name) => claims.find((claim) => claim?.metadata.name === name))
   }
 
   async #stop(stage: Stage): Promise<void> {
     const stopping = this.#pods().filter(({ pod }) => stageOf(pod) === stage)
     for (const each of stopping) each.shutDown(stageSeconds[stage])
-    await this.#until(`${stage} Pods to stop`, stageSeconds[stage] * 1000 + stageSlackMs, () => stopping.every(({ isDown }) => isDown))
+    await this.#until(`${stage} Pods to stop`, stageSeconds[stage] * 1000 + stageSlackMs, () =>
+      stopping.every(({ isDown }) => isDown),
+    )
   }
 
   async #until(what: string, limitMs: number, isDone: () => boolean): Promise<void> {
     const { clock, logger } = this.#deps
     const endMs = clock.bootMs() + limitMs
     while (!this.#cancelled.aborted && !isDone()) {
-      if (clock.bootMs() >= endMs) return logger.warn('the shutdown goes on without waiting any longer', { waitedFor: what, limitMs })
+      if (clock.bootMs() >= endMs)
+        return logger.warn('the shutdown goes on without waiting any longer', { waitedFor: what, limitMs })
       await delay(clock, shutdownLookMs)
     }
   }

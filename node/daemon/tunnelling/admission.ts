@@ -35,7 +35,11 @@ export async function checkTunnelIsFree(publicKey: string): Promise<void> {
 }
 
 /** Throws SHOAL_RANGE_OVERLAPS, SHOAL_NO_WIREGUARD, SHOAL_TUNNEL_PORT_TAKEN, SHOAL_BAD_OPTION, SHOAL_NO_INTERFACE. */
-async function checkMachine(network: ClusterNetwork, { address, listen }: Settings, when: 'init' | 'join'): Promise<void> {
+async function checkMachine(
+  network: ClusterNetwork,
+  { address, listen }: Settings,
+  when: 'init' | 'join',
+): Promise<void> {
   const overlaps = overlapsOf(network, await machineNetworks())
   if (overlaps.length > 0) throw overlapError(overlaps, when)
   if (network.tunnel === undefined) {
@@ -43,10 +47,11 @@ async function checkMachine(network: ClusterNetwork, { address, listen }: Settin
     if (address !== '') await outsideInterface(address)
     return
   }
-  if (address !== '' && !isHost(address)) throw badOption.make({ name: 'address', value: address, expected: 'an IPv4 address or a DNS name' })
+  if (address !== '' && !isHost(address))
+    throw badOption.make({ name: 'address', value: address, expected: 'an IPv4 address or a DNS name' })
   const port = portOf(listen[0])
   // The device of an earlier life of this machine gives the port up.
-  if (await askDevice() === undefined && !await isUdpPortFree(port)) throw tunnelPortTaken.make({ port })
+  if ((await askDevice()) === undefined && !(await isUdpPortFree(port))) throw tunnelPortTaken.make({ port })
   await checkDevice()
 }
 
@@ -60,6 +65,7 @@ export async function newNetwork(settings: Settings, body: unknown): Promise<Clu
 /** Before this machine applies to a cluster. Throws what `checkMachine` throws. */
 export async function checkJoiner(network: ClusterNetwork, settings: Settings): Promise<void> {
   const [other] = unheeded(settings, network)
-  if (other !== undefined) throw badOption.make({ name: other.name, value: other.given, expected: `what the cluster has, ${other.actual}` })
+  if (other !== undefined)
+    throw badOption.make({ name: other.name, value: other.given, expected: `what the cluster has, ${other.actual}` })
   await checkMachine(network, settings, 'join')
 }

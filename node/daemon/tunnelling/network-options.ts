@@ -13,13 +13,32 @@ export function withGiven(own: NetworkOptions, body: unknown): NetworkOptions {
     const given = fieldOf(body, key)
     return typeof given === 'string' ? given : own[key]
   }
-  return { overlay: text('overlay'), podRange: text('podRange'), serviceRange: text('serviceRange'), nodePorts: text('nodePorts'), tunnelRange: text('tunnelRange') }
+  return {
+    overlay: text('overlay'),
+    podRange: text('podRange'),
+    serviceRange: text('serviceRange'),
+    nodePorts: text('nodePorts'),
+    tunnelRange: text('tunnelRange'),
+  }
 }
 
 /** Options that were given and say something else than the cluster has. */
-export function unheeded(options: NetworkOptions, { overlay, pods, services, nodePorts, tunnel }: ClusterNetwork): readonly { readonly name: string; readonly given: string; readonly actual: string }[] {
-  const actual: NetworkOptions = { overlay, podRange: pods, serviceRange: services, nodePorts: `${nodePorts.first}-${nodePorts.last}`, tunnelRange: tunnel ?? 'none' }
+export function unheeded(
+  options: NetworkOptions,
+  { overlay, pods, services, nodePorts, tunnel }: ClusterNetwork,
+): readonly { readonly name: string; readonly given: string; readonly actual: string }[] {
+  const actual: NetworkOptions = {
+    overlay,
+    podRange: pods,
+    serviceRange: services,
+    nodePorts: `${nodePorts.first}-${nodePorts.last}`,
+    tunnelRange: tunnel ?? 'none',
+  }
   return keys
-    .map((key) => ({ name: networkOptions[key].name, given: options[key].replaceAll(/\s/g, '').toLowerCase(), actual: actual[key] }))
+    .map((key) => ({
+      name: networkOptions[key].name,
+      given: options[key].replaceAll(/\s/g, '').toLowerCase(),
+      actual: actual[key],
+    }))
     .filter(({ given, actual: has }) => given !== '' && given !== has)
 }

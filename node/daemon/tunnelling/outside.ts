@@ -27,7 +27,7 @@ export class Outside {
 
   /** Looks the name up again: a home's may lead somewhere else every day. */
   async resolve(): Promise<void> {
-    if (this.#named !== '') this.#resolved = await resolveHost(this.#named, this.#deps) ?? this.#resolved
+    if (this.#named !== '') this.#resolved = (await resolveHost(this.#named, this.#deps)) ?? this.#resolved
   }
 
   /** The machine's addresses with their prefixes, the preferred one first. If people have named one that it has, only that. */
@@ -64,7 +64,9 @@ export class Outside {
   /** For the Node's status. A name that leads to loopback, as a host's own name does on Debian, says nothing. */
   nodeAddresses(): readonly NodeAddress[] {
     const isUseful = this.#resolved !== undefined && (this.#resolved === this.#named || isPublic(this.#resolved))
-    const addresses = [isUseful ? this.#resolved : undefined, this.#address, addressBeside(this.#address)].filter((address) => address !== undefined)
+    const addresses = [isUseful ? this.#resolved : undefined, this.#address, addressBeside(this.#address)].filter(
+      (address) => address !== undefined,
+    )
     const names = this.#named === '' || isIpv4(this.#named) ? [] : [{ type: 'ExternalDNS', address: this.#named }]
     return [...distinct(addresses, String).map((address) => ({ type: 'ExternalIP', address })), ...names]
   }

@@ -41,11 +41,18 @@ export interface Asker {
 const frameOf = (value: object): Uint8Array => Buffer.from(JSON.stringify(value))
 
 async function ownOffer({ peer }: Asker): Promise<Offer> {
-  const problem = await checkDevice().then(() => undefined, (error: unknown) => {
-    if (!noWireGuard.is(error)) throw error
-    return `${messageOf(error)} (\`apt-get install --no-install-recommends wireguard-tools wireguard-go\`)`
-  })
-  return { key: tunnelKeyOf(peer.identity.key).publicKey, networks: (await machineNetworks()).slice(0, offeredNetworksMost), problem }
+  const problem = await checkDevice().then(
+    () => undefined,
+    (error: unknown) => {
+      if (!noWireGuard.is(error)) throw error
+      return `${messageOf(error)} (\`apt-get install --no-install-recommends wireguard-tools wireguard-go\`)`
+    },
+  )
+  return {
+    key: tunnelKeyOf(peer.identity.key).publicKey,
+    networks: (await machineNetworks()).slice(0, offeredNetworksMost),
+    problem,
+  }
 }
 
 /** This machine's answer to one of the two. */
@@ -64,24 +71,41 @@ async function ask({ peer, clock }: Asker, to: PeerRecord, what: string, timeout
 }
 
 /** How these members stand, as far as they say within `timeoutMs`. */
-export function askStandings(asker: Asker, timeoutMs: number, records = asker.peer.peers()): Promise<readonly (Said & Standing & { readonly record: PeerRecord })[]> {
+export function askStandings(
+  asker: Asker,
+  timeoutMs: number,
+  records = asker.peer.peers(),
+): Promise<readonly (Said & Standing & { readonly record: PeerRecord })[]> {
   const names = new Set(asker.peer.peers().map(({ name }) => name))
-  return Promise.all(records.map(async (record) => {
-    const about = { record, name: record.name, endpoints: endpointsOf(outerAddresses(record)) }
-    if (record.peer === asker.peer.peerId) return { ...about, ...asker.standing() }
-    const said = await ask(asker, record, 'paths', timeoutMs)
-    return { ...about, runs: tunnelModes.find((mode) => mode === said?.['runs']), view: readView(said?.['view'], names) }
-  }))
+  return Promise.all(
+    records.map(async (record) => {
+      const about = { record, name: record.name, endpoints: endpointsOf(outerAddresses(record)) }
+      if (record.peer === asker.peer.peerId) return { ...about, ...asker.standing() }
+      const said = await ask(asker, record, 'paths', timeoutMs)
+      return {
+        ...about,
+        runs: tunnelModes.find((mode) => mode === said?.['runs']),
+        view: readView(said?.['view'], names),
+      }
+    }),
+  )
 }
 
 /** What a member offers; undefined if it does not answer. */
 export async function askOffer(asker: Asker, record: PeerRecord, timeoutMs: number): Promise<Offer | undefined> {
   if (record.peer === asker.peer.peerId) return ownOffer(asker)
-  const { key, networks, problem } = await ask(asker, record, 'tunnel-offer', timeoutMs) ?? {}
+  const { key, networks, problem } = (await ask(asker, record, 'tunnel-offer', timeoutMs)) ?? {}
   if (!isTunnelKey(key) || !Array.isArray(networks)) return undefined
-  const read = networks.slice(0, offeredNetworksMost).filter(isObject).flatMap(({ cidr, isOnLink }) => {
-    const plain = typeof cidr === 'string' ? plainNetwork(cidr) : undefined
-    return plain === undefined ? [] : [{ device: record.name, cidr: plain, isOnLink: isOnLink === true }]
-  })
-  return { key, networks: read, problem: typeof problem === 'string' ? problem.slice(0, 300).replaceAll(/\p{C}/gu, ' ') : undefined }
+  const read = networks
+    .slice(0, offeredNetworksMost)
+    .filter(isObject)
+    .flatMap(({ cidr, isOnLink }) => {
+      const plain = typeof cidr === 'string' ? plainNetwork(cidr) : undefined
+      return plain === undefined ? [] : [{ device: record.name, cidr: plain, isOnLink: isOnLink === true }]
+    })
+  return {
+    key,
+    networks: read,
+    problem: typeof problem === 'string' ? problem.slice(0, 300).replaceAll(/\p{C}/gu, ' ') : undefined,
+  }
 }

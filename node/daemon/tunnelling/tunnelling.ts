@@ -103,15 +103,30 @@ export class Tunnelling implements Startable {
     this.addresses = [place.address, ...(hasIpv6 ? [addressIpv6Of(idOf(range, place.address) ?? 0)] : [])]
     this.outside = new Outside(deps, settings.address, address, port)
     this.#mapping = new PortMapping({ clock, logger }, port, settings.mapPort)
-    this.#tunnel = new Tunnel({
-      clock, logger, random,
-      place: () => ({ networks: this.outside.networks(), declared: [...this.#mapping.endpoints(this.outside.address), ...this.outside.declared()] }),
-      mtu: () => this.#mtu(),
-      changed: () => this.#noteMissed(),
-    }, {
-      ...keys, address: place.address, port, range, pods: network.pods, services: network.services, hasIpv6, file,
-      listensAt: listensAt.includes('0.0.0.0') ? [] : listensAt,
-    })
+    this.#tunnel = new Tunnel(
+      {
+        clock,
+        logger,
+        random,
+        place: () => ({
+          networks: this.outside.networks(),
+          declared: [...this.#mapping.endpoints(this.outside.address), ...this.outside.declared()],
+        }),
+        mtu: () => this.#mtu(),
+        changed: () => this.#noteMissed(),
+      },
+      {
+        ...keys,
+        address: place.address,
+        port,
+        range,
+        pods: network.pods,
+        services: network.services,
+        hasIpv6,
+        file,
+        listensAt: listensAt.includes('0.0.0.0') ? [] : listensAt,
+      },
+    )
     this.backend = new TunnelBackend(this.#tunnel, range, modeOf(place) === 'inside')
     const openings = tunnelOpenings({ peers: port, api: settings.apiPort, kubelet: settings.kubeletPort })
     this.#firewall = new Firewall([], logger, { openings, networks: [range] })
@@ -127,7 +142,10 @@ export class Tunnelling implements Startable {
     void this.#firewall.open()
     await this.#tunnel.start()
     this.#noteMissed()
-    this.#timers = [every(clock, rulesCheckEveryMs, () => void this.#check()), every(clock, nameCheckMs, () => void this.outside.resolve())]
+    this.#timers = [
+      every(clock, rulesCheckEveryMs, () => void this.#check()),
+      every(clock, nameCheckMs, () => void this.outside.resolve()),
+    ]
   }
 
   async stop(): Promise<void> {
@@ -142,10 +160,13 @@ export class Tunnelling implements Startable {
     this.#members = members.filter(({ tunnel }) => modeOf(tunnel) !== 'none' && isTunnelKey(tunnel?.key))
     const staying = new Set(members.map(({ peer }) => peer))
     for (const gone of before.filter(({ peer }) => !staying.has(peer))) {
-      this.#leaving.set(gone, this.#deps.clock.after(removalGraceMs, () => {
-        this.#leaving.delete(gone)
-        this.#tellMembers()
-      }))
+      this.#leaving.set(
+        gone,
+        this.#deps.clock.after(removalGraceMs, () => {
+          this.#leaving.delete(gone)
+          this.#tellMembers()
+        }),
+      )
     }
     this.#tellMembers()
   }
@@ -162,19 +183,36 @@ export class Tunnelling implements Startable {
   /** The zone that this machine's site gives it. */
   site(own: PeerRecord, records: readonly PeerRecord[]): string {
     const kinds = new Map(this.#tunnel.view().paths.map(({ to, kind }) => [to, kind]))
-    const siteMember = ({ name, zone, sleeps, tunnel }: PeerRecord): SiteMember => ({ name, zone, sleeps: sleeps === true, id: idOf(this.#range, tunnel?.address ?? '') ?? 0 })
-    const others = records.filter(({ peer }) => peer !== own.peer).map((record) => ({ ...siteMember(record), path: kinds.get(record.name) ?? 'none' }))
+    const siteMember = ({ name, zone, sleeps, tunnel }: PeerRecord): SiteMember => ({
+      name,
+      zone,
+      sleeps: sleeps === true,
+      id: idOf(this.#range, tunnel?.address ?? '') ?? 0,
+    })
+    const others = records
+      .filter(({ peer }) => peer !== own.peer)
+      .map((record) => ({ ...siteMember(record), path: kinds.get(record.name) ?? 'none' }))
     return chooseZone(siteMember(own), others)
   }
 
   #tellMembers(): void {
-    const isTaken = ({ name, tunnel }: KnownPeer): boolean => this.#members.some((member) => member.name === name || member.tunnel?.address === tunnel?.address)
+    const isTaken = ({ name, tunnel }: KnownPeer): boolean =>
+      this.#members.some((member) => member.name === name || member.tunnel?.address === tunnel?.address)
     const leaving = [...this.#leaving.keys()].filter((member) => !isTaken(member))
     const members = [...this.#members, ...leaving].flatMap((member): readonly TunnelMember[] => {
       const { name, tunnel, role = 'peer' } = member
       if (tunnel === undefined) return []
       const endpoints = endpointsOf(outerAddresses(member))
-      return [{ name, address: tunnel.address, key: tunnel.key, mayRelay: isTrusted({ ...member, role }), holdsState: role === 'peer', endpoints }]
+      return [
+        {
+          name,
+          address: tunnel.address,
+          key: tunnel.key,
+          mayRelay: isTrusted({ ...member, role }),
+          holdsState: role === 'peer',
+          endpoints,
+        },
+      ]
     })
     this.#maySpare = maySpare(this.#deps.file())
     this.#tunnel.members(members, this.#maySpare)
@@ -209,7 +247,9 @@ export class Tunnelling implements Startable {
     this.#missedMs = new Map([...this.#tunnel.unreached()].map((name) => [name, this.#missedMs.get(name) ?? nowMs]))
     const own = this.outside.endpoints()
     const lost = this.#members.filter(({ name }) => nowMs - (this.#missedMs.get(name) ?? nowMs) >= detourAfterMs)
-    const detours = lost.map(({ peer, endpoints = [] }) => [peer, endpoints.filter((address) => !own.includes(address))] as const)
+    const detours = lost.map(
+      ({ peer, endpoints = [] }) => [peer, endpoints.filter((address) => !own.includes(address))] as const,
+    )
     if (JSON.stringify(detours) === this.#detours) return
     this.#detours = JSON.stringify(detours)
     this.#deps.detour(new Map(detours))

@@ -39,11 +39,16 @@ function membersOf({ peer, nodes }: UpgradingParts): readonly Omit<Machine, 'rep
   return peer.peers().map((record) => {
     const readiness = nodeOf.get(record.name)?.status?.conditions?.find(({ type }) => type === 'Ready')?.status
     // After its own start a peer holds everybody for alive, and knows better from the agreed state.
-    const state = seen.get(record.peer) === 'alive' && readiness === 'Unknown' ? 'suspect' : seen.get(record.peer) ?? 'alive'
+    const state =
+      seen.get(record.peer) === 'alive' && readiness === 'Unknown' ? 'suspect' : (seen.get(record.peer) ?? 'alive')
     return {
       // A witness leads for a moment, and a guest never; neither may decide what the others run.
-      peer: record.peer, name: record.name, leads: record.peer === leader && record.role === 'peer', votes: voters.includes(record.peer),
-      isHolder: record.role === 'peer', zone: record.zone,
+      peer: record.peer,
+      name: record.name,
+      leads: record.peer === leader && record.role === 'peer',
+      votes: voters.includes(record.peer),
+      isHolder: record.role === 'peer',
+      zone: record.zone,
       state: state === 'alive' || state === 'suspect' ? state : 'gone',
       ready: readiness === undefined || readiness === 'True',
     }
@@ -56,13 +61,31 @@ export function endpointByTable(peer: Peer, port: number, name: string): Kubelet
   // /ip4/192.0.2.1/tcp/7447
   const host = record?.addresses[0]?.split('/')[2]
   const { authority, node } = peer.identity
-  return host === undefined ? undefined : { host, port, ca: authority, serverName: name, certificate: node.certificate, privateKey: node.privateKey, clock: peer.time.clock }
+  return host === undefined
+    ? undefined
+    : {
+        host,
+        port,
+        ca: authority,
+        serverName: name,
+        certificate: node.certificate,
+        privateKey: node.privateKey,
+        clock: peer.time.clock,
+      }
 }
 
 /** Undefined where people do not want it, or it cannot be. */
-function ownRebootOf({ clock, logger, options: { rebootWhenRequired, rebootWindow } }: UpgradingParts): OwnReboot | undefined {
-  if (rebootWhenRequired && isInstalledHere()) return new OwnReboot({ clock, logger, system: realSystem() }, rebootWindow)
-  if (rebootWhenRequired) logger.warn('--reboot-when-required has no effect: Shoal is not installed on this machine, or systemd does not run it')
+function ownRebootOf({
+  clock,
+  logger,
+  options: { rebootWhenRequired, rebootWindow },
+}: UpgradingParts): OwnReboot | undefined {
+  if (rebootWhenRequired && isInstalledHere())
+    return new OwnReboot({ clock, logger, system: realSystem() }, rebootWindow)
+  if (rebootWhenRequired)
+    logger.warn(
+      '--reboot-when-required has no effect: Shoal is not installed on this machine, or systemd does not run it',
+    )
   else if (rebootWindow.length > 0) logger.warn('--reboot-window has no effect without --reboot-when-required')
   return undefined
 }
@@ -71,15 +94,29 @@ function ownRebootOf({ clock, logger, options: { rebootWhenRequired, rebootWindo
 export function upgraderOf(parts: UpgradingParts): Upgrader {
   const { store, peer, clock, logger, random, options, client, endpoint } = parts
   return new Upgrader({
-    store, clock, logger, self: peer.peerId, isPartial: peer.identity.file.role !== 'peer',
+    store,
+    clock,
+    logger,
+    self: peer.peerId,
+    isPartial: peer.identity.file.role !== 'peer',
     commit: peer.commit.bind(peer),
     members: () => membersOf(parts),
     station: () => Station.here(join(options.dataDirectory, 'upgrade')),
     ownReboot: ownRebootOf(parts),
     client,
-    fetch: (hash, holders, file) => packageFromPeers({
-      membership: { members: () => peer.members.members().filter(({ name }) => holders.includes(name)), onChange: (listener) => peer.members.onChange(listener) },
-      find: endpoint, self: peer.identity.file.name, below: (bound) => random.integer(bound),
-    }, hash, file),
+    fetch: (hash, holders, file) =>
+      packageFromPeers(
+        {
+          membership: {
+            members: () => peer.members.members().filter(({ name }) => holders.includes(name)),
+            onChange: (listener) => peer.members.onChange(listener),
+          },
+          find: endpoint,
+          self: peer.identity.file.name,
+          below: (bound) => random.integer(bound),
+        },
+        hash,
+        file,
+      ),
   })
 }

@@ -22,11 +22,13 @@ export const volumeChanged = defineError<{ claim: string }>({
 export const notSetAside = defineError<{ volume: string }>({
   code: 'SHOAL_NOT_SET_ASIDE',
   message: ({ volume }) => `${volume} is no volume that is set aside, or its claim is just going back to it`,
-  remedy: 'Nothing was changed. `shoal volume list` shows those that are. A volume that a claim has is deleted with its claim.',
+  remedy:
+    'Nothing was changed. `shoal volume list` shows those that are. A volume that a claim has is deleted with its claim.',
 })
 
 export const peerHoldsLastCopies = defineError<{ peer: string; claims: readonly string[] }>({
   code: 'SHOAL_PEER_HOLDS_LAST_COPIES',
   message: ({ peer, claims }) => `${peer} has data that no other peer has: ${claims.join(', ')}`,
-  remedy: 'Nothing was changed. Bring it back for `shoal volume recover`, or discard what is set aside (`shoal volume list`). If it is gone for good, or in other hands, add --force.',
+  remedy:
+    'Nothing was changed. Bring it back for `shoal volume recover`, or discard what is set aside (`shoal volume list`). If it is gone for good, or in other hands, add --force.',
 })

@@ -2,7 +2,11 @@
 // it may be interrupted, and ask again.
 import type { Client } from '../../client/client.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { nodes as nodeType, persistentVolumeClaims as claimType, persistentVolumes as volumeType } from '../../client/resource-types.ts'
+import {
+  nodes as nodeType,
+  persistentVolumeClaims as claimType,
+  persistentVolumes as volumeType,
+} from '../../client/resource-types.ts'
 import type { PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
@@ -38,9 +42,14 @@ export async function moveOff({ client, store }: MovingParts, peer: string, begi
   if (node === undefined || isUnreachable(node)) return nothing
   const ask = (claim: PersistentVolumeClaim): Promise<PersistentVolumeClaim> =>
     client.resource(claimType).patch(claim.metadata.name ?? '', claim.metadata.namespace, requestPatch(claim, current))
-  const claims = await Promise.all((await movableAt(client, peer)).map(async (claim) => (begins && requestOf(claim) === undefined ? ask(claim) : claim)))
+  const claims = await Promise.all(
+    (await movableAt(client, peer)).map(async (claim) =>
+      begins && requestOf(claim) === undefined ? ask(claim) : claim,
+    ),
+  )
   const isMoving = (claim: PersistentVolumeClaim): boolean => requestOf(claim) !== undefined
-  const line = (claim: PersistentVolumeClaim, otherwise: string): string => `${keyOf(claim)}: ${progressOf(claim)?.message ?? otherwise}`
+  const line = (claim: PersistentVolumeClaim, otherwise: string): string =>
+    `${keyOf(claim)}: ${progressOf(claim)?.message ?? otherwise}`
   return {
     moving: claims.filter(isMoving).map((claim) => line(claim, 'moving its volume to another peer')),
     failed: claims.filter((claim) => !isMoving(claim)).map((claim) => line(claim, 'its volume was made meanwhile')),

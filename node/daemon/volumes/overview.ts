@@ -18,7 +18,9 @@ export interface OverviewParts {
 /** All PersistentVolumes. */
 export function storedVolumes(store: OverviewParts['store']): readonly PersistentVolume[] {
   const decoder = new TextDecoder()
-  return store.range('/registry/core/persistentvolumes/').items.map(({ value }): PersistentVolume => JSON.parse(decoder.decode(value)))
+  return store
+    .range('/registry/core/persistentvolumes/')
+    .items.map(({ value }): PersistentVolume => JSON.parse(decoder.decode(value)))
 }
 
 /** Undefined in a cluster that has no volumes and keeps none. */
@@ -37,18 +39,25 @@ export async function withVolumes(report: DoctorReport, parts: OverviewParts): P
 }
 
 function familiesOf({ used, deleted }: VolumesStatus): readonly Family[] {
-  const family = (spec: typeof volumeBytes, figure: (volume: VolumeStatus) => number | undefined): Family => lookedUp(spec, used.flatMap((volume) => {
-    const [namespace = '', persistentvolumeclaim = ''] = volume.claim.split('/')
-    const value = figure(volume)
-    return value === undefined ? [] : [[{ namespace, persistentvolumeclaim, node: volume.peer }, value] as const]
-  }))
+  const family = (spec: typeof volumeBytes, figure: (volume: VolumeStatus) => number | undefined): Family =>
+    lookedUp(
+      spec,
+      used.flatMap((volume) => {
+        const [namespace = '', persistentvolumeclaim = ''] = volume.claim.split('/')
+        const value = figure(volume)
+        return value === undefined ? [] : [[{ namespace, persistentvolumeclaim, node: volume.peer }, value] as const]
+      }),
+    )
   const byPeer = [...Map.groupBy(deleted, ({ peer }) => peer)]
   return [
     family(volumeBytes, ({ sizeBytes }) => sizeBytes),
     family(copyAge, ({ copy }) => (copy?.ageMs === undefined ? undefined : Math.round(copy.ageMs / 1000))),
     family(copyOverdue, ({ copy }) => (copy === undefined ? undefined : Number(copy.isOverdue))),
     family(copyProblems, ({ copy }) => copy?.problems.length),
-    lookedUp(deletedBytes, byPeer.map(([node, own]) => [{ node }, own.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)])),
+    lookedUp(
+      deletedBytes,
+      byPeer.map(([node, own]) => [{ node }, own.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)]),
+    ),
   ]
 }
 

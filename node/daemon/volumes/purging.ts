@@ -12,11 +12,15 @@ const attemptsMost = 5
 export async function purgeOn(client: Client, peer: string, keys: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const node = await client.resource(nodes).get(peer)
-    const added = keptOn(node).map(purgeKeyOf).filter((key) => keys.includes(key))
+    const added = keptOn(node)
+      .map(purgeKeyOf)
+      .filter((key) => keys.includes(key))
     if (added.length === 0) return
     const annotations = { [purgeAnnotation]: [...purgeKeysOf(node), ...added].join() }
     try {
-      await client.resource(nodes).patch(peer, undefined, { metadata: { resourceVersion: node.metadata.resourceVersion, annotations } })
+      await client
+        .resource(nodes)
+        .patch(peer, undefined, { metadata: { resourceVersion: node.metadata.resourceVersion, annotations } })
       return
     } catch (error) {
       if (!isConflict(error) || attempt === attemptsMost) throw error

@@ -5,7 +5,12 @@ import { fieldOf } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { nodes as nodeType, persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType } from '../../client/resource-types.ts'
+import {
+  nodes as nodeType,
+  persistentVolumeClaims as claimType,
+  persistentVolumes as volumeType,
+  pods as podType,
+} from '../../client/resource-types.ts'
 import type { PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
@@ -34,7 +39,8 @@ export interface ReplacingParts extends MovingParts {
 /** Throws noSuchClaim. */
 async function claimOf(client: Client, key: string): Promise<PersistentVolumeClaim> {
   const [namespace = '', name = ''] = key.split('/')
-  const claim = name === '' ? undefined : await client.resource(claimType).get(name, namespace).catch(ifNotFound(undefined))
+  const claim =
+    name === '' ? undefined : await client.resource(claimType).get(name, namespace).catch(ifNotFound(undefined))
   if (claim === undefined) throw noSuchClaim.make({ claim: key })
   return claim
 }
@@ -46,22 +52,35 @@ async function reportOf({ client, clock }: ReplacingParts, key: string): Promise
   const claim = await claimOf(client, key)
   const { namespace, uid } = claim.metadata
   const [nodes, pods, claims] = await Promise.all([
-    client.resource(nodeType).list(), client.resource(podType).list({ namespace }), client.resource(claimType).list({ namespace }),
+    client.resource(nodeType).list(),
+    client.resource(podType).list({ namespace }),
+    client.resource(claimType).list({ namespace }),
   ])
-  const volumeOf = (one: PersistentVolumeClaim) => all.find(({ metadata }) => isBound(one) && metadata.name === one.spec?.volumeName)
+  const volumeOf = (one: PersistentVolumeClaim) =>
+    all.find(({ metadata }) => isBound(one) && metadata.name === one.spec?.volumeName)
   const volume = volumeOf(claim)
-  if (volume === undefined || !isOwnVolume(volume)) throw noOwnVolume.make({ claim: key, isBound: volume !== undefined })
+  if (volume === undefined || !isOwnVolume(volume))
+    throw noOwnVolume.make({ claim: key, isBound: volume !== undefined })
   const users = pods.items.filter((pod) => claimKeysOf(pod).includes(key))
   const together = new Set(users.flatMap(lastingClaimKeysOf))
   const isSibling = (other: PersistentVolumeClaim): boolean => {
     const its = volumeOf(other)
-    return together.has(keyOf(other)) && other.metadata.uid !== uid && its !== undefined && isOwnVolume(its) && homeOf(its) === homeOf(volume)
+    return (
+      together.has(keyOf(other)) &&
+      other.metadata.uid !== uid &&
+      its !== undefined &&
+      isOwnVolume(its) &&
+      homeOf(its) === homeOf(volume)
+    )
   }
   return {
-    claim, volume,
+    claim,
+    volume,
     volumes: all.filter(({ spec }) => spec?.claimRef?.uid === uid),
     peerState: peerState(homeOf(volume), nodes.items),
-    pods: users.filter((pod) => !isPodTerminal(pod)).map(({ metadata }) => ({ name: metadata.name ?? '', isReplaced: controllerOf(metadata) !== undefined })),
+    pods: users
+      .filter((pod) => !isPodTerminal(pod))
+      .map(({ metadata }) => ({ name: metadata.name ?? '', isReplaced: controllerOf(metadata) !== undefined })),
     siblings: claims.items.filter(isSibling).map(keyOf),
     nowMs: clock.wallMs(),
   }
@@ -78,7 +97,9 @@ async function ask({ client, store }: ReplacingParts, field: (name: string) => s
   // Whoever runs a command again, after it was interrupted, wants to see it go on.
   const open = requestOf(claim)
   if (open?.source === field('source') && open.peer === peer && open.because === undefined) return
-  await client.resource(claimType).patch(claim.metadata.name ?? '', claim.metadata.namespace, requestPatch(claim, field('source'), peer))
+  await client
+    .resource(claimType)
+    .patch(claim.metadata.name ?? '', claim.metadata.namespace, requestPatch(claim, field('source'), peer))
 }
 
 /** Answers whether there was a request. Throws noSuchClaim. */
@@ -96,24 +117,32 @@ async function discard(client: Client, name: string): Promise<void> {
   const volume = name === '' ? undefined : await volumes.get(name).catch(ifNotFound(undefined))
   if (volume === undefined || !isSetAside(volume)) throw notSetAside.make({ volume: name })
   const { namespace, name: claimName = '' } = volume.spec?.claimRef ?? {}
-  const claim = claimName === '' ? undefined : await client.resource(claimType).get(claimName, namespace).catch(ifNotFound(undefined))
-  if (claim !== undefined && [claim.spec?.volumeName, requestOf(claim)?.source].includes(name)) throw notSetAside.make({ volume: name })
+  const claim =
+    claimName === ''
+      ? undefined
+      : await client.resource(claimType).get(claimName, namespace).catch(ifNotFound(undefined))
+  if (claim !== undefined && [claim.spec?.volumeName, requestOf(claim)?.source].includes(name))
+    throw notSetAside.make({ volume: name })
   const { uid, resourceVersion } = volume.metadata
   await volumes.patch(name, undefined, { ...discarding, metadata: { ...discarding.metadata, uid, resourceVersion } })
   await volumes.delete(name, undefined, { uid })
 }
 
-const textsOf = (body: unknown) => (name: string): string => {
-  const value = fieldOf(body, name)
-  return typeof value === 'string' ? value : ''
-}
+const textsOf =
+  (body: unknown) =>
+  (name: string): string => {
+    const value = fieldOf(body, name)
+    return typeof value === 'string' ? value : ''
+  }
 
 /** Routes of `shoal volume recover`, `move` and their like. */
 export function replacingRoutes(parts: ReplacingParts): ControlRoutes {
   return {
     'GET /volumes/claim': ({ query }) => reportOf(parts, query.get('claim') ?? ''),
     'POST /volumes/replace': async ({ body }) => ask(parts, textsOf(await body())),
-    'POST /volumes/cancel': async ({ body }) => ({ isCancelled: await cancel(parts.client, textsOf(await body())('claim')) }),
+    'POST /volumes/cancel': async ({ body }) => ({
+      isCancelled: await cancel(parts.client, textsOf(await body())('claim')),
+    }),
     'POST /volumes/discard': async ({ body }) => discard(parts.client, textsOf(await body())('volume')),
     'POST /volumes/move-off': async ({ body }) => {
       const begins = fieldOf(await body(), 'begins') === true

@@ -25,9 +25,15 @@ export function Curve({ points, spanMs, nowMs, lines, most, label, mark }: Curve
   const y = (value: number): string => (58 - (Math.min(value, most) / (most > 0 ? most : 1)) * 54).toFixed(1)
   const path = (index: number): string => {
     const known = points.filter((point) => (point[index] ?? -1) >= 0)
-    return known.map((point, i) => `${i === 0 ? `M${x(point[0])} ` : `H${x(point[0])}V`}${y(point[index] ?? 0)}`).join('') + (known.length === 0 ? '' : `H${widthPx}`)
+    return (
+      known.map((point, i) => `${i === 0 ? `M${x(point[0])} ` : `H${x(point[0])}V`}${y(point[index] ?? 0)}`).join('') +
+      (known.length === 0 ? '' : `H${widthPx}`)
+    )
   }
-  return h('svg', { class: 'curve', viewBox: `0 0 ${widthPx} 60`, preserveAspectRatio: 'none', role: 'img', 'aria-label': label },
+  return h(
+    'svg',
+    { class: 'curve', viewBox: `0 0 ${widthPx} 60`, preserveAspectRatio: 'none', role: 'img', 'aria-label': label },
     mark === undefined ? undefined : h('path', { class: 'mark', d: `M0 ${y(mark)}H${widthPx}` }),
-    lines.map(([index, name]) => h('path', { key: name, class: name, d: path(index) })))
+    lines.map(([index, name]) => h('path', { key: name, class: name, d: path(index) })),
+  )
 }

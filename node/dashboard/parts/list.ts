@@ -53,19 +53,38 @@ export function matches(wanted: readonly string[], { metadata }: Item, text: str
 
 const collator = new Intl.Collator(undefined, { numeric: true })
 
-const orderIn = (sort: string | undefined): Order | undefined => (sort === undefined ? undefined : { title: sort.replace(/^-/, ''), isDown: sort.startsWith('-') })
-const sortOf = (order: Order | undefined): string | undefined => (order === undefined ? undefined : `${order.isDown ? '-' : ''}${order.title}`)
+const orderIn = (sort: string | undefined): Order | undefined =>
+  sort === undefined ? undefined : { title: sort.replace(/^-/, ''), isDown: sort.startsWith('-') }
+const sortOf = (order: Order | undefined): string | undefined =>
+  order === undefined ? undefined : `${order.isDown ? '-' : ''}${order.title}`
 
 /** The rows in the order that a column gives them; rows that are alike there keep theirs. */
 export function ordered<T>(rows: readonly T[], columns: readonly Column<T>[], order: Order | undefined): readonly T[] {
   const valueOf = columns.find(({ title }) => title === order?.title)?.sort
   if (order === undefined || valueOf === undefined) return rows
   const sign = order.isDown ? -1 : 1
-  const compare = (a: string | number, b: string | number): number => (typeof a === 'string' && typeof b === 'string' ? collator.compare(a, b) : a < b ? -1 : a > b ? 1 : 0)
-  return rows.map((row) => ({ row, value: valueOf(row) })).sort((a, b) => sign * compare(a.value, b.value)).map(({ row }) => row)
+  const compare = (a: string | number, b: string | number): number =>
+    typeof a === 'string' && typeof b === 'string' ? collator.compare(a, b) : a < b ? -1 : a > b ? 1 : 0
+  return rows
+    .map((row) => ({ row, value: valueOf(row) }))
+    .sort((a, b) => sign * compare(a.value, b.value))
+    .map(({ row }) => row)
 }
 
-export function List<T>({ filter, place, title, rows, columns, itemOf, layout, words = () => '', toneOf, deeds = [], missing, phonePx }: ListProps<T>): JSX.Element {
+export function List<T>({
+  filter,
+  place,
+  title,
+  rows,
+  columns,
+  itemOf,
+  layout,
+  words = () => '',
+  toneOf,
+  deeds = [],
+  missing,
+  phonePx,
+}: ListProps<T>): JSX.Element {
   const [text, setText] = useState(filter)
   const [state, setState] = useState(() => placeIn(location.hash).state)
   const [order, setOrder] = useState(() => orderIn(placeIn(location.hash).sort))
@@ -73,35 +92,116 @@ export function List<T>({ filter, place, title, rows, columns, itemOf, layout, w
   const narrow = (typed: string, tone: string): void => {
     setText(typed)
     setState(tone)
-    noteAddress({ path: `${place}${typed === '' ? '' : `/${encodeURIComponent(typed)}`}`, namespace: undefined, state: tone, sort: sortOf(order) })
+    noteAddress({
+      path: `${place}${typed === '' ? '' : `/${encodeURIComponent(typed)}`}`,
+      namespace: undefined,
+      state: tone,
+      sort: sortOf(order),
+    })
   }
   const sort = (next: Order | undefined): void => {
     setOrder(next)
     noteAddress({ ...placeIn(location.hash), sort: sortOf(next) })
   }
   const wanted = text.split(/\s+/).filter((word) => word !== '')
-  const named = useMemo(() => (wanted.length === 0 ? rows : rows.filter((row) => {
-    const item = itemOf(row)
-    return matches(wanted, item, `${item.metadata.name} ${item.metadata.namespace ?? ''} ${words(row)} ${toneOf === undefined ? '' : toneWords[toneOf(row)]}`)
-  })), [rows, text, columns])
-  const shown = useMemo(() => ordered(state === '' || toneOf === undefined ? named : named.filter((row) => toneOf(row) === state), columns, order), [named, state, order, columns])
+  const named = useMemo(
+    () =>
+      wanted.length === 0
+        ? rows
+        : rows.filter((row) => {
+            const item = itemOf(row)
+            return matches(
+              wanted,
+              item,
+              `${item.metadata.name} ${item.metadata.namespace ?? ''} ${words(row)} ${toneOf === undefined ? '' : toneWords[toneOf(row)]}`,
+            )
+          }),
+    [rows, text, columns],
+  )
+  const shown = useMemo(
+    () =>
+      ordered(
+        state === '' || toneOf === undefined ? named : named.filter((row) => toneOf(row) === state),
+        columns,
+        order,
+      ),
+    [named, state, order, columns],
+  )
   const counts = new Map<Tone, number>()
   if (toneOf !== undefined) for (const tone of named.map(toneOf)) counts.set(tone, (counts.get(tone) ?? 0) + 1)
   const keyOf = (row: T): string => itemOf(row).metadata.uid
   const taken = chosen.size === 0 ? [] : rows.filter((row) => chosen.has(keyOf(row)))
-  return h('div', { class: 'page full' },
-    h('header', { class: 'top' }, h('h1', null, title, h('small', null, shown.length === rows.length ? rows.length : `${shown.length} of ${rows.length}`)),
-      toneOf === undefined || rows.length === 0 ? undefined : h('div', { class: 'states', role: 'group', 'aria-label': 'Narrow to a state' }, tones.map((tone) => {
-        const count = counts.get(tone) ?? 0
-        if (count === 0 && state !== tone) return undefined
-        return h('button', { key: tone, class: `small state ${tone}`, 'aria-pressed': state === tone, onClick: () => narrow(text, state === tone ? '' : tone) }, `${count} ${toneWords[tone]}`)
-      })),
-      h('input', { type: 'search', class: 'filter', placeholder: 'Words, or label=value', 'aria-label': `Filter ${title}`, value: text, onInput: (event: Event) => { if (event.target instanceof HTMLInputElement) narrow(event.target.value, state) } })),
-    taken.length === 0 ? undefined : h('div', { class: 'chosen', role: 'region', 'aria-label': 'Chosen rows' }, h('b', null, `${taken.length} chosen`),
-      deeds.map(({ word, danger, run }) => h('button', { key: word, class: danger === true ? 'small danger' : 'small', onClick: () => run(taken) }, word)),
-      h('button', { class: 'small', onClick: () => choose(new Set()) }, 'Choose none')),
-    missing ?? (shown.length === 0 ? empty(rows.length === 0 ? `There are no ${title} here.` : `No ${title} match.`) : h(Table<T>, {
-      label: title, rows: shown, columns, keyOf, layout, phonePx, order, sort,
-      ...(deeds.length === 0 ? {} : { chosen, choose, nameOf: (row: T) => itemOf(row).metadata.name }),
-    })))
+  return h(
+    'div',
+    { class: 'page full' },
+    h(
+      'header',
+      { class: 'top' },
+      h(
+        'h1',
+        null,
+        title,
+        h('small', null, shown.length === rows.length ? rows.length : `${shown.length} of ${rows.length}`),
+      ),
+      toneOf === undefined || rows.length === 0
+        ? undefined
+        : h(
+            'div',
+            { class: 'states', role: 'group', 'aria-label': 'Narrow to a state' },
+            tones.map((tone) => {
+              const count = counts.get(tone) ?? 0
+              if (count === 0 && state !== tone) return undefined
+              return h(
+                'button',
+                {
+                  key: tone,
+                  class: `small state ${tone}`,
+                  'aria-pressed': state === tone,
+                  onClick: () => narrow(text, state === tone ? '' : tone),
+                },
+                `${count} ${toneWords[tone]}`,
+              )
+            }),
+          ),
+      h('input', {
+        type: 'search',
+        class: 'filter',
+        placeholder: 'Words, or label=value',
+        'aria-label': `Filter ${title}`,
+        value: text,
+        onInput: (event: Event) => {
+          if (event.target instanceof HTMLInputElement) narrow(event.target.value, state)
+        },
+      }),
+    ),
+    taken.length === 0
+      ? undefined
+      : h(
+          'div',
+          { class: 'chosen', role: 'region', 'aria-label': 'Chosen rows' },
+          h('b', null, `${taken.length} chosen`),
+          deeds.map(({ word, danger, run }) =>
+            h(
+              'button',
+              { key: word, class: danger === true ? 'small danger' : 'small', onClick: () => run(taken) },
+              word,
+            ),
+          ),
+          h('button', { class: 'small', onClick: () => choose(new Set()) }, 'Choose none'),
+        ),
+    missing ??
+      (shown.length === 0
+        ? empty(rows.length === 0 ? `There are no ${title} here.` : `No ${title} match.`)
+        : h(Table<T>, {
+            label: title,
+            rows: shown,
+            columns,
+            keyOf,
+            layout,
+            phonePx,
+            order,
+            sort,
+            ...(deeds.length === 0 ? {} : { chosen, choose, nameOf: (row: T) => itemOf(row).metadata.name }),
+          })),
+  )
 }

@@ -39,7 +39,13 @@ export function firstNamespace({ everywhere, names }: Readable, now: string): st
   return names[0] ?? now
 }
 
-export function Namespaces({ readable, chosen }: { readonly readable: Readable; readonly chosen: () => void }): JSX.Element {
+export function Namespaces({
+  readable,
+  chosen,
+}: {
+  readonly readable: Readable
+  readonly chosen: () => void
+}): JSX.Element {
   const now = namespaceNow()
   // One that was deleted, or that is not open to this user, is shown as what was chosen.
   const names = now === '' || readable.names.includes(now) ? readable.names : [now, ...readable.names]
@@ -49,8 +55,17 @@ export function Namespaces({ readable, chosen }: { readonly readable: Readable; 
     noteAddress(placeIn(location.hash))
     chosen()
   }
-  return h('label', { class: 'namespaces' }, h('span', null, 'Namespace'),
-    h('select', { 'aria-label': 'Namespace', value: now, onChange: choose },
-      readable.everywhere || now === '' ? h('option', { value: '' }, readable.everywhere ? 'All namespaces' : 'None is open to you') : undefined,
-      names.map((name) => h('option', { key: name, value: name }, name))))
+  return h(
+    'label',
+    { class: 'namespaces' },
+    h('span', null, 'Namespace'),
+    h(
+      'select',
+      { 'aria-label': 'Namespace', value: now, onChange: choose },
+      readable.everywhere || now === ''
+        ? h('option', { value: '' }, readable.everywhere ? 'All namespaces' : 'None is open to you')
+        : undefined,
+      names.map((name) => h('option', { key: name, value: name }, name)),
+    ),
+  )
 }

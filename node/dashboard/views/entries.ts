@@ -29,23 +29,54 @@ export function textIn({ value, isEncoded }: Pick<Entry, 'value' | 'isEncoded'>)
   }
 }
 
-const sizeOf = ({ value, isEncoded }: Entry): number => (isEncoded ? Math.floor(value.replaceAll('=', '').length * 3 / 4) : new TextEncoder().encode(value).length)
+const sizeOf = ({ value, isEncoded }: Entry): number =>
+  isEncoded ? Math.floor((value.replaceAll('=', '').length * 3) / 4) : new TextEncoder().encode(value).length
 
 function Value({ entry, isSecret }: { readonly entry: Entry; readonly isSecret: boolean }): JSX.Element {
   const [isShown, show] = useState(!isSecret)
   const text = textIn(entry)
-  const copy = (): void => void navigator.clipboard.writeText(text ?? entry.value).then(() => notify(`${entry.key} is copied`), () => notify('The browser does not let this page copy.', true))
-  return h('li', null,
+  const copy = (): void =>
+    void navigator.clipboard.writeText(text ?? entry.value).then(
+      () => notify(`${entry.key} is copied`),
+      () => notify('The browser does not let this page copy.', true),
+    )
+  return h(
+    'li',
+    null,
     h('span', null, h('b', null, entry.key), h('small', null, `${sizeOf(entry)} bytes`)),
-    h('span', { class: 'acts' },
-      isSecret ? h('button', { class: 'small', 'aria-label': `${isShown ? 'Hide' : 'Show'} ${entry.key}`, onClick: () => show(!isShown) }, isShown ? 'Hide' : 'Show') : undefined,
-      h('button', { class: 'small', 'aria-label': `Copy ${entry.key}`, onClick: copy }, 'Copy')),
-    isShown ? h('pre', { class: 'value', tabIndex: 0 }, text ?? 'These bytes are not text.') : undefined)
+    h(
+      'span',
+      { class: 'acts' },
+      isSecret
+        ? h(
+            'button',
+            {
+              class: 'small',
+              'aria-label': `${isShown ? 'Hide' : 'Show'} ${entry.key}`,
+              onClick: () => show(!isShown),
+            },
+            isShown ? 'Hide' : 'Show',
+          )
+        : undefined,
+      h('button', { class: 'small', 'aria-label': `Copy ${entry.key}`, onClick: copy }, 'Copy'),
+    ),
+    isShown ? h('pre', { class: 'value', tabIndex: 0 }, text ?? 'These bytes are not text.') : undefined,
+  )
 }
 
 export function Entries({ isSecret, data, binaryData }: EntriesProps): JSX.Element {
   const entries: readonly Entry[] = [
-    ...Object.entries(data).map(([key, value]) => ({ key, value, isEncoded: isSecret })), ...Object.entries(binaryData).map(([key, value]) => ({ key, value, isEncoded: true })),
+    ...Object.entries(data).map(([key, value]) => ({ key, value, isEncoded: isSecret })),
+    ...Object.entries(binaryData).map(([key, value]) => ({ key, value, isEncoded: true })),
   ].sort((a, b) => a.key.localeCompare(b.key))
-  return card(`Data (${entries.length})`, entries.length === 0 ? empty('There is nothing in it.') : h('ul', { class: 'lines' }, entries.map((entry) => h(Value, { key: entry.key, entry, isSecret }))))
+  return card(
+    `Data (${entries.length})`,
+    entries.length === 0
+      ? empty('There is nothing in it.')
+      : h(
+          'ul',
+          { class: 'lines' },
+          entries.map((entry) => h(Value, { key: entry.key, entry, isSecret })),
+        ),
+  )
 }

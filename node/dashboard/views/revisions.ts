@@ -38,7 +38,9 @@ const hashLabel = 'pod-template-hash'
 /** Without what the controller adds for itself. */
 function plain(template: Template): Template {
   const own = Object.fromEntries(Object.entries(template).filter(([field]) => field !== '$patch'))
-  const labels = Object.fromEntries(Object.entries(template.metadata?.labels ?? {}).filter(([key]) => key !== hashLabel))
+  const labels = Object.fromEntries(
+    Object.entries(template.metadata?.labels ?? {}).filter(([key]) => key !== hashLabel),
+  )
   return template.metadata === undefined ? own : { ...own, metadata: { ...template.metadata, labels } }
 }
 
@@ -49,21 +51,35 @@ function numberOf({ revision, metadata }: Kept): bigint {
 
 /** The revisions that belong to a workload, the newest first. */
 export function revisionsOf(workload: Item, kept: readonly Kept[]): readonly Revision[] {
-  return kept.flatMap((one) => {
-    const template = one.spec?.template ?? one.data?.spec?.template
-    if (template === undefined || one.metadata.ownerReferences?.some(({ uid }) => uid === workload.metadata.uid) !== true) return []
-    const number = numberOf(one)
-    return [{ number, madeAt: one.metadata.creationTimestamp, template: plain(template) }]
-  }).sort((a, b) => Number(b.number - a.number))
+  return kept
+    .flatMap((one) => {
+      const template = one.spec?.template ?? one.data?.spec?.template
+      if (
+        template === undefined ||
+        one.metadata.ownerReferences?.some(({ uid }) => uid === workload.metadata.uid) !== true
+      )
+        return []
+      const number = numberOf(one)
+      return [{ number, madeAt: one.metadata.creationTimestamp, template: plain(template) }]
+    })
+    .sort((a, b) => Number(b.number - a.number))
 }
 
 const textOf = (template: Template): string => dump(template, { lineWidth: -1, sortKeys: true })
 
 function askBack(kind: Kind, { metadata }: Item, { number, template }: Revision): void {
   ask({
-    title: `Take ${metadata.name} back to revision ${number}?`, text: 'Its Pods are replaced in turn by those of that revision.', action: 'Roll back', danger: false,
+    title: `Take ${metadata.name} back to revision ${number}?`,
+    text: 'Its Pods are replaced in turn by those of that revision.',
+    action: 'Roll back',
+    danger: false,
     run: async () => {
-      await send('PATCH', pathOf(kind, metadata.namespace, metadata.name), [{ op: 'replace', path: '/spec/template', value: template }], 'application/json-patch+json')
+      await send(
+        'PATCH',
+        pathOf(kind, metadata.namespace, metadata.name),
+        [{ op: 'replace', path: '/spec/template', value: template }],
+        'application/json-patch+json',
+      )
       return `${metadata.name} goes back to revision ${number}`
     },
   })
@@ -77,17 +93,66 @@ export interface RevisionsProps {
 export function Revisions({ kind, workload }: RevisionsProps): JSX.Element {
   const now = useNow()
   const [open, show] = useState<bigint | undefined>(undefined)
-  const found = useCollection<Kept>(`/apis/apps/v1/namespaces/${encodeURIComponent(workload.metadata.namespace ?? '')}/${kind.kind === 'Deployment' ? 'replicasets' : 'controllerrevisions'}`)
+  const found = useCollection<Kept>(
+    `/apis/apps/v1/namespaces/${encodeURIComponent(workload.metadata.namespace ?? '')}/${kind.kind === 'Deployment' ? 'replicasets' : 'controllerrevisions'}`,
+  )
   const all = revisionsOf(workload, found.items)
-  const present = textOf(plain(workload.spec?.template as Template | undefined ?? {}))
-  return absence(found, 'revisions') ?? (all.length === 0 ? empty('There are no revisions yet.') : card('Revisions', h('ul', { class: 'lines' }, all.map((revision) => {
-    const changes = hunks(diffLines(present, textOf(revision.template)))
-    const isPresent = changes.every((line) => line === undefined)
-    return h('li', { key: String(revision.number) },
-      h('span', null, h('b', null, `Revision ${revision.number}`), h('small', null, `made ${age(revision.madeAt, now)} ago`)),
-      isPresent ? h('span', { class: 'quiet' }, 'runs now') : h('span', { class: 'acts' },
-        h('button', { class: 'small', 'aria-expanded': open === revision.number, onClick: () => show(open === revision.number ? undefined : revision.number) }, 'What is different'),
-        h('button', { class: 'small', onClick: () => askBack(kind, workload, revision) }, 'Roll back')),
-      isPresent || open !== revision.number ? undefined : h('pre', { class: 'value diff', tabIndex: 0 }, changes.map((line, i) => (line === undefined ? h('span', { key: i }, '…\n') : h('span', { key: i, class: line.sign === '+' ? 'put' : line.sign === '-' ? 'taken' : '' }, `${line.sign} ${line.text}\n`)))))
-  }))))
+  const present = textOf(plain((workload.spec?.template as Template | undefined) ?? {}))
+  return (
+    absence(found, 'revisions') ??
+    (all.length === 0
+      ? empty('There are no revisions yet.')
+      : card(
+          'Revisions',
+          h(
+            'ul',
+            { class: 'lines' },
+            all.map((revision) => {
+              const changes = hunks(diffLines(present, textOf(revision.template)))
+              const isPresent = changes.every((line) => line === undefined)
+              return h(
+                'li',
+                { key: String(revision.number) },
+                h(
+                  'span',
+                  null,
+                  h('b', null, `Revision ${revision.number}`),
+                  h('small', null, `made ${age(revision.madeAt, now)} ago`),
+                ),
+                isPresent
+                  ? h('span', { class: 'quiet' }, 'runs now')
+                  : h(
+                      'span',
+                      { class: 'acts' },
+                      h(
+                        'button',
+                        {
+                          class: 'small',
+                          'aria-expanded': open === revision.number,
+                          onClick: () => show(open === revision.number ? undefined : revision.number),
+                        },
+                        'What is different',
+                      ),
+                      h('button', { class: 'small', onClick: () => askBack(kind, workload, revision) }, 'Roll back'),
+                    ),
+                isPresent || open !== revision.number
+                  ? undefined
+                  : h(
+                      'pre',
+                      { class: 'value diff', tabIndex: 0 },
+                      changes.map((line, i) =>
+                        line === undefined
+                          ? h('span', { key: i }, '…\n')
+                          : h(
+                              'span',
+                              { key: i, class: line.sign === '+' ? 'put' : line.sign === '-' ? 'taken' : '' },
+                              `${line.sign} ${line.text}\n`,
+                            ),
+                      ),
+                    ),
+              )
+            }),
+          ),
+        ))
+  )
 }

@@ -20,10 +20,17 @@ interface Binding extends Item {
 
 const root = '/apis/rbac.authorization.k8s.io/v1'
 
-const listed = (words: readonly string[] = []): string => words.map((word) => (word === '*' ? 'everything' : word)).join(', ')
+const listed = (words: readonly string[] = []): string =>
+  words.map((word) => (word === '*' ? 'everything' : word)).join(', ')
 
 /** `get, list of pods, services in apps`. */
-export function sentenceOf({ verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] }: Rule): string {
+export function sentenceOf({
+  verbs,
+  apiGroups = [],
+  resources = [],
+  resourceNames = [],
+  nonResourceURLs = [],
+}: Rule): string {
   const may = verbs.includes('*') ? 'everything' : verbs.join(', ')
   if (nonResourceURLs.length > 0) return `${may} at ${nonResourceURLs.join(', ')}`
   const groups = apiGroups.filter((group) => group !== '')
@@ -34,15 +41,57 @@ export function Rights({ item, rules }: { readonly item: Item; readonly rules: r
   const { name, namespace = '' } = item.metadata
   const kind = namespace === '' ? 'ClusterRole' : 'Role'
   const everywhere = useCollection<Binding>(`${root}/clusterrolebindings`)
-  const within = useCollection<Binding>(namespace === '' ? `${root}/rolebindings` : `${root}/namespaces/${encodeURIComponent(namespace)}/rolebindings`)
-  const bindings = [...namespace === '' ? everywhere.items : [], ...within.items].filter(({ roleRef }) => roleRef.kind === kind && roleRef.name === name)
-  return h('div', { class: 'stack' },
-    card('Allows', (rules ?? []).length === 0 ? empty('It allows nothing.') : h('ul', { class: 'lines' }, (rules ?? []).map((rule, i) => h('li', { key: i }, sentenceOf(rule))))),
-    card('Who has it', absence(within, 'role bindings') ?? (bindings.length === 0 ? empty('Nobody has it.') : h('ul', { class: 'lines' }, bindings.map(({ metadata, subjects = [] }) => {
-      const place = metadata.namespace ?? ''
-      const resource = place === '' ? 'clusterrolebindings' : 'rolebindings'
-      return h('li', { key: metadata.uid },
-        h('span', null, subjects.map((subject) => `${subject.kind} ${subject.namespace === undefined ? '' : `${subject.namespace}/`}${subject.name}`).join(', ') || 'nobody', h('small', null, place === '' ? 'everywhere' : `in ${place}`)),
-        link(`/kinds/rbac.authorization.k8s.io/${resource}/${place === '' ? '-' : encodeURIComponent(place)}/${encodeURIComponent(metadata.name)}`, metadata.name))
-    })))))
+  const within = useCollection<Binding>(
+    namespace === '' ? `${root}/rolebindings` : `${root}/namespaces/${encodeURIComponent(namespace)}/rolebindings`,
+  )
+  const bindings = [...(namespace === '' ? everywhere.items : []), ...within.items].filter(
+    ({ roleRef }) => roleRef.kind === kind && roleRef.name === name,
+  )
+  return h(
+    'div',
+    { class: 'stack' },
+    card(
+      'Allows',
+      (rules ?? []).length === 0
+        ? empty('It allows nothing.')
+        : h(
+            'ul',
+            { class: 'lines' },
+            (rules ?? []).map((rule, i) => h('li', { key: i }, sentenceOf(rule))),
+          ),
+    ),
+    card(
+      'Who has it',
+      absence(within, 'role bindings') ??
+        (bindings.length === 0
+          ? empty('Nobody has it.')
+          : h(
+              'ul',
+              { class: 'lines' },
+              bindings.map(({ metadata, subjects = [] }) => {
+                const place = metadata.namespace ?? ''
+                const resource = place === '' ? 'clusterrolebindings' : 'rolebindings'
+                return h(
+                  'li',
+                  { key: metadata.uid },
+                  h(
+                    'span',
+                    null,
+                    subjects
+                      .map(
+                        (subject) =>
+                          `${subject.kind} ${subject.namespace === undefined ? '' : `${subject.namespace}/`}${subject.name}`,
+                      )
+                      .join(', ') || 'nobody',
+                    h('small', null, place === '' ? 'everywhere' : `in ${place}`),
+                  ),
+                  link(
+                    `/kinds/rbac.authorization.k8s.io/${resource}/${place === '' ? '-' : encodeURIComponent(place)}/${encodeURIComponent(metadata.name)}`,
+                    metadata.name,
+                  ),
+                )
+              }),
+            )),
+    ),
+  )
 }

@@ -28,7 +28,11 @@ export function PastUse({ resource, namespace, name }: PastUseProps): JSX.Elemen
   useEffect(() => {
     const stop = new AbortController()
     const within = namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`
-    const ask = (): void => void read<Measured>(`/apis/metrics.k8s.io/v1beta1${within}/${resource}/${encodeURIComponent(name)}?past=true`, stop.signal).then(set, () => undefined)
+    const ask = (): void =>
+      void read<Measured>(
+        `/apis/metrics.k8s.io/v1beta1${within}/${resource}/${encodeURIComponent(name)}?past=true`,
+        stop.signal,
+      ).then(set, () => undefined)
     ask()
     const timer = setInterval(ask, askEveryMs)
     return () => {
@@ -38,13 +42,29 @@ export function PastUse({ resource, namespace, name }: PastUseProps): JSX.Elemen
   }, [resource, namespace, name])
   if (found === undefined) return null
   const { cores, bytes } = useOf(found)
-  const points: readonly Point[] = [...found.past?.points ?? [], [now, cores, bytes]]
+  const points: readonly Point[] = [...(found.past?.points ?? []), [now, cores, bytes]]
   const spanMs = found.past?.spanMs ?? 3_600_000
   const most = (at: number): number => 1.15 * Math.max(...points.map((point) => point[at] ?? 0))
-  return card('Use in the last hour',
+  return card(
+    'Use in the last hour',
     h('h3', null, coresText(cores), h('small', null, 'processor, in thousandths')),
-    h(Curve, { points, spanMs, nowMs: now, most: most(1), lines: [[1, 'load']], label: `Processor in the last hour: now ${coresText(cores)}` }),
+    h(Curve, {
+      points,
+      spanMs,
+      nowMs: now,
+      most: most(1),
+      lines: [[1, 'load']],
+      label: `Processor in the last hour: now ${coresText(cores)}`,
+    }),
     h('h3', null, bytesText(bytes), h('small', null, 'memory')),
-    h(Curve, { points, spanMs, nowMs: now, most: most(2), lines: [[2, 'has']], label: `Memory in the last hour: now ${bytesText(bytes)}` }),
-    h('p', { class: 'scale quiet' }, h('span', null, 'an hour ago'), h('span', null, 'now')))
+    h(Curve, {
+      points,
+      spanMs,
+      nowMs: now,
+      most: most(2),
+      lines: [[2, 'has']],
+      label: `Memory in the last hour: now ${bytesText(bytes)}`,
+    }),
+    h('p', { class: 'scale quiet' }, h('span', null, 'an hour ago'), h('span', null, 'now')),
+  )
 }

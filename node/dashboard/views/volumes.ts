@@ -23,7 +23,9 @@ export function copyHealth({ copy }: Pick<VolumeRow, 'copy'>): Health {
   if (copy === undefined) return { tone: 'idle', word: 'No copies' }
   const age = copy.ageMs === undefined ? undefined : duration(copy.ageMs)
   if (copy.isOverdue) return { tone: 'bad', word: age === undefined ? 'Overdue' : `Overdue: ${age}` }
-  return age === undefined ? { tone: 'busy', word: 'None yet' } : { tone: copy.problems.length > 0 ? 'busy' : 'good', word: `${age} old` }
+  return age === undefined
+    ? { tone: 'busy', word: 'None yet' }
+    : { tone: copy.problems.length > 0 ? 'busy' : 'good', word: `${age} old` }
 }
 
 const patch = ({ metadata }: Claim, body: object): Promise<void> =>
@@ -32,7 +34,10 @@ const patch = ({ metadata }: Claim, body: object): Promise<void> =>
 function askStart(claim: Claim, start: Start, from: string): void {
   const { name } = claim.metadata
   ask({
-    title: `Start ${name} from ${from}?`, text: start.warning, action: 'Start from it', danger: true,
+    title: `Start ${name} from ${from}?`,
+    text: start.warning,
+    action: 'Start from it',
+    danger: true,
     run: async () => {
       await patch(claim, start.patch)
       return `${name} starts from ${from}`
@@ -50,10 +55,22 @@ interface PartProps {
 function startItem({ claim, data }: PartProps, start: Start, title: string, from: string): JSX.Element {
   const { source, bytes, where, isDamaged, isEarlier } = start
   const details = [bytesText(bytes), `on ${where}`, ...(isEarlier ? ['of an earlier volume'] : []), source]
-  return h('li', { key: source },
+  return h(
+    'li',
+    { key: source },
     h('span', null, h('b', { title: start.at }, title), h('small', null, details.join(' · '))),
     isDamaged ? badge({ tone: 'bad', word: 'Damaged' }) : undefined,
-    h('button', { class: 'small', disabled: data.cancel !== undefined, 'aria-label': `Start from this: ${from}`, onClick: () => askStart(claim, start, from) }, 'Start from this'))
+    h(
+      'button',
+      {
+        class: 'small',
+        disabled: data.cancel !== undefined,
+        'aria-label': `Start from this: ${from}`,
+        onClick: () => askStart(claim, start, from),
+      },
+      'Start from this',
+    ),
+  )
 }
 
 function Copies(props: PartProps): JSX.Element | null {
@@ -61,36 +78,60 @@ function Copies(props: PartProps): JSX.Element | null {
   const { copies } = props.data
   if (copies.length === 0) return null
   const shown = isAll ? copies : copies.slice(0, shownCopies)
-  return card(`Copies (${copies.length})`,
-    h('ul', { class: 'lines' }, shown.map((start) => startItem(props, start, `${start.age} ago`, copyWords(start)))),
-    copies.length <= shownCopies ? undefined : h('button', { class: 'small', 'aria-expanded': isAll, onClick: () => showAll(!isAll) }, isAll ? 'Only the newest' : 'All copies'))
+  return card(
+    `Copies (${copies.length})`,
+    h(
+      'ul',
+      { class: 'lines' },
+      shown.map((start) => startItem(props, start, `${start.age} ago`, copyWords(start))),
+    ),
+    copies.length <= shownCopies
+      ? undefined
+      : h(
+          'button',
+          { class: 'small', 'aria-expanded': isAll, onClick: () => showAll(!isAll) },
+          isAll ? 'Only the newest' : 'All copies',
+        ),
+  )
 }
 
 function setAsideCard(props: PartProps): JSX.Element | undefined {
   const { setAside } = props.data
   if (setAside.length === 0) return undefined
-  return card('Set aside',
-    h('ul', { class: 'lines' }, setAside.map((start) => startItem(props, start, `Set aside ${start.age} ago`, `the volume on ${start.where}`))),
-    h('p', { class: 'quiet' }, 'It stays until you delete it: ', h('code', null, 'shoal volume discard VOLUME')))
+  return card(
+    'Set aside',
+    h(
+      'ul',
+      { class: 'lines' },
+      setAside.map((start) => startItem(props, start, `Set aside ${start.age} ago`, `the volume on ${start.where}`)),
+    ),
+    h('p', { class: 'quiet' }, 'It stays until you delete it: ', h('code', null, 'shoal volume discard VOLUME')),
+  )
 }
 
 function progressLine({ claim, data: { progress, cancel } }: PartProps): JSX.Element | undefined {
   if (cancel === undefined && progress === undefined) return undefined
-  const end = (): void => attempt(async () => {
-    await patch(claim, cancel ?? {})
-    return `${claim.metadata.name} keeps its volume`
-  })
+  const end = (): void =>
+    attempt(async () => {
+      await patch(claim, cancel ?? {})
+      return `${claim.metadata.name} keeps its volume`
+    })
   const ended: Health = progress?.state === 'failed' ? { tone: 'bad', word: 'Failed' } : { tone: 'good', word: 'Done' }
-  return h('p', { class: 'progress', role: 'status' },
+  return h(
+    'p',
+    { class: 'progress', role: 'status' },
     badge(cancel === undefined ? ended : { tone: 'busy', word: 'Under way' }),
     h('span', null, progress?.message ?? 'The cluster has been asked.'),
-    cancel === undefined ? undefined : h('button', { class: 'small', onClick: end }, 'Cancel'))
+    cancel === undefined ? undefined : h('button', { class: 'small', onClick: end }, 'Cancel'),
+  )
 }
 
 function askMove({ claim, data }: PartProps): void {
   const { name } = claim.metadata
   ask({
-    title: `Move ${name} off ${data.peer}?`, action: 'Move', danger: false,
+    title: `Move ${name} off ${data.peer}?`,
+    action: 'Move',
+    danger: false,
     text: 'Its data is copied while its Pods run. They stop for the last changes, and start on the other machine. Nothing is lost.',
     run: async () => {
       await patch(claim, data.move)
@@ -105,23 +146,53 @@ function wayElsewhere(props: PartProps): JSX.Element | undefined {
   if (!data.isPeerGone) return h('p', null, h('button', { onClick: () => askMove(props) }, 'Move to another machine'))
   const newest = data.copies.find(({ isDamaged, isEarlier }) => !isDamaged && !isEarlier)
   if (newest === undefined) return undefined
-  return h('p', null, h('button', { class: 'primary', onClick: () => askStart(claim, newest, copyWords(newest)) }, 'Start on another machine'))
+  return h(
+    'p',
+    null,
+    h(
+      'button',
+      { class: 'primary', onClick: () => askStart(claim, newest, copyWords(newest)) },
+      'Start on another machine',
+    ),
+  )
 }
 
 function dataCard(props: PartProps): JSX.Element {
   const { claim, data } = props
   const { peer, isPeerGone, sizeBytes, copy, cancel } = data
   const hint = `kubectl annotate pvc -n ${claim.metadata.namespace} ${claim.metadata.name} shoal.dev/copies=2`
-  return card('Data', h('div', { class: 'stack' },
-    factsList([
-      ['Lies on', [link(pageOf(kinds.nodes, '', peer), peer), ' ', isPeerGone ? badge({ tone: 'bad', word: 'Gone' }) : undefined]],
-      ['Holds', bytesText(sizeBytes)],
-      ['Newest copy', badge(copyHealth(data))],
-      ...(copy === undefined ? [] : [['Copied', `every ${duration(copy.everyMs)} to ${copy.holders.join(', ') || 'nobody'}`] as const]),
-    ]),
-    copy === undefined && !isPeerGone ? h('p', { class: 'quiet' }, 'This data is lost with its machine. To keep copies on others: ', h('code', null, hint)) : undefined,
-    progressLine(props),
-    cancel === undefined ? wayElsewhere(props) : undefined))
+  return card(
+    'Data',
+    h(
+      'div',
+      { class: 'stack' },
+      factsList([
+        [
+          'Lies on',
+          [
+            link(pageOf(kinds.nodes, '', peer), peer),
+            ' ',
+            isPeerGone ? badge({ tone: 'bad', word: 'Gone' }) : undefined,
+          ],
+        ],
+        ['Holds', bytesText(sizeBytes)],
+        ['Newest copy', badge(copyHealth(data))],
+        ...(copy === undefined
+          ? []
+          : [['Copied', `every ${duration(copy.everyMs)} to ${copy.holders.join(', ') || 'nobody'}`] as const]),
+      ]),
+      copy === undefined && !isPeerGone
+        ? h(
+            'p',
+            { class: 'quiet' },
+            'This data is lost with its machine. To keep copies on others: ',
+            h('code', null, hint),
+          )
+        : undefined,
+      progressLine(props),
+      cancel === undefined ? wayElsewhere(props) : undefined,
+    ),
+  )
 }
 
 /** The cards about a claim's data; none for other storage. */
@@ -129,6 +200,13 @@ export function ClaimCards({ claim }: { readonly claim: Claim }): JSX.Element | 
   const { namespace = '', name } = claim.metadata
   const data = useExplained(`data ${namespace}/${name}`, (code, world) => code.claimDataOf(namespace, name, world))
   if (data === undefined) return null
-  if (data === 'hidden') return card('Data', empty('You may not read its volume, so its size and its copies are not shown.'))
-  return h('div', { class: 'stack' }, dataCard({ claim, data }), h(Copies, { claim, data }), setAsideCard({ claim, data }))
+  if (data === 'hidden')
+    return card('Data', empty('You may not read its volume, so its size and its copies are not shown.'))
+  return h(
+    'div',
+    { class: 'stack' },
+    dataCard({ claim, data }),
+    h(Copies, { claim, data }),
+    setAsideCard({ claim, data }),
+  )
 }

@@ -17,28 +17,54 @@ export function pageAbout({ kind: { root, resource }, namespace, name }: Subject
 }
 
 /** Text in which what stands between backquotes is to be typed. */
-const withCode = (text: string): readonly ComponentChild[] => text.split('`').map((part, at) => (at % 2 === 0 ? part : h('code', null, part)))
+const withCode = (text: string): readonly ComponentChild[] =>
+  text.split('`').map((part, at) => (at % 2 === 0 ? part : h('code', null, part)))
 
 function nextLink(answer: Answer): JSX.Element {
   const { subject, alike = [], isTold } = answer
-  const title = [`${subject.kind.kind} `, link(pageAbout(subject), subject.name), alike.length === 0 ? '' : `, and ${alike.length} more like it`]
+  const title = [
+    `${subject.kind.kind} `,
+    link(pageAbout(subject), subject.name),
+    alike.length === 0 ? '' : `, and ${alike.length} more like it`,
+  ]
   if (isTold === true) return h('div', { class: 'behind' }, h('p', null, title, ': see above'))
-  return h('div', { class: 'behind' }, h('p', null, title), isWell(answer) ? h('p', { class: 'quiet' }, answer.well) : undefined, causesList(answer))
+  return h(
+    'div',
+    { class: 'behind' },
+    h('p', null, title),
+    isWell(answer) ? h('p', { class: 'quiet' }, answer.well) : undefined,
+    causesList(answer),
+  )
 }
 
-function causeItem({ namespace, name }: Subject, { level, what, figures = [], remedy, container, behind = [] }: Cause): JSX.Element {
-  return h('li', { class: level },
+function causeItem(
+  { namespace, name }: Subject,
+  { level, what, figures = [], remedy, container, behind = [] }: Cause,
+): JSX.Element {
+  return h(
+    'li',
+    { class: level },
     h('b', null, what),
     figures.map((figure) => h('p', { class: 'quiet' }, withCode(figure))),
     remedy === '' ? undefined : h('p', null, withCode(remedy)),
-    container === undefined ? undefined : [
-      h(LastLines, { key: `${name}/${container}`, namespace, pod: name, container }), h('p', null, link(podLink(namespace, name, 'log'), 'The whole log')),
-    ],
-    behind.map(nextLink))
+    container === undefined
+      ? undefined
+      : [
+          h(LastLines, { key: `${name}/${container}`, namespace, pod: name, container }),
+          h('p', null, link(podLink(namespace, name, 'log'), 'The whole log')),
+        ],
+    behind.map(nextLink),
+  )
 }
 
 function causesList({ subject, causes }: Answer): JSX.Element | undefined {
-  return causes.length === 0 ? undefined : h('ul', { class: 'causes' }, causes.map((cause) => causeItem(subject, cause)))
+  return causes.length === 0
+    ? undefined
+    : h(
+        'ul',
+        { class: 'causes' },
+        causes.map((cause) => causeItem(subject, cause)),
+      )
 }
 
 /** The answer about an object, live; undefined until it is known. */
@@ -50,6 +76,10 @@ export function useAnswer(subject: Subject): Answer | undefined {
 /** What is wrong with an object, to stand before all else on its page. Nothing if all is well. */
 export function whyCard(answer: Answer | undefined): JSX.Element | undefined {
   if (answer === undefined || answer.causes.length === 0) return undefined
-  const titles = { broken: answer.subject.kind.kind === 'Pod' ? 'Why it does not run' : 'What is wrong', waiting: 'What it waits for', note: 'Worth knowing' }
+  const titles = {
+    broken: answer.subject.kind.kind === 'Pod' ? 'Why it does not run' : 'What is wrong',
+    waiting: 'What it waits for',
+    note: 'Worth knowing',
+  }
   return card(titles[levelOf(answer.causes)], causesList(answer))
 }

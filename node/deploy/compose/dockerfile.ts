@@ -28,10 +28,22 @@ interface Instruction {
 }
 
 /** Of an image about which nothing is known. */
-export const noFacts: ImageFacts = { exposed: [], volumes: [], healthcheck: undefined, copiedTo: [], baseImage: undefined }
+export const noFacts: ImageFacts = {
+  exposed: [],
+  volumes: [],
+  healthcheck: undefined,
+  copiedTo: [],
+  baseImage: undefined,
+}
 
 /** What Docker takes for the times that a healthcheck leaves out. */
-export const healthcheckDefaults = { intervalSeconds: 30, timeoutSeconds: 30, retries: 3, startPeriodSeconds: 0, startIntervalSeconds: undefined } as const
+export const healthcheckDefaults = {
+  intervalSeconds: 30,
+  timeoutSeconds: 30,
+  retries: 3,
+  startPeriodSeconds: 0,
+  startIntervalSeconds: undefined,
+} as const
 
 function instructionsOf(text: string): readonly Instruction[] {
   const instructions: Instruction[] = []
@@ -89,12 +101,17 @@ function exposedPort(word: string): readonly ExposedPort[] {
 
 /** The words of an instruction. A variable that only the base image knows stays as it is written. */
 function wordsOf(rest: string, variables: ReadonlyMap<string, string>): readonly string[] {
-  const replace = (whole: string, plain?: string, braced?: string, otherwise?: string): string => variables.get(plain ?? braced ?? '') ?? otherwise ?? whole
+  const replace = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
+    variables.get(plain ?? braced ?? '') ?? otherwise ?? whole
   const words = jsonWords(rest) ?? splitWords(rest)?.words ?? []
   return words.map((word) => word.replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, replace).slice(0, 4096))
 }
 
-function assigned(word: string, words: readonly string[], args: ReadonlyMap<string, string>): readonly (readonly [string, string])[] {
+function assigned(
+  word: string,
+  words: readonly string[],
+  args: ReadonlyMap<string, string>,
+): readonly (readonly [string, string])[] {
   const [first = '', ...others] = words
   if (word === 'ENV' && !first.includes('=')) return [[first, others.join(' ')]]
   return words.flatMap((assignment) => {
@@ -104,7 +121,8 @@ function assigned(word: string, words: readonly string[], args: ReadonlyMap<stri
   })
 }
 
-const dependencyList = /(package.*\.json|\.lock\*?|-lock\.\w+|requirements.*\.txt|Gemfile.*|go\.(mod|sum)|\.toml|composer\.json|pom\.xml)$/
+const dependencyList =
+  /(package.*\.json|\.lock\*?|-lock\.\w+|requirements.*\.txt|Gemfile.*|go\.(mod|sum)|\.toml|composer\.json|pom\.xml)$/
 
 function destinationOf(rest: string, { variables, workingDir }: Stage): readonly string[] {
   const words = wordsOf(rest.replace(/^(--\S+\s+)*/, ''), variables)
@@ -112,25 +130,46 @@ function destinationOf(rest: string, { variables, workingDir }: Stage): readonly
   return copiesSources ? [posix.resolve(workingDir, words.at(-1) ?? '')] : []
 }
 
-function afterInstruction(stage: Stage, { word, rest, line }: Instruction, file: string, args: ReadonlyMap<string, string>): Stage {
+function afterInstruction(
+  stage: Stage,
+  { word, rest, line }: Instruction,
+  file: string,
+  args: ReadonlyMap<string, string>,
+): Stage {
   const words = (): readonly string[] => wordsOf(rest, stage.variables)
   switch (word) {
     case 'ARG':
-    case 'ENV': return { ...stage, variables: new Map([...stage.variables, ...assigned(word, words(), args)]) }
-    case 'EXPOSE': return { ...stage, exposed: [...stage.exposed, ...words().flatMap(exposedPort)] }
-    case 'VOLUME': return { ...stage, volumes: [...stage.volumes, ...words().map((target) => ({ target, origin: { file, line, key: word } }))] }
-    case 'HEALTHCHECK': return { ...stage, healthcheck: healthcheckOf(rest) }
-    case 'WORKDIR': return { ...stage, workingDir: posix.resolve(stage.workingDir, words()[0] ?? '') }
+    case 'ENV':
+      return { ...stage, variables: new Map([...stage.variables, ...assigned(word, words(), args)]) }
+    case 'EXPOSE':
+      return { ...stage, exposed: [...stage.exposed, ...words().flatMap(exposedPort)] }
+    case 'VOLUME':
+      return {
+        ...stage,
+        volumes: [...stage.volumes, ...words().map((target) => ({ target, origin: { file, line, key: word } }))],
+      }
+    case 'HEALTHCHECK':
+      return { ...stage, healthcheck: healthcheckOf(rest) }
+    case 'WORKDIR':
+      return { ...stage, workingDir: posix.resolve(stage.workingDir, words()[0] ?? '') }
     case 'CMD':
-    case 'ENTRYPOINT': return { ...stage, baseImage: undefined }
+    case 'ENTRYPOINT':
+      return { ...stage, baseImage: undefined }
     case 'ADD':
-    case 'COPY': return { ...stage, copiedTo: [...stage.copiedTo, ...destinationOf(rest, stage)] }
-    default: return stage
+    case 'COPY':
+      return { ...stage, copiedTo: [...stage.copiedTo, ...destinationOf(rest, stage)] }
+    default:
+      return stage
   }
 }
 
 /** The facts of the stage `target`, else of the last one. `file` is the Dockerfile's name in messages. */
-export function imageFacts(text: string, file: string, target: string | undefined, args: Readonly<Record<string, string>>): ImageFacts {
+export function imageFacts(
+  text: string,
+  file: string,
+  target: string | undefined,
+  args: Readonly<Record<string, string>>,
+): ImageFacts {
   const given = new Map(Object.entries(args))
   const stages = new Map<string, Stage>()
   let name = ''

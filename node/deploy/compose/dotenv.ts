@@ -18,7 +18,18 @@ const singleQuoted = /'((?:\\.|[^\\'])*)'/sy
 const doubleQuoted = /"((?:\\.|[^\\"])*)"/sy
 const restOfLine = /[^\n]*/y
 
-const escapes: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v', '"': '"', '\\': '\\', $: '$$' }
+const escapes: Readonly<Record<string, string>> = {
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  '"': '"',
+  '\\': '\\',
+  $: '$$',
+}
 
 /** A position in a text that moves on with what it matches. */
 class Scanner {
@@ -53,7 +64,10 @@ function valueAt(scanner: Scanner, how: Substitution): string {
   const inside = scanner.take(quote === '"' ? doubleQuoted : singleQuoted)?.[1]
   if (inside === undefined) throw how.mistake(`the quote ${quote} is never closed`)
   if (quote === "'") return inside.replaceAll(/\\./gs, (pair) => (pair === "\\'" ? "'" : pair))
-  return interpolate(inside.replaceAll(/\\(.)/gs, (pair, letter: string) => escapes[letter] ?? pair), how)
+  return interpolate(
+    inside.replaceAll(/\\(.)/gs, (pair, letter: string) => escapes[letter] ?? pair),
+    how,
+  )
 }
 
 /** The variables of an env file. A name alone takes its value from `lookUp`. */
@@ -80,7 +94,7 @@ export function parseRawEnvFile({ text, lookUp }: EnvFile): Map<string, string> 
   const variables = new Map<string, string>()
   for (const line of text.split(/\r?\n/)) {
     const [, name, written] = /^\s*([^#=\s][^=]*)(?:=(.*))?$/s.exec(line) ?? []
-    const value = name === undefined ? undefined : written ?? lookUp(name)
+    const value = name === undefined ? undefined : (written ?? lookUp(name))
     if (name !== undefined && value !== undefined) variables.set(name, value)
   }
   return variables

@@ -22,8 +22,10 @@ export const invalidProject = defineError<Finding>({
 
 export const projectRefused = defineError<{ readonly findings: readonly Finding[] }>({
   code: 'SHOAL_PROJECT_REFUSED',
-  message: ({ findings }) => ['the project cannot be deployed as it is written:', ...findings.map(findingText)].join('\n  '),
-  remedy: 'Change these keys, in the file or in a second one that you add with -f; docs/compose.md says what each key becomes.',
+  message: ({ findings }) =>
+    ['the project cannot be deployed as it is written:', ...findings.map(findingText)].join('\n  '),
+  remedy:
+    'Change these keys, in the file or in a second one that you add with -f; docs/compose.md says what each key becomes.',
 })
 
 /** The error for something that is written wrongly at a place. */

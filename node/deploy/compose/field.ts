@@ -71,7 +71,7 @@ export class Field {
 
   /** Keys of the mappings that were looked into, for which nobody asked. */
   unread(): readonly Field[] {
-    const below = [...this.#asked.values(), ...this.#items ?? []].flatMap((field) => field.unread())
+    const below = [...this.#asked.values(), ...(this.#items ?? [])].flatMap((field) => field.unread())
     if (this.#asked.size === 0) return below
     const others = [...this.#mapping().keys()].filter((key) => !this.#asked.has(key))
     return [...others.map((key) => this.get(key)), ...below]
@@ -117,7 +117,9 @@ export class Field {
   }
 
   count(): number | undefined {
-    return this.#parsed('a whole number', (text) => (/^\d+$/.test(text) && Number(text) <= mostCount ? Number(text) : undefined))
+    return this.#parsed('a whole number', (text) =>
+      /^\d+$/.test(text) && Number(text) <= mostCount ? Number(text) : undefined,
+    )
   }
 
   fraction(): number | undefined {
@@ -125,7 +127,9 @@ export class Field {
   }
 
   port(): number | undefined {
-    return this.#parsed('a port, from 1 to 65535', (text) => (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535 ? Number(text) : undefined))
+    return this.#parsed('a port, from 1 to 65535', (text) =>
+      /^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535 ? Number(text) : undefined,
+    )
   }
 
   seconds(): number | undefined {
@@ -161,7 +165,9 @@ export class Field {
   }
 
   #child(key: string, pattern: string): Field {
-    const field = this.#asked.get(key) ?? new Field(this.#mapping().get(key), this.place, dotted(this.key, key), dotted(this.pattern, pattern))
+    const field =
+      this.#asked.get(key) ??
+      new Field(this.#mapping().get(key), this.place, dotted(this.key, key), dotted(this.pattern, pattern))
     this.#asked.set(key, field)
     return field
   }

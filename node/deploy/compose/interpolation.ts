@@ -39,7 +39,9 @@ function bracedValue(inside: string, how: Substitution, depth: number): string {
   if (isGiven) return value
   const otherwise = interpolate(argument, how, depth + 1)
   if (operator === '-') return otherwise
-  throw how.mistake(`the variable ${name} needs a value, from the shell or from .env${otherwise === '' ? '' : `: ${otherwise}`}`)
+  throw how.mistake(
+    `the variable ${name} needs a value, from the shell or from .env${otherwise === '' ? '' : `: ${otherwise}`}`,
+  )
 }
 
 /** The text with its variables replaced. Their values are not looked at again. */

@@ -21,7 +21,9 @@ function without(mapping: Mapping, key: string): Mapping {
 }
 
 function withServices(document: Mapping, change: (service: Tree, name: string) => Tree): Mapping {
-  return mapEntries(document, (value, key) => (key === 'services' && value.kind === 'mapping' ? mapEntries(value, change) : value))
+  return mapEntries(document, (value, key) =>
+    key === 'services' && value.kind === 'mapping' ? mapEntries(value, change) : value,
+  )
 }
 
 /** The paths that a field names: one, or a list. */
@@ -53,7 +55,11 @@ export class Loader {
   }
 
   /** The variables of an env file; undefined if there is no such file. */
-  envFile(path: string, lookUp: (name: string) => string | undefined, isRaw = false): ReadonlyMap<string, string> | undefined {
+  envFile(
+    path: string,
+    lookUp: (name: string) => string | undefined,
+    isRaw = false,
+  ): ReadonlyMap<string, string> | undefined {
     const file = this.shown(path)
     const text = this.#text(path)
     if (text === undefined) return undefined
@@ -62,12 +68,17 @@ export class Loader {
   }
 
   /** The known variables, and beneath them those of the env files or, without any, of the folder's `.env`. */
-  variables(known: ReadonlyMap<string, string>, folder: string, envFiles: readonly string[]): ReadonlyMap<string, string> {
+  variables(
+    known: ReadonlyMap<string, string>,
+    folder: string,
+    envFiles: readonly string[],
+  ): ReadonlyMap<string, string> {
     const usual = [join(folder, '.env')].filter((path) => !isFolder(path))
     const found = new Map<string, string>()
     for (const path of envFiles.length > 0 ? envFiles : usual) {
       const variables = this.envFile(path, (name) => known.get(name) ?? found.get(name))
-      if (variables === undefined && envFiles.length > 0) throw mistake({ file: this.shown(path), line: 0 }, 'there is no such file')
+      if (variables === undefined && envFiles.length > 0)
+        throw mistake({ file: this.shown(path), line: 0 }, 'there is no such file')
       for (const [name, value] of variables ?? []) found.set(name, value)
     }
     return new Map([...found, ...known])
@@ -75,7 +86,9 @@ export class Loader {
 
   /** The last `name` in the files. Other values may use it as a variable, so it is read first. */
   name(paths: readonly string[], scope: Scope): string | undefined {
-    const names = paths.flatMap((path) => this.#parse(path, scope)).flatMap((document) => document.entries.get('name') ?? [])
+    const names = paths
+      .flatMap((path) => this.#parse(path, scope))
+      .flatMap((document) => document.entries.get('name') ?? [])
     const last = names.findLast((name) => name.kind === 'scalar')
     return last === undefined ? undefined : this.#replaceVariables(last, 'name').text || undefined
   }
@@ -93,7 +106,8 @@ export class Loader {
   }
 
   #warnUnset(name: string, place: Place, key = ''): void {
-    if (!this.#unset.has(name)) this.#findings.warn({ ...place, key }, `the variable ${name} is not set, so it counts as empty`)
+    if (!this.#unset.has(name))
+      this.#findings.warn({ ...place, key }, `the variable ${name} is not set, so it counts as empty`)
     this.#unset.add(name)
   }
 
@@ -106,10 +120,13 @@ export class Loader {
   #parse(path: string, scope: Scope, askedBy?: Field): readonly Mapping[] {
     const file = this.shown(path)
     const text = this.#text(path)
-    if (text === undefined) throw askedBy?.mistake(`there is no file ${file}`) ?? mistake({ file, line: 0 }, 'there is no such file')
-    if (++this.#filesRead > maxComposeFiles) throw mistake({ file, line: 0 }, `the project reads more than ${maxComposeFiles} compose files`)
+    if (text === undefined)
+      throw askedBy?.mistake(`there is no file ${file}`) ?? mistake({ file, line: 0 }, 'there is no such file')
+    if (++this.#filesRead > maxComposeFiles)
+      throw mistake({ file, line: 0 }, `the project reads more than ${maxComposeFiles} compose files`)
     return parseTrees(text, file, scope).map((document) => {
-      if (document.kind !== 'mapping') throw mistake(document, 'is not a compose file: that begins with a key such as "services:"')
+      if (document.kind !== 'mapping')
+        throw mistake(document, 'is not a compose file: that begins with a key such as "services:"')
       return document
     })
   }
@@ -117,19 +134,25 @@ export class Loader {
   /** The documents of a file in their long spellings. Many services extend one file, which is read once. */
   #read(path: string, scope: Scope, askedBy?: Field): readonly Mapping[] {
     const known = this.#documents.get(scope) ?? new Map<string, readonly Mapping[]>()
-    const documents = known.get(path) ?? this.#parse(path, scope, askedBy)
-      .map((document) => mapEntries(document, (value, key) => this.#interpolated(value, key)))
-      .map((document) => withServices(document, writeOutService))
+    const documents =
+      known.get(path) ??
+      this.#parse(path, scope, askedBy)
+        .map((document) => mapEntries(document, (value, key) => this.#interpolated(value, key)))
+        .map((document) => withServices(document, writeOutService))
     this.#documents.set(scope, known.set(path, documents))
     return documents
   }
 
   #interpolated(tree: Tree, key: string): Tree {
     switch (tree.kind) {
-      case 'null': return tree
-      case 'scalar': return this.#replaceVariables(tree, key)
-      case 'list': return { ...tree, items: tree.items.map((item) => this.#interpolated(item, key)) }
-      case 'mapping': return mapEntries(tree, (value, name) => this.#interpolated(value, `${key}.${name}`))
+      case 'null':
+        return tree
+      case 'scalar':
+        return this.#replaceVariables(tree, key)
+      case 'list':
+        return { ...tree, items: tree.items.map((item) => this.#interpolated(item, key)) }
+      case 'mapping':
+        return mapEntries(tree, (value, name) => this.#interpolated(value, `${key}.${name}`))
     }
   }
 
@@ -159,7 +182,8 @@ export class Loader {
     const field = new Field(entryOf(service, 'extends'), service, `services.${name}.extends`)
     if (service.kind !== 'mapping' || !field.isSet) return service
     const self = `${name} of ${service.file}`
-    if (chain.includes(self) || chain.length > maxDepth) throw field.mistake(`services extend each other without end: ${[...chain, self].join(', ')}`)
+    if (chain.includes(self) || chain.length > maxDepth)
+      throw field.mistake(`services extend each other without end: ${[...chain, self].join(', ')}`)
     const baseName = field.get('service').requiredText()
     const [path] = pathsOf(field.get('file'))
     const homes = path === undefined ? [document] : this.#read(path, this.#scopeIn(dirname(path), service.scope), field)
@@ -168,7 +192,10 @@ export class Loader {
     if (home === undefined || base === undefined) {
       throw field.mistake(`${path === undefined ? 'this file' : this.shown(path)} has no service "${baseName}"`)
     }
-    const merged = merge(this.#extend(base, baseName, home, [...chain, self]), without(service, 'extends'), ['services', name])
+    const merged = merge(this.#extend(base, baseName, home, [...chain, self]), without(service, 'extends'), [
+      'services',
+      name,
+    ])
     return { ...merged, file: service.file, line: service.line }
   }
 
@@ -188,7 +215,11 @@ export class Loader {
       const scope = { folder, variables: this.variables(document.scope.variables, folder, envFiles) }
       for (const path of paths) this.#read(path, scope, item)
       const tree = this.load(paths, scope, including)
-      if (tree.kind === 'mapping') included = merge(included, { ...document, entries: new Map([...tree.entries].filter(([key]) => sections.includes(key))) })
+      if (tree.kind === 'mapping')
+        included = merge(included, {
+          ...document,
+          entries: new Map([...tree.entries].filter(([key]) => sections.includes(key))),
+        })
     }
     return merge(included, without(document, 'include'))
   }

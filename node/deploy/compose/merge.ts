@@ -18,7 +18,8 @@ export function merge(base: Tree | undefined, over: Tree, path: readonly string[
   const belowService = path[0] === 'services' ? path.slice(2).join('.') : ''
   if (replaced.test(belowService)) return over
   if (over.kind === 'null') return base
-  if (base.kind === 'list' && over.kind === 'list') return { ...over, items: uniqueItems(belowService, [...base.items, ...over.items]) }
+  if (base.kind === 'list' && over.kind === 'list')
+    return { ...over, items: uniqueItems(belowService, [...base.items, ...over.items]) }
   if (base.kind !== 'mapping' || over.kind !== 'mapping') return over
   const entries = new Map(base.entries)
   for (const [key, value] of over.entries) entries.set(key, merge(entries.get(key), value, [...path, key]))

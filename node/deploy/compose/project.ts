@@ -15,18 +15,32 @@ import type { Project, ReadOptions } from './types.ts'
 import { reportUnread } from './unread.ts'
 
 const composeNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml']
-const overrideNames = ['compose.override.yml', 'compose.override.yaml', 'docker-compose.override.yml', 'docker-compose.override.yaml']
+const overrideNames = [
+  'compose.override.yml',
+  'compose.override.yaml',
+  'docker-compose.override.yml',
+  'docker-compose.override.yaml',
+]
 const dockerfileNames = ['Dockerfile', 'Containerfile']
 
 function listed(text: string | undefined, separator: string): readonly string[] {
-  return (text ?? '').split(separator).map((item) => item.trim()).filter((item) => item !== '')
+  return (text ?? '')
+    .split(separator)
+    .map((item) => item.trim())
+    .filter((item) => item !== '')
 }
 
 /** A name as Docker Compose makes it from that of a folder. */
 function projectName(text: string): string {
-  const name = text.toLowerCase().replaceAll(/[^a-z0-9_-]/g, '').replace(/^[_-]+/, '')
+  const name = text
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9_-]/g, '')
+    .replace(/^[_-]+/, '')
   if (name === '') {
-    throw mistake({ file: text, line: 0 }, 'gives the project no name, which needs a letter from a to z or a digit: name it with --project-name')
+    throw mistake(
+      { file: text, line: 0 },
+      'gives the project no name, which needs a letter from a to z or a digit: name it with --project-name',
+    )
   }
   return name
 }
@@ -35,16 +49,24 @@ function projectName(text: string): string {
 const glance = (service: Field, key: string): Field => new Field(service.tree, service.place, service.key).get(key)
 
 function networksOf(service: Field): readonly string[] {
-  const names = glance(service, 'networks').entries().map(([name]) => name)
+  const names = glance(service, 'networks')
+    .entries()
+    .map(([name]) => name)
   return names.length > 0 ? names : ['default']
 }
 
 /** The project in a merged tree. */
-function projectOf(tree: Tree, about: Pick<Project, 'name' | 'source' | 'files'>, profiles: readonly string[], surroundings: Omit<Reading, 'root'>): Project {
+function projectOf(
+  tree: Tree,
+  about: Pick<Project, 'name' | 'source' | 'files'>,
+  profiles: readonly string[],
+  surroundings: Omit<Reading, 'root'>,
+): Project {
   const root = new Field(tree, tree)
   const reading = { ...surroundings, root }
   const all = root.get('services').entries()
-  if (all.length === 0) throw mistake({ file: tree.file, line: 0 }, 'has no services: they stand under the key "services"')
+  if (all.length === 0)
+    throw mistake({ file: tree.file, line: 0 }, 'has no services: they stand under the key "services"')
   const isActive = (service: Field): boolean => {
     const own = glance(service, 'profiles').texts()
     return own.length === 0 || profiles.includes('*') || own.some((profile) => profiles.includes(profile))
@@ -55,7 +77,9 @@ function projectOf(tree: Tree, about: Pick<Project, 'name' | 'source' | 'files'>
   const resources = readResources(services, reading)
   reportUnread(root, reading.findings)
   const { warnings, refusals } = reading.findings
-  const inactiveServices = all.filter(([name]) => !active.has(name)).map(([name, service]) => ({ name, networks: networksOf(service) }))
+  const inactiveServices = all
+    .filter(([name]) => !active.has(name))
+    .map(([name, service]) => ({ name, networks: networksOf(service) }))
   return { ...about, folder: reading.folder, services, inactiveServices, ...resources, warnings, refusals }
 }
 
@@ -63,11 +87,21 @@ type Plain = string | { readonly [key: string]: Plain }
 
 function treeOf(value: Plain, place: Located): Tree {
   if (typeof value === 'string') return { ...place, kind: 'scalar', text: value, hasVariables: true }
-  return { ...place, kind: 'mapping', entries: new Map(Object.entries(value).map(([key, each]) => [key, treeOf(each, place)])) }
+  return {
+    ...place,
+    kind: 'mapping',
+    entries: new Map(Object.entries(value).map(([key, each]) => [key, treeOf(each, place)])),
+  }
 }
 
 /** A project of one service that has the project's name. `file` stands for it in messages. */
-function singleService(service: Plain, name: string, source: Project['source'], file: string, surroundings: Omit<Reading, 'root'>): Project {
+function singleService(
+  service: Plain,
+  name: string,
+  source: Project['source'],
+  file: string,
+  surroundings: Omit<Reading, 'root'>,
+): Project {
   const place = { file, line: 0, scope: { folder: surroundings.folder, variables: new Map() } }
   const files = source === 'image' ? [] : [file]
   return projectOf(treeOf({ services: { [name]: service } }, place), { name, source, files }, [], surroundings)
@@ -77,12 +111,17 @@ function singleService(service: Plain, name: string, source: Project['source'], 
 export function imageProject(image: string, name?: string): Project {
   const findings = new Findings()
   const ownName = basename(image.replace(/@.*/s, '')).replace(/:.*/s, '')
-  return singleService({ image }, projectName(name ?? ownName), 'image', image, { folder: '/', loader: new Loader('/', findings), findings })
+  return singleService({ image }, projectName(name ?? ownName), 'image', image, {
+    folder: '/',
+    loader: new Loader('/', findings),
+    findings,
+  })
 }
 
 /** The compose files that are meant; none if the folder has none. */
 function composePaths({ folder, files = [] }: ReadOptions, variables: ReadonlyMap<string, string>): readonly string[] {
-  const named = files.length > 0 ? files : listed(variables.get('COMPOSE_FILE'), variables.get('COMPOSE_PATH_SEPARATOR') ?? ':')
+  const named =
+    files.length > 0 ? files : listed(variables.get('COMPOSE_FILE'), variables.get('COMPOSE_PATH_SEPARATOR') ?? ':')
   if (named.length > 0) return named.map((file) => resolve(folder, file))
   const main = findFile(folder, composeNames)
   return main === undefined ? [] : [main, findFile(folder, overrideNames) ?? []].flat()
@@ -92,7 +131,9 @@ function composePaths({ folder, files = [] }: ReadOptions, variables: ReadonlyMa
 export function readProject(options: ReadOptions): Project {
   const findings = new Findings()
   const loader = new Loader(options.folder, findings)
-  const shell = new Map(Object.entries(options.environment).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])))
+  const shell = new Map(
+    Object.entries(options.environment).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+  )
   const envFiles = (options.envFiles ?? []).map((file) => resolve(options.folder, file))
   const isNamed = (options.files ?? []).length > 0
   const here = isNamed ? shell : loader.variables(shell, options.folder, envFiles)
@@ -102,7 +143,12 @@ export function readProject(options: ReadOptions): Project {
 
   const folder = dirname(first)
   const variables = loader.variables(here, folder, envFiles)
-  const name = projectName(options.name || variables.get('COMPOSE_PROJECT_NAME') || loader.name(paths, { folder, variables }) || basename(folder))
+  const name = projectName(
+    options.name ||
+      variables.get('COMPOSE_PROJECT_NAME') ||
+      loader.name(paths, { folder, variables }) ||
+      basename(folder),
+  )
   const tree = loader.load(paths, { folder, variables: new Map([...variables, ['COMPOSE_PROJECT_NAME', name]]) })
   const chosen = options.profiles ?? []
   const profiles = chosen.length > 0 ? chosen : listed(variables.get('COMPOSE_PROFILES'), ',')
@@ -111,7 +157,11 @@ export function readProject(options: ReadOptions): Project {
 }
 
 /** The project that builds the folder's Dockerfile. The variables of env files that were named go to its container. */
-function dockerfileProject({ folder, name }: ReadOptions, envFiles: readonly string[], surroundings: Omit<Reading, 'root'>): Project {
+function dockerfileProject(
+  { folder, name }: ReadOptions,
+  envFiles: readonly string[],
+  surroundings: Omit<Reading, 'root'>,
+): Project {
   const dockerfile = findFile(folder, dockerfileNames)
   if (dockerfile === undefined) throw noProject.make({ folder })
   const variables = envFiles.length === 0 ? [] : surroundings.loader.variables(new Map(), folder, envFiles)

@@ -1,6 +1,12 @@
 // Reads the top-level `volumes`, `networks`, `configs` and `secrets` that the services use, and the files that they bind.
 import {
-  bucketSetting, comeBackSetting, copiesSetting, everySetting, fencingSetting, oneLineSetting, settingRefusal,
+  bucketSetting,
+  comeBackSetting,
+  copiesSetting,
+  everySetting,
+  fencingSetting,
+  oneLineSetting,
+  settingRefusal,
 } from '../../objects/volumes/copies/settings.ts'
 import { readBound } from './disk.ts'
 import type { Field } from './field.ts'
@@ -14,7 +20,11 @@ function resourceOf(key: string, field: Field): Resource {
   // The older form is `external: { name: other }`.
   const isOlderForm = external.tree?.kind === 'mapping'
   const olderName = isOlderForm ? external.get('name').text() : undefined
-  return { at: field.at, name: field.get('name').text() ?? olderName ?? key, external: isOlderForm || external.flag() === true }
+  return {
+    at: field.at,
+    name: field.get('name').text() ?? olderName ?? key,
+    external: isOlderForm || external.flag() === true,
+  }
 }
 
 /** A time as Compose writes it, such as `1h30m`, in the one unit that a setting takes. */
@@ -34,14 +44,16 @@ const copyKeys: readonly (readonly [key: string, setting: string, read: (field: 
 ]
 
 function copySettingsOf(extension: Field): Volume['copySettings'] {
-  return Object.fromEntries(copyKeys.flatMap(([key, setting, read]) => {
-    const field = extension.get(key)
-    const value = read(field) ?? ''
-    if (value === '') return []
-    const refusal = settingRefusal(setting, value)
-    if (refusal !== undefined) throw field.mistake(`${refusal}, not "${field.text()}"`)
-    return [[setting, value]]
-  }))
+  return Object.fromEntries(
+    copyKeys.flatMap(([key, setting, read]) => {
+      const field = extension.get(key)
+      const value = read(field) ?? ''
+      if (value === '') return []
+      const refusal = settingRefusal(setting, value)
+      if (refusal !== undefined) throw field.mistake(`${refusal}, not "${field.text()}"`)
+      return [[setting, value]]
+    }),
+  )
 }
 
 function volumeOf(key: string, field: Field): Volume {
@@ -60,7 +72,11 @@ function networkOf(key: string, field: Field, { findings }: Reading): Network {
   if (!['bridge', 'overlay', 'default'].includes(driver.text() ?? 'bridge')) {
     findings.warn(driver.origin, 'has no effect: all services are in the network of the cluster')
   }
-  return { ...resourceOf(key, field), internal: field.get('internal').flag() ?? false, hasOwnName: field.get('name').isSet }
+  return {
+    ...resourceOf(key, field),
+    internal: field.get('internal').flag() ?? false,
+    hasOwnName: field.get('name').isSet,
+  }
 }
 
 function fileAt(field: Field, { loader }: Reading): ProjectFile {
@@ -76,10 +92,12 @@ function contentOf(key: string, field: Field, reading: Reading): Content {
   const resource = resourceOf(key, field)
   const [file, content, environment] = [field.get('file'), field.get('content'), field.get('environment')]
   if (resource.external) return { ...resource, file: undefined, isFromOutside: false }
-  if ([file, content, environment].filter(({ isSet }) => isSet).length !== 1) throw field.mistake('needs one of file, content and environment')
+  if ([file, content, environment].filter(({ isSet }) => isSet).length !== 1)
+    throw field.mistake('needs one of file, content and environment')
   if (file.isSet) return { ...resource, file: fileAt(file, reading), isFromOutside: false }
   const text = content.rawText() ?? environment.place.scope.variables.get(environment.requiredText())
-  if (text === undefined) throw environment.mistake(`the variable ${environment.text()} needs a value, from the shell or from .env`)
+  if (text === undefined)
+    throw environment.mistake(`the variable ${environment.text()} needs a value, from the shell or from .env`)
   const bytes = Buffer.from(text)
   if (bytes.length > maxBoundBytes) throw field.mistake('is larger than 1 MiB')
   const isFromOutside = content.tree?.kind !== 'scalar' || content.tree.hasVariables === true
@@ -87,18 +105,46 @@ function contentOf(key: string, field: Field, reading: Reading): Content {
 }
 
 /** What the services use of the rest of the project. */
-export function readResources(services: readonly Service[], reading: Reading): Pick<Project, 'volumes' | 'networks' | 'configs' | 'secrets' | 'bound'> {
-  function section<T>(name: string, used: readonly (string | undefined)[], read: (key: string, field: Field, reading: Reading) => T): ReadonlyMap<string, T> {
-    const entries = reading.root.get(name).entries().filter(([key]) => used.includes(key))
+export function readResources(
+  services: readonly Service[],
+  reading: Reading,
+): Pick<Project, 'volumes' | 'networks' | 'configs' | 'secrets' | 'bound'> {
+  function section<T>(
+    name: string,
+    used: readonly (string | undefined)[],
+    read: (key: string, field: Field, reading: Reading) => T,
+  ): ReadonlyMap<string, T> {
+    const entries = reading.root
+      .get(name)
+      .entries()
+      .filter(([key]) => used.includes(key))
     return new Map(entries.map(([key, field]) => [key, read(key, field, reading)]))
   }
   const mounts = services.flatMap((service) => service.mounts)
-  const boundPaths = new Set(mounts.flatMap(({ type, source, isOfMachine }) => (type === 'bind' && !isOfMachine ? source ?? [] : [])))
+  const boundPaths = new Set(
+    mounts.flatMap(({ type, source, isOfMachine }) => (type === 'bind' && !isOfMachine ? (source ?? []) : [])),
+  )
   return {
-    volumes: section('volumes', mounts.map(({ source }) => source), volumeOf),
-    networks: section('networks', services.flatMap(({ networks }) => networks), networkOf),
-    configs: section('configs', services.flatMap(({ configs }) => configs.map(({ source }) => source)), contentOf),
-    secrets: section('secrets', services.flatMap(({ secrets }) => secrets.map(({ source }) => source)), contentOf),
+    volumes: section(
+      'volumes',
+      mounts.map(({ source }) => source),
+      volumeOf,
+    ),
+    networks: section(
+      'networks',
+      services.flatMap(({ networks }) => networks),
+      networkOf,
+    ),
+    configs: section(
+      'configs',
+      services.flatMap(({ configs }) => configs.map(({ source }) => source)),
+      contentOf,
+    ),
+    secrets: section(
+      'secrets',
+      services.flatMap(({ secrets }) => secrets.map(({ source }) => source)),
+      contentOf,
+    ),
     bound: new Map<string, Bound>([...boundPaths].map((path) => [path, readBound(path)])),
   }
 }

@@ -12,7 +12,8 @@ const placeOf = ({ file, line, scope }: Located): Located => ({ file, line, scop
 function mappingOf(from: Located, values: Readonly<Record<string, string | Tree | undefined>>): Mapping {
   const entries = new Map<string, Tree>()
   for (const [key, value] of Object.entries(values)) {
-    if (value !== undefined) entries.set(key, typeof value === 'string' ? { ...placeOf(from), kind: 'scalar', text: value } : value)
+    if (value !== undefined)
+      entries.set(key, typeof value === 'string' ? { ...placeOf(from), kind: 'scalar', text: value } : value)
   }
   return { ...placeOf(from), kind: 'mapping', entries }
 }
@@ -22,7 +23,12 @@ function listOf(writeOut: (item: Scalar) => Tree | readonly Tree[] = (item) => i
   return (tree) => {
     if (tree.kind !== 'scalar' && tree.kind !== 'list') return tree
     const items = tree.kind === 'list' ? tree.items : [{ ...tree, tag: undefined }]
-    return { ...placeOf(tree), tag: tree.tag, kind: 'list', items: items.flatMap((item) => (item.kind === 'scalar' ? writeOut(item) : item)) }
+    return {
+      ...placeOf(tree),
+      tag: tree.tag,
+      kind: 'list',
+      items: items.flatMap((item) => (item.kind === 'scalar' ? writeOut(item) : item)),
+    }
   }
 }
 
@@ -32,7 +38,10 @@ function keyed(entryOf: (item: Scalar) => readonly [string, Tree]): Speller {
     if (tree.kind !== 'list') return tree
     const entries = tree.items.map((item) => {
       if (item.kind !== 'scalar') {
-        throw mistake(item, 'an item of this list must be text, such as NAME=value; put it into quotes if it has ": " in it')
+        throw mistake(
+          item,
+          'an item of this list must be text, such as NAME=value; put it into quotes if it has ": " in it',
+        )
       }
       return entryOf(item)
     })
@@ -47,15 +56,22 @@ const assignments = keyed((item) => {
 })
 
 /** One text stands for a mapping with that key. */
-const under = (key: string): Speller => (tree) => {
-  if (tree.kind !== 'scalar') return tree
-  return { ...mappingOf(tree, { [key]: tree.text }), tag: tree.tag }
-}
+const under =
+  (key: string): Speller =>
+  (tree) => {
+    if (tree.kind !== 'scalar') return tree
+    return { ...mappingOf(tree, { [key]: tree.text }), tag: tree.tag }
+  }
 
-const within = (spellers: Readonly<Record<string, Speller>>): Speller => (tree) => {
-  if (tree.kind !== 'mapping') return tree
-  return mapEntries(tree, (value, key) => (Object.hasOwn(spellers, key) ? spellers[key]?.(value) : undefined) ?? value)
-}
+const within =
+  (spellers: Readonly<Record<string, Speller>>): Speller =>
+  (tree) => {
+    if (tree.kind !== 'mapping') return tree
+    return mapEntries(
+      tree,
+      (value, key) => (Object.hasOwn(spellers, key) ? spellers[key]?.(value) : undefined) ?? value,
+    )
+  }
 
 /** The numbers of `80` or `8000-8010`; undefined if the text is neither. */
 export function portRange(text: string, place: Located): readonly number[] | undefined {
@@ -75,22 +91,27 @@ function ports(item: Scalar): readonly Tree[] {
   const published = parts.pop() ?? ''
   const hostIp = parts.join(':').replace(/^\[(.*)\]$/, '$1')
   // One target with a range before it is published at one port of that range.
-  const each = published === '' || targets?.length === 1 ? targets?.map(() => published) : portRange(published, item)?.map(String)
+  const each =
+    published === '' || targets?.length === 1 ? targets?.map(() => published) : portRange(published, item)?.map(String)
   if (targets === undefined || each?.length !== targets.length) {
     throw mistake(item, `"${item.text}" is not a port: write [[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`)
   }
-  return targets.map((target, index) => mappingOf(item, {
-    target: String(target),
-    published: each[index] || undefined,
-    host_ip: hostIp || undefined,
-    protocol: protocol.toLowerCase() || undefined,
-  }))
+  return targets.map((target, index) =>
+    mappingOf(item, {
+      target: String(target),
+      published: each[index] || undefined,
+      host_ip: hostIp || undefined,
+      protocol: protocol.toLowerCase() || undefined,
+    }),
+  )
 }
 
 function volume(item: Scalar): Tree {
-  if (/^[a-z]:\\/i.test(item.text)) throw mistake(item, `"${item.text}" is a path of Windows: write it relative to the project, such as ./data`)
+  if (/^[a-z]:\\/i.test(item.text))
+    throw mistake(item, `"${item.text}" is a path of Windows: write it relative to the project, such as ./data`)
   const parts = item.text.split(':')
-  if (parts.length > 3 || parts.includes('')) throw mistake(item, `"${item.text}" is not a volume: write [SOURCE:]TARGET[:OPTIONS]`)
+  if (parts.length > 3 || parts.includes(''))
+    throw mistake(item, `"${item.text}" is not a volume: write [SOURCE:]TARGET[:OPTIONS]`)
   const [source, target, optionText = ''] = parts
   if (target === undefined) return mappingOf(item, { type: 'volume', target: source })
   const options = optionText.split(',')
@@ -110,13 +131,22 @@ function extraHosts(tree: Tree): Tree {
   if (tree.kind !== 'mapping') return tree
   const items = [...tree.entries].flatMap(([name, value]) => {
     const addresses = value.kind === 'list' ? value.items : [value]
-    return addresses.map((address) => (address.kind === 'scalar' ? { ...address, text: `${name}=${address.text}` } : address))
+    return addresses.map((address) =>
+      address.kind === 'scalar' ? { ...address, text: `${name}=${address.text}` } : address,
+    )
   })
   return { ...placeOf(tree), tag: tree.tag, kind: 'list', items }
 }
 
 const grants = listOf(under('source'))
-const build = within({ args: assignments, labels: assignments, additional_contexts: assignments, ssh: assignments, extra_hosts: extraHosts, secrets: grants })
+const build = within({
+  args: assignments,
+  labels: assignments,
+  additional_contexts: assignments,
+  ssh: assignments,
+  extra_hosts: extraHosts,
+  secrets: grants,
+})
 
 /** A service in its long spellings. What has the wrong type stays, for the readers to name. */
 export const writeOutService: Speller = within({
@@ -146,11 +176,17 @@ export function identityOf(list: string, item: Tree): string | undefined {
   if (item.kind === 'scalar') return item.text
   const field = (key: string, otherwise = ''): string => textOf(item, key) ?? otherwise
   switch (list) {
-    case 'ports': return [field('host_ip', '0.0.0.0'), field('published'), field('target'), field('protocol', 'tcp')].join(' ')
-    case 'volumes': return field('target').replace(/(?<=.)\/$/, '')
-    case 'secrets': return field('target', `/run/secrets/${field('source')}`)
-    case 'configs': return field('target', `/${field('source')}`)
-    case 'env_file': return `${item.scope.folder} ${field('path')}`
-    default: return undefined
+    case 'ports':
+      return [field('host_ip', '0.0.0.0'), field('published'), field('target'), field('protocol', 'tcp')].join(' ')
+    case 'volumes':
+      return field('target').replace(/(?<=.)\/$/, '')
+    case 'secrets':
+      return field('target', `/run/secrets/${field('source')}`)
+    case 'configs':
+      return field('target', `/${field('source')}`)
+    case 'env_file':
+      return `${item.scope.folder} ${field('path')}`
+    default:
+      return undefined
   }
 }

@@ -1,6 +1,14 @@
 // A compose file as a tree in which every value knows its file and line. Anchors and `<<` are resolved; `!reset` and `!override` stay
 // as marks for the merge. Pure.
-import { type Event, EVENT_ID, getScalarValue, parseEvents, SCALAR_STYLE, type ScalarEvent, YAMLException } from 'js-yaml'
+import {
+  type Event,
+  EVENT_ID,
+  getScalarValue,
+  parseEvents,
+  SCALAR_STYLE,
+  type ScalarEvent,
+  YAMLException,
+} from 'js-yaml'
 import { required } from '../../../protocol/base/assert.ts'
 import { mistake } from './errors.ts'
 import { charactersPerValue, maxDepth, maxReparsedLength, maxValues } from './limits.ts'
@@ -40,7 +48,8 @@ export interface Mapping extends Located {
 export type Tree = Scalar | List | Mapping | (Located & { readonly kind: 'null' })
 
 /** The value under a key, if this is a mapping that has it. */
-export const entryOf = (tree: Tree | undefined, key: string): Tree | undefined => (tree?.kind === 'mapping' ? tree.entries.get(key) : undefined)
+export const entryOf = (tree: Tree | undefined, key: string): Tree | undefined =>
+  tree?.kind === 'mapping' ? tree.entries.get(key) : undefined
 
 /** The text under a key, if it is one. */
 export function textOf(tree: Tree | undefined, key: string): string | undefined {
@@ -58,7 +67,8 @@ function decimal(plain: string): string | undefined {
   if (!/^[-+.\d]/.test(plain)) return undefined
   const [, sign = '', digits = ''] = /^([-+]?)(.*)$/s.exec(plain.replaceAll('_', '')) ?? []
   const whole = digits.replace(/^0(?=[0-7]+$)/, '0o')
-  if (/^(0|[1-9]\d*|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.test(whole)) return String(sign === '-' ? -BigInt(whole) : BigInt(whole))
+  if (/^(0|[1-9]\d*|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.test(whole))
+    return String(sign === '-' ? -BigInt(whole) : BigInt(whole))
   const isFraction = /^(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?$/i.test(digits)
   const fraction = Number(`${sign}${digits}`)
   return isFraction && Number.isFinite(fraction) ? String(fraction) : undefined
@@ -94,7 +104,8 @@ function parseLeniently(written: string): Parsed {
       const line = error.mark?.line ?? 0
       const mayGoOn = !moved.has(line) && moved.size * text.length < maxReparsedLength
       // A bracket that is never closed swallows the lines after it: the first of them is nearest to the mistake.
-      if (error.reason !== 'deficient indentation' || !mayGoOn) throw moved.has(line) || moved.has(line - 1) ? firstError : error
+      if (error.reason !== 'deficient indentation' || !mayGoOn)
+        throw moved.has(line) || moved.has(line - 1) ? firstError : error
       if (!moved.has(line - 1)) firstError = error
       moved.add(line)
       lines[line] = ' '.repeat(maxDepth * 4) + (lines[line] ?? '').trimStart()
@@ -142,18 +153,25 @@ class Builder {
 
   #count(values: number, place: Place): void {
     this.#values += values
-    if (this.#values > maxValues) throw mistake(place, `the file has more than ${maxValues} values, with all that its aliases repeat`)
+    if (this.#values > maxValues)
+      throw mistake(place, `the file has more than ${maxValues} values, with all that its aliases repeat`)
   }
 
   #tree(): Tree {
     const event = required(this.#events[this.#next++], 'an event for each value')
-    if (event.type === EVENT_ID.DOCUMENT || event.type === EVENT_ID.POP) throw new TypeError('the parser ended a value that it had not begun')
+    if (event.type === EVENT_ID.DOCUMENT || event.type === EVENT_ID.POP)
+      throw new TypeError('the parser ended a value that it had not begun')
     const anchor = this.#text.slice(event.anchorStart, event.anchorEnd)
     if (event.type === EVENT_ID.ALIAS) return this.#alias(anchor, this.#place(event.anchorStart))
     const place = this.#place(event.type === EVENT_ID.SCALAR ? event.valueStart : event.start)
     const tag = this.#text.slice(event.tagStart, event.tagEnd)
-    if (!/^(|!reset|!override|!!\w+)$/.test(tag)) throw mistake(place, `the tag ${tag} is not known; put a value that begins with "!" into quotes`)
-    const located: Located = { ...place, scope: this.#scope, tag: tag === '!reset' ? 'reset' : tag === '!override' ? 'override' : undefined }
+    if (!/^(|!reset|!override|!!\w+)$/.test(tag))
+      throw mistake(place, `the tag ${tag} is not known; put a value that begins with "!" into quotes`)
+    const located: Located = {
+      ...place,
+      scope: this.#scope,
+      tag: tag === '!reset' ? 'reset' : tag === '!override' ? 'override' : undefined,
+    }
     const before = this.#values
     this.#count(1, place)
     let tree: Tree
@@ -167,7 +185,9 @@ class Builder {
   #scalar(event: ScalarEvent, tag: string, located: Located): Tree {
     const text = getScalarValue(this.#text, event)
     this.#count(Math.floor(text.length / charactersPerValue), located)
-    return event.style === SCALAR_STYLE.PLAIN && tag !== '!!str' ? plainScalar(text, located) : { ...located, kind: 'scalar', text }
+    return event.style === SCALAR_STYLE.PLAIN && tag !== '!!str'
+      ? plainScalar(text, located)
+      : { ...located, kind: 'scalar', text }
   }
 
   #alias(anchor: string, place: Place): Tree {

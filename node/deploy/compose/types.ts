@@ -54,7 +54,11 @@ export interface Build {
   /** Further contexts by name: absolute paths, URLs, or `service:NAME`. */
   readonly additionalContexts: Readonly<Record<string, string>>
   /** For `RUN --mount=type=secret`: each from a file or from a variable of the shell. */
-  readonly secrets: readonly { readonly id: string; readonly file?: string | undefined; readonly variable?: string | undefined }[]
+  readonly secrets: readonly {
+    readonly id: string
+    readonly file?: string | undefined
+    readonly variable?: string | undefined
+  }[]
   readonly network: string | undefined
   /** Each as `host:address`. */
   readonly extraHosts: readonly string[]

@@ -11,29 +11,51 @@ interface Rule {
 
 const below = (parent: string, keys: string): readonly string[] => keys.split(' ').map((key) => `${parent}.${key}`)
 const ofService = (keys: string): readonly string[] => below('services.*', keys)
-const warn = (text: string, ...patterns: readonly (readonly string[])[]): Rule => ({ verdict: 'warn', text, patterns: patterns.flat() })
-const refuse = (text: string, ...patterns: readonly (readonly string[])[]): Rule => ({ verdict: 'refuse', text, patterns: patterns.flat() })
+const warn = (text: string, ...patterns: readonly (readonly string[])[]): Rule => ({
+  verdict: 'warn',
+  text,
+  patterns: patterns.flat(),
+})
+const refuse = (text: string, ...patterns: readonly (readonly string[])[]): Rule => ({
+  verdict: 'refuse',
+  text,
+  patterns: patterns.flat(),
+})
 
 const rules: readonly Rule[] = [
   {
     verdict: 'ignore',
     text: 'says nothing about what runs in a cluster',
     patterns: [
-      'version', 'name',
-      ...ofService('attach develop profiles pull_refresh_after ports.name ports.app_protocol volumes.consistency volumes.bind.selinux volumes.volume.labels'),
+      'version',
+      'name',
+      ...ofService(
+        'attach develop profiles pull_refresh_after ports.name ports.app_protocol volumes.consistency volumes.bind.selinux volumes.volume.labels',
+      ),
       ...below('services.*.build', 'cache_from cache_to tags provenance sbom'),
       ...below('networks.*', 'labels attachable enable_ipv4 enable_ipv6'),
-      'volumes.*.labels', 'configs.*.labels', 'secrets.*.labels', 'secrets.*.name',
+      'volumes.*.labels',
+      'configs.*.labels',
+      'secrets.*.labels',
+      'secrets.*.name',
     ],
   },
   warn('has no effect: the cluster keeps the logs, and `kubectl logs` shows them', ofService('logging')),
-  warn('has no effect: containers get the limits of the container runtime', ofService('ulimits pids_limit deploy.resources.limits.pids')),
+  warn(
+    'has no effect: containers get the limits of the container runtime',
+    ofService('ulimits pids_limit deploy.resources.limits.pids'),
+  ),
   warn(
     'has no effect: of the resources, only processors, memory and GPUs can be set',
     ofService('blkio_config cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset'),
-    ofService('mem_swappiness memswap_limit oom_kill_disable oom_score_adj storage_opt deploy.resources.reservations.generic_resources'),
+    ofService(
+      'mem_swappiness memswap_limit oom_kill_disable oom_score_adj storage_opt deploy.resources.reservations.generic_resources',
+    ),
   ),
-  warn('has no effect: a container gets devices from a device plugin, or all of them if it is privileged', ofService('devices device_cgroup_rules')),
+  warn(
+    'has no effect: a container gets devices from a device plugin, or all of them if it is privileged',
+    ofService('devices device_cgroup_rules'),
+  ),
   warn(
     'has no effect: the cluster picks the GPUs',
     ofService('gpus.device_ids gpus.options'),
@@ -43,12 +65,18 @@ const rules: readonly Rule[] = [
   warn(
     'has no effect: the cluster gives out the addresses, so use the names of services',
     ofService('mac_address'),
-    below('services.*.networks.*', 'ipv4_address ipv6_address link_local_ips mac_address interface_name driver_opts priority gw_priority'),
+    below(
+      'services.*.networks.*',
+      'ipv4_address ipv6_address link_local_ips mac_address interface_name driver_opts priority gw_priority',
+    ),
     below('networks.*', 'ipam driver_opts'),
   ),
   warn('has no effect: a service of another project is found as SERVICE.NAMESPACE', ofService('external_links')),
   warn('has no effect: the cluster has no Docker', ofService('use_api_socket')),
-  warn('has no effect: the cluster starts a container again with growing pauses', below('services.*.deploy.restart_policy', 'delay window')),
+  warn(
+    'has no effect: the cluster starts a container again with growing pauses',
+    below('services.*.deploy.restart_policy', 'delay window'),
+  ),
   warn(
     'has no effect: a deployment that does not get ready is taken back as a whole',
     ofService('deploy.rollback_config deploy.update_config.monitor deploy.update_config.max_failure_ratio'),
@@ -56,13 +84,33 @@ const rules: readonly Rule[] = [
   warn('has no effect: every user may write there', ofService('volumes.tmpfs.mode')),
   warn(
     'has no effect on the build',
-    below('services.*.build', 'entitlements privileged shm_size isolation ulimits no_cache_filter secrets.uid secrets.gid secrets.mode'),
+    below(
+      'services.*.build',
+      'entitlements privileged shm_size isolation ulimits no_cache_filter secrets.uid secrets.gid secrets.mode',
+    ),
   ),
-  warn('has no effect in Kubernetes', ofService('cgroup cgroup_parent credential_spec domainname isolation uts volumes.bind.recursive')),
-  refuse('containers share the users of their machine, so this would isolate less than it says; remove it', ofService('userns_mode')),
-  refuse('needs a plugin of Docker, which the cluster does not have', ['models'], ofService('models provider'), below('secrets.*', 'driver driver_opts')),
-  refuse('templates are not filled in; write the content out', ['configs.*.template_driver', 'secrets.*.template_driver']),
-  refuse('is not run; make it a service of its own, and depend on that with service_completed_successfully', ofService('pre_start')),
+  warn(
+    'has no effect in Kubernetes',
+    ofService('cgroup cgroup_parent credential_spec domainname isolation uts volumes.bind.recursive'),
+  ),
+  refuse(
+    'containers share the users of their machine, so this would isolate less than it says; remove it',
+    ofService('userns_mode'),
+  ),
+  refuse(
+    'needs a plugin of Docker, which the cluster does not have',
+    ['models'],
+    ofService('models provider'),
+    below('secrets.*', 'driver driver_opts'),
+  ),
+  refuse('templates are not filled in; write the content out', [
+    'configs.*.template_driver',
+    'secrets.*.template_driver',
+  ]),
+  refuse(
+    'is not run; make it a service of its own, and depend on that with service_completed_successfully',
+    ofService('pre_start'),
+  ),
   refuse(
     'a hook runs as its container does; remove this key',
     below('services.*.post_start', 'user privileged working_dir environment'),
@@ -83,7 +131,8 @@ function asksForSomething({ tree }: Field): boolean {
 export function reportUnread(root: Field, findings: Findings): void {
   for (const field of root.unread()) {
     const isExtension = /(^|\.)x-/.test(field.pattern)
-    if (field.pattern.includes('x-shoal')) throw field.mistake('Shoal has no such key here; docs/compose.md lists those of x-shoal')
+    if (field.pattern.includes('x-shoal'))
+      throw field.mistake('Shoal has no such key here; docs/compose.md lists those of x-shoal')
     if (isExtension || field.tree === undefined) continue
     const rule = ruleOf.get(field.pattern)
     if (rule === undefined) throw field.mistake('is not a key of the Compose Specification')

@@ -19,8 +19,10 @@ type Entries = readonly (readonly [string, Uint8Array])[]
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64')
 const utf8 = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
-const isText = (bytes: Uint8Array): boolean => isUtf8(bytes) && bytes.every((byte) => byte >= 0x20 || (byte >= 0x09 && byte <= 0x0d))
-const encoded = (entries: Entries, encode: typeof utf8): Record<string, string> => Object.fromEntries(entries.map(([key, bytes]) => [key, encode(bytes)]))
+const isText = (bytes: Uint8Array): boolean =>
+  isUtf8(bytes) && bytes.every((byte) => byte >= 0x20 || (byte >= 0x09 && byte <= 0x0d))
+const encoded = (entries: Entries, encode: typeof utf8): Record<string, string> =>
+  Object.fromEntries(entries.map(([key, bytes]) => [key, encode(bytes)]))
 
 /** The key for a path or the name of a variable: itself, if a key may look like that. */
 export function keyOf(name: string): string {
@@ -41,8 +43,18 @@ export function addSecret(entries: Entries, purpose: Purpose, converting: Conver
 }
 
 function addConfigMap(entries: Entries, purpose: Purpose, converting: Converting): string {
-  const data = unlessBlank(encoded(entries.filter(([, bytes]) => isText(bytes)), utf8))
-  const binaryData = unlessBlank(encoded(entries.filter(([, bytes]) => !isText(bytes)), base64))
+  const data = unlessBlank(
+    encoded(
+      entries.filter(([, bytes]) => isText(bytes)),
+      utf8,
+    ),
+  )
+  const binaryData = unlessBlank(
+    encoded(
+      entries.filter(([, bytes]) => !isText(bytes)),
+      base64,
+    ),
+  )
   const metadata = converting.metadata(nameOf(purpose, [data, binaryData], converting), purpose.service)
   converting.add({ apiVersion: 'v1', kind: 'ConfigMap', metadata, immutable: true, data, binaryData }, purpose.origin)
   return metadata.name
@@ -53,11 +65,19 @@ export const isPrivateKey = ({ bytes }: ProjectFile): boolean => Buffer.from(byt
 
 /** Whether a file is one that people keep to themselves, by its name or its content. */
 export function isConfidential(file: ProjectFile): boolean {
-  return /(^|[/.])(env|key|p12|pfx|jks|pgpass|netrc|npmrc)(\.\w+)?$|secret|passw|credential|token/i.test(file.path) || isPrivateKey(file)
+  return (
+    /(^|[/.])(env|key|p12|pfx|jks|pgpass|netrc|npmrc)(\.\w+)?$|secret|passw|credential|token/i.test(file.path) ||
+    isPrivateKey(file)
+  )
 }
 
 /** The source of a volume that shows the files. */
-export function filesVolume(files: readonly ProjectFile[], isSecret: boolean, purpose: Purpose, converting: Converting): Omit<Volume, 'name'> {
+export function filesVolume(
+  files: readonly ProjectFile[],
+  isSecret: boolean,
+  purpose: Purpose,
+  converting: Converting,
+): Omit<Volume, 'name'> {
   const entries: Entries = files.map(({ path, bytes }) => [keyOf(path), bytes])
   const items = files.map(({ path, mode }) => ({ key: keyOf(path), path, mode }))
   if (isSecret) return { secret: { secretName: addSecret(entries, purpose, converting), items } }

@@ -17,7 +17,15 @@ import type { Conversion, ConvertOptions, ProjectObject, Workload } from './type
 import { workloadOf } from './workload.ts'
 
 /** Policies come before the Pods that they guard, and what Pods mount before the Pods. */
-const orderOfKinds: readonly ProjectObject['kind'][] = ['Namespace', 'NetworkPolicy', 'PersistentVolumeClaim', 'ConfigMap', 'Secret', 'Service', 'Ingress']
+const orderOfKinds: readonly ProjectObject['kind'][] = [
+  'Namespace',
+  'NetworkPolicy',
+  'PersistentVolumeClaim',
+  'ConfigMap',
+  'Secret',
+  'Service',
+  'Ingress',
+]
 
 /** A copy without the fields that are undefined, which YAML cannot write. */
 const asJson = <T>(value: T): T => JSON.parse(JSON.stringify(value))
@@ -41,14 +49,24 @@ function workloadsOf(plans: readonly ServicePlan[], converting: Converting): rea
     const { name, dependsOn, restartsWith } = plan.service
     const followed = workloads.filter(({ service }) => restartsWith.includes(service)).map(({ object }) => object)
     const object = asJson(workloadOf(plan, followed, converting))
-    workloads.push({ service: name, name: objectName(name), object, dependsOn, startSeconds: startSecondsOf(plan.service) })
+    workloads.push({
+      service: name,
+      name: objectName(name),
+      object,
+      dependsOn,
+      startSeconds: startSecondsOf(plan.service),
+    })
   }
   return workloads
 }
 
 function checkNames({ project, findings }: Converting): void {
   for (const [name, [first, second]] of Map.groupBy(project.services, (service) => objectName(service.name))) {
-    if (second !== undefined) findings.refuse(second.at(), `this service and ${first?.name} would both be called ${name} in Kubernetes; rename one`)
+    if (second !== undefined)
+      findings.refuse(
+        second.at(),
+        `this service and ${first?.name} would both be called ${name} in Kubernetes; rename one`,
+      )
   }
 }
 
@@ -59,14 +77,25 @@ export function convert(project: Project, options: ConvertOptions = {}): Convers
   checkNames(converting)
   const plans = plansOf(converting)
   const lasting = plans.filter((plan) => !plan.isJob)
-  const names = planNames(lasting.map(({ service }) => service), converting)
-  const entrances = lasting.map(({ service, exposure }) => addServices(service, names.get(service.name) ?? [], exposure, converting))
+  const names = planNames(
+    lasting.map(({ service }) => service),
+    converting,
+  )
+  const entrances = lasting.map(({ service, exposure }) =>
+    addServices(service, names.get(service.name) ?? [], exposure, converting),
+  )
   for (const { service, exposure } of plans) addPolicy(service, exposure, converting)
   const workloads = workloadsOf(plans, converting)
   if (findings.refusals.length > 0) throw projectRefused.make({ findings: findings.refusals })
 
-  const home: ProjectObject = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace, labels: converting.labels() } }
-  const others = [home, ...converting.objects].sort((a, b) => orderOfKinds.indexOf(a.kind) - orderOfKinds.indexOf(b.kind))
+  const home: ProjectObject = {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name: namespace, labels: converting.labels() },
+  }
+  const others = [home, ...converting.objects].sort(
+    (a, b) => orderOfKinds.indexOf(a.kind) - orderOfKinds.indexOf(b.kind),
+  )
   return {
     namespace,
     project: converting.name,

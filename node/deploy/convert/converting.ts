@@ -4,7 +4,14 @@ import { labelValueErrors } from '../../objects/names.ts'
 import { Findings } from '../compose/findings.ts'
 import type { Origin, Project, Service } from '../compose/types.ts'
 import { namespaceOf, objectName, unlessBlank } from './names.ts'
-import { type ConvertOptions, managerLabel, projectLabel, type ProjectObject, serviceLabel, type WantedBuild } from './types.ts'
+import {
+  type ConvertOptions,
+  managerLabel,
+  projectLabel,
+  type ProjectObject,
+  serviceLabel,
+  type WantedBuild,
+} from './types.ts'
 
 type Texts = Readonly<Record<string, string>>
 
@@ -38,7 +45,8 @@ export class Converting {
   add(object: ProjectObject, origin: Origin): void {
     const key = `${object.kind} ${object.metadata.name}`
     const isOther = this.#objects.has(key) && JSON.stringify(this.#objects.get(key)) !== JSON.stringify(object)
-    if (isOther) this.findings.refuse(origin, `something else of the project is the ${key} already; choose another name`)
+    if (isOther)
+      this.findings.refuse(origin, `something else of the project is the ${key} already; choose another name`)
     else this.#objects.set(key, object)
   }
 

@@ -18,16 +18,23 @@ function isConfidential({ name, value, isFromOutside }: Variable): boolean {
 /** Those of the service, and over them those of `--env`. */
 export function environmentOf(service: Service, converting: Converting): readonly EnvVar[] {
   const origin = service.at('environment')
-  const given = Object.entries(converting.options.environment ?? {}).map(([name, value]) => ({ name, value, isFromOutside: true }))
+  const given = Object.entries(converting.options.environment ?? {}).map(([name, value]) => ({
+    name,
+    value,
+    isFromOutside: true,
+  }))
   const byName = new Map([...service.environment, ...given].map((variable) => [variable.name, variable]))
   const variables = [...byName.values()].sort((a, b) => compareTexts(a.name, b.name))
   for (const { name } of variables) {
-    if (environmentName(name).length > 0) converting.findings.refuse(origin, `"${name}" cannot be the name of a variable: use printable ASCII`)
+    if (environmentName(name).length > 0)
+      converting.findings.refuse(origin, `"${name}" cannot be the name of a variable: use printable ASCII`)
   }
   const hidden = variables.filter(isConfidential).map(({ name, value }) => [keyOf(name), Buffer.from(value)] as const)
   const secret = hidden.length > 0 ? addSecret(hidden, { service, title: 'env', origin }, converting) : ''
   return variables.map((variable) => {
     const { name, value } = variable
-    return isConfidential(variable) ? { name, valueFrom: { secretKeyRef: { name: secret, key: keyOf(name) } } } : { name, value: literal(value) }
+    return isConfidential(variable)
+      ? { name, valueFrom: { secretKeyRef: { name: secret, key: keyOf(name) } } }
+      : { name, value: literal(value) }
   })
 }

@@ -15,7 +15,16 @@ const userName = /^\w[\w.-]*(:\w[\w.-]*)?$/
 const carrierBase = 'docker.io/library/busybox:1.37'
 
 function inlineBuild(context: string, dockerfileInline: string): Build {
-  const nothing = { target: undefined, args: {}, labels: {}, additionalContexts: {}, secrets: [], network: undefined, extraHosts: [], ssh: [] }
+  const nothing = {
+    target: undefined,
+    args: {},
+    labels: {},
+    additionalContexts: {},
+    secrets: [],
+    network: undefined,
+    extraHosts: [],
+    ssh: [],
+  }
   return { context, dockerfile: join(context, 'Dockerfile'), dockerfileInline, ...nothing, noCache: false, pull: false }
 }
 
@@ -46,8 +55,13 @@ function checkUser(service: Service, builder: Service | undefined, { findings }:
   if (userNumbers(service) !== undefined) return
   const origin = service.at('user')
   if (!userName.test(service.user ?? '')) findings.refuse(origin, 'must be USER or USER:GROUP, each a name or a number')
-  else if (builder === undefined) findings.warn(origin, 'Kubernetes takes users by number, so an image with this user is built and sent; a number spares that')
-  else if (builder.dockerfile === undefined) findings.refuse(origin, 'Kubernetes takes users by number; write the number, or say USER in the Dockerfile')
+  else if (builder === undefined)
+    findings.warn(
+      origin,
+      'Kubernetes takes users by number, so an image with this user is built and sent; a number spares that',
+    )
+  else if (builder.dockerfile === undefined)
+    findings.refuse(origin, 'Kubernetes takes users by number; write the number, or say USER in the Dockerfile')
 }
 
 /** The reference in the service's container. */
@@ -55,9 +69,12 @@ export function imageOf(service: Service, converting: Converting): string {
   const { project, options, findings } = converting
   const builder = builderOf(service, project)
   const written = service.image ?? ''
-  if (builder === undefined && !imageName.test(written)) findings.refuse(service.at('image'), `"${written}" is not the name of an image`)
+  if (builder === undefined && !imageName.test(written))
+    findings.refuse(service.at('image'), `"${written}" is not the name of an image`)
   checkUser(service, builder, converting)
-  return buildOf(service, project) === undefined ? options.images?.get(service.name) ?? written : builtImage(service.name, converting)
+  return buildOf(service, project) === undefined
+    ? (options.images?.get(service.name) ?? written)
+    : builtImage(service.name, converting)
 }
 
 /** The reference of an image that has the large file or folder in /files. Notes that it is to be built. */
@@ -65,7 +82,11 @@ export function carrierImage({ path, name }: LargeBacking, isFile: boolean, conv
   const key = `files-${hashOf(name)}`
   const source = isFile ? basename(path) : '.'
   const dockerfile = `FROM ${carrierBase}\nCOPY ${JSON.stringify([source, '/files/'])}\n`
-  converting.carriers.set(key, { ...inlineBuild(isFile ? dirname(path) : path, dockerfile), services: [key], platform: undefined })
+  converting.carriers.set(key, {
+    ...inlineBuild(isFile ? dirname(path) : path, dockerfile),
+    services: [key],
+    platform: undefined,
+  })
   return builtImage(key, converting)
 }
 
@@ -77,11 +98,16 @@ export function buildsOf(project: Project): readonly WantedBuild[] {
     return build === undefined ? [] : [{ name: service.name, build: { ...build, platform } }]
   })
   const alike = Map.groupBy(built, ({ build }) => JSON.stringify(build))
-  return [...alike.values()].flatMap((group) => group.slice(0, 1).map(({ build }) => ({ ...build, services: group.map(({ name }) => name) })))
+  return [...alike.values()].flatMap((group) =>
+    group.slice(0, 1).map(({ build }) => ({ ...build, services: group.map(({ name }) => name) })),
+  )
 }
 
 /** The images that are not built, each once. */
 export function imagesOf(project: Project): readonly WantedImage[] {
   const plain = project.services.filter((service) => buildOf(service, project) === undefined)
-  return [...Map.groupBy(plain, ({ image = '' }) => image)].map(([image, services]) => ({ image, services: services.map(({ name }) => name) }))
+  return [...Map.groupBy(plain, ({ image = '' }) => image)].map(([image, services]) => ({
+    image,
+    services: services.map(({ name }) => name),
+  }))
 }

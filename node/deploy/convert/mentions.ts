@@ -9,7 +9,7 @@ function settingsOf(service: Service, project: Project): readonly string[] {
   })
   const configs = service.configs.flatMap(({ source }) => project.configs.get(source)?.file ?? [])
   const files = [...bound, ...configs].map(({ bytes }) => Buffer.from(bytes).toString())
-  return [...service.environment.map(({ value }) => value), ...service.command ?? [], ...files]
+  return [...service.environment.map(({ value }) => value), ...(service.command ?? []), ...files]
 }
 
 function settingsOfOthers(service: Service, project: Project): readonly string[] {

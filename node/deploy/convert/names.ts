@@ -8,7 +8,8 @@ import { serviceNameOf } from '../../objects/services/dns-names.ts'
 const maxNameLength = 47
 
 /** Ten hexadecimal digits that change with the value. */
-export const hashOf = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 10)
+export const hashOf = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 10)
 
 /** A short DNS label for a name of the project. */
 export function objectName(name: string): string {
@@ -17,7 +18,8 @@ export function objectName(name: string): string {
 }
 
 /** The namespace of a project. */
-export const namespaceOf = (projectName: string): string => (dnsLabel(projectName).length === 0 ? projectName : objectName(projectName))
+export const namespaceOf = (projectName: string): string =>
+  dnsLabel(projectName).length === 0 ? projectName : objectName(projectName)
 
 /** The list, or nothing in place of an empty one. */
 export const unlessEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined)

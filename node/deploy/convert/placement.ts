@@ -1,5 +1,10 @@
 // On which machines the Pods of a service may run: `deploy.placement`, `platform`, and what its volumes ask for.
-import type { NodeSelectorRequirement, PodAffinity, PodSpec, TopologySpreadConstraint } from '../../objects/generated/core-v1.ts'
+import type {
+  NodeSelectorRequirement,
+  PodAffinity,
+  PodSpec,
+  TopologySpreadConstraint,
+} from '../../objects/generated/core-v1.ts'
 import { labelValueErrors, qualifiedName } from '../../objects/names.ts'
 import type { Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
@@ -10,8 +15,15 @@ import { serviceLabel } from './types.ts'
 export const aloneLabel = 'shoal.dev/one-per-machine'
 
 const hostnameLabel = 'kubernetes.io/hostname'
-const nodeLabels = new Map([['node.hostname', hostnameLabel], ['node.platform.os', 'kubernetes.io/os'], ['node.platform.arch', 'kubernetes.io/arch']])
-const architectures = new Map([['x86_64', 'amd64'], ['aarch64', 'arm64']])
+const nodeLabels = new Map([
+  ['node.hostname', hostnameLabel],
+  ['node.platform.os', 'kubernetes.io/os'],
+  ['node.platform.arch', 'kubernetes.io/arch'],
+])
+const architectures = new Map([
+  ['x86_64', 'amd64'],
+  ['aarch64', 'arm64'],
+])
 
 /** The label of Nodes that stands for an attribute of Swarm's nodes. */
 function nodeLabelOf(attribute: string): string | undefined {
@@ -20,31 +32,48 @@ function nodeLabelOf(attribute: string): string | undefined {
 }
 
 /** Whether the service names its machine. */
-export const isPinned = ({ deploy }: Service): boolean => deploy.constraints.some((constraint) => /^\s*node\.hostname\s*==/.test(constraint))
+export const isPinned = ({ deploy }: Service): boolean =>
+  deploy.constraints.some((constraint) => /^\s*node\.hostname\s*==/.test(constraint))
 
 function constraintsOf(service: Service, { findings }: Converting): readonly NodeSelectorRequirement[] {
   const origin = service.at('deploy', 'placement', 'constraints')
   return service.deploy.constraints.flatMap((constraint) => {
     const [, attribute = '', operator, written = ''] = /^\s*([^\s=!]+)\s*(==|!=)\s*(\S+)\s*$/.exec(constraint) ?? []
     const key = nodeLabelOf(attribute)
-    const value = key === 'kubernetes.io/arch' ? architectures.get(written) ?? written : written
-    if (key !== undefined && labelValueErrors(value).length === 0) return [{ key, operator: operator === '==' ? 'In' : 'NotIn', values: [value] }]
-    if (attribute === 'node.role') findings.warn(origin, `"${constraint}" has no effect: the machines of this cluster have no roles`)
-    else findings.refuse(origin, `"${constraint}" cannot be honoured: compare ${[...nodeLabels.keys()].join(', ')} or node.labels.NAME by == or !=`)
+    const value = key === 'kubernetes.io/arch' ? (architectures.get(written) ?? written) : written
+    if (key !== undefined && labelValueErrors(value).length === 0)
+      return [{ key, operator: operator === '==' ? 'In' : 'NotIn', values: [value] }]
+    if (attribute === 'node.role')
+      findings.warn(origin, `"${constraint}" has no effect: the machines of this cluster have no roles`)
+    else
+      findings.refuse(
+        origin,
+        `"${constraint}" cannot be honoured: compare ${[...nodeLabels.keys()].join(', ')} or node.labels.NAME by == or !=`,
+      )
     return []
   })
 }
 
 function platformOf(service: Service, { findings, options }: Converting): readonly NodeSelectorRequirement[] {
-  const [system = 'linux', architecture] = service.platform?.toLowerCase().replace(/^(?=amd64|arm64)/, 'linux/').split('/') ?? []
+  const [system = 'linux', architecture] =
+    service.platform
+      ?.toLowerCase()
+      .replace(/^(?=amd64|arm64)/, 'linux/')
+      .split('/') ?? []
   if (system !== 'linux') {
     // A runtime of its own, such as one for WebAssembly, runs them on any processor.
     if (service.runtime === undefined) {
-      findings.refuse(service.at('platform'), `the machines of the cluster run programs for Linux, and none for ${system}`)
+      findings.refuse(
+        service.at('platform'),
+        `the machines of the cluster run programs for Linux, and none for ${system}`,
+      )
     }
     return []
   }
-  const values = architecture === undefined ? options.architectures?.get(service.name) ?? [] : [architectures.get(architecture) ?? architecture]
+  const values =
+    architecture === undefined
+      ? (options.architectures?.get(service.name) ?? [])
+      : [architectures.get(architecture) ?? architecture]
   return values.length === 0 ? [] : [{ key: 'kubernetes.io/arch', operator: 'In', values: values.toSorted() }]
 }
 
@@ -52,12 +81,20 @@ function spreadOf(service: Service, converting: Converting): readonly TopologySp
   const keys = service.deploy.spreadOver.flatMap((attribute) => {
     const label = nodeLabelOf(attribute)
     if (label === undefined) {
-      converting.findings.warn(service.at('deploy', 'placement', 'preferences'), `"${attribute}" has no effect: spread over node.labels.NAME`)
+      converting.findings.warn(
+        service.at('deploy', 'placement', 'preferences'),
+        `"${attribute}" has no effect: spread over node.labels.NAME`,
+      )
     }
     return label ?? []
   })
   const labelSelector = { matchLabels: converting.selector(service) }
-  return [...new Set(keys)].map((topologyKey) => ({ topologyKey, maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway', labelSelector }))
+  return [...new Set(keys)].map((topologyKey) => ({
+    topologyKey,
+    maxSkew: 1,
+    whenUnsatisfiable: 'ScheduleAnyway',
+    labelSelector,
+  }))
 }
 
 /** What a service's volumes and its way of being replaced ask of the machines. */
@@ -74,7 +111,10 @@ type Placement = Pick<PodSpec, 'affinity' | 'topologySpreadConstraints'>
 export function placementOf(service: Service, { together, isAlone }: Neighbourhood, converting: Converting): Placement {
   const { maxReplicasPerNode = 1 } = service.deploy
   if (maxReplicasPerNode > 1) {
-    converting.findings.warn(service.at('deploy', 'placement', 'max_replicas_per_node'), 'has no effect: only 1 can be honoured')
+    converting.findings.warn(
+      service.at('deploy', 'placement', 'max_replicas_per_node'),
+      'has no effect: only 1 can be honoured',
+    )
   }
   const matchExpressions = [...constraintsOf(service, converting), ...platformOf(service, converting)]
   const onMachineOf = (key: string, names: readonly string[]): PodAffinity => {

@@ -1,5 +1,12 @@
 // The Pod template of a service: its one container, and what Docker would give that by default.
-import type { Container, ContainerPort, HostAlias, PodSpec, PodTemplateSpec, ResourceRequirements } from '../../objects/generated/core-v1.ts'
+import type {
+  Container,
+  ContainerPort,
+  HostAlias,
+  PodSpec,
+  PodTemplateSpec,
+  ResourceRequirements,
+} from '../../objects/generated/core-v1.ts'
 import { dnsLabel, dnsSubdomain, qualifiedName } from '../../objects/names.ts'
 import { optionalInitAnnotation } from '../../objects/pods/optional-init.ts'
 import type { Origin, Service } from '../compose/types.ts'
@@ -28,18 +35,31 @@ export interface ServicePlan extends Neighbourhood {
 }
 
 /** Labels of Docker hold any text, so they become annotations. */
-export function annotationsOf(labels: Readonly<Record<string, string>>, origin: Origin, { findings }: Converting): Readonly<Record<string, string>> {
-  const { valid = [], invalid = [] } = Object.groupBy(Object.entries(labels), ([key]) => (qualifiedName(key).length === 0 ? 'valid' : 'invalid'))
+export function annotationsOf(
+  labels: Readonly<Record<string, string>>,
+  origin: Origin,
+  { findings }: Converting,
+): Readonly<Record<string, string>> {
+  const { valid = [], invalid = [] } = Object.groupBy(Object.entries(labels), ([key]) =>
+    qualifiedName(key).length === 0 ? 'valid' : 'invalid',
+  )
   if (invalid.length > 0) {
-    findings.warn(origin, `Kubernetes does not take these names, so they are left out: ${invalid.map(([key]) => key).join(', ')}`)
+    findings.warn(
+      origin,
+      `Kubernetes does not take these names, so they are left out: ${invalid.map(([key]) => key).join(', ')}`,
+    )
   }
   return Object.fromEntries(valid)
 }
 
 function resourcesOf(service: Service, { findings }: Converting): ResourceRequirements | undefined {
   const { limits, reservations, gpus } = service.deploy
-  const cpu = (cpus: number): string => (Number.isInteger(cpus) ? String(cpus) : `${Math.max(1, Math.round(cpus * 1000))}m`)
-  const amounts = [['cpu', limits.cpus, reservations.cpus, cpu], ['memory', limits.memoryBytes, reservations.memoryBytes, quantityOf]] as const
+  const cpu = (cpus: number): string =>
+    Number.isInteger(cpus) ? String(cpus) : `${Math.max(1, Math.round(cpus * 1000))}m`
+  const amounts = [
+    ['cpu', limits.cpus, reservations.cpus, cpu],
+    ['memory', limits.memoryBytes, reservations.memoryBytes, quantityOf],
+  ] as const
   const limited: Record<string, string> = gpus > 0 ? { 'nvidia.com/gpu': String(gpus) } : {}
   const requested: Record<string, string> = {}
   for (const [name, limit, reservation, format] of amounts) {
@@ -59,7 +79,13 @@ function portsOf({ exposure, service }: ServicePlan): readonly ContainerPort[] {
   return exposure.known.map((port) => {
     const name = portNameOf(port, exposure)
     const own = exposure.onMachine.find((other) => portNameOf(other, exposure) === name)
-    return { name, containerPort: port.target, protocol: port.protocol.toUpperCase(), hostPort: own?.published, hostIP: own?.hostIp }
+    return {
+      name,
+      containerPort: port.target,
+      protocol: port.protocol.toUpperCase(),
+      hostPort: own?.published,
+      hostIP: own?.hostIp,
+    }
   })
 }
 
@@ -72,7 +98,8 @@ function commandOf(service: Service, { findings }: Converting): Pick<Container, 
   return { command: unlessEmpty(command) }
 }
 
-const drains = ({ service, isJob, stopsFirst }: ServicePlan): boolean => !isJob && (!stopsFirst || (service.deploy.replicas ?? 1) > 1)
+const drains = ({ service, isJob, stopsFirst }: ServicePlan): boolean =>
+  !isJob && (!stopsFirst || (service.deploy.replicas ?? 1) > 1)
 
 function lifecycleOf(plan: ServicePlan): Container['lifecycle'] {
   const { postStart, preStop } = plan.service
@@ -87,7 +114,8 @@ function lifecycleOf(plan: ServicePlan): Container['lifecycle'] {
 function hostnameOf(service: Service, { findings }: Converting): string | undefined {
   const { hostname, name, deploy, networkMode } = service
   if (networkMode === 'host') return undefined
-  if (hostname === undefined) return deploy.mode === 'replicated' && (deploy.replicas ?? 1) <= 1 ? objectName(name) : undefined
+  if (hostname === undefined)
+    return deploy.mode === 'replicated' && (deploy.replicas ?? 1) <= 1 ? objectName(name) : undefined
   if (dnsLabel(hostname).length === 0) return hostname
   const short = objectName(hostname.split('.')[0] ?? '')
   findings.warn(service.at('hostname'), `others find the service by this name, but the container calls itself ${short}`)
@@ -97,17 +125,25 @@ function hostnameOf(service: Service, { findings }: Converting): string | undefi
 function hostAliasesOf(service: Service, hostname: string | undefined, { findings }: Converting): readonly HostAlias[] {
   // The names of a service lead to its ready Pods, so a healthcheck that uses one would never pass.
   const probed = new Set(service.healthcheck?.command.flatMap((word) => word.split(/[^\w.-]+/)))
-  const own = [service.name, ...service.aliases].filter((name) => probed.has(name) && name !== hostname && dnsSubdomain(name).length === 0)
+  const own = [service.name, ...service.aliases].filter(
+    (name) => probed.has(name) && name !== hostname && dnsSubdomain(name).length === 0,
+  )
   const entries = [...service.extraHosts, ...own.map((name) => ({ name, address: '127.0.0.1' }))].filter(({ name }) => {
     const isValid = dnsSubdomain(name.toLowerCase()).length === 0
     if (!isValid) findings.warn(service.at('extra_hosts'), `${name} is left out: Kubernetes does not take such a name`)
     return isValid
   })
   const byAddress = Map.groupBy(entries, ({ address }) => address)
-  return [...byAddress].map(([ip, named]) => ({ ip, hostnames: [...new Set(named.map(({ name }) => name.toLowerCase()))] }))
+  return [...byAddress].map(([ip, named]) => ({
+    ip,
+    hostnames: [...new Set(named.map(({ name }) => name.toLowerCase()))],
+  }))
 }
 
-function namesOf(service: Service, converting: Converting): Pick<PodSpec, 'hostname' | 'hostAliases' | 'dnsConfig' | 'dnsPolicy'> {
+function namesOf(
+  service: Service,
+  converting: Converting,
+): Pick<PodSpec, 'hostname' | 'hostAliases' | 'dnsConfig' | 'dnsPolicy'> {
   const hostname = hostnameOf(service, converting)
   const options = service.dnsOptions.map((option) => {
     const [name = '', value] = option.split(':')
@@ -117,7 +153,10 @@ function namesOf(service: Service, converting: Converting): Pick<PodSpec, 'hostn
     hostname,
     hostAliases: unlessEmpty(hostAliasesOf(service, hostname, converting)),
     dnsPolicy: service.networkMode === 'host' ? 'ClusterFirstWithHostNet' : undefined,
-    dnsConfig: unlessBlank({ searches: unlessEmpty(service.dnsSearch.filter((domain) => domain !== '.')), options: unlessEmpty(options) }),
+    dnsConfig: unlessBlank({
+      searches: unlessEmpty(service.dnsSearch.filter((domain) => domain !== '.')),
+      options: unlessEmpty(options),
+    }),
   }
 }
 
@@ -134,7 +173,10 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
   const { findings } = converting
   const name = objectName(service.name)
   const { volumes, mounts, copiers, filler } = podVolumes(service, plan.storage, converting)
-  const image = { image: imageOf(service, converting), imagePullPolicy: service.pullPolicy === 'always' ? 'Always' : 'IfNotPresent' }
+  const image = {
+    image: imageOf(service, converting),
+    imagePullPolicy: service.pullPolicy === 'always' ? 'Always' : 'IfNotPresent',
+  }
   const container: Container = {
     name,
     ...image,
@@ -156,7 +198,11 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
     ...(filler === undefined ? {} : { [optionalInitAnnotation]: fillerName }),
     ...(filler === undefined && copiers.length === 0 ? {} : { 'kubectl.kubernetes.io/default-container': name }),
   }
-  const labels = { ...converting.labels(service), ...networkLabels(service, converting), ...(isAlone ? { [aloneLabel]: name } : {}) }
+  const labels = {
+    ...converting.labels(service),
+    ...networkLabels(service, converting),
+    ...(isAlone ? { [aloneLabel]: name } : {}),
+  }
   const fillers = filler === undefined ? [] : [{ ...filler, ...image }]
   const spec: PodSpec = {
     initContainers: unlessEmpty([...copiers, ...fillers].map((init) => ({ ...init, args: init.args?.map(literal) }))),
@@ -167,7 +213,11 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
     // Docker gives a container neither a token for the cluster, nor variables such as REDIS_PORT=tcp://…, which programs misread.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    securityContext: podSecurity(service, [...exposure.known, ...service.imagePorts].map(({ target }) => target), findings),
+    securityContext: podSecurity(
+      service,
+      [...exposure.known, ...service.imagePorts].map(({ target }) => target),
+      findings,
+    ),
     runtimeClassName: runtimeClassOf(service, converting),
     hostNetwork: service.networkMode === 'host' || undefined,
     hostPID: service.hostPid || undefined,

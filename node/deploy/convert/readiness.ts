@@ -33,7 +33,10 @@ function probesByHealthcheck(healthcheck: Healthcheck, variables: readonly strin
   const attempt = { exec: { command }, timeoutSeconds: wholeSeconds(timeoutSeconds) }
   const readinessProbe = { ...attempt, periodSeconds: wholeSeconds(intervalSeconds), failureThreshold: retries }
   if (startIntervalSeconds === undefined) return { readinessProbe }
-  return { readinessProbe, startupProbe: { ...attempt, periodSeconds: wholeSeconds(startIntervalSeconds), failureThreshold: neverFailed } }
+  return {
+    readinessProbe,
+    startupProbe: { ...attempt, periodSeconds: wholeSeconds(startIntervalSeconds), failureThreshold: neverFailed },
+  }
 }
 
 /** The probes of a service that keeps running. */
@@ -42,11 +45,18 @@ export function probesOf(service: Service, exposure: Exposure, { project, findin
   if (service.healthcheck !== undefined) return probesByHealthcheck(service.healthcheck, variables)
   const listed = exposure.known.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target)
   // Of several, the one for plain HTTP is the likeliest to be in use: 443 often waits for a certificate, and 9229 for a debugger.
-  const likeliest = listed.includes(80) ? 80 : listed[0] ?? mentionedPort(service, project)
+  const likeliest = listed.includes(80) ? 80 : (listed[0] ?? mentionedPort(service, project))
   const port = exposure.site?.port ?? (service.isUnchecked || service.networkMode === 'none' ? undefined : likeliest)
-  const isAwaited = project.services.some(({ dependsOn }) => dependsOn.some((each) => each.service === service.name && each.condition === 'service_healthy'))
+  const isAwaited = project.services.some(({ dependsOn }) =>
+    dependsOn.some((each) => each.service === service.name && each.condition === 'service_healthy'),
+  )
   if (isAwaited) {
-    findings.warn(service.at(), `has no healthcheck here, so it counts as healthy once it ${port === undefined ? 'runs' : `listens on port ${port}`}`)
+    findings.warn(
+      service.at(),
+      `has no healthcheck here, so it counts as healthy once it ${port === undefined ? 'runs' : `listens on port ${port}`}`,
+    )
   }
-  return port === undefined ? {} : { readinessProbe: { tcpSocket: { port }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 5 } }
+  return port === undefined
+    ? {}
+    : { readinessProbe: { tcpSocket: { port }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 5 } }
 }

@@ -17,12 +17,18 @@ export interface Replacement {
 /** Whether the service is meant to end: others wait for that, or it says so, or it runs a command once and offers nothing. */
 export function isJob(service: Service, exposure: Exposure, { project, findings }: Converting): boolean {
   const { deploy, command, entrypoint, healthcheck } = service
-  const conditions = project.services.flatMap(({ dependsOn }) => dependsOn.filter((each) => each.service === service.name).map(({ condition }) => condition))
+  const conditions = project.services.flatMap(({ dependsOn }) =>
+    dependsOn.filter((each) => each.service === service.name).map(({ condition }) => condition),
+  )
   if (deploy.mode === 'replicated-job' || conditions.includes('service_completed_successfully')) return true
   const runsOnce = deploy.restart === 'no' && deploy.mode === 'replicated' && (command ?? entrypoint) !== undefined
-  const isServer = exposure.known.length > 0 || healthcheck !== undefined || conditions.length > 0 || isDatabaseServer(service)
+  const isServer =
+    exposure.known.length > 0 || healthcheck !== undefined || conditions.length > 0 || isDatabaseServer(service)
   if (!runsOnce || isServer || isMentioned(service, project)) return false
-  findings.warn(service.at('restart'), 'the service is taken for one that runs once and ends; if it keeps running, remove this key')
+  findings.warn(
+    service.at('restart'),
+    'the service is taken for one that runs once and ends; if it keeps running, remove this key',
+  )
   return true
 }
 
@@ -35,23 +41,35 @@ function obstacleOf(service: Service, exposure: Exposure, storage: Storage): str
 }
 
 /** For a service that keeps running. */
-export function replacementOf(service: Service, exposure: Exposure, storage: Storage, { findings }: Converting): Replacement {
+export function replacementOf(
+  service: Service,
+  exposure: Exposure,
+  storage: Storage,
+  { findings }: Converting,
+): Replacement {
   const { order, replicas = 1, maxReplicasPerNode, gpus } = service.deploy
   const obstacle = obstacleOf(service, exposure, storage)
   if (obstacle !== undefined && order === 'start-first') {
     findings.warn(service.at('deploy', 'update_config', 'order'), `the old Pod stops first, since ${obstacle}`)
   }
   if (storage.isDatabase && replicas > 1) {
-    findings.refuse(service.at('deploy', 'replicas'), 'all replicas share the volume, and two databases on the same files destroy them')
+    findings.refuse(
+      service.at('deploy', 'replicas'),
+      'all replicas share the volume, and two databases on the same files destroy them',
+    )
   }
   // Replicas share their volume anyway.
   const ownsData = storage.keepsData && replicas <= 1 && order !== 'start-first'
   if (ownsData && obstacle === undefined && order === undefined && exposure.site !== undefined) {
     const remedy = 'if two Pods can share its volumes for a moment, say deploy.update_config.order: start-first'
-    findings.warn(service.at('volumes'), `the site pauses during a deployment, since the old Pod stops first; ${remedy}`)
+    findings.warn(
+      service.at('volumes'),
+      `the site pauses during a deployment, since the old Pod stops first; ${remedy}`,
+    )
   }
   return {
-    stopsFirst: obstacle !== undefined || ownsData || (order ?? (gpus > 0 ? 'stop-first' : 'start-first')) === 'stop-first',
+    stopsFirst:
+      obstacle !== undefined || ownsData || (order ?? (gpus > 0 ? 'stop-first' : 'start-first')) === 'stop-first',
     isAlone: storage.isDatabase || ownsData || maxReplicasPerNode === 1,
   }
 }

@@ -45,7 +45,8 @@ export function userNumbers(service: Service): Pick<SecurityContext, 'runAsUser'
 function groupsOf(service: Service, findings: Findings): readonly number[] {
   return service.groupAdd.flatMap((name) => {
     const id = idOf(name, service)
-    if (id === undefined) findings.warn(service.at('group_add'), `"${name}" is left out: Kubernetes needs the number of a group`)
+    if (id === undefined)
+      findings.warn(service.at('group_add'), `"${name}" is left out: Kubernetes needs the number of a group`)
     return id ?? []
   })
 }
@@ -54,13 +55,20 @@ function groupsOf(service: Service, findings: Findings): readonly number[] {
 function optionOf(option: string): SecurityContext | undefined {
   const [, name, value = 'true'] = /^([^:=]*)(?:[:=](.*))?$/s.exec(option) ?? []
   switch (name) {
-    case 'no-new-privileges': return value === 'false' ? {} : { allowPrivilegeEscalation: false }
-    case 'seccomp': return value === 'unconfined' ? { seccompProfile: { type: 'Unconfined' } } : undefined
+    case 'no-new-privileges':
+      return value === 'false' ? {} : { allowPrivilegeEscalation: false }
+    case 'seccomp':
+      return value === 'unconfined' ? { seccompProfile: { type: 'Unconfined' } } : undefined
     case 'apparmor':
       if (value === 'docker-default') return {}
-      return { appArmorProfile: value === 'unconfined' ? { type: 'Unconfined' } : { type: 'Localhost', localhostProfile: value } }
-    case 'label': return value === 'disable' ? { seLinuxOptions: { type: 'spc_t' } } : undefined
-    default: return undefined
+      return {
+        appArmorProfile:
+          value === 'unconfined' ? { type: 'Unconfined' } : { type: 'Localhost', localhostProfile: value },
+      }
+    case 'label':
+      return value === 'disable' ? { seLinuxOptions: { type: 'spc_t' } } : undefined
+    default:
+      return undefined
   }
 }
 
@@ -71,17 +79,24 @@ function optionsOf(service: Service, findings: Findings): SecurityContext {
     const loosens = option.endsWith('unconfined')
     if (set === undefined && loosens) findings.warn(service.at('security_opt'), `${option} has no effect`)
     if (set === undefined && !loosens) {
-      findings.refuse(service.at('security_opt'), `${option} cannot be honoured, and the container would be less confined; remove it`)
+      findings.refuse(
+        service.at('security_opt'),
+        `${option} cannot be honoured, and the container would be less confined; remove it`,
+      )
     }
     context = { ...context, ...set }
   }
   if (context.allowPrivilegeEscalation === false && service.privileged) {
-    findings.refuse(service.at('security_opt'), 'Kubernetes does not let no-new-privileges go together with privileged; remove one of them')
+    findings.refuse(
+      service.at('security_opt'),
+      'Kubernetes does not let no-new-privileges go together with privileged; remove one of them',
+    )
   }
   return context
 }
 
-const capabilities = (names: readonly string[]): readonly string[] | undefined => unlessEmpty(names.map((name) => name.toUpperCase().replace(/^CAP_/, '')))
+const capabilities = (names: readonly string[]): readonly string[] | undefined =>
+  unlessEmpty(names.map((name) => name.toUpperCase().replace(/^CAP_/, '')))
 
 /** The security context of the service's container. */
 export function containerSecurity(service: Service, findings: Findings): SecurityContext | undefined {
@@ -97,7 +112,8 @@ export function containerSecurity(service: Service, findings: Findings): Securit
 function sysctlsOf(service: Service, ports: readonly number[], findings: Findings): readonly Sysctl[] {
   const hasOwnNetwork = service.networkMode !== 'host'
   // Docker lets every user listen on low ports.
-  const lowPorts = hasOwnNetwork && ports.some((port) => port < 1024) ? { 'net.ipv4.ip_unprivileged_port_start': '0' } : {}
+  const lowPorts =
+    hasOwnNetwork && ports.some((port) => port < 1024) ? { 'net.ipv4.ip_unprivileged_port_start': '0' } : {}
   return Object.entries({ ...lowPorts, ...service.sysctls }).flatMap(([name, value]) => {
     const isOwn = name.startsWith('net.') ? hasOwnNetwork : !service.hostIpc
     if (isOwn && safeSysctls.includes(name)) return [{ name, value }]

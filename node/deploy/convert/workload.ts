@@ -17,7 +17,10 @@ const defaultProgressSeconds = 600
 const defaultBackoffLimit = 6
 
 /** How many Pods may be too many, and how many too few. A parallelism of 0 means all at once. */
-function rollingOf({ service, stopsFirst }: ServicePlan): { readonly maxSurge: number | string; readonly maxUnavailable: number | string } {
+function rollingOf({ service, stopsFirst }: ServicePlan): {
+  readonly maxSurge: number | string
+  readonly maxUnavailable: number | string
+} {
   const { parallelism = 1 } = service.deploy
   const atOnce = parallelism === 0 ? '100%' : parallelism
   return stopsFirst ? { maxSurge: 0, maxUnavailable: atOnce } : { maxSurge: atOnce, maxUnavailable: 0 }
@@ -56,20 +59,31 @@ function checkKind({ service, isJob, exposure }: ServicePlan, { findings }: Conv
   const { restart, maxAttempts, mode } = service.deploy
   const { site, onPeers, picked } = exposure
   if (isJob && mode === 'global') {
-    findings.refuse(service.at('deploy', 'mode'), 'another service waits for this one to end, and Kubernetes has no job that runs on every machine')
+    findings.refuse(
+      service.at('deploy', 'mode'),
+      'another service waits for this one to end, and Kubernetes has no job that runs on every machine',
+    )
   }
   if (isJob && site !== undefined) findings.refuse(service.at(), 'runs once and ends, so it cannot serve a host')
-  if (isJob && onPeers.length + picked.length > 0) findings.warn(service.at('ports'), 'are left out: the service runs once and ends')
+  if (isJob && onPeers.length + picked.length > 0)
+    findings.warn(service.at('ports'), 'are left out: the service runs once and ends')
   if (!isJob && (restart === 'no' || maxAttempts !== undefined)) {
-    const origin = service.at('restart').line === service.at().line ? service.at('deploy', 'restart_policy') : service.at('restart')
-    findings.warn(origin, 'the container is started again whenever it ends; for one that is meant to end, say deploy.mode: replicated-job')
+    const origin =
+      service.at('restart').line === service.at().line ? service.at('deploy', 'restart_policy') : service.at('restart')
+    findings.warn(
+      origin,
+      'the container is started again whenever it ends; for one that is meant to end, say deploy.mode: replicated-job',
+    )
   }
 }
 
 /** The template, which now changes whenever that of one of the other workloads does. */
 function following(template: PodTemplateSpec, others: readonly WorkloadObject[]): PodTemplateSpec {
   if (others.length === 0) return template
-  const annotations = { ...template.metadata?.annotations, 'shoal.dev/restarts-with': hashOf(others.map(({ spec }) => spec?.template)) }
+  const annotations = {
+    ...template.metadata?.annotations,
+    'shoal.dev/restarts-with': hashOf(others.map(({ spec }) => spec?.template)),
+  }
   return { ...template, metadata: { ...template.metadata, annotations } }
 }
 
@@ -80,7 +94,11 @@ function maySurgeElsewhere({ service, storage, stopsFirst }: ServicePlan): boole
 }
 
 /** The workload of a service, which is restarted with those that are `followed`. Adds the ConfigMaps and Secrets that its Pods name. */
-export function workloadOf(plan: ServicePlan, followed: readonly WorkloadObject[], converting: Converting): WorkloadObject {
+export function workloadOf(
+  plan: ServicePlan,
+  followed: readonly WorkloadObject[],
+  converting: Converting,
+): WorkloadObject {
   const { service } = plan
   checkKind(plan, converting)
   const name = objectName(service.name)
@@ -92,6 +110,7 @@ export function workloadOf(plan: ServicePlan, followed: readonly WorkloadObject[
     const spec = jobSpec(plan, template)
     return { apiVersion: 'batch/v1', kind: 'Job', metadata: { ...metadata, name: `${name}-${hashOf(spec)}` }, spec }
   }
-  if (service.deploy.mode === 'global') return { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata, spec: daemonSetSpec(plan, template, converting) }
+  if (service.deploy.mode === 'global')
+    return { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata, spec: daemonSetSpec(plan, template, converting) }
   return { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: deploymentSpec(plan, template, converting) }
 }

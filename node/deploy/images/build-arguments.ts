@@ -22,7 +22,8 @@ export interface BuildPlace {
 const pairs = (flag: string, values: { readonly [name: string]: string } = {}): readonly string[] =>
   Object.entries(values).map(([name, value]) => `${flag}=${name}=${value}`)
 
-const given = (flag: string, value: string | undefined): readonly string[] => (value === undefined ? [] : [`${flag}=${value}`])
+const given = (flag: string, value: string | undefined): readonly string[] =>
+  value === undefined ? [] : [`${flag}=${value}`]
 
 /** The arguments of the builder's program. */
 export function buildArguments(kind: BuilderKind, build: ImageBuild, place: BuildPlace): readonly string[] {

@@ -38,12 +38,25 @@ export class Builder {
 
   /** Whether it builds elsewhere, and keeps the result there unless told otherwise: Docker with a builder of buildx. */
   get buildsApart(): boolean {
-    return this.kind === 'docker' && (this.#environment['BUILDX_BUILDER'] ?? '') !== '' && this.#environment['DOCKER_BUILDKIT'] !== '0'
+    return (
+      this.kind === 'docker' &&
+      (this.#environment['BUILDX_BUILDER'] ?? '') !== '' &&
+      this.#environment['DOCKER_BUILDKIT'] !== '0'
+    )
   }
 
   /** Runs it to its end, and passes on each line that it writes. */
-  async run(args: readonly string[], deps: Pick<SenderDeps, 'builderOutput' | 'signal'>, cwd?: string): Promise<Ending> {
-    const child = spawn(this.program, args, { cwd, env: this.#environment, stdio: ['ignore', 'pipe', 'pipe'], signal: deps.signal })
+  async run(
+    args: readonly string[],
+    deps: Pick<SenderDeps, 'builderOutput' | 'signal'>,
+    cwd?: string,
+  ): Promise<Ending> {
+    const child = spawn(this.program, args, {
+      cwd,
+      env: this.#environment,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      signal: deps.signal,
+    })
     const last: string[] = []
     for (const input of [child.stdout, child.stderr]) {
       createInterface({ input }).on('line', (line) => {
@@ -58,7 +71,10 @@ export class Builder {
 
   /** Writes an image as `docker save` does. */
   save(image: string, archive: string, signal: AbortSignal | undefined): Promise<Ending> {
-    const args = this.kind === 'buildah' ? ['push', '--quiet', '--', image, `docker-archive:${archive}`] : ['save', `--output=${archive}`, '--', image]
+    const args =
+      this.kind === 'buildah'
+        ? ['push', '--quiet', '--', image, `docker-archive:${archive}`]
+        : ['save', `--output=${archive}`, '--', image]
     return this.run(args, { signal })
   }
 
@@ -75,7 +91,8 @@ export function isOwnImage(kind: BuilderKind, image: string, inspected: Json): b
   if (kind === 'buildah') return stringIn(inspected, 'FromImage').startsWith('localhost/')
   const [found] = objectsIn({ all: inspected }, 'all')
   // Podman gives every image a digest, and puts one that was named without a registry below localhost.
-  if (kind === 'podman') return listIn(found, 'RepoTags').includes(withTag(image.startsWith('localhost/') ? image : `localhost/${image}`))
+  if (kind === 'podman')
+    return listIn(found, 'RepoTags').includes(withTag(image.startsWith('localhost/') ? image : `localhost/${image}`))
   // With containerd's image store Docker gives every image a digest too, and from version 29 on says where it came from.
   const isOnlyBuilt = listIn(found, 'Identity', 'Build').length > 0 && listIn(found, 'Identity', 'Pull').length === 0
   return isOnlyBuilt || listIn(found, 'RepoDigests').length === 0
@@ -96,17 +113,30 @@ export interface Builders {
 export async function findBuilders(environment: Environment): Promise<Builders> {
   const chosen = environment['SHOAL_BUILDER'] ?? ''
   const wanted = programs.filter((program) => chosen === '' || program === chosen)
-  if (wanted.length === 0) throw noBuilder.make({ reason: `SHOAL_BUILDER is "${chosen}", and none of ${programs.join(', ')}` })
-  const answers = await Promise.all(wanted.map(async (program) => ({ program, ...await ask(program, ['version'], environment) })))
-  const working = answers.filter(({ status }) => status === 0).map(({ program, stdout }) => builderOf(program, stdout, environment))
+  if (wanted.length === 0)
+    throw noBuilder.make({ reason: `SHOAL_BUILDER is "${chosen}", and none of ${programs.join(', ')}` })
+  const answers = await Promise.all(
+    wanted.map(async (program) => ({ program, ...(await ask(program, ['version'], environment)) })),
+  )
+  const working = answers
+    .filter(({ status }) => status === 0)
+    .map(({ program, stdout }) => builderOf(program, stdout, environment))
   const broken = answers.filter(({ status }) => status !== 0 && status !== unstartedStatus)
   const troubles = broken.map(({ program, stderr }) => `${program} says: ${stderr.trim() || 'nothing'}`)
-  return { working, troubles: troubles.length + working.length > 0 ? troubles : [`${wanted.join(', ')}: not installed`] }
+  return {
+    working,
+    troubles: troubles.length + working.length > 0 ? troubles : [`${wanted.join(', ')}: not installed`],
+  }
 }
 
 function builderOf(program: BuilderKind, version: string, environment: Environment): Builder {
   // Podman may stand in for the command `docker`.
-  if (program !== 'docker' || /^Client:\s+Podman/.test(version)) return new Builder(program, program === 'docker' ? 'podman' : program, environment)
+  if (program !== 'docker' || /^Client:\s+Podman/.test(version))
+    return new Builder(program, program === 'docker' ? 'podman' : program, environment)
   const major = Number(/Version:\s+(\d+)/.exec(version)?.[1])
-  return new Builder(program, 'docker', major < buildKitByDefault ? { DOCKER_BUILDKIT: '1', ...environment } : environment)
+  return new Builder(
+    program,
+    'docker',
+    major < buildKitByDefault ? { DOCKER_BUILDKIT: '1', ...environment } : environment,
+  )
 }

@@ -21,10 +21,14 @@ const hints: readonly (readonly [RegExp, string])[] = [
     /unknown flag: --(secret|build-context|ssh)|requires BuildKit|buildx component is missing/,
     'This needs a newer builder: Docker with its plug-in buildx, podman 4.2 or buildah 1.27.',
   ],
-  [/short-name .* did not resolve/, 'Write the registry before the name of the base image, as in FROM docker.io/library/NAME.'],
+  [
+    /short-name .* did not resolve/,
+    'Write the registry before the name of the base image, as in FROM docker.io/library/NAME.',
+  ],
 ]
 
-const lacksProcessor = /exec format error|no match for platform|no image found in (manifest list|image index)|does not (match|provide) the specified platform/i
+const lacksProcessor =
+  /exec format error|no match for platform|no image found in (manifest list|image index)|does not (match|provide) the specified platform/i
 
 /** Afterwards the builder has the image under the order's tag. Throws buildFailed, wrongProcessor. */
 export async function runBuild(builder: Builder, order: BuildOrder, deps: SenderDeps): Promise<void> {
@@ -37,14 +41,20 @@ export async function runBuild(builder: Builder, order: BuildOrder, deps: Sender
   if (isGood) return
   const isForeign = architecture !== (process.arch === 'x64' ? 'amd64' : process.arch)
   if (isForeign && lacksProcessor.test(lastLines)) {
-    throw wrongProcessor.make({ name, reason: `${builder.program} cannot build for linux/${architecture} here. It says:\n${lastLines}` })
+    throw wrongProcessor.make({
+      name,
+      reason: `${builder.program} cannot build for linux/${architecture} here. It says:\n${lastLines}`,
+    })
   }
   const hint = hints.filter(([said]) => said.test(lastLines)).map(([, text]) => text)
   throw failed(['it says:', lastLines, ...hint].join('\n'))
 }
 
 /** As the builder finds it when it runs in the context. */
-async function dockerfileOf({ build, folder }: BuildOrder, failed: (reason: string) => Error): Promise<string | undefined> {
+async function dockerfileOf(
+  { build, folder }: BuildOrder,
+  failed: (reason: string) => Error,
+): Promise<string | undefined> {
   const isLocal = isAbsolute(build.context)
   const isThere = !isLocal || statSync(build.context, { throwIfNoEntry: false })?.isDirectory() === true
   if (!isThere) throw failed(`its context ${build.context} does not exist, or is no folder`)
@@ -65,10 +75,14 @@ async function dockerfileOf({ build, folder }: BuildOrder, failed: (reason: stri
 }
 
 /** Also those that are files get a copy: a comma in a path would end it for the builder. */
-async function secretFiles({ build, folder }: BuildOrder, failed: (reason: string) => Error): Promise<ReadonlyMap<string, string>> {
+async function secretFiles(
+  { build, folder }: BuildOrder,
+  failed: (reason: string) => Error,
+): Promise<ReadonlyMap<string, string>> {
   const files = new Map<string, string>()
   for (const secret of build.secrets ?? []) {
-    if (/[,"=\n]/.test(secret.id)) throw failed(`the id of the secret ${JSON.stringify(secret.id)} has a character that builders do not take`)
+    if (/[,"=\n]/.test(secret.id))
+      throw failed(`the id of the secret ${JSON.stringify(secret.id)} has a character that builders do not take`)
     const file = join(folder, `secret-${files.size}`)
     const written = 'file' in secret ? copyFile(secret.file, file) : writeFile(file, secret.value, { mode: 0o600 })
     await written.catch((error: unknown) => {

@@ -31,7 +31,17 @@ export interface PackedImage {
   readonly ports: readonly number[]
 }
 
-const runtimeFields = ['User', 'ExposedPorts', 'Env', 'Entrypoint', 'Cmd', 'Volumes', 'WorkingDir', 'Labels', 'StopSignal']
+const runtimeFields = [
+  'User',
+  'ExposedPorts',
+  'Env',
+  'Entrypoint',
+  'Cmd',
+  'Volumes',
+  'WorkingDir',
+  'Labels',
+  'StopSignal',
+]
 
 const builderLabel = 'io.buildah.version'
 
@@ -42,7 +52,11 @@ export const architectureOf = ({ config }: SavedImage): string => stringIn(confi
 export function packImage(saved: readonly SavedImage[]): PackedImage {
   const images = saved.toSorted((a, b) => architectureOf(a).localeCompare(architectureOf(b), 'en'))
   const variants = images.map(packVariant)
-  const contents = images.map((image) => [architectureOf(image), settingsOf(image), image.layers.map(({ fingerprint }) => fingerprint)])
+  const contents = images.map((image) => [
+    architectureOf(image),
+    settingsOf(image),
+    image.layers.map(({ fingerprint }) => fingerprint),
+  ])
   const index = canonical({
     schemaVersion: 2,
     mediaType: mediaTypes.index,
@@ -59,7 +73,11 @@ export function packImage(saved: readonly SavedImage[]): PackedImage {
 
 function packVariant(image: SavedImage): { readonly entry: JsonObject; readonly documents: readonly string[] } {
   const platform = { architecture: architectureOf(image), os: stringIn(image.config, 'os') }
-  const config = canonical({ ...platform, config: settingsOf(image), rootfs: { type: 'layers', diff_ids: image.layers.map(({ digest }) => digest) } })
+  const config = canonical({
+    ...platform,
+    config: settingsOf(image),
+    rootfs: { type: 'layers', diff_ids: image.layers.map(({ digest }) => digest) },
+  })
   const manifest = canonical({
     schemaVersion: 2,
     mediaType: mediaTypes.manifest,
@@ -75,7 +93,9 @@ function settingsOf(image: SavedImage): JsonObject {
   const said = objectIn(image.config, 'config')
   const { [builderLabel]: _version, ...labels } = objectIn(said, 'Labels')
   const settings: JsonObject = { ...said, Labels: labels }
-  return Object.fromEntries(runtimeFields.filter((field) => !isEmpty(settings[field])).map((field) => [field, settings[field]]))
+  return Object.fromEntries(
+    runtimeFields.filter((field) => !isEmpty(settings[field])).map((field) => [field, settings[field]]),
+  )
 }
 
 /** Builders differ in how they write that there is nothing. */
@@ -92,6 +112,7 @@ function tcpPorts(images: readonly SavedImage[]): readonly number[] {
 
 /** JSON with the fields of each object in one order. */
 function canonical(value: Json): string {
-  const sorted = (_key: string, part: Json): Json => (isObject(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => (a < b ? -1 : 1))) : part)
+  const sorted = (_key: string, part: Json): Json =>
+    isObject(part) ? Object.fromEntries(Object.entries(part).toSorted(([a], [b]) => (a < b ? -1 : 1))) : part
   return JSON.stringify(value, sorted)
 }

@@ -7,11 +7,15 @@ const otherNames: { readonly [name: string]: string } = { x86_64: 'amd64', 'x86-
 function architectureIn(platform: string): string | undefined {
   const parts = platform.toLowerCase().split('/')
   const [system, architecture = ''] = parts.length === 1 ? ['linux', ...parts] : parts
-  return system === 'linux' ? otherNames[architecture] ?? architecture : undefined
+  return system === 'linux' ? (otherNames[architecture] ?? architecture) : undefined
 }
 
 /** Those of the cluster, as far as the platforms allow them if there are any. Throws wrongProcessor if none is left. */
-export function architecturesFor(name: string, platforms: readonly string[], cluster: readonly string[]): readonly string[] {
+export function architecturesFor(
+  name: string,
+  platforms: readonly string[],
+  cluster: readonly string[],
+): readonly string[] {
   const allowed = platforms.map(architectureIn)
   const chosen = cluster.filter((architecture) => platforms.length === 0 || allowed.includes(architecture))
   if (chosen.length > 0) return chosen

@@ -21,7 +21,12 @@ import { clusterArchitectures, Upload } from './upload.ts'
 export const imageSender = (deps: SenderDeps, namespace: string): ImageSender => new Sender(deps, namespace)
 
 /** The name of a service as a DNS label. */
-const labelOf = (name: string): string => name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-').slice(0, 63).replaceAll(/^-|-$/g, '') || 'image'
+const labelOf = (name: string): string =>
+  name
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, '-')
+    .slice(0, 63)
+    .replaceAll(/^-|-$/g, '') || 'image'
 
 class Sender implements ImageSender {
   readonly #deps: SenderDeps
@@ -39,11 +44,15 @@ class Sender implements ImageSender {
 
   async build(name: string, build: ImageBuild): Promise<SentImage> {
     const architectures = architecturesFor(name, build.platforms ?? [], await this.#clusterArchitectures(name))
-    const { working: [builder], troubles } = await this.#findBuilders()
+    const {
+      working: [builder],
+      troubles,
+    } = await this.#findBuilders()
     if (builder === undefined) throw noBuilder.make({ reason: troubles.join('; ') })
     return this.#inFolder(async (folder) => {
       const images: SavedImage[] = []
-      for (const architecture of architectures) images.push(await this.#buildFor(builder, name, build, architecture, folder))
+      for (const architecture of architectures)
+        images.push(await this.#buildFor(builder, name, build, architecture, folder))
       return this.#send(name, images)
     })
   }
@@ -56,7 +65,8 @@ class Sender implements ImageSender {
     return this.#inFolder(async (folder) => {
       const saved = await this.#save(builder, name, image, join(folder, 'image.tar'))
       const platform = `${stringIn(saved.config, 'os')}/${architectureOf(saved)}`
-      if (architecturesFor(image, [platform], cluster).length < cluster.length) this.#deps.warn(`${image} is for ${platform}, so only such machines can run ${name}`)
+      if (architecturesFor(image, [platform], cluster).length < cluster.length)
+        this.#deps.warn(`${image} is for ${platform}, so only such machines can run ${name}`)
       return this.#send(name, [saved])
     })
   }
@@ -69,7 +79,13 @@ class Sender implements ImageSender {
     return undefined
   }
 
-  async #buildFor(builder: Builder, name: string, build: ImageBuild, architecture: string, folder: string): Promise<SavedImage> {
+  async #buildFor(
+    builder: Builder,
+    name: string,
+    build: ImageBuild,
+    architecture: string,
+    folder: string,
+  ): Promise<SavedImage> {
     this.#deps.progress(`${name}: building for linux/${architecture} with ${builder.program}`)
     // The same each time, so that older builds lose it and can be pruned; another for each folder, so that two deployments do not meet.
     const place = hashOf(measureText(build.context).digest).slice(0, 8)
@@ -77,7 +93,11 @@ class Sender implements ImageSender {
     const additionalContexts = this.#contextsOf(builder, name, build, architecture)
     const make = async (noCache: boolean): Promise<SavedImage> => {
       const own = await mkdtemp(join(folder, `${architecture}-`))
-      await runBuild(builder, { name, build: { ...build, noCache }, tag, architecture, additionalContexts, folder: own }, this.#deps)
+      await runBuild(
+        builder,
+        { name, build: { ...build, noCache }, tag, architecture, additionalContexts, folder: own },
+        this.#deps,
+      )
       return this.#save(builder, name, tag, join(own, 'image.tar'))
     }
     const cached = await make(build.noCache === true)
@@ -85,15 +105,27 @@ class Sender implements ImageSender {
     const saved = architectureOf(cached) === architecture ? cached : await make(true)
     this.#tags.set(`${name} ${architecture}`, tag)
     if (architectureOf(saved) === architecture) return saved
-    throw wrongProcessor.make({ name, reason: `${builder.program} was asked for linux/${architecture}, and has built for ${architectureOf(saved)}` })
+    throw wrongProcessor.make({
+      name,
+      reason: `${builder.program} was asked for linux/${architecture}, and has built for ${architectureOf(saved)}`,
+    })
   }
 
-  #contextsOf(builder: Builder, name: string, { additionalContexts = {} }: ImageBuild, architecture: string): { readonly [name: string]: string } {
+  #contextsOf(
+    builder: Builder,
+    name: string,
+    { additionalContexts = {} }: ImageBuild,
+    architecture: string,
+  ): { readonly [name: string]: string } {
     const resolved = (context: string): string => {
       if (!context.startsWith('service:')) return context
       const tag = this.#tags.get(`${context.slice('service:'.length)} ${architecture}`)
       if (tag !== undefined) return `docker-image://${tag}`
-      throw buildFailed.make({ name, builder: builder.program, reason: `its context ${context} was not built for linux/${architecture} before it` })
+      throw buildFailed.make({
+        name,
+        builder: builder.program,
+        reason: `its context ${context} was not built for linux/${architecture} before it`,
+      })
     }
     return Object.fromEntries(Object.entries(additionalContexts).map(([key, context]) => [key, resolved(context)]))
   }
@@ -109,22 +141,39 @@ class Sender implements ImageSender {
     const packed = packImage(images)
     // What the cluster would refuse is refused here, with the error's own remedy.
     describeImage(packed.documents, measureText)
-    const { reference, holders, warnings, sentLayers, sentBytes } = await new Upload(this.#deps, this.#namespace, labelOf(name), packed).run()
-    this.#deps.progress(`${name}: ${sentLayers === 0 ? 'no layer had to be sent; ' : ''}kept on ${holders.toSorted().join(' and ')}`)
+    const { reference, holders, warnings, sentLayers, sentBytes } = await new Upload(
+      this.#deps,
+      this.#namespace,
+      labelOf(name),
+      packed,
+    ).run()
+    this.#deps.progress(
+      `${name}: ${sentLayers === 0 ? 'no layer had to be sent; ' : ''}kept on ${holders.toSorted().join(' and ')}`,
+    )
     if (holders.length < imageCopies && !this.#hasWarnedOfCopies) {
       this.#hasWarnedOfCopies = true
       const why = warnings[0] ?? 'there is no other full peer alive'
-      this.#deps.warn(`only ${holders.join()} has the image of ${name} (${why}); the second copy is made as soon as a peer can take it`)
+      this.#deps.warn(
+        `only ${holders.join()} has the image of ${name} (${why}); the second copy is made as soon as a peer can take it`,
+      )
     }
-    return { reference, holders, sentLayers, sentBytes, architectures: packed.architectures, ports: packed.ports, layers: packed.layers.size }
+    return {
+      reference,
+      holders,
+      sentLayers,
+      sentBytes,
+      architectures: packed.architectures,
+      ports: packed.ports,
+      layers: packed.layers.size,
+    }
   }
 
   #findBuilders(): Promise<Builders> {
-    return this.#builders ??= findBuilders(this.#deps.environment)
+    return (this.#builders ??= findBuilders(this.#deps.environment))
   }
 
   #clusterArchitectures(name: string): Promise<readonly string[]> {
-    return this.#architectures ??= clusterArchitectures(this.#deps, this.#namespace, name)
+    return (this.#architectures ??= clusterArchitectures(this.#deps, this.#namespace, name))
   }
 
   /** /tmp is in memory on many machines, and an image may be larger than that. */

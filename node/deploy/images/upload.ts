@@ -10,14 +10,24 @@ import { messageOf } from '../../base/errors.ts'
 import { ApiError, unreachableServers } from '../../client/errors.ts'
 import type { ApiRequest } from '../../client/types.ts'
 import { layerPieceBytes } from '../../objects/images/limits.ts'
-import { imagesPath, type MissingLayer, type Offer, type OfferAnswer, type Platforms, platformsName } from '../../objects/images/upload.ts'
+import {
+  imagesPath,
+  type MissingLayer,
+  type Offer,
+  type OfferAnswer,
+  type Platforms,
+  platformsName,
+} from '../../objects/images/upload.ts'
 import { mayNotUpload, takesNoImages, uploadFailed } from './errors.ts'
 import { uploadProgressMs, uploadRetries } from './limits.ts'
 import type { PackedImage } from './packing.ts'
 import type { SenderDeps } from './types.ts'
 
 /** An image that the cluster keeps, and what had to be sent of it. */
-export type Uploaded = Extract<OfferAnswer, { readonly state: 'kept' }> & { readonly sentLayers: number; readonly sentBytes: number }
+export type Uploaded = Extract<OfferAnswer, { readonly state: 'kept' }> & {
+  readonly sentLayers: number
+  readonly sentBytes: number
+}
 
 type UploadDeps = Pick<SenderDeps, 'transport' | 'progress' | 'signal'>
 
@@ -51,14 +61,22 @@ class Retries {
 }
 
 /** What the API answers to a request of this protocol. Pieces of a layer must all reach the same peer. */
-const send = <T>({ transport, signal }: UploadDeps, request: ApiRequest): Promise<T> => transport.send({ ...request, isSticky: true }, signal) as Promise<T>
+const send = <T>({ transport, signal }: UploadDeps, request: ApiRequest): Promise<T> =>
+  transport.send({ ...request, isSticky: true }, signal) as Promise<T>
 
 /** The processors of the cluster's machines. It is the first request, so it also tells whether this user can upload at all. */
-export async function clusterArchitectures(deps: UploadDeps, namespace: string, name: string): Promise<readonly string[]> {
+export async function clusterArchitectures(
+  deps: UploadDeps,
+  namespace: string,
+  name: string,
+): Promise<readonly string[]> {
   const retries = new Retries()
   for (;;) {
     try {
-      const { architectures } = await send<Platforms>(deps, { method: 'GET', path: `${imagesPath(namespace)}/${platformsName}` })
+      const { architectures } = await send<Platforms>(deps, {
+        method: 'GET',
+        path: `${imagesPath(namespace)}/${platformsName}`,
+      })
       return architectures
     } catch (error) {
       // A wrong address is told at once.
@@ -105,18 +123,30 @@ export class Upload {
   }
 
   async #sendLayers(missing: readonly MissingLayer[]): Promise<void> {
-    const layers = missing.map(({ digest, offset }) => ({ ...required(this.#image.layers.get(digest), 'the missing layer'), offset }))
+    const layers = missing.map(({ digest, offset }) => ({
+      ...required(this.#image.layers.get(digest), 'the missing layer'),
+      offset,
+    }))
     const totalBytes = layers.reduce((sum, { size, offset }) => sum + size - offset, 0)
-    this.#say(`sending ${layers.length} of ${this.#image.layers.size} layers, ${megabytes(totalBytes)} MB before compression`)
+    this.#say(
+      `sending ${layers.length} of ${this.#image.layers.size} layers, ${megabytes(totalBytes)} MB before compression`,
+    )
     let doneBytes = 0
     for (const { file, digest, size, offset } of layers) {
       for await (const piece of piecesOf(file, offset, size)) {
         const query = { offset: String(piece.offset) }
-        await send(this.#deps, { method: 'PUT', path: `${this.#path}/${digest}`, query, contentType: 'application/gzip', body: piece.compressed })
+        await send(this.#deps, {
+          method: 'PUT',
+          path: `${this.#path}/${digest}`,
+          query,
+          contentType: 'application/gzip',
+          body: piece.compressed,
+        })
         this.#sentBytes += piece.compressed.length
         this.#note(digest, piece.end)
         doneBytes += piece.end - piece.offset
-        if (performance.now() >= this.#saidMs + uploadProgressMs) this.#say(`${megabytes(doneBytes)} of ${megabytes(totalBytes)} MB sent`)
+        if (performance.now() >= this.#saidMs + uploadProgressMs)
+          this.#say(`${megabytes(doneBytes)} of ${megabytes(totalBytes)} MB sent`)
       }
     }
   }

@@ -62,7 +62,7 @@ async function prepare(session: Session, conversion: Conversion): Promise<Prepar
   const rehearsed = await rehearseAll(session, wanted)
   const plan = planDeployment({ wanted, live, rehearsed, inactive: conversion.inactive })
   const running = await readRunning(session)
-  const unfinished = await readUnfinished(session) ?? []
+  const unfinished = (await readUnfinished(session)) ?? []
   // What an unfinished deployment wrote may have run well for weeks. Then that is what ran, and not what was before it.
   const touched = running.workloads.filter((object) => unfinished.some(({ key }) => key === keyOf(object)))
   const hasWorkedOut = touched.every((object) => isWell(healthOf(object, running)))
@@ -74,16 +74,26 @@ function stepsOf(session: Session, { workloads }: Conversion, { running, plan, e
   return workloads.map((workload) => {
     const key = keyOf(workload.object)
     const present = running.workloads.find((object) => keyOf(object) === key)
-    const wasUnwellAlready = present !== undefined && !isWell(healthOf(present, running)) && !earlier.some((one) => one.key === key)
+    const wasUnwellAlready =
+      present !== undefined && !isWell(healthOf(present, running)) && !earlier.some((one) => one.key === key)
     const needs = workloads.flatMap(({ dependsOn }) => dependsOn).filter(({ service }) => service === workload.service)
     const isOptional = needs.length > 0 && needs.every(({ required }) => !required)
     const isWritten = plan.writes.some((object) => keyOf(object) === key)
-    return { workload, write: isWritten ? () => apply(session, workload.object) : undefined, isTolerated: wasUnwellAlready || isOptional }
+    return {
+      workload,
+      write: isWritten ? () => apply(session, workload.object) : undefined,
+      isTolerated: wasUnwellAlready || isOptional,
+    }
   })
 }
 
 /** Routes come last, so that they never lead to what does not run yet. */
-async function goForward(session: Session, plan: Plan, steps: readonly Step[], timeoutMs: number | undefined): Promise<RolloutResult> {
+async function goForward(
+  session: Session,
+  plan: Plan,
+  steps: readonly Step[],
+  timeoutMs: number | undefined,
+): Promise<RolloutResult> {
   const routes = plan.writes.filter(({ kind }) => kind === 'Ingress')
   const foundations = plan.writes.filter((object) => object.kind !== 'Ingress' && !isWorkload(object))
   for (const object of plan.obstacles.filter(isWorkload)) session.say(`${keyOf(object)} makes way`)
@@ -98,30 +108,47 @@ async function goForward(session: Session, plan: Plan, steps: readonly Step[], t
 const namesOf = (failures: readonly Failure[]): readonly string[] => failures.map(({ workload }) => workload.service)
 
 /** Goes back if it may; answers what runs now. */
-async function recover(session: Session, { live, plan, earlier }: Prepared, deps: DeployDeps, options: DeployOptions): Promise<string> {
+async function recover(
+  session: Session,
+  { live, plan, earlier }: Prepared,
+  deps: DeployDeps,
+  options: DeployOptions,
+): Promise<string> {
   if (earlier.length === 0) return 'nothing was changed'
   if (!options.goesBack) return 'it stays as it is, as you asked'
-  const hasRunBefore = live.some((object) => isWorkload(object) && !earlier.some((one) => one.key === keyOf(object) && one.object === undefined))
+  const hasRunBefore = live.some(
+    (object) => isWorkload(object) && !earlier.some((one) => one.key === keyOf(object) && one.object === undefined),
+  )
   if (hasRunBefore) session.say('going back to what ran before')
   const failures = await goBack(session, earlier, options.timeoutMs)
   for (const { workload } of failures) await deps.explain(workload)
-  if (failures.length > 0) return `the earlier version is back, but this does not run with it either: ${namesOf(failures).join(', ')}`
+  if (failures.length > 0)
+    return `the earlier version is back, but this does not run with it either: ${namesOf(failures).join(', ')}`
   if (hasRunBefore) return 'what ran before runs again'
   return `nothing of the project runs${[...live, ...plan.writes].some(isVolume) ? ', and its volumes stay' : ''}`
 }
 
 /** `steady` is the session that no interruption ends: going back and cleaning up are done to their end. */
-async function deployUnderLock(steady: Session, conversion: Conversion, deps: DeployDeps, options: DeployOptions): Promise<Deployed> {
+async function deployUnderLock(
+  steady: Session,
+  conversion: Conversion,
+  deps: DeployDeps,
+  options: DeployOptions,
+): Promise<Deployed> {
   const session = interruptible(steady, deps.signal)
   const prepared = await prepare(session, conversion)
   const { live, plan, earlier } = prepared
   if (earlier.length > 0) await noteUnfinished(session, earlier)
   const steps = stepsOf(session, conversion, prepared)
-  const { fatal, tolerated } = await goForward(session, plan, steps, options.timeoutMs).catch(async (error: unknown) => {
-    if (clusterSilent.is(error) || lockLost.is(error)) throw error
-    const aftermath = await recover(steady, prepared, deps, options)
-    throw deployInterrupted.is(error) ? deployInterrupted.make({ aftermath }) : deployFailed.make({ reason: messageOf(error), aftermath }, error)
-  })
+  const { fatal, tolerated } = await goForward(session, plan, steps, options.timeoutMs).catch(
+    async (error: unknown) => {
+      if (clusterSilent.is(error) || lockLost.is(error)) throw error
+      const aftermath = await recover(steady, prepared, deps, options)
+      throw deployInterrupted.is(error)
+        ? deployInterrupted.make({ aftermath })
+        : deployFailed.make({ reason: messageOf(error), aftermath }, error)
+    },
+  )
   if (fatal !== undefined) {
     await deps.explain(fatal.workload)
     const aftermath = await recover(steady, prepared, deps, options)
@@ -153,5 +180,7 @@ export async function deploy(conversion: Conversion, deps: DeployDeps, options: 
   const waiting = interruptible(session, deps.signal)
   await waiting.checkpoint()
   await ensureNamespace(session, conversion)
-  return withLock(waiting, deps.holder, (keep) => deployUnderLock({ ...session, checkpoint: keep }, conversion, deps, options))
+  return withLock(waiting, deps.holder, (keep) =>
+    deployUnderLock({ ...session, checkpoint: keep }, conversion, deps, options),
+  )
 }

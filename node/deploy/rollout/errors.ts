@@ -4,7 +4,8 @@ import { defineError } from '../../base/errors.ts'
 export const namespaceTaken = defineError<{ readonly namespace: string; readonly labels: string }>({
   code: 'SHOAL_NAMESPACE_TAKEN',
   message: ({ namespace, labels }) => `the namespace ${namespace} is not this project's: it lacks the labels ${labels}`,
-  remedy: 'Give the project another name with --project-name. If the namespace was made for it, add the labels with `kubectl label namespace`.',
+  remedy:
+    'Give the project another name with --project-name. If the namespace was made for it, add the labels with `kubectl label namespace`.',
 })
 
 export const namespaceEnding = defineError<{ readonly namespace: string }>({
@@ -15,7 +16,8 @@ export const namespaceEnding = defineError<{ readonly namespace: string }>({
 
 export const objectsTaken = defineError<{ readonly namespace: string; readonly objects: readonly string[] }>({
   code: 'SHOAL_OBJECTS_TAKEN',
-  message: ({ namespace, objects }) => `the project would overwrite what somebody else made in the namespace ${namespace}: ${objects.join(', ')}`,
+  message: ({ namespace, objects }) =>
+    `the project would overwrite what somebody else made in the namespace ${namespace}: ${objects.join(', ')}`,
   remedy: 'Delete these objects, or rename the service or volume in the project. Nothing was changed.',
 })
 
@@ -34,7 +36,8 @@ export const objectStays = defineError<{ readonly namespace: string; readonly ob
 export const lockLost = defineError<{ readonly project: string }>({
   code: 'SHOAL_DEPLOY_OVERTAKEN',
   message: ({ project }) => `this command was silent for too long, and another one has taken over ${project}`,
-  remedy: 'The other one finishes the deployment or takes it back. Deploy again afterwards if yours is the version that should run.',
+  remedy:
+    'The other one finishes the deployment or takes it back. Deploy again afterwards if yours is the version that should run.',
 })
 
 export const clusterSilent = defineError<{ readonly reason: string }>({
@@ -47,7 +50,8 @@ export const clusterSilent = defineError<{ readonly reason: string }>({
 export const deployFailed = defineError<{ readonly reason: string; readonly aftermath: string }>({
   code: 'SHOAL_DEPLOY_FAILED',
   message: ({ reason, aftermath }) => `${reason}; ${aftermath}`,
-  remedy: 'Mend the cause and deploy again. With --no-rollback what fails stays there to be looked at; with --timeout it gets more time.',
+  remedy:
+    'Mend the cause and deploy again. With --no-rollback what fails stays there to be looked at; with --timeout it gets more time.',
 })
 
 export const deployInterrupted = defineError<{ readonly aftermath: string }>({
@@ -60,11 +64,13 @@ export const deployInterrupted = defineError<{ readonly aftermath: string }>({
 export const servicesUnwell = defineError<{ readonly services: readonly string[] }>({
   code: 'SHOAL_SERVICES_UNWELL',
   message: ({ services }) => `the project is deployed, but this does not run: ${services.join(', ')}`,
-  remedy: 'Nothing was taken back, since it did not run before either, or is not required. The lines above say why it fails.',
+  remedy:
+    'Nothing was taken back, since it did not run before either, or is not required. The lines above say why it fails.',
 })
 
 export const notDeployed = defineError<{ readonly project: string; readonly deployed: readonly string[] }>({
   code: 'SHOAL_NOT_DEPLOYED',
-  message: ({ project, deployed }) => `the cluster has no project ${project}${deployed.length === 0 ? '' : `; it has ${deployed.join(', ')}`}`,
+  message: ({ project, deployed }) =>
+    `the cluster has no project ${project}${deployed.length === 0 ? '' : `; it has ${deployed.join(', ')}`}`,
   remedy: 'Name the project as `shoal deploy` did, and check that the kubeconfig leads to the right cluster.',
 })

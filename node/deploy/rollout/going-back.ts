@@ -10,7 +10,11 @@ import { markFinished } from './unfinished.ts'
 import { putBack, remove } from './writing.ts'
 
 /** Answers the services that do not run even so. */
-export async function goBack(session: Session, earlier: readonly Earlier[], timeoutMs: number | undefined): Promise<readonly Failure[]> {
+export async function goBack(
+  session: Session,
+  earlier: readonly Earlier[],
+  timeoutMs: number | undefined,
+): Promise<readonly Failure[]> {
   const { obstacles, writes, leaving } = planGoingBack(earlier, await readObjects(session))
   const stepOf = (object: WorkloadObject): Step => ({
     workload: { service: serviceOf(object), name: serviceOf(object), object, dependsOn: [], startSeconds: 0 },

@@ -50,15 +50,20 @@ const waitingReasons: ReadonlyMap<string | undefined, string> = new Map([
   ['CreateContainerError', 'its container cannot be made'],
 ])
 
-const ownedBy = <T extends { readonly metadata: ObjectMeta }>(items: readonly T[], owner: ObjectMeta | undefined): readonly T[] =>
-  items.filter(({ metadata }) => owner !== undefined && controllerOf(metadata)?.uid === owner.uid)
+const ownedBy = <T extends { readonly metadata: ObjectMeta }>(
+  items: readonly T[],
+  owner: ObjectMeta | undefined,
+): readonly T[] => items.filter(({ metadata }) => owner !== undefined && controllerOf(metadata)?.uid === owner.uid)
 
-const holds = (conditions: readonly { readonly type: string; readonly status: string }[] | undefined, wanted: string): boolean =>
-  conditions?.some(({ type, status }) => type === wanted && status === 'True') === true
+const holds = (
+  conditions: readonly { readonly type: string; readonly status: string }[] | undefined,
+  wanted: string,
+): boolean => conditions?.some(({ type, status }) => type === wanted && status === 'True') === true
 
 const isEnding = ({ metadata }: Pod): boolean => metadata.deletionTimestamp !== undefined
 
-const isObserved = ({ metadata, status }: Deployment | DaemonSet): boolean => (status?.observedGeneration ?? 0) >= (metadata.generation ?? 1)
+const isObserved = ({ metadata, status }: Deployment | DaemonSet): boolean =>
+  (status?.observedGeneration ?? 0) >= (metadata.generation ?? 1)
 
 function rolloutOfDeployment(deployment: Deployment, running: Running): Rollout {
   const wantedPods = deployment.spec?.replicas ?? 1
@@ -75,8 +80,11 @@ function rolloutOfDeployment(deployment: Deployment, running: Running): Rollout 
 function rolloutOfDaemonSet(set: DaemonSet, running: Running): Rollout {
   const { desiredNumberScheduled: wantedPods = 0, updatedNumberScheduled = 0, numberAvailable = 0 } = set.status ?? {}
   if (!isObserved(set)) return { wantedPods, pods: [] }
-  const newest = ownedBy(running.revisions, set.metadata).toSorted((a, b) => a.revision - b.revision).at(-1)
-  const hashOf = (metadata: ObjectMeta | undefined): string | undefined => metadata?.labels?.['controller-revision-hash']
+  const newest = ownedBy(running.revisions, set.metadata)
+    .toSorted((a, b) => a.revision - b.revision)
+    .at(-1)
+  const hashOf = (metadata: ObjectMeta | undefined): string | undefined =>
+    metadata?.labels?.['controller-revision-hash']
   const all = ownedBy(running.pods, set.metadata).filter((pod) => !isEnding(pod))
   const pods = all.filter(({ metadata }) => hashOf(metadata) === hashOf(newest?.metadata))
   // The status counts an old Pod as available beside a new one that is not. It goes once the new one is.
@@ -105,7 +113,8 @@ function rolloutOf(object: WorkloadObject, running: Running): Rollout {
 }
 
 const isUnschedulable = (pod: Pod): boolean => podCondition(pod, 'PodScheduled')?.status === 'False'
-const hasRun = ({ state, restartCount }: ContainerStatus): boolean => restartCount > 0 || (state?.running ?? state?.terminated) !== undefined
+const hasRun = ({ state, restartCount }: ContainerStatus): boolean =>
+  restartCount > 0 || (state?.running ?? state?.terminated) !== undefined
 
 /** See the head of this file. */
 export function healthOf(object: WorkloadObject, running: Running): Health {

@@ -1,6 +1,16 @@
 // The kinds of objects that a project consists of, how they are named to people, and whose they are. Pure.
 import {
-  configMaps, daemonSets, deployments, ingresses, jobs, namespaces, networkPolicies, persistentVolumeClaims, resourceType, secrets, services,
+  configMaps,
+  daemonSets,
+  deployments,
+  ingresses,
+  jobs,
+  namespaces,
+  networkPolicies,
+  persistentVolumeClaims,
+  resourceType,
+  secrets,
+  services,
 } from '../../client/resource-types.ts'
 import type { ResourceType } from '../../client/resource-types.ts'
 import type { ApiObject } from '../../client/types.ts'
@@ -43,7 +53,7 @@ export const isVolume = ({ kind }: ProjectObject): boolean => kind === 'Persiste
 
 /** The hosts that it serves, if it is an Ingress. */
 export const hostsOf = (object: ProjectObject): readonly string[] =>
-  (object.kind === 'Ingress' ? object.spec?.rules ?? [] : []).flatMap(({ host }) => host ?? [])
+  (object.kind === 'Ingress' ? (object.spec?.rules ?? []) : []).flatMap(({ host }) => host ?? [])
 
 /** The service that it belongs to; empty if it is of the whole project. */
 export const serviceOf = ({ metadata }: ApiObject): string => metadata.labels?.[serviceLabel] ?? ''

@@ -24,14 +24,20 @@ async function acquire(session: Session, holder: string): Promise<void> {
   const api = client.resource(leases)
   let seen: { readonly lease: Lease; readonly atMs: number } | undefined
   for (;;) {
-    const spec = { holderIdentity: holder, leaseDurationSeconds: lockSeconds, renewTime: microTimestamp(clock.wallMs()) }
+    const spec = {
+      holderIdentity: holder,
+      leaseDurationSeconds: lockSeconds,
+      renewTime: microTimestamp(clock.wallMs()),
+    }
     const present = await api.get(name, namespace).catch(ifNotFound(undefined))
-    const lease = present ?? await api.create({ metadata: { name, namespace }, spec }).catch(ifAlreadyExists(undefined))
+    const lease =
+      present ?? (await api.create({ metadata: { name, namespace }, spec }).catch(ifAlreadyExists(undefined)))
     if (lease === undefined) continue
     const other = lease.spec?.holderIdentity
     if (other === holder) return
     if (other !== seen?.lease.spec?.holderIdentity) session.say(`waiting for ${other}, who is changing ${namespace}`)
-    if (seen === undefined || seen.lease.metadata.resourceVersion !== lease.metadata.resourceVersion) seen = { lease, atMs: clock.bootMs() }
+    if (seen === undefined || seen.lease.metadata.resourceVersion !== lease.metadata.resourceVersion)
+      seen = { lease, atMs: clock.bootMs() }
     if (clock.bootMs() - seen.atMs >= lockSeconds * 1000) await drop(session, lease)
     else await pause(session)
   }
@@ -59,7 +65,11 @@ async function release(session: Session, holder: string): Promise<void> {
  * Runs `work` under the lock, after waiting for whoever has it. `holder` is unique to this command, and tells others who it is.
  * `work` must call `keep` before each write and every few seconds; it throws SHOAL_DEPLOY_OVERTAKEN if the lock is another's by then.
  */
-export async function withLock<T>(session: Session, holder: string, work: (keep: () => Promise<void>) => Promise<T>): Promise<T> {
+export async function withLock<T>(
+  session: Session,
+  holder: string,
+  work: (keep: () => Promise<void>) => Promise<T>,
+): Promise<T> {
   await acquire(session, holder)
   let renewedMs = session.clock.bootMs()
   const keep = async (): Promise<void> => {

@@ -19,13 +19,14 @@ async function checkNamespace({ client, namespace }: Place, project: string): Pr
   const present = await client.resource(namespaces).get(namespace).catch(ifNotFound(undefined))
   if (present === undefined) return false
   if (present.metadata.deletionTimestamp !== undefined) throw namespaceEnding.make({ namespace })
-  if (projectOf(present) !== project) throw namespaceTaken.make({ namespace, labels: `${projectLabel}=${project} ${managerLabel}=${manager}` })
+  if (projectOf(present) !== project)
+    throw namespaceTaken.make({ namespace, labels: `${projectLabel}=${project} ${managerLabel}=${manager}` })
   return true
 }
 
 /** Makes the project's namespace unless it is there. One that is there is not written: its user may have no right to. */
 export async function ensureNamespace(place: Place, conversion: Conversion): Promise<void> {
-  while (!await checkNamespace(place, conversion.project)) {
+  while (!(await checkNamespace(place, conversion.project))) {
     await place.client.resource(namespaces).create(namespaceIn(conversion)).catch(ifAlreadyExists(undefined))
   }
 }
@@ -33,10 +34,13 @@ export async function ensureNamespace(place: Place, conversion: Conversion): Pro
 /** The project's objects in the cluster. Throws SHOAL_NAMESPACE_TAKEN, SHOAL_NAMESPACE_ENDING and SHOAL_OBJECTS_TAKEN. */
 export async function readOwn(place: Place, conversion: Conversion): Promise<readonly ProjectObject[]> {
   const { project } = conversion
-  if (!await checkNamespace(place, project)) return []
+  if (!(await checkNamespace(place, project))) return []
   const all = await readObjects(place)
   const wanted = new Set(conversion.objects.map(keyOf))
-  const taken = all.filter((object) => projectOf(object) !== project).map(keyOf).filter((key) => wanted.has(key))
+  const taken = all
+    .filter((object) => projectOf(object) !== project)
+    .map(keyOf)
+    .filter((key) => wanted.has(key))
   if (taken.length > 0) throw objectsTaken.make({ namespace: place.namespace, objects: taken })
   return all.filter((object) => projectOf(object) === project)
 }

@@ -34,7 +34,8 @@ export interface DeploymentView {
   readonly inactive: readonly string[]
 }
 
-const byKey = (objects: readonly ProjectObject[]): ReadonlyMap<string, ProjectObject> => new Map(objects.map((object) => [keyOf(object), object]))
+const byKey = (objects: readonly ProjectObject[]): ReadonlyMap<string, ProjectObject> =>
+  new Map(objects.map((object) => [keyOf(object), object]))
 
 /** An object without what the cluster notes in it. */
 function contentOf(object: unknown): unknown {
@@ -54,11 +55,20 @@ function clash(one: WorkloadObject, other: WorkloadObject): boolean {
   return sharesVolume || portsConflict(hostPorts(podOf(one)), hostPorts(podOf(other)))
 }
 
-function planOf(writes: readonly ProjectObject[], unwanted: readonly ProjectObject[], spent: readonly ProjectObject[]): Plan {
+function planOf(
+  writes: readonly ProjectObject[],
+  unwanted: readonly ProjectObject[],
+  spent: readonly ProjectObject[],
+): Plan {
   const coming = writes.filter(isWorkload)
-  const isInTheWay = (object: ProjectObject): boolean => isWorkload(object) && !hasEnded(object) && coming.some((other) => clash(object, other))
+  const isInTheWay = (object: ProjectObject): boolean =>
+    isWorkload(object) && !hasEnded(object) && coming.some((other) => clash(object, other))
   const removable = unwanted.filter((object) => !isVolume(object))
-  return { obstacles: [...spent, ...removable.filter(isInTheWay)], writes, leaving: removable.filter((object) => !isInTheWay(object)) }
+  return {
+    obstacles: [...spent, ...removable.filter(isInTheWay)],
+    writes,
+    leaving: removable.filter((object) => !isInTheWay(object)),
+  }
 }
 
 /** What makes the cluster run the project. */
@@ -69,9 +79,15 @@ export function planDeployment(view: DeploymentView): Plan {
     object.metadata.deletionTimestamp !== undefined || (object.kind === 'Job' && endOf(object) === 'failed')
   const differs = (object: ProjectObject): boolean => {
     const present = live.get(keyOf(object))
-    return present === undefined || isSpent(present) || !isEqual(contentOf(present), contentOf(view.rehearsed.get(keyOf(object))))
+    return (
+      present === undefined ||
+      isSpent(present) ||
+      !isEqual(contentOf(present), contentOf(view.rehearsed.get(keyOf(object))))
+    )
   }
-  const unwanted = view.live.filter((object) => !wanted.has(keyOf(object)) && !view.inactive.includes(serviceOf(object)))
+  const unwanted = view.live.filter(
+    (object) => !wanted.has(keyOf(object)) && !view.inactive.includes(serviceOf(object)),
+  )
   const spent = view.live.filter((object) => wanted.has(keyOf(object)) && isSpent(object))
   return planOf(view.wanted.filter(differs), unwanted, spent)
 }
@@ -84,9 +100,15 @@ export function unusedVolumes({ wanted, live, inactive }: Omit<DeploymentView, '
 }
 
 /** What a plan is about to change, as it is now. Of what an unfinished deployment has changed already, its note counts. */
-export function earlierOf({ obstacles, writes }: Plan, live: readonly ProjectObject[], unfinished: readonly Earlier[]): readonly Earlier[] {
+export function earlierOf(
+  { obstacles, writes }: Plan,
+  live: readonly ProjectObject[],
+  unfinished: readonly Earlier[],
+): readonly Earlier[] {
   // To put back a Job that has ended would be to run it again.
-  const restorable = byKey(live.filter((object) => object.metadata.deletionTimestamp === undefined && !hasEnded(object)))
+  const restorable = byKey(
+    live.filter((object) => object.metadata.deletionTimestamp === undefined && !hasEnded(object)),
+  )
   const keys = new Set([...obstacles, ...writes].filter((object) => !isVolume(object)).map(keyOf))
   for (const { key } of unfinished) keys.delete(key)
   return [...unfinished, ...[...keys].map((key) => ({ key, object: restorable.get(key) }))]
@@ -96,11 +118,17 @@ export function earlierOf({ obstacles, writes }: Plan, live: readonly ProjectObj
 export function planGoingBack(earlier: readonly Earlier[], live: readonly ProjectObject[]): Plan {
   const present = byKey(live)
   const wanted = earlier.flatMap(({ object }) => object ?? [])
-  const added = earlier.flatMap(({ key, object }) => (object === undefined ? present.get(key) ?? [] : []))
-  const ending = wanted.flatMap((object) => present.get(keyOf(object)) ?? []).filter(({ metadata }) => metadata.deletionTimestamp !== undefined)
+  const added = earlier.flatMap(({ key, object }) => (object === undefined ? (present.get(key) ?? []) : []))
+  const ending = wanted
+    .flatMap((object) => present.get(keyOf(object)) ?? [])
+    .filter(({ metadata }) => metadata.deletionTimestamp !== undefined)
   const differs = (object: ProjectObject): boolean => !isEqual(contentOf(object), contentOf(present.get(keyOf(object))))
   const endingKeys = new Set(ending.map(keyOf))
-  return planOf(wanted.filter((object) => differs(object) || endingKeys.has(keyOf(object))), added, ending)
+  return planOf(
+    wanted.filter((object) => differs(object) || endingKeys.has(keyOf(object))),
+    added,
+    ending,
+  )
 }
 
 /** The keys of the ConfigMaps and Secrets that a Pod needs, or would need after `kubectl rollout undo`. */
@@ -108,8 +136,10 @@ export function filesInUse({ workloads, replicaSets, revisions, pods }: Running)
   const ofRevisions = revisions.map(({ data }) => objectIn(asJson(data), 'spec', 'template'))
   const ofTemplates = [...workloads, ...replicaSets].map(({ spec }) => spec?.template)
   const references = [...ofRevisions, ...ofTemplates, ...pods].map((pod) => podReferences(asJson(pod)))
-  return new Set(references.flatMap(({ configMaps, secrets }) => [
-    ...[...configMaps].map((name) => `configmap/${name}`),
-    ...[...secrets].map((name) => `secret/${name}`),
-  ]))
+  return new Set(
+    references.flatMap(({ configMaps, secrets }) => [
+      ...[...configMaps].map((name) => `configmap/${name}`),
+      ...[...secrets].map((name) => `secret/${name}`),
+    ]),
+  )
 }

@@ -7,7 +7,8 @@ import type { Session } from './session.ts'
 import { remove } from './writing.ts'
 
 /** Whether it leads in from outside. A Service keeps its published ports from its successor for as long as it is there. */
-const isRoute = (object: ProjectObject): boolean => object.kind === 'Ingress' || (object.kind === 'Service' && object.spec?.type === 'LoadBalancer')
+const isRoute = (object: ProjectObject): boolean =>
+  object.kind === 'Ingress' || (object.kind === 'Service' && object.spec?.type === 'LoadBalancer')
 
 /** ConfigMaps and Secrets that are still needed stay. Tells which services go. */
 export async function prune(session: Session, objects: readonly ProjectObject[]): Promise<void> {
@@ -21,5 +22,8 @@ export async function prune(session: Session, objects: readonly ProjectObject[])
   await remove(session, routes)
   await remove(session, workloads)
   const inUse = filesInUse(await readRunning(session))
-  await remove(session, objects.filter((object) => !isRoute(object) && !isWorkload(object) && !inUse.has(keyOf(object))))
+  await remove(
+    session,
+    objects.filter((object) => !isRoute(object) && !isWorkload(object) && !inUse.has(keyOf(object))),
+  )
 }

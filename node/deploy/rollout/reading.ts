@@ -8,14 +8,26 @@ import type { Session } from './session.ts'
 
 type Place = Pick<Session, 'client' | 'namespace'>
 
-async function itemsOf<T extends ApiObject>({ client, namespace }: Place, type: ResourceType<T>): Promise<readonly T[]> {
+async function itemsOf<T extends ApiObject>(
+  { client, namespace }: Place,
+  type: ResourceType<T>,
+): Promise<readonly T[]> {
   return (await client.resource(type).list({ namespace })).items
 }
 
 /** The items of a list do not say what they are. */
-async function typed<Kind extends string, T extends ApiObject>(place: Place, kind: Kind, type: ResourceType<T>): Promise<readonly Typed<Kind, T>[]> {
+async function typed<Kind extends string, T extends ApiObject>(
+  place: Place,
+  kind: Kind,
+  type: ResourceType<T>,
+): Promise<readonly Typed<Kind, T>[]> {
   const items = await itemsOf(place, type)
-  return items.map((item) => ({ ...item, apiVersion: groupVersion(type), kind, metadata: { ...item.metadata, name: item.metadata.name ?? '' } }))
+  return items.map((item) => ({
+    ...item,
+    apiVersion: groupVersion(type),
+    kind,
+    metadata: { ...item.metadata, name: item.metadata.name ?? '' },
+  }))
 }
 
 async function readWorkloads(place: Place): Promise<readonly WorkloadObject[]> {

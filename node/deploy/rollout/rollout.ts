@@ -31,7 +31,11 @@ export interface RolloutResult {
 }
 
 /** See the head of this file. `timeoutMs`: see `Look`. */
-export function rollOut(session: Session, steps: readonly Step[], timeoutMs: number | undefined): Promise<RolloutResult> {
+export function rollOut(
+  session: Session,
+  steps: readonly Step[],
+  timeoutMs: number | undefined,
+): Promise<RolloutResult> {
   return new Rollout(session, steps, timeoutMs).run()
 }
 
@@ -62,8 +66,11 @@ class Rollout {
       for (const step of this.#steps) this.#look(step, running)
       const failures = this.#steps.flatMap((step) => this.#failureOf(step) ?? [])
       const fatal = failures.find(({ workload }) => this.#isFatal(workload))
-      const isOver = this.#steps.every((step) => this.#verdictOf(step)?.isDone === true || this.#failureOf(step) !== undefined)
-      if (fatal !== undefined || isOver) return { fatal, tolerated: failures.filter(({ workload }) => !this.#isFatal(workload)) }
+      const isOver = this.#steps.every(
+        (step) => this.#verdictOf(step)?.isDone === true || this.#failureOf(step) !== undefined,
+      )
+      if (fatal !== undefined || isOver)
+        return { fatal, tolerated: failures.filter(({ workload }) => !this.#isFatal(workload)) }
       if (!hasBegunMore) await pause(this.#session)
     }
   }
@@ -79,9 +86,14 @@ class Rollout {
 
   /** A failure that is tolerated by itself still ends the rollout if a change cannot be made without that service. */
   #isFatal({ service }: Workload): boolean {
-    const isRequiredBy = ({ workload }: Step): boolean => workload.dependsOn.some((one) => one.service === service && one.required)
-    const waiting = this.#steps.filter(({ workload, write }) => write !== undefined && !this.#begun.has(workload.service))
-    return waiting.some(isRequiredBy) || this.#steps.some((step) => step.workload.service === service && !step.isTolerated)
+    const isRequiredBy = ({ workload }: Step): boolean =>
+      workload.dependsOn.some((one) => one.service === service && one.required)
+    const waiting = this.#steps.filter(
+      ({ workload, write }) => write !== undefined && !this.#begun.has(workload.service),
+    )
+    return (
+      waiting.some(isRequiredBy) || this.#steps.some((step) => step.workload.service === service && !step.isTolerated)
+    )
   }
 
   #isSettled({ service, condition }: Dependency): boolean {
@@ -90,7 +102,9 @@ class Rollout {
   }
 
   async #beginWhatMay(): Promise<boolean> {
-    const due = this.#steps.filter(({ workload }) => !this.#begun.has(workload.service) && workload.dependsOn.every((one) => this.#isSettled(one)))
+    const due = this.#steps.filter(
+      ({ workload }) => !this.#begun.has(workload.service) && workload.dependsOn.every((one) => this.#isSettled(one)),
+    )
     // The scheduler places the other services by the volumes, so those come first.
     for (const { workload, write } of [...due.filter(hasVolume), ...due.filter((step) => !hasVolume(step))]) {
       await write?.()
@@ -105,7 +119,8 @@ class Rollout {
     if (!this.#begun.has(service)) return
     const last = this.#verdicts.get(service)
     const live = running.workloads.find((object) => keyOf(object) === keyOf(workload.object))
-    const needs = (other: Step): readonly Dependency[] => other.workload.dependsOn.filter((one) => one.service === service)
+    const needs = (other: Step): readonly Dependency[] =>
+      other.workload.dependsOn.filter((one) => one.service === service)
     const others = this.#steps.filter((other) => other !== step && needs(other).length === 0)
     // What was failing before, and is not touched, is not waited for.
     const isExcusable = step.write !== undefined || !step.isTolerated

@@ -17,13 +17,18 @@ import { remove } from './writing.ts'
 export async function readDeployed(client: Client, namespace: string): Promise<readonly ProjectObject[]> {
   const api = client.resource(namespaces)
   const project = await api.get(namespace).then(projectOf, ifNotFound(undefined))
-  if (project !== undefined) return (await readObjects({ client, namespace })).filter((object) => projectOf(object) === project)
+  if (project !== undefined)
+    return (await readObjects({ client, namespace })).filter((object) => projectOf(object) === project)
   const { items } = await api.list({ labelSelector: `${managerLabel}=${manager}` }).catch(ifOutOfReach({ items: [] }))
   throw notDeployed.make({ project: namespace, deployed: items.map(({ metadata }) => metadata.name ?? '') })
 }
 
 /** Of its volumes only the claims named in `volumes` are deleted. Answers the names of those that stay. */
-export function undeploy(namespace: string, volumes: readonly string[], deps: Omit<DeployDeps, 'explain' | 'signal'>): Promise<readonly string[]> {
+export function undeploy(
+  namespace: string,
+  volumes: readonly string[],
+  deps: Omit<DeployDeps, 'explain' | 'signal'>,
+): Promise<readonly string[]> {
   const { client, clock, say } = deps
   const waiting: Session = { client, clock, say, namespace, checkpoint: () => Promise.resolve() }
   return withLock(waiting, deps.holder, async (keep) => {
@@ -32,7 +37,10 @@ export function undeploy(namespace: string, volumes: readonly string[], deps: Om
     const claims = objects.filter(isVolume)
     const doomed = claims.filter(({ metadata }) => volumes.includes(metadata.name))
     await markFinished(session)
-    await prune(session, objects.filter((object) => !isVolume(object)))
+    await prune(
+      session,
+      objects.filter((object) => !isVolume(object)),
+    )
     await remove(session, doomed)
     for (const { metadata } of doomed) say(`volume ${metadata.name}: deleted`)
     return claims.filter((claim) => !doomed.includes(claim)).map(({ metadata }) => metadata.name)

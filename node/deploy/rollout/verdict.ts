@@ -40,7 +40,8 @@ function failureOf(verdict: Omit<Verdict, 'failure'>, { workload, timeoutMs, now
   if (obstacle !== undefined && nowMs - verdict.sinceMs >= stuckMs) return `does not start: ${obstacle}`
   // Nobody knows how long a migration takes, and to end one half-way does harm.
   const isJobRunning = stage === 'ready'
-  const limitMs = timeoutMs ?? (isJobRunning ? Number.POSITIVE_INFINITY : Math.max(defaultTimeoutMs, workload.startSeconds * 1000))
+  const limitMs =
+    timeoutMs ?? (isJobRunning ? Number.POSITIVE_INFINITY : Math.max(defaultTimeoutMs, workload.startSeconds * 1000))
   if (nowMs - verdict.progressMs < limitMs) return undefined
   return `${isJobRunning ? 'has not ended' : 'is not ready'} after ${Math.round(limitMs / 1000)} s`
 }
@@ -59,7 +60,7 @@ export function judge(last: Verdict | undefined, look: Look): Verdict {
     progressMs: hasProgressed ? nowMs : last.progressMs,
     mostReadyPods: Math.max(health.readyPods, last?.mostReadyPods ?? 0),
     sinceMs,
-    excusedRestarts: isDone || look.areOthersStarting ? health.restarts : last?.excusedRestarts ?? 0,
+    excusedRestarts: isDone || look.areOthersStarting ? health.restarts : (last?.excusedRestarts ?? 0),
   }
   return { ...verdict, failure: isDone ? undefined : failureOf(verdict, look) }
 }

@@ -14,10 +14,14 @@ function needsReplacing(object: ProjectObject, error: unknown): boolean {
 }
 
 const refusal = (object: ProjectObject, error: unknown): unknown =>
-  (error instanceof ApiError ? objectRefused.make({ object: keyOf(object), reason: error.message }, error) : error)
+  error instanceof ApiError ? objectRefused.make({ object: keyOf(object), reason: error.message }, error) : error
 
 /** The project is the truth about the fields that it sets, so it takes them from other managers. */
-function sendApply({ client, namespace }: Session, object: ProjectObject, query: { readonly dryRun?: 'All' }): Promise<unknown> {
+function sendApply(
+  { client, namespace }: Session,
+  object: ProjectObject,
+  query: { readonly dryRun?: 'All' },
+): Promise<unknown> {
   return client.transport.send({
     method: 'PATCH',
     path: client.resource(typeOf(object.kind)).path(namespace, object.metadata.name),
@@ -37,7 +41,10 @@ async function rehearse(session: Session, object: ProjectObject): Promise<unknow
 }
 
 /** What the cluster would make of each object, by its key; undefined where it had to be replaced. Writes nothing. Throws SHOAL_OBJECT_REFUSED. */
-export async function rehearseAll(session: Session, objects: readonly ProjectObject[]): Promise<ReadonlyMap<string, unknown>> {
+export async function rehearseAll(
+  session: Session,
+  objects: readonly ProjectObject[],
+): Promise<ReadonlyMap<string, unknown>> {
   const results = new Map<string, unknown>()
   for (let first = 0; first < objects.length; first += rehearsalsAtOnce) {
     await session.checkpoint()
@@ -91,7 +98,7 @@ function withoutSelector(object: ProjectObject): ProjectObject {
 }
 
 const graceMsOf = (object: ProjectObject): number =>
-  (isWorkload(object) ? object.spec?.template.spec?.terminationGracePeriodSeconds ?? 0 : 0) * 1000
+  (isWorkload(object) ? (object.spec?.template.spec?.terminationGracePeriodSeconds ?? 0) : 0) * 1000
 
 /** Deletes objects, and waits until they are gone; a workload is gone after its Pods. Throws SHOAL_OBJECT_STAYS. */
 export async function remove(session: Session, objects: readonly ProjectObject[]): Promise<void> {
@@ -99,11 +106,17 @@ export async function remove(session: Session, objects: readonly ProjectObject[]
   for (const object of objects) {
     await session.checkpoint()
     const propagationPolicy = isWorkload(object) ? 'Foreground' : 'Background'
-    await client.resource(typeOf(object.kind)).delete(object.metadata.name, namespace, { propagationPolicy }).catch(ifNotFound(undefined))
+    await client
+      .resource(typeOf(object.kind))
+      .delete(object.metadata.name, namespace, { propagationPolicy })
+      .catch(ifNotFound(undefined))
   }
   const untilMs = clock.bootMs() + removalMs + Math.max(0, ...objects.map(graceMsOf))
   const isThere = ({ kind, metadata }: ProjectObject): Promise<boolean> =>
-    client.resource(typeOf(kind)).get(metadata.name, namespace).then(() => true, ifNotFound(false))
+    client
+      .resource(typeOf(kind))
+      .get(metadata.name, namespace)
+      .then(() => true, ifNotFound(false))
   for (const object of objects) {
     while (await isThere(object)) {
       if (clock.bootMs() > untilMs) throw objectStays.make({ namespace, object: keyOf(object) })

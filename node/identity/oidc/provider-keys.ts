@@ -6,7 +6,12 @@ import { type Clock, delay } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { providerFailed } from '../../platform/openid/errors.ts'
-import { discoverProvider, type ProviderAddress, providerDocument, type ProviderMetadata } from '../../platform/openid/provider.ts'
+import {
+  discoverProvider,
+  type ProviderAddress,
+  providerDocument,
+  type ProviderMetadata,
+} from '../../platform/openid/provider.ts'
 import { failedPauseMs, fetchPauseMs, keysFreshMs } from './limits.ts'
 
 /** What one fetch has brought. */
@@ -95,7 +100,8 @@ export class ProviderKeys {
       if (this.#problem !== undefined) this.#logger.info('an OpenID provider answers again', { issuer })
       this.#problem = undefined
     } catch (error) {
-      if (this.#problem === undefined) this.#logger.warn('the keys of an OpenID provider cannot be fetched', { issuer, error })
+      if (this.#problem === undefined)
+        this.#logger.warn('the keys of an OpenID provider cannot be fetched', { issuer, error })
       this.#problem = messageOf(error)
     }
     this.#fetchedMs = this.#clock.bootMs()

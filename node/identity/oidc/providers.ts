@@ -62,12 +62,16 @@ async function isSigned(token: string, findKey: KnownKeys['keySet'] | (() => Key
   }
 }
 
-const isSameAddress = (a: Issuer, b: Issuer): boolean => a.url === b.url && a.discoveryUrl === b.discoveryUrl && a.ca === b.ca
+const isSameAddress = (a: Issuer, b: Issuer): boolean =>
+  a.url === b.url && a.discoveryUrl === b.discoveryUrl && a.ca === b.ca
 
 export class Providers {
   readonly all: readonly Provider[]
   readonly #deps: ProvidersDeps
-  readonly #remembered = new Map<string, { readonly keys: string; readonly verdict: TokenVerdict & { readonly expiresMs: number } }>()
+  readonly #remembered = new Map<
+    string,
+    { readonly keys: string; readonly verdict: TokenVerdict & { readonly expiresMs: number } }
+  >()
 
   /** Providers that were there `before` keep their keys: a change of the rules must not lock people out while a provider is away. */
   constructor(deps: ProvidersDeps, authenticators: readonly JwtAuthenticator[], before?: Providers) {
@@ -75,7 +79,11 @@ export class Providers {
     this.all = authenticators.map((authenticator) => {
       const { issuer } = authenticator
       const kept = before?.all.find((one) => isSameAddress(one.authenticator.issuer, issuer))?.keys
-      return { authenticator, keys: kept ?? new ProviderKeys(issuer, deps.clock, deps.logger), hash: digestOf(issuer.url) }
+      return {
+        authenticator,
+        keys: kept ?? new ProviderKeys(issuer, deps.clock, deps.logger),
+        hash: digestOf(issuer.url),
+      }
     })
   }
 
@@ -85,7 +93,7 @@ export class Providers {
   }
 
   /** The verdict on a token, with its issuer; undefined if it names none of these providers. */
-  async judge(token: string): Promise<TokenVerdict & { readonly issuer: string } | undefined> {
+  async judge(token: string): Promise<(TokenVerdict & { readonly issuer: string }) | undefined> {
     const { clock, metrics } = this.#deps
     const claims = claimsOf(token)
     const named = stringIn(claims, 'iss')
@@ -102,8 +110,12 @@ export class Providers {
 
   /** The metrics of the providers' keys. */
   families(): readonly Family[] {
-    const fetches = this.all.flatMap(({ keys, hash }) => [...keys.lastFetches].map(([result, atMs]) => [{ result, jwt_issuer_hash: hash }, atMs / 1000] as const))
-    const sets = this.all.flatMap(({ keys: { known }, hash }) => (known === undefined ? [] : [[{ jwt_issuer_hash: hash, hash: known.digest }, 1] as const]))
+    const fetches = this.all.flatMap(({ keys, hash }) =>
+      [...keys.lastFetches].map(([result, atMs]) => [{ result, jwt_issuer_hash: hash }, atMs / 1000] as const),
+    )
+    const sets = this.all.flatMap(({ keys: { known }, hash }) =>
+      known === undefined ? [] : [[{ jwt_issuer_hash: hash, hash: known.digest }, 1] as const],
+    )
     return [lookedUp(keysFetchedSeconds, fetches), lookedUp(keySetInfo, sets)]
   }
 
@@ -115,11 +127,12 @@ export class Providers {
     const digest = createHash('sha256').update(token).digest('base64')
     const before = this.#remembered.get(digest)
     if (before?.keys === known.digest && clock.wallMs() < before.verdict.expiresMs) return before.verdict
-    if (!await isSigned(token, known.keySet)) {
+    if (!(await isSigned(token, known.keySet))) {
       const tried = known.digest
-      known = await keys.newest() ?? known
-      const isSignedByNewKey = known.digest !== tried && await isSigned(token, known.keySet)
-      if (!isSignedByNewKey) return keys.problem === undefined ? { refusal: 'no key of its provider has signed the token' } : away
+      known = (await keys.newest()) ?? known
+      const isSignedByNewKey = known.digest !== tried && (await isSigned(token, known.keySet))
+      if (!isSignedByNewKey)
+        return keys.problem === undefined ? { refusal: 'no key of its provider has signed the token' } : away
     }
     const verdict = judgeClaims(authenticator, claims, clock.wallMs())
     if ('user' in verdict) {

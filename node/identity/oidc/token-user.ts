@@ -17,7 +17,8 @@ class Refusal extends Error {}
 
 type Evaluate = (expression: Compiled) => Value
 
-const claimOf = (claims: JsonObject, name: string): Json | undefined => (Object.hasOwn(claims, name) ? claims[name] : undefined)
+const claimOf = (claims: JsonObject, name: string): Json | undefined =>
+  Object.hasOwn(claims, name) ? claims[name] : undefined
 
 function textOf(value: Json | Value | undefined, what: string): string {
   if (typeof value === 'string') return value
@@ -36,13 +37,15 @@ function mappedText(mapping: Mapping, claims: JsonObject, evaluate: Evaluate, wh
   return textOf(claimOf(claims, mapping.claim), `claim ${JSON.stringify(mapping.claim)}`)
 }
 
-const evaluatedTexts = (value: Value, what: string): readonly string[] => textsOf(value, what).filter((text) => text !== '')
+const evaluatedTexts = (value: Value, what: string): readonly string[] =>
+  textsOf(value, what).filter((text) => text !== '')
 
 function nameOf(mapping: Mapping, claims: JsonObject, evaluate: Evaluate): string {
   const name = mappedText(mapping, claims, evaluate, 'user name')
   if (name === '') throw new Refusal("the token's user name is empty")
   if ('expression' in mapping) return name
-  const isUnverified = mapping.claim === 'email' && claims['email_verified'] !== undefined && claims['email_verified'] !== true
+  const isUnverified =
+    mapping.claim === 'email' && claims['email_verified'] !== undefined && claims['email_verified'] !== true
   if (isUnverified) throw new Refusal('the provider has not verified the email address')
   return mapping.prefix + name
 }
@@ -53,14 +56,18 @@ function groupsOf(mapping: Mapping | undefined, claims: JsonObject, evaluate: Ev
   const given = claimOf(claims, mapping.claim)
   // Without its groups the user could pass a rule that is meant to keep a group out.
   const source = stringIn(claims, '_claim_names', mapping.claim)
-  if (given === undefined && source !== '') throw new Refusal('the token leaves its groups to another address (a distributed claim), which Shoal does not ask')
+  if (given === undefined && source !== '')
+    throw new Refusal('the token leaves its groups to another address (a distributed claim), which Shoal does not ask')
   return textsOf(given, 'group').map((group) => mapping.prefix + group)
 }
 
 function extraOf({ extra }: JwtAuthenticator, claims: JsonObject, evaluate: Evaluate): NonNullable<User['extra']> {
   const id = stringIn(claims, 'jti')
   const mapped = extra.map(({ key, expression }) => [key, evaluatedTexts(evaluate(expression), key)] as const)
-  return { ...(id === '' ? {} : { [credentialFact]: [`JTI=${id}`] }), ...Object.fromEntries(mapped.filter(([, values]) => values.length > 0)) }
+  return {
+    ...(id === '' ? {} : { [credentialFact]: [`JTI=${id}`] }),
+    ...Object.fromEntries(mapped.filter(([, values]) => values.length > 0)),
+  }
 }
 
 function checkConditions(conditions: readonly Condition[], evaluate: Evaluate): void {
@@ -75,14 +82,16 @@ function userOf(authenticator: JwtAuthenticator, claims: JsonObject): User {
   const uid = authenticator.uid === undefined ? '' : mappedText(authenticator.uid, claims, evaluate, 'uid')
   const extra = extraOf(authenticator, claims, evaluate)
   const missed = authenticator.requiredClaims.find(({ claim, value }) => claimOf(claims, claim) !== value)
-  if (missed !== undefined) throw new Refusal(`the token's claim ${JSON.stringify(missed.claim)} has not the value that the cluster asks for`)
+  if (missed !== undefined)
+    throw new Refusal(`the token's claim ${JSON.stringify(missed.claim)} has not the value that the cluster asks for`)
   checkConditions(authenticator.claimConditions, evaluate)
   checkConditions(authenticator.userConditions, evaluatorOf({ username: name, uid, groups, extra }))
   return { name, groups, ...(uid === '' ? {} : { uid }), ...(Object.keys(extra).length === 0 ? {} : { extra }) }
 }
 
 /** Some providers write their times as texts. */
-const millisecondsOf = (seconds: Json | undefined): number => (typeof seconds === 'number' || typeof seconds === 'string' ? Number(seconds) * 1000 : Number.NaN)
+const millisecondsOf = (seconds: Json | undefined): number =>
+  typeof seconds === 'number' || typeof seconds === 'string' ? Number(seconds) * 1000 : Number.NaN
 
 /** The verdict on the claims at this time. */
 export function judgeClaims(authenticator: JwtAuthenticator, claims: JsonObject, nowMs: number): TokenVerdict {
@@ -91,11 +100,16 @@ export function judgeClaims(authenticator: JwtAuthenticator, claims: JsonObject,
   if (!(expiresMs > nowMs)) return { refusal: 'the token has expired' }
   if (!hasBegun) return { refusal: 'the token is not valid yet' }
   try {
-    const isForCluster = textsOf(claims['aud'], 'audience').some((audience) => authenticator.issuer.audiences.includes(audience))
-    return isForCluster ? { user: userOf(authenticator, claims), expiresMs } : { refusal: 'the token is for another audience' }
+    const isForCluster = textsOf(claims['aud'], 'audience').some((audience) =>
+      authenticator.issuer.audiences.includes(audience),
+    )
+    return isForCluster
+      ? { user: userOf(authenticator, claims), expiresMs }
+      : { refusal: 'the token is for another audience' }
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.message }
-    if (error instanceof CelError) return { refusal: `an expression of the cluster fails on this token: ${error.message}` }
+    if (error instanceof CelError)
+      return { refusal: `an expression of the cluster fails on this token: ${error.message}` }
     throw error
   }
 }

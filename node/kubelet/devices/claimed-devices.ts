@@ -31,7 +31,7 @@ export class ClaimedDevices implements PluginHandler {
   }
 
   async start(): Promise<void> {
-    if (await stat(this.#path).catch(ifMissing(undefined)) !== undefined) await this.#load()
+    if ((await stat(this.#path).catch(ifMissing(undefined))) !== undefined) await this.#load()
   }
 
   stop(): void {
@@ -58,7 +58,9 @@ export class ClaimedDevices implements PluginHandler {
     // They are on record since the sandbox was made, unless the record was lost.
     const reason = this.#claims?.isPrepared(pod) === true ? undefined : await this.prepare(pod, signal)
     if (reason !== undefined) throw devicesFailed.make({ reason, mayWait: true })
-    return this.usesOf(pod, container).flatMap(({ devices }) => devices).flatMap(({ cdiNames }) => cdiNames)
+    return this.usesOf(pod, container)
+      .flatMap(({ devices }) => devices)
+      .flatMap(({ cdiNames }) => cdiNames)
   }
 
   /** What a container has of its Pod's claims. */
@@ -82,7 +84,8 @@ export class ClaimedDevices implements PluginHandler {
       await this.#claims?.free(identityOf(pod).uid)
     } catch (error) {
       const message = `Failed to unprepare dynamic resources: ${messageOf(error)}`
-      if (!this.#isStopped) this.#deps.recorder.event(referenceTo(pods, pod), 'Warning', 'FailedUnprepareDynamicResources', message)
+      if (!this.#isStopped)
+        this.#deps.recorder.event(referenceTo(pods, pod), 'Warning', 'FailedUnprepareDynamicResources', message)
       throw error
     }
   }
@@ -92,7 +95,11 @@ export class ClaimedDevices implements PluginHandler {
     // It is asked for more often than a driver that hangs is given up on.
     if (this.#claims === undefined || this.#abandoning.has(podUid)) return
     this.#abandoning.add(podUid)
-    await this.#claims.free(podUid).catch((error: unknown) => this.#deps.logger.debug('a claim of a Pod that is gone is still prepared', { podUid, error }))
+    await this.#claims
+      .free(podUid)
+      .catch((error: unknown) =>
+        this.#deps.logger.debug('a claim of a Pod that is gone is still prepared', { podUid, error }),
+      )
     this.#abandoning.delete(podUid)
   }
 

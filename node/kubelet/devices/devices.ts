@@ -41,7 +41,10 @@ export interface DevicesDeps {
 }
 
 /** A Pod has its devices, or will never get them here, or not yet. */
-export type Giving = { readonly kind: 'given' } | { readonly kind: 'refused'; readonly refusal: Refusal } | { readonly kind: 'waits'; readonly message: string; readonly waitMs: number }
+export type Giving =
+  | { readonly kind: 'given' }
+  | { readonly kind: 'refused'; readonly refusal: Refusal }
+  | { readonly kind: 'waits'; readonly message: string; readonly waitMs: number }
 
 const given: Giving = { kind: 'given' }
 
@@ -52,11 +55,14 @@ export class Devices {
 
   constructor(deps: DevicesDeps, folder: string) {
     this.#deps = deps
-    this.#stock = new Stock({ ...deps, onChange: () => {
-      deps.onAmounts()
-      for (const uid of this.#record.pods()) deps.onStatus(uid)
-      this.#saveSoon()
-    } })
+    this.#stock = new Stock({
+      ...deps,
+      onChange: () => {
+        deps.onAmounts()
+        for (const uid of this.#record.pods()) deps.onStatus(uid)
+        this.#saveSoon()
+      },
+    })
     this.#record = new DeviceRecord(folder, () => this.#stock.registered())
   }
 
@@ -67,7 +73,10 @@ export class Devices {
       this.#stock.restore(await this.#record.load())
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error
-      this.#deps.logger.warn('the record of who has which devices is damaged: what runs keeps its devices, but others may get them too', { error })
+      this.#deps.logger.warn(
+        'the record of who has which devices is damaged: what runs keeps its devices, but others may get them too',
+        { error },
+      )
     }
   }
 
@@ -114,7 +123,8 @@ export class Devices {
   /** Gives the Pod all devices for all its containers, or none. Safe to repeat: what it has it keeps. The signal ends the wait for a plugin. */
   async give(pod: Pod, signal: AbortSignal): Promise<Giving> {
     const { uid } = identityOf(pod)
-    const isOfPlugin = (resource: string): boolean => this.#stock.isServed(resource) && !isClaimedResource(pod, resource)
+    const isOfPlugin = (resource: string): boolean =>
+      this.#stock.isServed(resource) && !isClaimedResource(pod, resource)
     const missing = wishesOf(pod, isOfPlugin).filter((wish) => this.#heldFor(uid, wish) === undefined)
     if (missing.length === 0) return given
     const before = this.#record.of(uid)
@@ -142,15 +152,29 @@ export class Devices {
     const ids = chooseDevices(count, reusable, preferred, this.#free(resource))
     if (ids === undefined) throw this.#shortage(resource, count - reusable.length)
     const known = new Map(this.#stock.healthy(resource).map((each) => [each.id, each]))
-    const holding: Holding = { podUid: uid, container, resource, devices: ids.map((id) => ({ id, nodes: known.get(id)?.nodes ?? [] })), fittings: undefined }
+    const holding: Holding = {
+      podUid: uid,
+      container,
+      resource,
+      devices: ids.map((id) => ({ id, nodes: known.get(id)?.nodes ?? [] })),
+      fittings: undefined,
+    }
     this.#record.put(holding)
     const startMs = this.#deps.clock.bootMs()
     this.#record.put({ ...holding, fittings: await plugin.allocate(ids, signal) })
-    this.#deps.metrics.histogram(allocateSeconds).observe({ resource_name: resource }, (this.#deps.clock.bootMs() - startMs) / 1000)
+    this.#deps.metrics
+      .histogram(allocateSeconds)
+      .observe({ resource_name: resource }, (this.#deps.clock.bootMs() - startMs) / 1000)
   }
 
   /** What the plugin says of it is only advice. */
-  #preferred(plugin: DevicePlugin, { resource, count }: Wish, free: readonly string[], reusable: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+  #preferred(
+    plugin: DevicePlugin,
+    { resource, count }: Wish,
+    free: readonly string[],
+    reusable: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
     return plugin.preferred(free, reusable, count, signal).catch((error: unknown) => {
       this.#deps.logger.warn('a device plugin does not say which of its devices it prefers', { resource, error })
       return []
@@ -159,14 +183,20 @@ export class Devices {
 
   #free(resource: string): readonly string[] {
     const holders = this.#record.holders(resource)
-    return this.#stock.healthy(resource).map(({ id }) => id).filter((id) => !holders.has(id))
+    return this.#stock
+      .healthy(resource)
+      .map(({ id }) => id)
+      .filter((id) => !holders.has(id))
   }
 
   #shortage(resource: string, wanted: number): Error {
     const available = this.#free(resource).length
     const ending = [...this.#record.holders(resource).values()].filter((uid) => !this.#deps.isActive(uid)).length
     // The scheduler counts on what has ended before it is cleared away here.
-    return devicesFailed.make({ reason: `requested number of devices unavailable for ${resource}. Requested: ${wanted}, Available: ${available}`, mayWait: available + ending >= wanted })
+    return devicesFailed.make({
+      reason: `requested number of devices unavailable for ${resource}. Requested: ${wanted}, Available: ${available}`,
+      mayWait: available + ending >= wanted,
+    })
   }
 
   #pluginOf(resource: string): DevicePlugin {
@@ -191,13 +221,24 @@ export class Devices {
   async fit(pod: Pod, container: string, signal: AbortSignal): Promise<DeviceParts | undefined> {
     // All of them are on record, unless a machine that lost power has lost that too.
     const giving = await this.give(pod, signal)
-    if (giving.kind !== 'given') throw devicesFailed.make({ reason: giving.kind === 'waits' ? giving.message : giving.refusal.message, mayWait: true })
+    if (giving.kind !== 'given')
+      throw devicesFailed.make({
+        reason: giving.kind === 'waits' ? giving.message : giving.refusal.message,
+        mayWait: true,
+      })
     const held = this.#record.of(identityOf(pod).uid).filter((each) => each.container === container)
     const spec = containersOf(pod).find((each) => each.container.name === container)?.container
     const cdiNames = spec === undefined ? [] : await this.#deps.claims.cdiNames(pod, spec, signal)
     if (held.length === 0 && cdiNames.length === 0) return undefined
-    for (const { resource, devices } of held) await this.#pluginOf(resource).preStart(devices.map(({ id }) => id), signal)
-    return devicePartsOf(held.flatMap(({ fittings }) => (fittings === undefined ? [] : [fittings])), cdiNames)
+    for (const { resource, devices } of held)
+      await this.#pluginOf(resource).preStart(
+        devices.map(({ id }) => id),
+        signal,
+      )
+    return devicePartsOf(
+      held.flatMap(({ fittings }) => (fittings === undefined ? [] : [fittings])),
+      cdiNames,
+    )
   }
 
   /** The Pod's status with what its devices add to it. */
@@ -205,13 +246,21 @@ export class Devices {
     const { uid } = identityOf(pod)
     const hasClaims = this.#deps.claims.holders().includes(uid)
     if (!hasClaims && this.#record.of(uid).length === 0) return status
-    const healthOf = (container: Container): readonly ResourceStatus[] => [...this.#healthOf(uid, container), ...this.#deps.claims.healthOf(pod, container)]
+    const healthOf = (container: Container): readonly ResourceStatus[] => [
+      ...this.#healthOf(uid, container),
+      ...this.#deps.claims.healthOf(pod, container),
+    ]
     return withDeviceStatus(pod, status, { healthOf, hasClaims })
   }
 
   #healthOf(podUid: string, container: Container): readonly ResourceStatus[] {
-    return this.#record.of(podUid).filter((each) => each.container === container.name).map(({ resource, devices }) =>
-      ({ name: resource, resources: devices.map(({ id }) => ({ resourceID: id, health: this.#stock.healthOf(resource, id) })) }))
+    return this.#record
+      .of(podUid)
+      .filter((each) => each.container === container.name)
+      .map(({ resource, devices }) => ({
+        name: resource,
+        resources: devices.map(({ id }) => ({ resourceID: id, health: this.#stock.healthOf(resource, id) })),
+      }))
   }
 
   /** Nothing of the Pod runs any more. Rejects, and tells the Pod why, while a driver has not let go of one of its claims. */
@@ -233,7 +282,11 @@ export class Devices {
 
   /** What is not on disk now comes there with the next change: until then the record says that more is in use than there is. */
   #saveSoon(): void {
-    this.#record.save().catch((error: unknown) => this.#deps.logger.warn('the record of who has which devices could not be written', { error }))
+    this.#record
+      .save()
+      .catch((error: unknown) =>
+        this.#deps.logger.warn('the record of who has which devices could not be written', { error }),
+      )
   }
 }
 
@@ -248,5 +301,8 @@ function isPassing(error: unknown): boolean {
 function failed(error: unknown, signal: AbortSignal): Giving {
   const message = messageOf(error)
   if (signal.aborted || isPassing(error)) return { kind: 'waits', message, waitMs: devicesLookMs }
-  return { kind: 'refused', refusal: { reason: 'UnexpectedAdmissionError', message: `Allocate failed due to ${message}, which is unexpected` } }
+  return {
+    kind: 'refused',
+    refusal: { reason: 'UnexpectedAdmissionError', message: `Allocate failed due to ${message}, which is unexpected` },
+  }
 }

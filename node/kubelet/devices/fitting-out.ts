@@ -21,12 +21,33 @@ function firstOf<T>(all: readonly T[], keyOf: (each: T) => string): readonly T[]
 
 /** All of them together, and the devices of claims by their names; two resources may need the same library or device. */
 export function devicePartsOf(fittings: readonly DeviceFittings[], claimed: readonly string[] = []): DeviceParts {
-  const mounts = fittings.flatMap((each) => each.mounts).map(({ containerPath, hostPath, readOnly }): RuntimeMount => ({ containerPath, hostPath, readonly: readOnly, propagation: 'PROPAGATION_PRIVATE' }))
+  const mounts = fittings
+    .flatMap((each) => each.mounts)
+    .map(({ containerPath, hostPath, readOnly }): RuntimeMount => ({
+      containerPath,
+      hostPath,
+      readonly: readOnly,
+      propagation: 'PROPAGATION_PRIVATE',
+    }))
   return {
-    environment: firstOf(fittings.flatMap(({ envs }) => Object.entries(envs)).map(([key, value]) => ({ key, value })), ({ key }) => key),
+    environment: firstOf(
+      fittings.flatMap(({ envs }) => Object.entries(envs)).map(([key, value]) => ({ key, value })),
+      ({ key }) => key,
+    ),
     mounts: firstOf(mounts, ({ containerPath }) => containerPath),
-    devices: firstOf(fittings.flatMap(({ devices }) => devices), ({ containerPath }) => containerPath),
-    annotations: Object.fromEntries(firstOf(fittings.flatMap(({ annotations }) => Object.entries(annotations)), ([key]) => key)),
-    cdiDevices: firstOf([...fittings.flatMap(({ cdiDevices }) => cdiDevices), ...claimed.map((name) => ({ name }))], ({ name }) => name),
+    devices: firstOf(
+      fittings.flatMap(({ devices }) => devices),
+      ({ containerPath }) => containerPath,
+    ),
+    annotations: Object.fromEntries(
+      firstOf(
+        fittings.flatMap(({ annotations }) => Object.entries(annotations)),
+        ([key]) => key,
+      ),
+    ),
+    cdiDevices: firstOf(
+      [...fittings.flatMap(({ cdiDevices }) => cdiDevices), ...claimed.map((name) => ({ name }))],
+      ({ name }) => name,
+    ),
   }
 }

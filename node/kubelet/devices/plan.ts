@@ -14,13 +14,19 @@ export interface Wish {
 
 /** What a Pod wants of the resources that plugins serve, in the order in which its containers start. Limits and requests are the same there. */
 export function wishesOf(pod: Pod, isServed: (resource: string) => boolean): readonly Wish[] {
-  return containersOf(pod).flatMap(({ container }) => [...amountsOf(container.resources?.limits)].flatMap(([resource, count]) => (
-    count > 0 && isServed(resource) ? [{ container: container.name, resource, count }] : []
-  )))
+  return containersOf(pod).flatMap(({ container }) =>
+    [...amountsOf(container.resources?.limits)].flatMap(([resource, count]) =>
+      count > 0 && isServed(resource) ? [{ container: container.name, resource, count }] : [],
+    ),
+  )
 }
 
 /** Devices of the Pod that the container may have as well: those of init containers that are done before it starts, unless another one got them after. */
-export function reusableDevices(pod: Pod, { container: name, resource }: Wish, holdings: readonly Holding[]): readonly string[] {
+export function reusableDevices(
+  pod: Pod,
+  { container: name, resource }: Wish,
+  holdings: readonly Holding[],
+): readonly string[] {
   const reusable = new Set<string>()
   for (const { container, kind } of containersOf(pod)) {
     if (container.name === name) break
@@ -34,7 +40,12 @@ export function reusableDevices(pod: Pod, { container: name, resource }: Wish, h
 }
 
 /** The first `count` of those that can be had, the Pod's own before those that the plugin prefers; undefined if there are too few. */
-export function chooseDevices(count: number, reusable: readonly string[], preferred: readonly string[], free: readonly string[]): readonly string[] | undefined {
+export function chooseDevices(
+  count: number,
+  reusable: readonly string[],
+  preferred: readonly string[],
+  free: readonly string[],
+): readonly string[] | undefined {
   const isFree = new Set(free)
   const chosen = [...new Set([...reusable, ...preferred.filter((id) => isFree.has(id)), ...free])].slice(0, count)
   return chosen.length === count ? chosen : undefined

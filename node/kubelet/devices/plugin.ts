@@ -22,7 +22,11 @@ interface DeviceMessage {
   readonly topology: { readonly nodes: readonly { readonly ID: number }[] } | null
 }
 
-const toDevice = ({ ID, health, topology }: DeviceMessage): Device => ({ id: ID, isHealthy: health === 'Healthy', nodes: topology?.nodes.map((node) => node.ID) ?? [] })
+const toDevice = ({ ID, health, topology }: DeviceMessage): Device => ({
+  id: ID,
+  isHealthy: health === 'Healthy',
+  nodes: topology?.nodes.map((node) => node.ID) ?? [],
+})
 
 export class DevicePlugin {
   readonly socket: string
@@ -32,7 +36,11 @@ export class DevicePlugin {
 
   constructor(resource: string, socket: string) {
     this.socket = socket
-    this.#client = new RpcClient(socket, { timeoutMs: deviceCallMs, failed: (failure, cause) => pluginCallFailed.make({ ...failure, plugin: `the device plugin of ${resource}` }, cause) })
+    this.#client = new RpcClient(socket, {
+      timeoutMs: deviceCallMs,
+      failed: (failure, cause) =>
+        pluginCallFailed.make({ ...failure, plugin: `the device plugin of ${resource}` }, cause),
+    })
     this.#call = this.#client.service(devicePluginDefinitions.lookupService('v1beta1.DevicePlugin'))
   }
 
@@ -44,22 +52,40 @@ export class DevicePlugin {
   /** Has all devices told, now and whenever one changes. Resolves with why, when the plugin tells no more. */
   follow(onDevices: (devices: readonly Device[]) => void): Promise<string> {
     return this.#client.follow<{ readonly devices: readonly DeviceMessage[] }>(
-      devicePluginDefinitions.lookupService('v1beta1.DevicePlugin'), 'ListAndWatch', {}, ({ devices }) => onDevices(devices.map(toDevice)),
+      devicePluginDefinitions.lookupService('v1beta1.DevicePlugin'),
+      'ListAndWatch',
+      {},
+      ({ devices }) => onDevices(devices.map(toDevice)),
     )
   }
 
   /** Which `count` of the free devices go together best, `included` among them; none if the plugin has no opinion. */
-  async preferred(free: readonly string[], included: readonly string[], count: number, signal: AbortSignal): Promise<readonly string[]> {
+  async preferred(
+    free: readonly string[],
+    included: readonly string[],
+    count: number,
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
     if (!this.#options.getPreferredAllocationAvailable) return []
     const wanted = { availableDeviceIDs: [...included, ...free], mustIncludeDeviceIDs: included, allocationSize: count }
-    const { containerResponses } = await this.#call<{ readonly containerResponses: readonly { readonly deviceIDs: readonly string[] }[] }>('GetPreferredAllocation', { containerRequests: [wanted] }, devicePluginAnswerMs, signal)
+    const { containerResponses } = await this.#call<{
+      readonly containerResponses: readonly { readonly deviceIDs: readonly string[] }[]
+    }>('GetPreferredAllocation', { containerRequests: [wanted] }, devicePluginAnswerMs, signal)
     return containerResponses[0]?.deviceIDs ?? []
   }
 
   /** Has devices made ready for one container. */
   async allocate(ids: readonly string[], signal: AbortSignal): Promise<DeviceFittings> {
-    const { containerResponses: [fittings] } = await this.#call<{ readonly containerResponses: readonly DeviceFittings[] }>('Allocate', { containerRequests: [{ devicesIds: ids }] }, undefined, signal)
-    if (fittings === undefined) throw devicesFailed.make({ reason: 'no containers return in allocation response', mayWait: false })
+    const {
+      containerResponses: [fittings],
+    } = await this.#call<{ readonly containerResponses: readonly DeviceFittings[] }>(
+      'Allocate',
+      { containerRequests: [{ devicesIds: ids }] },
+      undefined,
+      signal,
+    )
+    if (fittings === undefined)
+      throw devicesFailed.make({ reason: 'no containers return in allocation response', mayWait: false })
     return fittings
   }
 

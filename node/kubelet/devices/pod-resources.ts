@@ -21,12 +21,18 @@ interface Query {
 /** Each device by itself, and once for each NUMA node that it is near to. */
 function messagesOf(resource: string, devices: readonly Pick<Device, 'id' | 'nodes'>[]): readonly object[] {
   const named = (id: string): object => ({ resourceName: resource, deviceIds: [id] })
-  return devices.flatMap(({ id, nodes }) => (nodes.length === 0 ? [named(id)] : nodes.map((node) => ({ ...named(id), topology: { nodes: [{ ID: node }] } }))))
+  return devices.flatMap(({ id, nodes }) =>
+    nodes.length === 0 ? [named(id)] : nodes.map((node) => ({ ...named(id), topology: { nodes: [{ ID: node }] } })),
+  )
 }
 
 function claimMessageOf({ claim, devices }: ClaimUse): object {
   const claimResources = devices.map(({ driver, pool, device, cdiNames, shareId }) => ({
-    driverName: driver, poolName: pool, deviceName: device, cdiDevices: cdiNames.map((name) => ({ name })), shareId: shareId === '' ? undefined : shareId,
+    driverName: driver,
+    poolName: pool,
+    deviceName: device,
+    cdiDevices: cdiNames.map((name) => ({ name })),
+    shareId: shareId === '' ? undefined : shareId,
   }))
   return { claimName: claim.name, claimNamespace: claim.namespace, claimResources }
 }
@@ -43,17 +49,33 @@ export class PodResources implements Startable {
     this.#devices = devices
     this.#pods = pods
     this.#findFolder = findFolder
-    const list = (): object => ({ podResources: this.#pods().filter((pod) => !isPodTerminal(pod)).map((pod) => this.#describe(pod)) })
-    this.#server.serve<Query>(readDefinitions(new URL('./pod-resources.proto', import.meta.url)).lookupService('v1.PodResourcesLister'), {
-      List: list,
-      GetAllocatableResources: () => ({ devices: [...this.#devices.healthy()].flatMap(([resource, devices]) => messagesOf(resource, devices)) }),
-      Get: ({ podName, podNamespace }) => {
-        const pod = this.#pods().find(({ metadata }) => metadata.name === podName && metadata.namespace === podNamespace)
-        if (pod === undefined) throw podNotHere.make({ name: podName, namespace: podNamespace })
-        return { podResources: this.#describe(pod) }
-      },
+    const list = (): object => ({
+      podResources: this.#pods()
+        .filter((pod) => !isPodTerminal(pod))
+        .map((pod) => this.#describe(pod)),
     })
-    this.#server.serve(readDefinitions(new URL('./pod-resources-old.proto', import.meta.url)).lookupService('v1alpha1.PodResourcesLister'), { List: list })
+    this.#server.serve<Query>(
+      readDefinitions(new URL('./pod-resources.proto', import.meta.url)).lookupService('v1.PodResourcesLister'),
+      {
+        List: list,
+        GetAllocatableResources: () => ({
+          devices: [...this.#devices.healthy()].flatMap(([resource, devices]) => messagesOf(resource, devices)),
+        }),
+        Get: ({ podName, podNamespace }) => {
+          const pod = this.#pods().find(
+            ({ metadata }) => metadata.name === podName && metadata.namespace === podNamespace,
+          )
+          if (pod === undefined) throw podNotHere.make({ name: podName, namespace: podNamespace })
+          return { podResources: this.#describe(pod) }
+        },
+      },
+    )
+    this.#server.serve(
+      readDefinitions(new URL('./pod-resources-old.proto', import.meta.url)).lookupService(
+        'v1alpha1.PodResourcesLister',
+      ),
+      { List: list },
+    )
   }
 
   async start(): Promise<void> {
@@ -67,10 +89,15 @@ export class PodResources implements Startable {
   #describe(pod: Pod): object {
     const { name, namespace, uid } = identityOf(pod)
     const held = this.#devices.heldBy(uid)
-    const containers = containersOf(pod).filter(({ kind }) => kind === 'app' || kind === 'sidecar').map(({ container }) => ({
-      name: container.name, devices: held.filter((each) => each.container === container.name).flatMap(({ resource, devices }) => messagesOf(resource, devices)),
-      dynamicResources: this.#devices.claimedBy(pod, container).map(claimMessageOf),
-    }))
+    const containers = containersOf(pod)
+      .filter(({ kind }) => kind === 'app' || kind === 'sidecar')
+      .map(({ container }) => ({
+        name: container.name,
+        devices: held
+          .filter((each) => each.container === container.name)
+          .flatMap(({ resource, devices }) => messagesOf(resource, devices)),
+        dynamicResources: this.#devices.claimedBy(pod, container).map(claimMessageOf),
+      }))
     return { name, namespace, containers }
   }
 }

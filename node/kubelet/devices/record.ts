@@ -31,7 +31,10 @@ interface Entry {
 }
 
 interface Checkpoint {
-  readonly Data: { readonly PodDeviceEntries: readonly Entry[] | null; readonly RegisteredDevices: { readonly [resource: string]: readonly string[] } | null }
+  readonly Data: {
+    readonly PodDeviceEntries: readonly Entry[] | null
+    readonly RegisteredDevices: { readonly [resource: string]: readonly string[] } | null
+  }
   readonly Checksum: number
 }
 
@@ -39,17 +42,29 @@ const fittingsType = devicePluginDefinitions.lookupType('v1beta1.ContainerAlloca
 
 function toEntry({ podUid, container, resource, devices }: Holding, fittings: DeviceFittings): Entry {
   const byNode: { [node: string]: string[] } = {}
-  for (const { id, nodes } of devices) for (const node of nodes.length === 0 ? [noNode] : nodes) (byNode[node] ??= []).push(id)
+  for (const { id, nodes } of devices)
+    for (const node of nodes.length === 0 ? [noNode] : nodes) (byNode[node] ??= []).push(id)
   const answer = Buffer.from(fittingsType.encode(fittingsType.fromObject(fittings)).finish()).toString('base64')
   return { PodUID: podUid, ContainerName: container, ResourceName: resource, DeviceIDs: byNode, AllocResp: answer }
 }
 
 function toHolding({ PodUID, ContainerName, ResourceName, DeviceIDs, AllocResp }: Entry): Holding {
   const nodesOf = new Map<string, number[]>()
-  for (const [node, ids] of Object.entries(DeviceIDs)) for (const id of ids) nodesOf.set(id, [...nodesOf.get(id) ?? [], ...(Number(node) === noNode ? [] : [Number(node)])])
+  for (const [node, ids] of Object.entries(DeviceIDs))
+    for (const id of ids)
+      nodesOf.set(id, [...(nodesOf.get(id) ?? []), ...(Number(node) === noNode ? [] : [Number(node)])])
   // The definitions say what the message has.
-  const fittings = fittingsType.toObject(fittingsType.decode(Buffer.from(AllocResp, 'base64')), messageShape) as DeviceFittings
-  return { podUid: PodUID, container: ContainerName, resource: ResourceName, devices: [...nodesOf].map(([id, nodes]) => ({ id, nodes })), fittings }
+  const fittings = fittingsType.toObject(
+    fittingsType.decode(Buffer.from(AllocResp, 'base64')),
+    messageShape,
+  ) as DeviceFittings
+  return {
+    podUid: PodUID,
+    container: ContainerName,
+    resource: ResourceName,
+    devices: [...nodesOf].map(([id, nodes]) => ({ id, nodes })),
+    fittings,
+  }
 }
 
 export class DeviceRecord {
@@ -82,15 +97,22 @@ export class DeviceRecord {
   }
 
   async #write(): Promise<void> {
-    const entries = [...this.#holdings.values()].flat().flatMap((holding) => (holding.fittings === undefined ? [] : [toEntry(holding, holding.fittings)]))
-    const checkpoint: Checkpoint = { Data: { PodDeviceEntries: entries, RegisteredDevices: this.#registered() }, Checksum: 0 }
+    const entries = [...this.#holdings.values()]
+      .flat()
+      .flatMap((holding) => (holding.fittings === undefined ? [] : [toEntry(holding, holding.fittings)]))
+    const checkpoint: Checkpoint = {
+      Data: { PodDeviceEntries: entries, RegisteredDevices: this.#registered() },
+      Checksum: 0,
+    }
     await writeFile(`${this.#path}.new`, JSON.stringify(checkpoint), { mode: 0o600 })
     await rename(`${this.#path}.new`, this.#path)
   }
 
   /** In place of what the container had of the resource. */
   put(holding: Holding): void {
-    const others = this.of(holding.podUid).filter((each) => each.container !== holding.container || each.resource !== holding.resource)
+    const others = this.of(holding.podUid).filter(
+      (each) => each.container !== holding.container || each.resource !== holding.resource,
+    )
     this.#holdings.set(holding.podUid, [...others, holding])
   }
 
@@ -107,7 +129,9 @@ export class DeviceRecord {
   /** Which Pod has which device of a resource, by the device's id. */
   holders(resource: string): ReadonlyMap<string, string> {
     const holders = new Map<string, string>()
-    for (const [podUid, holdings] of this.#holdings) for (const each of holdings) if (each.resource === resource) for (const { id } of each.devices) holders.set(id, podUid)
+    for (const [podUid, holdings] of this.#holdings)
+      for (const each of holdings)
+        if (each.resource === resource) for (const { id } of each.devices) holders.set(id, podUid)
     return holders
   }
 

@@ -19,7 +19,10 @@ interface RegisterMessage {
 
 function check(resource: string, versions: readonly string[]): void {
   const refused = (reason: string): Error => pluginRefused.make({ plugin: resource, reason })
-  if (!versions.includes(devicePluginVersion)) throw refused(`requested API version "${versions.join(' ')}" is not supported by kubelet. Supported version is ["${devicePluginVersion}"]`)
+  if (!versions.includes(devicePluginVersion))
+    throw refused(
+      `requested API version "${versions.join(' ')}" is not supported by kubelet. Supported version is ["${devicePluginVersion}"]`,
+    )
   if (!isExtendedResource(resource)) throw refused(`the ResourceName "${resource}" is invalid`)
 }
 
@@ -43,7 +46,8 @@ export class DeviceRegistration implements Startable, PluginHandler {
 
   async start(): Promise<void> {
     this.#folder = await this.#findFolder()
-    for (const entry of await readdir(this.#folder, { withFileTypes: true })) if (entry.isSocket()) await rm(join(this.#folder, entry.name), { force: true })
+    for (const entry of await readdir(this.#folder, { withFileTypes: true }))
+      if (entry.isSocket()) await rm(join(this.#folder, entry.name), { force: true })
     await this.#server.listen(join(this.#folder, 'kubelet.sock'))
   }
 

@@ -22,7 +22,7 @@ export function withDeviceStatus(pod: Pod, status: PodStatus, { healthOf, hasCla
   const isHeldBack = hasClaims && (phase === 'Succeeded' || phase === 'Failed')
   return {
     ...status,
-    phase: isHeldBack ? pod.status?.phase ?? 'Pending' : phase,
+    phase: isHeldBack ? (pod.status?.phase ?? 'Pending') : phase,
     ...(containerStatuses === undefined ? {} : { containerStatuses: containerStatuses.map(withHealth) }),
     ...(initContainerStatuses === undefined ? {} : { initContainerStatuses: initContainerStatuses.map(withHealth) }),
   }

@@ -50,7 +50,12 @@ export class Stock {
   restore(registered: { readonly [resource: string]: readonly string[] }): void {
     const awaySinceMs = this.#deps.clock.bootMs()
     for (const [resource, ids] of Object.entries(registered)) {
-      this.#supplies.set(resource, { devices: ids.map((id) => ({ id, isHealthy: false, nodes: [] })), plugin: undefined, isTold: false, awaySinceMs })
+      this.#supplies.set(resource, {
+        devices: ids.map((id) => ({ id, isHealthy: false, nodes: [] })),
+        plugin: undefined,
+        isTold: false,
+        awaySinceMs,
+      })
     }
   }
 
@@ -67,11 +72,18 @@ export class Stock {
     // A later one may have been quicker.
     if (this.#stopped || this.#newest.get(resource) !== plugin) return plugin.close()
     const before = this.#supplies.get(resource)
-    this.#supplies.set(resource, { devices: before?.devices ?? [], plugin, isTold: before?.isTold === true, awaySinceMs: 0 })
+    this.#supplies.set(resource, {
+      devices: before?.devices ?? [],
+      plugin,
+      isTold: before?.isTold === true,
+      awaySinceMs: 0,
+    })
     before?.plugin?.close()
     this.#deps.metrics.counter(devicePlugins).add({ resource_name: resource })
     this.#deps.logger.info('a device plugin is registered', { resource, socket })
-    void plugin.follow((devices) => this.#told(resource, plugin, devices)).then((reason) => this.#left(resource, plugin, reason))
+    void plugin
+      .follow((devices) => this.#told(resource, plugin, devices))
+      .then((reason) => this.#left(resource, plugin, reason))
   }
 
   stop(): void {
@@ -118,14 +130,20 @@ export class Stock {
   amounts(): DeviceAmounts {
     const supplies = [...this.#supplies]
     return {
-      capacity: Object.fromEntries(supplies.map(([resource, supply]) => [resource, String(this.#isOver(supply) ? 0 : supply.devices.length)])),
+      capacity: Object.fromEntries(
+        supplies.map(([resource, supply]) => [resource, String(this.#isOver(supply) ? 0 : supply.devices.length)]),
+      ),
       allocatable: Object.fromEntries(supplies.map(([resource]) => [resource, String(this.healthy(resource).length)])),
     }
   }
 
   /** What the next daemon should begin with. */
   registered(): { readonly [resource: string]: readonly string[] } {
-    return Object.fromEntries([...this.#supplies].flatMap(([resource, supply]) => (this.#isOver(supply) ? [] : [[resource, supply.devices.map(({ id }) => id)]])))
+    return Object.fromEntries(
+      [...this.#supplies].flatMap(([resource, supply]) =>
+        this.#isOver(supply) ? [] : [[resource, supply.devices.map(({ id }) => id)]],
+      ),
+    )
   }
 
   #isOver({ plugin, awaySinceMs }: Supply): boolean {
@@ -147,8 +165,16 @@ export class Stock {
     plugin.close()
     const supply = this.#supplies.get(resource)
     if (supply?.plugin !== plugin || this.#stopped) return
-    this.#deps.logger.warn('a device plugin is gone: nobody gets its devices until it registers again', { resource, reason })
-    this.#supplies.set(resource, { devices: ailing(supply.devices), plugin: undefined, isTold: false, awaySinceMs: this.#deps.clock.bootMs() })
+    this.#deps.logger.warn('a device plugin is gone: nobody gets its devices until it registers again', {
+      resource,
+      reason,
+    })
+    this.#supplies.set(resource, {
+      devices: ailing(supply.devices),
+      plugin: undefined,
+      isTold: false,
+      awaySinceMs: this.#deps.clock.bootMs(),
+    })
     this.#deps.onChange()
   }
 }

@@ -33,7 +33,8 @@ function reserved(name: string, capacity: number, options: ReserveOptions, other
   return given === undefined ? otherwise : amountOf(given, capacity)
 }
 
-const boundOf = (capacity: number, reserve: number): number => Math.floor(Math.max(capacity * leastShare, capacity - reserve))
+const boundOf = (capacity: number, reserve: number): number =>
+  Math.floor(Math.max(capacity * leastShare, capacity - reserve))
 
 /** The memory that all Pods together may hold. They are evicted before they come to it. */
 export function podsMemoryBytes(capacity: number, options: ReserveOptions): number {
@@ -73,11 +74,16 @@ function allocatableCpu(processors: number, options: ReserveOptions): string {
 }
 
 /** What Pods may request together: the capacity without the reserve, and without the threshold at which they are evicted. */
-export function allocatableOf({ processors, memoryBytes, diskBytes }: Capacity, options: ReserveOptions): { readonly [name: string]: string } {
+export function allocatableOf(
+  { processors, memoryBytes, diskBytes }: Capacity,
+  options: ReserveOptions,
+): { readonly [name: string]: string } {
   const forPodsBytes = diskBytes - reserved('ephemeral-storage', diskBytes, options, 0)
   return {
     cpu: allocatableCpu(processors, options),
-    memory: kibibytes(podsMemoryBytes(memoryBytes, options) - thresholdOf('memory.available', memoryBytes, options.evictionHard)),
+    memory: kibibytes(
+      podsMemoryBytes(memoryBytes, options) - thresholdOf('memory.available', memoryBytes, options.evictionHard),
+    ),
     'ephemeral-storage': kibibytes(forPodsBytes - thresholdOf('nodefs.available', diskBytes, options.evictionHard)),
   }
 }

@@ -33,7 +33,11 @@ async function countBelow(folders: readonly string[], unit: Measure['unit']): Pr
   const found = new Map<string, number>()
   if (folders.length === 0) return found
   // A program of its own: a million files would keep this thread from everything else. What vanishes meanwhile is no failure.
-  const { stdout } = await runCommand('du', ['-s', '-x', unit === 'bytes' ? '-B1' : '--inodes', '--', ...new Set(folders)], { timeoutMs: measureDiskTimeoutMs })
+  const { stdout } = await runCommand(
+    'du',
+    ['-s', '-x', unit === 'bytes' ? '-B1' : '--inodes', '--', ...new Set(folders)],
+    { timeoutMs: measureDiskTimeoutMs },
+  )
   for (const line of stdout.split('\n')) {
     const [amount = '', folder = ''] = line.split('\t')
     if (folder !== '') found.set(folder, Number(amount))
@@ -42,12 +46,16 @@ async function countBelow(folders: readonly string[], unit: Measure['unit']): Pr
 }
 
 /** The number of the file system that a path lies on. */
-export const deviceOf = (path: string): Promise<number | undefined> => stat(path).then(({ dev }) => dev, ifMissing(undefined))
+export const deviceOf = (path: string): Promise<number | undefined> =>
+  stat(path).then(({ dev }) => dev, ifMissing(undefined))
 
 async function count(folders: readonly string[], { unit, folder }: Measure): Promise<ReadonlyMap<string, number>> {
   if (folder === undefined) return countBelow(folders, unit)
   const [wanted, ...devices] = await Promise.all([folder, ...folders].map(deviceOf))
-  return countBelow(folders.filter((_, at) => devices[at] === wanted), unit)
+  return countBelow(
+    folders.filter((_, at) => devices[at] === wanted),
+    unit,
+  )
 }
 
 /** Where running containers write beside their volumes, by id, from the text of /proc/self/mountinfo. Pure. */
@@ -57,23 +65,39 @@ export function layerFolders(mountInfo: string): ReadonlyMap<string, string> {
 }
 
 /** What these Pods occupy and would free. Rejects with runtimeError. */
-export async function measurePods(deps: DiskUseDeps, pods: readonly Pod[], measure: Measure): Promise<readonly DiskUse[]> {
-  const [counted, containers, mountInfo] = await Promise.all([deps.writableLayers(measure.unit), deps.containers(), readFile('/proc/self/mountinfo', 'utf8')])
+export async function measurePods(
+  deps: DiskUseDeps,
+  pods: readonly Pod[],
+  measure: Measure,
+): Promise<readonly DiskUse[]> {
+  const [counted, containers, mountInfo] = await Promise.all([
+    deps.writableLayers(measure.unit),
+    deps.containers(),
+    readFile('/proc/self/mountinfo', 'utf8'),
+  ])
   const layers = layerFolders(mountInfo)
-  const containersIn = (pod: Pod): readonly RuntimeContainer[] => containers.filter(({ labels }) => labels[podUidLabel] === identityOf(pod).uid)
-  const volumesOf = (pod: Pod): readonly (readonly [name: string, folder: string])[] => (specOf(pod).volumes ?? [])
-    .filter(({ emptyDir }) => emptyDir !== undefined && emptyDir.medium !== 'Memory')
-    .map(({ name }) => [name, emptyFolder(deps.podDirectory(identityOf(pod).uid), name)])
+  const containersIn = (pod: Pod): readonly RuntimeContainer[] =>
+    containers.filter(({ labels }) => labels[podUidLabel] === identityOf(pod).uid)
+  const volumesOf = (pod: Pod): readonly (readonly [name: string, folder: string])[] =>
+    (specOf(pod).volumes ?? [])
+      .filter(({ emptyDir }) => emptyDir !== undefined && emptyDir.medium !== 'Memory')
+      .map(({ name }) => [name, emptyFolder(deps.podDirectory(identityOf(pod).uid), name)])
   const logsOf = (pod: Pod): readonly (readonly [name: string, folder: string])[] =>
     containersOf(pod).map(({ container: { name } }) => [name, join(deps.logFolder(pod), name)])
   const named = pods.flatMap((pod) => [...volumesOf(pod), ...logsOf(pod)]).map(([, folder]) => folder)
-  const amounts = await count([...named, ...pods.flatMap(containersIn).flatMap(({ id }) => layers.get(id) ?? [])], measure)
+  const amounts = await count(
+    [...named, ...pods.flatMap(containersIn).flatMap(({ id }) => layers.get(id) ?? [])],
+    measure,
+  )
   // The runtime's figure is too old for one that writes fast. It stands in where the layer is not to be seen: of containers that have ended.
   const layerOf = ({ id }: RuntimeContainer): number => {
     const folder = layers.get(id)
     return (folder === undefined ? counted.get(id) : amounts.get(folder)) ?? 0
   }
-  const layersOf = (pod: Pod, name: string): number => containersIn(pod).filter((each) => each.name === name).reduce((total, each) => total + layerOf(each), 0)
+  const layersOf = (pod: Pod, name: string): number =>
+    containersIn(pod)
+      .filter((each) => each.name === name)
+      .reduce((total, each) => total + layerOf(each), 0)
   return pods.map((pod) => ({
     pod,
     folders: new Map(volumesOf(pod).map(([name, folder]) => [name, amounts.get(folder) ?? 0])),
@@ -83,7 +107,10 @@ export async function measurePods(deps: DiskUseDeps, pods: readonly Pod[], measu
 
 /** What the claims of Pods occupy; without those on another disk, and those for which the time was too short. */
 export async function measureClaims(folders: readonly ClaimFolder[], measure: Measure): Promise<readonly ClaimUse[]> {
-  const amounts = await count(folders.map(({ path }) => path), measure)
+  const amounts = await count(
+    folders.map(({ path }) => path),
+    measure,
+  )
   return folders.flatMap((each) => {
     const used = amounts.get(each.path)
     return used === undefined ? [] : [{ ...each, used }]

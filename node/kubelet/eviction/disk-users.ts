@@ -28,7 +28,10 @@ export interface DiskUsersDeps extends DiskUseDeps {
 
 const units = ['bytes', 'inodes'] as const
 
-const measureOf = ({ signal, folder }: Reading): Measure => ({ unit: resourceOf(signal) === 'inodes' ? 'inodes' : 'bytes', folder })
+const measureOf = ({ signal, folder }: Reading): Measure => ({
+  unit: resourceOf(signal) === 'inodes' ? 'inodes' : 'bytes',
+  folder,
+})
 
 export class DiskUsers {
   readonly #deps: DiskUsersDeps
@@ -61,7 +64,10 @@ export class DiskUsers {
   async charges(pods: readonly Pod[], reading: Reading): Promise<readonly Use[]> {
     const measure = measureOf(reading)
     await this.#noteNewborn()
-    const [uses, claims] = await Promise.all([measurePods(this.#deps, pods, measure), measureClaims(this.#deps.claimFolders(), measure)])
+    const [uses, claims] = await Promise.all([
+      measurePods(this.#deps, pods, measure),
+      measureClaims(this.#deps.claimFolders(), measure),
+    ])
     return uses.map((use) => chargeOf(use, claims, this.#before[measure.unit], leastUse(reading)))
   }
 
@@ -79,7 +85,9 @@ export class DiskUsers {
     const { uid } = identityOf(pod)
     this.#tries.set(uid, (this.#tries.get(uid) ?? 0) + 1)
     await rm(this.#deps.logFolder(pod), { recursive: true, force: true })
-    const own = (await this.#deps.containers()).filter(({ labels, state }) => labels[podUidLabel] === uid && state === 'exited')
+    const own = (await this.#deps.containers()).filter(
+      ({ labels, state }) => labels[podUidLabel] === uid && state === 'exited',
+    )
     for (const { id } of own) await this.#deps.removeContainer(id)
   }
 
@@ -87,7 +95,8 @@ export class DiskUsers {
   async noteClaims(disks: readonly Reading[]): Promise<void> {
     const folders = this.#deps.claimFolders()
     const nowMs = this.#deps.clock.bootMs()
-    const isDue = nowMs - this.#notedMs >= claimSizesMs && disks.every(({ available, threshold }) => available >= 2 * threshold)
+    const isDue =
+      nowMs - this.#notedMs >= claimSizesMs && disks.every(({ available, threshold }) => available >= 2 * threshold)
     if (isDue) this.#notedMs = nowMs
     await this.#noteNewborn()
     for (const unit of units) {

@@ -40,8 +40,18 @@ export class KernelBounds {
     const { evictionHard } = this.#options
     this.#group = await cgroups.groupOfAll()
     const requested = pods().reduce((sum, pod) => sum + (podRequests(pod).get('memory') ?? 0), 0)
-    await this.#bound('memory', podsMemoryBytes(machine.memoryBytes, this.#options), requested, thresholdOf('memory.available', machine.memoryBytes, evictionHard))
-    await this.#bound('pids', podsProcesses(machine.processes, this.#options), 0, thresholdOf('pid.available', machine.processes, evictionHard))
+    await this.#bound(
+      'memory',
+      podsMemoryBytes(machine.memoryBytes, this.#options),
+      requested,
+      thresholdOf('memory.available', machine.memoryBytes, evictionHard),
+    )
+    await this.#bound(
+      'pids',
+      podsProcesses(machine.processes, this.#options),
+      0,
+      thresholdOf('pid.available', machine.processes, evictionHard),
+    )
   }
 
   /** Before a container of the Pod starts in its sandbox. Rejects like `boundAll`. */
@@ -52,7 +62,8 @@ export class KernelBounds {
     if (group === undefined) return
     const [bound, wanted] = [files.limit(group, 'pids'), podProcesses(machine().processes, this.#options)]
     // One that had more before there was this limit could not start its container again.
-    if (bound !== undefined && bound !== wanted && files.held(group, 'pids') < wanted) await cgroups.limit(group, 'pids', wanted, files)
+    if (bound !== undefined && bound !== wanted && files.held(group, 'pids') < wanted)
+      await cgroups.limit(group, 'pids', wanted, files)
   }
 
   async #bound(what: Bounded, wanted: number, requested: number, threshold: number): Promise<void> {

@@ -36,8 +36,9 @@ export class SignalObserver {
 
   /** All signals that the machine has, those of memory first. */
   async read(): Promise<readonly Reading[]> {
-    const images = this.#imageFolder === undefined ? [] : await this.#disk('imagefs', this.#imageFolder).catch(ifMissing([]))
-    const disks = [...await this.#disk('nodefs', this.#folder), ...images]
+    const images =
+      this.#imageFolder === undefined ? [] : await this.#disk('imagefs', this.#imageFolder).catch(ifMissing([]))
+    const disks = [...(await this.#disk('nodefs', this.#folder)), ...images]
     return [...this.#memory(), this.#processes(), ...disks]
   }
 
@@ -46,7 +47,7 @@ export class SignalObserver {
     if (this.#isKnown) return
     try {
       const folder = (await this.#deps.runtime.imageFilesystem())?.mountpoint
-      const isApart = folder !== undefined && await deviceOf(folder) !== await deviceOf(this.#folder)
+      const isApart = folder !== undefined && (await deviceOf(folder)) !== (await deviceOf(this.#folder))
       this.#imageFolder = isApart ? folder : undefined
       this.#isKnown = true
     } catch (error) {
@@ -59,22 +60,45 @@ export class SignalObserver {
     const machine = this.#deps.machineHeadroom('memory')
     const pods = this.#deps.podsHeadroom('memory')
     const threshold = thresholdOf('memory.available', machine.capacity, this.#evictionHard)
-    const ofMachine: Reading = { signal: 'memory.available', capacity: machine.capacity, available: availableOf(machine), threshold }
+    const ofMachine: Reading = {
+      signal: 'memory.available',
+      capacity: machine.capacity,
+      available: availableOf(machine),
+      threshold,
+    }
     if (pods === undefined) return [ofMachine]
-    return [{ signal: 'allocatableMemory.available', capacity: pods.capacity, available: availableOf(pods), threshold }, ofMachine]
+    return [
+      { signal: 'allocatableMemory.available', capacity: pods.capacity, available: availableOf(pods), threshold },
+      ofMachine,
+    ]
   }
 
   #processes(): Reading {
     const machine = this.#deps.machineHeadroom('pids')
     const available = Math.min(availableOf(machine), availableOf(this.#deps.podsHeadroom('pids') ?? machine))
-    return { signal: 'pid.available', capacity: machine.capacity, available, threshold: thresholdOf('pid.available', machine.capacity, this.#evictionHard) }
+    return {
+      signal: 'pid.available',
+      capacity: machine.capacity,
+      available,
+      threshold: thresholdOf('pid.available', machine.capacity, this.#evictionHard),
+    }
   }
 
   async #disk(name: 'nodefs' | 'imagefs', folder: string): Promise<readonly Reading[]> {
     const { blocks, bavail, bsize, files, ffree } = await statfs(folder)
-    const amounts = [[`${name}.available`, blocks * bsize, bavail * bsize], [`${name}.inodesFree`, files, ffree]] as const
+    const amounts = [
+      [`${name}.available`, blocks * bsize, bavail * bsize],
+      [`${name}.inodesFree`, files, ffree],
+    ] as const
     // Some file systems, such as btrfs, have no number of inodes.
-    return amounts.filter(([, capacity]) => capacity > 0)
-      .map(([signal, capacity, available]) => ({ signal, capacity, available, folder, threshold: thresholdOf(signal, capacity, this.#evictionHard) }))
+    return amounts
+      .filter(([, capacity]) => capacity > 0)
+      .map(([signal, capacity, available]) => ({
+        signal,
+        capacity,
+        available,
+        folder,
+        threshold: thresholdOf(signal, capacity, this.#evictionHard),
+      }))
   }
 }

@@ -40,7 +40,14 @@ export interface NodePressureDeps {
   readonly machine: () => Machine
   readonly logFolder: (pod: Pod) => string
   /** The working sets of the containers that run: by their control groups, or summed over their processes. */
-  readonly containerUse: (byProcesses: boolean) => Promise<readonly { readonly namespace: string; readonly pod: string; readonly container: string; readonly use: { readonly workingSetBytes: number } }[]>
+  readonly containerUse: (byProcesses: boolean) => Promise<
+    readonly {
+      readonly namespace: string
+      readonly pod: string
+      readonly container: string
+      readonly use: { readonly workingSetBytes: number }
+    }[]
+  >
   /** Removes something that is kept for later, if the disk of the data directory is short or else that of images; true if it is worth calling again. */
   readonly makeRoom: (isOwnDisk: boolean) => Promise<boolean>
   /** Records an event of the Node. */
@@ -89,13 +96,18 @@ export class NodePressure {
     this.#running = running
     this.#files = new GroupFiles(() => deps.machine().cgroups.isUnified)
     this.#bounds = new KernelBounds({ ...deps, files: this.#files, pods: () => running.list() }, options)
-    this.#observer = new SignalObserver({
-      runtime,
-      machineHeadroom: (what) => this.#files.machineHeadroom(options.cgroupParent, what),
-      podsHeadroom: (what) => this.#bounds.headroom(what),
-    }, options.dataDirectory, options.evictionHard)
+    this.#observer = new SignalObserver(
+      {
+        runtime,
+        machineHeadroom: (what) => this.#files.machineHeadroom(options.cgroupParent, what),
+        podsHeadroom: (what) => this.#bounds.headroom(what),
+      },
+      options.dataDirectory,
+      options.evictionHard,
+    )
     this.#diskUsers = new DiskUsers({
-      ...deps, running,
+      ...deps,
+      running,
       // Without control groups the runtime does not count at all.
       writableLayers: (unit) => (options.rootless ? Promise.resolve(new Map()) : runtime.writableLayers(unit)),
       ended: () => [...workers.values()].map(({ pod }) => pod).filter(isPodTerminal),
@@ -105,18 +117,45 @@ export class NodePressure {
       claimFolders: () => this.#claimFolders(),
     })
     this.#reserve = new RuntimeReserve(clock, join(options.dataDirectory, 'runtime-reserve'))
-    const common = { clock, running, read: () => this.#observer.read(), onAttempt: (resource: Resource) => this.#attempted(resource) }
-    this.#ofDisks = new Evictor({ ...common, reclaim: (reading) => this.#makeRoom(reading), measure: (pods, reading) => this.#diskUsers.charges(pods, reading) }, diskSettleMs)
-    this.#ofKernel = new Evictor({ ...common, reclaim: () => Promise.resolve('nothing'), measure: (pods, reading) => this.#measure(pods, reading) }, memorySettleMs)
+    const common = {
+      clock,
+      running,
+      read: () => this.#observer.read(),
+      onAttempt: (resource: Resource) => this.#attempted(resource),
+    }
+    this.#ofDisks = new Evictor(
+      {
+        ...common,
+        reclaim: (reading) => this.#makeRoom(reading),
+        measure: (pods, reading) => this.#diskUsers.charges(pods, reading),
+      },
+      diskSettleMs,
+    )
+    this.#ofKernel = new Evictor(
+      {
+        ...common,
+        reclaim: () => Promise.resolve('nothing'),
+        measure: (pods, reading) => this.#measure(pods, reading),
+      },
+      memorySettleMs,
+    )
   }
 
   /** Resolves after the first look. */
   async start(): Promise<void> {
     this.#stopped = false
-    this.#deps.metrics.lookUp(() => Promise.resolve([
-      lookedUp(signalAvailable, this.#readings.map(({ signal, available }) => [{ eviction_signal: signal }, available])),
-      lookedUp(signalThreshold, this.#readings.map(({ signal, threshold }) => [{ eviction_signal: signal }, threshold])),
-    ]))
+    this.#deps.metrics.lookUp(() =>
+      Promise.resolve([
+        lookedUp(
+          signalAvailable,
+          this.#readings.map(({ signal, available }) => [{ eviction_signal: signal }, available]),
+        ),
+        lookedUp(
+          signalThreshold,
+          this.#readings.map(({ signal, threshold }) => [{ eviction_signal: signal }, threshold]),
+        ),
+      ]),
+    )
     await this.#look()
   }
 
@@ -168,7 +207,9 @@ export class NodePressure {
     await this.#attempt('what is left', async () => this.#note(await this.#observer.read()))
     if (this.#stopped) return
     // No part waits for another, nor the next look for any: a measure of a disk may take a minute.
-    void this.#attempt('memory and processes', () => this.#ofKernel.look(this.#readings.filter((each) => !isOfDisk(each))))
+    void this.#attempt('memory and processes', () =>
+      this.#ofKernel.look(this.#readings.filter((each) => !isOfDisk(each))),
+    )
     void this.#attempt('disks', () => this.#ofDisks.look(this.#readings.filter(isOfDisk)))
     void this.#attempt('room for the runtime', () => this.#reserve.release(this.#ownDisk(), this.#isPodEnding()))
     if (this.#running.list().length > 0) this.#doChores()
@@ -207,7 +248,11 @@ export class NodePressure {
     try {
       return await act()
     } catch (error) {
-      if (!this.#stopped) this.#deps.logger.warn('the kubelet could not look after what its machine has left, and will try again', { part, error })
+      if (!this.#stopped)
+        this.#deps.logger.warn('the kubelet could not look after what its machine has left, and will try again', {
+          part,
+          error,
+        })
       return undefined
     } finally {
       this.#busy.delete(part)
@@ -217,11 +262,14 @@ export class NodePressure {
   /** On a full disk even removing may fail; then it is all the more time for a Pod to go. */
   async #makeRoom(reading: Reading): Promise<'nothing' | 'freed' | 'freeing'> {
     const isOwnDisk = reading.folder === this.#options.dataDirectory
-    if (await this.#attempt('room without an eviction', () => this.#deps.makeRoom(isOwnDisk)) === true) return 'freed'
-    const ended = await this.#attempt('what ended Pods hold', () => this.#diskUsers.endedInTheWay(reading)) ?? []
+    if ((await this.#attempt('room without an eviction', () => this.#deps.makeRoom(isOwnDisk))) === true) return 'freed'
+    const ended = (await this.#attempt('what ended Pods hold', () => this.#diskUsers.endedInTheWay(reading))) ?? []
     for (const pod of ended) {
       this.#evictedMs = this.#deps.clock.bootMs()
-      this.#deps.logger.info('the disk is nearly full: the containers and logs of an ended Pod are removed', { pod: pod.metadata.name, namespace: pod.metadata.namespace })
+      this.#deps.logger.info('the disk is nearly full: the containers and logs of an ended Pod are removed', {
+        pod: pod.metadata.name,
+        namespace: pod.metadata.namespace,
+      })
       await this.#attempt('the remains of an ended Pod', () => this.#diskUsers.removeRemains(pod))
     }
     return ended.length > 0 ? 'freeing' : 'nothing'
@@ -247,15 +295,20 @@ export class NodePressure {
 
   /** Once: a disk may stay short for months, and each event is a write on every peer. */
   #attempted(resource: Resource): void {
-    if (!this.#attempts.has(resource)) this.#deps.tell('EvictionThresholdMet', `Attempting to reclaim ${resource}`, 'Warning')
+    if (!this.#attempts.has(resource))
+      this.#deps.tell('EvictionThresholdMet', `Attempting to reclaim ${resource}`, 'Warning')
     this.#attempts.add(resource)
   }
 
   /** Only those that Shoal has made: others may lie on a server that is gone. */
   #claimFolders(): readonly ClaimFolder[] {
-    const mounted = [...this.#deps.volumes.ready().byPod()].flatMap(([podUid, own]) => [...own.values()].map((volume) => ({ podUid, ...volume })))
+    const mounted = [...this.#deps.volumes.ready().byPod()].flatMap(([podUid, own]) =>
+      [...own.values()].map((volume) => ({ podUid, ...volume })),
+    )
     const local = mounted.filter(({ path }) => dirname(path) === this.#options.volumesDirectory)
-    return local.flatMap(({ podUid, path, claim }) => (claim === undefined ? [] : [{ podUid, path, claim: claim.name }]))
+    return local.flatMap(({ podUid, path, claim }) =>
+      claim === undefined ? [] : [{ podUid, path, claim: claim.name }],
+    )
   }
 
   /** Memory or processes. The group of a Pod also has what no container has any more, such as the files of an emptyDir in memory. */
@@ -264,14 +317,16 @@ export class NodePressure {
     // Raspberry Pi OS has groups that do not count memory.
     const byProcesses = this.#options.rootless || !this.#deps.machine().cgroups.controllers.has('memory')
     const readings = isMemory ? await this.#deps.containerUse(byProcesses) : []
-    return Promise.all(pods.map(async (pod): Promise<Use> => {
-      const group = await this.#deps.cgroups.groupOf(pod)
-      if (!isMemory) return { pod, used: group === undefined ? 0 : this.#files.held(group, 'pids') }
-      const { namespace, name } = identityOf(pod)
-      const own = readings.filter((each) => each.namespace === namespace && each.pod === name)
-      const containers = new Map(own.map(({ container, use }) => [container, use.workingSetBytes]))
-      const summed = own.reduce((sum, { use }) => sum + use.workingSetBytes, 0)
-      return { pod, containers, used: group === undefined || byProcesses ? summed : this.#files.workingSet(group) }
-    }))
+    return Promise.all(
+      pods.map(async (pod): Promise<Use> => {
+        const group = await this.#deps.cgroups.groupOf(pod)
+        if (!isMemory) return { pod, used: group === undefined ? 0 : this.#files.held(group, 'pids') }
+        const { namespace, name } = identityOf(pod)
+        const own = readings.filter((each) => each.namespace === namespace && each.pod === name)
+        const containers = new Map(own.map(({ container, use }) => [container, use.workingSetBytes]))
+        const summed = own.reduce((sum, { use }) => sum + use.workingSetBytes, 0)
+        return { pod, containers, used: group === undefined || byProcesses ? summed : this.#files.workingSet(group) }
+      }),
+    )
   }
 }

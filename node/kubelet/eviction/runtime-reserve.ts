@@ -12,7 +12,8 @@ import type { Reading } from './signals.ts'
 
 const pieceNames = Array.from({ length: runtimeReserve.pieces }, (_, at) => `piece-${at + 1}`)
 
-const isExhausted = ({ signal, available }: Reading): boolean => available < (resourceOf(signal) === 'inodes' ? runtimeReserve.inodes : runtimeReserve.bytes) / 2
+const isExhausted = ({ signal, available }: Reading): boolean =>
+  available < (resourceOf(signal) === 'inodes' ? runtimeReserve.inodes : runtimeReserve.bytes) / 2
 
 export class RuntimeReserve {
   readonly #clock: Clock
@@ -30,7 +31,9 @@ export class RuntimeReserve {
   /** Makes the pieces that are missing, unless the disk with these signals is short. */
   fill(disk: readonly Reading[]): Promise<void> {
     if (this.#isWhole || disk.some(isShort)) return Promise.resolve()
-    this.#filling ??= this.#makePieces().finally(() => { this.#filling = undefined })
+    this.#filling ??= this.#makePieces().finally(() => {
+      this.#filling = undefined
+    })
     return this.#filling
   }
 

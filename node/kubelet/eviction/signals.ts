@@ -62,7 +62,13 @@ interface ResourceRules {
 const rules: { readonly [resource in Resource]: ResourceRules } = {
   memory: { condition: 'MemoryPressure', share: 0.08, most: 100 * mebi, least: 16 * mebi, pace: 1024 * mebi },
   pids: { condition: 'PIDPressure', share: 0.05, most: 2_000, least: 64, pace: 2_000 },
-  'ephemeral-storage': { condition: 'DiskPressure', share: 0.1, most: 1024 * mebi, least: 64 * mebi, pace: 2048 * mebi },
+  'ephemeral-storage': {
+    condition: 'DiskPressure',
+    share: 0.1,
+    most: 1024 * mebi,
+    least: 64 * mebi,
+    pace: 2048 * mebi,
+  },
   inodes: { condition: 'DiskPressure', share: 0.05, most: 100_000, least: 1_000, pace: 50_000 },
 }
 
@@ -83,11 +89,14 @@ export interface Reading {
 export const isShort = ({ available, threshold }: Reading): boolean => threshold > 0 && available < threshold
 
 /** The least that a Pod must use for its end to help. */
-export const leastUse = ({ signal, threshold }: Reading): number => Math.min(rules[resourceOf(signal)].least, threshold / 4)
+export const leastUse = ({ signal, threshold }: Reading): number =>
+  Math.min(rules[resourceOf(signal)].least, threshold / 4)
 
 /** When to look again: before a Pod can have come to a threshold. */
 export function untilLookMs(readings: readonly Reading[]): number {
-  const reachedMs = readings.map(({ signal, available, threshold }) => (1000 * (available - threshold)) / rules[resourceOf(signal)].pace)
+  const reachedMs = readings.map(
+    ({ signal, available, threshold }) => (1000 * (available - threshold)) / rules[resourceOf(signal)].pace,
+  )
   return Math.max(pressureLookLeastMs, Math.min(pressureLookMostMs, ...reachedMs))
 }
 
@@ -97,7 +106,11 @@ export function amountOf(text: string, capacity: number): number {
 }
 
 /** The threshold of a signal on a machine that has so much; `evictionHard` is the option, with items such as `memory.available<200Mi`. */
-export function thresholdOf(signal: Exclude<Signal, 'allocatableMemory.available'>, capacity: number, evictionHard: readonly string[]): number {
+export function thresholdOf(
+  signal: Exclude<Signal, 'allocatableMemory.available'>,
+  capacity: number,
+  evictionHard: readonly string[],
+): number {
   const given = evictionHard.findLast((item) => item.startsWith(`${signal}<`))
   if (given !== undefined) return amountOf(given.slice(signal.length + 1), capacity)
   const { share, most } = rules[resourceOf(signal)]
@@ -116,7 +129,8 @@ export function amountText(resource: Resource, amount: number): string {
 export function causeOf({ signal, threshold, folder }: Reading): string {
   const resource = resourceOf(signal)
   const least = amountText(resource, threshold)
-  if (signal === 'allocatableMemory.available') return `Pods have less than ${least} left of the memory that they may use`
+  if (signal === 'allocatableMemory.available')
+    return `Pods have less than ${least} left of the memory that they may use`
   if (resource === 'memory') return `the machine has less than ${least} of memory left`
   if (resource === 'pids') return `fewer than ${least} processes can still be started`
   if (resource === 'inodes') return `fewer than ${least} files (inodes) can still be made on the disk of ${folder}`
@@ -132,7 +146,12 @@ export interface Pressure {
 export type Pressures = ReadonlyMap<PressureType, Pressure>
 
 /** The conditions after a look. One stays for the transition period after its threshold was last met, so that it does not flap. */
-export function nextPressures(before: Pressures, readings: readonly Reading[], nowMs: number, transitionMs: number): Pressures {
+export function nextPressures(
+  before: Pressures,
+  readings: readonly Reading[],
+  nowMs: number,
+  transitionMs: number,
+): Pressures {
   const entries = pressureTypes.flatMap((type): readonly (readonly [PressureType, Pressure])[] => {
     const causes = readings.filter((each) => conditionOf(each.signal) === type && isShort(each)).map(causeOf)
     const known = before.get(type)

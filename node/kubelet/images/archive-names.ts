@@ -12,7 +12,9 @@ export function namesIn(index: Json | undefined, manifest: Json | undefined): re
   if (index !== undefined && isObject(index) && Array.isArray(index['manifests'])) {
     const named = objectsIn(index, 'manifests').map((one) => {
       const annotations = objectIn(one, 'annotations')
-      return stringIn(annotations, 'io.containerd.image.name') || stringIn(annotations, 'org.opencontainers.image.ref.name')
+      return (
+        stringIn(annotations, 'io.containerd.image.name') || stringIn(annotations, 'org.opencontainers.image.ref.name')
+      )
     })
     // A tag alone names no image: the runtime would make a name of today's date.
     return named.filter((name) => /[/:@]/.test(name))
@@ -24,11 +26,21 @@ export function namesIn(index: Json | undefined, manifest: Json | undefined): re
 /** The names of the images in an archive on disk, which refusals may call by another name. Throws imageLoadFailed when it is none, or names no image. */
 export async function archiveNames(archive: string, shown = archive): Promise<readonly string[]> {
   const names = namesIn(await read(archive, 'index.json'), await read(archive, 'manifest.json'))
-  if (names === undefined) throw imageLoadFailed.make({ archive: shown, reason: 'it has neither the index.json nor the manifest.json of an image archive' })
-  if (names.length === 0) throw imageLoadFailed.make({ archive: shown, reason: 'it does not say what its image is called. Name it when you write it: `docker save app:1`, `skopeo copy … oci-archive:app.tar:app:1`' })
+  if (names === undefined)
+    throw imageLoadFailed.make({
+      archive: shown,
+      reason: 'it has neither the index.json nor the manifest.json of an image archive',
+    })
+  if (names.length === 0)
+    throw imageLoadFailed.make({
+      archive: shown,
+      reason:
+        'it does not say what its image is called. Name it when you write it: `docker save app:1`, `skopeo copy … oci-archive:app.tar:app:1`',
+    })
   // `ctr` gets the names as arguments.
   const optionLike = names.find((name) => name.startsWith('-'))
-  if (optionLike !== undefined) throw imageLoadFailed.make({ archive: shown, reason: `${JSON.stringify(optionLike)} is not the name of an image` })
+  if (optionLike !== undefined)
+    throw imageLoadFailed.make({ archive: shown, reason: `${JSON.stringify(optionLike)} is not the name of an image` })
   return names
 }
 

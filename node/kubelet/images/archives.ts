@@ -16,7 +16,14 @@ import { feed, outputOf } from '../../platform/piped-programs.ts'
 import { runCommand } from '../../platform/processes.ts'
 import type { CommandResult } from '../../platform/standing-shells.ts'
 import { imageExportFailed, imageLoadFailed, imageStoreFailed, kubeletRefused } from '../errors.ts'
-import { archivesAtOnce, importedUnseenMs, loadedLookMs, loadedUnseenMs, receivedDiskShare, spareDiskBytes } from '../limits.ts'
+import {
+  archivesAtOnce,
+  importedUnseenMs,
+  loadedLookMs,
+  loadedUnseenMs,
+  receivedDiskShare,
+  spareDiskBytes,
+} from '../limits.ts'
 import { archivesRefused } from '../metrics.ts'
 import type { Runtime, RuntimeImage } from '../runtime/types.ts'
 import { archiveNames } from './archive-names.ts'
@@ -74,11 +81,11 @@ export class Archives {
     const before = await this.#known()
     const complete = names.map(completeImageName)
     const isSeen = async (): Promise<boolean> => {
-      if (wanted !== undefined) return await this.status(wanted) !== undefined
+      if (wanted !== undefined) return (await this.status(wanted)) !== undefined
       const known = await this.#known()
       return known !== before && complete.every((name) => known.includes(JSON.stringify(name)))
     }
-    const result = await this.#ctr('import', ...await this.#flags(), archive)
+    const result = await this.#ctr('import', ...(await this.#flags()), archive)
     if (result.status !== 0) throw imageLoadFailed.make({ archive, reason: this.#reason(result) })
     // Pods' images are looked for by complete names; of OCI layouts the program keeps what they say.
     const kept = names.every((name, at) => name === complete[at]) ? [] : await this.#list()
@@ -93,22 +100,24 @@ export class Archives {
 
   /** Resolves when Kubernetes' side of the runtime has heard of an image that was imported, or should have. */
   whenKnown(name: string): Promise<void> {
-    return this.#until(async () => await this.#deps.runtime.imageStatus(name) !== undefined, importedUnseenMs)
+    return this.#until(async () => (await this.#deps.runtime.imageStatus(name)) !== undefined, importedUnseenMs)
   }
 
   async #until(isSeen: () => Promise<boolean>, mostMs: number): Promise<void> {
     const { clock } = this.#deps
     const untilMs = clock.bootMs() + mostMs
-    while (!await isSeen() && clock.bootMs() < untilMs) await delay(clock, loadedLookMs)
+    while (!(await isSeen()) && clock.bootMs() < untilMs) await delay(clock, loadedLookMs)
   }
 
   /** Imports a folder in the OCI layout, for all processors. Blobs that the runtime has may be missing in it. Throws imageLoadFailed. */
   async importLayout(folder: string, unpacks: boolean): Promise<void> {
-    const flags = [...await this.#flags(), '--all-platforms', ...(unpacks ? [] : ['--no-unpack'])]
+    const flags = [...(await this.#flags()), '--all-platforms', ...(unpacks ? [] : ['--no-unpack'])]
     const archive = outputOf('tar', ['-C', folder, '-cf', '-', 'oci-layout', 'index.json', 'blobs'])
-    await feed(this.#options.ctrPath, this.#words('images', 'import', ...flags, '-'), archive).catch((error: unknown) => {
-      throw imageLoadFailed.make({ archive: folder, reason: messageOf(error) }, error)
-    })
+    await feed(this.#options.ctrPath, this.#words('images', 'import', ...flags, '-'), archive).catch(
+      (error: unknown) => {
+        throw imageLoadFailed.make({ archive: folder, reason: messageOf(error) }, error)
+      },
+    )
   }
 
   /** The names of all images, also of those for other processors. Throws imageStoreFailed. */
@@ -150,7 +159,10 @@ export class Archives {
     if (sizeBytes <= mostBytes) return
     this.#refused.add({ cause: 'size' })
     const [wanted, most] = [Math.ceil(sizeBytes / 1_000_000), Math.floor(mostBytes / 1_000_000)]
-    throw kubeletRefused.make({ httpStatus: 413, reason: `the new layers have ${wanted} MB, and the disk has room for ${most} MB of them` })
+    throw kubeletRefused.make({
+      httpStatus: 413,
+      reason: `the new layers have ${wanted} MB, and the disk has room for ${most} MB of them`,
+    })
   }
 
   /** Imports an image from the archive of another peer, and nothing else that it may have. Throws peerImageRefused, imageLoadFailed. */
@@ -162,20 +174,31 @@ export class Archives {
   /** The image of a complete name; undefined when the runtime does not have it. What was loaded is known to it by tag only, and found by digest too. */
   async status(name: string): Promise<RuntimeImage | undefined> {
     const { runtime } = this.#deps
-    return await runtime.imageStatus(name) ?? await this.#taggedAs(name).then((tagged) => (tagged === undefined ? undefined : runtime.imageStatus(tagged)))
+    return (
+      (await runtime.imageStatus(name)) ??
+      (await this.#taggedAs(name).then((tagged) => (tagged === undefined ? undefined : runtime.imageStatus(tagged))))
+    )
   }
 
   /** The name with a tag under which an image lies here that is asked for by digest. */
   async #taggedAs(name: string): Promise<string | undefined> {
     const [repository = '', digest] = name.split('@')
     if (digest === undefined) return undefined
-    return (await this.#list()).find((image) => image.digest === digest && !image.reference.includes('@') && withoutTag(image.reference) === withoutTag(repository))?.reference
+    return (await this.#list()).find(
+      (image) =>
+        image.digest === digest &&
+        !image.reference.includes('@') &&
+        withoutTag(image.reference) === withoutTag(repository),
+    )?.reference
   }
 
   /** What the program knows: reference, type, digest and more of each image. */
   async #list(): Promise<readonly { readonly reference: string; readonly digest: string }[]> {
     const { stdout } = await this.#ctr('list')
-    return stdout.split('\n').map((line) => line.split(/\s+/)).map(([reference = '', , digest = '']) => ({ reference, digest }))
+    return stdout
+      .split('\n')
+      .map((line) => line.split(/\s+/))
+      .map(([reference = '', , digest = '']) => ({ reference, digest }))
   }
 
   /** Imports an archive that arrives as a stream. Throws kubeletRefused if there are too many, or no room for it on the disk. */
@@ -184,10 +207,13 @@ export class Archives {
     this.#arriving++
     try {
       await this.within(async (file) => {
-        const mostBytes = Math.floor(await (this.#deps.freeBytes ?? freeBytes)(dirname(file)) * receivedDiskShare)
+        const mostBytes = Math.floor((await (this.#deps.freeBytes ?? freeBytes)(dirname(file))) * receivedDiskShare)
         const tooLarge = (): Error => {
           this.#refused.add({ cause: 'size' })
-          return kubeletRefused.make({ httpStatus: 413, reason: `the archive has more than ${Math.round(mostBytes / 1_000_000)} MB, and the disk has no room for that` })
+          return kubeletRefused.make({
+            httpStatus: 413,
+            reason: `the archive has more than ${Math.round(mostBytes / 1_000_000)} MB, and the disk has no room for that`,
+          })
         }
         // The stream must live on: whoever sends it is answered over the same connection.
         await pipeline(stream.iterator({ destroyOnReturn: false }), upTo(mostBytes, tooLarge), createWriteStream(file))
@@ -206,7 +232,10 @@ export class Archives {
   #refuseIfMany(count: number): void {
     if (count < archivesAtOnce) return
     this.#refused.add({ cause: 'number' })
-    throw kubeletRefused.make({ httpStatus: 429, reason: `${archivesAtOnce} image archives are under way here; try again when one of them is done` })
+    throw kubeletRefused.make({
+      httpStatus: 429,
+      reason: `${archivesAtOnce} image archives are under way here; try again when one of them is done`,
+    })
   }
 
   /** An archive of the image. Its file is removed when the stream is closed. Throws imageExportFailed. */
@@ -223,7 +252,7 @@ export class Archives {
   }
 
   async #export(name: string): Promise<Readable> {
-    const tagged = await this.#taggedAs(name) ?? name
+    const tagged = (await this.#taggedAs(name)) ?? name
     const folder = await this.#makeFolder()
     const file = join(folder, 'image.tar')
     const result = await this.#ctr('export', file, tagged)
@@ -243,7 +272,9 @@ export class Archives {
 
   /** By default newer ctr programs import in a way that Kubernetes' side of containerd 1.7 never hears of. */
   #flags(): Promise<readonly string[]> {
-    this.#importFlags ??= this.#ctr('import', '--help').then(({ stdout }) => (/--local\b/.test(stdout) ? ['--local'] : []))
+    this.#importFlags ??= this.#ctr('import', '--help').then(({ stdout }) =>
+      /--local\b/.test(stdout) ? ['--local'] : [],
+    )
     return this.#importFlags
   }
 

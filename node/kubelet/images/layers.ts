@@ -11,5 +11,5 @@ import { peerImageRefused } from '../errors.ts'
 export async function receiveLayer(image: string, layer: Descriptor, source: Readable, file: string): Promise<void> {
   const wrong = (): Error => peerImageRefused.make({ image, reason: `what it sends is not the layer ${layer.digest}` })
   await pipeline(source, upTo(layer.size, wrong), createWriteStream(file))
-  if (await fileDigest(file) !== layer.digest) throw wrong()
+  if ((await fileDigest(file)) !== layer.digest) throw wrong()
 }

@@ -31,7 +31,11 @@ export async function keepOneImage(archive: string, image: string): Promise<void
     const descriptor = wantedFrom(parse(text), image)
     if (descriptor === undefined) throw refused('its archive does not have this image')
     await file.truncate(blobsEnd)
-    const descriptions = [entryOf('index.json', { schemaVersion: 2, manifests: [descriptor] }), entryOf('oci-layout', { imageLayoutVersion: '1.0.0' }), Buffer.alloc(2 * blockBytes)]
+    const descriptions = [
+      entryOf('index.json', { schemaVersion: 2, manifests: [descriptor] }),
+      entryOf('oci-layout', { imageLayoutVersion: '1.0.0' }),
+      Buffer.alloc(2 * blockBytes),
+    ]
     await file.write(Buffer.concat(descriptions), 0, undefined, blobsEnd)
   } finally {
     await file.close()
@@ -39,7 +43,10 @@ export async function keepOneImage(archive: string, image: string): Promise<void
 }
 
 /** Finds the end of the blobs, and the index behind them. */
-async function survey(file: FileHandle, refused: (reason: string) => Error): Promise<{ readonly blobsEnd: number; readonly index: Entry }> {
+async function survey(
+  file: FileHandle,
+  refused: (reason: string) => Error,
+): Promise<{ readonly blobsEnd: number; readonly index: Entry }> {
   let blobsEnd: number | undefined
   let index: Entry | undefined
   let at = 0
@@ -51,7 +58,8 @@ async function survey(file: FileHandle, refused: (reason: string) => Error): Pro
     if (entry.name === 'index.json') index = entry
     at = entry.at + Math.ceil(entry.sizeBytes / blockBytes) * blockBytes
   }
-  if (blobsEnd === undefined || index === undefined || index.sizeBytes > archiveIndexBytes) throw refused('its archive has no index.json, or a very long one')
+  if (blobsEnd === undefined || index === undefined || index.sizeBytes > archiveIndexBytes)
+    throw refused('its archive has no index.json, or a very long one')
   return { blobsEnd, index }
 }
 
@@ -59,7 +67,12 @@ async function survey(file: FileHandle, refused: (reason: string) => Error): Pro
 const names = /^(blobs\/(?:sha256\/(?:[0-9a-f]{64})?)?|index\.json|manifest\.json|oci-layout)\0+$/
 
 /** The entry whose header is here; undefined at the end. Its size may have been said before. */
-async function entryAt(file: FileHandle, at: number, refused: (reason: string) => Error, saidBytes?: number): Promise<Entry | undefined> {
+async function entryAt(
+  file: FileHandle,
+  at: number,
+  refused: (reason: string) => Error,
+  saidBytes?: number,
+): Promise<Entry | undefined> {
   const header = await blockAt(file, at)
   if (header === undefined) return undefined
   const type = header.slice(156, 157)
@@ -70,12 +83,15 @@ async function entryAt(file: FileHandle, at: number, refused: (reason: string) =
   const sizeBytes = saidBytes ?? Number.parseInt(size, 8)
   if (type === 'x' && saidBytes === undefined) {
     // A size that has no room in the header stands before it, in a block of its own that begins with its length.
-    const [, text = '', length, large] = /^((\d+) size=(\d+)\n)\0*$/.exec(await blockAt(file, at + blockBytes) ?? '') ?? []
-    if (Number(length) === text.length && sizeBytes === text.length) return entryAt(file, at + 2 * blockBytes, refused, Number(large))
+    const [, text = '', length, large] =
+      /^((\d+) size=(\d+)\n)\0*$/.exec((await blockAt(file, at + blockBytes)) ?? '') ?? []
+    if (Number(length) === text.length && sizeBytes === text.length)
+      return entryAt(file, at + 2 * blockBytes, refused, Number(large))
   }
   const name = names.exec(header.slice(0, 100))?.[1]
   const isFolder = name?.endsWith('/') === true
-  if (name === undefined || type !== (isFolder ? '5' : '0') || (isFolder && sizeBytes > 0)) throw refused('its archive has something that belongs to no image')
+  if (name === undefined || type !== (isFolder ? '5' : '0') || (isFolder && sizeBytes > 0))
+    throw refused('its archive has something that belongs to no image')
   return { name, at: at + blockBytes, sizeBytes }
 }
 
@@ -99,9 +115,18 @@ function parse(text: Buffer): Json | undefined {
 export function wantedFrom(index: Json | undefined, image: string): JsonObject | undefined {
   if (index === undefined || !isObject(index)) return undefined
   const [repository = '', digest] = image.split('@')
-  const found = objectsIn(index, 'manifests').find((one) => (digest === undefined ? stringIn(objectIn(one, 'annotations'), nameAnnotation) === image : stringIn(one, 'digest') === digest))
+  const found = objectsIn(index, 'manifests').find((one) =>
+    digest === undefined
+      ? stringIn(objectIn(one, 'annotations'), nameAnnotation) === image
+      : stringIn(one, 'digest') === digest,
+  )
   if (found === undefined) return undefined
-  return { mediaType: stringIn(found, 'mediaType'), digest: stringIn(found, 'digest'), size: numberIn(found, 'size') ?? 0, annotations: { [nameAnnotation]: digest === undefined ? image : `${withoutTag(repository)}@${digest}` } }
+  return {
+    mediaType: stringIn(found, 'mediaType'),
+    digest: stringIn(found, 'digest'),
+    size: numberIn(found, 'size') ?? 0,
+    annotations: { [nameAnnotation]: digest === undefined ? image : `${withoutTag(repository)}@${digest}` },
+  }
 }
 
 /** On an entry of an archive's index: the name under which the runtime keeps it. */
@@ -112,8 +137,30 @@ function entryOf(name: string, content: JsonObject): Buffer {
   const text = JSON.stringify(content)
   const header = Buffer.alloc(blockBytes)
   const octal = (value: number, digits: number): string => value.toString(8).padStart(digits, '0')
-  for (const [at, field] of [[0, name], [100, octal(0o644, 7)], [108, octal(0, 7)], [116, octal(0, 7)], [124, octal(text.length, 11)], [136, octal(0, 11)], [148, ' '.repeat(8)], [156, '0'], [257, 'ustar\x0000']] as const) header.write(field, at, 'latin1')
+  for (const [at, field] of [
+    [0, name],
+    [100, octal(0o644, 7)],
+    [108, octal(0, 7)],
+    [116, octal(0, 7)],
+    [124, octal(text.length, 11)],
+    [136, octal(0, 11)],
+    [148, ' '.repeat(8)],
+    [156, '0'],
+    [257, 'ustar\x0000'],
+  ] as const)
+    header.write(field, at, 'latin1')
   // The sum counts its own field as spaces.
-  header.write(`${octal(header.reduce((sum, byte) => sum + byte, 0), 6)}\0 `, 148, 'latin1')
-  return Buffer.concat([header, Buffer.from(text), Buffer.alloc((blockBytes - Buffer.byteLength(text) % blockBytes) % blockBytes)])
+  header.write(
+    `${octal(
+      header.reduce((sum, byte) => sum + byte, 0),
+      6,
+    )}\0 `,
+    148,
+    'latin1',
+  )
+  return Buffer.concat([
+    header,
+    Buffer.from(text),
+    Buffer.alloc((blockBytes - (Buffer.byteLength(text) % blockBytes)) % blockBytes),
+  ])
 }

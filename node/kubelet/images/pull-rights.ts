@@ -24,13 +24,21 @@ interface Rights {
 }
 
 function proofsOf({ username, password, secretUid }: PullCredentials): readonly string[] {
-  return secretUid === undefined ? [] : [secretUid, createHash('sha256').update(JSON.stringify([username, password])).digest('hex')]
+  return secretUid === undefined
+    ? []
+    : [
+        secretUid,
+        createHash('sha256')
+          .update(JSON.stringify([username, password]))
+          .digest('hex'),
+      ]
 }
 
 const withNewest = (known: readonly string[], newest: readonly string[]): readonly string[] =>
   [...known.filter((each) => !newest.includes(each)), ...newest].slice(-pullProofsKept)
 
-const isOf = (repository: string, { tags, digests }: RuntimeImage): boolean => [...tags, ...digests].some((name) => repositoryOf(name) === repository)
+const isOf = (repository: string, { tags, digests }: RuntimeImage): boolean =>
+  [...tags, ...digests].some((name) => repositoryOf(name) === repository)
 
 /** The rights to all images of this machine. Names of images are complete. */
 export class PullRights {
@@ -47,7 +55,7 @@ export class PullRights {
 
   /** Whether a Pod with these credentials may use the image without asking its registry. */
   async allows(name: string, image: RuntimeImage, credentials: readonly PullCredentials[]): Promise<boolean> {
-    const all = this.#rights ?? await this.#turns.run(() => this.#read())
+    const all = this.#rights ?? (await this.#turns.run(() => this.#read()))
     const rights = all.get(repositoryOf(name))
     if (rights === undefined || isLoaded(image) || rights.open.includes(image.id)) return true
     return credentials.flatMap(proofsOf).some((proof) => rights.proofs.includes(proof))
@@ -72,7 +80,10 @@ export class PullRights {
     })
   }
 
-  #change(repository: string, change: (rights: Rights | undefined) => Promise<Rights> | Rights | undefined): Promise<void> {
+  #change(
+    repository: string,
+    change: (rights: Rights | undefined) => Promise<Rights> | Rights | undefined,
+  ): Promise<void> {
     return this.#turns.run(async () => {
       const all = await this.#read()
       const before = all.get(repository)
@@ -87,7 +98,7 @@ export class PullRights {
   /** No pull is under way at the first reading, so repositories of which nothing is here are forgotten then. */
   async #read(): Promise<ReadonlyMap<string, Rights>> {
     if (this.#rights !== undefined) return this.#rights
-    const kept = Object.entries(await readKept<{ readonly [repository: string]: Rights }>(this.#path) ?? {})
+    const kept = Object.entries((await readKept<{ readonly [repository: string]: Rights }>(this.#path)) ?? {})
     const images = kept.length === 0 ? [] : await this.#runtime.listImages()
     this.#rights = new Map(kept.filter(([repository]) => images.some((image) => isOf(repository, image))))
     return this.#rights

@@ -13,7 +13,10 @@ export interface StalledDeps {
 }
 
 /** Runs a pull, and has its signal end it once nothing has arrived for long. Then rejects with runtimeError. */
-export async function unlessStalled<T>({ runtime, clock }: StalledDeps, pull: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export async function unlessStalled<T>(
+  { runtime, clock }: StalledDeps,
+  pull: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   const stalled = new AbortController()
   let arrived: number | undefined
   let sinceMs = clock.bootMs()
@@ -31,7 +34,16 @@ export async function unlessStalled<T>({ runtime, clock }: StalledDeps, pull: (s
   try {
     return await pull(stalled.signal)
   } catch (error) {
-    throw stalled.signal.aborted ? runtimeError.make({ call: 'PullImage', notFound: false, reason: `nothing of the image has arrived for ${pullSilentMs / 60_000} minutes` }, error) : error
+    throw stalled.signal.aborted
+      ? runtimeError.make(
+          {
+            call: 'PullImage',
+            notFound: false,
+            reason: `nothing of the image has arrived for ${pullSilentMs / 60_000} minutes`,
+          },
+          error,
+        )
+      : error
   } finally {
     isOver = true
     timer?.cancel()
@@ -41,12 +53,14 @@ export async function unlessStalled<T>({ runtime, clock }: StalledDeps, pull: (s
 /** The result of a pull that goes on; undefined if nothing at all has arrived within seconds, as from a registry that cannot be reached. */
 export async function unlessSilent<T>({ runtime, clock }: StalledDeps, pull: Promise<T>): Promise<T | undefined> {
   let isOver = false
-  const over = pull.finally(() => { isOver = true })
+  const over = pull.finally(() => {
+    isOver = true
+  })
   const untilMs = clock.bootMs() + registrySilentMs
   const silent = async (): Promise<T | undefined> => {
     while (!isOver && clock.bootMs() < untilMs) {
       // What arrives may be another image, and a runtime may not know: then the pull itself has to tell.
-      if (await runtime.arrivedBytes().catch(() => undefined) !== undefined) return over
+      if ((await runtime.arrivedBytes().catch(() => undefined)) !== undefined) return over
       await delay(clock, registryLookMs)
     }
     return isOver ? over : undefined

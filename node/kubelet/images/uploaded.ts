@@ -23,7 +23,10 @@ import { nameAnnotation } from './one-image.ts'
 import type { HeldImage, ImageSources, LayerSupply } from './types.ts'
 
 export interface UploadedDeps {
-  readonly archives: Pick<Archives, 'names' | 'status' | 'blobs' | 'text' | 'blob' | 'within' | 'checkRoom' | 'importLayout' | 'remove' | 'whenKnown'>
+  readonly archives: Pick<
+    Archives,
+    'names' | 'status' | 'blobs' | 'text' | 'blob' | 'within' | 'checkRoom' | 'importLayout' | 'remove' | 'whenKnown'
+  >
   readonly clock: Clock
   readonly logger: Logger
   readonly imageSources?: ImageSources | undefined
@@ -54,7 +57,8 @@ export class UploadedImages {
     const held: HeldImage[] = []
     for (const name of await this.#names()) {
       const image = await this.describe(name)
-      if (image !== undefined) held.push({ name, fingerprint: image.fingerprint, layers: image.layers.map(({ digest }) => digest) })
+      if (image !== undefined)
+        held.push({ name, fingerprint: image.fingerprint, layers: image.layers.map(({ digest }) => digest) })
     }
     return held
   }
@@ -66,7 +70,8 @@ export class UploadedImages {
     const { archives } = this.#deps
     const index = await archives.text(digestOf(name))
     if (index === undefined) return undefined
-    const read = (digests: readonly string[]): Promise<readonly (string | undefined)[]> => Promise.all(digests.map((digest) => archives.text(digest)))
+    const read = (digests: readonly string[]): Promise<readonly (string | undefined)[]> =>
+      Promise.all(digests.map((digest) => archives.text(digest)))
     const manifests = await read(objectsIn(JSON.parse(index), 'manifests').map((entry) => stringIn(entry, 'digest')))
     const configs = await read(manifests.map((manifest = '{}') => stringIn(JSON.parse(manifest), 'config', 'digest')))
     const texts = [index, ...manifests, ...configs]
@@ -84,7 +89,8 @@ export class UploadedImages {
     if (layer === undefined) return JSON.stringify([...image.documents.values()])
     // A guest has the right to this image, and to no layer of another.
     if (!image.layers.some(({ digest }) => digest === layer)) return undefined
-    if (this.#layersLeaving >= layersAtOnce) throw kubeletRefused.make({ httpStatus: 429, reason: `${layersAtOnce} layers are being sent from here` })
+    if (this.#layersLeaving >= layersAtOnce)
+      throw kubeletRefused.make({ httpStatus: 429, reason: `${layersAtOnce} layers are being sent from here` })
     this.#layersLeaving++
     return this.#deps.archives.blob(layer).once('close', () => this.#layersLeaving--)
   }
@@ -142,7 +148,7 @@ export class UploadedImages {
   }
 
   async #isHere(name: string): Promise<boolean> {
-    return (await this.#names()).includes(name) && await this.describe(name) !== undefined
+    return (await this.#names()).includes(name) && (await this.describe(name)) !== undefined
   }
 
   /** Whether the image is here; if so, its time without a name begins anew. */
@@ -165,7 +171,9 @@ export class UploadedImages {
         const documents = await sources.read(peer, name)
         isOffered = true
         const image = await readDocuments(name, documents)
-        await this.add(name, image, async (layer, file) => receiveLayer(name, layer, await sources.read(peer, name, layer.digest), file))
+        await this.add(name, image, async (layer, file) =>
+          receiveLayer(name, layer, await sources.read(peer, name, layer.digest), file),
+        )
         return
       } catch (error) {
         // It does not have it, or died on the way: the next may do better.
@@ -192,7 +200,8 @@ export class UploadedImages {
       await importAs(name, image.index, isOnlyOwn)
       const here = await archives.blobs()
       const lost = image.layers.find(({ digest }) => !here.has(digest))
-      if (lost !== undefined) throw imageLoadFailed.make({ archive: name, reason: `the layer ${lost.digest} was removed meanwhile` })
+      if (lost !== undefined)
+        throw imageLoadFailed.make({ archive: name, reason: `the layer ${lost.digest} was removed meanwhile` })
     } catch (error) {
       await archives.remove([name, own?.config.digest ?? name])
       throw error

@@ -28,8 +28,15 @@ const nameBytes = 255
 const ending = '.log'
 
 /** Name and target of a container's link. */
-export function logLink({ id, name, attempt, labels }: RuntimeContainer, podLogDirectory: string): readonly [name: string, target: string] {
-  const pod = { name: labels[podNameLabel] ?? '', namespace: labels[podNamespaceLabel] ?? '', uid: labels[podUidLabel] ?? '' }
+export function logLink(
+  { id, name, attempt, labels }: RuntimeContainer,
+  podLogDirectory: string,
+): readonly [name: string, target: string] {
+  const pod = {
+    name: labels[podNameLabel] ?? '',
+    namespace: labels[podNamespaceLabel] ?? '',
+    uid: labels[podUidLabel] ?? '',
+  }
   const link = `${pod.name}_${pod.namespace}_${name}-${id}`.slice(0, nameBytes - ending.length)
   return [`${link}${ending}`, join(podLogDirectory, logFolderName(pod), containerLogPath(name, attempt))]
 }
@@ -44,7 +51,15 @@ export class LogLinks {
   constructor(deps: LogLinksDeps, options: LogLinksOptions) {
     this.#deps = deps
     this.#options = options
-    this.#run = new CoalescedRun({ clock: deps.clock, run: () => this.#apply(), failed: (error) => deps.logger.warn('the links to the logs of containers could not be brought up to date yet', { error }) }, logCheckMs)
+    this.#run = new CoalescedRun(
+      {
+        clock: deps.clock,
+        run: () => this.#apply(),
+        failed: (error) =>
+          deps.logger.warn('the links to the logs of containers could not be brought up to date yet', { error }),
+      },
+      logCheckMs,
+    )
   }
 
   /** A container came or went. */
@@ -59,11 +74,17 @@ export class LogLinks {
   async #apply(): Promise<void> {
     const { podLogDirectory, containerLogDirectory } = this.#options
     // One that has not begun has no log yet.
-    const wanted = new Map(this.#deps.containers().filter(({ state }) => state !== 'created').map((each) => logLink(each, podLogDirectory)))
+    const wanted = new Map(
+      this.#deps
+        .containers()
+        .filter(({ state }) => state !== 'created')
+        .map((each) => logLink(each, podLogDirectory)),
+    )
     await mkdir(containerLogDirectory, { recursive: true })
     const present = new Set(await readdir(containerLogDirectory))
     await oneByOne(present, async (name) => {
-      if (!wanted.has(name) && (this.#own.has(name) || await this.#isLeft(name))) await rm(join(containerLogDirectory, name), { force: true })
+      if (!wanted.has(name) && (this.#own.has(name) || (await this.#isLeft(name))))
+        await rm(join(containerLogDirectory, name), { force: true })
     })
     await oneByOne(wanted, async ([name, target]) => {
       if (!present.has(name)) await symlink(target, join(containerLogDirectory, name))
@@ -74,7 +95,12 @@ export class LogLinks {
   /** Whether it leads to a Pod that went while no daemon ran. */
   async #isLeft(name: string): Promise<boolean> {
     // Whatever is no link is not ours.
-    const target = await readlink(join(this.#options.containerLogDirectory, name)).catch(expecting(['EINVAL', 'ENOENT'], ''))
-    return target.startsWith(`${this.#options.podLogDirectory}/`) && await stat(dirname(target)).catch(ifMissing(undefined)) === undefined
+    const target = await readlink(join(this.#options.containerLogDirectory, name)).catch(
+      expecting(['EINVAL', 'ENOENT'], ''),
+    )
+    return (
+      target.startsWith(`${this.#options.podLogDirectory}/`) &&
+      (await stat(dirname(target)).catch(ifMissing(undefined))) === undefined
+    )
   }
 }

@@ -13,7 +13,14 @@ import { WorkQueue } from '../../base/work-queue.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { pluginCallFailed, pluginRefused } from '../errors.ts'
-import { pluginBackOffFirstMs, pluginBackOffMostMs, pluginLookMs, pluginRegistrationMs, pluginsAtOnce, pluginsMost } from '../limits.ts'
+import {
+  pluginBackOffFirstMs,
+  pluginBackOffMostMs,
+  pluginLookMs,
+  pluginRegistrationMs,
+  pluginsAtOnce,
+  pluginsMost,
+} from '../limits.ts'
 import { readDefinitions, RpcClient } from '../rpc.ts'
 import type { Call } from '../rpc.ts'
 import type { Plugin, PluginHandler } from './types.ts'
@@ -58,11 +65,28 @@ export class PluginWatcher implements Startable {
     const { clock, logger } = deps
     this.#deps = deps
     this.#folder = folder
-    this.#look = new CoalescedRun({ clock, run: () => this.#find(), failed: (error) => logger.warn('the folder of plugins could not be read', { folder, error }) }, pluginLookMs)
-    this.#queue = new WorkQueue({
-      clock, run: (socket, signal) => this.#settle(socket, signal),
-      failed: (socket, error) => logger.warn('a plugin could not be registered and is asked again', { socket, error }),
-    }, { capacity: pluginsMost, concurrency: pluginsAtOnce, backoffBaseMs: pluginBackOffFirstMs, backoffMostMs: pluginBackOffMostMs })
+    this.#look = new CoalescedRun(
+      {
+        clock,
+        run: () => this.#find(),
+        failed: (error) => logger.warn('the folder of plugins could not be read', { folder, error }),
+      },
+      pluginLookMs,
+    )
+    this.#queue = new WorkQueue(
+      {
+        clock,
+        run: (socket, signal) => this.#settle(socket, signal),
+        failed: (socket, error) =>
+          logger.warn('a plugin could not be registered and is asked again', { socket, error }),
+      },
+      {
+        capacity: pluginsMost,
+        concurrency: pluginsAtOnce,
+        backoffBaseMs: pluginBackOffFirstMs,
+        backoffMostMs: pluginBackOffMostMs,
+      },
+    )
   }
 
   start(): Promise<void> {
@@ -94,7 +118,8 @@ export class PluginWatcher implements Startable {
     }
     const before = this.#found
     this.#found = sockets
-    for (const path of new Set([...before.keys(), ...sockets.keys()])) if (before.get(path) !== sockets.get(path)) this.#queue.add(path)
+    for (const path of new Set([...before.keys(), ...sockets.keys()]))
+      if (before.get(path) !== sockets.get(path)) this.#queue.add(path)
   }
 
   async #walk(folder: string, sockets: Map<string, string>, folders: Set<string>): Promise<void> {
@@ -122,7 +147,11 @@ export class PluginWatcher implements Startable {
       watcher.on('error', () => watcher.close())
       this.#watched.set(folder, { life, watcher })
     } catch (error) {
-      if (!this.#warned) this.#deps.logger.warn('the kernel does not tell of new plugins, so that they are found a little later', { folder, error })
+      if (!this.#warned)
+        this.#deps.logger.warn('the kernel does not tell of new plugins, so that they are found a little later', {
+          folder,
+          error,
+        })
       this.#warned = true
     }
   }
@@ -133,7 +162,8 @@ export class PluginWatcher implements Startable {
     const taken = this.#taken.get(socket)
     if (life === undefined) {
       await taken?.handler.deregister(taken.plugin)
-      if (taken !== undefined) this.#deps.logger.info('a plugin is gone', { type: taken.plugin.type, name: taken.plugin.name })
+      if (taken !== undefined)
+        this.#deps.logger.info('a plugin is gone', { type: taken.plugin.type, name: taken.plugin.name })
       this.#taken.delete(socket)
     } else if (taken?.life !== life) await this.#register(socket, life, taken, signal)
     return {}
@@ -141,19 +171,32 @@ export class PluginWatcher implements Startable {
 
   async #register(socket: string, life: string, before: Taken | undefined, signal: AbortSignal): Promise<void> {
     this.#definitions ??= readDefinitions(new URL('./registration.proto', import.meta.url))
-    const client = new RpcClient(socket, { timeoutMs: pluginRegistrationMs, failed: (failure, cause) => pluginCallFailed.make({ ...failure, plugin: basename(socket) }, cause) })
+    const client = new RpcClient(socket, {
+      timeoutMs: pluginRegistrationMs,
+      failed: (failure, cause) => pluginCallFailed.make({ ...failure, plugin: basename(socket) }, cause),
+    })
     // The end of the daemon waits for no plugin.
     const close = (): void => client.close()
     signal.addEventListener('abort', close)
     try {
       const call = client.service(this.#definitions.lookupService('pluginregistration.Registration'))
       const info = await call<PluginInfoMessage>('GetInfo', {})
-      const plugin: Plugin = { type: info.type, name: info.name, endpoint: info.endpoint === '' ? socket : info.endpoint, versions: info.supportedVersions, socket }
+      const plugin: Plugin = {
+        type: info.type,
+        name: info.name,
+        endpoint: info.endpoint === '' ? socket : info.endpoint,
+        versions: info.supportedVersions,
+        socket,
+      }
       await this.#take(plugin, before).catch((error: unknown) => refuse(call, error))
       await call('NotifyRegistrationStatus', { pluginRegistered: true, error: '' })
       const taken = this.#taken.get(socket)
       if (taken !== undefined) this.#taken.set(socket, { ...taken, life })
-      this.#deps.logger.info('a plugin is registered', { type: plugin.type, name: plugin.name, endpoint: plugin.endpoint })
+      this.#deps.logger.info('a plugin is registered', {
+        type: plugin.type,
+        name: plugin.name,
+        endpoint: plugin.endpoint,
+      })
     } finally {
       signal.removeEventListener('abort', close)
       close()
@@ -162,8 +205,13 @@ export class PluginWatcher implements Startable {
 
   async #take(plugin: Plugin, before: Taken | undefined): Promise<void> {
     const handler = this.#deps.handlers[plugin.type]
-    if (handler === undefined) throw pluginRefused.make({ plugin: plugin.name, reason: `this kubelet serves no plugins of the type "${plugin.type}"` })
-    if (before !== undefined && (before.plugin.name !== plugin.name || before.plugin.type !== plugin.type)) await before.handler.deregister(before.plugin)
+    if (handler === undefined)
+      throw pluginRefused.make({
+        plugin: plugin.name,
+        reason: `this kubelet serves no plugins of the type "${plugin.type}"`,
+      })
+    if (before !== undefined && (before.plugin.name !== plugin.name || before.plugin.type !== plugin.type))
+      await before.handler.deregister(before.plugin)
     // If it vanishes meanwhile, or fails half-way, the handler hears of its end.
     this.#taken.set(plugin.socket, { plugin, handler, life: undefined })
     await handler.register(plugin)

@@ -33,17 +33,24 @@ function forbiddenSysctl(pod: Pod, { unsafeSysctls }: Place): Refusal | undefine
   const allowed = [...safeSysctls, ...unsafeSysctls.map(sysctlName)]
   for (const { name: given } of securityContext?.sysctls ?? []) {
     const name = sysctlName(given)
-    const refused = (why: string): Refusal => ({ reason: 'SysctlForbidden', message: `forbidden sysctl: ${JSON.stringify(name)} ${why}` })
-    if (!allowed.some((each) => (each.endsWith('*') ? name.startsWith(each.slice(0, -1)) : name === each))) return refused('not allowlisted')
+    const refused = (why: string): Refusal => ({
+      reason: 'SysctlForbidden',
+      message: `forbidden sysctl: ${JSON.stringify(name)} ${why}`,
+    })
+    if (!allowed.some((each) => (each.endsWith('*') ? name.startsWith(each.slice(0, -1)) : name === each)))
+      return refused('not allowlisted')
     // What a Pod shares with the machine it would change for the machine.
-    if (name.startsWith('net.') ? hostNetwork === true : hostIPC === true) return refused(`not allowed with host ${name.startsWith('net.') ? 'net' : 'ipc'} enabled`)
+    if (name.startsWith('net.') ? hostNetwork === true : hostIPC === true)
+      return refused(`not allowed with host ${name.startsWith('net.') ? 'net' : 'ipc'} enabled`)
   }
   return undefined
 }
 
 function foreignSystem(pod: Pod): Refusal | undefined {
   const system = specOf(pod).os?.name ?? 'linux'
-  return system === 'linux' ? undefined : { reason: 'PodOSNotSupported', message: "Failed to admit pod as the OS field doesn't match node OS" }
+  return system === 'linux'
+    ? undefined
+    : { reason: 'PodOSNotSupported', message: "Failed to admit pod as the OS field doesn't match node OS" }
 }
 
 /** What the node does not count is no reason: others, who know of it, have seen to it. */
@@ -54,7 +61,8 @@ function shortage(pod: Pod, { node, others, isServed }: Place): Refusal | undefi
     const requested = wanted.get(name) ?? 0
     const most = capacity.get(name)
     if (requested === 0 || most === undefined || isServed?.(name) === true) continue
-    const used = name === 'pods' ? others.length : others.reduce((sum, other) => sum + (podRequests(other).get(name) ?? 0), 0)
+    const used =
+      name === 'pods' ? others.length : others.reduce((sum, other) => sum + (podRequests(other).get(name) ?? 0), 0)
     if (requested <= most - used) continue
     return { reason: `OutOf${name}`, message: shortageMessage(name, requested, used, most) }
   }
@@ -64,7 +72,9 @@ function shortage(pod: Pod, { node, others, isServed }: Place): Refusal | undefi
 function misplaced(pod: Pod, { node, others }: Place): Refusal | undefined {
   const failed = (reason: string, why: string): Refusal => ({ reason, message: `Predicate ${reason} failed: ${why}` })
   if (!allowsNode(pod, node)) return failed('NodeAffinity', "node(s) didn't match Pod's node affinity/selector")
-  if (portsConflict(hostPorts(pod), others.flatMap(hostPorts))) return failed('NodePorts', "node(s) didn't have free ports for the requested pod ports")
-  if (untoleratedTaint(pod, node.spec?.taints, ['NoExecute']) !== undefined) return failed('TaintToleration', "node(s) had taints that the pod didn't tolerate")
+  if (portsConflict(hostPorts(pod), others.flatMap(hostPorts)))
+    return failed('NodePorts', "node(s) didn't have free ports for the requested pod ports")
+  if (untoleratedTaint(pod, node.spec?.taints, ['NoExecute']) !== undefined)
+    return failed('TaintToleration', "node(s) had taints that the pod didn't tolerate")
   return undefined
 }

@@ -61,7 +61,10 @@ export class Admitter {
   /** By uid of the owner. */
   readonly #refusals = new Map<string, Refusals>()
 
-  constructor(deps: AdmitterDeps, options: { readonly nodeName: string; readonly allowedUnsafeSysctls: readonly string[] }) {
+  constructor(
+    deps: AdmitterDeps,
+    options: { readonly nodeName: string; readonly allowedUnsafeSysctls: readonly string[] },
+  ) {
     this.#deps = deps
     this.#nodeName = options.nodeName
     this.#unsafeSysctls = options.allowedUnsafeSysctls
@@ -73,8 +76,9 @@ export class Admitter {
     const known = this.#verdicts.get(uid)
     if (known !== undefined) return known
     // What runs has been taken by an earlier daemon that did not get to say so.
-    if (pod.status?.startTime !== undefined || isPodTerminal(pod) || sandboxes.length > 0) return this.#settle(uid, admitted)
-    const refusal = this.#deps.pressureRefusal?.(pod) ?? await this.#inability(pod) ?? await this.#misfit(pod)
+    if (pod.status?.startTime !== undefined || isPodTerminal(pod) || sandboxes.length > 0)
+      return this.#settle(uid, admitted)
+    const refusal = this.#deps.pressureRefusal?.(pod) ?? (await this.#inability(pod)) ?? (await this.#misfit(pod))
     if (refusal !== undefined) return this.#refuse(pod, refusal)
     // It has its place from here on, so that nobody else gets that while a plugin makes devices ready.
     this.#settle(uid, admitted)
@@ -141,8 +145,15 @@ export class Admitter {
       const verdict = this.#verdicts.get(identityOf(other).uid)
       return verdict === undefined ? other.status?.startTime !== undefined : verdict.refusal === undefined
     }
-    const others = this.#deps.pods().filter((other) => identityOf(other).uid !== uid && !isPodTerminal(other) && isTaken(other))
-    return refusalOf(pod, { node, others: others.map(this.#deps.allocatedPod), unsafeSysctls: this.#unsafeSysctls, isServed: (resource) => this.#deps.devices.isServed(resource, pod) })
+    const others = this.#deps
+      .pods()
+      .filter((other) => identityOf(other).uid !== uid && !isPodTerminal(other) && isTaken(other))
+    return refusalOf(pod, {
+      node,
+      others: others.map(this.#deps.allocatedPod),
+      unsafeSysctls: this.#unsafeSysctls,
+      isServed: (resource) => this.#deps.devices.isServed(resource, pod),
+    })
   }
 
   /** How long the Pod's refusal must wait for the sake of its owner; counts it when it need not. */
@@ -152,7 +163,11 @@ export class Admitter {
     const nowMs = this.#deps.clock.bootMs()
     for (const [uid, { nextMs }] of this.#refusals) if (nextMs + refusalForgetMs <= nowMs) this.#refusals.delete(uid)
     const { count, nextMs } = this.#refusals.get(owner) ?? { count: 0, nextMs: nowMs }
-    if (nextMs <= nowMs) this.#refusals.set(owner, { count: count + 1, nextMs: nowMs + backOffMs(count + 1, refusalFirstMs, refusalMostMs) })
+    if (nextMs <= nowMs)
+      this.#refusals.set(owner, {
+        count: count + 1,
+        nextMs: nowMs + backOffMs(count + 1, refusalFirstMs, refusalMostMs),
+      })
     return nextMs - nowMs
   }
 }

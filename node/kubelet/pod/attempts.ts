@@ -66,7 +66,15 @@ export class Attempts {
 
   /** When steps of this plan are tried again. What is planned no more, as in a Pod that has ended, is not waited for. */
   retriesOf({ actions }: PodPlan): readonly number[] {
-    const planned = new Set(actions.map((action) => (action.kind === 'startContainer' ? action.target.container.name : action.kind === 'createSandbox' ? sandboxStep : undefined)))
+    const planned = new Set(
+      actions.map((action) =>
+        action.kind === 'startContainer'
+          ? action.target.container.name
+          : action.kind === 'createSandbox'
+            ? sandboxStep
+            : undefined,
+      ),
+    )
     for (const step of this.#retryAtMs.keys()) if (!planned.has(step)) this.#retryAtMs.delete(step)
     return [...this.#retryAtMs.values()]
   }

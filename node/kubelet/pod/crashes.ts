@@ -24,7 +24,16 @@ export class Crashes {
       if (newest === undefined || newest.id === id) continue
       const count = this.#counts.get(name)
       // After a restart of the daemon the count of restarts stands in for the crashes that it has forgotten.
-      this.#counts.set(name, count === undefined ? newest.attempt : countAfter(count, tried.find((each) => each.id === id), newest))
+      this.#counts.set(
+        name,
+        count === undefined
+          ? newest.attempt
+          : countAfter(
+              count,
+              tried.find((each) => each.id === id),
+              newest,
+            ),
+      )
       this.#ids.set(name, newest.id)
     }
     return this.#counts

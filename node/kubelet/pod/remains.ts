@@ -41,7 +41,11 @@ export class Remains {
   async free(view: PodView, end: PodEnd): Promise<void> {
     const inTheWay = end.reason === evictedReason ? view.containers : []
     const { uid } = identityOf(view.pod)
-    const steps = [() => this.#deps.volumes.free(uid), () => this.#deps.userRanges.free(uid), ...inTheWay.map((each) => () => this.#removeEnded(each))]
+    const steps = [
+      () => this.#deps.volumes.free(uid),
+      () => this.#deps.userRanges.free(uid),
+      ...inTheWay.map((each) => () => this.#removeEnded(each)),
+    ]
     await oneByOne(steps, (step) => step())
   }
 

@@ -11,13 +11,16 @@ import { containersOf, type NamedContainer, type PodView, specOf } from '../view
 
 /** The action of the first rule that matches. */
 function actionFor({ restartPolicyRules = [] }: Container, exitCode: number): string | undefined {
-  const rule = restartPolicyRules.find(({ exitCodes }) =>
-    exitCodes !== undefined && (exitCodes.values ?? []).includes(exitCode) === (exitCodes.operator === 'In'))
+  const rule = restartPolicyRules.find(
+    ({ exitCodes }) =>
+      exitCodes !== undefined && (exitCodes.values ?? []).includes(exitCode) === (exitCodes.operator === 'In'),
+  )
   return rule?.action
 }
 
 /** The restart policy that holds for a container. */
-export const restartPolicyOf = (pod: Pod, { restartPolicy }: Container): string => restartPolicy ?? specOf(pod).restartPolicy ?? 'Always'
+export const restartPolicyOf = (pod: Pod, { restartPolicy }: Container): string =>
+  restartPolicy ?? specOf(pod).restartPolicy ?? 'Always'
 
 /** Whether a container that has ended so starts again. An init container that has succeeded is done. */
 export function restartsAfter(pod: Pod, { kind, container }: NamedContainer, exitCode: number): boolean {
@@ -29,7 +32,9 @@ export function restartsAfter(pod: Pod, { kind, container }: NamedContainer, exi
 
 /** Whether any rule of the Pod restarts all containers. */
 export const mayRestartAll = (pod: Pod): boolean =>
-  containersOf(pod).some(({ container }) => container.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers'))
+  containersOf(pod).some(({ container }) =>
+    container.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers'),
+  )
 
 /** Whether the API takes this end of a container for its last, and refuses a status in which it waits or runs again. */
 export const isFinalEnd = (pod: Pod, { kind, container }: NamedContainer, exitCode: number): boolean =>
@@ -46,9 +51,14 @@ export interface Round {
 function hadEnded(pod: Pod, ends: readonly RuntimeContainerStatus[], atMs: number): boolean {
   const exitCodeOf = (target: NamedContainer): number | undefined => {
     const ended = ends.find(({ name }) => name === target.container.name)
-    return ended === undefined || ended.finishedMs >= atMs || restartsAfter(pod, target, ended.exitCode) ? undefined : ended.exitCode
+    return ended === undefined || ended.finishedMs >= atMs || restartsAfter(pod, target, ended.exitCode)
+      ? undefined
+      : ended.exitCode
   }
-  const ofKind = (wanted: NamedContainer['kind']): readonly (number | undefined)[] => containersOf(pod).filter(({ kind }) => kind === wanted).map(exitCodeOf)
+  const ofKind = (wanted: NamedContainer['kind']): readonly (number | undefined)[] =>
+    containersOf(pod)
+      .filter(({ kind }) => kind === wanted)
+      .map(exitCodeOf)
   return ofKind('init').some((exitCode) => (exitCode ?? 0) !== 0) || !ofKind('app').includes(undefined)
 }
 

@@ -23,11 +23,21 @@ export interface SandboxDeps {
 }
 
 /** `failed`: the attempts have a new reason to tell. `heldBack`: the wait after the last failure is not over. */
-export async function startSandbox(deps: SandboxDeps, attempts: Attempts, pod: Pod, attempt: number, signal: AbortSignal): Promise<'made' | 'failed' | 'heldBack'> {
+export async function startSandbox(
+  deps: SandboxDeps,
+  attempts: Attempts,
+  pod: Pod,
+  attempt: number,
+  signal: AbortSignal,
+): Promise<'made' | 'failed' | 'heldBack'> {
   const isInHostNetwork = specOf(pod).hostNetwork === true
   if (!isInHostNetwork && !deps.networkReady()) {
     const message = 'network is not ready: the Pod network of this peer is not set up yet'
-    const isNew = attempts.postponed(sandboxStep, { reason: 'ContainerCreating', message }, deps.clock.bootMs() + syncBackOffFirstMs)
+    const isNew = attempts.postponed(
+      sandboxStep,
+      { reason: 'ContainerCreating', message },
+      deps.clock.bootMs() + syncBackOffFirstMs,
+    )
     if (isNew) deps.recorder.event(referenceTo(pods, pod), 'Warning', 'NetworkNotReady', message)
     return 'failed'
   }
@@ -39,7 +49,7 @@ export async function startSandbox(deps: SandboxDeps, attempts: Attempts, pod: P
   }
   try {
     // A machine that starts while it is cut off cannot tell the others new addresses: its Pods keep those that are known.
-    const known = isInHostNetwork ? [] : pod.status?.podIPs?.map(({ ip }) => ip) ?? []
+    const known = isInHostNetwork ? [] : (pod.status?.podIPs?.map(({ ip }) => ip) ?? [])
     await deps.startSlot(() => deps.starter.createSandbox(pod, attempt), known)
     attempts.succeeded(sandboxStep)
     return 'made'

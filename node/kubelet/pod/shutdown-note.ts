@@ -44,7 +44,11 @@ export class ShutdownNote {
       await keep(this.#pathOf(pod), note)
     } catch (error) {
       const { name, namespace } = pod.metadata
-      this.#deps.logger.warn('that a shutdown ends a Pod could not be noted on the disk', { pod: name, namespace, error })
+      this.#deps.logger.warn('that a shutdown ends a Pod could not be noted on the disk', {
+        pod: name,
+        namespace,
+        error,
+      })
     }
   }
 

@@ -28,7 +28,11 @@ export const runsOnce = (pod: Pod): boolean => (specOf(pod).restartPolicy ?? 'Al
  * A Pod that restarts always runs again after the boot, unless it is deleted. Any other ends for good once it has begun: a program that
  * answers the stop signal with success has not done its work. `last` is what its worker has found last.
  */
-export function shutdownOf(pod: Pod, last: { readonly view: PodView; readonly plan: PodPlan } | undefined, graceSeconds: number): Shutdown {
+export function shutdownOf(
+  pod: Pod,
+  last: { readonly view: PodView; readonly plan: PodPlan } | undefined,
+  graceSeconds: number,
+): Shutdown {
   const hasEnded = isPodTerminal(pod) || last?.plan.end !== undefined
   const hasBegun = last === undefined ? pod.status?.phase === 'Running' : last.view.containers.length > 0
   const isDeleted = pod.metadata.deletionTimestamp !== undefined

@@ -25,7 +25,12 @@ export class PodTimes {
     const { clock, metrics } = this.#deps
     const startMs = clock.bootMs()
     return (isEnding) => {
-      metrics.histogram(passSeconds).observe({ operation_type: isEnding ? 'kill' : this.#isFirst ? 'create' : 'sync' }, (clock.bootMs() - startMs) / 1000)
+      metrics
+        .histogram(passSeconds)
+        .observe(
+          { operation_type: isEnding ? 'kill' : this.#isFirst ? 'create' : 'sync' },
+          (clock.bootMs() - startMs) / 1000,
+        )
       this.#isFirst = false
     }
   }

@@ -11,12 +11,19 @@ import type { Probed } from './prober.ts'
 function withExpandedProbes(container: Container): Container {
   const lookup = (wanted: string): string | undefined => {
     const variable = container.env?.findLast(({ name }) => name === wanted)
-    return variable === undefined ? undefined : variable.value ?? ''
+    return variable === undefined ? undefined : (variable.value ?? '')
   }
   const expanded = (probe: Probe | undefined): Probe | undefined =>
-    (probe?.exec === undefined ? probe : { ...probe, exec: { command: probe.exec.command?.map((text) => expand(text, lookup)) } })
+    probe?.exec === undefined
+      ? probe
+      : { ...probe, exec: { command: probe.exec.command?.map((text) => expand(text, lookup)) } }
   const { startupProbe, readinessProbe, livenessProbe } = container
-  return { ...container, startupProbe: expanded(startupProbe), readinessProbe: expanded(readinessProbe), livenessProbe: expanded(livenessProbe) }
+  return {
+    ...container,
+    startupProbe: expanded(startupProbe),
+    readinessProbe: expanded(readinessProbe),
+    livenessProbe: expanded(livenessProbe),
+  }
 }
 
 /** What an earlier daemon has said of this very container. Whoever called the Pod unready since then has the last word. */
@@ -26,7 +33,11 @@ function verdictsOf(pod: Pod, containerId: string): Pick<Probed, 'hasStarted' | 
 }
 
 /** The containers that run in the sandbox, by id. */
-export function probedContainers(pod: Pod, containers: readonly RuntimeContainerStatus[], sandboxId: string | undefined): ReadonlyMap<string, Probed> {
+export function probedContainers(
+  pod: Pod,
+  containers: readonly RuntimeContainerStatus[],
+  sandboxId: string | undefined,
+): ReadonlyMap<string, Probed> {
   const specs = new Map(containersOf(pod).map(({ container }) => [container.name, container]))
   const probed = new Map<string, Probed>()
   for (const each of containers) {

@@ -49,12 +49,14 @@ export class Allocations {
 
   /** Reads what earlier daemons have kept. */
   async load(): Promise<void> {
-    await Promise.all((await readdir(this.#podsDirectory)).map(async (uid) => {
-      const kept = await readKept<Allocation>(this.#pathOf(uid))
-      if (kept === undefined) return
-      this.#known.set(uid, kept)
-      this.#kept.set(uid, kept)
-    }))
+    await Promise.all(
+      (await readdir(this.#podsDirectory)).map(async (uid) => {
+        const kept = await readKept<Allocation>(this.#pathOf(uid))
+        if (kept === undefined) return
+        this.#known.set(uid, kept)
+        this.#kept.set(uid, kept)
+      }),
+    )
   }
 
   /** The node has taken the Pod: answers its allocation. `hasRun` says whether the runtime has something of it. */
@@ -83,10 +85,16 @@ export class Allocations {
   allocate(): void {
     const here = this.#deps.pods().filter((pod) => this.#isTaken(pod) && !isPodTerminal(pod))
     const tenants = here.map((desired) => ({ desired, allocated: this.allocatedPod(desired) }))
-    const wanting = tenants.filter(({ desired, allocated }) => desired !== allocated && desired.metadata.deletionTimestamp === undefined)
+    const wanting = tenants.filter(
+      ({ desired, allocated }) => desired !== allocated && desired.metadata.deletionTimestamp === undefined,
+    )
     const before = new Map(this.#pending)
     this.#pending.clear()
-    for (const [{ desired, allocated }, pending] of planAllocations(tenants, wanting, amountsOf(this.#deps.allocatable()))) {
+    for (const [{ desired, allocated }, pending] of planAllocations(
+      tenants,
+      wanting,
+      amountsOf(this.#deps.allocatable()),
+    )) {
       const { uid } = identityOf(desired)
       if (pending === undefined) this.#grant(desired, allocated)
       else this.#postpone(desired, pending, before.get(uid))
@@ -123,13 +131,19 @@ export class Allocations {
     const reported = reportedSize(pod)
     // A daemon may have started it without getting to say with what, and its spec has changed since.
     const isInDoubt = hasRun && reported === undefined && generation > 1
-    return isInDoubt ? { allocated: desiredSize(pod), generation, actuated: enforcedSize(pod) } : { allocated: reported ?? desiredSize(pod) }
+    return isInDoubt
+      ? { allocated: desiredSize(pod), generation, actuated: enforcedSize(pod) }
+      : { allocated: reported ?? desiredSize(pod) }
   }
 
   #grant(desired: Pod, before: Pod): void {
     const { uid } = identityOf(desired)
     const { generation } = desired.metadata
-    this.#known.set(uid, { allocated: desiredSize(desired), generation, actuated: this.#of(desired).actuated ?? enforcedSize(before) })
+    this.#known.set(uid, {
+      allocated: desiredSize(desired),
+      generation,
+      actuated: this.#of(desired).actuated ?? enforcedSize(before),
+    })
     tellResize(this.#deps.recorder, 'Started', desired, generation)
     this.#deps.onChange(uid)
   }

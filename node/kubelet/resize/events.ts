@@ -13,10 +13,22 @@ const stages = {
 } as const
 
 /** Tells that the resize to the size of `pod`, which that generation asked for, has come to a stage. */
-export function tellResize(recorder: EventRecorder, stage: keyof typeof stages, pod: Pod, generation: number | undefined, error?: string): void {
+export function tellResize(
+  recorder: EventRecorder,
+  stage: keyof typeof stages,
+  pod: Pod,
+  generation: number | undefined,
+  error?: string,
+): void {
   const { resources, initContainers, containers } = specOf(pod)
   const sizeOf = (container: Container): object => ({ name: container.name, resources: container.resources ?? {} })
-  const summary = { resources, initContainers: initContainers?.map(sizeOf), containers: containers.map(sizeOf), generation, error }
+  const summary = {
+    resources,
+    initContainers: initContainers?.map(sizeOf),
+    containers: containers.map(sizeOf),
+    generation,
+    error,
+  }
   const [type, word] = stages[stage]
   recorder.event(referenceTo(pods, pod), type, `Resize${stage}`, `Pod resize ${word}: ${JSON.stringify(summary)}`)
 }

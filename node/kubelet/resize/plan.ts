@@ -32,7 +32,11 @@ function ranksOf(tenant: Tenant): readonly number[] {
 
 function byRank(left: Tenant, right: Tenant): number {
   const others = ranksOf(right)
-  return ranksOf(left).map((rank, at) => rank - (others[at] ?? 0)).find((difference) => difference !== 0) ?? 0
+  return (
+    ranksOf(left)
+      .map((rank, at) => rank - (others[at] ?? 0))
+      .find((difference) => difference !== 0) ?? 0
+  )
 }
 
 function whyPending(tenant: Tenant, others: readonly Amounts[], allocatable: Amounts): PendingResize | undefined {
@@ -45,14 +49,28 @@ function whyPending(tenant: Tenant, others: readonly Amounts[], allocatable: Amo
   }))
   const never = needs.find(({ requested, capacity }) => requested > capacity)
   if (never !== undefined) {
-    return { reason: 'Infeasible', message: `Node didn't have enough capacity: ${never.name}, requested: ${never.requested}, capacity: ${never.capacity}`, generation }
+    return {
+      reason: 'Infeasible',
+      message: `Node didn't have enough capacity: ${never.name}, requested: ${never.requested}, capacity: ${never.capacity}`,
+      generation,
+    }
   }
   const short = needs.find(({ requested, used, capacity }) => requested + used > capacity)
-  return short === undefined ? undefined : { reason: 'Deferred', message: shortageMessage(short.name, short.requested, short.used, short.capacity), generation }
+  return short === undefined
+    ? undefined
+    : {
+        reason: 'Deferred',
+        message: shortageMessage(short.name, short.requested, short.used, short.capacity),
+        generation,
+      }
 }
 
 /** For each of the Pods that want another size, why it must wait; undefined if it gets that size now. One that waits holds up no other. */
-export function planAllocations(tenants: readonly Tenant[], wanting: readonly Tenant[], allocatable: Amounts): ReadonlyMap<Tenant, PendingResize | undefined> {
+export function planAllocations(
+  tenants: readonly Tenant[],
+  wanting: readonly Tenant[],
+  allocatable: Amounts,
+): ReadonlyMap<Tenant, PendingResize | undefined> {
   const held = new Map(tenants.map((tenant) => [tenant, requestsOf(tenant.allocated)]))
   const verdicts = new Map<Tenant, PendingResize | undefined>()
   let waiting = wanting.toSorted(byRank)
@@ -85,7 +103,9 @@ export interface Actuation {
 }
 
 const restartsFor = ({ resizePolicy = [] }: Container): readonly string[] =>
-  resizePolicy.filter(({ restartPolicy }) => restartPolicy === 'RestartContainer').map(({ resourceName }) => resourceName)
+  resizePolicy
+    .filter(({ restartPolicy }) => restartPolicy === 'RestartContainer')
+    .map(({ resourceName }) => resourceName)
 
 /** `pod` has the allocated size. */
 export function planActuation(pod: Pod, actuated: Size, running: readonly RuntimeContainer[]): Actuation {
@@ -105,10 +125,15 @@ export function planActuation(pod: Pod, actuated: Size, running: readonly Runtim
  */
 export function endedForResize({ pod, containers }: PodView, actuated: Size): readonly Resized[] {
   const wasRunning = (id: string): boolean => reportOf(pod, id)?.state?.running !== undefined
-  return planActuation(pod, actuated, containers.filter(({ id, state }) => state === 'exited' && wasRunning(id))).toRestart
+  return planActuation(
+    pod,
+    actuated,
+    containers.filter(({ id, state }) => state === 'exited' && wasRunning(id)),
+  ).toRestart
 }
 
-const memoryLimit = (resources: ResourceRequirements | undefined): number => amountsOf(resources?.limits).get('memory') || Infinity
+const memoryLimit = (resources: ResourceRequirements | undefined): number =>
+  amountsOf(resources?.limits).get('memory') || Infinity
 
 /** A limit of memory that goes down, and the containers whose use counts against it. */
 export interface LoweredLimit {
@@ -121,7 +146,12 @@ export interface LoweredLimit {
 /** The limits of memory that go down under containers which run on. */
 export function loweredLimits(pod: Pod, actuated: Size, { toUpdate }: Actuation): readonly LoweredLimit[] {
   const limits = [
-    ...toUpdate.map(({ id, name, resources }) => ({ of: `container "${name}"`, bytes: memoryLimit(resources), before: actuated.containers[name], ids: [id] })),
+    ...toUpdate.map(({ id, name, resources }) => ({
+      of: `container "${name}"`,
+      bytes: memoryLimit(resources),
+      before: actuated.containers[name],
+      ids: [id],
+    })),
     { of: 'pod', bytes: memoryLimit(specOf(pod).resources), before: actuated.pod, ids: toUpdate.map(({ id }) => id) },
   ]
   return limits.filter(({ bytes, before }) => bytes < memoryLimit(before))

@@ -71,7 +71,8 @@ export class Resizer {
     const isOver = isPodTerminal(found.pod) || found.evicted !== undefined
     const hasRun = found.sandboxes.length > 0
     const before = allocations.take(found.pod, hasRun)
-    if (withSize(found.pod, before.allocated) !== found.pod || allocations.pendingOf(uid) !== undefined) allocations.allocate()
+    if (withSize(found.pod, before.allocated) !== found.pod || allocations.pendingOf(uid) !== undefined)
+      allocations.allocate()
     const aim = allocations.take(found.pod, hasRun)
     const view = { ...found, pod: withSize(found.pod, aim.allocated), pendingResize: allocations.pendingOf(uid) }
     if (isOver || this.#failure?.aim !== aim.allocated) this.#failure = undefined
@@ -87,7 +88,10 @@ export class Resizer {
       return view
     }
     const toRestart = new Set(actuation.toRestart.map(({ id }) => id))
-    return { ...view, resizeInProgress: { actuated, toRestart, generation: aim.generation, error: this.#failure?.message } }
+    return {
+      ...view,
+      resizeInProgress: { actuated, toRestart, generation: aim.generation, error: this.#failure?.message },
+    }
   }
 
   async #attempt(pod: Pod, aim: Allocation, before: Size, actuation: Actuation): Promise<Allocation> {

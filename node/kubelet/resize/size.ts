@@ -7,14 +7,20 @@ import { containersOf, type Size, specOf } from '../view.ts'
 /** What the spec asks for. */
 export function desiredSize(pod: Pod): Size {
   const { initContainers = [], containers, resources } = specOf(pod)
-  return { pod: resources, containers: Object.fromEntries([...initContainers, ...containers].map((each) => [each.name, each.resources ?? {}])) }
+  return {
+    pod: resources,
+    containers: Object.fromEntries([...initContainers, ...containers].map((each) => [each.name, each.resources ?? {}])),
+  }
 }
 
 /** What a kubelet has said that the Pod has; undefined if none has. */
 export function reportedSize({ status }: Pod): Size | undefined {
-  const statuses = [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []]
+  const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]
   if (statuses.length === 0 || statuses.some(({ resources }) => resources === undefined)) return undefined
-  return { pod: status?.resources, containers: Object.fromEntries(statuses.map(({ name, resources = {} }) => [name, resources])) }
+  return {
+    pod: status?.resources,
+    containers: Object.fromEntries(statuses.map(({ name, resources = {} }) => [name, resources])),
+  }
 }
 
 /** Whether two sizes of one Pod have the same amounts. */
@@ -28,12 +34,23 @@ export function withSize(pod: Pod, size: Size): Pod {
   if (isSameSize(desiredSize(pod), size)) return pod
   const spec = specOf(pod)
   const sized = (container: Container): Container => ({ ...container, resources: size.containers[container.name] })
-  return { ...pod, spec: { ...spec, resources: size.pod, initContainers: spec.initContainers?.map(sized), containers: spec.containers.map(sized) } }
+  return {
+    ...pod,
+    spec: {
+      ...spec,
+      resources: size.pod,
+      initContainers: spec.initContainers?.map(sized),
+      containers: spec.containers.map(sized),
+    },
+  }
 }
 
 /** What the control groups of a Pod are given for its spec: containers without limits, also ephemeral ones, have those of the Pod. */
 export function enforcedSize(pod: Pod): Size {
   const { resources } = specOf(pod)
-  const containers = containersOf(pod).map(({ container }) => [container.name, withPodLimits(container.resources, resources)])
+  const containers = containersOf(pod).map(({ container }) => [
+    container.name,
+    withPodLimits(container.resources, resources),
+  ])
   return { pod: resources, containers: Object.fromEntries(containers) }
 }

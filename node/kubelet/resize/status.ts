@@ -5,10 +5,14 @@ import { type PodView, specOf } from '../view.ts'
 
 type Reported = Pick<ContainerStatus & PodStatus, 'allocatedResources' | 'resources'>
 
-const allocatedOf = (requests: ResourceRequirements['requests'] = {}): Reported => (Object.keys(requests).length === 0 ? {} : { allocatedResources: requests })
+const allocatedOf = (requests: ResourceRequirements['requests'] = {}): Reported =>
+  Object.keys(requests).length === 0 ? {} : { allocatedResources: requests }
 
 /** Limits that a container only has from its Pod are not its own to report. */
-function ownPart({ limits = {}, ...rest }: ResourceRequirements, allocated: ResourceRequirements): ResourceRequirements {
+function ownPart(
+  { limits = {}, ...rest }: ResourceRequirements,
+  allocated: ResourceRequirements,
+): ResourceRequirements {
   const own = Object.entries(limits).filter(([name]) => allocated.limits?.[name] !== undefined)
   return own.length === 0 ? rest : { ...rest, limits: Object.fromEntries(own) }
 }
@@ -16,7 +20,10 @@ function ownPart({ limits = {}, ...rest }: ResourceRequirements, allocated: Reso
 /** Of a container. `resources` is there even if it is empty: by that the API knows that this kubelet can resize. */
 export function containerSizeStatus({ resizeInProgress }: PodView, { name, resources = {} }: Container): Reported {
   const actuated = resizeInProgress?.actuated.containers[name]
-  return { ...allocatedOf(resources.requests), resources: actuated === undefined ? resources : ownPart(actuated, resources) }
+  return {
+    ...allocatedOf(resources.requests),
+    resources: actuated === undefined ? resources : ownPart(actuated, resources),
+  }
 }
 
 /** Of the Pod as a whole. */

@@ -8,7 +8,8 @@ const encoder = new TextEncoder()
 const escaped = 0xdc00
 
 /** How many bytes a character that begins so should have; 0 if none does. */
-const lengthOf = (first: number): number => (first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf5 ? 4 : 0)
+const lengthOf = (first: number): number =>
+  first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf5 ? 4 : 0
 
 /** The bytes as text. */
 export function textOfBytes(bytes: Uint8Array): string {
@@ -27,8 +28,12 @@ export function textOfBytes(bytes: Uint8Array): string {
 /** The bytes that textOfBytes was given; of other text its UTF-8. */
 export function bytesOfText(text: string): Uint8Array {
   if (text.isWellFormed()) return encoder.encode(text)
-  return Buffer.concat([...text].map((character) => {
-    const code = character.codePointAt(0) ?? 0
-    return code >= escaped + 0x80 && code <= escaped + 0xff ? Uint8Array.of(code - escaped) : encoder.encode(character)
-  }))
+  return Buffer.concat(
+    [...text].map((character) => {
+      const code = character.codePointAt(0) ?? 0
+      return code >= escaped + 0x80 && code <= escaped + 0xff
+        ? Uint8Array.of(code - escaped)
+        : encoder.encode(character)
+    }),
+  )
 }

@@ -4,10 +4,18 @@ import { runtimeCalls, runtimeErrors, runtimeSeconds } from '../metrics.ts'
 import type { CallRecorder } from '../rpc.ts'
 
 /** `RunPodSandbox` is `run_podsandbox` there, and `ListContainers` `list_containers`. */
-export const operationType = (call: string): string => call.replace('PodSandbox', 'Podsandbox').replace(/\B[A-Z]/g, (letter) => `_${letter}`).toLowerCase()
+export const operationType = (call: string): string =>
+  call
+    .replace('PodSandbox', 'Podsandbox')
+    .replace(/\B[A-Z]/g, (letter) => `_${letter}`)
+    .toLowerCase()
 
 export function callRecorder(metrics: Metrics): CallRecorder {
-  const [calls, errors, seconds] = [metrics.counter(runtimeCalls), metrics.counter(runtimeErrors), metrics.histogram(runtimeSeconds)]
+  const [calls, errors, seconds] = [
+    metrics.counter(runtimeCalls),
+    metrics.counter(runtimeErrors),
+    metrics.histogram(runtimeSeconds),
+  ]
   return (call, tookMs, hasFailed) => {
     const labels = { operation_type: operationType(call) }
     calls.add(labels)

@@ -12,8 +12,16 @@ import type { ContainerConfig, RuntimeMount } from './types.ts'
 
 const isPart = ({ imageSubPath = '' }: RuntimeMount): boolean => imageSubPath !== ''
 
-async function partAt(root: string | undefined, { containerPath, imageSubPath = '', propagation }: RuntimeMount): Promise<RuntimeMount> {
-  const refused = (why: string): Error => runtimeError.make({ call: 'CreateContainer', notFound: false, reason: `failed to mount subPath "${imageSubPath}" of an image volume: ${why}` })
+async function partAt(
+  root: string | undefined,
+  { containerPath, imageSubPath = '', propagation }: RuntimeMount,
+): Promise<RuntimeMount> {
+  const refused = (why: string): Error =>
+    runtimeError.make({
+      call: 'CreateContainer',
+      notFound: false,
+      reason: `failed to mount subPath "${imageSubPath}" of an image volume: ${why}`,
+    })
   if (root === undefined || root === '') throw refused('the runtime does not tell where the image is')
   const hostPath = await realpath(join(root, imageSubPath)).catch(ifMissing(undefined))
   if (hostPath === undefined) throw refused('the image has no such path')
@@ -22,17 +30,34 @@ async function partAt(root: string | undefined, { containerPath, imageSubPath = 
 }
 
 /** The configuration in a form that this runtime honours. `create` makes a container and answers its id. Rejects with runtimeError. */
-export async function withImageMounts(call: Call, wanted: ContainerConfig, create: (config: ContainerConfig) => Promise<string>): Promise<ContainerConfig> {
+export async function withImageMounts(
+  call: Call,
+  wanted: ContainerConfig,
+  create: (config: ContainerConfig) => Promise<string>,
+): Promise<ContainerConfig> {
   if (wanted.mounts.every(({ image }) => image === undefined)) return wanted
-  const { runtimeName, runtimeVersion } = await call<{ runtimeName: string; runtimeVersion: string }>('Version', { version: 'v1' })
+  const { runtimeName, runtimeVersion } = await call<{ runtimeName: string; runtimeVersion: string }>('Version', {
+    version: 'v1',
+  })
   if (runtimeName !== 'containerd' || !/^v?2\.1\./.test(runtimeVersion)) return wanted
-  const config = { ...wanted, mounts: wanted.mounts.map((mount) => (mount.image === undefined ? mount : { ...mount, uidMappings: [], gidMappings: [] })) }
+  const config = {
+    ...wanted,
+    mounts: wanted.mounts.map((mount) =>
+      mount.image === undefined ? mount : { ...mount, uidMappings: [], gidMappings: [] },
+    ),
+  }
   if (!config.mounts.some(isPart)) return config
   const id = await create(config)
   try {
     const { status } = await call<{ status: { mounts: readonly RuntimeMount[] } }>('ContainerStatus', { id })
-    const rootOf = (mount: RuntimeMount): string | undefined => status.mounts.find(({ containerPath }) => containerPath === mount.containerPath)?.hostPath
-    return { ...config, mounts: await Promise.all(config.mounts.map(async (mount) => (isPart(mount) ? partAt(rootOf(mount), mount) : mount))) }
+    const rootOf = (mount: RuntimeMount): string | undefined =>
+      status.mounts.find(({ containerPath }) => containerPath === mount.containerPath)?.hostPath
+    return {
+      ...config,
+      mounts: await Promise.all(
+        config.mounts.map(async (mount) => (isPart(mount) ? partAt(rootOf(mount), mount) : mount)),
+      ),
+    }
   } finally {
     await call('RemoveContainer', { id })
   }

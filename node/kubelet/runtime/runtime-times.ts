@@ -32,9 +32,15 @@ export function runtimeTimes(clock: Pick<ClusterClock, 'wallMs' | 'machine'>): (
 }
 
 /** The same runtime, whose sandboxes and containers have the cluster's times. */
-export function atClusterTime<Calls extends Pick<Runtime, 'listSandboxes' | 'listContainers' | 'containerStatus'>>(runtime: Calls, clock: Pick<ClusterClock, 'wallMs' | 'machine'>): Calls {
+export function atClusterTime<Calls extends Pick<Runtime, 'listSandboxes' | 'listContainers' | 'containerStatus'>>(
+  runtime: Calls,
+  clock: Pick<ClusterClock, 'wallMs' | 'machine'>,
+): Calls {
   const timeOf = runtimeTimes(clock)
-  const made = <Made extends { readonly createdMs: number }>(one: Made): Made => ({ ...one, createdMs: timeOf(one.createdMs) })
+  const made = <Made extends { readonly createdMs: number }>(one: Made): Made => ({
+    ...one,
+    createdMs: timeOf(one.createdMs),
+  })
   const translated: Pick<Runtime, 'listSandboxes' | 'listContainers' | 'containerStatus'> = {
     listSandboxes: async (podUid) => (await runtime.listSandboxes(podUid)).map(made),
     listContainers: async (podUid) => (await runtime.listContainers(podUid)).map(made),

@@ -34,12 +34,13 @@ export class OpenRequests {
   async #look(): Promise<void> {
     for (const [socket, question] of this.#open) {
       try {
-        if (await this.#deps.access.refusal(question) !== undefined) socket.destroy()
+        if ((await this.#deps.access.refusal(question)) !== undefined) socket.destroy()
       } catch (error) {
         socket.destroy()
         reportException({ loop: 'open requests' }, error)
       }
     }
-    this.#timer = this.#open.size === 0 ? undefined : this.#deps.clock.after(openRequestCheckMs, () => void this.#look())
+    this.#timer =
+      this.#open.size === 0 ? undefined : this.#deps.clock.after(openRequestCheckMs, () => void this.#look())
   }
 }

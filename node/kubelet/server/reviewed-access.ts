@@ -38,7 +38,14 @@ export class ReviewedAccess implements Access {
     this.#nodeName = nodeName
   }
 
-  async refusal({ subject, alternativeNames, authorization, method, kind, image }: AccessQuestion): Promise<AccessRefusal | undefined> {
+  async refusal({
+    subject,
+    alternativeNames,
+    authorization,
+    method,
+    kind,
+    image,
+  }: AccessQuestion): Promise<AccessRefusal | undefined> {
     if (isAllowed(subject)) return undefined
     if (isMachine(subject)) {
       const [commonName = ''] = valuesOf(subject?.CN)
@@ -46,11 +53,14 @@ export class ReviewedAccess implements Access {
       const reason = machineRefusal({ commonName, alternativeNames }, kind, image)
       return reason === undefined ? undefined : { httpStatus: 403, reason: `Forbidden (${reason})` }
     }
-    const user = userOf(subject) ?? await this.#holderOf(authorization)
+    const user = userOf(subject) ?? (await this.#holderOf(authorization))
     if (user === undefined) return { httpStatus: 401, reason: 'Unauthorized' }
     const { verb, subresources } = attributesOf(method, kind)
     for (const subresource of subresources) if (await this.#isGranted(user, verb, subresource)) return undefined
-    return { httpStatus: 403, reason: `Forbidden (user=${user.username}, verb=${verb}, resource=nodes, subresource(s)=[${subresources.join(' ')}])` }
+    return {
+      httpStatus: 403,
+      reason: `Forbidden (user=${user.username}, verb=${verb}, resource=nodes, subresource(s)=[${subresources.join(' ')}])`,
+    }
   }
 
   async #holderOf(authorization: string | undefined): Promise<UserInfo | undefined> {
@@ -68,7 +78,13 @@ export class ReviewedAccess implements Access {
   }
 
   async #isGranted({ username, uid, groups, extra }: UserInfo, verb: string, subresource: string): Promise<boolean> {
-    const spec = { user: username, uid, groups, extra, resourceAttributes: { verb, version: 'v1', resource: 'nodes', subresource, name: this.#nodeName } }
+    const spec = {
+      user: username,
+      uid,
+      groups,
+      extra,
+      resourceAttributes: { verb, version: 'v1', resource: 'nodes', subresource, name: this.#nodeName },
+    }
     const question = JSON.stringify(spec)
     const known = this.#known(this.#decisions, question)
     if (known !== undefined) return known

@@ -13,8 +13,10 @@ const specSizeAnnotation = 'shoal.dev/spec-size'
 const roundAnnotation = 'shoal.dev/round'
 
 /** The notes of what may change in the spec of a container. */
-export const specNotes = (pod: Pod, { image = '', resources }: Container): Labels =>
-  ({ [specImageAnnotation]: image, [specSizeAnnotation]: amountsText(withPodLimits(resources, specOf(pod).resources)) })
+export const specNotes = (pod: Pod, { image = '', resources }: Container): Labels => ({
+  [specImageAnnotation]: image,
+  [specSizeAnnotation]: amountsText(withPodLimits(resources, specOf(pod).resources)),
+})
 
 /** Equal for containers that were made of the same image, with the same size. */
 export const madeOf = (notes: Labels): string => `${notes[specImageAnnotation]} ${notes[specSizeAnnotation]}`

@@ -31,7 +31,9 @@ export function valueInEnvFile(saved: string, key: string, path: string): string
     const found = matchAt(nothing, at) ?? matchAt(assignment, at)
     if (found === null) {
       const line = text.slice(0, at).split('\n').length
-      throw containerConfigFailed.make({ reason: `invalid environment variable format at line ${line} of "${path}": ${mistakeIn(text.slice(at))}` })
+      throw containerConfigFailed.make({
+        reason: `invalid environment variable format at line ${line} of "${path}": ${mistakeIn(text.slice(at))}`,
+      })
     }
     if (found[1] === key) return found[2] ?? ''
     at += found[0].length

@@ -5,10 +5,15 @@ import { containerConfigFailed } from '../errors.ts'
 import { expand } from './expansion.ts'
 
 /** The path below the volume, empty for all of it. Throws containerConfigFailed. */
-export function subPathOf({ subPath = '', subPathExpr = '' }: VolumeMount, variables: ReadonlyMap<string, string>): string {
+export function subPathOf(
+  { subPath = '', subPathExpr = '' }: VolumeMount,
+  variables: ReadonlyMap<string, string>,
+): string {
   const path = subPathExpr === '' ? subPath : expanded(subPathExpr, variables)
-  if (path.startsWith('/')) throw containerConfigFailed.make({ reason: `error SubPath \`${path}\` must not be an absolute path` })
-  if (path.split('/').includes('..')) throw containerConfigFailed.make({ reason: `unable to provision SubPath \`${path}\`: must not contain '..'` })
+  if (path.startsWith('/'))
+    throw containerConfigFailed.make({ reason: `error SubPath \`${path}\` must not be an absolute path` })
+  if (path.split('/').includes('..'))
+    throw containerConfigFailed.make({ reason: `unable to provision SubPath \`${path}\`: must not contain '..'` })
   return path
 }
 
@@ -20,6 +25,7 @@ function expanded(expression: string, variables: ReadonlyMap<string, string>): s
     return value
   })
   // A folder named after the bare expression would be shared by all who make the same mistake.
-  if (missing.size > 0) throw containerConfigFailed.make({ reason: `missing value for ${[...missing].sort().join(', ')}` })
+  if (missing.size > 0)
+    throw containerConfigFailed.make({ reason: `missing value for ${[...missing].sort().join(', ')}` })
   return path
 }

@@ -48,8 +48,15 @@ export class UsagePast {
   /** The last hour up to now. */
   read(): PastUse {
     const keys = new Set([...this.#points.keys(), ...this.#minute.keys()])
-    const all = [...keys].map((key): readonly [string, readonly PastPoint[]] => [key, [...this.#points.get(key) ?? [], ...this.#present(key)]])
-    return { spanMs: pastSpanMs, node: all.find(([key]) => key === machine)?.[1] ?? [], pods: Object.fromEntries(all.filter(([key]) => key !== machine)) }
+    const all = [...keys].map((key): readonly [string, readonly PastPoint[]] => [
+      key,
+      [...(this.#points.get(key) ?? []), ...this.#present(key)],
+    ])
+    return {
+      spanMs: pastSpanMs,
+      node: all.find(([key]) => key === machine)?.[1] ?? [],
+      pods: Object.fromEntries(all.filter(([key]) => key !== machine)),
+    }
   }
 
   #present(key: string): readonly PastPoint[] {

@@ -20,7 +20,7 @@ export class EndedTies {
 
   /** Reads what earlier daemons have noted. */
   async load(): Promise<void> {
-    this.#ids = await readKept<readonly string[]>(this.#path) ?? []
+    this.#ids = (await readKept<readonly string[]>(this.#path)) ?? []
   }
 
   has(id: string): boolean {

@@ -21,7 +21,9 @@ const attributes = ['--numeric-owner', '--xattrs', '--xattrs-include=*', '--acls
 const changed = 1
 
 const packed = (folder: string): Readable =>
-  outputOf('tar', ['-C', folder, '-I', 'gzip -1', '-c', ...attributes, '--sparse', '.'], (status, said) => (status === changed ? undefined : mustSucceed(status, said)))
+  outputOf('tar', ['-C', folder, '-I', 'gzip -1', '-c', ...attributes, '--sparse', '.'], (status, said) =>
+    status === changed ? undefined : mustSucceed(status, said),
+  )
 
 export interface ContentsDeps {
   /** Whether a Pod has this folder now. */
@@ -44,8 +46,9 @@ export class VolumeContents {
     for (const entry of await readdir(this.#deps.volumesDirectory)) {
       const path = join(this.#deps.volumesDirectory, entry)
       const name = entry.startsWith(oldPrefix) ? entry.slice(oldPrefix.length) : undefined
-      if (name !== undefined && await this.#find(name) === undefined) await rename(path, this.#folder(name))
-      else if ([copyPrefix, newPrefix, oldPrefix].some((prefix) => entry.startsWith(prefix))) await removeVolumeFolder(path)
+      if (name !== undefined && (await this.#find(name)) === undefined) await rename(path, this.#folder(name))
+      else if ([copyPrefix, newPrefix, oldPrefix].some((prefix) => entry.startsWith(prefix)))
+        await removeVolumeFolder(path)
     }
   }
 
@@ -56,14 +59,23 @@ export class VolumeContents {
 
   /** A compressed archive (tar) of the volume. Rejects with kubeletRefused. */
   async archive(name: string): Promise<Readable> {
-    if (await this.#find(name) === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: `there is no volume ${name} on this machine: no Pod has used it yet` })
+    if ((await this.#find(name)) === undefined)
+      throw kubeletRefused.make({
+        httpStatus: 404,
+        reason: `there is no volume ${name} on this machine: no Pod has used it yet`,
+      })
     const content = new PassThrough()
     const unwanted = new AbortController()
     content.once('close', () => unwanted.abort())
     // Who asked is answered at once: the instant of a large volume takes a while.
     required(this.#deps.instants, 'what takes instants')
-      .use(name, { acceptsLive: true, signal: unwanted.signal }, (instant) => pipeline(packed(instant.folder), content, { end: false, signal: unwanted.signal }))
-      .then(() => content.end(), (error: unknown) => content.destroy(kubeletRefused.make({ httpStatus: 500, reason: messageOf(error) }, error)))
+      .use(name, { acceptsLive: true, signal: unwanted.signal }, (instant) =>
+        pipeline(packed(instant.folder), content, { end: false, signal: unwanted.signal }),
+      )
+      .then(
+        () => content.end(),
+        (error: unknown) => content.destroy(kubeletRefused.make({ httpStatus: 500, reason: messageOf(error) }, error)),
+      )
     return content
   }
 
@@ -77,7 +89,10 @@ export class VolumeContents {
     if (this.#replacing.has(name)) throw refuse(`the volume ${name} is being restored already`)
     check()
     this.#replacing.add(name)
-    const [next, old] = [join(this.#deps.volumesDirectory, newPrefix + name), join(this.#deps.volumesDirectory, oldPrefix + name)]
+    const [next, old] = [
+      join(this.#deps.volumesDirectory, newPrefix + name),
+      join(this.#deps.volumesDirectory, oldPrefix + name),
+    ]
     try {
       await makeVolumeFolder(next)
       await feed('tar', ['-C', next, '-I', 'gzip', '-x', '-p', ...attributes], archive).catch((error: unknown) => {
@@ -98,12 +113,13 @@ export class VolumeContents {
   }
 
   #folder(name: string): string {
-    if (!nameRule.test(name)) throw kubeletRefused.make({ httpStatus: 400, reason: `${name} is not the name of a volume` })
+    if (!nameRule.test(name))
+      throw kubeletRefused.make({ httpStatus: 400, reason: `${name} is not the name of a volume` })
     return join(this.#deps.volumesDirectory, name)
   }
 
   async #find(name: string): Promise<string | undefined> {
     const folder = this.#folder(name)
-    return await stat(folder).catch(ifMissing(undefined)) === undefined ? undefined : folder
+    return (await stat(folder).catch(ifMissing(undefined))) === undefined ? undefined : folder
   }
 }

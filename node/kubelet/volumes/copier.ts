@@ -19,7 +19,10 @@ import { ownFolder } from './local-path.ts'
 
 /** Whether this peer has to fill the volume now. */
 export const isToFill = (volume: PersistentVolume, nodeName: string): boolean =>
-  volume.metadata.deletionTimestamp === undefined && isOwnVolume(volume) && isToBeCopied(volume) && homeOf(volume) === nodeName
+  volume.metadata.deletionTimestamp === undefined &&
+  isOwnVolume(volume) &&
+  isToBeCopied(volume) &&
+  homeOf(volume) === nodeName
 
 export interface CopierDeps {
   readonly client: Client
@@ -28,19 +31,25 @@ export interface CopierDeps {
 }
 
 /** Fills the volume with its source as of one instant, and says so in it. */
-export async function fillVolume({ client, clock, instants }: CopierDeps, volume: PersistentVolume, volumesDirectory: string): Promise<void> {
+export async function fillVolume(
+  { client, clock, instants }: CopierDeps,
+  volume: PersistentVolume,
+  volumesDirectory: string,
+): Promise<void> {
   const { name = '', uid, annotations } = volume.metadata
   const folder = ownFolder(volumesDirectory, volume)
   const isThere = (path: string): Promise<boolean> => stat(path).then(() => true, ifMissing(false))
   const begun = timestamp(clock.wallMs())
-  if (!await isThere(folder)) {
+  if (!(await isThere(folder))) {
     const next = join(volumesDirectory, newPrefix + name)
     await removeVolumeFolder(next)
     await required(instants, 'what takes instants').copyTo(annotations?.[copyOf] ?? '', next)
     await rename(next, folder)
   }
   try {
-    await client.resource(persistentVolumes).patch(name, undefined, { metadata: { uid, annotations: { [copiedAt]: begun } } })
+    await client
+      .resource(persistentVolumes)
+      .patch(name, undefined, { metadata: { uid, annotations: { [copiedAt]: begun } } })
   } catch (error) {
     if (!isNotFound(error)) throw error
   }

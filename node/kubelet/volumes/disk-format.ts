@@ -11,30 +11,45 @@ const uncorrected = 4
  * Makes the disk ready to be mounted with this type of file system, `ext4` for one that is not said. Throws volumeFailed. The signal ends
  * what may take long.
  */
-export async function ensureFileSystem(volume: string, device: string, type: string, isReadOnly: boolean, signal: AbortSignal): Promise<void> {
+export async function ensureFileSystem(
+  volume: string,
+  device: string,
+  type: string,
+  isReadOnly: boolean,
+  signal: AbortSignal,
+): Promise<void> {
   const refuse = (reason: string): Error => volumeFailed.make({ volume, reason: `${device}: ${reason}` })
-  const run = (file: string, ...args: readonly string[]): ReturnType<typeof runCommand> => runCommand(file, args, { signal })
+  const run = (file: string, ...args: readonly string[]): ReturnType<typeof runCommand> =>
+    runCommand(file, args, { signal })
   const read = await run('dd', `if=${device}`, 'of=/dev/null', 'bs=64K', 'count=16')
   if (read.status !== 0) throw refuse(`it cannot be read: ${read.stderr.split('\n')[0] ?? ''}`)
   const found = await run('blkid', '-p', '-u', 'filesystem,raid,crypto', '-o', 'export', device)
   if (found.status === 0) {
     const present = /^TYPE=(.*)$/m.exec(found.stdout)?.[1]
-    if (present !== type) throw refuse(`it has ${present ?? 'partitions'} on it, and the volume asks for ${type}: nothing is formatted that is not empty`)
+    if (present !== type)
+      throw refuse(
+        `it has ${present ?? 'partitions'} on it, and the volume asks for ${type}: nothing is formatted that is not empty`,
+      )
     // What a journal can mend the kernel mends when it mounts. A check would take ten seconds of everybody's time.
     const state = /^Filesystem state: *(.*)$/m.exec((await run('dumpe2fs', '-h', device)).stdout)?.[1] ?? 'clean'
     if (isReadOnly || state === 'clean') return
     const checked = await run('fsck', '-a', device)
-    if ((checked.status & uncorrected) !== 0) throw refuse(`its file system has errors that need a person (fsck ${device}): ${checked.stdout.trim().slice(-300)}`)
+    if ((checked.status & uncorrected) !== 0)
+      throw refuse(
+        `its file system has errors that need a person (fsck ${device}): ${checked.stdout.trim().slice(-300)}`,
+      )
     return
   }
   const partitions = await run('blkid', '-p', '-s', 'PTTYPE', '-o', 'value', device)
-  if (found.status !== nothingFound || partitions.stdout.trim() !== '') throw refuse('it is not empty, and has no file system that is known')
+  if (found.status !== nothingFound || partitions.stdout.trim() !== '')
+    throw refuse('it is not empty, and has no file system that is known')
   if (isReadOnly) throw refuse('it is empty, and the volume is read-only')
   // No machine can mount what another one has, and one that was cut off writes no more when it returns (multiple mount protection). For that
   // each mount takes some ten seconds.
   const options = type === 'ext4' ? ['-F', '-m0', '-O', 'mmp'] : type === 'ext3' ? ['-F', '-m0'] : []
   const made = await run(`mkfs.${type}`, ...options, device)
   const debianPackage = type === 'xfs' ? 'xfsprogs' : type === 'btrfs' ? 'btrfs-progs' : 'e2fsprogs'
-  if (made.status === unstartedStatus) throw refuse(`this machine has no mkfs.${type}: install it there (apt install ${debianPackage})`)
+  if (made.status === unstartedStatus)
+    throw refuse(`this machine has no mkfs.${type}: install it there (apt install ${debianPackage})`)
   if (made.status !== 0) throw refuse(`mkfs.${type} failed: ${made.stderr.trim().slice(-300)}`)
 }

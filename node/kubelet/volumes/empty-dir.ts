@@ -20,14 +20,19 @@ export function emptyDirKind({ podDirectory }: VolumeKindDeps): VolumeKind {
     isReadOnly: false,
     isApart: true,
     serves: ({ volume, persistent }) => persistent === undefined && volume.emptyDir !== undefined,
-    setUp: (wanted, context) => makeEmpty(wanted, context, emptyFolder(podDirectory(identityOf(wanted.pod).uid), wanted.volume.name)),
+    setUp: (wanted, context) =>
+      makeEmpty(wanted, context, emptyFolder(podDirectory(identityOf(wanted.pod).uid), wanted.volume.name)),
     tearDown: (podUid) => removeFolder(emptyFolders(podDirectory(podUid))),
   }
 }
 
 async function makeEmpty({ pod, volume }: PodVolume, { allocatable }: VolumeContext, folder: string): Promise<string> {
   const medium = volume.emptyDir?.medium ?? ''
-  if (medium !== '' && medium !== 'Memory') throw volumeFailed.make({ volume: volume.name, reason: `an emptyDir in ${medium} is not supported on this node: set medium to Memory, or leave it out` })
+  if (medium !== '' && medium !== 'Memory')
+    throw volumeFailed.make({
+      volume: volume.name,
+      reason: `an emptyDir in ${medium} is not supported on this node: set medium to Memory, or leave it out`,
+    })
   const made = await mkdir(folder, { recursive: true })
   const isToMount = medium === 'Memory' && !(await isMountPoint(folder))
   if (isToMount) await mountMemory(volume, folder, memoryFolderBytes(volume, allocatable))
@@ -43,5 +48,6 @@ async function makeEmpty({ pod, volume }: PodVolume, { allocatable }: VolumeCont
 async function mountMemory(volume: Volume, folder: string, sizeBytes: number): Promise<void> {
   const options = sizeBytes === Infinity ? [] : ['-o', `size=${sizeBytes}`]
   const result = await runCommand('mount', ['-t', 'tmpfs', ...options, 'tmpfs', folder], { timeoutMs: 10_000 })
-  if (result.status !== 0) throw volumeFailed.make({ volume: volume.name, reason: `cannot mount a tmpfs: ${result.stderr.trim()}` })
+  if (result.status !== 0)
+    throw volumeFailed.make({ volume: volume.name, reason: `cannot mount a tmpfs: ${result.stderr.trim()}` })
 }

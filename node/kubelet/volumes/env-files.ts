@@ -15,13 +15,17 @@ const unreadable = (path: string, why: string, cause?: unknown): Error =>
   containerConfigFailed.make({ reason: `failed to read environment variable file "${path}": ${why}` }, cause)
 
 /** Answers what `use` makes of an open file, and closes it. */
-const closing = <T>(file: FileHandle, use: (file: FileHandle) => Promise<T>): Promise<T> => use(file).finally(() => file.close())
+const closing = <T>(file: FileHandle, use: (file: FileHandle) => Promise<T>): Promise<T> =>
+  use(file).finally(() => file.close())
 
 async function readPinned(pinned: FileHandle, volume: string, path: string): Promise<string> {
   const handle = `/proc/self/fd/${pinned.fd}`
-  if (!(await readlink(handle)).startsWith(`${await realpath(volume)}/`)) throw unreadable(path, 'it leads out of the volume')
+  if (!(await readlink(handle)).startsWith(`${await realpath(volume)}/`))
+    throw unreadable(path, 'it leads out of the volume')
   if (!(await pinned.stat()).isFile()) throw unreadable(path, 'it is no plain file')
-  const { buffer, bytesRead } = await closing(await open(handle, 'r'), (file) => file.read(Buffer.alloc(envFileBytes + 1), { position: 0 }))
+  const { buffer, bytesRead } = await closing(await open(handle, 'r'), (file) =>
+    file.read(Buffer.alloc(envFileBytes + 1), { position: 0 }),
+  )
   if (bytesRead > envFileBytes) throw unreadable(path, `it has more than ${envFileBytes} bytes`)
   return textOfBytes(buffer.subarray(0, bytesRead))
 }
@@ -32,17 +36,23 @@ async function readInside(volume: string, path: string): Promise<string | undefi
 }
 
 /** The text of the file that each `fileKeyRef` names; undefined for one that is missing. `paths` says where the volumes lie. Throws containerConfigFailed. */
-export async function readEnvFiles(container: Container, paths: ReadonlyMap<string, string>): Promise<(selector: FileKeySelector) => string | undefined> {
+export async function readEnvFiles(
+  container: Container,
+  paths: ReadonlyMap<string, string>,
+): Promise<(selector: FileKeySelector) => string | undefined> {
   const nameOf = ({ volumeName, path }: FileKeySelector): string => join(volumeName, path)
   const texts = new Map<string, string | undefined>()
   for (const selector of (container.env ?? []).flatMap(({ valueFrom }) => valueFrom?.fileKeyRef ?? [])) {
     if (texts.has(nameOf(selector))) continue
     const volume = paths.get(selector.volumeName)
     if (volume === undefined) throw unreadable(selector.path, `the Pod has no volume "${selector.volumeName}"`)
-    texts.set(nameOf(selector), await readInside(volume, selector.path).catch((error: unknown) => {
-      const code = containerConfigFailed.is(error) ? undefined : failureCode(error)
-      throw code === undefined ? error : unreadable(selector.path, code, error)
-    }))
+    texts.set(
+      nameOf(selector),
+      await readInside(volume, selector.path).catch((error: unknown) => {
+        const code = containerConfigFailed.is(error) ? undefined : failureCode(error)
+        throw code === undefined ? error : unreadable(selector.path, code, error)
+      }),
+    )
   }
   return (selector) => texts.get(nameOf(selector))
 }

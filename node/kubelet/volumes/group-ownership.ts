@@ -14,7 +14,12 @@ import { identityOf, specOf } from '../view.ts'
 const walk = fileURLToPath(new URL('group-walk.ts', import.meta.url))
 
 /** Tells a Pod of the files that `giveToGroup` has passed over, if any. */
-export function tellOfPassedOver(recorder: EventRecorder | undefined, pod: Pod, volume: string, passedOver: string | undefined): void {
+export function tellOfPassedOver(
+  recorder: EventRecorder | undefined,
+  pod: Pod,
+  volume: string,
+  passedOver: string | undefined,
+): void {
   if (passedOver === undefined) return
   const message = `the Pod starts, but not all files of its volume "${volume}" could be given to the group ${specOf(pod).securityContext?.fsGroup}: ${passedOver}`
   recorder?.event(referenceTo(pods, pod), 'Warning', 'FailedFsGroup', message)
@@ -36,9 +41,14 @@ export class GroupOwnership {
     const { fsGroup, fsGroupChangePolicy } = specOf(pod).securityContext ?? {}
     const key = `${identityOf(pod).uid} ${volume}`
     if (fsGroup === undefined || this.#given.has(key)) return
-    const passedOver = await giveToGroup(folder, fsGroup, fsGroupChangePolicy === 'OnRootMismatch').catch((error: unknown) => {
-      throw volumeFailed.make({ volume, reason: `cannot give it to the group ${fsGroup}: ${messageOf(error)}` }, error)
-    })
+    const passedOver = await giveToGroup(folder, fsGroup, fsGroupChangePolicy === 'OnRootMismatch').catch(
+      (error: unknown) => {
+        throw volumeFailed.make(
+          { volume, reason: `cannot give it to the group ${fsGroup}: ${messageOf(error)}` },
+          error,
+        )
+      },
+    )
     this.#given.add(key)
     tellOfPassedOver(this.#recorder, pod, volume, passedOver)
   }
@@ -53,9 +63,25 @@ export class GroupOwnership {
  * Gives everything in the folder to the group; with `onlyOnMismatch` only if the folder itself is not the group's yet. Answers which files
  * it has passed over, if any. Rejects with pathFailed, also if for `patienceMs` no file answers.
  */
-export async function giveToGroup(folder: string, group: number, onlyOnMismatch: boolean, patienceMs = pathTimeoutMs): Promise<string | undefined> {
-  const { status, stdout, stderr } = await runCommand(process.execPath, [walk, folder, String(group), String(onlyOnMismatch), String(patienceMs)])
+export async function giveToGroup(
+  folder: string,
+  group: number,
+  onlyOnMismatch: boolean,
+  patienceMs = pathTimeoutMs,
+): Promise<string | undefined> {
+  const { status, stdout, stderr } = await runCommand(process.execPath, [
+    walk,
+    folder,
+    String(group),
+    String(onlyOnMismatch),
+    String(patienceMs),
+  ])
   if (status === 0) return stdout === '' ? undefined : stdout
   const isSilent = status === killedStatus
-  throw pathFailed.make({ path: folder, reason: isSilent ? `nothing in it has answered for ${patienceMs / 1000} s, as if the server behind it were gone` : stderr.trim() || `the program that does it ended with status ${status}` })
+  throw pathFailed.make({
+    path: folder,
+    reason: isSilent
+      ? `nothing in it has answered for ${patienceMs / 1000} s, as if the server behind it were gone`
+      : stderr.trim() || `the program that does it ended with status ${status}`,
+  })
 }

@@ -29,10 +29,12 @@ const watch = setInterval(() => {
   seen = steps
 }, patienceMs)
 
-const wantedMode = (found: Stats): number => (found.mode & modeBits) | (found.isDirectory() ? setGroup | groupAll : groupReadWrite)
+const wantedMode = (found: Stats): number =>
+  (found.mode & modeBits) | (found.isDirectory() ? setGroup | groupAll : groupReadWrite)
 
 /** A link has no mode of its own, and where it leads is not ours. */
-const isGiven = (found: Stats): boolean => found.gid === group && (found.isSymbolicLink() || (found.mode & modeBits) === wantedMode(found))
+const isGiven = (found: Stats): boolean =>
+  found.gid === group && (found.isSymbolicLink() || (found.mode & modeBits) === wantedMode(found))
 
 async function orPassOver(shown: string, work: Promise<void>): Promise<void> {
   try {
@@ -79,7 +81,8 @@ async function giveAll(path: string | Buffer, shown: string): Promise<void> {
 
 try {
   await giveAll(folder, '.')
-  if (passedOver > 0) process.stdout.write(passedOver === 1 ? `${firstFailure}` : `${firstFailure}, and ${passedOver - 1} more`)
+  if (passedOver > 0)
+    process.stdout.write(passedOver === 1 ? `${firstFailure}` : `${firstFailure}, and ${passedOver - 1} more`)
 } catch (error) {
   process.stderr.write(messageOf(error))
   process.exitCode = 1

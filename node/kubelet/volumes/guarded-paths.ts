@@ -9,24 +9,40 @@ import { pathTimeoutMs } from '../limits.ts'
 const missing = /: (No such file or directory|Not a directory)\n?$/
 
 /** What the program says of the path; undefined if the path leads to nothing. Rejects with pathFailed. */
-async function ask(path: string, [program = '', ...args]: readonly string[], timeoutMs = pathTimeoutMs): Promise<string | undefined> {
+async function ask(
+  path: string,
+  [program = '', ...args]: readonly string[],
+  timeoutMs = pathTimeoutMs,
+): Promise<string | undefined> {
   // In the C locale: what is missing is known by its words alone.
   const { status, stdout, stderr } = await runCommand('env', ['LC_ALL=C', program, ...args, '--', path], { timeoutMs })
   if (status === 0) return stdout
   if (missing.test(stderr)) return undefined
   const words = stderr.trim()
-  throw pathFailed.make({ path, reason: status === killedStatus ? `it does not answer within ${timeoutMs / 1000} s, as if the server behind it were gone` : words.slice(words.lastIndexOf(': ') + 2) })
+  throw pathFailed.make({
+    path,
+    reason:
+      status === killedStatus
+        ? `it does not answer within ${timeoutMs / 1000} s, as if the server behind it were gone`
+        : words.slice(words.lastIndexOf(': ') + 2),
+  })
 }
 
 const formatBits = 0o170000
-const typeNames: ReadonlyMap<number, PathType> = new Map([[0o040000, 'folder'], [0o100000, 'file'], [0o140000, 'socket'], [0o020000, 'character device'], [0o060000, 'block device']])
+const typeNames: ReadonlyMap<number, PathType> = new Map([
+  [0o040000, 'folder'],
+  [0o100000, 'file'],
+  [0o140000, 'socket'],
+  [0o020000, 'character device'],
+  [0o060000, 'block device'],
+])
 
 export type PathType = 'folder' | 'file' | 'socket' | 'character device' | 'block device' | 'other'
 
 /** What the path leads to; undefined for nothing. Rejects with pathFailed. */
 export async function typeOfPath(path: string, timeoutMs?: number): Promise<PathType | undefined> {
   const mode = await ask(path, ['stat', '-L', '-c', '%f'], timeoutMs)
-  return mode === undefined ? undefined : typeNames.get(Number.parseInt(mode, 16) & formatBits) ?? 'other'
+  return mode === undefined ? undefined : (typeNames.get(Number.parseInt(mode, 16) & formatBits) ?? 'other')
 }
 
 /** The path without links; undefined if it leads to nothing. Rejects with pathFailed. */
@@ -34,12 +50,13 @@ export const realPathOf = (path: string): Promise<string | undefined> => ask(pat
 
 /** Makes a folder with those above it; content with one that is there. Rejects with pathFailed. */
 export async function makeFolders(path: string): Promise<void> {
-  if (await ask(path, ['mkdir', '-p', '-m', '755']) === undefined) throw pathFailed.make({ path, reason: 'No such file or directory' })
+  if ((await ask(path, ['mkdir', '-p', '-m', '755'])) === undefined)
+    throw pathFailed.make({ path, reason: 'No such file or directory' })
 }
 
 /** Makes an empty file, unless it is there. Rejects with pathFailed. */
 export async function makeFile(path: string): Promise<void> {
-  if (await ask(path, ['touch']) === undefined) throw pathFailed.make({ path, reason: 'No such file or directory' })
+  if ((await ask(path, ['touch'])) === undefined) throw pathFailed.make({ path, reason: 'No such file or directory' })
 }
 
 /** The room of a file system. */

@@ -11,7 +11,15 @@ import { readObject } from '../objects-reader.ts'
 import { identityOf, specOf } from '../view.ts'
 import { ensureFileSystem } from './disk-format.ts'
 import { GroupOwnership } from './group-ownership.ts'
-import { deviceOf, hasSession, logIn, logOut, sessionsFolder, type Credentials, type IscsiDisk } from './iscsi-target.ts'
+import {
+  deviceOf,
+  hasSession,
+  logIn,
+  logOut,
+  sessionsFolder,
+  type Credentials,
+  type IscsiDisk,
+} from './iscsi-target.ts'
 import { isMountPoint, removeFolder } from './mount-table.ts'
 import { mountFor, mountOptionsOf } from './mounting.ts'
 import type { PodVolume, VolumeContext, VolumeKind, VolumeKindDeps } from './types.ts'
@@ -28,19 +36,36 @@ const defaultPort = '3260'
 const deviceTries = 50
 const deviceLookMs = 200
 
-const sourceOf = ({ volume, persistent }: PodVolume): Source | undefined => (persistent === undefined ? volume : persistent.spec)?.iscsi
+const sourceOf = ({ volume, persistent }: PodVolume): Source | undefined =>
+  (persistent === undefined ? volume : persistent.spec)?.iscsi
 
 /** The disk that a volume names, with its portals as open-iscsi wants them. Pure. */
 export function diskOf({ iqn, lun, targetPortal, portals = [], iscsiInterface }: Source): IscsiDisk {
-  const withPort = (portal: string): string => (/^(\[.*\]|[^:]*):\d+$/.test(portal) ? portal : `${portal.includes(':') && !portal.startsWith('[') ? `[${portal}]` : portal}:${defaultPort}`)
-  return { iqn, lun, portals: [...new Set([targetPortal, ...portals].map(withPort))], iface: iscsiInterface ?? 'default' }
+  const withPort = (portal: string): string =>
+    /^(\[.*\]|[^:]*):\d+$/.test(portal)
+      ? portal
+      : `${portal.includes(':') && !portal.startsWith('[') ? `[${portal}]` : portal}:${defaultPort}`
+  return {
+    iqn,
+    lun,
+    portals: [...new Set([targetPortal, ...portals].map(withPort))],
+    iface: iscsiInterface ?? 'default',
+  }
 }
 
 /** open-iscsi makes folders of these names, and writes them into files of settings; the type names the programs that format and mount. */
 function checkDisk(volume: string, { iqn, portals, iface }: IscsiDisk, type: string): void {
   const wrong = [iqn, iface, ...portals].find((name) => /^[-.]|[/,\s\p{Control}]/u.test(name))
-  if (wrong !== undefined) throw volumeFailed.make({ volume, reason: `iscsi: ${JSON.stringify(wrong)} is not the name of a target, a portal or an interface` })
-  if (!/^[a-z][a-z0-9_]*$/.test(type)) throw volumeFailed.make({ volume, reason: `iscsi: the fsType ${JSON.stringify(type)} is not the name of a file system, as ext4 or xfs are` })
+  if (wrong !== undefined)
+    throw volumeFailed.make({
+      volume,
+      reason: `iscsi: ${JSON.stringify(wrong)} is not the name of a target, a portal or an interface`,
+    })
+  if (!/^[a-z][a-z0-9_]*$/.test(type))
+    throw volumeFailed.make({
+      volume,
+      reason: `iscsi: the fsType ${JSON.stringify(type)} is not the name of a file system, as ext4 or xfs are`,
+    })
 }
 
 /** Makes the kind `iscsi`, of Pods and of persistent volumes. */
@@ -64,11 +89,15 @@ class Iscsi implements VolumeKind {
   }
 
   async setUp(wanted: PodVolume, { signal }: VolumeContext): Promise<string> {
-    const { pod, volume: { name }, persistent } = wanted
+    const {
+      pod,
+      volume: { name },
+      persistent,
+    } = wanted
     const { uid } = identityOf(pod)
     const folder = join(this.#deps.podDirectory(uid), 'volumes', 'kubernetes.io~iscsi', name)
     const source = sourceOf(wanted)
-    if (source === undefined || await isMountPoint(folder)) return folder
+    if (source === undefined || (await isMountPoint(folder))) return folder
     const isReadOnly = source.readOnly === true || claimOf(pod, wanted.volume)?.readOnly === true
     const disk = diskOf(source)
     const type = source.fsType === undefined || source.fsType === '' ? 'ext4' : source.fsType
@@ -79,7 +108,16 @@ class Iscsi implements VolumeKind {
     const isInUse = (await readFile('/proc/self/mounts', 'utf8')).includes(`${device} `)
     if (!isInUse) await ensureFileSystem(name, device, type, isReadOnly, signal)
     await mkdir(folder, { recursive: true, mode: 0o750 })
-    await mountFor({ volume: name, type, source: device, folder, options: [...mountOptionsOf(persistent), ...(isReadOnly ? ['ro'] : [])] }, signal)
+    await mountFor(
+      {
+        volume: name,
+        type,
+        source: device,
+        folder,
+        options: [...mountOptionsOf(persistent), ...(isReadOnly ? ['ro'] : [])],
+      },
+      signal,
+    )
     if (!isReadOnly && specOf(pod).securityContext?.fsGroup !== undefined) await this.#ownership.give(pod, name, folder)
     return folder
   }
@@ -97,7 +135,9 @@ class Iscsi implements VolumeKind {
   async #record(podUid: string, volume: string, disk: IscsiDisk): Promise<void> {
     const records = await this.#recordsOf(podUid)
     if (records.has(volume)) return
-    const isOurs = !await hasSession(disk.iqn, this.#sessions) || (await this.#allRecords()).some((each) => each.iqn === disk.iqn && each.isOurs)
+    const isOurs =
+      !(await hasSession(disk.iqn, this.#sessions)) ||
+      (await this.#allRecords()).some((each) => each.iqn === disk.iqn && each.isOurs)
     await mkdir(this.#recordsFolder(podUid), { recursive: true, mode: 0o750 })
     await writeFile(join(this.#recordsFolder(podUid), volume), JSON.stringify({ ...disk, isOurs }))
   }
@@ -109,7 +149,14 @@ class Iscsi implements VolumeKind {
   async #recordsOf(podUid: string): Promise<ReadonlyMap<string, IscsiRecord>> {
     const folder = this.#recordsFolder(podUid)
     const names = await readdir(folder).catch(ifMissing([]))
-    return new Map(await Promise.all(names.map(async (name): Promise<[string, IscsiRecord]> => [name, JSON.parse(await readFile(join(folder, name), 'utf8'))])))
+    return new Map(
+      await Promise.all(
+        names.map(async (name): Promise<[string, IscsiRecord]> => [
+          name,
+          JSON.parse(await readFile(join(folder, name), 'utf8')),
+        ]),
+      ),
+    )
   }
 
   async #allRecords(): Promise<readonly IscsiRecord[]> {
@@ -124,20 +171,39 @@ class Iscsi implements VolumeKind {
       if (device !== undefined) return device
       await new Promise((resolve) => setTimeout(resolve, deviceLookMs))
     }
-    throw volumeFailed.make({ volume, reason: `iscsi: the target ${disk.iqn} shows no disk with the number (lun) ${disk.lun}` })
+    throw volumeFailed.make({
+      volume,
+      reason: `iscsi: the target ${disk.iqn} shows no disk with the number (lun) ${disk.lun}`,
+    })
   }
 
-  async #credentials({ pod, volume: { name } }: PodVolume, { chapAuthSession, secretRef }: Source): Promise<Credentials> {
+  async #credentials(
+    { pod, volume: { name } }: PodVolume,
+    { chapAuthSession, secretRef }: Source,
+  ): Promise<Credentials> {
     if (chapAuthSession !== true || secretRef === undefined) return []
     const namespace = ('namespace' in secretRef ? secretRef.namespace : undefined) ?? identityOf(pod).namespace
-    const secret = await readObject<Secret>(this.#deps.transport, `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(secretRef.name ?? '')}`)
-    if (secret === undefined) throw volumeFailed.make({ volume: name, reason: `iscsi: secret "${secretRef.name}" not found` })
+    const secret = await readObject<Secret>(
+      this.#deps.transport,
+      `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(secretRef.name ?? '')}`,
+    )
+    if (secret === undefined)
+      throw volumeFailed.make({ volume: name, reason: `iscsi: secret "${secretRef.name}" not found` })
     // `echo … | base64` leaves a line end.
-    const textOf = (value: string): string => Buffer.from(value, 'base64').toString().replace(/\r?\n$/, '')
-    const settings = Object.entries(secret.data ?? {}).filter(([key]) => key.startsWith('node.session.auth.')).map(([key, value]) => [key, textOf(value)] as const)
+    const textOf = (value: string): string =>
+      Buffer.from(value, 'base64')
+        .toString()
+        .replace(/\r?\n$/, '')
+    const settings = Object.entries(secret.data ?? {})
+      .filter(([key]) => key.startsWith('node.session.auth.'))
+      .map(([key, value]) => [key, textOf(value)] as const)
     // A second line would be a further setting in open-iscsi's file.
     const [broken] = settings.find(([, text]) => /[\n\r\0]/.test(text)) ?? []
-    if (broken !== undefined) throw volumeFailed.make({ volume: name, reason: `iscsi: ${broken} in the secret "${secretRef.name}" must be one line of text` })
+    if (broken !== undefined)
+      throw volumeFailed.make({
+        volume: name,
+        reason: `iscsi: ${broken} in the secret "${secretRef.name}" must be one line of text`,
+      })
     return [['node.session.auth.authmethod', 'CHAP'], ...settings]
   }
 }

@@ -17,10 +17,18 @@ export function localKind({ recorder }: Pick<VolumeKindDeps, 'recorder'>): Volum
       const found = await typeOfPath(path)
       if (found === undefined) throw volumeFailed.make({ volume: volume.name, reason: `path "${path}" does not exist` })
       if (persistent?.spec?.volumeMode === 'Block') {
-        if (found !== 'block device') throw volumeFailed.make({ volume: volume.name, reason: `path "${path}" is not a block device, and the volume's volumeMode is Block` })
+        if (found !== 'block device')
+          throw volumeFailed.make({
+            volume: volume.name,
+            reason: `path "${path}" is not a block device, and the volume's volumeMode is Block`,
+          })
         return path
       }
-      if (found !== 'folder') throw volumeFailed.make({ volume: volume.name, reason: `path "${path}" is not a folder: mount the disk on the machine, and name the folder where it is mounted` })
+      if (found !== 'folder')
+        throw volumeFailed.make({
+          volume: volume.name,
+          reason: `path "${path}" is not a folder: mount the disk on the machine, and name the folder where it is mounted`,
+        })
       await ownership.give(pod, volume.name, path)
       return path
     },

@@ -11,7 +11,13 @@ import { folderInUse } from '../errors.ts'
 const unmountTimeoutMs = 10_000
 
 const mountPoints = async (): Promise<readonly string[]> =>
-  (await readFile('/proc/self/mounts', 'utf8')).split('\n').map((line) => (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))))
+  (await readFile('/proc/self/mounts', 'utf8'))
+    .split('\n')
+    .map((line) =>
+      (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, (_, octal: string) =>
+        String.fromCharCode(Number.parseInt(octal, 8)),
+      ),
+    )
 
 /** The path as the kernel names it, unless the folder above it is missing. What is mounted at the path itself is not touched: its server may be gone. */
 async function placeOf(path: string): Promise<string | undefined> {
@@ -30,7 +36,9 @@ export async function mountsIn(folder: string): Promise<readonly string[]> {
   const real = await placeOf(folder)
   if (real === undefined) return []
   // A mount whose place was removed in another mount namespace has no path any more, and so nothing is behind one.
-  const found = (await mountPoints()).filter((path) => (path === real || path.startsWith(`${real}/`)) && !path.endsWith('//deleted'))
+  const found = (await mountPoints()).filter(
+    (path) => (path === real || path.startsWith(`${real}/`)) && !path.endsWith('//deleted'),
+  )
   return found.sort((a, b) => b.length - a.length)
 }
 
@@ -44,7 +52,9 @@ export async function unmountAll(folder: string): Promise<void> {
     before = found.length
     for (const path of found) {
       // Neither this program nor one for the kind of file system asks a server first.
-      const { status, stderr } = await runCommand('umount', ['--no-canonicalize', '--internal-only', '--lazy', path], { timeoutMs: unmountTimeoutMs })
+      const { status, stderr } = await runCommand('umount', ['--no-canonicalize', '--internal-only', '--lazy', path], {
+        timeoutMs: unmountTimeoutMs,
+      })
       if (status !== 0) reason = stderr.trim()
     }
   }
@@ -53,11 +63,15 @@ export async function unmountAll(folder: string): Promise<void> {
 /** Removes a folder in which nothing is mounted; otherwise rejects with folderInUse and removes nothing. */
 export async function removeUnmounted(folder: string): Promise<void> {
   const [mount] = await mountsIn(folder)
-  if (mount !== undefined) throw folderInUse.make({ folder, mount, reason: 'it is none of the kubelet\'s own mounts' })
+  if (mount !== undefined) throw folderInUse.make({ folder, mount, reason: "it is none of the kubelet's own mounts" })
   // rm does not follow links; so it stays on our own ground.
   await rm(folder, { recursive: true, force: true }).catch(async (error: unknown) => {
     // A Pod can make paths that are longer than the kernel takes; only the program goes down step by step.
-    if (failureCode(error) !== 'ENAMETOOLONG' || (await runCommand('rm', ['-rf', '--one-file-system', '--', folder])).status !== 0) throw error
+    if (
+      failureCode(error) !== 'ENAMETOOLONG' ||
+      (await runCommand('rm', ['-rf', '--one-file-system', '--', folder])).status !== 0
+    )
+      throw error
   })
 }
 

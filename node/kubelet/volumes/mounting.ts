@@ -14,7 +14,7 @@ const optionsAnnotation = 'volume.beta.kubernetes.io/mount-options'
 /** The options that a persistent volume is mounted with. Pure. */
 export function mountOptionsOf(persistent: PersistentVolume | undefined): readonly string[] {
   const older = persistent?.metadata.annotations?.[optionsAnnotation]
-  return older === undefined ? persistent?.spec?.mountOptions ?? [] : older.split(',')
+  return older === undefined ? (persistent?.spec?.mountOptions ?? []) : older.split(',')
 }
 
 export interface WantedMount {
@@ -31,13 +31,28 @@ export interface WantedMount {
 }
 
 /** Mounts it; the signal ends the attempt. Throws volumeFailed. */
-export async function mountFor({ volume, type, source, folder, options, helper }: WantedMount, signal: AbortSignal): Promise<void> {
+export async function mountFor(
+  { volume, type, source, folder, options, helper }: WantedMount,
+  signal: AbortSignal,
+): Promise<void> {
   const settings = ['-t', type, ...(options.length === 0 ? [] : ['-o', options.join(',')])]
-  const { status, stderr } = await runCommand('mount', [...settings, '--', source, folder], { timeoutMs: mountTimeoutMs, signal })
+  const { status, stderr } = await runCommand('mount', [...settings, '--', source, folder], {
+    timeoutMs: mountTimeoutMs,
+    signal,
+  })
   // One that was killed may have come to its end all the same.
-  if (status === 0 || await isMountPoint(folder)) return
-  const isWithoutHelper = helper !== undefined && (await Promise.all(['/sbin', '/usr/sbin'].map((bin) => stat(`${bin}/${helper.program}`).catch(ifMissing(undefined))))).every((found) => found === undefined)
-  const reason = isWithoutHelper ? `this machine has no ${helper.program}: install it there (apt install ${helper.debianPackage})`
-    : status === killedStatus ? `no answer within ${mountTimeoutMs / 1000} s` : stderr.trim().replaceAll(/\s*\n\s*/g, '; ')
+  if (status === 0 || (await isMountPoint(folder))) return
+  const isWithoutHelper =
+    helper !== undefined &&
+    (
+      await Promise.all(
+        ['/sbin', '/usr/sbin'].map((bin) => stat(`${bin}/${helper.program}`).catch(ifMissing(undefined))),
+      )
+    ).every((found) => found === undefined)
+  const reason = isWithoutHelper
+    ? `this machine has no ${helper.program}: install it there (apt install ${helper.debianPackage})`
+    : status === killedStatus
+      ? `no answer within ${mountTimeoutMs / 1000} s`
+      : stderr.trim().replaceAll(/\s*\n\s*/g, '; ')
   throw volumeFailed.make({ volume, reason: `cannot mount ${source}: ${reason}` })
 }

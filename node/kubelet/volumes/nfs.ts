@@ -10,10 +10,12 @@ import { isMountPoint, removeFolder } from './mount-table.ts'
 import { mountFor, mountOptionsOf } from './mounting.ts'
 import type { PodVolume, VolumeKind, VolumeKindDeps } from './types.ts'
 
-const sourceOf = ({ volume, persistent }: PodVolume): NFSVolumeSource | undefined => (persistent === undefined ? volume : persistent.spec)?.nfs
+const sourceOf = ({ volume, persistent }: PodVolume): NFSVolumeSource | undefined =>
+  (persistent === undefined ? volume : persistent.spec)?.nfs
 
 /** The server's folder as mount wants it. */
-export const nfsAddress = ({ server, path }: NFSVolumeSource): string => `${server.includes(':') && !server.startsWith('[') ? `[${server}]` : server}:${path}`
+export const nfsAddress = ({ server, path }: NFSVolumeSource): string =>
+  `${server.includes(':') && !server.startsWith('[') ? `[${server}]` : server}:${path}`
 
 /** What mount and mount.nfs would read as an option, a tag such as LABEL=, a list or a path. */
 const noServer = /^-|[=,/\s\p{Control}]/u
@@ -22,7 +24,11 @@ const noServer = /^-|[=,/\s\p{Control}]/u
 export function nfsOptions(wanted: PodVolume): readonly string[] {
   const isReadOnly = sourceOf(wanted)?.readOnly === true || claimOf(wanted.pod, wanted.volume)?.readOnly === true
   const own = mountOptionsOf(wanted.persistent)
-  return [...(own.some((option) => option.startsWith('retry=')) ? [] : ['retry=0']), ...own, ...(isReadOnly ? ['ro'] : [])]
+  return [
+    ...(own.some((option) => option.startsWith('retry=')) ? [] : ['retry=0']),
+    ...own,
+    ...(isReadOnly ? ['ro'] : []),
+  ]
 }
 
 /** Makes the kind `nfs`, of Pods and of persistent volumes. */
@@ -35,13 +41,26 @@ export function nfsKind({ podDirectory }: VolumeKindDeps): VolumeKind {
     setUp: async (wanted, { signal }) => {
       const folder = join(foldersOf(identityOf(wanted.pod).uid), wanted.volume.name)
       const source = sourceOf(wanted)
-      if (source === undefined || await isMountPoint(folder)) return folder
+      if (source === undefined || (await isMountPoint(folder))) return folder
       if (noServer.test(source.server)) {
-        throw volumeFailed.make({ volume: wanted.volume.name, reason: `the NFS server ${JSON.stringify(source.server)} is neither a host name nor an address` })
+        throw volumeFailed.make({
+          volume: wanted.volume.name,
+          reason: `the NFS server ${JSON.stringify(source.server)} is neither a host name nor an address`,
+        })
       }
       await mkdir(folder, { recursive: true, mode: 0o750 })
       const helper = { program: 'mount.nfs', debianPackage: 'nfs-common' }
-      await mountFor({ volume: wanted.volume.name, type: 'nfs', source: nfsAddress(source), folder, options: nfsOptions(wanted), helper }, signal)
+      await mountFor(
+        {
+          volume: wanted.volume.name,
+          type: 'nfs',
+          source: nfsAddress(source),
+          folder,
+          options: nfsOptions(wanted),
+          helper,
+        },
+        signal,
+      )
       return folder
     },
     tearDown: (podUid) => removeFolder(foldersOf(podUid)),

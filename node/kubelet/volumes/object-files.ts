@@ -37,7 +37,9 @@ class ObjectFiles implements VolumeKind {
       secret: (name) => context.objects.secret(name),
       token: (path) => tokens.get(path),
     })
-    await writeAtomically(folder, payload, specOf(pod).securityContext?.fsGroup).catch(failedTo(volume.name, 'write its files'))
+    await writeAtomically(folder, payload, specOf(pod).securityContext?.fsGroup).catch(
+      failedTo(volume.name, 'write its files'),
+    )
     return folder
   }
 
@@ -59,8 +61,9 @@ class ObjectFiles implements VolumeKind {
       const file = keptTokenFile(this.#deps.podDirectory(identityOf(pod).uid), volume.name, projection.path)
       const token = await this.#deps.tokens.token(pod, projection).catch(async (error: unknown) => {
         // The token from before a restart or a reboot stays good until it expires.
-        const held = await readHeld(folder, plainPath(volume.name, projection.path)) ?? await readKeptToken(file)
-        if (held === undefined) throw volumeFailed.make({ volume: volume.name, reason: `failed to fetch token: ${messageOf(error)}` }, error)
+        const held = (await readHeld(folder, plainPath(volume.name, projection.path))) ?? (await readKeptToken(file))
+        if (held === undefined)
+          throw volumeFailed.make({ volume: volume.name, reason: `failed to fetch token: ${messageOf(error)}` }, error)
         return held
       })
       await keepToken(file, token)

@@ -18,7 +18,11 @@ export interface PeerData {
 }
 
 /** The mounts in place of one whose content is `source`; undefined if it is of the peer's own data. All paths are without links. Pure. */
-export function coveredMounts(mount: RuntimeMount, source: string, { directory, shown, coverDirectory }: PeerData): readonly RuntimeMount[] | undefined {
+export function coveredMounts(
+  mount: RuntimeMount,
+  source: string,
+  { directory, shown, coverDirectory }: PeerData,
+): readonly RuntimeMount[] | undefined {
   const [first = ''] = relative(directory, source).split('/')
   // Not above the data, and not beside them.
   if (first !== '' && first !== '..') return shown.includes(first) ? [mount] : undefined
@@ -33,13 +37,27 @@ export function coveredMounts(mount: RuntimeMount, source: string, { directory, 
 }
 
 /** The same for paths as people write them. `source` is where the mount's content lies. Throws volumeFailed. */
-export async function withoutPeerData(volume: string, mount: RuntimeMount, source: string, data: PeerData): Promise<readonly RuntimeMount[]> {
+export async function withoutPeerData(
+  volume: string,
+  mount: RuntimeMount,
+  source: string,
+  data: PeerData,
+): Promise<readonly RuntimeMount[]> {
   const [real, directory] = await Promise.all([source, data.directory].map((path) => realPathOf(path)))
   if (real === undefined || directory === undefined) return [mount]
-  const there = await Promise.all(data.shown.map(async (name) => (await stat(join(directory, name)).catch(ifMissing(undefined)) === undefined ? [] : [name])))
+  const there = await Promise.all(
+    data.shown.map(async (name) =>
+      (await stat(join(directory, name)).catch(ifMissing(undefined))) === undefined ? [] : [name],
+    ),
+  )
   const shown = there.flat()
   const mounts = coveredMounts(mount, real, { ...data, directory, shown })
-  if (mounts === undefined) throw volumeFailed.make({ volume, reason: `${source} belongs to the machine's peer, with its keys and its state: only privileged containers may mount it` })
-  if (mounts.length > 1) for (const name of shown) await mkdir(join(data.coverDirectory, name), { recursive: true, mode: 0o755 })
+  if (mounts === undefined)
+    throw volumeFailed.make({
+      volume,
+      reason: `${source} belongs to the machine's peer, with its keys and its state: only privileged containers may mount it`,
+    })
+  if (mounts.length > 1)
+    for (const name of shown) await mkdir(join(data.coverDirectory, name), { recursive: true, mode: 0o755 })
   return mounts
 }

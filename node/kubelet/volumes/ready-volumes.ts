@@ -16,7 +16,12 @@ export interface ReadyVolume {
 }
 
 /** What the reference calls those who set up a volume where it is not simply the name of the field. */
-const pluginNames: ReadonlyMap<string, string> = new Map([['emptyDir', 'empty-dir'], ['hostPath', 'host-path'], ['downwardAPI', 'downward-api'], ['persistentVolumeClaim', 'persistent-claim']])
+const pluginNames: ReadonlyMap<string, string> = new Map([
+  ['emptyDir', 'empty-dir'],
+  ['hostPath', 'host-path'],
+  ['downwardAPI', 'downward-api'],
+  ['persistentVolumeClaim', 'persistent-claim'],
+])
 
 /** Who sets up a volume, in the words of the reference's metrics. Pure. */
 export function pluginOf(volume: Volume): string {
@@ -31,7 +36,10 @@ export class ReadyVolumes {
   add(podUid: string, volume: string, ready: ReadyVolume): void {
     const own = this.#ready.get(podUid) ?? new Map<string, ReadyVolume>()
     const known = own.get(volume)
-    this.#ready.set(podUid, known !== undefined && known.path === ready.path && known.plugin === ready.plugin ? own : own.set(volume, ready))
+    this.#ready.set(
+      podUid,
+      known !== undefined && known.path === ready.path && known.plugin === ready.plugin ? own : own.set(volume, ready),
+    )
   }
 
   /** By Pod, then by name. */

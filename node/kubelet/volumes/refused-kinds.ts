@@ -4,7 +4,9 @@ import type { PodVolume } from './types.ts'
 
 function kindOf({ volume, persistent }: PodVolume): string {
   if (persistent === undefined) return Object.keys(volume).find((key) => key !== 'name') ?? 'empty'
-  return Object.keys(persistent.spec ?? {}).find((key) => key === 'csi' || insteadOfKind(key) !== undefined) ?? 'unknown'
+  return (
+    Object.keys(persistent.spec ?? {}).find((key) => key === 'csi' || insteadOfKind(key) !== undefined) ?? 'unknown'
+  )
 }
 
 /** Why the volume cannot be had, and what to take in its place. */

@@ -26,23 +26,41 @@ export class VolumeRooms {
   /** Undefined while nothing is known: of a new volume, or one whose driver or server does not answer. */
   async of(volume: ReadyVolume): Promise<Room | undefined> {
     const known = this.#measures.get(volume)
-    const measure = known === undefined || this.#clock.bootMs() - known.atMs >= volumeRoomMs ? this.#begin(volume, known?.room) : known
+    const measure =
+      known === undefined || this.#clock.bootMs() - known.atMs >= volumeRoomMs
+        ? this.#begin(volume, known?.room)
+        : known
     await Promise.race([measure.work, delay(this.#clock, volumeRoomPatienceMs)])
     return measure.room
   }
 
   #begin(volume: ReadyVolume, before: Room | undefined): Measure {
     // Its Pod may end meanwhile, and a disk or a server may fail: then there is nothing to say of it.
-    const work = (volume.measure?.() ?? roomAt(volume.path)).catch(() => undefined).then((room) => { measure.room = room })
+    const work = (volume.measure?.() ?? roomAt(volume.path))
+      .catch(() => undefined)
+      .then((room) => {
+        measure.room = room
+      })
     const measure: Measure = { atMs: this.#clock.bootMs(), work, room: before }
     this.#measures.set(volume, measure)
     return measure
   }
 
   /** The room of all volumes, as far as it is known. */
-  async ofAll(volumes: ReadyVolumes): Promise<readonly { readonly podUid: string; readonly name: string; readonly claim: ReadyVolume['claim']; readonly room: Room }[]> {
-    const all = [...volumes.byPod()].flatMap(([podUid, own]) => [...own].map(([name, volume]) => ({ podUid, name, volume })))
-    const found = await Promise.all(all.map(async ({ podUid, name, volume }) => ({ podUid, name, claim: volume.claim, room: await this.of(volume) })))
+  async ofAll(volumes: ReadyVolumes): Promise<
+    readonly {
+      readonly podUid: string
+      readonly name: string
+      readonly claim: ReadyVolume['claim']
+      readonly room: Room
+    }[]
+  > {
+    const all = [...volumes.byPod()].flatMap(([podUid, own]) =>
+      [...own].map(([name, volume]) => ({ podUid, name, volume })),
+    )
+    const found = await Promise.all(
+      all.map(async ({ podUid, name, volume }) => ({ podUid, name, claim: volume.claim, room: await this.of(volume) })),
+    )
     return found.flatMap(({ room, ...rest }) => (room === undefined ? [] : [{ ...rest, room }]))
   }
 }

@@ -111,7 +111,9 @@ export class FollowedZone {
 
   #isInAnswers(slice: EndpointSlice): boolean {
     const { cache } = this.#deps.informers.of(services)
-    const isOfHeadless = serviceKeys(slice).flatMap((key) => cache.get(key) ?? []).some(isHeadless)
+    const isOfHeadless = serviceKeys(slice)
+      .flatMap((key) => cache.get(key) ?? [])
+      .some(isHeadless)
     return isOfHeadless || endpointsIn(slice).some(({ hostname }) => hostname !== undefined)
   }
 }

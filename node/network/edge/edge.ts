@@ -109,7 +109,10 @@ export class Edge {
   }
 
   #inTurn(step: () => Promise<void>): void {
-    this.#work = this.#work.then(step).then(() => this.#finishStart()).catch((error: unknown) => this.#logFault(error))
+    this.#work = this.#work
+      .then(step)
+      .then(() => this.#finishStart())
+      .catch((error: unknown) => this.#logFault(error))
   }
 
   #finishStart(): void {

@@ -21,14 +21,15 @@ export function inheritFromParent(): Inherit {
     for (const resolve of waiting.values()) resolve(undefined)
     waiting.clear()
   })
-  return (name) => new Promise((resolve) => {
-    if (!process.connected) return resolve(undefined)
-    // The daemon watches only the successor now, and would not notice that the parent hangs.
-    const timer = setTimeout(() => process.exit(1), inheritMostMs)
-    waiting.set(name, (listener) => {
-      clearTimeout(timer)
-      resolve(listener)
+  return (name) =>
+    new Promise((resolve) => {
+      if (!process.connected) return resolve(undefined)
+      // The daemon watches only the successor now, and would not notice that the parent hangs.
+      const timer = setTimeout(() => process.exit(1), inheritMostMs)
+      waiting.set(name, (listener) => {
+        clearTimeout(timer)
+        resolve(listener)
+      })
+      process.send?.(name)
     })
-    process.send?.(name)
-  })
 }

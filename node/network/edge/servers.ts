@@ -18,7 +18,9 @@ export interface ServersDeps {
 /** Resolvers of this machine, as its resolv.conf names them. */
 function upstreamResolvers(own: string): readonly string[] {
   if (!existsSync('/etc/resolv.conf')) return []
-  const lines = readFileSync('/etc/resolv.conf', 'utf8').split('\n').filter((line) => line.startsWith('nameserver'))
+  const lines = readFileSync('/etc/resolv.conf', 'utf8')
+    .split('\n')
+    .filter((line) => line.startsWith('nameserver'))
   return lines.map((line) => line.split(/\s+/)[1] ?? '').filter((address) => address !== '' && address !== own)
 }
 
@@ -61,7 +63,11 @@ export class EdgeServers {
   /** Starts the DNS server if it has a zone and does not run yet. */
   async startDns(): Promise<void> {
     if (!this.#hasZone || this.servesDns) return
-    const { listeners, report, telemetry: { logger, dnsMetrics: metrics } } = this.#deps
+    const {
+      listeners,
+      report,
+      telemetry: { logger, dnsMetrics: metrics },
+    } = this.#deps
     const { dnsAddress: address, dnsPort: port } = this.#settings
     const dns = new DnsServer(
       { view: () => this.#zone, version: () => this.#zone.version, clock: systemClock(), logger, metrics, listeners },

@@ -18,7 +18,14 @@ import type { IngressProxy, IngressReport } from '../ingress/host.ts'
 import { dnsAnswers, edgeFailures } from '../metrics.ts'
 import { currentPid, edgeTitle, errorFileIn, socketOf } from './files.ts'
 import {
-  failuresMost, lastWordsChars, pingEveryMs, restartBackOff, silentMostMs, startMostMs, startPollMs, steadyMs,
+  failuresMost,
+  lastWordsChars,
+  pingEveryMs,
+  restartBackOff,
+  silentMostMs,
+  startMostMs,
+  startPollMs,
+  steadyMs,
 } from './limits.ts'
 import { type EdgeOrder, type EdgeReport, type EdgeSettings, type Hello, type Pong, receive, send } from './messages.ts'
 
@@ -103,7 +110,9 @@ export class EdgeSupervisor {
 
   start(): void {
     const startMs = this.#deps.clock.bootMs()
-    void this.#supervise().catch((error: unknown) => this.#failed(error)).then(() => this.#startAgain(startMs))
+    void this.#supervise()
+      .catch((error: unknown) => this.#failed(error))
+      .then(() => this.#startAgain(startMs))
   }
 
   stop(): void {
@@ -145,7 +154,7 @@ export class EdgeSupervisor {
   async #supervise(): Promise<void> {
     const running = currentPid(this.#directory)
     const adopted = running === undefined ? undefined : await this.#connect(running)
-    let connection = adopted ?? await this.#connectToNew(await this.#launch())
+    let connection = adopted ?? (await this.#connectToNew(await this.#launch()))
     await this.#converse(connection)
     while (connection.successor !== undefined) {
       connection = await this.#connectToNew(connection.successor)

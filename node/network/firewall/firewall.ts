@@ -12,7 +12,17 @@ import { commandFailed } from '../errors.ts'
 import { commandTimeoutMs } from '../limits.ts'
 import { transact } from '../nft.ts'
 import { bridgeName } from '../overlay/cni.ts'
-import { type ForeignChain, foreignChains, type Hook, missingIn, missingInLegacy, type Opening, type OpeningContext, openingCommand, openings } from './plan.ts'
+import {
+  type ForeignChain,
+  foreignChains,
+  type Hook,
+  missingIn,
+  missingInLegacy,
+  type Opening,
+  type OpeningContext,
+  openingCommand,
+  openings,
+} from './plan.ts'
 
 /** A chain that drops what Pods need. */
 export interface Obstacle {
@@ -26,7 +36,10 @@ const told: { readonly [hook in Hook]: string } = {
 }
 
 const legacyPrograms: { readonly [family in Family]: string } = { IPv4: 'iptables-legacy', IPv6: 'ip6tables-legacy' }
-const legacyTables: { readonly [family in Family]: string } = { IPv4: '/proc/net/ip_tables_names', IPv6: '/proc/net/ip6_tables_names' }
+const legacyTables: { readonly [family in Family]: string } = {
+  IPv4: '/proc/net/ip_tables_names',
+  IPv6: '/proc/net/ip6_tables_names',
+}
 
 /** The kernel has these names at hand, so no other thread is woken to read them. */
 function legacyTablesOf(family: Family): readonly string[] {
@@ -38,7 +51,8 @@ function legacyTablesOf(family: Family): readonly string[] {
 }
 
 /** All tables of nftables with their chains, without rules. */
-export const listChains = (): Promise<CommandResult> => runCommand('nft', ['list', 'chains'], { timeoutMs: commandTimeoutMs })
+export const listChains = (): Promise<CommandResult> =>
+  runCommand('nft', ['list', 'chains'], { timeoutMs: commandTimeoutMs })
 
 export class Firewall {
   readonly #podNetworks: readonly string[]
@@ -48,7 +62,14 @@ export class Firewall {
   #opening: Promise<void> | undefined
 
   /** `more`: what else must pass, and the networks from which it comes. */
-  constructor(contexts: readonly OpeningContext[], logger: Logger, more: { readonly openings: readonly Opening[]; readonly networks: readonly string[] } = { openings: [], networks: [] }) {
+  constructor(
+    contexts: readonly OpeningContext[],
+    logger: Logger,
+    more: { readonly openings: readonly Opening[]; readonly networks: readonly string[] } = {
+      openings: [],
+      networks: [],
+    },
+  ) {
     this.#podNetworks = [...contexts.map(({ clusterCidr }) => clusterCidr), ...more.networks]
     this.#wanted = [...contexts.flatMap((context) => openings(context, bridgeName)), ...more.openings]
     this.#logger = logger
@@ -61,13 +82,18 @@ export class Firewall {
 
   /** Opens what has been closed since the last time; once, though several ask at a time. `listed`: what `listChains` has just said. */
   open(listed?: string): Promise<void> {
-    this.#opening ??= this.#open(listed).finally(() => { this.#opening = undefined })
+    this.#opening ??= this.#open(listed).finally(() => {
+      this.#opening = undefined
+    })
     return this.#opening
   }
 
   async #open(listed: string | undefined): Promise<void> {
     const found: Obstacle[] = []
-    for (const { chain, hook, missing, act } of [...await this.#closed(listed ?? (await listChains()).stdout), ...await this.#closedLegacy()]) {
+    for (const { chain, hook, missing, act } of [
+      ...(await this.#closed(listed ?? (await listChains()).stdout)),
+      ...(await this.#closedLegacy()),
+    ]) {
       if (missing.length === 0) continue
       try {
         if (await act()) this.#logger.info(told[hook], { chain })
@@ -84,7 +110,9 @@ export class Firewall {
     const chains = foreignChains(listed)
     const closed: Closed[] = []
     for (const chain of chains) {
-      const { status, stdout } = await runCommand('nft', ['list', 'chain', chain.family, chain.table, chain.name], { timeoutMs: commandTimeoutMs })
+      const { status, stdout } = await runCommand('nft', ['list', 'chain', chain.family, chain.table, chain.name], {
+        timeoutMs: commandTimeoutMs,
+      })
       const missing = status === 0 ? missingIn(chain, stdout, this.#wanted) : []
       closed.push({ chain: nameOf(chain), hook: chain.hook, missing, act: () => this.#insert(chain, missing) })
     }
@@ -92,7 +120,8 @@ export class Firewall {
   }
 
   async #insert(chain: ForeignChain, missing: readonly Opening[]): Promise<boolean> {
-    if (isOfIptables(chain) && missing.some(({ hasPort }) => hasPort === true) && await hasIptables()) return insertByIptables(chain, missing)
+    if (isOfIptables(chain) && missing.some(({ hasPort }) => hasPort === true) && (await hasIptables()))
+      return insertByIptables(chain, missing)
     try {
       await transact(missing.map((opening) => openingCommand(chain, opening)).join('\n'))
       return true
@@ -119,14 +148,22 @@ export class Firewall {
     for (const family of new Set(this.#wanted.map((opening) => opening.family))) {
       if (!legacyTablesOf(family).includes('filter')) continue
       const program = legacyPrograms[family]
-      for (const [hook, chain] of [['input', 'INPUT'], ['forward', 'FORWARD']] as const) {
+      for (const [hook, chain] of [
+        ['input', 'INPUT'],
+        ['forward', 'FORWARD'],
+      ] as const) {
         const wanted = this.#wanted.filter((opening) => opening.family === family && opening.hook === hook)
         const { stdout } = await runCommand(program, ['-w', '-S', chain], { timeoutMs: commandTimeoutMs })
         const missing = missingInLegacy(stdout, wanted)
-        closed.push({ chain: `${program} ${chain}`, hook, missing, act: async () => {
-          for (const { options } of missing) await run(program, '-w', '-I', chain, ...options, '-j', 'ACCEPT')
-          return true
-        } })
+        closed.push({
+          chain: `${program} ${chain}`,
+          hook,
+          missing,
+          act: async () => {
+            for (const { options } of missing) await run(program, '-w', '-I', chain, ...options, '-j', 'ACCEPT')
+            return true
+          },
+        })
       }
     }
     return closed
@@ -141,9 +178,11 @@ interface Closed {
   readonly act: () => Promise<boolean>
 }
 
-const isOfIptables = ({ family, table, name }: ForeignChain): boolean => family === 'ip' && table === 'filter' && ['INPUT', 'FORWARD'].includes(name)
+const isOfIptables = ({ family, table, name }: ForeignChain): boolean =>
+  family === 'ip' && table === 'filter' && ['INPUT', 'FORWARD'].includes(name)
 
-const hasIptables = async (): Promise<boolean> => (await runCommand('iptables-nft', ['--version'], { timeoutMs: commandTimeoutMs })).status === 0
+const hasIptables = async (): Promise<boolean> =>
+  (await runCommand('iptables-nft', ['--version'], { timeoutMs: commandTimeoutMs })).status === 0
 
 /** Answers whether there was something to be done: nft may print in other words what iptables has written. */
 async function insertByIptables({ name }: ForeignChain, missing: readonly Opening[]): Promise<boolean> {

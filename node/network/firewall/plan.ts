@@ -40,9 +40,17 @@ export interface ForeignChain {
 /** What Pods need: to send and be sent packets, and to ask this machine for names. */
 export function openings({ family, clusterCidr, dnsAddress }: OpeningContext, bridge: string): readonly Opening[] {
   const ip = family === 'IPv4' ? 'ip' : 'ip6'
-  const names: readonly Opening[] = dnsAddress === undefined ? [] : [
-    { family, hook: 'input', matches: [`iifname "${bridge}"`, `${ip} daddr ${dnsAddress}`], options: ['-d', `${dnsAddress}/32`, '-i', bridge] },
-  ]
+  const names: readonly Opening[] =
+    dnsAddress === undefined
+      ? []
+      : [
+          {
+            family,
+            hook: 'input',
+            matches: [`iifname "${bridge}"`, `${ip} daddr ${dnsAddress}`],
+            options: ['-d', `${dnsAddress}/32`, '-i', bridge],
+          },
+        ]
   return [
     { family, hook: 'forward', matches: [`${ip} saddr ${clusterCidr}`], options: ['-s', clusterCidr] },
     { family, hook: 'forward', matches: [`${ip} daddr ${clusterCidr}`], options: ['-d', clusterCidr] },
@@ -55,27 +63,38 @@ export function foreignChains(listed: string): readonly ForeignChain[] {
   return listed.split(/^(?=table )/m).flatMap((text) => {
     const [, family = '', table = ''] = /^table (ip|ip6|inet) (\S+) \{/.exec(text) ?? []
     if (family === '' || table.startsWith('shoal')) return []
-    return [...text.matchAll(/^\tchain (\S+) \{\n\t\ttype filter hook (input|forward) /gm)]
-      .map(([, name = '', hook]) => ({ family, table, name, hook: hook === 'input' ? 'input' : 'forward' }))
+    return [...text.matchAll(/^\tchain (\S+) \{\n\t\ttype filter hook (input|forward) /gm)].map(
+      ([, name = '', hook]) => ({ family, table, name, hook: hook === 'input' ? 'input' : 'forward' }),
+    )
   })
 }
 
 /** Whether a chain, as nft lists it, lets nothing through but what its rules name. */
 export function isClosed(listed: string): boolean {
   const rules = listed.split('\n').filter((line) => /^\t\t\S/.test(line))
-  return /; policy drop;/.test(rules[0] ?? '') || /^\t\t(log [^{]*|counter packets \d+ bytes \d+ )*(drop|reject\b.*)$/.test(rules.at(-1) ?? '')
+  return (
+    /; policy drop;/.test(rules[0] ?? '') ||
+    /^\t\t(log [^{]*|counter packets \d+ bytes \d+ )*(drop|reject\b.*)$/.test(rules.at(-1) ?? '')
+  )
 }
 
 /** Whether a rule of the chain lets these packets through; iptables may have written it down in another order. */
 const isOpen = (listed: string, { matches }: Opening): boolean =>
-  listed.split('\n').some((line) => /^\s*counter packets \d+ bytes \d+ accept$/.test(matches.reduce((rest, match) => rest.replace(`${match} `, ''), line)))
+  listed
+    .split('\n')
+    .some((line) =>
+      /^\s*counter packets \d+ bytes \d+ accept$/.test(
+        matches.reduce((rest, match) => rest.replace(`${match} `, ''), line),
+      ),
+    )
 
 /** Whether the chain sees packets of this family. */
-const sees = (chain: ForeignChain, { family, hook }: Opening): boolean => chain.hook === hook && (chain.family === 'inet' || chain.family === (family === 'IPv4' ? 'ip' : 'ip6'))
+const sees = (chain: ForeignChain, { family, hook }: Opening): boolean =>
+  chain.hook === hook && (chain.family === 'inet' || chain.family === (family === 'IPv4' ? 'ip' : 'ip6'))
 
 /** What a chain, as nft lists it, keeps from passing though it must. */
 export const missingIn = (chain: ForeignChain, listed: string, wanted: readonly Opening[]): readonly Opening[] =>
-  (isClosed(listed) ? wanted.filter((opening) => sees(chain, opening) && !isOpen(listed, opening)) : [])
+  isClosed(listed) ? wanted.filter((opening) => sees(chain, opening) && !isOpen(listed, opening)) : []
 
 /** The command that opens. With a counter, as iptables writes its rules: it must be able to save and restore this one. */
 export const openingCommand = ({ family, table, name }: ForeignChain, { matches }: Opening): string =>
@@ -85,5 +104,7 @@ export const openingCommand = ({ family, table, name }: ForeignChain, { matches 
 export function missingInLegacy(listed: string, wanted: readonly Opening[]): readonly Opening[] {
   const rules = listed.trim().split('\n')
   if (!/^-P \S+ DROP$/.test(rules[0] ?? '') && !/^-A \S+ -j (DROP|REJECT\b.*)$/.test(rules.at(-1) ?? '')) return []
-  return wanted.filter(({ options }) => !rules.some((rule) => rule.replace(/^-A \S+ /, '') === `${options.join(' ')} -j ACCEPT`))
+  return wanted.filter(
+    ({ options }) => !rules.some((rule) => rule.replace(/^-A \S+ /, '') === `${options.join(' ')} -j ACCEPT`),
+  )
 }

@@ -23,7 +23,15 @@ export class Copying {
   /** Begins the copies; the request goes on as what is answered, since its body can be read only once. */
   begin(exchange: Exchange, targets: readonly Target[]): Sent {
     const { method, target, headers, client, hasBody } = exchange
-    const withBody = (body: PassThrough): Sent => ({ method, target, headers, client, hasBody, body, trailers: (): Fields => exchange.trailers() })
+    const withBody = (body: PassThrough): Sent => ({
+      method,
+      target,
+      headers,
+      client,
+      hasBody,
+      body,
+      trailers: (): Fields => exchange.trailers(),
+    })
     const bodies = targets.flatMap((one) => this.#copy(one, withBody) ?? [])
     if (!hasBody || bodies.length === 0) return exchange
     const own = new PassThrough()
@@ -57,16 +65,21 @@ export class Copying {
       if (!isOver) this.#underWay--
       isOver = true
     }
-    const cancel = this.#ask(withBody(body), backend, { ...target, answerMs: ingressCopyAnswerMs }, {
-      answered: (answer) => {
-        answer.drop()
-        over()
+    const cancel = this.#ask(
+      withBody(body),
+      backend,
+      { ...target, answerMs: ingressCopyAnswerMs },
+      {
+        answered: (answer) => {
+          answer.drop()
+          over()
+        },
+        failed: () => {
+          over()
+          body.destroy()
+        },
       },
-      failed: () => {
-        over()
-        body.destroy()
-      },
-    })
+    )
     body.once('close', () => {
       if (body.writableEnded) return
       cancel()

@@ -4,7 +4,12 @@ import { type HeaderEdits, valuesOf } from './forwarding.ts'
 import type { CrossOrigin } from './gateway-table.ts'
 
 const headersOfAnswers = [
-  'Access-Control-Allow-Origin', 'Access-Control-Allow-Credentials', 'Access-Control-Allow-Methods', 'Access-Control-Allow-Headers', 'Access-Control-Expose-Headers', 'Access-Control-Max-Age',
+  'Access-Control-Allow-Origin',
+  'Access-Control-Allow-Credentials',
+  'Access-Control-Allow-Methods',
+  'Access-Control-Allow-Headers',
+  'Access-Control-Expose-Headers',
+  'Access-Control-Max-Age',
 ]
 
 /** `https://*.example.test` is every host below; ports that a scheme has anyway may be left out on either side. */
@@ -28,10 +33,16 @@ function listed(names: readonly string[], asked: string | undefined, withCredent
 
 /** Whether a browser only asks if it may ask. */
 export const isPreflight = (method: string, headers: readonly string[]): boolean =>
-  method === 'OPTIONS' && valuesOf(headers, 'origin').length > 0 && valuesOf(headers, 'access-control-request-method').length > 0
+  method === 'OPTIONS' &&
+  valuesOf(headers, 'origin').length > 0 &&
+  valuesOf(headers, 'access-control-request-method').length > 0
 
 /** The headers for a page of the request's origin: none if it may not ask. A preflight learns more. */
-export function crossOriginHeaders({ origins, withCredentials, methods, headers: names, exposed, maxAgeSeconds }: CrossOrigin, method: string, headers: readonly string[]): readonly (readonly [name: string, value: string])[] {
+export function crossOriginHeaders(
+  { origins, withCredentials, methods, headers: names, exposed, maxAgeSeconds }: CrossOrigin,
+  method: string,
+  headers: readonly string[],
+): readonly (readonly [name: string, value: string])[] {
   const [origin] = valuesOf(headers, 'origin')
   const varies = ['Vary', 'Origin'] as const
   if (origin === undefined || !isAllowed(origins, origin)) return [varies]
@@ -39,15 +50,24 @@ export function crossOriginHeaders({ origins, withCredentials, methods, headers:
   const all: readonly (readonly [name: string, value: string | undefined])[] = [
     ['Access-Control-Allow-Origin', origin],
     ['Access-Control-Allow-Credentials', withCredentials ? 'true' : undefined],
-    ['Access-Control-Expose-Headers', withCredentials && exposed.includes('*') ? undefined : exposed.join(', ') || undefined],
-    ...(isPreflight(method, headers) ? [
-      ['Access-Control-Allow-Methods', listed(methods, asked('access-control-request-method'), withCredentials)],
-      ['Access-Control-Allow-Headers', listed(names, asked('access-control-request-headers'), withCredentials)],
-      ['Access-Control-Max-Age', String(maxAgeSeconds)],
-    ] as const : []),
+    [
+      'Access-Control-Expose-Headers',
+      withCredentials && exposed.includes('*') ? undefined : exposed.join(', ') || undefined,
+    ],
+    ...(isPreflight(method, headers)
+      ? ([
+          ['Access-Control-Allow-Methods', listed(methods, asked('access-control-request-method'), withCredentials)],
+          ['Access-Control-Allow-Headers', listed(names, asked('access-control-request-headers'), withCredentials)],
+          ['Access-Control-Max-Age', String(maxAgeSeconds)],
+        ] as const)
+      : []),
   ]
   return [varies, ...all.flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]))]
 }
 
 /** The change of an answer: the route's word counts, and not the program's. */
-export const crossOriginEdits = (rule: CrossOrigin, method: string, headers: readonly string[]): HeaderEdits => ({ remove: headersOfAnswers, set: [], add: crossOriginHeaders(rule, method, headers) })
+export const crossOriginEdits = (rule: CrossOrigin, method: string, headers: readonly string[]): HeaderEdits => ({
+  remove: headersOfAnswers,
+  set: [],
+  add: crossOriginHeaders(rule, method, headers),
+})

@@ -1,7 +1,14 @@
 // Connections to backends, with TLS where the route wants it. Every way to ask a backend connects here, so all check the same.
 import { hash } from 'node:crypto'
 import { connect, isIP, type OnReadOpts, Socket } from 'node:net'
-import { checkServerIdentity, type ConnectionOptions, connect as connectTls, createSecureContext, type PeerCertificate, TLSSocket } from 'node:tls'
+import {
+  checkServerIdentity,
+  type ConnectionOptions,
+  connect as connectTls,
+  createSecureContext,
+  type PeerCertificate,
+  TLSSocket,
+} from 'node:tls'
 import { ingressProbeAfterMs } from '../limits.ts'
 import type { Backend } from '../proxy/model.ts'
 import { type IngressTimes, timerMs } from './times.ts'
@@ -24,7 +31,8 @@ export function dialingId({ tls, connectMs }: Dialing): string {
 }
 
 /** Names a backend and how it is connected to. */
-export const lineKey = ({ address, port }: Backend, dialing: Dialing): string => `${address}:${port}${dialingId(dialing)}`
+export const lineKey = ({ address, port }: Backend, dialing: Dialing): string =>
+  `${address}:${port}${dialingId(dialing)}`
 
 /** The `address:port` of such a name. */
 export const backendIn = (key: string): string => key.split(' ', 1)[0] ?? ''
@@ -39,15 +47,20 @@ function hasName(certificate: PeerCertificate, { kind, value }: SubjectName): bo
 /** Throws if a certificate or a key cannot be read. */
 function optionsOf(tls: BackendTls): ConnectionOptions {
   const { serverName, trust, client } = tls
-  const made = options.get(tls) ?? {
-    secureContext: createSecureContext({
-      ...(trust?.authorities === undefined ? {} : { ca: [trust.authorities] }),
-      ...(client === undefined ? {} : { cert: client.certificate, key: client.key }),
-    }),
-    ...(serverName === undefined || isIP(serverName) !== 0 ? {} : { servername: serverName }),
-    rejectUnauthorized: trust !== undefined,
-    checkServerIdentity: (_, certificate) => (trust?.names.some((name) => hasName(certificate, name)) === false ? new Error('the certificate is for another name') : undefined),
-  } satisfies ConnectionOptions
+  const made =
+    options.get(tls) ??
+    ({
+      secureContext: createSecureContext({
+        ...(trust?.authorities === undefined ? {} : { ca: [trust.authorities] }),
+        ...(client === undefined ? {} : { cert: client.certificate, key: client.key }),
+      }),
+      ...(serverName === undefined || isIP(serverName) !== 0 ? {} : { servername: serverName }),
+      rejectUnauthorized: trust !== undefined,
+      checkServerIdentity: (_, certificate) =>
+        trust?.names.some((name) => hasName(certificate, name)) === false
+          ? new Error('the certificate is for another name')
+          : undefined,
+    } satisfies ConnectionOptions)
   options.set(tls, made)
   return made
 }
@@ -58,7 +71,12 @@ export function whenEstablished(socket: Socket, then: () => void): void {
   else socket.once(socket instanceof TLSSocket ? 'secureConnect' : 'connect', then)
 }
 
-function begin({ address: host, port }: Backend, tls: BackendTls | undefined, protocol: string | undefined, onread: OnReadOpts | undefined): Socket {
+function begin(
+  { address: host, port }: Backend,
+  tls: BackendTls | undefined,
+  protocol: string | undefined,
+  onread: OnReadOpts | undefined,
+): Socket {
   const to = { host, port, ...(onread === undefined ? {} : { onread }) }
   if (tls === undefined) return connect(to)
   try {
@@ -72,9 +90,18 @@ function begin({ address: host, port }: Backend, tls: BackendTls | undefined, pr
  * Begins a connection, which fails with an error if it is refused, not trusted, or not made in time. `protocol` is offered by ALPN;
  * `onread` takes its bytes in place of the stream.
  */
-export function dial(backend: Backend, { tls, connectMs }: Dialing, times: IngressTimes, protocol?: 'h2' | 'http/1.1', onread?: OnReadOpts): Socket {
+export function dial(
+  backend: Backend,
+  { tls, connectMs }: Dialing,
+  times: IngressTimes,
+  protocol?: 'h2' | 'http/1.1',
+  onread?: OnReadOpts,
+): Socket {
   const socket = begin(backend, tls, protocol, onread).setNoDelay(true).setKeepAlive(true, ingressProbeAfterMs)
-  const timer = setTimeout(() => socket.destroy(new Error('the backend did not accept the connection in time')), timerMs(connectMs ?? times.connectMs))
+  const timer = setTimeout(
+    () => socket.destroy(new Error('the backend did not accept the connection in time')),
+    timerMs(connectMs ?? times.connectMs),
+  )
   socket.once('close', () => clearTimeout(timer))
   whenEstablished(socket, () => {
     clearTimeout(timer)

@@ -11,13 +11,19 @@ import type { Target } from './types.ts'
 export type EndpointNews = ReadonlyMap<string, ReadonlyMap<string, readonly Backend[]>>
 
 /** Who serves the Services of these keys now. One that is gone has no ports. */
-export function endpointNews(keys: Iterable<string>, serviceOf: (key: string) => Service | undefined, input: ServingInput): EndpointNews {
+export function endpointNews(
+  keys: Iterable<string>,
+  serviceOf: (key: string) => Service | undefined,
+  input: ServingInput,
+): EndpointNews {
   const portsOf = (service: Service | undefined): ReadonlyMap<string, readonly Backend[]> =>
     new Map(service?.spec?.ports?.map((port) => [port.name ?? '', servingBackends(service, port, input)]))
-  return new Map([...keys].map((key) => {
-    const object = serviceOf(key)
-    return [key, isolated({ loop: 'ingress', object }, () => portsOf(object), new Map())]
-  }))
+  return new Map(
+    [...keys].map((key) => {
+      const object = serviceOf(key)
+      return [key, isolated({ loop: 'ingress', object }, () => portsOf(object), new Map())]
+    }),
+  )
 }
 
 /** `address:port`. */
@@ -34,11 +40,14 @@ export class Endpoints {
 
   constructor({ routes, gateways, streams = [] }: Pick<RouteTable, 'routes' | 'gateways' | 'streams'>) {
     const rules = (gateways?.routes ?? []).flatMap((route) => route.rules)
-    const shares = [...rules, ...gateways?.datagrams ?? []].flatMap((rule): readonly Share[] => rule.shares)
+    const shares = [...rules, ...(gateways?.datagrams ?? [])].flatMap((rule): readonly Share[] => rule.shares)
     const ofPolicies = routes.flatMap(({ policy }) => [policy?.canary?.target, policy?.external?.target])
     const ofStreams = streams.flatMap((stream) => stream.shares.map(({ target }) => target))
     const others = [...ofPolicies, ...ofStreams].filter((target) => target !== undefined)
-    const ofShares = shares.flatMap(({ target, mirrors = [] }) => [...(target === undefined ? [] : [target]), ...mirrors.map((mirror) => mirror.target)])
+    const ofShares = shares.flatMap(({ target, mirrors = [] }) => [
+      ...(target === undefined ? [] : [target]),
+      ...mirrors.map((mirror) => mirror.target),
+    ])
     const targets: readonly Target[] = [...routes, ...others, ...ofShares]
     this.#targets = Map.groupBy(targets, ({ service }) => service)
     for (const service of this.#targets.keys()) for (const key of this.#keysOf(service)) this.#use(key, 1)
@@ -58,7 +67,8 @@ export class Endpoints {
   /** The target and its copies with their backends of now. */
   current(target: Target): Target {
     const backends = this.#backendsOf(target)
-    if (target.copies !== undefined) return { ...target, backends, copies: target.copies.map((copy) => this.current(copy)) }
+    if (target.copies !== undefined)
+      return { ...target, backends, copies: target.copies.map((copy) => this.current(copy)) }
     return backends === target.backends ? target : { ...target, backends }
   }
 
@@ -84,6 +94,6 @@ export class Endpoints {
 
   #backendsOf({ service, portName, backends }: Target): readonly Backend[] {
     const ports = this.#newer.get(service)
-    return ports === undefined || portName === undefined ? backends : ports.get(portName) ?? []
+    return ports === undefined || portName === undefined ? backends : (ports.get(portName) ?? [])
   }
 }

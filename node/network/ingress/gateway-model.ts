@@ -1,7 +1,13 @@
 // Makes the Gateways' part of the proxy's table out of Gateways, routes, policies, Services, endpoints and Secrets. Pure. Where a route
 // holds and what it may name is decided in node/objects/gateway, which the status comes from as well.
 import { indexPolicies } from '../../objects/gateway/backend-tls.ts'
-import { type GatewayWorld, isServed, lacksCertificates, type ListenerView, viewListeners } from '../../objects/gateway/listeners.ts'
+import {
+  type GatewayWorld,
+  isServed,
+  lacksCertificates,
+  type ListenerView,
+  viewListeners,
+} from '../../objects/gateway/listeners.ts'
 import { fullName } from '../../objects/gateway/names.ts'
 import { type Attachment, kindOf, type RouteView, type RouteWorld, viewRoutes } from '../../objects/gateway/routes.ts'
 import type { AnyRoute, BackendTlsPolicy, GatewayClass, HttpRoute } from '../../objects/gateway/types.ts'
@@ -14,7 +20,11 @@ import { Targets } from './gateway/targets.ts'
 import type { GatewayListener, GatewayRoute, GatewayTable } from './gateway-table.ts'
 import type { ServedCertificate, StreamRoute } from './routing.ts'
 
-export interface GatewayInput extends ServingInput, Omit<GatewayWorld, 'classes' | 'labelsOfNamespace'>, Pick<RouteWorld, 'labelsOfNamespace' | 'service'> {
+export interface GatewayInput
+  extends
+    ServingInput,
+    Omit<GatewayWorld, 'classes' | 'labelsOfNamespace'>,
+    Pick<RouteWorld, 'labelsOfNamespace' | 'service'> {
   readonly gatewayClasses: readonly GatewayClass[]
   readonly httpRoutes: readonly HttpRoute[]
   /** Routes of the other kinds. */
@@ -30,7 +40,8 @@ export interface GatewayParts {
   readonly streams: readonly StreamRoute[]
 }
 
-const speaksHttp = ({ listener }: ListenerView): boolean => listener.protocol === 'HTTP' || listener.protocol === 'HTTPS'
+const speaksHttp = ({ listener }: ListenerView): boolean =>
+  listener.protocol === 'HTTP' || listener.protocol === 'HTTPS'
 const isInTable = (view: ListenerView): boolean => speaksHttp(view) && (isServed(view) || lacksCertificates(view))
 
 function listenerOf(view: ListenerView): GatewayListener {
@@ -41,12 +52,20 @@ function listenerOf(view: ListenerView): GatewayListener {
     host: tableHost(listener.hostname),
     gateway: fullName(gateway),
     ...(clients === undefined || clients.isOptional ? {} : { clientAuthorities: clients.pem }),
-    ...(isServed(view) ? {} : { fault: `The listener ${listener.name} of the Gateway ${fullName(gateway)} lacks a certificate. Its status says which.` }),
+    ...(isServed(view)
+      ? {}
+      : {
+          fault: `The listener ${listener.name} of the Gateway ${fullName(gateway)} lacks a certificate. Its status says which.`,
+        }),
   }
 }
 
-const placeOf = ({ at: { gateway, listener }, hosts }: Attachment): GatewayRoute['at'][number] =>
-  ({ gateway: fullName(gateway), port: listener.port, listener: tableHost(listener.hostname), hosts: hosts.map(tableHost) })
+const placeOf = ({ at: { gateway, listener }, hosts }: Attachment): GatewayRoute['at'][number] => ({
+  gateway: fullName(gateway),
+  port: listener.port,
+  listener: tableHost(listener.hostname),
+  hosts: hosts.map(tableHost),
+})
 
 /** A route once for each of its Gateways, since each has a certificate of its own for backends. */
 function routesOf({ route, parents, rules }: RouteView, targets: Targets): readonly GatewayRoute[] {
@@ -55,7 +74,9 @@ function routesOf({ route, parents, rules }: RouteView, targets: Targets): reado
     const reach = targets.of(gateway, kindOf(route))
     return { at: places.map(placeOf), rules: rules.map((rule) => ruleOf(rule, reach)) }
   })
-  const forfeited = parents.flatMap((parent) => parent.forfeited ?? []).filter(({ at, matches }) => isInTable(at) && matches.length > 0)
+  const forfeited = parents
+    .flatMap((parent) => parent.forfeited ?? [])
+    .filter(({ at, matches }) => isInTable(at) && matches.length > 0)
   const lost = `The ${kindOf(route)} ${fullName(route)} does not get this host. Its status says why.`
   return [...held, ...forfeited.map((one) => ({ at: [placeOf(one)], rules: [refusingRule(one.matches, lost)] }))]
 }

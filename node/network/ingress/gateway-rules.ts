@@ -5,7 +5,17 @@
 import { beginningOf, patternOf } from '../../objects/gateway/patterns.ts'
 import { afterPrefix } from '../../objects/ingress/paths.ts'
 import { valuesOf } from './forwarding.ts'
-import type { CallMatch, GatewayListener, GatewayRule, GatewayTable, PathEdit, Redirect, RuleMatch, Share, ValueMatch } from './gateway-table.ts'
+import type {
+  CallMatch,
+  GatewayListener,
+  GatewayRule,
+  GatewayTable,
+  PathEdit,
+  Redirect,
+  RuleMatch,
+  Share,
+  ValueMatch,
+} from './gateway-table.ts'
 import { hasPrefix, type Route, suffixesOf } from './routing.ts'
 import type { Question } from './types.ts'
 
@@ -55,7 +65,9 @@ type Compile = (wanted: Pick<ValueMatch, 'value' | 'isPattern'>) => TextTest
 
 /** A call is a request for `/service/method` with a content type of gRPC. */
 function callTest({ service, method, isPattern }: CallMatch, compile: Compile): Test {
-  const [isService, isMethod] = [service, method].map((value) => (value === undefined ? undefined : compile({ value, isPattern })))
+  const [isService, isMethod] = [service, method].map((value) =>
+    value === undefined ? undefined : compile({ value, isPattern }),
+  )
   return ({ headers }, path) => {
     const [, called = '', name = ''] = path.split('/')
     const isGrpc = valuesOf(headers, 'content-type')[0]?.toLowerCase().startsWith('application/grpc') === true
@@ -64,11 +76,17 @@ function callTest({ service, method, isPattern }: CallMatch, compile: Compile): 
 }
 
 function testOf({ path, kind, method, headers, parameters, call }: RuleMatch, compile: Compile): Test {
-  const isPath = kind === 'prefix' ? (text: string): boolean => hasPrefix(text, path) : compile({ value: path, isPattern: kind === 'pattern' })
+  const isPath =
+    kind === 'prefix'
+      ? (text: string): boolean => hasPrefix(text, path)
+      : compile({ value: path, isPattern: kind === 'pattern' })
   const isCall = call === undefined ? undefined : callTest(call, compile)
   const named = headers.map(({ name, ...value }) => ({ name, is: compile(value) }))
   const asked = parameters.map(({ name, ...value }) => ({ name, is: compile(value) }))
-  return (request, text, query) => (method === undefined || method === request.method) && isPath(text) && (isCall?.(request, text, query) ?? true) &&
+  return (request, text, query) =>
+    (method === undefined || method === request.method) &&
+    isPath(text) &&
+    (isCall?.(request, text, query) ?? true) &&
     named.every(({ name, is }) => {
       const values = valuesOf(request.headers, name)
       return values.length > 0 && is(values.join(','))
@@ -122,7 +140,11 @@ export function indexRules({ listeners, unserved = [], routes }: GatewayTable): 
   const index = new Map<number, Map<string, Map<string, Listening>>>()
   // A listener without routes keeps its hosts from the less specific ones of its Gateway, too.
   const all = [...listeners, ...unserved].map((listener) => {
-    const siblings = within(within(index, listener.port, () => new Map()), listener.gateway, () => new Map())
+    const siblings = within(
+      within(index, listener.port, () => new Map()),
+      listener.gateway,
+      () => new Map(),
+    )
     return within<string, Listening>(siblings, listener.host, () => ({ listener, byHost: new Map() }))
   })
   for (const [age, { at, rules }] of routes.entries()) {
@@ -131,7 +153,8 @@ export function indexRules({ listeners, unserved = [], routes }: GatewayTable): 
       const siblings = index.get(port)?.get(gateway)
       const { listener, byHost } = siblings?.get(name) ?? {}
       if (siblings === undefined || listener === undefined || byHost === undefined) continue
-      for (const host of hosts) within(byHost, host, () => []).push(...made.map((one) => ({ ...one, host, age, listener, siblings })))
+      for (const host of hosts)
+        within(byHost, host, () => []).push(...made.map((one) => ({ ...one, host, age, listener, siblings })))
     }
   }
   // Stable: what came first stays first among equals.
@@ -161,10 +184,13 @@ export function findRule(index: RuleIndex, port: number, host: string, asked: As
   const hosts = patternsOf(host)
   const { target, path = pathOf(target) } = asked
   let query: URLSearchParams | undefined
-  const parameters = (): URLSearchParams => (query ??= new URLSearchParams(target.split('#', 1)[0]?.slice(pathOf(target).length)))
+  const parameters = (): URLSearchParams =>
+    (query ??= new URLSearchParams(target.split('#', 1)[0]?.slice(pathOf(target).length)))
   const all = gateways.map((siblings) => listeningFor(siblings, hosts))
   for (const one of hosts) {
-    const found = all.flatMap((listening) => listening?.byHost.get(one)?.find(({ fits }) => fits(asked, path, parameters)) ?? [])
+    const found = all.flatMap(
+      (listening) => listening?.byHost.get(one)?.find(({ fits }) => fits(asked, path, parameters)) ?? [],
+    )
     if (found.length > 0) return found.sort(byPrecedence)[0]
   }
   return undefined
@@ -172,14 +198,18 @@ export function findRule(index: RuleIndex, port: number, host: string, asked: As
 
 /** Whether the rule is more specific than the route of an Ingress for the same request. Among equals the Ingress goes on to answer. */
 export function goesBefore({ host, match }: Pick<Candidate, 'host' | 'match'>, route: Route): boolean {
-  const weight = (text: string): number => (text === '' ? 0 : /^[*.]/.test(text) ? text.replace('*', '').length : Number.MAX_SAFE_INTEGER)
+  const weight = (text: string): number =>
+    text === '' ? 0 : /^[*.]/.test(text) ? text.replace('*', '').length : Number.MAX_SAFE_INTEGER
   const hosts = weight(host) - weight(route.host)
   if (hosts !== 0 || route.isDefault) return hosts >= 0
   return (kindRank[match.kind] - kindRank[route.match] || match.path.length - route.path.length) > 0
 }
 
 /** The share that the request falls to; `at` is from 0 up to 1. Without any weight there is none. */
-export function shareOf<One extends Pick<Share, 'weight'>>({ shares }: { readonly shares: readonly One[] }, at: number): One | undefined {
+export function shareOf<One extends Pick<Share, 'weight'>>(
+  { shares }: { readonly shares: readonly One[] },
+  at: number,
+): One | undefined {
   let left = at * shares.reduce((sum, { weight }) => sum + weight, 0)
   return shares.find(({ weight }) => (left -= weight) < 0)
 }
@@ -196,7 +226,11 @@ export function editedTarget(target: string, edit: PathEdit, { kind, path: match
 const usualPorts: { readonly [scheme: string]: number } = { http: 80, https: 443 }
 
 /** Where a redirect leads. `host` is that of the request, without its port. */
-export function locationOf(redirect: Redirect, asked: Pick<Question, 'target' | 'host' | 'port' | 'isEncrypted' | 'scheme'>, match: RuleMatch): string {
+export function locationOf(
+  redirect: Redirect,
+  asked: Pick<Question, 'target' | 'host' | 'port' | 'isEncrypted' | 'scheme'>,
+  match: RuleMatch,
+): string {
   const own = asked.isEncrypted ? 'https' : 'http'
   const scheme = redirect.scheme ?? asked.scheme ?? own
   // Behind a proxy that ends TLS, the client does not know the listener's port.

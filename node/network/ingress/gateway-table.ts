@@ -99,7 +99,12 @@ export interface DatagramRoute {
 
 /** The rules of one HTTPRoute or GRPCRoute and where they hold. */
 export interface GatewayRoute {
-  readonly at: readonly { readonly gateway: string; readonly port: number; readonly listener: string; readonly hosts: readonly string[] }[]
+  readonly at: readonly {
+    readonly gateway: string
+    readonly port: number
+    readonly listener: string
+    readonly hosts: readonly string[]
+  }[]
   readonly rules: readonly GatewayRule[]
 }
 

@@ -14,8 +14,13 @@ export type Routed = Pick<HostWorld, 'ingresses' | 'gateways' | 'listenerSets' |
 const siteOf = (object: NamedObject): ExceptionSite => ({ loop: 'ingress', object })
 
 /** Gateways come before their routes, so that a route is not taken for the fault of its Gateway. */
-const objectsOf = (all: Routed): readonly NamedObject[] =>
-  [...all.ingresses, ...all.gateways, ...all.listenerSets ?? [], ...all.httpRoutes, ...all.otherRoutes ?? []]
+const objectsOf = (all: Routed): readonly NamedObject[] => [
+  ...all.ingresses,
+  ...all.gateways,
+  ...(all.listenerSets ?? []),
+  ...all.httpRoutes,
+  ...(all.otherRoutes ?? []),
+]
 
 function only(all: Routed, objects: readonly NamedObject[]): Routed {
   const kept = new Set(objects)
@@ -33,8 +38,9 @@ function only(all: Routed, objects: readonly NamedObject[]): Routed {
 const closing = { 'nginx.ingress.kubernetes.io/server-snippet': 'deny all;' }
 
 function closedIngress(ingress: Ingress): Ingress {
-  const ofClaims = Object.entries(ingress.metadata.annotations ?? {})
-    .filter(([name]) => name === laterHostsAnnotation || name === sharedHostsAnnotation)
+  const ofClaims = Object.entries(ingress.metadata.annotations ?? {}).filter(
+    ([name]) => name === laterHostsAnnotation || name === sharedHostsAnnotation,
+  )
   const http = { paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: '' } } }] }
   return {
     metadata: { ...ingress.metadata, annotations: { ...Object.fromEntries(ofClaims), ...closing } },
@@ -56,7 +62,10 @@ export function isolatedTable<Table>(all: Routed, build: (some: Routed) => Table
   const { result, failed } = withoutFailing(objects, (some) => build(some === objects ? all : only(all, some)), siteOf)
   if (failed.size === 0) return result
   const closed: Routed = {
-    ...only(all, objects.filter((object) => !failed.has(object))),
+    ...only(
+      all,
+      objects.filter((object) => !failed.has(object)),
+    ),
     ingresses: all.ingresses.map((ingress) => (failed.has(ingress) ? closedIngress(ingress) : ingress)),
     httpRoutes: all.httpRoutes.map((route) => (failed.has(route) ? closedRoute(route) : route)),
     otherRoutes: all.otherRoutes?.map((route) => (failed.has(route) ? closedRoute(route) : route)),

@@ -10,7 +10,12 @@ const http2Protocol = 'kubernetes.io/h2c'
 /** A Service's port as it is asked. */
 export function targetOf(service: Service, port: ServicePort, input: ServingInput): Target {
   const { namespace = '', name = '' } = service.metadata
-  return { service: `${namespace}/${name}`, portName: port.name ?? '', isHttp2: port.appProtocol === http2Protocol, backends: servingBackends(service, port, input) }
+  return {
+    service: `${namespace}/${name}`,
+    portName: port.name ?? '',
+    isHttp2: port.appProtocol === http2Protocol,
+    backends: servingBackends(service, port, input),
+  }
 }
 
 type Pair = Pick<ServedCertificate, 'certificate' | 'key'>

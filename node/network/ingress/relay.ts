@@ -48,35 +48,57 @@ interface Errand {
 export function refuse(exchange: Exchange, answer: OwnAnswer, edits: readonly HeaderEdits[] = []): void {
   const { status, why, headers } = forClient(answer, exchange.headers)
   const body = why === '' ? '' : Buffer.from(`${why}\n`).toString('latin1')
-  const ofText = why === '' ? [] : ['content-type', 'text/plain; charset=utf-8', 'x-content-type-options', 'nosniff', 'content-length', String(body.length)]
-  if (!exchange.answerWhole(status, STATUS_CODES[status] ?? '', edited([...ofText, ...headers], edits), body)) exchange.abort()
+  const ofText =
+    why === ''
+      ? []
+      : [
+          'content-type',
+          'text/plain; charset=utf-8',
+          'x-content-type-options',
+          'nosniff',
+          'content-length',
+          String(body.length),
+        ]
+  if (!exchange.answerWhole(status, STATUS_CODES[status] ?? '', edited([...ofText, ...headers], edits), body))
+    exchange.abort()
 }
 
 const own = (status: number, why: string): OwnAnswer => ({ status, why, headers: [] })
 
 /** The answer to a body of more than so many bytes. */
-export const tooLarge = (bytes: number): OwnAnswer => own(413, `The body of a request may have at most ${bytes} bytes here.`)
+export const tooLarge = (bytes: number): OwnAnswer =>
+  own(413, `The body of a request may have at most ${bytes} bytes here.`)
 
 function fault(failure: BackendFailure, { service, tls }: Target): OwnAnswer {
   switch (failure) {
-    case 'refused': return own(502, `No endpoint of the Service ${service} accepts connections${tls === undefined ? '' : ' with TLS and a certificate that is trusted'}.`)
-    case 'silent': return own(504, `The Service ${service} did not answer in time.`)
-    case 'broken': return own(502, `The Service ${service} broke the connection off.`)
-    case 'unusable': return own(400, 'The request has a header or a path that cannot be passed on.')
+    case 'refused':
+      return own(
+        502,
+        `No endpoint of the Service ${service} accepts connections${tls === undefined ? '' : ' with TLS and a certificate that is trusted'}.`,
+      )
+    case 'silent':
+      return own(504, `The Service ${service} did not answer in time.`)
+    case 'broken':
+      return own(502, `The Service ${service} broke the connection off.`)
+    case 'unusable':
+      return own(400, 'The request has a header or a path that cannot be passed on.')
   }
 }
 
 /** The request with a body that never ends once it has grown too long. */
 function bounded(exchange: Exchange, mostBytes: number, exceeded: () => void): Sent {
   let bytes = 0
-  const body = exchange.body.pipe(new Transform({
-    transform: (chunk: Buffer, _, done) => {
-      bytes += chunk.length
-      if (bytes > mostBytes) exceeded()
-      done(null, bytes > mostBytes ? undefined : chunk)
-    },
-    flush: (done) => (bytes > mostBytes ? undefined : done()),
-  }), { end: false })
+  const body = exchange.body.pipe(
+    new Transform({
+      transform: (chunk: Buffer, _, done) => {
+        bytes += chunk.length
+        if (bytes > mostBytes) exceeded()
+        done(null, bytes > mostBytes ? undefined : chunk)
+      },
+      flush: (done) => (bytes > mostBytes ? undefined : done()),
+    }),
+    { end: false },
+  )
   whenWhole(exchange.body, () => body.end())
   // A request that no backend took is read to its end: the client's next one comes behind it.
   exchange.onOver(() => body.resume())
@@ -84,7 +106,12 @@ function bounded(exchange: Exchange, mostBytes: number, exceeded: () => void): S
   return { method, target, headers, client, hasBody, body, trailers: () => exchange.trailers() }
 }
 
-function headersOf({ status, headers }: BackendAnswer, backend: Backend, target: Target, { cookies }: Delivery): Fields {
+function headersOf(
+  { status, headers }: BackendAnswer,
+  backend: Backend,
+  target: Target,
+  { cookies }: Delivery,
+): Fields {
   const passed = target.answerEdits === undefined ? endToEnd(headers) : edited(endToEnd(headers), target.answerEdits)
   if (cookies !== undefined) for (const cookie of cookies(backend, status)) passed.push('Set-Cookie', cookie)
   if (status === 101) passed.push('Upgrade', valuesOf(headers, 'upgrade').join(', '))
@@ -111,11 +138,17 @@ export class Relay {
 
   deliver(exchange: Exchange, delivery: Delivery): void {
     const { target, order, bodyBytes } = delivery
-    if (target.backends.length === 0) return refuse(exchange, own(503, `The Service ${target.service} has no endpoint that is ready.`), target.answerEdits)
+    if (target.backends.length === 0)
+      return refuse(
+        exchange,
+        own(503, `The Service ${target.service} has no endpoint that is ready.`),
+        target.answerEdits,
+      )
     const errand: Errand = { exchange, delivery, sent: exchange, isEnded: false }
     const isRequest = exchange.upgrade === undefined
     if (target.copies !== undefined && isRequest) errand.sent = this.#copying.begin(exchange, target.copies)
-    if (bodyBytes !== undefined && exchange.hasBody) errand.sent = bounded(exchange, bodyBytes, () => this.#end(errand, tooLarge(bodyBytes)))
+    if (bodyBytes !== undefined && exchange.hasBody)
+      errand.sent = bounded(exchange, bodyBytes, () => this.#end(errand, tooLarge(bodyBytes)))
     if (target.wholeMs !== undefined && isRequest) {
       const timer = setTimeout(() => this.#end(errand, fault('silent', target)), timerMs(target.wholeMs))
       exchange.onOver(() => clearTimeout(timer))
@@ -152,7 +185,8 @@ export class Relay {
         const message = answer.message || (STATUS_CODES[status] ?? '')
         const headers = headersOf(answer, backend, target, errand.delivery)
         if (whole !== undefined && exchange.answerWhole(status, message, headers, whole)) return
-        if (whole === undefined && exchange.begin(status, message, headers, hasBody)) return answer.passTo(exchange.answer, (trailers) => this.#finish(errand, trailers))
+        if (whole === undefined && exchange.begin(status, message, headers, hasBody))
+          return answer.passTo(exchange.answer, (trailers) => this.#finish(errand, trailers))
         answer.drop()
         this.#end(errand, own(502, `The Service ${target.service} answered with headers that cannot be passed on.`))
       },
@@ -174,7 +208,8 @@ export class Relay {
    * not read yet. One that is still in the table may have died of this very request, which therefore goes to no other.
    */
   #successor(exchange: Exchange, target: Target, backend: Backend, failure: BackendFailure): Target | undefined {
-    const maySendAgain = failure === 'refused' || (failure === 'broken' && !exchange.hasBody && repeatable.has(exchange.method))
+    const maySendAgain =
+      failure === 'refused' || (failure === 'broken' && !exchange.hasBody && repeatable.has(exchange.method))
     if (!maySendAgain || this.#deps.isInService(backend)) return undefined
     const successor = this.#deps.successorOf(exchange, target)
     return successor?.backends.length === 0 ? undefined : successor

@@ -149,7 +149,8 @@ export class ResponseReader {
     const headers = fieldsIn(text)
     const [lengths, codings] = [valuesOf(headers, 'content-length'), valuesOf(headers, 'transfer-encoding')]
     const [length] = lengths
-    if (length !== undefined && (lengths.length > 1 || codings.length > 0 || !/^\d{1,15}$/.test(length))) return this.#enter('malformed', next)
+    if (length !== undefined && (lengths.length > 1 || codings.length > 0 || !/^\d{1,15}$/.test(length)))
+      return this.#enter('malformed', next)
     const hasNoBody = this.#isForHead || status === 204 || status === 304
     const isChunked = codings.length > 0 && /(?:^|,)[\t ]*chunked$/i.test(codings.join())
     this.#left = hasNoBody ? 0 : Number(length ?? Number.POSITIVE_INFINITY)
@@ -157,7 +158,8 @@ export class ResponseReader {
     this.#state = whole !== undefined ? 'whole' : isChunked ? 'chunkSize' : length === undefined ? 'rest' : 'counted'
     // Some servers send the body all the same, and the next client would take it for its answer.
     const mayBeFollowed = this.#isForHead || (hasNoBody && (codings.length > 0 || Number(length) > 0))
-    this.keptMs = mayBeFollowed || this.#hadBareLineFeed || this.#state === 'rest' ? 0 : keptMsOf(headers, text[minorAt] === '0')
+    this.keptMs =
+      mayBeFollowed || this.#hadBareLineFeed || this.#state === 'rest' ? 0 : keptMsOf(headers, text[minorAt] === '0')
     this.#sink.head({ status, message: text.slice(messageAt, text.indexOf('\r')), headers, whole })
     return next + (whole?.length ?? 0)
   }

@@ -6,7 +6,12 @@ import { dial, type Dialing, whenEstablished } from './dialing.ts'
 import type { IngressTimes } from './times.ts'
 
 /** Passes bytes both ways. Each direction ends by itself; an error ends both. Without a backend the client's connection is closed. */
-export function joinToBackend(client: Socket, [backend, ...others]: readonly Backend[], dialing: Dialing, times: IngressTimes): void {
+export function joinToBackend(
+  client: Socket,
+  [backend, ...others]: readonly Backend[],
+  dialing: Dialing,
+  times: IngressTimes,
+): void {
   if (backend === undefined || client.destroyed) return void client.destroy()
   const upstream = dial(backend, dialing, times)
   const leave = (): void => void (client.readableEnded ? upstream.destroySoon() : upstream.destroy())

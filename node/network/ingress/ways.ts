@@ -17,7 +17,10 @@ export interface WayIndex {
 
 const noGateways = { listeners: [], routes: [] }
 
-export const indexWays = ({ routes, gateways = noGateways }: TableNews): WayIndex => ({ routes: indexRoutes(routes), rules: indexRules(gateways) })
+export const indexWays = ({ routes, gateways = noGateways }: TableNews): WayIndex => ({
+  routes: indexRoutes(routes),
+  rules: indexRules(gateways),
+})
 
 /** The way of a request. `chance` gives a number from 0 up to 1. */
 export function findWay({ routes, rules }: WayIndex, asked: Question, chance: () => number): FoundWay {
@@ -25,6 +28,7 @@ export function findWay({ routes, rules }: WayIndex, asked: Question, chance: ()
   const route = asked.isUsualPort ? findRoute(routes, asked.host, path) : undefined
   const found = findRule(rules, asked.port, asked.host, asked)
   // A pattern, which is blind to case, may fit beyond the path that its Ingress has claimed.
-  if (found !== undefined && (route === undefined || goesBefore(found, route) || !hasPrefix(path, route.path))) return wayOfRule(found, asked, chance)
+  if (found !== undefined && (route === undefined || goesBefore(found, route) || !hasPrefix(path, route.path)))
+    return wayOfRule(found, asked, chance)
   return route === undefined ? wayWithoutRule(rules, asked) : { kind: 'target', target: route, route }
 }

@@ -12,6 +12,9 @@ export class Reminders {
 
   /** Each `announceEveryMs`: whether to announce now. */
   isDue(): boolean {
-    return ++this.#turns <= announcementsAfterChange || (this.#turns - announcementsAfterChange) % restingAnnouncementTurns === 0
+    return (
+      ++this.#turns <= announcementsAfterChange ||
+      (this.#turns - announcementsAfterChange) % restingAnnouncementTurns === 0
+    )
   }
 }

@@ -24,8 +24,12 @@ export interface WantedDeps {
 type Places = Pick<RankingInput, 'nodeByAddress' | 'guests' | 'shuttingDown' | 'strangersTo'>
 
 /** What of a Node they are made of. */
-const placeOf = (node: Node): readonly unknown[] =>
-  [internalAddress(node), isGuestNode(node), isShutDown(node), node.metadata.annotations?.[networksAnnotation]]
+const placeOf = (node: Node): readonly unknown[] => [
+  internalAddress(node),
+  isGuestNode(node),
+  isShutDown(node),
+  node.metadata.annotations?.[networksAnnotation],
+]
 
 function placesOf(all: readonly Node[]): Places {
   const strangers = new Map<string, readonly string[]>()
@@ -41,7 +45,8 @@ function placesOf(all: readonly Node[]): Places {
   }
 }
 
-const isBalanced = (service: Service | undefined): boolean => isOwnBalancer(service?.spec?.type, service?.spec?.loadBalancerClass)
+const isBalanced = (service: Service | undefined): boolean =>
+  isOwnBalancer(service?.spec?.type, service?.spec?.loadBalancerClass)
 
 export class WantedAddresses {
   readonly #deps: WantedDeps
@@ -96,7 +101,7 @@ export class WantedAddresses {
   hasSubstitute(address: string): boolean {
     const { informers, membership } = this.#deps
     const { nodeByAddress, guests, strangersTo: strangers } = placesOf(informers.of(nodes).cache.list())
-    const unable = new Set([this.#self, ...guests, ...strangers?.(address) ?? []])
+    const unable = new Set([this.#self, ...guests, ...(strangers?.(address) ?? [])])
     const able = new Set(nodeByAddress.values()).difference(unable)
     return membership.members().some(({ name, state }) => state === 'alive' && able.has(name))
   }

@@ -22,7 +22,8 @@ const hasGateway = (addresses: string, podCidr: string): boolean => addresses.in
 
 /** Makes the bridge of these Pods, or keeps the one that is there. */
 export async function makeBridge(podCidr: string, mtu: number, earlier: EarlierBridge | undefined): Promise<void> {
-  if (earlier !== undefined && earlier.name !== bridgeName && await addressesOf(bridgeName) === undefined) await takeOver(earlier)
+  if (earlier !== undefined && earlier.name !== bridgeName && (await addressesOf(bridgeName)) === undefined)
+    await takeOver(earlier)
   let addresses = await addressesOf(bridgeName)
   // A machine that joins anew gets another Pod CIDR: the bridge of its former life must not keep the old address.
   if (addresses?.includes(' inet ') === true && !hasGateway(addresses, podCidr)) {
@@ -30,8 +31,10 @@ export async function makeBridge(podCidr: string, mtu: number, earlier: EarlierB
     addresses = undefined
   }
   // A hardware address that was given stays; else the bridge would take one of each first Pod.
-  if (addresses === undefined) await ip('link', 'add', bridgeName, 'address', hardwareAddress(podCidr, 1), 'mtu', String(mtu), 'type', 'bridge')
-  if (addresses === undefined || !hasGateway(addresses, podCidr)) await ip('addr', 'add', `${gatewayOf(podCidr)}/${podCidr.split('/')[1] ?? ''}`, 'brd', '+', 'dev', bridgeName)
+  if (addresses === undefined)
+    await ip('link', 'add', bridgeName, 'address', hardwareAddress(podCidr, 1), 'mtu', String(mtu), 'type', 'bridge')
+  if (addresses === undefined || !hasGateway(addresses, podCidr))
+    await ip('addr', 'add', `${gatewayOf(podCidr)}/${podCidr.split('/')[1] ?? ''}`, 'brd', '+', 'dev', bridgeName)
   await ip('link', 'set', bridgeName, 'up')
 }
 
@@ -44,13 +47,17 @@ async function takeOver({ name, podCidr }: EarlierBridge): Promise<void> {
   await ip('link', 'set', name, 'down')
   await ip('link', 'set', name, 'name', bridgeName)
   await ip('link', 'set', bridgeName, 'up')
-  for (const [, address = ''] of addresses.matchAll(/ inet6 (\S+) scope global/g)) await ip('addr', 'replace', address, 'dev', bridgeName, 'nodad')
+  for (const [, address = ''] of addresses.matchAll(/ inet6 (\S+) scope global/g))
+    await ip('addr', 'replace', address, 'dev', bridgeName, 'nodad')
 }
 
 /** False where the overlay is not set up, as in some tests. */
-export const hasBridge = async (): Promise<boolean> => await addressesOf(bridgeName) !== undefined
+export const hasBridge = async (): Promise<boolean> => (await addressesOf(bridgeName)) !== undefined
 
 /** The bridge's hardware address. It is another one when somebody has removed the bridge and the CNI plug-in has made it anew. */
 export async function bridgeMac(): Promise<string> {
-  return required(/ link\/ether (\S+)/.exec(await ip('-o', 'link', 'show', 'dev', bridgeName))?.[1], 'the hardware address of a bridge')
+  return required(
+    / link\/ether (\S+)/.exec(await ip('-o', 'link', 'show', 'dev', bridgeName))?.[1],
+    'the hardware address of a bridge',
+  )
 }

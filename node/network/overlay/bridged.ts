@@ -25,7 +25,8 @@ export function bridgedRules(pods: readonly BridgedPods[], mac: string): string 
 /** Has the kernel show bridged packets to the rules of the router; answers whether it does. It needs the module br_netfilter. */
 export async function showBridged(): Promise<boolean> {
   try {
-    for (const family of ['iptables', 'ip6tables']) await writeFile(`/proc/sys/net/bridge/bridge-nf-call-${family}`, '1')
+    for (const family of ['iptables', 'ip6tables'])
+      await writeFile(`/proc/sys/net/bridge/bridge-nf-call-${family}`, '1')
     return true
   } catch {
     // The first refusal says what is wrong; this was the way round it.
@@ -35,7 +36,7 @@ export async function showBridged(): Promise<boolean> {
 
 /** Has the router see what Pods of this machine say to each other; false without a bridge. Rejects where it cannot be had. */
 export async function routeBridged(pods: readonly BridgedPods[]): Promise<boolean> {
-  if (!await hasBridge()) return false
+  if (!(await hasBridge())) return false
   try {
     await transact(bridgedRules(pods, await bridgeMac()))
     return true

@@ -18,7 +18,12 @@ export function cniConfiguration(podCidrs: readonly string[], mtu: number, dataD
     ipMasq: false,
     hairpinMode: true,
     mtu,
-    ipam: { type: 'host-local', dataDir: dataDirectory, ranges: podCidrs.map((subnet) => [{ subnet }]), routes: everywhere },
+    ipam: {
+      type: 'host-local',
+      dataDir: dataDirectory,
+      ranges: podCidrs.map((subnet) => [{ subnet }]),
+      routes: everywhere,
+    },
   }
   return `${JSON.stringify({ cniVersion: '0.4.0', name: networkName, plugins: [bridge] }, null, 2)}\n`
 }
@@ -40,7 +45,11 @@ export function toldBefore(cniDirectory: string): { readonly name: string; reado
 }
 
 /** Hands the plug-ins their configuration; the container runtime sees it by itself. */
-export function configureCni({ cniDirectory, ipamDirectory }: CniDirectories, podCidrs: readonly string[], mtu: number): void {
+export function configureCni(
+  { cniDirectory, ipamDirectory }: CniDirectories,
+  podCidrs: readonly string[],
+  mtu: number,
+): void {
   mkdirSync(cniDirectory, { recursive: true })
   mkdirSync(ipamDirectory, { recursive: true })
   const file = fileIn(cniDirectory)

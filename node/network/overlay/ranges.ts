@@ -6,7 +6,8 @@ import { type Family, podRangeIpv6 } from '../../objects/services/ip-families.ts
 export const networkAddress = (podCidr: string): string => podCidr.split('/')[0] ?? ''
 
 /** The bridge's address: the first host of the Pod CIDR. */
-export const gatewayOf = (podCidr: string): string => networkAddress(podCidr).replace(/\d+$/, (last) => String(Number(last) + 1))
+export const gatewayOf = (podCidr: string): string =>
+  networkAddress(podCidr).replace(/\d+$/, (last) => String(Number(last) + 1))
 
 /** A hardware address for a device of this machine: locally administered, made from its network address. `kind` tells its devices apart. */
 export function hardwareAddress(podCidr: string, kind: number): string {
@@ -28,5 +29,7 @@ export function addressBefore(address: string, podCidr: string): string | undefi
   const range = addressRange(podCidr)
   const number = addressNumber(address)
   // The network's own address is nobody's, the first one is the bridge's.
-  return range === undefined || number === undefined || number < range.first + 2n || number >= range.last ? undefined : addressText(number - 1n)
+  return range === undefined || number === undefined || number < range.first + 2n || number >= range.last
+    ? undefined
+    : addressText(number - 1n)
 }

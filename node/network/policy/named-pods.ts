@@ -10,10 +10,16 @@ import type { Narrowing } from '../selection.ts'
 import { failingClosed, isSelected } from './model.ts'
 
 /** Watches that take in every Pod which `isolations` may choose for the `own` Pods. */
-export function namedPods(policies: readonly NetworkPolicy[], own: readonly Pod[], namespaces: readonly Namespace[]): readonly Narrowing[] {
+export function namedPods(
+  policies: readonly NetworkPolicy[],
+  own: readonly Pod[],
+  namespaces: readonly Namespace[],
+): readonly Narrowing[] {
   const running = own.filter((pod) => pod.spec?.hostNetwork !== true && !isPodTerminal(pod))
   const byNamespace = Map.groupBy(running, ({ metadata }) => metadata.namespace)
-  const holding = policies.filter((policy) => byNamespace.get(policy.metadata.namespace)?.some((pod) => isSelected(policy, pod)) === true)
+  const holding = policies.filter(
+    (policy) => byNamespace.get(policy.metadata.namespace)?.some((pod) => isSelected(policy, pod)) === true,
+  )
   const namedBy = (policy: NetworkPolicy): readonly Narrowing[] =>
     peersOf(policy).flatMap((peer) => narrowingsOf(peer, policy.metadata.namespace, namespaces))
   return holding.flatMap((policy) => failingClosed(policy, () => namedBy(policy), []))
@@ -22,15 +28,22 @@ export function namedPods(policies: readonly NetworkPolicy[], own: readonly Pod[
 function peersOf({ spec }: NetworkPolicy): readonly NetworkPolicyPeer[] {
   const from = spec?.policyTypes?.includes('Ingress') === true ? spec.ingress?.flatMap((rule) => rule.from ?? []) : []
   const to = spec?.policyTypes?.includes('Egress') === true ? spec.egress?.flatMap((rule) => rule.to ?? []) : []
-  return [...from ?? [], ...to ?? []].filter(({ ipBlock }) => ipBlock === undefined)
+  return [...(from ?? []), ...(to ?? [])].filter(({ ipBlock }) => ipBlock === undefined)
 }
 
-function narrowingsOf({ podSelector, namespaceSelector }: NetworkPolicyPeer, own: string | undefined, namespaces: readonly Namespace[]): readonly Narrowing[] {
+function narrowingsOf(
+  { podSelector, namespaceSelector }: NetworkPolicyPeer,
+  own: string | undefined,
+  namespaces: readonly Namespace[],
+): readonly Narrowing[] {
   const labelSelector = textOf(podSelector)
   if (namespaceSelector === undefined) return [{ namespace: own, labelSelector }]
   const chosen = namespaces.filter(({ metadata }) => selects(namespaceSelector, metadata.labels))
-  const isEverywhere = chosen.length === namespaces.length || (labelSelector !== undefined && chosen.length > namespacesWatchedApart)
-  return isEverywhere ? [{ labelSelector }] : chosen.map(({ metadata }) => ({ namespace: metadata.name, labelSelector }))
+  const isEverywhere =
+    chosen.length === namespaces.length || (labelSelector !== undefined && chosen.length > namespacesWatchedApart)
+  return isEverywhere
+    ? [{ labelSelector }]
+    : chosen.map(({ metadata }) => ({ namespace: metadata.name, labelSelector }))
 }
 
 /** Undefined for all Pods, and for a selector that the API would refuse as text: it would never answer, and the model chooses anyway. */

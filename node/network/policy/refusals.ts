@@ -19,7 +19,10 @@ const idOf = ({ metadata }: NetworkPolicy): string => metadata.uid ?? `${metadat
  * Which of the items are refused, and why. `objection` answers what speaks against taking these together, or undefined. Whoever comes first
  * is taken first: if only all of them are too much, the last ones are refused.
  */
-export async function sift<T>(items: readonly T[], objection: (some: readonly T[]) => Promise<string | undefined>): Promise<ReadonlyMap<T, string>> {
+export async function sift<T>(
+  items: readonly T[],
+  objection: (some: readonly T[]) => Promise<string | undefined>,
+): Promise<ReadonlyMap<T, string>> {
   const refused = new Map<T, string>()
   const taken: T[] = []
   const look = async (group: readonly T[]): Promise<void> => {
@@ -55,7 +58,10 @@ export class Refusals {
   /** Those to try, the ones that were refused before last. */
   due(policies: readonly NetworkPolicy[]): readonly NetworkPolicy[] {
     const due = policies.filter((policy) => this.reason(policy) === undefined)
-    return [...due.filter((policy) => this.#of(policy) === undefined), ...due.filter((policy) => this.#of(policy) !== undefined)]
+    return [
+      ...due.filter((policy) => this.#of(policy) === undefined),
+      ...due.filter((policy) => this.#of(policy) !== undefined),
+    ]
   }
 
   /** They were refused, perhaps again. */

@@ -84,7 +84,9 @@ export class PeerPorts {
   note(key: string, service: Service | undefined): void {
     if (service !== undefined && isOnPeers(service)) this.#asking.set(key, service)
     else this.#asking.delete(key)
-    const nodePorts = (service?.spec?.ports ?? []).flatMap(({ nodePort = 0, protocol }) => (nodePort === 0 ? [] : peerPortKey(nodePort, protocolOf(protocol))))
+    const nodePorts = (service?.spec?.ports ?? []).flatMap(({ nodePort = 0, protocol }) =>
+      nodePort === 0 ? [] : peerPortKey(nodePort, protocolOf(protocol)),
+    )
     if (nodePorts.length > 0) this.#nodePorts.set(key, nodePorts)
     else this.#nodePorts.delete(key)
   }
@@ -98,11 +100,22 @@ export class PeerPorts {
   async owners(hostPorts: readonly HostPortRule[]): Promise<ReadonlyMap<string, string>> {
     if (this.#mustLook) await this.#lookAtListeners()
     const others = new Map([
-      ...[...this.#listenedMs.keys(), ...this.#kubeletPorts()].map((port) => [port, 'a program of the machine'] as const),
-      ...hostPorts.map(({ hostPort, protocol }) => [peerPortKey(hostPort, protocol), 'the host port of a Pod'] as const),
-      ...[...this.#nodePorts].flatMap(([key, ports]) => ports.map((port) => [port, `a node port of the Service ${key}`] as const)),
+      ...[...this.#listenedMs.keys(), ...this.#kubeletPorts()].map(
+        (port) => [port, 'a program of the machine'] as const,
+      ),
+      ...hostPorts.map(
+        ({ hostPort, protocol }) => [peerPortKey(hostPort, protocol), 'the host port of a Pod'] as const,
+      ),
+      ...[...this.#nodePorts].flatMap(([key, ports]) =>
+        ports.map((port) => [port, `a node port of the Service ${key}`] as const),
+      ),
       // A daemon that starts has its rules before its Ingress listens.
-      ...(this.#servesIngress() ? [['80/tcp', 'Ingress'], ['443/tcp', 'Ingress']] as const : []),
+      ...(this.#servesIngress()
+        ? ([
+            ['80/tcp', 'Ingress'],
+            ['443/tcp', 'Ingress'],
+          ] as const)
+        : []),
     ])
     const { owners, taken } = planPeerPorts([...this.#asking.values()], others)
     this.#tell(taken)
@@ -126,7 +139,10 @@ export class PeerPorts {
   #servesIngress(): boolean {
     const { informers } = this.#deps
     const classes = informers.of(ingressClasses).cache.list()
-    return informers.of(ingresses).cache.list().some((ingress) => isOwnIngress(ingress, classes))
+    return informers
+      .of(ingresses)
+      .cache.list()
+      .some((ingress) => isOwnIngress(ingress, classes))
   }
 
   #tell(taken: readonly TakenPort[]): void {

@@ -20,7 +20,11 @@ function addressesOf({ rules, slices }: Served): ReadonlySet<string> {
   return found
 }
 
-const reachableBy = (all: readonly Served[]): Reachable => reachable(all.flatMap(({ rules }) => rules), all.flatMap(({ slices }) => slices))
+const reachableBy = (all: readonly Served[]): Reachable =>
+  reachable(
+    all.flatMap(({ rules }) => rules),
+    all.flatMap(({ slices }) => slices),
+  )
 
 export class Reach {
   readonly #served = new Map<string, Served>()
@@ -63,7 +67,8 @@ export class Reach {
       else this.#owners.set(address, others)
     }
     const alone = [owner]
-    for (const address of after.difference(before)) this.#owners.set(address, this.#owners.get(address)?.concat(owner) ?? alone)
+    for (const address of after.difference(before))
+      this.#owners.set(address, this.#owners.get(address)?.concat(owner) ?? alone)
     if (served.rules.length === 0 && served.slices.length === 0) this.#served.delete(owner)
     else this.#served.set(owner, served)
     return before

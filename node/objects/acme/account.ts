@@ -40,7 +40,10 @@ export interface AccountSettings {
 /** The settings in their Secret. */
 export function readSettings(secret: Secret): AccountSettings {
   const text = (key: string): string => textIn(secret, key).trim()
-  const list = (key: string): readonly string[] => text(key).split(/[\s,]+/).filter((one) => one !== '')
+  const list = (key: string): readonly string[] =>
+    text(key)
+      .split(/[\s,]+/)
+      .filter((one) => one !== '')
   return {
     directory: text('directory') || letsEncrypt,
     email: text('email'),
@@ -58,16 +61,16 @@ export function readSettings(secret: Secret): AccountSettings {
 /** The Secret that holds these settings. */
 export function settingsSecret(settings: AccountSettings): Secret {
   const data = dataOf({
-    'directory': settings.directory,
-    'email': settings.email,
+    directory: settings.directory,
+    email: settings.email,
     'agreed-terms': settings.agreedTerms,
     'ca.crt': settings.ca,
-    'profile': settings.profile,
+    profile: settings.profile,
     'eab-key-id': settings.eabKeyId,
     'eab-hmac-key': settings.eabHmacKey,
     'dns-servers': settings.dnsServers.join(','),
     'public-addresses': settings.publicAddresses.join(','),
-    'retry': settings.retry,
+    retry: settings.retry,
   })
   return { metadata: { namespace: acmeNamespace, name: accountName }, data }
 }

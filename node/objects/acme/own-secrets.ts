@@ -38,7 +38,8 @@ export function isOwnSecret(secret: Secret): boolean {
 export const directoryOf = ({ metadata }: Secret): string => metadata.annotations?.[directoryAnnotation] ?? ''
 
 /** The names in the certificate of one of Shoal's Secrets. */
-export const hostsIn = (secret: Secret | undefined): readonly string[] => secret?.metadata.annotations?.[hostsAnnotation]?.split(',') ?? []
+export const hostsIn = (secret: Secret | undefined): readonly string[] =>
+  secret?.metadata.annotations?.[hostsAnnotation]?.split(',') ?? []
 
 /** A certificate with its chain and its key, as PEM, and where it came from. */
 export interface Issued {

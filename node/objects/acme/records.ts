@@ -52,7 +52,8 @@ export const recordName = (namespace: string, secret: string): string => nameOf(
 
 /** The record in a ConfigMap; undefined if it holds none. */
 export function readRecord(configMap: ConfigMap | undefined): CertificateRecord | undefined {
-  if (configMap?.metadata.namespace !== acmeNamespace || configMap.metadata.labels?.[acmeLabel] !== 'certificate') return undefined
+  if (configMap?.metadata.namespace !== acmeNamespace || configMap.metadata.labels?.[acmeLabel] !== 'certificate')
+    return undefined
   const { namespace, secret, ...rest } = objectIn<CertificateRecord>(configMap, 'record') ?? {}
   if (namespace === undefined || secret === undefined) return undefined
   return { namespace, secret, hosts: [], account: '', revision: '', problems: [], failures: {}, history: [], ...rest }
@@ -60,7 +61,11 @@ export function readRecord(configMap: ConfigMap | undefined): CertificateRecord 
 
 /** The ConfigMap that holds a record. */
 export const recordConfigMap = (record: CertificateRecord): ConfigMap => ({
-  metadata: { namespace: acmeNamespace, name: recordName(record.namespace, record.secret), labels: { [acmeLabel]: 'certificate' } },
+  metadata: {
+    namespace: acmeNamespace,
+    name: recordName(record.namespace, record.secret),
+    labels: { [acmeLabel]: 'certificate' },
+  },
   data: { record: JSON.stringify(record, null, 2) },
 })
 
@@ -80,15 +85,35 @@ export interface HostCertificate {
 export function hostCertificates(configMaps: readonly ConfigMap[], nowMs: number): readonly HostCertificate[] {
   const ofAccount = readAccountStatus(configMaps.find(({ metadata }) => metadata.name === accountName))?.problem
   const records = configMaps.flatMap((configMap) => readRecord(configMap) ?? [])
-  return records.flatMap(({ namespace, secret, hosts, issued, problems }) => hosts.map((host): HostCertificate => {
-    const problem = ofAccount ?? problems.find((one) => one.host === host) ?? problems.find((one) => one.host === undefined)
-    if (issued?.hosts.includes(host) !== true) {
-      return { host, namespace, secret, state: problem === undefined ? 'ordering' : 'blocked', notAfter: undefined, renewAt: undefined, problem }
-    }
-    const { notAfter, renewAt } = issued
-    return { host, namespace, secret, state: Date.parse(notAfter) > nowMs ? 'valid' : 'expired', notAfter, renewAt, problem }
-  }))
+  return records.flatMap(({ namespace, secret, hosts, issued, problems }) =>
+    hosts.map((host): HostCertificate => {
+      const problem =
+        ofAccount ?? problems.find((one) => one.host === host) ?? problems.find((one) => one.host === undefined)
+      if (issued?.hosts.includes(host) !== true) {
+        return {
+          host,
+          namespace,
+          secret,
+          state: problem === undefined ? 'ordering' : 'blocked',
+          notAfter: undefined,
+          renewAt: undefined,
+          problem,
+        }
+      }
+      const { notAfter, renewAt } = issued
+      return {
+        host,
+        namespace,
+        secret,
+        state: Date.parse(notAfter) > nowMs ? 'valid' : 'expired',
+        notAfter,
+        renewAt,
+        problem,
+      }
+    }),
+  )
 }
 
 /** A problem as people read it: with the time of the next try, if it has one. */
-export const problemText = ({ message, retryAt }: Problem): string => (retryAt === undefined ? message : `${message} The next try is at ${retryAt}.`)
+export const problemText = ({ message, retryAt }: Problem): string =>
+  retryAt === undefined ? message : `${message} The next try is at ${retryAt}.`

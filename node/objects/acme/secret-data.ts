@@ -9,7 +9,8 @@ export function textIn(secret: Secret | undefined, key: string): string {
   return new TextDecoder().decode(Uint8Array.from(bytes, (letter) => letter.charCodeAt(0)))
 }
 
-const base64Of = (text: string): string => btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''))
+const base64Of = (text: string): string =>
+  btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''))
 
 /** The `data` of a Secret with these values. Empty ones are left out. */
 export function dataOf(values: { readonly [key: string]: string }): { readonly [key: string]: string } {

@@ -56,11 +56,18 @@ interface Wish {
   readonly through?: string | undefined
 }
 
-const certManagerAnnotations = ['cert-manager.io/issuer', 'cert-manager.io/cluster-issuer', 'cert-manager.io/issuer-name']
+const certManagerAnnotations = [
+  'cert-manager.io/issuer',
+  'cert-manager.io/cluster-issuer',
+  'cert-manager.io/issuer-name',
+]
 const solverLabel = 'acme.cert-manager.io/http01-solver'
 
 /** Why Shoal orders nothing for an Ingress or a Gateway: it says so, cert-manager looks after it, or TLS does not end at the proxy. */
-export function whyLeftAlone({ annotations = {}, labels = {} }: ObjectMeta): 'opted-out' | 'cert-manager' | 'passthrough' | undefined {
+export function whyLeftAlone({
+  annotations = {},
+  labels = {},
+}: ObjectMeta): 'opted-out' | 'cert-manager' | 'passthrough' | undefined {
   const choice = annotations[acmeAnnotation]?.trim().toLowerCase()
   if (choice === 'true') return undefined
   // What is ordered is published for ever, so any other word counts as a no.
@@ -75,7 +82,13 @@ const hostsOfRules = ({ spec }: Ingress): readonly string[] => (spec?.rules ?? [
 function wishesOfIngress(ingress: Ingress): readonly Wish[] {
   const { metadata, spec } = ingress
   const wisher: Wisher = { kind: 'Ingress', metadata }
-  const wish = (host: string, secret?: string): Wish => ({ wisher, namespace: metadata.namespace ?? '', host: host.toLowerCase(), secret, port: 0 })
+  const wish = (host: string, secret?: string): Wish => ({
+    wisher,
+    namespace: metadata.namespace ?? '',
+    host: host.toLowerCase(),
+    secret,
+    port: 0,
+  })
   const ruled = hostsOfRules(ingress)
   const listed = (spec?.tls ?? []).flatMap(({ hosts = [], secretName }) => {
     return (hosts.length === 0 ? ruled : hosts).map((host) => wish(host, secretName || undefined))
@@ -86,22 +99,42 @@ function wishesOfIngress(ingress: Ingress): readonly Wish[] {
 function wishesOfListener({ gateway, set, listener, unacceptable, conflict }: ListenerView): readonly Wish[] {
   const { hostname, port, tls } = listener
   const [first] = tls?.certificateRefs ?? []
-  if (unacceptable !== undefined || conflict !== undefined || !terminatesTls(listener) || !hostname || first === undefined) return []
+  if (
+    unacceptable !== undefined ||
+    conflict !== undefined ||
+    !terminatesTls(listener) ||
+    !hostname ||
+    first === undefined
+  )
+    return []
   const { metadata } = set ?? gateway
   const { namespace = '' } = metadata
   // A ReferenceGrant lets a Gateway read a Secret of another namespace, not have one written there.
   const isOwnNamespace = (first.namespace ?? namespace) === namespace
-  const isSecret = (first.kind ?? 'Secret') === 'Secret' && (first.group ?? '') === '' && dnsSubdomain(first.name).length === 0
+  const isSecret =
+    (first.kind ?? 'Secret') === 'Secret' && (first.group ?? '') === '' && dnsSubdomain(first.name).length === 0
   if (!isOwnNamespace || !isSecret) return []
   // What a Gateway says of certificates holds for its ListenerSets too.
   const annotations = { ...gateway.metadata.annotations, ...metadata.annotations }
   const wisher: Wisher = { kind: set === undefined ? 'Gateway' : 'ListenerSet', metadata: { ...metadata, annotations } }
-  return [{ wisher, namespace, host: hostname.toLowerCase(), secret: first.name, port: port === 443 ? 0 : port, through: set && gateway.metadata.namespace }]
+  return [
+    {
+      wisher,
+      namespace,
+      host: hostname.toLowerCase(),
+      secret: first.name,
+      port: port === 443 ? 0 : port,
+      through: set && gateway.metadata.namespace,
+    },
+  ]
 }
 
 /** The wishes of the oldest objects first. */
 function inOrderOfAge(wishes: readonly Wish[]): readonly Wish[] {
-  const byAge = Map.groupBy(wishes, ({ namespace, wisher: { metadata } }) => `${metadata.creationTimestamp ?? ''} ${namespace} ${metadata.name ?? ''}`)
+  const byAge = Map.groupBy(
+    wishes,
+    ({ namespace, wisher: { metadata } }) => `${metadata.creationTimestamp ?? ''} ${namespace} ${metadata.name ?? ''}`,
+  )
   return [...byAge.keys()].toSorted().flatMap((age) => byAge.get(age) ?? [])
 }
 
@@ -112,14 +145,20 @@ const keyOfSecret = (wish: Wish): string => `${wish.namespace}/${secretOf(wish)}
 function ownWishes(wishes: readonly Wish[], { ingresses, secret }: AcmeWorld): readonly Wish[] {
   const named = wishes.filter((wish) => wish.secret !== undefined)
   const namedHosts = new Set(named.map(({ namespace, host }) => `${namespace} ${host}`))
-  const leftSecrets = new Set(named.filter(({ wisher }) => whyLeftAlone(wisher.metadata) !== undefined).map(keyOfSecret))
+  const leftSecrets = new Set(
+    named.filter(({ wisher }) => whyLeftAlone(wisher.metadata) !== undefined).map(keyOfSecret),
+  )
   // A Certificate of cert-manager leaves no mark on the Ingress that uses it, but its solver shows while it is at work.
   const solvers = ingresses.filter(({ metadata }) => metadata.labels?.[solverLabel] === 'true')
-  const solving = new Set(solvers.flatMap((solver) => hostsOfRules(solver).map((host) => `${solver.metadata.namespace} ${host}`)))
+  const solving = new Set(
+    solvers.flatMap((solver) => hostsOfRules(solver).map((host) => `${solver.metadata.namespace} ${host}`)),
+  )
   return wishes.filter((wish) => {
     const { namespace, host } = wish
     if (whyLeftAlone(wish.wisher.metadata) !== undefined || solving.has(`${namespace} ${host}`)) return false
-    const hasNamedSecret = [host, host.replace(/^[^.]*/, '*')].some((pattern) => namedHosts.has(`${namespace} ${pattern}`))
+    const hasNamedSecret = [host, host.replace(/^[^.]*/, '*')].some((pattern) =>
+      namedHosts.has(`${namespace} ${pattern}`),
+    )
     if (wish.secret === undefined && hasNamedSecret) return false
     const present = secret(keyOfSecret(wish))
     return !leftSecrets.has(keyOfSecret(wish)) && (present === undefined || isOwnSecret(present))
@@ -143,11 +182,17 @@ function refusalOf(wish: Wish, claims: HostClaims, first: string): RefusedHost |
   }
   const owner = otherOwner(wish, claims, first)
   if (owner === undefined) return undefined
-  return { host, reason: 'HostOfOtherNamespace', message: `The namespace ${owner} had ${host} first, and only it gets a certificate for it. Choose another host.` }
+  return {
+    host,
+    reason: 'HostOfOtherNamespace',
+    message: `The namespace ${owner} had ${host} first, and only it gets a certificate for it. Choose another host.`,
+  }
 }
 
 function wishesIn(world: AcmeWorld): readonly Wish[] {
-  const ingresses = world.ingresses.filter((one) => one.metadata.deletionTimestamp === undefined && isOwnIngress(one, world.ingressClasses))
+  const ingresses = world.ingresses.filter(
+    (one) => one.metadata.deletionTimestamp === undefined && isOwnIngress(one, world.ingressClasses),
+  )
   const listeners = viewListeners({ ...world, classes: world.gatewayClasses })
   return [...ingresses.flatMap(wishesOfIngress), ...listeners.flatMap(wishesOfListener)]
 }
@@ -168,10 +213,21 @@ export function wantedCertificates(world: AcmeWorld): ReadonlyMap<string, Wanted
   for (const [key, wishes] of Map.groupBy(ownWishes(all, world), keyOfSecret)) {
     const [namespace = '', secret = ''] = key.split('/')
     const ofEachHost = [...new Map(wishes.map((wish) => [wish.host, wish])).values()]
-    const refused = ofEachHost.flatMap((wish) => refusalOf(wish, world.claims, firstOfHost.get(wish.host) ?? namespace) ?? [])
+    const refused = ofEachHost.flatMap(
+      (wish) => refusalOf(wish, world.claims, firstOfHost.get(wish.host) ?? namespace) ?? [],
+    )
     const hosts = ofEachHost.map(({ host }) => host).filter((host) => !refused.some((one) => one.host === host))
-    const wishers = [...new Map(wishes.map(({ wisher }) => [`${wisher.kind} ${wisher.metadata.name}`, wisher])).values()]
-    wanted.set(key, { namespace, secret, isDefault: wishes.every((wish) => wish.secret === undefined), hosts: hosts.toSorted(), refused, wishers })
+    const wishers = [
+      ...new Map(wishes.map(({ wisher }) => [`${wisher.kind} ${wisher.metadata.name}`, wisher])).values(),
+    ]
+    wanted.set(key, {
+      namespace,
+      secret,
+      isDefault: wishes.every((wish) => wish.secret === undefined),
+      hosts: hosts.toSorted(),
+      refused,
+      wishers,
+    })
   }
   return wanted
 }

@@ -22,8 +22,9 @@ function entranceOutcomes(layout: Layout, failure: Failure): readonly Outcome[] 
   if (entrances.every(isLost)) {
     return [stops('visitors have no other way in', hasPublicMachine ? remedies.publicMachine : remedies.machine)]
   }
-  const hasQuorum = layout.leavesMajority(failure)
-    && entrances.some((machine) => !isLost(machine) && layout.hasQuorum(machine.name, failure))
+  const hasQuorum =
+    layout.leavesMajority(failure) &&
+    entrances.some((machine) => !isLost(machine) && layout.hasQuorum(machine.name, failure))
   // Of very many entrances DNS lists only some, and which ones is not known here.
   const losesAddress = entrances.length <= fewMachines && entrances.some(isLost)
   return [

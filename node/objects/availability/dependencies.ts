@@ -33,16 +33,20 @@ function rulesOfRoute(kind: Kind<Route>, route: Route, world: World): readonly H
     .flatMap(({ backendRefs }) => backendRefs ?? [])
     .filter((backend) => (backend.kind ?? 'Service') === 'Service' && backend.weight !== 0)
     .map(({ name, namespace }) => ({ name, namespace: namespace ?? route.metadata.namespace ?? '' }))
-  return entrancesOf(route, world).map(({ host, listener: { port, protocol } }) =>
-    ({ host: hostRouteKinds.includes(kind) ? host : `*:${port}/${protocol}`, backends }))
+  return entrancesOf(route, world).map(({ host, listener: { port, protocol } }) => ({
+    host: hostRouteKinds.includes(kind) ? host : `*:${port}/${protocol}`,
+    backends,
+  }))
 }
 
 /** The backends of each host, in the order of the names. `*` stands for rules that take any host. */
 export function backendsByHost(world: World): ReadonlyMap<string, readonly ServiceName[]> {
   const ofIngresses = world.surveyed(kinds.ingresses).flatMap((ingress) => {
     const { namespace = '' } = ingress.metadata
-    return rulesOf(ingress, world).map(({ host, backend: { service } }): HostRule =>
-      ({ host, backends: service === undefined ? [] : [{ namespace, name: service.name }] }))
+    return rulesOf(ingress, world).map(({ host, backend: { service } }): HostRule => ({
+      host,
+      backends: service === undefined ? [] : [{ namespace, name: service.name }],
+    }))
   })
   const ofRoutes = routeKinds.flatMap((kind) => world.surveyed(kind).flatMap((one) => rulesOfRoute(kind, one, world)))
   const rules = [...ofIngresses, ...ofRoutes].sort((a, b) => a.host.localeCompare(b.host))
@@ -59,19 +63,25 @@ function podsBehind({ metadata, spec }: Service, world: World): readonly Pod[] {
 
 /** What may be names of Services in a Pod's variables and arguments: `db`, `db.shop`, `db-0.db.shop.svc`. */
 function namesIn({ metadata: { namespace = '' }, spec }: Pod): readonly ServiceName[] {
-  const texts = (spec?.containers ?? []).flatMap(({ env, command, args }) =>
-    [...(env ?? []).map(({ value }) => value ?? ''), ...(command ?? []).slice(1), ...args ?? []])
+  const texts = (spec?.containers ?? []).flatMap(({ env, command, args }) => [
+    ...(env ?? []).map(({ value }) => value ?? ''),
+    ...(command ?? []).slice(1),
+    ...(args ?? []),
+  ])
   // Of a URL only the host counts: its scheme and its user are often called like a database.
   const text = texts.join(' ').replaceAll(/\w{1,20}:\/\/(?:[^\s/@]*@)?([^\s/]*)\S*/g, '$1')
   return text.split(/[^\w.-]+/).flatMap((word) => {
-    const [last = '', before] = word.replace(/\.svc(\..*)?$/, '').split('.').toReversed()
+    const [last = '', before] = word
+      .replace(/\.svc(\..*)?$/, '')
+      .split('.')
+      .toReversed()
     return [{ namespace, name: last }, ...(before === undefined ? [] : [{ namespace: last, name: before }])]
   })
 }
 
 function sameProject({ metadata: { namespace = '', labels } }: Service, world: World): readonly Service[] {
   const project = labels?.[projectLabel]
-  return project === undefined ? [] : world.labelled(kinds.services, namespace, { [projectLabel]: project }) ?? []
+  return project === undefined ? [] : (world.labelled(kinds.services, namespace, { [projectLabel]: project }) ?? [])
 }
 
 /** The backends, missing ones too, and all Services behind them. */
@@ -86,7 +96,10 @@ export function dependenciesOf(backends: readonly ServiceName[], world: World): 
     const { namespace = '', name = '' } = service.metadata
     const pods = podsBehind(service, world)
     dependencies.push({ namespace, name, isBackend: direct.has(service), pods })
-    const named = pods.slice(0, 1).flatMap(namesIn).flatMap((one) => find(one) ?? [])
+    const named = pods
+      .slice(0, 1)
+      .flatMap(namesIn)
+      .flatMap((one) => find(one) ?? [])
     for (const next of [...sameProject(service, world), ...named]) services.add(next)
   }
   return dependencies

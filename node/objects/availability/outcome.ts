@@ -20,15 +20,19 @@ export function quorumRemedy(layout: Layout, failure: Failure): string {
   if (layout.leavesMajority(failure)) {
     return 'The other voters need it as their relay: forward 7447/udp to one of them, or add a public machine.'
   }
-  const need = failure.kind === 'line'
-    ? 'A quorum survives any one line with voters at three sites: add a machine or a witness elsewhere'
-    : 'A quorum survives any one machine with three voters: add machines or a witness'
+  const need =
+    failure.kind === 'line'
+      ? 'A quorum survives any one line with voters at three sites: add a machine or a witness elsewhere'
+      : 'A quorum survives any one machine with three voters: add machines or a witness'
   return `${need} (\`shoal token create --witness\`).`
 }
 
 /** The quorum is lost, and what runs goes on. */
-export const changesStop = (layout: Layout, failure: Failure): Outcome =>
-  ({ effect: 'changesStop', text: 'the quorum is lost', remedy: quorumRemedy(layout, failure) })
+export const changesStop = (layout: Layout, failure: Failure): Outcome => ({
+  effect: 'changesStop',
+  text: 'the quorum is lost',
+  remedy: quorumRemedy(layout, failure),
+})
 
 const rankOf = (risk: Risk | undefined): number => (risk === undefined ? effects.length : effects.indexOf(risk.effect))
 

@@ -45,16 +45,20 @@ const remedies = {
 /** The name of the Pod's machine. */
 export const machineOf = (pod: Pod): string => pod.spec?.nodeName ?? ''
 
-const claimFinder = (pod: Pod, world: World) => (name: string): PersistentVolumeClaim | undefined =>
-  ifThere(world.get(kinds.claims, pod.metadata.namespace ?? '', name))
+const claimFinder =
+  (pod: Pod, world: World) =>
+  (name: string): PersistentVolumeClaim | undefined =>
+    ifThere(world.get(kinds.claims, pod.metadata.namespace ?? '', name))
 
 /** The claims that a successor of the Pod would need. */
 function boundClaims(pod: Pod, world: World): readonly BoundClaim[] {
-  return claimsOf(pod).filter(({ isEphemeral }) => !isEphemeral).flatMap(({ name }) => {
-    const claim = claimFinder(pod, world)(name)
-    const volume = ifThere(world.get(kinds.volumes, '', claim?.spec?.volumeName ?? ''))
-    return claim === undefined || volume === undefined ? [] : [{ claim, volume }]
-  })
+  return claimsOf(pod)
+    .filter(({ isEphemeral }) => !isEphemeral)
+    .flatMap(({ name }) => {
+      const claim = claimFinder(pod, world)(name)
+      const volume = ifThere(world.get(kinds.volumes, '', claim?.spec?.volumeName ?? ''))
+      return claim === undefined || volume === undefined ? [] : [{ claim, volume }]
+    })
 }
 
 /** For a volume whose machine is lost. */

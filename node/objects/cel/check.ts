@@ -4,8 +4,29 @@ import type { Functions, Overload } from './functions.ts'
 import { dotted, problemAt } from './syntax.ts'
 import type { Call, Constant, Expression, Fold, Select, StructLiteral } from './syntax.ts'
 import {
-  Substitutions, boolType, bytesType, doubleType, durationType, dynType, errorType, intType, isDynamic, isOptionalType, listOf, mapOf, moreGeneral, opaqueType, nullType, optionalOf, isSameType, showType, stringType,
-  timestampType, typeOf, uintType, unwrapped,
+  Substitutions,
+  boolType,
+  bytesType,
+  doubleType,
+  durationType,
+  dynType,
+  errorType,
+  intType,
+  isDynamic,
+  isOptionalType,
+  listOf,
+  mapOf,
+  moreGeneral,
+  opaqueType,
+  nullType,
+  optionalOf,
+  isSameType,
+  showType,
+  stringType,
+  timestampType,
+  typeOf,
+  uintType,
+  unwrapped,
 } from './types.ts'
 import type { Type } from './types.ts'
 import { CelError } from './values.ts'
@@ -30,18 +51,36 @@ export interface Checked {
 
 /** Names that stand for types, which are values. */
 export const typeNames: ReadonlyMap<string, Type> = new Map([
-  ['bool', boolType], ['int', intType], ['uint', uintType], ['double', doubleType], ['string', stringType], ['bytes', bytesType], ['list', listOf(dynType)], ['map', mapOf(dynType, dynType)],
-  ['null_type', nullType], ['type', typeOf(dynType)], ['google.protobuf.Timestamp', timestampType], ['google.protobuf.Duration', durationType], ['optional_type', optionalOf(dynType)],
-  ...['net.IP', 'net.CIDR', 'kubernetes.Quantity', 'kubernetes.URL', 'kubernetes.Semver', 'kubernetes.NamedFormat'].map((name) => [name, opaqueType(name)] as const),
+  ['bool', boolType],
+  ['int', intType],
+  ['uint', uintType],
+  ['double', doubleType],
+  ['string', stringType],
+  ['bytes', bytesType],
+  ['list', listOf(dynType)],
+  ['map', mapOf(dynType, dynType)],
+  ['null_type', nullType],
+  ['type', typeOf(dynType)],
+  ['google.protobuf.Timestamp', timestampType],
+  ['google.protobuf.Duration', durationType],
+  ['optional_type', optionalOf(dynType)],
+  ...['net.IP', 'net.CIDR', 'kubernetes.Quantity', 'kubernetes.URL', 'kubernetes.Semver', 'kubernetes.NamedFormat'].map(
+    (name) => [name, opaqueType(name)] as const,
+  ),
 ])
 
 function typeOfConstant(value: Constant): Type {
   switch (typeof value) {
-    case 'boolean': return boolType
-    case 'bigint': return intType
-    case 'number': return doubleType
-    case 'string': return stringType
-    case 'object': return value === null ? nullType : value instanceof Uint8Array ? bytesType : uintType
+    case 'boolean':
+      return boolType
+    case 'bigint':
+      return intType
+    case 'number':
+      return doubleType
+    case 'string':
+      return stringType
+    case 'object':
+      return value === null ? nullType : value instanceof Uint8Array ? bytesType : uintType
   }
 }
 
@@ -87,18 +126,26 @@ class Checker {
 
   #infer(expression: Expression): Type {
     switch (expression.kind) {
-      case 'literal': return typeOfConstant(expression.value)
-      case 'identifier': return this.#named(expression, expression.name) ?? this.#undeclared(expression.at, expression.name)
-      case 'select': return this.#select(expression)
-      case 'call': return this.#call(expression)
-      case 'list': return listOf(this.#joined(expression.items.map(({ value, isOptional }) => [value, isOptional])))
+      case 'literal':
+        return typeOfConstant(expression.value)
+      case 'identifier':
+        return this.#named(expression, expression.name) ?? this.#undeclared(expression.at, expression.name)
+      case 'select':
+        return this.#select(expression)
+      case 'call':
+        return this.#call(expression)
+      case 'list':
+        return listOf(this.#joined(expression.items.map(({ value, isOptional }) => [value, isOptional])))
       case 'map': {
         const keys = this.#joined(expression.entries.map(({ key }) => [key, false]))
         return mapOf(keys, this.#joined(expression.entries.map(({ value, isOptional }) => [value, isOptional])))
       }
-      case 'struct': return this.#struct(expression)
-      case 'fold': return this.#fold(expression)
-      case 'bind': return this.#within([[expression.name, this.check(expression.value)]], () => this.check(expression.body))
+      case 'struct':
+        return this.#struct(expression)
+      case 'fold':
+        return this.#fold(expression)
+      case 'bind':
+        return this.#within([[expression.name, this.check(expression.value)]], () => this.check(expression.body))
     }
   }
 
@@ -112,7 +159,10 @@ class Checker {
   }
 
   #mismatch(at: number, wanted: Type, found: Type): Type {
-    return this.#say(at, `expected type '${showType(this.#known.resolve(wanted, true))}' but found '${showType(this.#known.resolve(found, true))}'`)
+    return this.#say(
+      at,
+      `expected type '${showType(this.#known.resolve(wanted, true))}' but found '${showType(this.#known.resolve(found, true))}'`,
+    )
   }
 
   #within<Result>(names: readonly (readonly [string, Type])[], act: () => Result): Result {
@@ -151,13 +201,18 @@ class Checker {
 
   #fieldType(target: Type, field: string, at: number): Type {
     switch (target.kind) {
-      case 'map': return target.parameters[1] ?? dynType
-      case 'object': return target.fields?.get(field) ?? this.#say(at, `undefined field '${field}'`)
+      case 'map':
+        return target.parameters[1] ?? dynType
+      case 'object':
+        return target.fields?.get(field) ?? this.#say(at, `undefined field '${field}'`)
       case 'parameter':
         this.#known.accept([dynType], [target])
         return dynType
-      case 'dyn': case 'error': return dynType
-      default: return this.#say(at, `type '${showType(target)}' does not support field selection`)
+      case 'dyn':
+      case 'error':
+        return dynType
+      default:
+        return this.#say(at, `type '${showType(target)}' does not support field selection`)
     }
   }
 
@@ -165,7 +220,8 @@ class Checker {
     let joined: Type | undefined
     for (const [expression, isOptional] of parts) {
       const found = this.check(expression)
-      if (isOptional && !isOptionalType(found) && !isDynamic(found)) this.#mismatch(expression.at, optionalOf(found), found)
+      if (isOptional && !isOptionalType(found) && !isDynamic(found))
+        this.#mismatch(expression.at, optionalOf(found), found)
       const type = isOptional ? unwrapped(found) : found
       if (joined === undefined) joined = type
       else if (this.#known.accept([joined], [type])) joined = moreGeneral(joined, type)
@@ -180,20 +236,38 @@ class Checker {
     for (const field of fields) {
       const found = this.check(field.value)
       const wanted = this.#fieldType(type, field.name, field.at)
-      if (field.isOptional && !isOptionalType(found) && !isDynamic(found)) this.#mismatch(field.value.at, optionalOf(found), found)
+      if (field.isOptional && !isOptionalType(found) && !isDynamic(found))
+        this.#mismatch(field.value.at, optionalOf(found), found)
       const given = field.isOptional ? unwrapped(found) : found
       if (this.#known.accept([wanted], [given])) continue
-      this.#say(field.at, `expected type of field '${field.name}' is '${showType(wanted)}' but provided type is '${showType(given)}'`)
+      this.#say(
+        field.at,
+        `expected type of field '${field.name}' is '${showType(wanted)}' but provided type is '${showType(given)}'`,
+      )
     }
     return type
   }
 
   #fold(expression: Fold): Type {
-    const { range, names: [first, second], accumulator, initial, condition, step, result } = expression
+    const {
+      range,
+      names: [first, second],
+      accumulator,
+      initial,
+      condition,
+      step,
+      result,
+    } = expression
     const rangeType = this.#known.resolve(this.check(range))
     const initialType = this.check(initial)
     const [key, value] = this.#entryTypes(rangeType, range.at)
-    const names: (readonly [string, Type])[] = second === undefined ? [[first, rangeType.kind === 'list' ? value : key]] : [[first, key], [second, value]]
+    const names: (readonly [string, Type])[] =
+      second === undefined
+        ? [[first, rangeType.kind === 'list' ? value : key]]
+        : [
+            [first, key],
+            [second, value],
+          ]
     return this.#within([[accumulator, initialType]], () => {
       this.#within(names, () => {
         this.#expect(condition, boolType)
@@ -211,14 +285,21 @@ class Checker {
   #entryTypes(range: Type, at: number): readonly [Type, Type] {
     const [first = dynType, second = dynType] = range.parameters
     switch (range.kind) {
-      case 'list': return [intType, first]
-      case 'map': return [first, second]
+      case 'list':
+        return [intType, first]
+      case 'map':
+        return [first, second]
       case 'parameter':
         this.#known.accept([dynType], [range])
         return [dynType, dynType]
-      case 'dyn': case 'error': return [dynType, dynType]
+      case 'dyn':
+      case 'error':
+        return [dynType, dynType]
       default: {
-        const type = this.#say(at, `expression of type '${showType(range)}' cannot be range of a comprehension (must be list, map, or dynamic)`)
+        const type = this.#say(
+          at,
+          `expression of type '${showType(range)}' cannot be range of a comprehension (must be list, map, or dynamic)`,
+        )
         return [type, type]
       }
     }
@@ -233,7 +314,9 @@ class Checker {
     if (qualified !== undefined) return this.#resolve(call, qualified, given, false)
     const functions = this.#declarations.functions.get(name)
     const all = target === undefined ? given : [this.check(target), ...given]
-    return functions === undefined ? this.#undeclared(call.at, name) : this.#resolve(call, functions, all, target !== undefined)
+    return functions === undefined
+      ? this.#undeclared(call.at, name)
+      : this.#resolve(call, functions, all, target !== undefined)
   }
 
   /** What a text is made of may be of any types. */
@@ -248,7 +331,11 @@ class Checker {
   #resolve(call: Call, functions: readonly Overload[], given: readonly Type[], isMethod: boolean): Type {
     if (call.name === '_&&_' || call.name === '_||_') {
       this.#overloads.set(call, functions)
-      const wrong = call.args.filter((arg, at) => !this.#known.accept([given[at] ?? errorType], [boolType]) && this.#mismatch(arg.at, boolType, given[at] ?? errorType))
+      const wrong = call.args.filter(
+        (arg, at) =>
+          !this.#known.accept([given[at] ?? errorType], [boolType]) &&
+          this.#mismatch(arg.at, boolType, given[at] ?? errorType),
+      )
       return wrong.length === 0 ? boolType : errorType
     }
     let result: Type | undefined
@@ -266,14 +353,24 @@ class Checker {
       return result
     }
     const [target, ...rest] = given.map((type) => showType(this.#known.resolve(type, true)))
-    const shown = isMethod ? `${target}.(${rest.join(', ')})` : `(${[target, ...rest].filter((type) => type !== undefined).join(', ')})`
-    return this.#say(call.at, `found no matching overload for '${functions[0]?.name ?? call.name}' applied to '${shown}'`)
+    const shown = isMethod
+      ? `${target}.(${rest.join(', ')})`
+      : `(${[target, ...rest].filter((type) => type !== undefined).join(', ')})`
+    return this.#say(
+      call.at,
+      `found no matching overload for '${functions[0]?.name ?? call.name}' applied to '${shown}'`,
+    )
   }
 
   /** Patterns, times and durations that stand in the text are read at once, so that their author hears of mistakes. */
   #readLiteral(call: Call, overloads: readonly Overload[]): void {
     const literal = call.args.at(-1)
-    if (literal?.kind !== 'literal' || typeof literal.value !== 'string' || !['matches', 'duration', 'timestamp'].includes(call.name)) return
+    if (
+      literal?.kind !== 'literal' ||
+      typeof literal.value !== 'string' ||
+      !['matches', 'duration', 'timestamp'].includes(call.name)
+    )
+      return
     try {
       overloads[0]?.call(...(call.name === 'matches' ? ['', literal.value] : [literal.value]))
     } catch (error) {

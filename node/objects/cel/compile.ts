@@ -7,7 +7,19 @@ import { callCostMost } from './limits.ts'
 import { found } from './standard.ts'
 import type { Call, Constant, Expression, Fold, ListLiteral, MapLiteral, Select, StructLiteral } from './syntax.ts'
 import type { Type } from './types.ts'
-import { CelError, CelMap, MapValue, Optional, StructValue, TypeValue, Uint, fits, isList, noOverload, nothing } from './values.ts'
+import {
+  CelError,
+  CelMap,
+  MapValue,
+  Optional,
+  StructValue,
+  TypeValue,
+  Uint,
+  fits,
+  isList,
+  noOverload,
+  nothing,
+} from './values.ts'
 import type { Value } from './values.ts'
 
 export type Variables = (name: string) => Value | undefined
@@ -61,7 +73,8 @@ const truth = (value: Value): boolean => {
   return value
 }
 
-const constantValue = (value: Constant): Value => (typeof value === 'object' && value !== null && 'uint' in value ? new Uint(value.uint) : value)
+const constantValue = (value: Constant): Value =>
+  typeof value === 'object' && value !== null && 'uint' in value ? new Uint(value.uint) : value
 
 class Compiler {
   readonly #checked: Checked
@@ -81,13 +94,20 @@ class Compiler {
         const value = constantValue(expression.value)
         return () => value
       }
-      case 'identifier': return this.#named(expression.name)
-      case 'select': return this.#select(expression)
-      case 'call': return this.#call(expression)
-      case 'list': return this.#list(expression)
-      case 'map': return this.#map(expression)
-      case 'struct': return this.#struct(expression)
-      case 'fold': return this.#fold(expression)
+      case 'identifier':
+        return this.#named(expression.name)
+      case 'select':
+        return this.#select(expression)
+      case 'call':
+        return this.#call(expression)
+      case 'list':
+        return this.#list(expression)
+      case 'map':
+        return this.#map(expression)
+      case 'struct':
+        return this.#struct(expression)
+      case 'fold':
+        return this.#fold(expression)
       case 'bind': {
         const value = this.step(expression.value)
         return this.#within([expression.name], () => {
@@ -167,7 +187,11 @@ class Compiler {
   }
 
   #map({ entries }: MapLiteral): Step {
-    const steps = entries.map(({ key, value, isOptional }) => ({ key: this.step(key), value: this.step(value), isOptional }))
+    const steps = entries.map(({ key, value, isOptional }) => ({
+      key: this.step(key),
+      value: this.step(value),
+      isOptional,
+    }))
     return (run) => {
       run.pay(30)
       const map = new MapValue()
@@ -182,7 +206,9 @@ class Compiler {
 
   #struct({ name, fields }: StructLiteral): Step {
     // Of a field that is named twice the last value holds.
-    const steps = new Map(fields.map((field) => [field.name, { step: this.step(field.value), isOptional: field.isOptional }]))
+    const steps = new Map(
+      fields.map((field) => [field.name, { step: this.step(field.value), isOptional: field.isOptional }]),
+    )
     return (run) => {
       run.pay(40)
       const struct = new StructValue(name)
@@ -210,7 +236,9 @@ class Compiler {
     const overloads = this.#checked.overloadsOf(call)
     // A name with dots is no value that a method is called on.
     const isMethod = overloads[0]?.isMethod === true
-    const args = (isMethod && call.target !== undefined ? [call.target, ...call.args] : call.args).map((arg) => this.step(arg))
+    const args = (isMethod && call.target !== undefined ? [call.target, ...call.args] : call.args).map((arg) =>
+      this.step(arg),
+    )
     return (run) => {
       const values = args.map((arg) => arg(run))
       // An index of any type of number will do if its type was not known before.
@@ -273,14 +301,24 @@ class Compiler {
 const collectCost = 12
 
 /** `accumulator + [value]`, with or without a condition before it. */
-function addedBy(step: Expression, accumulator: string): { readonly filter: Expression | undefined; readonly value: Expression } | undefined {
+function addedBy(
+  step: Expression,
+  accumulator: string,
+): { readonly filter: Expression | undefined; readonly value: Expression } | undefined {
   if (step.kind !== 'call') return undefined
   const [first, second, third] = step.args
-  if (step.name === '_?_:_' && first !== undefined && second !== undefined && third?.kind === 'identifier' && third.name === accumulator) {
+  if (
+    step.name === '_?_:_' &&
+    first !== undefined &&
+    second !== undefined &&
+    third?.kind === 'identifier' &&
+    third.name === accumulator
+  ) {
     const added = addedBy(second, accumulator)
     return added === undefined ? undefined : { filter: first, value: added.value }
   }
-  if (step.name !== '_+_' || first?.kind !== 'identifier' || first.name !== accumulator || second?.kind !== 'list') return undefined
+  if (step.name !== '_+_' || first?.kind !== 'identifier' || first.name !== accumulator || second?.kind !== 'list')
+    return undefined
   const [item] = second.items
   return item === undefined ? undefined : { filter: undefined, value: item.value }
 }
@@ -310,7 +348,9 @@ function present(value: Value): Value | undefined {
 }
 
 function choose(overloads: readonly Overload[], values: readonly Value[]): Overload {
-  for (const overload of overloads) if (overload.args.length === values.length && overload.args.every((type, at) => fits(values[at] ?? null, type))) return overload
+  for (const overload of overloads)
+    if (overload.args.length === values.length && overload.args.every((type, at) => fits(values[at] ?? null, type)))
+      return overload
   throw noOverload()
 }
 
@@ -330,12 +370,14 @@ function either(left: Step, right: Step, decisive: boolean): Step {
   }
 }
 
-const notStrictlyFalse = (step: Step): Step => (run) => {
-  run.pay(1)
-  try {
-    return step(run) !== false
-  } catch (error) {
-    if (!(error instanceof CelError) || error instanceof CostExceeded) throw error
-    return true
+const notStrictlyFalse =
+  (step: Step): Step =>
+  (run) => {
+    run.pay(1)
+    try {
+      return step(run) !== false
+    } catch (error) {
+      if (!(error instanceof CelError) || error instanceof CostExceeded) throw error
+      return true
+    }
   }
-}

@@ -11,31 +11,51 @@ export const formatPatternLength = 128
 /** Two checks of the authorizer fit into one rule. */
 export const checkCost = 350_000
 /** A selector makes a list, and a structure and a list for each of its requirements, the shortest of which has two characters. */
-export const selectorCost = (length: number): number => 10 + Math.ceil(length * perCharacter) + Math.ceil(Math.ceil(length * 0.5) * 50)
+export const selectorCost = (length: number): number =>
+  10 + Math.ceil(length * perCharacter) + Math.ceil(Math.ceil(length * 0.5) * 50)
 
 const walk = (size: number): number => Math.ceil(size * perCharacter)
 
 export function costOf(cost: Cost, args: readonly Value[], result: Value): number {
   const [first = 0, second = 0] = args.map(sizeOf)
   switch (cost) {
-    case 'one': return 1
-    case 'walk': case 'prefix': return walk(first)
-    case 'walkTwice': return walk(first * 2)
-    case 'walkBoth': return walk(first + second)
-    case 'walkSmaller': return args[0] instanceof Opaque ? 1 : walk(Math.min(first, second))
-    case 'search': return walk(first) * walk(second)
-    case 'pattern': return walk(first + 1) * Math.ceil(second * perPatternCharacter)
-    case 'format': return walk(second + 1) * Math.ceil(first * perPatternCharacter)
-    case 'items': return traversal(args[0] ?? null)
-    case 'contains': return second
-    case 'joined': return walk(sizeOf(result) * 2)
-    case 'product': return 1 + first * second
-    case 'productTwice': return 1 + 2 * first * second
-    case 'result': return 1 + sizeOf(result)
-    case 'check': return checkCost
-    case 'selector': return selectorCost(second)
-    case 'containsIp': return walk(first * 2) + (typeof args[1] === 'string' ? walk(second) : 0)
-    case 'containsCidr': return walk(first * 2) + walk(first) + 1 + (typeof args[1] === 'string' ? walk(second) : 0)
+    case 'one':
+      return 1
+    case 'walk':
+    case 'prefix':
+      return walk(first)
+    case 'walkTwice':
+      return walk(first * 2)
+    case 'walkBoth':
+      return walk(first + second)
+    case 'walkSmaller':
+      return args[0] instanceof Opaque ? 1 : walk(Math.min(first, second))
+    case 'search':
+      return walk(first) * walk(second)
+    case 'pattern':
+      return walk(first + 1) * Math.ceil(second * perPatternCharacter)
+    case 'format':
+      return walk(second + 1) * Math.ceil(first * perPatternCharacter)
+    case 'items':
+      return traversal(args[0] ?? null)
+    case 'contains':
+      return second
+    case 'joined':
+      return walk(sizeOf(result) * 2)
+    case 'product':
+      return 1 + first * second
+    case 'productTwice':
+      return 1 + 2 * first * second
+    case 'result':
+      return 1 + sizeOf(result)
+    case 'check':
+      return checkCost
+    case 'selector':
+      return selectorCost(second)
+    case 'containsIp':
+      return walk(first * 2) + (typeof args[1] === 'string' ? walk(second) : 0)
+    case 'containsCidr':
+      return walk(first * 2) + walk(first) + 1 + (typeof args[1] === 'string' ? walk(second) : 0)
   }
 }
 

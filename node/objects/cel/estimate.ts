@@ -26,7 +26,10 @@ const exactly = (value: number): Range => ({ min: value, max: value })
 const unknown: Range = { min: 0, max: most }
 const add = (a: Range, b: Range): Range => ({ min: capped(a.min + b.min), max: capped(a.max + b.max) })
 const times = (a: Range, b: Range): Range => ({ min: capped(a.min * b.min), max: capped(a.max * b.max) })
-const scale = (a: Range, factor: number): Range => ({ min: capped(Math.ceil(a.min * factor)), max: capped(Math.ceil(a.max * factor)) })
+const scale = (a: Range, factor: number): Range => ({
+  min: capped(Math.ceil(a.min * factor)),
+  max: capped(Math.ceil(a.max * factor)),
+})
 const union = (a: Range, b: Range): Range => ({ min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) })
 const sum = (ranges: readonly Range[]): Range => ranges.reduce(add, exactly(0))
 
@@ -37,7 +40,10 @@ interface Held {
   readonly value: Range
 }
 
-const both = (a: Held | undefined, b: Held | undefined): Held | undefined => (a === undefined || b === undefined ? undefined : { isList: a.isList, key: union(a.key, b.key), value: union(a.value, b.value) })
+const both = (a: Held | undefined, b: Held | undefined): Held | undefined =>
+  a === undefined || b === undefined
+    ? undefined
+    : { isList: a.isList, key: union(a.key, b.key), value: union(a.value, b.value) }
 
 /** What is known of a part: where its value comes from, how large it may be, and what it holds. */
 interface Facts {
@@ -51,9 +57,12 @@ interface Estimated extends Facts {
 }
 
 const scalars: readonly Type['kind'][] = ['bool', 'int', 'uint', 'double', 'timestamp', 'duration']
-const isScalar = (type: Type): boolean => scalars.includes(type.kind) || (isOptionalType(type) && type.parameters[0] !== undefined && isScalar(type.parameters[0]))
+const isScalar = (type: Type): boolean =>
+  scalars.includes(type.kind) ||
+  (isOptionalType(type) && type.parameters[0] !== undefined && isScalar(type.parameters[0]))
 
-export const estimateCost = (tree: Expression, checked: Checked, sizeAt: SizeAt): Range => new Estimator(checked, sizeAt).of(tree).cost
+export const estimateCost = (tree: Expression, checked: Checked, sizeAt: SizeAt): Range =>
+  new Estimator(checked, sizeAt).of(tree).cost
 
 class Estimator {
   readonly #checked: Checked
@@ -83,21 +92,40 @@ class Estimator {
     switch (expression.kind) {
       case 'literal': {
         const { value } = expression
-        return { cost: exactly(0), size: exactly(typeof value === 'string' ? lengthOf(value) : value instanceof Uint8Array ? value.length : 1) }
+        return {
+          cost: exactly(0),
+          size: exactly(typeof value === 'string' ? lengthOf(value) : value instanceof Uint8Array ? value.length : 1),
+        }
       }
-      case 'identifier': return { ...this.#locals.findLast(([local]) => local === expression.name)?.[1], cost: exactly(1) }
-      case 'select': return this.#select(expression)
-      case 'call': return this.#call(expression)
+      case 'identifier':
+        return { ...this.#locals.findLast(([local]) => local === expression.name)?.[1], cost: exactly(1) }
+      case 'select':
+        return this.#select(expression)
+      case 'call':
+        return this.#call(expression)
       case 'list': {
         const items = expression.items.map(({ value }) => this.of(value))
-        return { cost: add(sum(items.map(({ cost }) => cost)), exactly(10)), size: exactly(items.length), held: { isList: true, key: exactly(1), value: sizes(items) } }
+        return {
+          cost: add(sum(items.map(({ cost }) => cost)), exactly(10)),
+          size: exactly(items.length),
+          held: { isList: true, key: exactly(1), value: sizes(items) },
+        }
       }
       case 'map': {
-        const [keys, values] = [expression.entries.map(({ key }) => this.of(key)), expression.entries.map(({ value }) => this.of(value))]
-        return { cost: add(sum([...keys, ...values].map(({ cost }) => cost)), exactly(30)), size: exactly(keys.length), held: { isList: false, key: sizes(keys), value: sizes(values) } }
+        const [keys, values] = [
+          expression.entries.map(({ key }) => this.of(key)),
+          expression.entries.map(({ value }) => this.of(value)),
+        ]
+        return {
+          cost: add(sum([...keys, ...values].map(({ cost }) => cost)), exactly(30)),
+          size: exactly(keys.length),
+          held: { isList: false, key: sizes(keys), value: sizes(values) },
+        }
       }
-      case 'struct': return { cost: add(sum(expression.fields.map(({ value }) => this.of(value).cost)), exactly(40)) }
-      case 'fold': return this.#fold(expression)
+      case 'struct':
+        return { cost: add(sum(expression.fields.map(({ value }) => this.of(value).cost)), exactly(40)) }
+      case 'fold':
+        return this.#fold(expression)
       case 'bind': {
         const value = this.of(expression.value)
         // What is bound counts as large as the variable that it is taken for by its name alone.
@@ -127,10 +155,16 @@ class Estimator {
     const over = this.of(range)
     const start = this.of(initial)
     const isList = over.held?.isList ?? this.#checked.typeOf(range).kind === 'list'
-    const inside = (part: string, size: Range | undefined): Facts => ({ size, path: [...over.path ?? [], part] })
+    const inside = (part: string, size: Range | undefined): Facts => ({ size, path: [...(over.path ?? []), part] })
     const key = inside(isList ? '@indices' : '@keys', over.held?.key)
     const value = inside(isList ? '@items' : '@values', over.held?.value)
-    const names: readonly (readonly [string, Facts])[] = second === undefined ? [[first, isList ? value : key]] : [[first, key], [second, value]]
+    const names: readonly (readonly [string, Facts])[] =
+      second === undefined
+        ? [[first, isList ? value : key]]
+        : [
+            [first, key],
+            [second, value],
+          ]
     return this.#within([[accumulator, start]], () => {
       const [loop, held] = this.#within(names, () => {
         const turn = this.of(step)
@@ -145,7 +179,7 @@ class Estimator {
   #call(call: Call): Estimated {
     const overloads = this.#checked.overloadsOf(call)
     const isMethod = overloads[0]?.isMethod === true
-    const args = (isMethod && call.target !== undefined ? [call.target, ...call.args] : call.args)
+    const args = isMethod && call.target !== undefined ? [call.target, ...call.args] : call.args
     const given = args.map((arg) => this.of(arg))
     const types = args.map((arg) => this.#checked.typeOf(arg))
     const [first, second, third] = given
@@ -154,17 +188,32 @@ class Estimator {
     if (second !== undefined) {
       if (call.name === '_&&_' || call.name === '_||_') return { cost: { min: first.cost.min, max: before.max } }
       if (call.name === '_?_:_' && third !== undefined) {
-        return { cost: add(first.cost, union(second.cost, third.cost)), size: union(second.size ?? unknown, third.size ?? unknown), held: both(second.held, third.held) }
+        return {
+          cost: add(first.cost, union(second.cost, third.cost)),
+          size: union(second.size ?? unknown, third.size ?? unknown),
+          held: both(second.held, third.held),
+        }
       }
     }
     if (call.name === 'dyn') return { ...first, path: undefined, cost: add(before, exactly(1)) }
     const estimates = overloads.map((overload) => this.#overload(overload, given, types))
     const cost = estimates.map((estimate) => estimate.cost).reduce(union, { min: most, max: 0 })
     const known = estimates.flatMap(({ size }) => size ?? [])
-    const found: Estimated = { cost: add(before, cost), size: known.length === 0 ? undefined : known.reduce(union), held: estimates[0]?.held }
+    const found: Estimated = {
+      cost: add(before, cost),
+      size: known.length === 0 ? undefined : known.reduce(union),
+      held: estimates[0]?.held,
+    }
     if (call.name !== '_[_]') return found
     const { path } = first
-    return { ...found, size: first.held?.value, path: path === undefined || path.length === 0 ? undefined : [...path, types[0]?.kind === 'map' ? '@values' : '@items'] }
+    return {
+      ...found,
+      size: first.held?.value,
+      path:
+        path === undefined || path.length === 0
+          ? undefined
+          : [...path, types[0]?.kind === 'map' ? '@values' : '@items'],
+    }
   }
 
   /** The reference does not look at lists that stand in the text. */
@@ -180,37 +229,67 @@ class Estimator {
         if (name !== '_+_' || types[0]?.kind !== 'list') return { cost: exactly(1) }
         return { cost: exactly(1), size: add(first, second), held: both(given[0]?.held, given[1]?.held) }
       }
-      case 'walk': return { cost: walk(first), size: resultSize(name, first) }
-      case 'prefix': return { cost: walk(second) }
-      case 'walkTwice': return { cost: scale(first, 2 * perCharacter), size: name === 'replace' ? replaced(first, second, third) : name === 'split' ? { min: 0, max: first.max } : undefined }
-      case 'walkBoth': return { cost: walk(add(first, second)), size: add(first, second) }
+      case 'walk':
+        return { cost: walk(first), size: resultSize(name, first) }
+      case 'prefix':
+        return { cost: walk(second) }
+      case 'walkTwice':
+        return {
+          cost: scale(first, 2 * perCharacter),
+          size:
+            name === 'replace'
+              ? replaced(first, second, third)
+              : name === 'split'
+                ? { min: 0, max: first.max }
+                : undefined,
+        }
+      case 'walkBoth':
+        return { cost: walk(add(first, second)), size: add(first, second) }
       case 'walkSmaller': {
         if (types[0]?.kind === 'opaque' && !isOptionalType(types[0])) return { cost: exactly(1) }
         const smaller = Math.min(first.max, second.max)
         return { cost: walk({ min: smaller > 0 ? 1 : 0, max: smaller }) }
       }
-      case 'search': return { cost: times(walk(first), walk(second)) }
-      case 'pattern': return { cost: times(walk(add(first, exactly(1))), scale(second, perPatternCharacter)), size: name === 'matches' ? undefined : { min: 0, max: first.max } }
-      case 'format': return { cost: scale(walk(second), formatPatternLength * perPatternCharacter) }
+      case 'search':
+        return { cost: times(walk(first), walk(second)) }
+      case 'pattern':
+        return {
+          cost: times(walk(add(first, exactly(1))), scale(second, perPatternCharacter)),
+          size: name === 'matches' ? undefined : { min: 0, max: first.max },
+        }
+      case 'format':
+        return { cost: scale(walk(second), formatPatternLength * perPatternCharacter) }
       case 'items': {
         if (types[0]?.kind === 'string') return { cost: walk(first) }
         const item = types[0]?.parameters[0]?.kind
         const itemSize = this.#itemSize(given[0])
-        return { cost: times(first, item === 'string' || item === 'bytes' ? add(exactly(1), walk(itemSize)) : exactly(1)) }
+        return {
+          cost: times(first, item === 'string' || item === 'bytes' ? add(exactly(1), walk(itemSize)) : exactly(1)),
+        }
       }
-      case 'contains': return { cost: second }
+      case 'contains':
+        return { cost: second }
       case 'joined': {
         const item = this.#itemSize(given[0])
-        const separators = args.length === 1 ? exactly(0) : times(second, { min: Math.max(0, first.min - 1), max: Math.max(0, first.max - 1) })
+        const separators =
+          args.length === 1
+            ? exactly(0)
+            : times(second, { min: Math.max(0, first.min - 1), max: Math.max(0, first.max - 1) })
         const size = add(times(first, item), separators)
         return { cost: walk(size), size }
       }
-      case 'product': return { cost: add(times(first, second), exactly(1)) }
-      case 'productTwice': return { cost: add(scale(times(first, second), 2), exactly(1)) }
-      case 'result': return { cost: add(unknown, exactly(1)), size: unknown }
-      case 'check': return { cost: exactly(checkCost) }
-      case 'selector': return { cost: sum([exactly(10), walk(second), scale(scale(second, 0.5), 50)]) }
-      case 'containsIp': case 'containsCidr': {
+      case 'product':
+        return { cost: add(times(first, second), exactly(1)) }
+      case 'productTwice':
+        return { cost: add(scale(times(first, second), 2), exactly(1)) }
+      case 'result':
+        return { cost: add(unknown, exactly(1)), size: unknown }
+      case 'check':
+        return { cost: exactly(checkCost) }
+      case 'selector':
+        return { cost: sum([exactly(10), walk(second), scale(scale(second, 0.5), 50)]) }
+      case 'containsIp':
+      case 'containsCidr': {
         const text = isMethod && types[1]?.kind === 'string' ? walk(second) : exactly(0)
         const compared = add(walk({ min: 8, max: 32 }), text)
         return { cost: cost === 'containsIp' ? compared : sum([compared, walk({ min: 4, max: 16 }), exactly(1)]) }
@@ -220,23 +299,44 @@ class Estimator {
 }
 
 /** The sizes of several parts together; none at all is nothing. */
-const sizes = (parts: readonly Facts[]): Range => (parts.length === 0 ? exactly(0) : parts.map(({ size }) => size ?? unknown).reduce(union))
+const sizes = (parts: readonly Facts[]): Range =>
+  parts.length === 0 ? exactly(0) : parts.map(({ size }) => size ?? unknown).reduce(union)
 
 function resultSize(name: string, size: Range): Range | undefined {
   switch (name) {
-    case 'url': case 'lowerAscii': case 'upperAscii': case 'substring': case 'trim': case 'reverse': return size
+    case 'url':
+    case 'lowerAscii':
+    case 'upperAscii':
+    case 'substring':
+    case 'trim':
+    case 'reverse':
+      return size
     // A character has up to four bytes.
-    case 'bytes': return { min: size.min, max: capped(size.max * 4) }
-    case 'string': return { min: Math.floor(size.min / 4), max: size.max }
+    case 'bytes':
+      return { min: size.min, max: capped(size.max * 4) }
+    case 'string':
+      return { min: Math.floor(size.min / 4), max: size.max }
     // Each character may need a backslash.
-    case 'strings.quote': return { min: size.min + 2, max: capped(size.max * 2 + 2) }
-    default: return undefined
+    case 'strings.quote':
+      return { min: size.min + 2, max: capped(size.max * 2 + 2) }
+    default:
+      return undefined
   }
 }
 
 /** How long a text may be after a replacement: as many of the shortest parts as fit become the longest text, and the other way round. */
 function replaced(text: Range, from: Range, to: Range): Range {
-  const longest = from.min === 0 ? (text.max + 1) * to.max + text.max : to.max <= from.min ? text.max : Math.ceil(text.max / from.min) * to.max
-  const shortest = from.max === 0 ? (text.min + 1) * to.min + text.min : from.max <= to.min ? text.min : Math.ceil(text.min / from.max) * to.min
+  const longest =
+    from.min === 0
+      ? (text.max + 1) * to.max + text.max
+      : to.max <= from.min
+        ? text.max
+        : Math.ceil(text.max / from.min) * to.max
+  const shortest =
+    from.max === 0
+      ? (text.min + 1) * to.min + text.min
+      : from.max <= to.min
+        ? text.min
+        : Math.ceil(text.min / from.max) * to.min
   return { min: capped(shortest), max: capped(longest) }
 }

@@ -1,21 +1,51 @@
 // How functions are declared: name, types, what the function does, and what a call costs. A library is a list of declarations.
-import { type Type, boolType, bytesType, doubleType, durationType, dynType, intType, listOf, mapOf, nullType, opaqueType, optionalOf, parameter, stringType, timestampType, typeOf, uintType } from './types.ts'
+import {
+  type Type,
+  boolType,
+  bytesType,
+  doubleType,
+  durationType,
+  dynType,
+  intType,
+  listOf,
+  mapOf,
+  nullType,
+  opaqueType,
+  optionalOf,
+  parameter,
+  stringType,
+  timestampType,
+  typeOf,
+  uintType,
+} from './types.ts'
 import type { CelMap, Duration, List, Opaque, Optional, Timestamp, TypeValue, Uint, Value } from './values.ts'
 
 /** What the cost of a call grows with (costs.ts). */
 export type Cost =
   | 'one'
   /** With the characters of the first argument; twice; of both; of the smaller one; of both multiplied. */
-  | 'walk' | 'walkTwice' | 'walkBoth' | 'walkSmaller' | 'search'
+  | 'walk'
+  | 'walkTwice'
+  | 'walkBoth'
+  | 'walkSmaller'
+  | 'search'
   /** As `walk`, but estimated by the second argument. */
   | 'prefix'
   /** A text and a pattern; a text and a named format. */
-  | 'pattern' | 'format'
+  | 'pattern'
+  | 'format'
   /** With the items of the first argument; of the second; with the characters of the result; with the items of both multiplied. */
-  | 'items' | 'contains' | 'joined' | 'product' | 'productTwice'
+  | 'items'
+  | 'contains'
+  | 'joined'
+  | 'product'
+  | 'productTwice'
   /** With the items of the result. */
   | 'result'
-  | 'check' | 'selector' | 'containsIp' | 'containsCidr'
+  | 'check'
+  | 'selector'
+  | 'containsIp'
+  | 'containsCidr'
 
 export interface Overload {
   readonly name: string
@@ -46,12 +76,15 @@ interface Natives {
 }
 
 /** The value that an implementation gets for an argument. */
-type Native<Name extends string> =
-  Name extends keyof Natives ? Natives[Name]
-  : Name extends `list(${string}` ? List
-  : Name extends `map(${string}` ? CelMap
-  : Name extends `optional(${string}` ? Optional
-  : Opaque
+type Native<Name extends string> = Name extends keyof Natives
+  ? Natives[Name]
+  : Name extends `list(${string}`
+    ? List
+    : Name extends `map(${string}`
+      ? CelMap
+      : Name extends `optional(${string}`
+        ? Optional
+        : Opaque
 
 type Arguments<Names extends readonly string[]> = { -readonly [At in keyof Names]: Native<Names[At]> }
 
@@ -60,8 +93,20 @@ interface Implementation<Names extends readonly string[]> {
 }
 
 const simple: { readonly [name: string]: Type } = {
-  null: nullType, bool: boolType, int: intType, uint: uintType, double: doubleType, string: stringType, bytes: bytesType, timestamp: timestampType, duration: durationType, dyn: dynType,
-  T: parameter('T'), K: parameter('K'), V: parameter('V'), type: typeOf(parameter('T')),
+  null: nullType,
+  bool: boolType,
+  int: intType,
+  uint: uintType,
+  double: doubleType,
+  string: stringType,
+  bytes: bytesType,
+  timestamp: timestampType,
+  duration: durationType,
+  dyn: dynType,
+  T: parameter('T'),
+  K: parameter('K'),
+  V: parameter('V'),
+  type: typeOf(parameter('T')),
 }
 
 /** Reads a type as declarations write it: `map(K, list(V))`. A name that the language does not know is a library's own type. */
@@ -76,19 +121,37 @@ export function readType(text: string): Type {
   return mapOf(readType(rest.slice(0, comma)), readType(rest.slice(comma + 2)))
 }
 
-function declare<const Names extends readonly string[]>(name: string, isMethod: boolean, args: Names, result: string, call: Implementation<Names>['call'], cost: Cost): Overload {
+function declare<const Names extends readonly string[]>(
+  name: string,
+  isMethod: boolean,
+  args: Names,
+  result: string,
+  call: Implementation<Names>['call'],
+  cost: Cost,
+): Overload {
   return { name, isMethod, args: args.map(readType), result: readType(result), cost, call }
 }
 
 /** A function: `size(text)`. */
-export const global = <const Names extends readonly string[]>(name: string, args: Names, result: string, call: Implementation<Names>['call'], cost: Cost = 'one'): Overload =>
-  declare(name, false, args, result, call, cost)
+export const global = <const Names extends readonly string[]>(
+  name: string,
+  args: Names,
+  result: string,
+  call: Implementation<Names>['call'],
+  cost: Cost = 'one',
+): Overload => declare(name, false, args, result, call, cost)
 
 /** A function that is called on its first argument: `text.size()`. */
-export const method = <const Names extends readonly string[]>(name: string, args: Names, result: string, call: Implementation<Names>['call'], cost: Cost = 'one'): Overload =>
-  declare(name, true, args, result, call, cost)
+export const method = <const Names extends readonly string[]>(
+  name: string,
+  args: Names,
+  result: string,
+  call: Implementation<Names>['call'],
+  cost: Cost = 'one',
+): Overload => declare(name, true, args, result, call, cost)
 
 /** All functions of some libraries, by name. */
 export type Functions = ReadonlyMap<string, readonly Overload[]>
 
-export const functionsOf = (...libraries: readonly (readonly Overload[])[]): Functions => Map.groupBy(libraries.flat(), ({ name }) => name)
+export const functionsOf = (...libraries: readonly (readonly Overload[])[]): Functions =>
+  Map.groupBy(libraries.flat(), ({ name }) => name)

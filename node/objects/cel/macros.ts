@@ -14,32 +14,56 @@ interface Found {
 
 /** What a macro stands for; undefined for any other call. */
 export function expandMacro(call: Found, fail: Fail): Expression | undefined {
-  const { name, target, args: [first, second, third, fourth, ...more], at } = call
+  const {
+    name,
+    target,
+    args: [first, second, third, fourth, ...more],
+    at,
+  } = call
   if (first === undefined || more.length > 0) return undefined
   if (target === undefined) return name === 'has' && second === undefined ? presence(first, fail) : undefined
   if (second === undefined) return undefined
   const write = new Writer(call, target, fail)
   if (third === undefined) {
     switch (name) {
-      case 'all': case 'exists': case 'exists_one': case 'existsOne': return write.question(name, [first], second)
-      case 'filter': return write.list([first], second, first)
-      case 'map': return write.list([first], undefined, second)
-      case 'sortBy': return write.sorted(first, second)
-      case 'optMap': return write.optional(first, second, true)
-      case 'optFlatMap': return write.optional(first, second, false)
-      default: return undefined
+      case 'all':
+      case 'exists':
+      case 'exists_one':
+      case 'existsOne':
+        return write.question(name, [first], second)
+      case 'filter':
+        return write.list([first], second, first)
+      case 'map':
+        return write.list([first], undefined, second)
+      case 'sortBy':
+        return write.sorted(first, second)
+      case 'optMap':
+        return write.optional(first, second, true)
+      case 'optFlatMap':
+        return write.optional(first, second, false)
+      default:
+        return undefined
     }
   }
-  if (name === 'bind' && target.kind === 'identifier' && target.name === 'cel' && fourth === undefined) return { kind: 'bind', at, name: write.nameOf(first), value: second, body: third }
+  if (name === 'bind' && target.kind === 'identifier' && target.name === 'cel' && fourth === undefined)
+    return { kind: 'bind', at, name: write.nameOf(first), value: second, body: third }
   if (fourth === undefined && name === 'map') return write.list([first], second, third)
   // With two variables, a condition may stand before the last argument.
   const [condition, body] = fourth === undefined ? [undefined, third] : [third, fourth]
   switch (name) {
-    case 'all': case 'exists': case 'exists_one': case 'existsOne': return fourth === undefined ? write.question(name, [first, second], third) : undefined
-    case 'transformList': return write.list([first, second], condition, body)
-    case 'transformMap': return write.map([first, second], condition, [first, body])
-    case 'transformMapEntry': return write.map([first, second], condition, [body])
-    default: return undefined
+    case 'all':
+    case 'exists':
+    case 'exists_one':
+    case 'existsOne':
+      return fourth === undefined ? write.question(name, [first, second], third) : undefined
+    case 'transformList':
+      return write.list([first, second], condition, body)
+    case 'transformMap':
+      return write.map([first, second], condition, [first, body])
+    case 'transformMapEntry':
+      return write.map([first, second], condition, [body])
+    default:
+      return undefined
   }
 }
 
@@ -78,52 +102,109 @@ class Writer {
     return { kind: 'call', at: this.#at, name, target, args: [] }
   }
 
-  #fold([first, second]: readonly [Expression, Expression?], parts: Pick<Fold, 'initial' | 'condition' | 'step' | 'result'>): Fold {
+  #fold(
+    [first, second]: readonly [Expression, Expression?],
+    parts: Pick<Fold, 'initial' | 'condition' | 'step' | 'result'>,
+  ): Fold {
     const one = this.nameOf(first)
     const names: Fold['names'] = second === undefined ? [one] : [one, this.nameOf(second)]
     if (names[0] === names[1]) this.#fail(second?.at ?? this.#at, `duplicate variable name: ${one}`)
     return { kind: 'fold', at: this.#at, range: this.#range, names, accumulator: accumulatorName, ...parts }
   }
 
-  question(name: 'all' | 'exists' | 'exists_one' | 'existsOne', names: readonly [Expression, Expression?], predicate: Expression): Expression {
+  question(
+    name: 'all' | 'exists' | 'exists_one' | 'existsOne',
+    names: readonly [Expression, Expression?],
+    predicate: Expression,
+  ): Expression {
     const accumulator = this.#accumulator
     switch (name) {
       case 'all':
-        return this.#fold(names, { initial: this.#constant(true), condition: this.#call('@not_strictly_false', accumulator), step: this.#call('_&&_', accumulator, predicate), result: accumulator })
-      case 'exists':
-        return this.#fold(names, { initial: this.#constant(false), condition: this.#call('@not_strictly_false', this.#call('!_', accumulator)), step: this.#call('_||_', accumulator, predicate), result: accumulator })
-      case 'exists_one': case 'existsOne':
         return this.#fold(names, {
-          initial: this.#constant(0n), condition: this.#constant(true),
+          initial: this.#constant(true),
+          condition: this.#call('@not_strictly_false', accumulator),
+          step: this.#call('_&&_', accumulator, predicate),
+          result: accumulator,
+        })
+      case 'exists':
+        return this.#fold(names, {
+          initial: this.#constant(false),
+          condition: this.#call('@not_strictly_false', this.#call('!_', accumulator)),
+          step: this.#call('_||_', accumulator, predicate),
+          result: accumulator,
+        })
+      case 'exists_one':
+      case 'existsOne':
+        return this.#fold(names, {
+          initial: this.#constant(0n),
+          condition: this.#constant(true),
           step: this.#call('_?_:_', predicate, this.#call('_+_', accumulator, this.#constant(1n)), accumulator),
           result: this.#call('_==_', accumulator, this.#constant(1n)),
         })
     }
   }
 
-  #collected(names: readonly [Expression, Expression?], initial: Expression, condition: Expression | undefined, added: Expression): Expression {
+  #collected(
+    names: readonly [Expression, Expression?],
+    initial: Expression,
+    condition: Expression | undefined,
+    added: Expression,
+  ): Expression {
     return this.#fold(names, {
-      initial, condition: this.#constant(true), result: this.#accumulator,
+      initial,
+      condition: this.#constant(true),
+      result: this.#accumulator,
       step: condition === undefined ? added : this.#call('_?_:_', condition, added, this.#accumulator),
     })
   }
 
   list(names: readonly [Expression, Expression?], condition: Expression | undefined, item: Expression): Expression {
     const made: Expression = { kind: 'list', at: this.#at, items: [{ value: item, isOptional: false }] }
-    return this.#collected(names, { kind: 'list', at: this.#at, items: [] }, condition, this.#call('_+_', this.#accumulator, made))
+    return this.#collected(
+      names,
+      { kind: 'list', at: this.#at, items: [] },
+      condition,
+      this.#call('_+_', this.#accumulator, made),
+    )
   }
 
-  map(names: readonly [Expression, Expression?], condition: Expression | undefined, inserted: readonly Expression[]): Expression {
-    return this.#collected(names, { kind: 'map', at: this.#at, entries: [] }, condition, this.#call('cel.@mapInsert', this.#accumulator, ...inserted))
+  map(
+    names: readonly [Expression, Expression?],
+    condition: Expression | undefined,
+    inserted: readonly Expression[],
+  ): Expression {
+    return this.#collected(
+      names,
+      { kind: 'map', at: this.#at, entries: [] },
+      condition,
+      this.#call('cel.@mapInsert', this.#accumulator, ...inserted),
+    )
   }
 
   /** The list beside the keys by which it is sorted. */
   sorted(name: Expression, key: Expression): Expression {
-    return { kind: 'call', at: this.#at, name: '@sortByAssociatedKeys', target: this.#range, args: [this.list([name], undefined, key)] }
+    return {
+      kind: 'call',
+      at: this.#at,
+      name: '@sortByAssociatedKeys',
+      target: this.#range,
+      args: [this.list([name], undefined, key)],
+    }
   }
 
   optional(name: Expression, body: Expression, isWrapped: boolean): Expression {
-    const bound: Expression = { kind: 'bind', at: this.#at, name: this.nameOf(name), value: this.#method(this.#range, 'value'), body }
-    return this.#call('_?_:_', this.#method(this.#range, 'hasValue'), isWrapped ? this.#call('optional.of', bound) : bound, this.#call('optional.none'))
+    const bound: Expression = {
+      kind: 'bind',
+      at: this.#at,
+      name: this.nameOf(name),
+      value: this.#method(this.#range, 'value'),
+      body,
+    }
+    return this.#call(
+      '_?_:_',
+      this.#method(this.#range, 'hasValue'),
+      isWrapped ? this.#call('optional.of', bound) : bound,
+      this.#call('optional.none'),
+    )
   }
 }

@@ -29,11 +29,17 @@ export const optionalFunctions: readonly Overload[] = [
   global('optional.of', ['T'], 'optional(T)', (value) => new Optional(value)),
   global('optional.none', [], 'optional(T)', () => nothing),
   global('optional.ofNonZeroValue', ['T'], 'optional(T)', (value) => (isZero(value) ? nothing : new Optional(value))),
-  global('optional.unwrap', ['list(optional(T))'], 'list(T)', (list) => list.flatMap((item) => (item instanceof Optional && item.value !== undefined ? [item.value] : []))),
-  method('unwrapOpt', ['list(optional(T))'], 'list(T)', (list) => list.flatMap((item) => (item instanceof Optional && item.value !== undefined ? [item.value] : []))),
+  global('optional.unwrap', ['list(optional(T))'], 'list(T)', (list) =>
+    list.flatMap((item) => (item instanceof Optional && item.value !== undefined ? [item.value] : [])),
+  ),
+  method('unwrapOpt', ['list(optional(T))'], 'list(T)', (list) =>
+    list.flatMap((item) => (item instanceof Optional && item.value !== undefined ? [item.value] : [])),
+  ),
   method('hasValue', ['optional(T)'], 'bool', ({ value }) => value !== undefined),
   method('value', ['optional(T)'], 'T', held),
-  method('or', ['optional(T)', 'optional(T)'], 'optional(T)', (first, second) => (first.value === undefined ? second : first)),
+  method('or', ['optional(T)', 'optional(T)'], 'optional(T)', (first, second) =>
+    first.value === undefined ? second : first,
+  ),
   method('orValue', ['optional(T)', 'T'], 'T', ({ value }, other) => value ?? other),
   method('first', ['list(T)'], 'optional(T)', (list) => found(list, 0n)),
   method('last', ['list(T)'], 'optional(T)', (list) => found(list, BigInt(list.length - 1))),

@@ -8,12 +8,37 @@ import { CelProblem, dotted, problemAt } from './syntax.ts'
 import type { Constant, Entry, Expression, FieldValue, Item } from './syntax.ts'
 
 /** Operators between two expressions, the weakest first. Those of a line are read from the left. */
-const binary: readonly (readonly string[])[] = [['||'], ['&&'], ['<', '<=', '>=', '>', '==', '!=', 'in'], ['+', '-'], ['*', '/', '%']]
+const binary: readonly (readonly string[])[] = [
+  ['||'],
+  ['&&'],
+  ['<', '<=', '>=', '>', '==', '!=', 'in'],
+  ['+', '-'],
+  ['*', '/', '%'],
+]
 
-const reserved: readonly string[] = ['as', 'break', 'const', 'continue', 'else', 'for', 'function', 'if', 'import', 'let', 'loop', 'package', 'namespace', 'return', 'var', 'void', 'while']
+const reserved: readonly string[] = [
+  'as',
+  'break',
+  'const',
+  'continue',
+  'else',
+  'for',
+  'function',
+  'if',
+  'import',
+  'let',
+  'loop',
+  'package',
+  'namespace',
+  'return',
+  'var',
+  'void',
+  'while',
+]
 
 /** What an expression can begin with, as the reference lists it. */
-const expressionStarts = "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}"
+const expressionStarts =
+  "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}"
 
 const largestInt = 2n ** 63n
 const largestUint = 2n ** 64n
@@ -75,7 +100,12 @@ class Parser {
   }
 
   #unexpected(token: Token, wanted = expressionStarts, sort = 'mismatched'): never {
-    const shown = token.kind === 'end' ? '<EOF>' : token.kind === 'constant' ? this.#text.slice(token.at).split(/\s/)[0] : token.text
+    const shown =
+      token.kind === 'end'
+        ? '<EOF>'
+        : token.kind === 'constant'
+          ? this.#text.slice(token.at).split(/\s/)[0]
+          : token.text
     return this.#fail(token.at, `Syntax error: ${sort} input '${shown}' expecting ${wanted}`)
   }
 
@@ -102,7 +132,13 @@ class Parser {
       const token = this.#peek()
       if (token.kind !== 'sign' || !signs.includes(token.text)) return left
       this.#next++
-      left = { kind: 'call', at: token.at, name: operatorName(token.text), target: undefined, args: [left, this.#binary(level + 1)] }
+      left = {
+        kind: 'call',
+        at: token.at,
+        name: operatorName(token.text),
+        target: undefined,
+        args: [left, this.#binary(level + 1)],
+      }
     }
   }
 
@@ -114,22 +150,35 @@ class Parser {
     while (this.#skip(sign)) count++
     // A minus belongs to a number that follows it, so that the least integer can be written.
     const number = this.#peek()
-    if (sign === '-' && number.kind === 'constant' && (typeof number.value === 'bigint' || typeof number.value === 'number')) {
+    if (
+      sign === '-' &&
+      number.kind === 'constant' &&
+      (typeof number.value === 'bigint' || typeof number.value === 'number')
+    ) {
       this.#next++
       count--
-      return this.#times(count, sign, at, this.#member({ kind: 'literal', at, value: this.#inRange(-number.value, at) }))
+      return this.#times(
+        count,
+        sign,
+        at,
+        this.#member({ kind: 'literal', at, value: this.#inRange(-number.value, at) }),
+      )
     }
     return this.#times(count, sign, at, this.#member(this.#primary()))
   }
 
   /** Signs that stand twice cancel each other. */
   #times(count: number, sign: '!' | '-', at: number, operand: Expression): Expression {
-    return count % 2 === 0 ? operand : { kind: 'call', at, name: sign === '!' ? '!_' : '-_', target: undefined, args: [operand] }
+    return count % 2 === 0
+      ? operand
+      : { kind: 'call', at, name: sign === '!' ? '!_' : '-_', target: undefined, args: [operand] }
   }
 
   #inRange(value: Constant, at: number): Constant {
-    if (typeof value === 'bigint' && (value >= largestInt || value < -largestInt)) this.#fail(at, 'Syntax error: invalid int literal')
-    if (typeof value === 'object' && value !== null && 'uint' in value && value.uint >= largestUint) this.#fail(at, 'Syntax error: invalid uint literal')
+    if (typeof value === 'bigint' && (value >= largestInt || value < -largestInt))
+      this.#fail(at, 'Syntax error: invalid int literal')
+    if (typeof value === 'object' && value !== null && 'uint' in value && value.uint >= largestUint)
+      this.#fail(at, 'Syntax error: invalid uint literal')
     return value
   }
 
@@ -143,7 +192,8 @@ class Parser {
         const name = this.#take()
         if (name.kind !== 'name' && name.kind !== 'quotedName') return this.#unexpected(name, 'IDENTIFIER')
         const open = this.#peek().at
-        if (name.kind === 'name' && !isOptional && this.#skip('(')) operand = this.#called(name.text, open, operand, this.#expressions(')'))
+        if (name.kind === 'name' && !isOptional && this.#skip('('))
+          operand = this.#called(name.text, open, operand, this.#expressions(')'))
         else operand = { kind: 'select', at, operand, field: name.text, isTest: false, isOptional }
       } else if (this.#skip('[')) {
         const name = this.#skip('?') ? '_[?_]' : '_[_]'
@@ -167,8 +217,10 @@ class Parser {
   #primary(): Expression {
     const token = this.#take()
     switch (token.kind) {
-      case 'constant': return { kind: 'literal', at: token.at, value: this.#inRange(token.value, token.at) }
-      case 'name': return this.#named(token.text, token.at)
+      case 'constant':
+        return { kind: 'literal', at: token.at, value: this.#inRange(token.value, token.at) }
+      case 'name':
+        return this.#named(token.text, token.at)
       case 'sign': {
         if (token.text === '(') {
           const inner = this.#expression()
@@ -185,19 +237,24 @@ class Parser {
         }
         return this.#unexpected(token)
       }
-      case 'quotedName': case 'end': return this.#unexpected(token)
+      case 'quotedName':
+      case 'end':
+        return this.#unexpected(token)
     }
   }
 
   #named(name: string, at: number): Expression {
     if (reserved.includes(name)) this.#fail(at, `reserved identifier: ${name}`)
     const open = this.#peek().at
-    return this.#skip('(') ? this.#called(name, open, undefined, this.#expressions(')')) : { kind: 'identifier', at, name }
+    return this.#skip('(')
+      ? this.#called(name, open, undefined, this.#expressions(')'))
+      : { kind: 'identifier', at, name }
   }
 
   #expressions(end: string): readonly Expression[] {
     const expressions: Expression[] = []
-    if (this.#peek().kind === 'end') this.#unexpected(this.#peek(), expressionStarts.replace("'(', ", `'(', '${end}', `))
+    if (this.#peek().kind === 'end')
+      this.#unexpected(this.#peek(), expressionStarts.replace("'(', ", `'(', '${end}', `))
     while (!this.#skip(end)) {
       if (expressions.length > 0) this.#expect(',')
       expressions.push(this.#expression())

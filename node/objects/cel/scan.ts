@@ -10,14 +10,24 @@ export type Token =
   | { readonly kind: 'end'; readonly at: number }
 
 const space = /(?:[\t\n\f\r ]|\/\/[^\n]*)+/y
-const numbers = /(0x[0-9a-fA-F]+|\d+)([uU])|(\d+\.\d+(?:[eE][+-]?\d+)?|\d+[eE][+-]?\d+|\.\d+(?:[eE][+-]?\d+)?)|(0x[0-9a-fA-F]+|\d+)/y
+const numbers =
+  /(0x[0-9a-fA-F]+|\d+)([uU])|(\d+\.\d+(?:[eE][+-]?\d+)?|\d+[eE][+-]?\d+|\.\d+(?:[eE][+-]?\d+)?)|(0x[0-9a-fA-F]+|\d+)/y
 const strings = /([bB]?[rR]?|[rR][bB])("""|'''|"|')/y
 const names = /[A-Za-z_][A-Za-z0-9_]*/y
 const quotedNames = /`([A-Za-z0-9_./\- ]+)`/y
 const signs = /==|!=|<=|>=|&&|\|\||[[\]{}().,\-!?:+*/%<>]/y
-const escapes = /\\(?:([abfnrtv"'\\?`])|([0-3][0-7]{2})|[xX]([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([^]?))/g
+const escapes =
+  /\\(?:([abfnrtv"'\\?`])|([0-3][0-7]{2})|[xX]([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([^]?))/g
 
-const escapeCodes: { readonly [letter: string]: string } = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
+const escapeCodes: { readonly [letter: string]: string } = {
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+}
 
 /** The words of a text. A minus before a number is a sign of its own. */
 export function scan(text: string): readonly Token[] {
@@ -51,11 +61,22 @@ export function scan(text: string): readonly Token[] {
     if (name !== null) tokens.push(word(name[0], start))
     else if (quoted !== null) tokens.push({ kind: 'quotedName', at: start, text: quoted[1] ?? '' })
     else if (sign !== null) tokens.push({ kind: 'sign', at: start, text: sign[0] })
-    else throw new CelProblem(problemAt(text, start, `Syntax error: token recognition error at: '${String.fromCodePoint(text.codePointAt(start) ?? 0)}'`))
+    else
+      throw new CelProblem(
+        problemAt(
+          text,
+          start,
+          `Syntax error: token recognition error at: '${String.fromCodePoint(text.codePointAt(start) ?? 0)}'`,
+        ),
+      )
   }
 }
 
-const constants = new Map<string, Constant>([['true', true], ['false', false], ['null', null]])
+const constants = new Map<string, Constant>([
+  ['true', true],
+  ['false', false],
+  ['null', null],
+])
 
 function word(text: string, at: number): Token {
   const constant = constants.get(text)
@@ -68,12 +89,19 @@ function numberOf([, uint, , double, int]: RegExpExecArray): Constant {
   return double === undefined ? BigInt(int ?? '0') : Number(double)
 }
 
-function readString(text: string, from: number, [, prefix = '', quote = '"']: RegExpExecArray): { readonly value: Constant; readonly end: number } {
+function readString(
+  text: string,
+  from: number,
+  [, prefix = '', quote = '"']: RegExpExecArray,
+): { readonly value: Constant; readonly end: number } {
   const isRaw = /r/i.test(prefix)
   const isBytes = /b/i.test(prefix)
   let end = from
   while (!text.startsWith(quote, end)) {
-    if (end >= text.length || (quote.length === 1 && /[\n\r]/.test(text[end] ?? ''))) throw new CelProblem(problemAt(text, from - quote.length - prefix.length, 'Syntax error: the string does not end'))
+    if (end >= text.length || (quote.length === 1 && /[\n\r]/.test(text[end] ?? '')))
+      throw new CelProblem(
+        problemAt(text, from - quote.length - prefix.length, 'Syntax error: the string does not end'),
+      )
     end += !isRaw && text[end] === '\\' ? 2 : 1
   }
   // Line ends count as one character however the text was saved.
@@ -81,14 +109,19 @@ function readString(text: string, from: number, [, prefix = '', quote = '"']: Re
   const refuse = (sequence: string): never => {
     throw new CelProblem(problemAt(text, from, `Syntax error: invalid escape sequence '${sequence}'`))
   }
-  return { value: isBytes ? bytesOf(inner, isRaw, refuse) : isRaw ? inner : stringOf(inner, refuse), end: end + quote.length }
+  return {
+    value: isBytes ? bytesOf(inner, isRaw, refuse) : isRaw ? inner : stringOf(inner, refuse),
+    end: end + quote.length,
+  }
 }
 
 function stringOf(text: string, refuse: (sequence: string) => never): string {
   return text.replace(escapes, (all, letter?: string, octal?: string, hex?: string, short?: string, long?: string) => {
     if (letter !== undefined) return escapeCodes[letter] ?? letter
     const code = octal === undefined ? Number.parseInt(hex ?? short ?? long ?? '', 16) : Number.parseInt(octal, 8)
-    return Number.isNaN(code) || code > 0x10ffff || (code >= 0xd800 && code < 0xe000) ? refuse(all) : String.fromCodePoint(code)
+    return Number.isNaN(code) || code > 0x10ffff || (code >= 0xd800 && code < 0xe000)
+      ? refuse(all)
+      : String.fromCodePoint(code)
   })
 }
 
@@ -100,7 +133,8 @@ function bytesOf(text: string, isRaw: boolean, refuse: (sequence: string) => nev
   for (const found of text.matchAll(escapes)) {
     const [all, , octal, hex] = found
     parts.push(new TextEncoder().encode(text.slice(from, found.index)))
-    const code = octal === undefined ? hex === undefined ? undefined : Number.parseInt(hex, 16) : Number.parseInt(octal, 8)
+    const code =
+      octal === undefined ? (hex === undefined ? undefined : Number.parseInt(hex, 16)) : Number.parseInt(octal, 8)
     parts.push(code === undefined ? new TextEncoder().encode(stringOf(all, refuse)) : Uint8Array.of(code))
     from = found.index + all.length
   }

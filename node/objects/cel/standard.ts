@@ -4,7 +4,21 @@ import { RE2JS } from 're2js'
 import { global, method } from './functions.ts'
 import type { Overload } from './functions.ts'
 import { showDuration, showTimestamp, timeFunctions } from './times.ts'
-import { CelError, CelMap, Uint, Duration, Timestamp, TypeValue, compare, isEqualValue, keyOf, keyed, lengthOf, noOverload, typeOfValue } from './values.ts'
+import {
+  CelError,
+  CelMap,
+  Uint,
+  Duration,
+  Timestamp,
+  TypeValue,
+  compare,
+  isEqualValue,
+  keyOf,
+  keyed,
+  lengthOf,
+  noOverload,
+  typeOfValue,
+} from './values.ts'
 import type { List, Value } from './values.ts'
 
 /** Patterns are kept, since rules ask the same ones again. */
@@ -41,19 +55,23 @@ const inUint = (value: bigint): Uint => {
 const whole = (value: number, type: 'int' | 'uint'): bigint => {
   const least = type === 'int' ? -(2 ** 63) : 0
   // The first double that is too large is the limit itself.
-  if (!(value > least - (type === 'int' ? 0 : 1) && value < (type === 'int' ? 2 ** 63 : 2 ** 64))) throw new CelError(type === 'int' ? 'integer overflow' : 'unsigned integer overflow')
+  if (!(value > least - (type === 'int' ? 0 : 1) && value < (type === 'int' ? 2 ** 63 : 2 ** 64)))
+    throw new CelError(type === 'int' ? 'integer overflow' : 'unsigned integer overflow')
   return BigInt(Math.trunc(value))
 }
 
 function readWhole(text: string, type: 'int' | 'uint'): bigint {
-  if (!(type === 'int' ? /^[+-]?\d+$/ : /^\d+$/).test(text)) throw new CelError(`strconv.Parse${type === 'int' ? 'Int' : 'Uint'}: parsing "${text}": invalid syntax`)
+  if (!(type === 'int' ? /^[+-]?\d+$/ : /^\d+$/).test(text))
+    throw new CelError(`strconv.Parse${type === 'int' ? 'Int' : 'Uint'}: parsing "${text}": invalid syntax`)
   return BigInt(text.replace(/^\+/, ''))
 }
 
 function readDouble(text: string): number {
   const special = /^([+-]?)(inf(?:inity)?|nan)$/i.exec(text)
-  if (special !== null) return special[2]?.toLowerCase() === 'nan' ? Number.NaN : special[1] === '-' ? -Infinity : Infinity
-  if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/.test(text)) throw new CelError(`strconv.ParseFloat: parsing "${text}": invalid syntax`)
+  if (special !== null)
+    return special[2]?.toLowerCase() === 'nan' ? Number.NaN : special[1] === '-' ? -Infinity : Infinity
+  if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/.test(text))
+    throw new CelError(`strconv.ParseFloat: parsing "${text}": invalid syntax`)
   return Number(text)
 }
 
@@ -89,18 +107,44 @@ const numbers: readonly Overload[] = [
 ]
 
 const ordered: readonly (readonly [string, string])[] = [
-  ['int', 'int'], ['uint', 'uint'], ['double', 'double'], ['int', 'uint'], ['int', 'double'], ['uint', 'int'], ['uint', 'double'], ['double', 'int'], ['double', 'uint'],
-  ['bool', 'bool'], ['string', 'string'], ['bytes', 'bytes'], ['timestamp', 'timestamp'], ['duration', 'duration'],
+  ['int', 'int'],
+  ['uint', 'uint'],
+  ['double', 'double'],
+  ['int', 'uint'],
+  ['int', 'double'],
+  ['uint', 'int'],
+  ['uint', 'double'],
+  ['double', 'int'],
+  ['double', 'uint'],
+  ['bool', 'bool'],
+  ['string', 'string'],
+  ['bytes', 'bytes'],
+  ['timestamp', 'timestamp'],
+  ['duration', 'duration'],
 ]
 
-const signs: { readonly [name: string]: (order: number) => boolean } = { '_<_': (order) => order < 0, '_<=_': (order) => order <= 0, '_>_': (order) => order > 0, '_>=_': (order) => order >= 0 }
+const signs: { readonly [name: string]: (order: number) => boolean } = {
+  '_<_': (order) => order < 0,
+  '_<=_': (order) => order <= 0,
+  '_>_': (order) => order > 0,
+  '_>=_': (order) => order >= 0,
+}
 
 const comparisons: readonly Overload[] = [
-  ...Object.entries(signs).flatMap(([name, holds]) => ordered.map(([a, b]) =>
-    global(name, [a, b], 'bool', (left: Value, right: Value) => {
-      const order = compare(left, right)
-      return order !== undefined && holds(order)
-    }, a === 'string' || a === 'bytes' ? 'walkSmaller' : 'one'))),
+  ...Object.entries(signs).flatMap(([name, holds]) =>
+    ordered.map(([a, b]) =>
+      global(
+        name,
+        [a, b],
+        'bool',
+        (left: Value, right: Value) => {
+          const order = compare(left, right)
+          return order !== undefined && holds(order)
+        },
+        a === 'string' || a === 'bytes' ? 'walkSmaller' : 'one',
+      ),
+    ),
+  ),
   global('_==_', ['T', 'T'], 'bool', isEqualValue, 'walkSmaller'),
   global('_!=_', ['T', 'T'], 'bool', (a, b) => !isEqualValue(a, b), 'walkSmaller'),
 ]
@@ -116,7 +160,12 @@ const logic: readonly Overload[] = [
 
 function itemAt(list: List, index: Value): Value | undefined {
   const at = keyOf(index)
-  if (typeof at !== 'bigint') throw new CelError(typeof index === 'number' ? `unsupported index value: ${index}` : "unsupported index type '" + typeOfValue(index).name + "' in list")
+  if (typeof at !== 'bigint')
+    throw new CelError(
+      typeof index === 'number'
+        ? `unsupported index value: ${index}`
+        : "unsupported index type '" + typeOfValue(index).name + "' in list",
+    )
   return list[Number(at)]
 }
 
@@ -137,7 +186,8 @@ export const showKey = (key: Value): string => (key instanceof Uint ? String(key
 /** What stands at an index or a key. Throws if nothing does. */
 export function found(operand: Value, key: Value): Value {
   const value = lookUp(operand, key)
-  if (value === undefined) throw new CelError(Array.isArray(operand) ? `index out of bounds: ${showKey(key)}` : `no such key: ${showKey(key)}`)
+  if (value === undefined)
+    throw new CelError(Array.isArray(operand) ? `index out of bounds: ${showKey(key)}` : `no such key: ${showKey(key)}`)
   return value
 }
 
@@ -183,7 +233,20 @@ function textOf(bytes: Uint8Array): string {
   }
 }
 
-const truths: { readonly [text: string]: boolean } = { 1: true, t: true, T: true, true: true, TRUE: true, True: true, 0: false, f: false, F: false, false: false, FALSE: false, False: false }
+const truths: { readonly [text: string]: boolean } = {
+  1: true,
+  t: true,
+  T: true,
+  true: true,
+  TRUE: true,
+  True: true,
+  0: false,
+  f: false,
+  F: false,
+  false: false,
+  FALSE: false,
+  False: false,
+}
 
 function readBool(text: string): boolean {
   const value = truths[text]
@@ -224,4 +287,11 @@ const conversions: readonly Overload[] = [
   global('type', ['T'], 'type', (value) => new TypeValue(typeOfValue(value))),
 ]
 
-export const standardFunctions: readonly Overload[] = [...numbers, ...comparisons, ...logic, ...containers, ...conversions, ...timeFunctions]
+export const standardFunctions: readonly Overload[] = [
+  ...numbers,
+  ...comparisons,
+  ...logic,
+  ...containers,
+  ...conversions,
+  ...timeFunctions,
+]

@@ -9,8 +9,14 @@ interface Place {
   readonly at: number
 }
 
-export interface Literal extends Place { readonly kind: 'literal'; readonly value: Constant }
-export interface Identifier extends Place { readonly kind: 'identifier'; readonly name: string }
+export interface Literal extends Place {
+  readonly kind: 'literal'
+  readonly value: Constant
+}
+export interface Identifier extends Place {
+  readonly kind: 'identifier'
+  readonly name: string
+}
 /** `operand.field`; with `isTest` the question whether it is there, with `isOptional` an optional value. */
 export interface Select extends Place {
   readonly kind: 'select'
@@ -20,14 +26,36 @@ export interface Select extends Place {
   readonly isOptional: boolean
 }
 /** Operators are calls too; their names are those of the language definition (`_+_`). */
-export interface Call extends Place { readonly kind: 'call'; readonly name: string; readonly target: Expression | undefined; readonly args: readonly Expression[] }
-export interface Item { readonly value: Expression; readonly isOptional: boolean }
-export interface ListLiteral extends Place { readonly kind: 'list'; readonly items: readonly Item[] }
-export interface Entry extends Item { readonly key: Expression }
-export interface MapLiteral extends Place { readonly kind: 'map'; readonly entries: readonly Entry[] }
-export interface FieldValue extends Item, Place { readonly name: string }
+export interface Call extends Place {
+  readonly kind: 'call'
+  readonly name: string
+  readonly target: Expression | undefined
+  readonly args: readonly Expression[]
+}
+export interface Item {
+  readonly value: Expression
+  readonly isOptional: boolean
+}
+export interface ListLiteral extends Place {
+  readonly kind: 'list'
+  readonly items: readonly Item[]
+}
+export interface Entry extends Item {
+  readonly key: Expression
+}
+export interface MapLiteral extends Place {
+  readonly kind: 'map'
+  readonly entries: readonly Entry[]
+}
+export interface FieldValue extends Item, Place {
+  readonly name: string
+}
 /** `Type{field: value}`. */
-export interface StructLiteral extends Place { readonly kind: 'struct'; readonly name: string; readonly fields: readonly FieldValue[] }
+export interface StructLiteral extends Place {
+  readonly kind: 'struct'
+  readonly name: string
+  readonly fields: readonly FieldValue[]
+}
 /** Walks through a range and computes `accumulator` anew at each step, as long as the condition holds. */
 export interface Fold extends Place {
   readonly kind: 'fold'
@@ -41,21 +69,35 @@ export interface Fold extends Place {
   readonly result: Expression
 }
 /** Gives a value a name; computed when it is first used. */
-export interface Bind extends Place { readonly kind: 'bind'; readonly name: string; readonly value: Expression; readonly body: Expression }
+export interface Bind extends Place {
+  readonly kind: 'bind'
+  readonly name: string
+  readonly value: Expression
+  readonly body: Expression
+}
 
 export type Expression = Literal | Identifier | Select | Call | ListLiteral | MapLiteral | StructLiteral | Fold | Bind
 
 /** The parts of an expression, in the order in which they are written. */
 export function partsOf(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
-    case 'literal': case 'identifier': return []
-    case 'select': return [expression.operand]
-    case 'call': return expression.target === undefined ? expression.args : [expression.target, ...expression.args]
-    case 'list': return expression.items.map(({ value }) => value)
-    case 'map': return expression.entries.flatMap(({ key, value }) => [key, value])
-    case 'struct': return expression.fields.map(({ value }) => value)
-    case 'fold': return [expression.range, expression.initial, expression.condition, expression.step, expression.result]
-    case 'bind': return [expression.value, expression.body]
+    case 'literal':
+    case 'identifier':
+      return []
+    case 'select':
+      return [expression.operand]
+    case 'call':
+      return expression.target === undefined ? expression.args : [expression.target, ...expression.args]
+    case 'list':
+      return expression.items.map(({ value }) => value)
+    case 'map':
+      return expression.entries.flatMap(({ key, value }) => [key, value])
+    case 'struct':
+      return expression.fields.map(({ value }) => value)
+    case 'fold':
+      return [expression.range, expression.initial, expression.condition, expression.step, expression.result]
+    case 'bind':
+      return [expression.value, expression.body]
   }
 }
 
@@ -79,7 +121,7 @@ export class CelProblem extends Error {
 export function problemAt(text: string, at: number, message: string): string {
   if (text === '') return `ERROR: <input>:1:0: ${message}`
   const before = text.slice(0, at).split('\n')
-  const column = [...before.at(-1) ?? ''].length
+  const column = [...(before.at(-1) ?? '')].length
   const line = text.split('\n')[before.length - 1] ?? ''
   return `ERROR: <input>:${before.length}:${column + 1}: ${message}\n | ${line}\n | ${'.'.repeat(column)}^`
 }

@@ -5,7 +5,16 @@ import type { Overload } from './functions.ts'
 import { CelError, Duration, Timestamp } from './values.ts'
 
 const second = 1_000_000_000n
-const units: { readonly [unit: string]: bigint } = { ns: 1n, us: 1_000n, µs: 1_000n, μs: 1_000n, ms: 1_000_000n, s: second, m: 60n * second, h: 3600n * second }
+const units: { readonly [unit: string]: bigint } = {
+  ns: 1n,
+  us: 1_000n,
+  µs: 1_000n,
+  μs: 1_000n,
+  ms: 1_000_000n,
+  s: second,
+  m: 60n * second,
+  h: 3600n * second,
+}
 
 const times = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.(\d+))?(?:[Zz]|([+-])(\d\d):(\d\d))$/
 
@@ -17,21 +26,37 @@ export function timestampOf(text: string): Timestamp {
   const [, year, month, day, hour, minute, seconds, fraction = '', sign, zoneHours = '0', zoneMinutes = '0'] = found
   const date = new Date(0)
   date.setUTCFullYear(Number(year), Number(month) - 1, Number(day))
-  if (date.getUTCMonth() !== Number(month) - 1 || date.getUTCDate() !== Number(day) || Number(hour) > 23 || Number(minute) > 59 || Number(seconds) > 59) throw fail()
+  if (
+    date.getUTCMonth() !== Number(month) - 1 ||
+    date.getUTCDate() !== Number(day) ||
+    Number(hour) > 23 ||
+    Number(minute) > 59 ||
+    Number(seconds) > 59
+  )
+    throw fail()
   const offset = BigInt(Number(zoneHours) * 3600 + Number(zoneMinutes) * 60) * (sign === '-' ? -1n : 1n)
   const clock = BigInt(Number(hour) * 3600 + Number(minute) * 60 + Number(seconds))
-  return new Timestamp((BigInt(date.getTime() / 1000) + clock - offset) * second + BigInt(fraction.slice(0, 9).padEnd(9, '0')), Number(offset))
+  return new Timestamp(
+    (BigInt(date.getTime() / 1000) + clock - offset) * second + BigInt(fraction.slice(0, 9).padEnd(9, '0')),
+    Number(offset),
+  )
 }
 
 /** Reads a duration such as `1h30m` or `-1.5s`. */
 export function durationOf(text: string): Duration {
   const [, sign, rest = ''] = /^([+-]?)(.*)$/.exec(text) ?? []
   const parts = [...rest.matchAll(/(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/gy)]
-  const isWhole = parts.reduce((length, [part]) => length + part.length, 0) === rest.length && parts.every(([, whole, fraction = '']) => `${whole}${fraction}` !== '')
+  const isWhole =
+    parts.reduce((length, [part]) => length + part.length, 0) === rest.length &&
+    parts.every(([, whole, fraction = '']) => `${whole}${fraction}` !== '')
   if (rest !== '0' && (parts.length === 0 || !isWhole)) throw new CelError(`invalid duration "${text}"`)
   const ns = parts.reduce((sum, [, whole = '', fraction = '', unit = 's']) => {
     const scale = units[unit] ?? 1n
-    return sum + BigInt(whole || '0') * scale + (fraction === '' ? 0n : (BigInt(fraction) * scale) / 10n ** BigInt(fraction.length))
+    return (
+      sum +
+      BigInt(whole || '0') * scale +
+      (fraction === '' ? 0n : (BigInt(fraction) * scale) / 10n ** BigInt(fraction.length))
+    )
   }, 0n)
   return new Duration(sign === '-' ? -ns : ns)
 }
@@ -48,7 +73,10 @@ export function showTimestamp(time: Timestamp): string {
   const { seconds, rest } = split(time)
   const { offset } = time
   const minutes = Math.abs(offset) / 60
-  const zone = offset === 0 ? 'Z' : `${offset < 0 ? '-' : '+'}${String(Math.floor(minutes / 60)).padStart(2, '0')}:${String(minutes % 60).padStart(2, '0')}`
+  const zone =
+    offset === 0
+      ? 'Z'
+      : `${offset < 0 ? '-' : '+'}${String(Math.floor(minutes / 60)).padStart(2, '0')}:${String(minutes % 60).padStart(2, '0')}`
   return `${new Date((Number(seconds) + offset) * 1000).toISOString().replace(/^\+00/, '').slice(0, 19)}${fractionOf(rest)}${zone}`
 }
 
@@ -65,12 +93,23 @@ const zonesMost = 100
 function inZone(time: Timestamp, zone: string): Date {
   const ms = Number(split(time).seconds) * 1000
   const offset = /^([+-]?)(\d\d):(\d\d)$/.exec(zone)
-  if (offset !== null) return new Date(ms + (offset[1] === '-' ? -1 : 1) * (Number(offset[2]) * 60 + Number(offset[3])) * 60_000)
+  if (offset !== null)
+    return new Date(ms + (offset[1] === '-' ? -1 : 1) * (Number(offset[2]) * 60 + Number(offset[3])) * 60_000)
   if (zone === '' || zone === 'UTC') return new Date(ms)
   let format = zones.get(zone)
   if (format === undefined) {
     try {
-      format = new Intl.DateTimeFormat('en-US', { timeZone: zone, hourCycle: 'h23', year: 'numeric', month: 'numeric', day: 'numeric', hour: 'numeric', minute: 'numeric', second: 'numeric', era: 'short' })
+      format = new Intl.DateTimeFormat('en-US', {
+        timeZone: zone,
+        hourCycle: 'h23',
+        year: 'numeric',
+        month: 'numeric',
+        day: 'numeric',
+        hour: 'numeric',
+        minute: 'numeric',
+        second: 'numeric',
+        era: 'short',
+      })
     } catch {
       throw new CelError(`unknown time zone ${zone}`)
     }
@@ -91,11 +130,22 @@ const dayOfYear = (date: Date): number => {
 }
 
 const fields: { readonly [name: string]: (date: Date) => number } = {
-  getFullYear: (date) => date.getUTCFullYear(), getMonth: (date) => date.getUTCMonth(), getDayOfYear: dayOfYear, getDate: (date) => date.getUTCDate(),
-  getDayOfMonth: (date) => date.getUTCDate() - 1, getDayOfWeek: (date) => date.getUTCDay(), getHours: (date) => date.getUTCHours(), getMinutes: (date) => date.getUTCMinutes(), getSeconds: (date) => date.getUTCSeconds(),
+  getFullYear: (date) => date.getUTCFullYear(),
+  getMonth: (date) => date.getUTCMonth(),
+  getDayOfYear: dayOfYear,
+  getDate: (date) => date.getUTCDate(),
+  getDayOfMonth: (date) => date.getUTCDate() - 1,
+  getDayOfWeek: (date) => date.getUTCDay(),
+  getHours: (date) => date.getUTCHours(),
+  getMinutes: (date) => date.getUTCMinutes(),
+  getSeconds: (date) => date.getUTCSeconds(),
 }
 
-const parts: { readonly [name: string]: bigint } = { getHours: 3600n * second, getMinutes: 60n * second, getSeconds: second }
+const parts: { readonly [name: string]: bigint } = {
+  getHours: 3600n * second,
+  getMinutes: 60n * second,
+  getSeconds: second,
+}
 
 export const timeFunctions: readonly Overload[] = [
   ...Object.entries(fields).flatMap(([name, field]) => [

@@ -1,7 +1,24 @@
 // The types of CEL, and when a value of one may stand where another is wanted. Types with parameters are matched by unification, as the
 // reference does it. Source: the CEL language definition, "Gradual Type Checking".
 
-export type Kind = 'null' | 'bool' | 'int' | 'uint' | 'double' | 'string' | 'bytes' | 'timestamp' | 'duration' | 'dyn' | 'error' | 'type' | 'list' | 'map' | 'object' | 'opaque' | 'parameter'
+export type Kind =
+  | 'null'
+  | 'bool'
+  | 'int'
+  | 'uint'
+  | 'double'
+  | 'string'
+  | 'bytes'
+  | 'timestamp'
+  | 'duration'
+  | 'dyn'
+  | 'error'
+  | 'type'
+  | 'list'
+  | 'map'
+  | 'object'
+  | 'opaque'
+  | 'parameter'
 
 export interface Type {
   readonly kind: Kind
@@ -32,26 +49,40 @@ export const typeOf = (type: Type): Type => ({ kind: 'type', name: 'type', param
 export const parameter = (name: string): Type => simple('parameter', name)
 export const opaqueType = (name: string, ...parameters: readonly Type[]): Type => ({ kind: 'opaque', name, parameters })
 export const optionalOf = (type: Type): Type => opaqueType('optional_type', type)
-export const objectType = (name: string, fields: (name: string) => Type | undefined): Type => ({ kind: 'object', name, parameters: [], fields: { get: fields } })
+export const objectType = (name: string, fields: (name: string) => Type | undefined): Type => ({
+  kind: 'object',
+  name,
+  parameters: [],
+  fields: { get: fields },
+})
 
 export const isDynamic = ({ kind }: Type): boolean => kind === 'dyn' || kind === 'error'
 export const isOptionalType = (type: Type): boolean => type.kind === 'opaque' && type.name === 'optional_type'
 
 /** What an optional value holds, or the type itself. */
-export const unwrapped = (type: Type): Type => (isOptionalType(type) ? type.parameters[0] ?? dynType : type)
+export const unwrapped = (type: Type): Type => (isOptionalType(type) ? (type.parameters[0] ?? dynType) : type)
 
 /** As messages name it: `map(string, list(int))`. */
-export const showType = ({ name, parameters }: Type): string => (parameters.length === 0 ? name : `${name}(${parameters.map(showType).join(', ')})`)
+export const showType = ({ name, parameters }: Type): string =>
+  parameters.length === 0 ? name : `${name}(${parameters.map(showType).join(', ')})`
 
 export const isSameType = (a: Type, b: Type): boolean =>
-  a === b || (a.kind === b.kind && a.name === b.name && a.parameters.length === b.parameters.length && a.parameters.every((part, at) => isSameType(part, b.parameters[at] ?? errorType)))
+  a === b ||
+  (a.kind === b.kind &&
+    a.name === b.name &&
+    a.parameters.length === b.parameters.length &&
+    a.parameters.every((part, at) => isSameType(part, b.parameters[at] ?? errorType)))
 
 /** Whether the first says as much as the second or less. */
 function isAsGeneral(a: Type, b: Type): boolean {
   if (a.kind === 'dyn' || a.kind === 'parameter') return true
   if (b.kind === 'dyn' || b.kind === 'parameter' || a.kind !== b.kind) return false
   if (a.kind === 'type') return true
-  return a.name === b.name && a.parameters.length === b.parameters.length && a.parameters.every((part, at) => isAsGeneral(part, b.parameters[at] ?? errorType))
+  return (
+    a.name === b.name &&
+    a.parameters.length === b.parameters.length &&
+    a.parameters.every((part, at) => isAsGeneral(part, b.parameters[at] ?? errorType))
+  )
 }
 
 export const moreGeneral = (a: Type, b: Type): Type => (isAsGeneral(a, b) ? a : b)
@@ -98,7 +129,11 @@ export class Substitutions {
     if (wanted.kind === 'null') return nullable.includes(given.kind)
     if (given.kind !== wanted.kind) return false
     if (given.kind === 'type') return true
-    return given.name === wanted.name && given.parameters.length === wanted.parameters.length && given.parameters.every((part, at) => this.#isAssignable(part, wanted.parameters[at] ?? errorType))
+    return (
+      given.name === wanted.name &&
+      given.parameters.length === wanted.parameters.length &&
+      given.parameters.every((part, at) => this.#isAssignable(part, wanted.parameters[at] ?? errorType))
+    )
   }
 
   #substitute(type: Type, open: Type): { readonly isPossible: boolean; readonly isKnown: boolean } {

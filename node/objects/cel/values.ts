@@ -1,8 +1,38 @@
 // The values of CEL: int is bigint, double is number, a list is an array, and everything that JavaScript has no type for has a class here.
 // Source: the CEL language definition, "Values" and "Equality".
-import { type Type, boolType, bytesType, doubleType, dynType, durationType, intType, listOf, mapOf, nullType, opaqueType, stringType, timestampType, typeOf, uintType } from './types.ts'
+import {
+  type Type,
+  boolType,
+  bytesType,
+  doubleType,
+  dynType,
+  durationType,
+  intType,
+  listOf,
+  mapOf,
+  nullType,
+  opaqueType,
+  stringType,
+  timestampType,
+  typeOf,
+  uintType,
+} from './types.ts'
 
-export type Value = null | boolean | bigint | number | string | Uint8Array | Uint | Timestamp | Duration | List | CelMap | Optional | Opaque | TypeValue
+export type Value =
+  | null
+  | boolean
+  | bigint
+  | number
+  | string
+  | Uint8Array
+  | Uint
+  | Timestamp
+  | Duration
+  | List
+  | CelMap
+  | Optional
+  | Opaque
+  | TypeValue
 export type List = readonly Value[]
 
 /** An expression that cannot be evaluated: the message says why, as the reference words it. */
@@ -139,11 +169,16 @@ export const isList = (value: Value): value is List => Array.isArray(value)
 export function typeOfValue(value: Value): Type {
   if (value === null) return nullType
   switch (typeof value) {
-    case 'boolean': return boolType
-    case 'bigint': return intType
-    case 'number': return doubleType
-    case 'string': return stringType
-    case 'object': break
+    case 'boolean':
+      return boolType
+    case 'bigint':
+      return intType
+    case 'number':
+      return doubleType
+    case 'string':
+      return stringType
+    case 'object':
+      break
   }
   if (isList(value)) return listOf(dynType)
   if (value instanceof Uint8Array) return bytesType
@@ -164,7 +199,8 @@ export function fits(value: Value, wanted: Type): boolean {
 }
 
 type Numeric = bigint | number | Uint
-const isNumeric = (value: Value): value is Numeric => typeof value === 'bigint' || typeof value === 'number' || value instanceof Uint
+const isNumeric = (value: Value): value is Numeric =>
+  typeof value === 'bigint' || typeof value === 'number' || value instanceof Uint
 
 const plain = (value: Numeric): bigint | number => (value instanceof Uint ? value.value : value)
 
@@ -196,7 +232,8 @@ export function compare(a: Value, b: Value): number | undefined {
   if (typeof a === 'string' && typeof b === 'string') return compareStrings(a, b)
   if (typeof a === 'boolean' && typeof b === 'boolean') return Number(a) - Number(b)
   if (a instanceof Uint8Array && b instanceof Uint8Array) return compareBytes(a, b)
-  if ((a instanceof Timestamp && b instanceof Timestamp) || (a instanceof Duration && b instanceof Duration)) return a.ns < b.ns ? -1 : a.ns > b.ns ? 1 : 0
+  if ((a instanceof Timestamp && b instanceof Timestamp) || (a instanceof Duration && b instanceof Duration))
+    return a.ns < b.ns ? -1 : a.ns > b.ns ? 1 : 0
   throw noOverload()
 }
 
@@ -206,17 +243,27 @@ export function isEqualValue(a: Value, b: Value): boolean {
   if (a === null || b === null) return false
   if (isNumeric(a)) return isNumeric(b) && compareNumbers(a, b) === 0
   if (typeof a !== 'object' || typeof b !== 'object') return false
-  if (isList(a)) return isList(b) && (keyed.get(a) ?? keyed.get(b) ?? { equals: () => isSameList(a, b) }).equals(keyed.has(a) || !keyed.has(b) ? b : a)
+  if (isList(a))
+    return (
+      isList(b) &&
+      (keyed.get(a) ?? keyed.get(b) ?? { equals: () => isSameList(a, b) }).equals(keyed.has(a) || !keyed.has(b) ? b : a)
+    )
   if (a instanceof CelMap) return b instanceof CelMap && isSameMap(a, b)
   if (a instanceof Uint8Array) return b instanceof Uint8Array && compareBytes(a, b) === 0
   if (a instanceof Timestamp) return b instanceof Timestamp && a.ns === b.ns
   if (a instanceof Duration) return b instanceof Duration && a.ns === b.ns
-  if (a instanceof Optional) return b instanceof Optional && (a.value === undefined || b.value === undefined ? a.value === b.value : isEqualValue(a.value, b.value))
-  if (a instanceof TypeValue) return b instanceof TypeValue && a.type.kind === b.type.kind && a.type.name === b.type.name
+  if (a instanceof Optional)
+    return (
+      b instanceof Optional &&
+      (a.value === undefined || b.value === undefined ? a.value === b.value : isEqualValue(a.value, b.value))
+    )
+  if (a instanceof TypeValue)
+    return b instanceof TypeValue && a.type.kind === b.type.kind && a.type.name === b.type.name
   return a instanceof Opaque && b instanceof Opaque && a.type.name === b.type.name && a.equals(b)
 }
 
-const isSameList = (a: List, b: List): boolean => a.length === b.length && a.every((item, at) => isEqualValue(item, b[at] ?? null))
+const isSameList = (a: List, b: List): boolean =>
+  a.length === b.length && a.every((item, at) => isEqualValue(item, b[at] ?? null))
 
 function isSameMap(a: CelMap, b: CelMap): boolean {
   if (a.size !== b.size) return false

@@ -25,16 +25,19 @@ export interface DeviceName {
 export const deviceId = ({ driver, pool, device }: DeviceName): string => `${driver}/${pool}/${device}`
 
 /** The devices that the claim has; none before it is allocated. */
-export const resultsOf = (claim: ResourceClaim): readonly DeviceRequestAllocationResult[] => claim.status?.allocation?.devices?.results ?? []
+export const resultsOf = (claim: ResourceClaim): readonly DeviceRequestAllocationResult[] =>
+  claim.status?.allocation?.devices?.results ?? []
 
 /** `request` of `request/alternative`. */
 export const mainRequest = (reference: string): string => reference.split('/')[0] ?? ''
 
 /** Whether the claim lists the Pod among those that use it. */
-export const isReservedFor = (claim: ResourceClaim, pod: Pod): boolean => (claim.status?.reservedFor ?? []).some(({ uid }) => uid === pod.metadata.uid)
+export const isReservedFor = (claim: ResourceClaim, pod: Pod): boolean =>
+  (claim.status?.reservedFor ?? []).some(({ uid }) => uid === pod.metadata.uid)
 
 /** Whether the claim was made for the Pod, and goes with it. */
-export const isOwnedBy = (claim: ResourceClaim, pod: Pod): boolean => controllerOf(claim.metadata)?.uid === pod.metadata.uid
+export const isOwnedBy = (claim: ResourceClaim, pod: Pod): boolean =>
+  controllerOf(claim.metadata)?.uid === pod.metadata.uid
 
 /** What an entry of a Pod's `resourceClaims` stands for. An entry needs no claim if its status names none. */
 export type ClaimReference =
@@ -50,7 +53,8 @@ export function referenceOf(pod: Pod, entry: PodResourceClaim): ClaimReference {
 }
 
 /** Whether the Pod has claims, or will get them of templates. */
-export const hasClaims = (pod: Pod): boolean => (pod.spec?.resourceClaims ?? []).length > 0 || pod.status?.extendedResourceClaimStatus !== undefined
+export const hasClaims = (pod: Pod): boolean =>
+  (pod.spec?.resourceClaims ?? []).length > 0 || pod.status?.extendedResourceClaimStatus !== undefined
 
 /** `namespace/name` of the Pod's claims, as far as they are named yet. */
 export function deviceClaimKeysOf(pod: Pod): readonly string[] {
@@ -69,7 +73,10 @@ export const notOwned = (claim: ResourceClaim, { metadata }: Pod): string =>
   `ResourceClaim ${metadata.namespace}/${claim.metadata.name} was not created for Pod ${metadata.namespace}/${metadata.name} (Pod is not owner)`
 
 /** The status of a claim whose consumers are these. With the last of them its devices are free again. */
-export function withConsumers(claim: ResourceClaim, reservedFor: NonNullable<ResourceClaim['status']>['reservedFor'] = []): ResourceClaim {
+export function withConsumers(
+  claim: ResourceClaim,
+  reservedFor: NonNullable<ResourceClaim['status']>['reservedFor'] = [],
+): ResourceClaim {
   if (reservedFor.length > 0) return { ...claim, status: { ...claim.status, reservedFor } }
   // Without the finalizer no scheduler has allocated it, and whoever did takes the devices back himself.
   const isScheduled = claim.metadata.finalizers?.includes(claimFinalizer) === true
@@ -79,4 +86,5 @@ export function withConsumers(claim: ResourceClaim, reservedFor: NonNullable<Res
 const generatedPrefixMost = 58
 
 /** A name as the API would generate it of the prefix, but fixed by `seed`: a creation that is repeated meets its first self. */
-export const generatedName = (prefix: string, seed: string): string => `${prefix.slice(0, generatedPrefixMost)}${nameSuffix(seed, 5)}`
+export const generatedName = (prefix: string, seed: string): string =>
+  `${prefix.slice(0, generatedPrefixMost)}${nameSuffix(seed, 5)}`

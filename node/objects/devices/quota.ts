@@ -15,7 +15,8 @@ type Amounts = ReadonlyMap<string, Quantity>
 export const deviceClaimKind = { group: 'resource.k8s.io', resource: 'resourceclaims' } as const
 
 /** Whether group and resource are those of claims of devices. */
-export const isDeviceClaimKind = (group: string, resource: string): boolean => group === deviceClaimKind.group && resource === deviceClaimKind.resource
+export const isDeviceClaimKind = (group: string, resource: string): boolean =>
+  group === deviceClaimKind.group && resource === deviceClaimKind.resource
 
 const classSuffix = '.deviceclass.resource.k8s.io/devices'
 
@@ -25,7 +26,8 @@ export const isClassLimit = (name: string): boolean => name.endsWith(classSuffix
 /** Those of them that are in claims for extended resources. No quota can have this name. */
 const extendedName = (className: string): string => `extended ${className}`
 
-const isExtended = (claim: JsonOf<ResourceClaim>): boolean => stringIn(claim, 'metadata', 'annotations', extendedClaimAnnotation) === 'true'
+const isExtended = (claim: JsonOf<ResourceClaim>): boolean =>
+  stringIn(claim, 'metadata', 'annotations', extendedClaimAnnotation) === 'true'
 
 /** The claim without what no quota looks at. */
 export const deviceClaimOutline = (claim: JsonOf<ResourceClaim>): JsonObject => ({
@@ -34,15 +36,18 @@ export const deviceClaimOutline = (claim: JsonOf<ResourceClaim>): JsonObject => 
 })
 
 const mostOf = (wanted: JsonOf<Pick<DeviceSubRequest, 'allocationMode' | 'count'>>): number =>
-  (stringIn(wanted, 'allocationMode') === 'All' ? claimDevicesMost : numberIn(wanted, 'count') ?? 0)
+  stringIn(wanted, 'allocationMode') === 'All' ? claimDevicesMost : (numberIn(wanted, 'count') ?? 0)
 
 /** The most devices of each class that the claim can come to have. */
 export function* deviceClaimUsage(claim: JsonOf<ResourceClaim>): Iterable<readonly [string, Quantity]> {
   const counts = new Map<string, bigint>()
   for (const request of objectsIn(claim, 'spec', 'devices', 'requests')) {
     const alternatives = objectsIn(request, 'firstAvailable')
-    const byClass = Map.groupBy(alternatives.length > 0 ? alternatives : [objectIn(request, 'exactly')], (wanted) => stringIn(wanted, 'deviceClassName'))
-    for (const [className, own] of byClass) counts.set(className, (counts.get(className) ?? 0n) + BigInt(Math.max(...own.map(mostOf))))
+    const byClass = Map.groupBy(alternatives.length > 0 ? alternatives : [objectIn(request, 'exactly')], (wanted) =>
+      stringIn(wanted, 'deviceClassName'),
+    )
+    for (const [className, own] of byClass)
+      counts.set(className, (counts.get(className) ?? 0n) + BigInt(Math.max(...own.map(mostOf))))
   }
   for (const [className, count] of counts) {
     yield [`${className}${classSuffix}`, quantity(String(count))]
@@ -52,13 +57,20 @@ export function* deviceClaimUsage(claim: JsonOf<ResourceClaim>): Iterable<readon
 
 /** Whether the quota has a limit that may be one of devices in claims too. Scopes are about Pods, so a quota with some counts no claims. */
 export function mayLimitClaims(quota: JsonObject): boolean {
-  const isScoped = stringsIn(quota, 'spec', 'scopes').length + objectsIn(quota, 'spec', 'scopeSelector', 'matchExpressions').length > 0
-  return !isScoped && Object.keys(objectIn(quota, 'spec', 'hard')).some((name) => name.startsWith('requests.') && name.includes('/'))
+  const isScoped =
+    stringsIn(quota, 'spec', 'scopes').length + objectsIn(quota, 'spec', 'scopeSelector', 'matchExpressions').length > 0
+  return (
+    !isScoped &&
+    Object.keys(objectIn(quota, 'spec', 'hard')).some((name) => name.startsWith('requests.') && name.includes('/'))
+  )
 }
 
 /** The names under which quotas count Pods that ask for devices of the class as an extended resource. */
 function resourceNamesOf(deviceClass: JsonOf<DeviceClass>): readonly string[] {
-  const names = [`${classResourcePrefix}${stringIn(deviceClass, 'metadata', 'name')}`, stringIn(deviceClass, 'spec', 'extendedResourceName')]
+  const names = [
+    `${classResourcePrefix}${stringIn(deviceClass, 'metadata', 'name')}`,
+    stringIn(deviceClass, 'spec', 'extendedResourceName'),
+  ]
   return names.filter((name) => name !== '').map((name) => `requests.${name}`)
 }
 
@@ -73,7 +85,10 @@ export function withClaimedDevices(used: Amounts, classes: Iterable<JsonOf<Devic
     const className = stringIn(deviceClass, 'metadata', 'name')
     for (const name of resourceNamesOf(deviceClass)) {
       const { claimed = 0n, extended = 0n } = byName.get(name) ?? {}
-      byName.set(name, { claimed: claimed + nanosOf(`${className}${classSuffix}`), extended: extended + nanosOf(extendedName(className)) })
+      byName.set(name, {
+        claimed: claimed + nanosOf(`${className}${classSuffix}`),
+        extended: extended + nanosOf(extendedName(className)),
+      })
     }
   }
   const all = new Map(used)

@@ -15,7 +15,10 @@ import { attributeMostBytes, domainMostBytes, identifierMostBytes, propertiesMos
 
 /** The type of a library's values, and how to make one of its text: by the function that expressions use for it. */
 function constructorOf(name: string): { readonly type: Type; readonly of: (text: string) => Value } {
-  const call = compileExpression(`${name}(text)`, { functions: kubernetesFunctions, variables: new Map([['text', stringType]]) })
+  const call = compileExpression(`${name}(text)`, {
+    functions: kubernetesFunctions,
+    variables: new Map([['text', stringType]]),
+  })
   const { type, evaluate } = required('problem' in call ? undefined : call, `the function ${name}`)
   return { type, of: (text) => evaluate(() => text).value }
 }
@@ -56,7 +59,8 @@ function sizeAt([, field, domain, name]: readonly string[]): Range | undefined {
 }
 
 /** Whether some device could make the selector cost more than one may. */
-export const isTooCostly = ({ tree, checked }: Compiled): boolean => estimateCost(tree, checked, sizeAt).max > selectorCostMost
+export const isTooCostly = ({ tree, checked }: Compiled): boolean =>
+  estimateCost(tree, checked, sizeAt).max > selectorCostMost
 
 /** Attributes or capacities by their domains. Of a domain that the device does not know it has none, which is no error. */
 class Domains extends MapValue {
@@ -71,9 +75,15 @@ export function splitName(name: string, driver: string): readonly [domain: strin
   return slash < 0 ? [driver, name] : [name.slice(0, slash), name.slice(slash + 1)]
 }
 
-function byDomain<T>(driver: string, named: { readonly [name: string]: T } | undefined, valueOf: (value: T) => Value): Domains {
+function byDomain<T>(
+  driver: string,
+  named: { readonly [name: string]: T } | undefined,
+  valueOf: (value: T) => Value,
+): Domains {
   const domains = new Domains()
-  const entries = Object.entries(named ?? {}).map(([key, value]) => [...splitName(key, driver), valueOf(value)] as const)
+  const entries = Object.entries(named ?? {}).map(
+    ([key, value]) => [...splitName(key, driver), valueOf(value)] as const,
+  )
   for (const [domain, own] of Map.groupBy(entries, ([first]) => first)) {
     const values = new MapValue()
     // A name may be written both with its driver's domain and without.
@@ -85,7 +95,7 @@ function byDomain<T>(driver: string, named: { readonly [name: string]: T } | und
 
 function attributeValue({ int, bool, string, version }: DeviceAttribute): Value {
   if (int !== undefined) return BigInt(int)
-  return version === undefined ? bool ?? string ?? null : versions.of(version)
+  return version === undefined ? (bool ?? string ?? null) : versions.of(version)
 }
 
 /** A device as selectors see it. */
@@ -94,14 +104,23 @@ export function selectorInput(driver: string, device: Device): Value {
     .insert('driver', driver)
     .insert('allowMultipleAllocations', device.allowMultipleAllocations === true)
     .insert('attributes', byDomain(driver, device.attributes, attributeValue))
-    .insert('capacity', byDomain(driver, device.capacity, ({ value }) => quantities.of(value)))
+    .insert(
+      'capacity',
+      byDomain(driver, device.capacity, ({ value }) => quantities.of(value)),
+    )
 }
 
 /** Whether the selector holds for a device, or why that cannot be said. `spent` is told the cost. */
-export function runSelector(selector: Compiled, device: Value, spent: (cost: number) => void): boolean | { readonly problem: string } {
+export function runSelector(
+  selector: Compiled,
+  device: Value,
+  spent: (cost: number) => void,
+): boolean | { readonly problem: string } {
   try {
     const { value } = selector.evaluate((name) => (name === 'device' ? device : undefined), selectorCostMost, spent)
-    return typeof value === 'boolean' ? value : { problem: `CEL result of type ${typeOfValue(value).name} could not be converted to bool` }
+    return typeof value === 'boolean'
+      ? value
+      : { problem: `CEL result of type ${typeOfValue(value).name} could not be converted to bool` }
   } catch (error) {
     if (!(error instanceof CelError)) throw error
     return { problem: error.message }

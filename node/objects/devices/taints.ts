@@ -14,11 +14,13 @@ export const toleratesAll = (tolerations: readonly DeviceToleration[], taints: r
 
 /** When the Pods that have a device must end, by the wall clock; Infinity for never. Of several limits the shortest counts. */
 export function evictionMs(tolerations: readonly DeviceToleration[], taints: readonly DeviceTaint[]): number {
-  const times = taints.filter(({ effect }) => effect === 'NoExecute').map((taint) => {
-    const matching = tolerations.filter((toleration) => tolerates(toleration, taint))
-    if (matching.length === 0) return 0
-    const seconds = Math.min(...matching.map(({ tolerationSeconds = Infinity }) => Math.max(0, tolerationSeconds)))
-    return (taint.timeAdded === undefined ? 0 : Date.parse(taint.timeAdded)) + seconds * 1000
-  })
+  const times = taints
+    .filter(({ effect }) => effect === 'NoExecute')
+    .map((taint) => {
+      const matching = tolerations.filter((toleration) => tolerates(toleration, taint))
+      if (matching.length === 0) return 0
+      const seconds = Math.min(...matching.map(({ tolerationSeconds = Infinity }) => Math.max(0, tolerationSeconds)))
+      return (taint.timeAdded === undefined ? 0 : Date.parse(taint.timeAdded)) + seconds * 1000
+    })
   return Math.min(...times)
 }

@@ -29,12 +29,25 @@ export type PolicyIndex = ReadonlyMap<string, readonly Targeting[]>
 function viewPolicy(policy: BackendTlsPolicy, world: CertificateWorld): PolicyView {
   const { caCertificateRefs = [], wellKnownCACertificates = '' } = policy.spec.validation
   if (wellKnownCACertificates !== '') {
-    const unknown = { reason: 'Invalid', message: `Shoal has no CA certificates called ${wellKnownCACertificates}. Choose System, or use caCertificateRefs.` }
-    return { policy, authorities: undefined, refused: wellKnownCACertificates === 'System' ? undefined : unknown, unresolved: undefined }
+    const unknown = {
+      reason: 'Invalid',
+      message: `Shoal has no CA certificates called ${wellKnownCACertificates}. Choose System, or use caCertificateRefs.`,
+    }
+    return {
+      policy,
+      authorities: undefined,
+      refused: wellKnownCACertificates === 'System' ? undefined : unknown,
+      unresolved: undefined,
+    }
   }
   const from = { kind: 'BackendTLSPolicy', namespace: policy.metadata.namespace ?? '' }
   const found = resolveAuthorities(from, caCertificateRefs, 'InvalidKind', world)
-  return { policy, authorities: found.pem, refused: found.pem === '' ? noAuthority(found) : undefined, unresolved: found.fault }
+  return {
+    policy,
+    authorities: found.pem,
+    refused: found.pem === '' ? noAuthority(found) : undefined,
+    unresolved: found.fault,
+  }
 }
 
 /** Sorts the policies by the Services that they target. */
@@ -48,7 +61,8 @@ export function indexPolicies(policies: readonly BackendTlsPolicy[], world: Cert
 /** The policy for a port: the oldest that names it, or else the oldest for all of the Service. */
 export function policyFor(index: PolicyIndex, service: Service, port: ServicePort): PolicyView | undefined {
   const all = index.get(fullName(service)) ?? []
-  const withSection = (name: string | undefined): PolicyView | undefined => all.find(({ target }) => target.sectionName === name)?.view
+  const withSection = (name: string | undefined): PolicyView | undefined =>
+    all.find(({ target }) => target.sectionName === name)?.view
   return withSection(port.name) ?? withSection(undefined)
 }
 
@@ -56,8 +70,15 @@ export function policyFor(index: PolicyIndex, service: Service, port: ServicePor
 export function targetFault(index: PolicyIndex, service: Service, { view, target }: Targeting): Fault | undefined {
   const { sectionName } = target
   const hasPort = sectionName === undefined || service.spec?.ports?.some(({ name }) => name === sectionName) === true
-  if (!hasPort) return { reason: 'TargetNotFound', message: `The Service ${fullName(service)} has no port with the name ${sectionName}.` }
+  if (!hasPort)
+    return {
+      reason: 'TargetNotFound',
+      message: `The Service ${fullName(service)} has no port with the name ${sectionName}.`,
+    }
   const first = index.get(fullName(service))?.find((one) => one.target.sectionName === sectionName)?.view ?? view
   if (first === view) return undefined
-  return { reason: 'Conflicted', message: `The older BackendTLSPolicy ${fullName(first.policy)} holds for the Service ${fullName(service)}. Delete one of them.` }
+  return {
+    reason: 'Conflicted',
+    message: `The older BackendTLSPolicy ${fullName(first.policy)} holds for the Service ${fullName(service)}. Delete one of them.`,
+  }
 }

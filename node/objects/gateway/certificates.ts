@@ -14,7 +14,9 @@ export interface CertificateWorld {
 }
 
 /** What a reference leads to, or why it leads nowhere. */
-export type Resolved = { readonly found: string; readonly fault?: undefined } | { readonly found?: undefined; readonly fault: Fault }
+export type Resolved =
+  | { readonly found: string; readonly fault?: undefined }
+  | { readonly found?: undefined; readonly fault: Fault }
 
 /** Explanatory text may stand before it, as `openssl pkcs12` and `openssl x509 -text` write it (RFC 7468, section 5.2). */
 const pemBegin = /-----BEGIN [A-Z0-9 ]+-----/
@@ -26,23 +28,37 @@ const notPermitted = (from: Referrer, kind: string, key: string): Resolved =>
   broken('RefNotPermitted', `No ReferenceGrant in the namespace of the ${kind} ${key} lets this ${from.kind} use it.`)
 
 /** The key of the Secret with a certificate and its key. `invalid` is the reason that the API has for a reference to anything else. */
-export function resolvePair(from: Referrer, reference: ObjectReference, invalid: string, world: CertificateWorld): Resolved {
+export function resolvePair(
+  from: Referrer,
+  reference: ObjectReference,
+  invalid: string,
+  world: CertificateWorld,
+): Resolved {
   const { group = '', kind = 'Secret' } = reference
   const key = keyOfReference(from, reference)
-  if (group !== '' || kind !== 'Secret') return broken(invalid, `A certificate is a ${kind}${group === '' ? '' : ` of ${group}`}. Name a Secret.`)
+  if (group !== '' || kind !== 'Secret')
+    return broken(invalid, `A certificate is a ${kind}${group === '' ? '' : ` of ${group}`}. Name a Secret.`)
   if (!isGranted(from, { ...reference, kind }, world.grants)) return notPermitted(from, kind, key)
   const data = world.secret(key)?.data
   if (data === undefined) return broken(invalid, `There is no Secret ${key}. Make it with kubectl create secret tls.`)
   const isPem = [data['tls.crt'], data['tls.key']].every((text = '') => pemBegin.test(atob(text)))
   if (isPem) return { found: key }
-  return broken(invalid, `The Secret ${key} has no PEM certificate and key under tls.crt and tls.key. Make it with kubectl create secret tls.`)
+  return broken(
+    invalid,
+    `The Secret ${key} has no PEM certificate and key under tls.crt and tls.key. Make it with kubectl create secret tls.`,
+  )
 }
 
 /** The Secret with the certificate that a Gateway shows to backends; undefined if it names none. */
 export function clientCertificateOf({ metadata, spec }: Gateway, world: CertificateWorld): Resolved | undefined {
   const reference = spec.tls?.backend?.clientCertificateRef
   if (reference === undefined) return undefined
-  return resolvePair({ kind: 'Gateway', namespace: metadata.namespace ?? '' }, reference, 'InvalidClientCertificateRef', world)
+  return resolvePair(
+    { kind: 'Gateway', namespace: metadata.namespace ?? '' },
+    reference,
+    'InvalidClientCertificateRef',
+    world,
+  )
 }
 
 function authorityText(kind: 'ConfigMap' | 'Secret', key: string, world: CertificateWorld): string | undefined {
@@ -54,15 +70,26 @@ function authorityText(kind: 'ConfigMap' | 'Secret', key: string, world: Certifi
   return map && (map.data?.['ca.crt'] ?? atob(map.binaryData?.['ca.crt'] ?? ''))
 }
 
-function resolveAuthority(from: Referrer, reference: ObjectReference, invalidKind: string, world: CertificateWorld): Resolved {
+function resolveAuthority(
+  from: Referrer,
+  reference: ObjectReference,
+  invalidKind: string,
+  world: CertificateWorld,
+): Resolved {
   const { group = '', kind } = reference
   const key = keyOfReference(from, reference)
-  if (group !== '' || (kind !== 'ConfigMap' && kind !== 'Secret')) return broken(invalidKind, `The CA certificate ${key} is a ${kind}. Name a ConfigMap or a Secret.`)
+  if (group !== '' || (kind !== 'ConfigMap' && kind !== 'Secret'))
+    return broken(invalidKind, `The CA certificate ${key} is a ${kind}. Name a ConfigMap or a Secret.`)
   if (!isGranted(from, { ...reference, kind }, world.grants)) return notPermitted(from, kind, key)
   const text = authorityText(kind, key, world)
-  if (text === undefined) return broken('InvalidCACertificateRef', `There is no ${kind} ${key}. Make it, with the CA certificate under ca.crt.`)
+  if (text === undefined)
+    return broken(
+      'InvalidCACertificateRef',
+      `There is no ${kind} ${key}. Make it, with the CA certificate under ca.crt.`,
+    )
   const certificates = text.match(pemCertificates)
-  if (certificates === null) return broken('InvalidCACertificateRef', `The ${kind} ${key} has no PEM certificate under ca.crt.`)
+  if (certificates === null)
+    return broken('InvalidCACertificateRef', `The ${kind} ${key} has no PEM certificate under ca.crt.`)
   return { found: `${certificates.join('\n')}\n` }
 }
 
@@ -75,11 +102,21 @@ export interface Authorities {
 }
 
 /** The authorities that the references name. `invalidKind` is the reason that the API has for a reference to an unknown kind. */
-export function resolveAuthorities(from: Referrer, references: readonly ObjectReference[], invalidKind: string, world: CertificateWorld): Authorities {
+export function resolveAuthorities(
+  from: Referrer,
+  references: readonly ObjectReference[],
+  invalidKind: string,
+  world: CertificateWorld,
+): Authorities {
   const all = references.map((reference) => resolveAuthority(from, reference, invalidKind, world))
-  return { pem: all.map(({ found = '' }) => found).join(''), fault: all.find(({ fault }) => fault !== undefined)?.fault }
+  return {
+    pem: all.map(({ found = '' }) => found).join(''),
+    fault: all.find(({ fault }) => fault !== undefined)?.fault,
+  }
 }
 
 /** Why something that has no authority at all is not accepted. */
-export const noAuthority = ({ fault }: Authorities): Fault =>
-  ({ reason: 'NoValidCACertificate', message: fault?.message ?? 'It names no CA certificate: caCertificateRefs is empty.' })
+export const noAuthority = ({ fault }: Authorities): Fault => ({
+  reason: 'NoValidCACertificate',
+  message: fault?.message ?? 'It names no CA certificate: caCertificateRefs is empty.',
+})

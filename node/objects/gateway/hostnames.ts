@@ -13,7 +13,9 @@ export function covers(outer: string, inner: string): boolean {
 export function commonHosts(listener: string | undefined, route: readonly string[] | undefined): readonly string[] {
   const own = (listener ?? '').toLowerCase()
   if (route === undefined || route.length === 0) return [own]
-  const common = route.map((host) => host.toLowerCase()).flatMap((host) => (covers(own, host) ? [host] : covers(host, own) ? [own] : []))
+  const common = route
+    .map((host) => host.toLowerCase())
+    .flatMap((host) => (covers(own, host) ? [host] : covers(host, own) ? [own] : []))
   return [...new Set(common)]
 }
 

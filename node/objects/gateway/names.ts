@@ -18,22 +18,41 @@ export interface Referrer {
 }
 
 /** The key of what is named, `namespace/name`. */
-export const keyOfReference = (from: Referrer, { namespace, name }: ObjectReference): string => `${namespace ?? from.namespace}/${name}`
+export const keyOfReference = (from: Referrer, { namespace, name }: ObjectReference): string =>
+  `${namespace ?? from.namespace}/${name}`
 
 /** Whether the owner of the namespace lets others in, where it is not the referrer's own. */
-export function isGranted(from: Referrer, to: { readonly kind: 'ConfigMap' | 'Secret' | 'Service' } & ObjectReference, grants: readonly ReferenceGrant[]): boolean {
+export function isGranted(
+  from: Referrer,
+  to: { readonly kind: 'ConfigMap' | 'Secret' | 'Service' } & ObjectReference,
+  grants: readonly ReferenceGrant[],
+): boolean {
   const { kind, name, namespace = from.namespace } = to
   if (namespace === from.namespace) return true
-  return grants.some(({ metadata, spec }) => metadata.namespace === namespace &&
-    spec.from.some((one) => one.group === gatewayGroup && one.kind === from.kind && one.namespace === from.namespace) &&
-    spec.to.some((one) => one.group === '' && one.kind === kind && (one.name === undefined || one.name === '' || one.name === name)))
+  return grants.some(
+    ({ metadata, spec }) =>
+      metadata.namespace === namespace &&
+      spec.from.some(
+        (one) => one.group === gatewayGroup && one.kind === from.kind && one.namespace === from.namespace,
+      ) &&
+      spec.to.some(
+        (one) =>
+          one.group === '' && one.kind === kind && (one.name === undefined || one.name === '' || one.name === name),
+      ),
+  )
 }
 
 /** `namespace/name` of an object. */
-export const fullName = ({ metadata }: Pick<Gateway, 'metadata'>): string => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`
+export const fullName = ({ metadata }: Pick<Gateway, 'metadata'>): string =>
+  `${metadata.namespace ?? ''}/${metadata.name ?? ''}`
 
 /** Whether an object of the namespace `own` lets those of another one attach to it. */
-export function admitsNamespace({ from, selector }: NamespaceChoice, own: string | undefined, namespace: string, labels: Labels | undefined): boolean {
+export function admitsNamespace(
+  { from, selector }: NamespaceChoice,
+  own: string | undefined,
+  namespace: string,
+  labels: Labels | undefined,
+): boolean {
   if (from === 'All') return true
   if (from === 'Same') return own === namespace
   if (from !== 'Selector' || selector === undefined) return false

@@ -6,7 +6,18 @@ import type { Labels } from '../selector.ts'
 import { commonHosts, overlap } from './hostnames.ts'
 import { byAge, type ListenerView } from './listeners.ts'
 import { admitsNamespace, fullName, gatewayGroup, isGranted, keyOfReference, type Referrer } from './names.ts'
-import type { AnyRoute, Fault, GrpcMatch, GrpcRoute, HttpBackend, HttpFilter, HttpMatch, HttpRule, ParentReference, ReferenceGrant } from './types.ts'
+import type {
+  AnyRoute,
+  Fault,
+  GrpcMatch,
+  GrpcRoute,
+  HttpBackend,
+  HttpFilter,
+  HttpMatch,
+  HttpRule,
+  ParentReference,
+  ReferenceGrant,
+} from './types.ts'
 
 export interface RouteWorld {
   /** All listeners of the cluster's own Gateways. */
@@ -74,7 +85,11 @@ function asHttpMatch({ method: call = {}, headers }: GrpcMatch): HttpMatch {
   const isExact = call.type !== 'RegularExpression'
   // Protocol Buffers write a full name with a dot before it.
   const service = isExact ? call.service?.replace(/^\./, '') : call.service
-  return { path: { type: 'PathPrefix', value: isExact ? `/${service ?? ''}` : '/' }, headers, call: { ...call, service } }
+  return {
+    path: { type: 'PathPrefix', value: isExact ? `/${service ?? ''}` : '/' },
+    headers,
+    call: { ...call, service },
+  }
 }
 
 /** The matches of a rule; without any it is for every request. */
@@ -82,69 +97,140 @@ export const matchesOf = ({ matches = [] }: HttpRule): readonly HttpMatch[] => (
 
 function rulesOf(route: AnyRoute): readonly HttpRule[] {
   if (!isGrpc(route)) return route.spec.rules ?? []
-  return (route.spec.rules ?? []).map(({ matches = [], ...rule }) => ({ ...rule, matches: (matches.length === 0 ? [{}] : matches).map(asHttpMatch) }))
+  return (route.spec.rules ?? []).map(({ matches = [], ...rule }) => ({
+    ...rule,
+    matches: (matches.length === 0 ? [{}] : matches).map(asHttpMatch),
+  }))
 }
 
-const servedFilters: ReadonlySet<string> = new Set(['RequestHeaderModifier', 'ResponseHeaderModifier', 'RequestRedirect', 'URLRewrite', 'CORS', 'RequestMirror'])
+const servedFilters: ReadonlySet<string> = new Set([
+  'RequestHeaderModifier',
+  'ResponseHeaderModifier',
+  'RequestRedirect',
+  'URLRewrite',
+  'CORS',
+  'RequestMirror',
+])
 
 function backendOf(from: Referrer, reference: HttpBackend, world: RouteWorld): BackendView {
   const key = keyOfReference(from, reference)
-  const wrong = (reason: string, message: string): BackendView => ({ reference, service: undefined, port: undefined, fault: { reason, message } })
-  if ((reference.group ?? '') !== '' || (reference.kind ?? 'Service') !== 'Service') return wrong('InvalidKind', `A backend is a ${reference.kind}. Name a Service.`)
-  if (!isGranted(from, { ...reference, kind: 'Service' }, world.grants)) return wrong('RefNotPermitted', `No ReferenceGrant in the namespace of the Service ${key} lets this route use it.`)
+  const wrong = (reason: string, message: string): BackendView => ({
+    reference,
+    service: undefined,
+    port: undefined,
+    fault: { reason, message },
+  })
+  if ((reference.group ?? '') !== '' || (reference.kind ?? 'Service') !== 'Service')
+    return wrong('InvalidKind', `A backend is a ${reference.kind}. Name a Service.`)
+  if (!isGranted(from, { ...reference, kind: 'Service' }, world.grants))
+    return wrong('RefNotPermitted', `No ReferenceGrant in the namespace of the Service ${key} lets this route use it.`)
   const outcome = from.kind === 'HTTPRoute' ? 'its requests are answered 500' : 'what is meant for it is refused'
   const service = world.service(key)
   if (service === undefined) return wrong('BackendNotFound', `There is no Service ${key}: ${outcome}.`)
   const ports = service.spec?.ports?.filter((one) => one.port === reference.port) ?? []
-  if (ports.length === 0) return wrong('BackendNotFound', `The Service ${key} has no port ${reference.port}: ${outcome}.`)
+  if (ports.length === 0)
+    return wrong('BackendNotFound', `The Service ${key} has no port ${reference.port}: ${outcome}.`)
   const needed = from.kind === 'UDPRoute' ? 'UDP' : 'TCP'
   const port = ports.find(({ protocol = 'TCP' }) => protocol === needed)
-  if (port === undefined) return wrong('UnsupportedProtocol', `Port ${reference.port} of the Service ${key} is not for ${needed}: ${outcome}.`)
+  if (port === undefined)
+    return wrong(
+      'UnsupportedProtocol',
+      `Port ${reference.port} of the Service ${key} is not for ${needed}: ${outcome}.`,
+    )
   return { reference, service, port, fault: undefined }
 }
 
 /** The filters of a rule and of its backends. */
-export const filtersOf = ({ filters = [], backendRefs = [] }: HttpRule): readonly HttpFilter[] => [...filters, ...backendRefs.flatMap((backend) => backend.filters ?? [])]
+export const filtersOf = ({ filters = [], backendRefs = [] }: HttpRule): readonly HttpFilter[] => [
+  ...filters,
+  ...backendRefs.flatMap((backend) => backend.filters ?? []),
+]
 
 function patternsOf({ path = {}, headers = [], queryParams = [], call = {} }: HttpMatch): readonly string[] {
-  const values = [path, ...headers, ...queryParams, { type: call.type, value: call.service }, { type: call.type, value: call.method }]
-  return values.flatMap(({ type, value }) => (type === 'RegularExpression' ? value ?? [] : []))
+  const values = [
+    path,
+    ...headers,
+    ...queryParams,
+    { type: call.type, value: call.service },
+    { type: call.type, value: call.method },
+  ]
+  return values.flatMap(({ type, value }) => (type === 'RegularExpression' ? (value ?? []) : []))
 }
 
 function droppedFor(rule: HttpRule, { isPattern }: RouteWorld): Fault | undefined {
   const filter = filtersOf(rule).find(({ type }) => !servedFilters.has(type))
-  if (filter !== undefined) return { reason: 'UnsupportedValue', message: `Shoal has no filter ${filter.type}: the requests of the rule are refused.` }
-  const broken = matchesOf(rule).flatMap(patternsOf).find((text) => !isPattern(text))
+  if (filter !== undefined)
+    return {
+      reason: 'UnsupportedValue',
+      message: `Shoal has no filter ${filter.type}: the requests of the rule are refused.`,
+    }
+  const broken = matchesOf(rule)
+    .flatMap(patternsOf)
+    .find((text) => !isPattern(text))
   if (broken === undefined) return undefined
-  return { reason: 'UnsupportedValue', message: `${JSON.stringify(broken)} is no regular expression (RE2): the requests that it may mean are refused.` }
+  return {
+    reason: 'UnsupportedValue',
+    message: `${JSON.stringify(broken)} is no regular expression (RE2): the requests that it may mean are refused.`,
+  }
 }
 
 /** Whether a listener lets such routes in. */
-function admits({ gateway, set, listener, kinds }: ListenerView, { kind, namespace }: Referrer, world: RouteWorld): boolean {
+function admits(
+  { gateway, set, listener, kinds }: ListenerView,
+  { kind, namespace }: Referrer,
+  world: RouteWorld,
+): boolean {
   const { from = 'Same', selector } = listener.allowedRoutes?.namespaces ?? {}
   if (!kinds.some((one) => one.kind === kind)) return false
-  return admitsNamespace({ from, selector }, (set ?? gateway).metadata.namespace, namespace, world.labelsOfNamespace(namespace))
+  return admitsNamespace(
+    { from, selector },
+    (set ?? gateway).metadata.namespace,
+    namespace,
+    world.labelsOfNamespace(namespace),
+  )
 }
 
-function parentOf(route: AnyRoute, from: Referrer, reference: ParentReference, world: RouteWorld): ParentView | undefined {
+function parentOf(
+  route: AnyRoute,
+  from: Referrer,
+  reference: ParentReference,
+  world: RouteWorld,
+): ParentView | undefined {
   const { group = gatewayGroup, kind = 'Gateway', name, namespace = from.namespace, sectionName, port } = reference
   const isNamed = ({ gateway, set }: ListenerView): boolean => {
     const { metadata } = set ?? gateway
-    return metadata.name === name && metadata.namespace === namespace && kind === (set === undefined ? 'Gateway' : 'ListenerSet')
+    return (
+      metadata.name === name &&
+      metadata.namespace === namespace &&
+      kind === (set === undefined ? 'Gateway' : 'ListenerSet')
+    )
   }
   const all = group === gatewayGroup ? world.listeners.filter(isNamed) : []
   // A Gateway of somebody else, or none: not ours to speak of.
   if (all.length === 0) return undefined
   const parent = `${kind} ${namespace}/${name}`
-  const refused = (reason: string, message: string): ParentView => ({ reference, refused: { reason, message }, attachments: [] })
-  const meant = all.filter(({ listener }) => (sectionName === undefined || listener.name === sectionName) && (port === undefined || listener.port === port))
+  const refused = (reason: string, message: string): ParentView => ({
+    reference,
+    refused: { reason, message },
+    attachments: [],
+  })
+  const meant = all.filter(
+    ({ listener }) =>
+      (sectionName === undefined || listener.name === sectionName) && (port === undefined || listener.port === port),
+  )
   if (meant.length === 0) return refused('NoMatchingParent', `The ${parent} has no such listener.`)
   const open = meant.filter((one) => admits(one, from, world))
   if (open.length === 0) {
-    return refused('NotAllowedByListeners', `No listener of the ${parent} lets ${from.kind}s of the namespace ${from.namespace} in, see protocol and allowedRoutes.`)
+    return refused(
+      'NotAllowedByListeners',
+      `No listener of the ${parent} lets ${from.kind}s of the namespace ${from.namespace} in, see protocol and allowedRoutes.`,
+    )
   }
-  const attachments = open.map((at) => ({ at, hosts: commonHosts(at.listener.hostname, route.spec.hostnames) })).filter(({ hosts }) => hosts.length > 0)
-  if (attachments.length === 0) return refused('NoMatchingListenerHostname', `No listener of the ${parent} is for one of its hosts.`)
+  const attachments = open
+    .map((at) => ({ at, hosts: commonHosts(at.listener.hostname, route.spec.hostnames) }))
+    .filter(({ hosts }) => hosts.length > 0)
+  if (attachments.length === 0)
+    return refused('NoMatchingListenerHostname', `No listener of the ${parent} is for one of its hosts.`)
   return { reference, refused: undefined, attachments }
 }
 
@@ -155,7 +241,13 @@ export function viewRoute<Route extends AnyRoute>(route: Route, world: RouteWorl
     rule,
     dropped: droppedFor(rule, world),
     backends: (rule.backendRefs ?? []).map((reference) => backendOf(from, reference, world)),
-    mirrors: new Map(filtersOf(rule).flatMap((filter) => (filter.requestMirror === undefined ? [] : [[filter, backendOf(from, filter.requestMirror.backendRef, world)] as const]))),
+    mirrors: new Map(
+      filtersOf(rule).flatMap((filter) =>
+        filter.requestMirror === undefined
+          ? []
+          : [[filter, backendOf(from, filter.requestMirror.backendRef, world)] as const],
+      ),
+    ),
   }))
   const refused = rules.every(({ dropped }) => dropped !== undefined) ? rules[0]?.dropped : undefined
   const parents = (route.spec.parentRefs ?? []).flatMap((reference) => parentOf(route, from, reference, world) ?? [])
@@ -167,9 +259,12 @@ type Holders = Map<ListenerView, { readonly http: Map<string, AnyRoute>; readonl
 
 /** A host of a listener is for HTTPRoutes or for GRPCRoutes, whichever came first (GRPCRouteSpec, `hostnames`). Enters the route's hosts. */
 function besideOlder(route: AnyRoute, parent: ParentView, holders: Holders): ParentView {
-  const [own, other] = isGrpc(route) ? ['grpc', 'http'] as const : ['http', 'grpc'] as const
+  const [own, other] = isGrpc(route) ? (['grpc', 'http'] as const) : (['http', 'grpc'] as const)
   const rivalAt = ({ at, hosts }: Attachment): AnyRoute | undefined =>
-    holders.get(at)?.[other].entries().find(([held]) => hosts.some((host) => overlap(host, held)))?.[1]
+    holders
+      .get(at)
+      ?.[other].entries()
+      .find(([held]) => hosts.some((host) => overlap(host, held)))?.[1]
   const [rival] = parent.attachments.flatMap((attachment) => rivalAt(attachment) ?? [])
   const attachments = parent.attachments.filter((attachment) => rivalAt(attachment) === undefined)
   for (const { at, hosts } of attachments) {
@@ -184,8 +279,14 @@ function besideOlder(route: AnyRoute, parent: ParentView, holders: Holders): Par
 
 /** All that is decided about the routes that are not being deleted, the oldest first. */
 export function viewRoutes(routes: readonly AnyRoute[], world: RouteWorld): readonly RouteView[] {
-  const views = routes.filter(({ metadata }) => metadata.deletionTimestamp === undefined).sort(byAge).map((route) => viewRoute(route, world))
+  const views = routes
+    .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    .sort(byAge)
+    .map((route) => viewRoute(route, world))
   if (!routes.some(isGrpc)) return views
   const holders: Holders = new Map()
-  return views.map((view) => ({ ...view, parents: view.parents.map((parent) => besideOlder(view.route, parent, holders)) }))
+  return views.map((view) => ({
+    ...view,
+    parents: view.parents.map((parent) => besideOlder(view.route, parent, holders)),
+  }))
 }

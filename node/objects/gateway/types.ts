@@ -23,10 +23,12 @@ export interface ObjectReference {
 
 export interface GatewayClass extends GatewayObject {
   readonly spec: { readonly controllerName: string; readonly parametersRef?: ObjectReference | undefined }
-  readonly status?: {
-    readonly conditions?: readonly Condition[] | undefined
-    readonly supportedFeatures?: readonly { readonly name: string }[] | undefined
-  } | undefined
+  readonly status?:
+    | {
+        readonly conditions?: readonly Condition[] | undefined
+        readonly supportedFeatures?: readonly { readonly name: string }[] | undefined
+      }
+    | undefined
 }
 
 export interface Gateway extends GatewayObject {
@@ -38,19 +40,27 @@ export interface GatewaySpec {
   readonly gatewayClassName: string
   readonly listeners: readonly Listener[]
   readonly addresses?: readonly GatewayAddress[] | undefined
-  readonly infrastructure?: {
-    readonly parametersRef?: ObjectReference | undefined
-    readonly labels?: Words | undefined
-    readonly annotations?: Words | undefined
-  } | undefined
+  readonly infrastructure?:
+    | {
+        readonly parametersRef?: ObjectReference | undefined
+        readonly labels?: Words | undefined
+        readonly annotations?: Words | undefined
+      }
+    | undefined
   readonly allowedListeners?: { readonly namespaces?: NamespaceChoice | undefined } | undefined
-  readonly tls?: {
-    readonly backend?: { readonly clientCertificateRef?: ObjectReference | undefined } | undefined
-    readonly frontend?: {
-      readonly default?: FrontendTls | undefined
-      readonly perPort?: readonly { readonly port: number; readonly tls?: FrontendTls | undefined }[] | undefined
-    } | undefined
-  } | undefined
+  readonly tls?:
+    | {
+        readonly backend?: { readonly clientCertificateRef?: ObjectReference | undefined } | undefined
+        readonly frontend?:
+          | {
+              readonly default?: FrontendTls | undefined
+              readonly perPort?:
+                | readonly { readonly port: number; readonly tls?: FrontendTls | undefined }[]
+                | undefined
+            }
+          | undefined
+      }
+    | undefined
 }
 
 interface FrontendTls {
@@ -73,15 +83,19 @@ export interface Listener {
   readonly port: number
   readonly protocol: string
   readonly hostname?: string | undefined
-  readonly tls?: {
-    readonly mode?: string | undefined
-    readonly certificateRefs?: readonly ObjectReference[] | undefined
-    readonly options?: Words | undefined
-  } | undefined
-  readonly allowedRoutes?: {
-    readonly kinds?: readonly RouteKind[] | undefined
-    readonly namespaces?: NamespaceChoice | undefined
-  } | undefined
+  readonly tls?:
+    | {
+        readonly mode?: string | undefined
+        readonly certificateRefs?: readonly ObjectReference[] | undefined
+        readonly options?: Words | undefined
+      }
+    | undefined
+  readonly allowedRoutes?:
+    | {
+        readonly kinds?: readonly RouteKind[] | undefined
+        readonly namespaces?: NamespaceChoice | undefined
+      }
+    | undefined
 }
 
 /** The namespaces whose objects may attach. */
@@ -153,7 +167,9 @@ export interface HttpRule {
   readonly matches?: readonly HttpMatch[] | undefined
   readonly filters?: readonly HttpFilter[] | undefined
   readonly backendRefs?: readonly HttpBackend[] | undefined
-  readonly timeouts?: { readonly request?: string | undefined; readonly backendRequest?: string | undefined } | undefined
+  readonly timeouts?:
+    | { readonly request?: string | undefined; readonly backendRequest?: string | undefined }
+    | undefined
   /** These two come with definitions of the experimental channel. */
   readonly retry?: object | undefined
   readonly sessionPersistence?: object | undefined
@@ -201,11 +217,13 @@ export interface HttpFilter {
   readonly responseHeaderModifier?: HeaderModifier | undefined
   readonly requestRedirect?: RequestRedirect | undefined
   readonly cors?: CorsFilter | undefined
-  readonly requestMirror?: {
-    readonly backendRef: HttpBackend
-    readonly percent?: number | undefined
-    readonly fraction?: { readonly numerator: number; readonly denominator?: number | undefined } | undefined
-  } | undefined
+  readonly requestMirror?:
+    | {
+        readonly backendRef: HttpBackend
+        readonly percent?: number | undefined
+        readonly fraction?: { readonly numerator: number; readonly denominator?: number | undefined } | undefined
+      }
+    | undefined
   readonly urlRewrite?: { readonly hostname?: string | undefined; readonly path?: PathModifier | undefined } | undefined
 }
 

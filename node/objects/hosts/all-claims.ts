@@ -10,7 +10,10 @@ import { HostClaims, isSharedWith, patternsFor } from './claims.ts'
 import { claimsOfIngresses, sharedByClass } from './ingress-claims.ts'
 import { claimsOfRoutes } from './route-claims.ts'
 
-export interface HostWorld extends Pick<GatewayWorld, 'gateways' | 'listenerSets' | 'secret' | 'nodePorts'>, Pick<RouteWorld, 'grants' | 'labelsOfNamespace'> {
+export interface HostWorld
+  extends
+    Pick<GatewayWorld, 'gateways' | 'listenerSets' | 'secret' | 'nodePorts'>,
+    Pick<RouteWorld, 'grants' | 'labelsOfNamespace'> {
   readonly ingresses: readonly Ingress[]
   readonly ingressClasses: readonly IngressClass[]
   readonly gatewayClasses: GatewayWorld['classes']
@@ -26,7 +29,10 @@ export function hostClaims(all: HostWorld): HostClaims {
   // Which Services and patterns there are changes no claim.
   const world = { listeners, grants, labelsOfNamespace, service: () => undefined, isPattern: () => true }
   const routes = listeners.length === 0 ? [] : viewRoutes([...httpRoutes, ...otherRoutes], world)
-  return new HostClaims([...claimsOfIngresses(ingresses, ingressClasses), ...claimsOfRoutes(routes, sharedByClass(ingressClasses))])
+  return new HostClaims([
+    ...claimsOfIngresses(ingresses, ingressClasses),
+    ...claimsOfRoutes(routes, sharedByClass(ingressClasses)),
+  ])
 }
 
 /** A certificate as far as it matters who may show it. */
@@ -41,7 +47,9 @@ const namespaceOf = ({ ingress }: Shown): string => ingress.slice(0, ingress.ind
 
 /** The certificates without the hosts for which the host's owner has its own. */
 export function ownCertificates<T extends Shown>(certificates: readonly T[], claims: HostClaims): readonly T[] {
-  const known = new Set(certificates.flatMap((one) => one.hosts.map((host) => `${namespaceOf(one)} ${one.port ?? 0} ${host}`)))
+  const known = new Set(
+    certificates.flatMap((one) => one.hosts.map((host) => `${namespaceOf(one)} ${one.port ?? 0} ${host}`)),
+  )
   return certificates.flatMap((one) => {
     const [namespace, port] = [namespaceOf(one), one.port ?? 0]
     const hosts = one.hosts.filter((host) => {

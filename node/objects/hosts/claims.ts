@@ -72,7 +72,8 @@ export class HostClaims {
   /** The claim of the namespace that has had the host for longest. */
   ownerOf(host: HostPattern, port = 0): Claim | undefined {
     let owner: Claim | undefined
-    for (const [, holders] of this.#holdersOf({ host, port })) for (const { first } of holders.values()) if (owner === undefined || order(first) < order(owner)) owner = first
+    for (const [, holders] of this.#holdersOf({ host, port }))
+      for (const { first } of holders.values()) if (owner === undefined || order(first) < order(owner)) owner = first
     return owner
   }
 
@@ -85,13 +86,19 @@ export class HostClaims {
     holders.set(claim.namespace, holding)
     if (order(claim) < order(holding.first)) holding.first = claim
     // A pattern may be for any path, so all of the host is kept for it.
-    const [paths, path] = claim.match === 'exact' ? [holding.exact, claim.path] : [holding.prefixes, claim.match === 'pattern' ? '' : bare(claim.path)]
+    const [paths, path] =
+      claim.match === 'exact'
+        ? [holding.exact, claim.path]
+        : [holding.prefixes, claim.match === 'pattern' ? '' : bare(claim.path)]
     const known = paths.get(path)
     if (known === undefined || order(claim) < order(known)) paths.set(path, claim)
   }
 
   /** Who has the host, by the patterns under which they have it. */
-  #holdersOf({ host, port }: Pick<Wanted, 'host' | 'port'>): readonly (readonly [HostPattern, ReadonlyMap<string, Holding>])[] {
+  #holdersOf({
+    host,
+    port,
+  }: Pick<Wanted, 'host' | 'port'>): readonly (readonly [HostPattern, ReadonlyMap<string, Holding>])[] {
     return patternsFor(host).flatMap((pattern) => {
       const holders = this.#holdings.get(`${port} ${pattern}`)
       return holders === undefined ? [] : [[pattern, holders] as const]
@@ -101,12 +108,16 @@ export class HostClaims {
   /** The first claim by which a namespace has the host, be it by a pattern. */
   #firstOf(namespace: string, wanted: Pick<Wanted, 'host' | 'port'>): Claim | undefined {
     const all = this.#holdersOf(wanted).flatMap(([, holders]) => holders.get(namespace)?.first ?? [])
-    return all.reduce<Claim | undefined>((first, one) => (first === undefined || order(one) < order(first) ? one : first), undefined)
+    return all.reduce<Claim | undefined>(
+      (first, one) => (first === undefined || order(one) < order(first) ? one : first),
+      undefined,
+    )
   }
 }
 
 /** Whether a claim lets the namespace serve parts of what it serves. */
-export const isSharedWith = ({ sharedWith }: Claim, namespace: string): boolean => sharedWith.includes('*') || sharedWith.includes(namespace)
+export const isSharedWith = ({ sharedWith }: Claim, namespace: string): boolean =>
+  sharedWith.includes('*') || sharedWith.includes(namespace)
 
 /** What of the holding would answer requests that are wanted. What is less specific than the holding takes nothing away from it. */
 function covering({ prefixes, exact, first }: Holding, { path, match }: Wanted): Claim | undefined {

@@ -12,25 +12,47 @@ const patternOf = (host: string): string => host.toLowerCase().replace(/^\*/, ''
 const usualPorts: ReadonlySet<number> = new Set([80, 443])
 
 /** Paths are claimed in the form in which the proxy compares them: no other spelling leads past a claim. */
-const matchOf = ({ path }: HttpMatch): Pick<Claim, 'path' | 'match'> =>
-  ({ path: normalPath(path?.value ?? '/'), match: path?.type === 'Exact' ? 'exact' : path?.type === 'RegularExpression' ? 'pattern' : 'prefix' })
+const matchOf = ({ path }: HttpMatch): Pick<Claim, 'path' | 'match'> => ({
+  path: normalPath(path?.value ?? '/'),
+  match: path?.type === 'Exact' ? 'exact' : path?.type === 'RegularExpression' ? 'pattern' : 'prefix',
+})
 
 /** The claims of a route on one host, by its matches. */
-function claimsAt({ route, rules }: RouteView, { at: { gateway, listener, clients } }: Attachment, host: string): ReadonlyMap<HttpMatch, Claim> {
+function claimsAt(
+  { route, rules }: RouteView,
+  { at: { gateway, listener, clients } }: Attachment,
+  host: string,
+): ReadonlyMap<HttpMatch, Claim> {
   const { namespace = '', name = '', creationTimestamp = '' } = route.metadata
   // What is decided in the handshake is decided for all paths.
   const takesAll = listener.protocol === 'TLS' || clients !== undefined
   const shared = {
-    host: patternOf(host), port: usualPorts.has(listener.port) ? 0 : listener.port, namespace: gateway.metadata.namespace ?? '',
-    since: creationTimestamp, by: `${kindOf(route)} ${namespace}/${name}`, sharedWith: sharedBy(gateway.metadata.annotations),
+    host: patternOf(host),
+    port: usualPorts.has(listener.port) ? 0 : listener.port,
+    namespace: gateway.metadata.namespace ?? '',
+    since: creationTimestamp,
+    by: `${kindOf(route)} ${namespace}/${name}`,
+    sharedWith: sharedBy(gateway.metadata.annotations),
   }
   const matches = rules.flatMap(({ rule }) => matchesOf(rule))
-  return new Map(matches.map((match) => [match, { ...shared, ...matchOf(takesAll ? { path: { type: 'RegularExpression' } } : match) }]))
+  return new Map(
+    matches.map((match) => [
+      match,
+      { ...shared, ...matchOf(takesAll ? { path: { type: 'RegularExpression' } } : match) },
+    ]),
+  )
 }
 
 /** The claims of all routes, with those namespaces that may share every host. */
 export const claimsOfRoutes = (views: readonly RouteView[], shared: readonly string[]): readonly Claim[] =>
-  views.flatMap((view) => view.parents.flatMap(({ attachments }) => attachments.flatMap((attachment) => attachment.hosts.flatMap((host) => [...claimsAt(view, attachment, host).values()]))))
+  views
+    .flatMap((view) =>
+      view.parents.flatMap(({ attachments }) =>
+        attachments.flatMap((attachment) =>
+          attachment.hosts.flatMap((host) => [...claimsAt(view, attachment, host).values()]),
+        ),
+      ),
+    )
     .map((claim) => (shared.length === 0 ? claim : { ...claim, sharedWith: [...claim.sharedWith, ...shared] }))
 
 /** What a person reads of a host that somebody else has. */
@@ -39,21 +61,35 @@ export const takenText = ({ host }: Pick<Wanted, 'host'>, { namespace, since, by
 
 /** What becomes of a host of a route if another namespace serves some of what it wants there; undefined if none does. */
 function forfeitOf(view: RouteView, attachment: Attachment, host: string, claims: HostClaims): Forfeit | undefined {
-  const all = [...claimsAt(view, attachment, host)].map(([match, claim]) => ({ match, claim, keeper: claims.keeperOf(claim) }))
+  const all = [...claimsAt(view, attachment, host)].map(([match, claim]) => ({
+    match,
+    claim,
+    keeper: claims.keeperOf(claim),
+  }))
   const taken = all.find(({ keeper }) => keeper !== undefined)
   if (taken?.keeper === undefined) return undefined
   const matches = all.filter(({ keeper }) => keeper === undefined).map(({ match }) => match)
-  return { at: attachment.at, hosts: [host], matches, message: `${takenText(taken.claim, taken.keeper)} Choose another host.` }
+  return {
+    at: attachment.at,
+    hosts: [host],
+    matches,
+    message: `${takenText(taken.claim, taken.keeper)} Choose another host.`,
+  }
 }
 
 /** The route without the hosts of which others serve what it wants; a parent at which nothing is left refuses it. */
 export function withoutTaken<Route extends AnyRoute>(view: RouteView<Route>, claims: HostClaims): RouteView<Route> {
   const parents = view.parents.map((parent): ParentView => {
-    const forfeited = parent.attachments.flatMap((attachment) => attachment.hosts.flatMap((host) => forfeitOf(view, attachment, host, claims) ?? []))
+    const forfeited = parent.attachments.flatMap((attachment) =>
+      attachment.hosts.flatMap((host) => forfeitOf(view, attachment, host, claims) ?? []),
+    )
     const [first] = forfeited
     if (first === undefined) return parent
     const attachments = parent.attachments
-      .map(({ at, hosts }) => ({ at, hosts: hosts.filter((host) => !forfeited.some((lost) => lost.at === at && lost.hosts.includes(host))) }))
+      .map(({ at, hosts }) => ({
+        at,
+        hosts: hosts.filter((host) => !forfeited.some((lost) => lost.at === at && lost.hosts.includes(host))),
+      }))
       .filter(({ hosts }) => hosts.length > 0)
     const refused = attachments.length === 0 ? { reason: 'HostnameConflict', message: first.message } : parent.refused
     return { ...parent, attachments, forfeited, refused }

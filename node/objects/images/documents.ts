@@ -63,7 +63,8 @@ export function describeImage(texts: readonly string[], measure: Measure): Descr
   }
   const root = read(index)
   const manifests = objectsIn(root, 'manifests')
-  if (manifests.length === 0 || manifests.length > imageVariants) throw refused(`its index must have 1 to ${imageVariants} manifests`)
+  if (manifests.length === 0 || manifests.length > imageVariants)
+    throw refused(`its index must have 1 to ${imageVariants} manifests`)
   const variants = manifests.map((entry) => variantOf(entry, read))
   const layers = new Map(variants.flatMap((variant) => variant.layers).map((layer) => [layer.digest, layer]))
   const fingerprint = stringIn(root, 'annotations', fingerprintAnnotation)
@@ -75,14 +76,17 @@ function variantOf(entry: JsonObject, read: (descriptor: Descriptor) => JsonObje
   const described = read(manifest)
   const config = descriptorOf(objectIn(described, 'config'), mediaTypes.config)
   const layers = objectsIn(described, 'layers').map((layer) => descriptorOf(layer, mediaTypes.layer))
-  if (layers.length > variantLayers) throw refused(`it has ${layers.length} layers, and at most ${variantLayers} can be mounted`)
+  if (layers.length > variantLayers)
+    throw refused(`it has ${layers.length} layers, and at most ${variantLayers} can be mounted`)
   const settings = read(config)
   // Runtimes know an image by its configuration: with other layers it would pass for the one whose configuration it has.
   const unpacked = stringsIn(settings, 'rootfs', 'diff_ids')
-  if (unpacked.join() !== layers.map(({ digest }) => digest).join()) throw refused('its configuration names other layers than its manifest')
+  if (unpacked.join() !== layers.map(({ digest }) => digest).join())
+    throw refused('its configuration names other layers than its manifest')
   const architecture = stringIn(settings, 'architecture')
   if (stringIn(settings, 'os') !== 'linux') throw refused('it is not for Linux')
-  if (architecture !== stringIn(entry, 'platform', 'architecture')) throw refused('its configuration names another processor than its index')
+  if (architecture !== stringIn(entry, 'platform', 'architecture'))
+    throw refused('its configuration names another processor than its index')
   return { architecture, manifest, config, layers }
 }
 
@@ -90,7 +94,8 @@ function descriptorOf(entry: JsonObject, mediaType: string): Descriptor {
   const digest = stringIn(entry, 'digest')
   const size = numberIn(entry, 'size') ?? -1
   if (stringIn(entry, 'mediaType') !== mediaType) throw refused(`a part of it is not of the type ${mediaType}`)
-  if (!isDigest(digest) || !Number.isSafeInteger(size) || size < 0) throw refused('a part of it has no SHA-256 digest, or no size')
+  if (!isDigest(digest) || !Number.isSafeInteger(size) || size < 0)
+    throw refused('a part of it has no SHA-256 digest, or no size')
   return { mediaType, digest, size }
 }
 

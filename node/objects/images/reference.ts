@@ -15,7 +15,8 @@ const wholeName = new RegExp(`^${uploadedPattern}$`)
 export const isUploaded = (name: string): boolean => wholeName.test(name)
 
 /** The name of an uploaded image; namespace and name are DNS labels. */
-export const referenceOf = (namespace: string, name: string, digest: string): string => `${uploadHost}/${namespace}/${name}@${digest}`
+export const referenceOf = (namespace: string, name: string, digest: string): string =>
+  `${uploadHost}/${namespace}/${name}@${digest}`
 
 /** What stands before the digest. */
 export const repositoryOf = (reference: string): string => reference.slice(0, reference.indexOf('@'))

@@ -31,4 +31,9 @@ export type MissingLayer = { readonly digest: string; readonly offset: number }
 export type OfferAnswer =
   | { readonly state: 'missing'; readonly layers: readonly MissingLayer[] }
   | { readonly state: 'working'; readonly step: string }
-  | { readonly state: 'kept'; readonly reference: string; readonly holders: readonly string[]; readonly warnings: readonly string[] }
+  | {
+      readonly state: 'kept'
+      readonly reference: string
+      readonly holders: readonly string[]
+      readonly warnings: readonly string[]
+    }

@@ -3,9 +3,33 @@
 import type { Ingress, IngressClass } from '../generated/networking-v1.ts'
 import { isAdopted, servingClass, usualTimeoutAnnotation } from '../services/ingress-class.ts'
 import { location, ownSecret, readBasicAuth, readExternalAuth, readLimits } from './guards.ts'
-import type { Affinity, BackendEncryption, Canary, Cors, IngressSettings, Objection, RequestSettings } from './settings.ts'
+import type {
+  Affinity,
+  BackendEncryption,
+  Canary,
+  Cors,
+  IngressSettings,
+  Objection,
+  RequestSettings,
+} from './settings.ts'
 import { isForProxies, objectionTo } from './unhonoured.ts'
-import { addresses, type Annotations, bytes, count, flag, type Format, listOf, matching, nginxPrefix, oneOf, seconds, template, token, tokens, Values } from './values.ts'
+import {
+  addresses,
+  type Annotations,
+  bytes,
+  count,
+  flag,
+  type Format,
+  listOf,
+  matching,
+  nginxPrefix,
+  oneOf,
+  seconds,
+  template,
+  token,
+  tokens,
+  Values,
+} from './values.ts'
 
 /** The annotations of an Ingress, read. */
 export interface Reading {
@@ -13,23 +37,35 @@ export interface Reading {
   readonly objections: readonly Objection[]
 }
 
-const redirectStatus: Format<number> = { expected: 'a status from 300 to 308', read: (text) => (/^30[0-8]$/.test(text) ? Number(text) : undefined) }
+const redirectStatus: Format<number> = {
+  expected: 'a status from 300 to 308',
+  read: (text) => (/^30[0-8]$/.test(text) ? Number(text) : undefined),
+}
 const hostName = matching(/^[\w.-]+$/, 'a host name')
 const anyText = matching(/./, 'some text')
 
 function readRedirect(values: Values): RequestSettings['redirect'] {
   const read = (kind: string, usual: number): RequestSettings['redirect'] => {
     const to = values.guarding(`${kind}-redirect`, location)
-    return to === undefined ? undefined : { to, status: values.optional(`${kind}-redirect-code`, redirectStatus) ?? usual }
+    return to === undefined
+      ? undefined
+      : { to, status: values.optional(`${kind}-redirect-code`, redirectStatus) ?? usual }
   }
   return read('temporal', 302) ?? read('permanent', 301)
 }
 
 /** How other proxies are told to serve by HTTPS alone. */
 const httpsOnlyFlags = [
-  'ingress.kubernetes.io/force-ssl-redirect', 'nginx.org/redirect-to-https', 'haproxy.org/ssl-redirect', 'traefik.ingress.kubernetes.io/router.tls',
+  'ingress.kubernetes.io/force-ssl-redirect',
+  'nginx.org/redirect-to-https',
+  'haproxy.org/ssl-redirect',
+  'traefik.ingress.kubernetes.io/router.tls',
 ]
-const httpsWithTlsFlags = ['ingress.kubernetes.io/ssl-redirect', 'nginx.org/ssl-redirect', 'haproxy-ingress.github.io/ssl-redirect']
+const httpsWithTlsFlags = [
+  'ingress.kubernetes.io/ssl-redirect',
+  'nginx.org/ssl-redirect',
+  'haproxy-ingress.github.io/ssl-redirect',
+]
 
 /** Traefik's usual names for the ports 80 and 443. Another entry point may be one that only some can reach. */
 const entryPoints: Format<readonly string[]> = {
@@ -55,7 +91,9 @@ const origins: Format<readonly string[]> = {
   expected: '* or a list of origins such as https://app.example.org, with commas between',
   read: (text) => {
     const all = listOf(text.toLowerCase())
-    return all.every((origin) => /^(\*|null|[a-z][a-z\d+.-]*:\/\/(\*\.)?[\w.-]+(:\d+)?)$/.test(origin)) ? all : undefined
+    return all.every((origin) => /^(\*|null|[a-z][a-z\d+.-]*:\/\/(\*\.)?[\w.-]+(:\d+)?)$/.test(origin))
+      ? all
+      : undefined
   },
 }
 
@@ -64,7 +102,9 @@ function readCors(values: Values): Cors | undefined {
   return {
     origins: values.guarding('cors-allow-origin', origins) ?? ['*'],
     methods: values.guarding('cors-allow-methods', tokens) ?? 'GET, PUT, POST, DELETE, PATCH, OPTIONS',
-    headers: values.guarding('cors-allow-headers', tokens) ?? 'DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization',
+    headers:
+      values.guarding('cors-allow-headers', tokens) ??
+      'DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization',
     exposed: values.optional('cors-expose-headers', tokens),
     withCredentials: values.guarding('cors-allow-credentials', flag) ?? true,
     maxAgeSeconds: values.optional('cors-max-age', seconds) ?? 1_728_000,
@@ -116,7 +156,8 @@ function readRequest(values: Values): RequestSettings {
 }
 
 /** Zero is for ever. */
-const millisecondsOf = (stated: number | undefined): number | undefined => (stated === undefined ? undefined : stated * 1_000)
+const millisecondsOf = (stated: number | undefined): number | undefined =>
+  stated === undefined ? undefined : stated * 1_000
 
 function readSettings(values: Values, namespace: string): IngressSettings {
   const protocol = values.guarding('backend-protocol', oneOf('HTTP', 'HTTPS', 'GRPC', 'GRPCS'))
@@ -136,8 +177,11 @@ function readSettings(values: Values, namespace: string): IngressSettings {
     connectMs: millisecondsOf(values.optional('proxy-connect-timeout', seconds) || undefined),
     sendMs: millisecondsOf(values.optional('proxy-send-timeout', seconds)),
   }
-  const readsRequests = [settings.basicAuth, settings.externalAuth, settings.request.limits].some((guard) => guard !== undefined)
-  if (settings.isPassthrough === true && readsRequests) values.refuse('ssl-passthrough', 'hides requests from authentication and rate limits')
+  const readsRequests = [settings.basicAuth, settings.externalAuth, settings.request.limits].some(
+    (guard) => guard !== undefined,
+  )
+  if (settings.isPassthrough === true && readsRequests)
+    values.refuse('ssl-passthrough', 'hides requests from authentication and rate limits')
   return settings
 }
 
@@ -160,14 +204,18 @@ const adoptedDefaults: Annotations = { [`${nginxPrefix}ssl-redirect`]: 'true', [
 /** Whether an Ingress sets an annotation of its class aside by one of another name. */
 function isSetAside(name: string, own: Values): boolean {
   if (allowlists.includes(name)) return allowlists.some((one) => own.has(one))
-  return /^auth-(url|method|signin|response|request|always)/.test(name) && own.optional('enable-global-auth', flag) === false
+  return (
+    /^auth-(url|method|signin|response|request|always)/.test(name) && own.optional('enable-global-auth', flag) === false
+  )
 }
 
 /** The annotations of the class take the place of ingress-nginx's ConfigMap: they hold where an Ingress says nothing. */
 function defaultsOf(ingress: Ingress, classes: readonly IngressClass[]): Annotations {
   const own = new Values(ingress.metadata.annotations ?? {})
   const holds = (key: string): boolean => key.startsWith(nginxPrefix) && !isSetAside(key.slice(nginxPrefix.length), own)
-  const ofClass = Object.entries(servingClass(ingress, classes)?.metadata.annotations ?? {}).filter(([key]) => holds(key))
+  const ofClass = Object.entries(servingClass(ingress, classes)?.metadata.annotations ?? {}).filter(([key]) =>
+    holds(key),
+  )
   return { ...(isAdopted(ingress, classes) ? adoptedDefaults : {}), ...Object.fromEntries(ofClass) }
 }
 
@@ -177,7 +225,10 @@ function read(ingress: Ingress, classes: readonly IngressClass[]): Reading {
   if (own.optional('canary', flag) === true) {
     const canary = readCanary(own)
     const why = 'does not count on a canary, which has the annotations of the Ingress beside it'
-    const inherited = own.unread().filter(([key]) => isForProxies(key)).map(([annotation]): Objection => ({ annotation, why, closes: 'nothing' }))
+    const inherited = own
+      .unread()
+      .filter(([key]) => isForProxies(key))
+      .map(([annotation]): Objection => ({ annotation, why, closes: 'nothing' }))
     return { settings: { request: {}, canary }, objections: [...own.objections, ...inherited] }
   }
   const values = new Values({ ...defaultsOf(ingress, classes), ...annotations })
@@ -188,7 +239,10 @@ function read(ingress: Ingress, classes: readonly IngressClass[]): Reading {
   const objections = [...values.objections, ...values.unread().flatMap(([key, value]) => objectionTo(key, value) ?? [])]
   // nginx.org lets one Ingress speak for all others of its host.
   const isMaster = annotations['nginx.org/mergeable-ingress-type'] === 'master'
-  return { settings, objections: objections.map((one) => (isMaster && one.closes === 'paths' ? { ...one, closes: 'hosts' } : one)) }
+  return {
+    settings,
+    objections: objections.map((one) => (isMaster && one.closes === 'paths' ? { ...one, closes: 'hosts' } : one)),
+  }
 }
 
 /** Every table and every claim asks again, and few Ingresses have changed since. */

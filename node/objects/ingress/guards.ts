@@ -1,7 +1,18 @@
 // Reads the annotations that say who may ask, and how much: passwords, an external server, rates. Pure.
 // Source: ingress-nginx documentation, "Annotations": Authentication, External Authentication, Rate Limiting.
 import type { BasicAuth, ExternalAuth, Rate, RateLimits } from './settings.ts'
-import { addresses, count, flag, type Format, listOf, matching, oneOf, template, tokens, type Values } from './values.ts'
+import {
+  addresses,
+  count,
+  flag,
+  type Format,
+  listOf,
+  matching,
+  oneOf,
+  template,
+  tokens,
+  type Values,
+} from './values.ts'
 
 /** `name` or `namespace/name`. A Secret of another namespace is not for whoever may write an Ingress. */
 export function ownSecret(namespace: string): Format<string> {
@@ -46,7 +57,8 @@ export function readExternalAuth(values: Values): ExternalAuth | undefined {
   if (Number(port ?? 1) < 1 || Number(port ?? 1) > 65_535) values.refuse('auth-url', 'must have a port from 1 to 65535')
   const isEncrypted = scheme.toLowerCase() === 'https'
   const signIn = values.optional('auth-signin', location)
-  const parameter = values.optional('auth-signin-redirect-param', matching(/^[\w.-]+$/, 'the name of a parameter')) ?? 'rd'
+  const parameter =
+    values.optional('auth-signin-redirect-param', matching(/^[\w.-]+$/, 'the name of a parameter')) ?? 'rd'
   return {
     isEncrypted,
     host: host.startsWith('$') ? undefined : host.toLowerCase(),

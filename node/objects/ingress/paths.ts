@@ -74,7 +74,9 @@ export const normalPath = (path: string): string => merged(respelled(asAscii(pat
 
 /** What follows the prefix of a rule in a path that it matches, spelled as the client spelled it. */
 export function afterPrefix(path: string, prefix: string): string {
-  let left = normalPath(prefix).split('/').filter((name) => name !== '').length
+  let left = normalPath(prefix)
+    .split('/')
+    .filter((name) => name !== '').length
   const segments = path.match(rawSegment) ?? []
   while (left > 0 && segments.length > 0) if (respelled(segments.shift() ?? '') !== '/') left--
   return segments.join('').replace(/^%2f/i, '/')

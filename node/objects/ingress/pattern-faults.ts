@@ -5,7 +5,10 @@ import { patternsOf, patternText } from './objections.ts'
 import { mostPatternLength } from './paths.ts'
 
 /** What people are told of them. */
-export async function patternFaults(ingress: Ingress, classes: readonly IngressClass[]): Promise<readonly IngressFault[]> {
+export async function patternFaults(
+  ingress: Ingress,
+  classes: readonly IngressClass[],
+): Promise<readonly IngressFault[]> {
   const patterns = patternsOf(ingress, classes)
   if (patterns.length === 0) return []
   const { isPattern } = await import('../gateway/patterns.ts')

@@ -21,19 +21,29 @@ export interface IngressPath {
 }
 
 /** The hosts of the rules of an Ingress, each once. */
-export const hostsOf = (ingress: Ingress): readonly string[] => [...new Set((ingress.spec?.rules ?? []).map(({ host = '' }) => host.toLowerCase()))]
+export const hostsOf = (ingress: Ingress): readonly string[] => [
+  ...new Set((ingress.spec?.rules ?? []).map(({ host = '' }) => host.toLowerCase())),
+]
 
 /** The paths of all rules of an Ingress. A rewrite makes patterns of them, unless it would change nothing. */
-export function pathsOf(ingress: Ingress, { usesPatterns, hasTextPrefixes, request }: IngressSettings): readonly IngressPath[] {
-  return (ingress.spec?.rules ?? []).flatMap(({ host = '', http }) => (http?.paths ?? []).map(({ path, pathType, backend }): IngressPath => {
-    const written = path === undefined || path === '' ? '/' : path
-    const isPattern = usesPatterns === true || (request.rewrite !== undefined && request.rewrite !== written)
-    const isLiteral = !isPattern || !/[\\+*?()|[\]{}^$]/.test(written)
-    return {
-      host: host.toLowerCase(), written, isPattern, backend,
-      path: isLiteral ? normalPath(written) : prefixOfPattern(written),
-      match: pathType === 'Exact' && isLiteral ? 'exact' : 'prefix',
-      isText: hasTextPrefixes === true && pathType === 'ImplementationSpecific',
-    }
-  }))
+export function pathsOf(
+  ingress: Ingress,
+  { usesPatterns, hasTextPrefixes, request }: IngressSettings,
+): readonly IngressPath[] {
+  return (ingress.spec?.rules ?? []).flatMap(({ host = '', http }) =>
+    (http?.paths ?? []).map(({ path, pathType, backend }): IngressPath => {
+      const written = path === undefined || path === '' ? '/' : path
+      const isPattern = usesPatterns === true || (request.rewrite !== undefined && request.rewrite !== written)
+      const isLiteral = !isPattern || !/[\\+*?()|[\]{}^$]/.test(written)
+      return {
+        host: host.toLowerCase(),
+        written,
+        isPattern,
+        backend,
+        path: isLiteral ? normalPath(written) : prefixOfPattern(written),
+        match: pathType === 'Exact' && isLiteral ? 'exact' : 'prefix',
+        isText: hasTextPrefixes === true && pathType === 'ImplementationSpecific',
+      }
+    }),
+  )
 }

@@ -17,22 +17,35 @@ export interface TrustedProxies {
 }
 
 /** What is wrong with these annotations of a class, by key. */
-export function proxyMistakes(className: string, stated: (key: string) => string | undefined): readonly (readonly [key: string, why: string])[] {
+export function proxyMistakes(
+  className: string,
+  stated: (key: string) => string | undefined,
+): readonly (readonly [key: string, why: string])[] {
   if (className !== ownIngressClass) {
     const misplaced = [trustedProxiesAnnotation, proxyProtocolAnnotation].filter((key) => stated(key) !== undefined)
-    return misplaced.map((key) => [key, `holds for the whole cluster, and belongs on the IngressClass ${ownIngressClass}`])
+    return misplaced.map((key) => [
+      key,
+      `holds for the whole cluster, and belongs on the IngressClass ${ownIngressClass}`,
+    ])
   }
   const trusted = stated(trustedProxiesAnnotation)
   const protocol = flag.read(stated(proxyProtocolAnnotation) ?? 'false')
-  if (trusted !== undefined && addresses.read(trusted) === undefined) return [[trustedProxiesAnnotation, `must be ${addresses.expected}`]]
+  if (trusted !== undefined && addresses.read(trusted) === undefined)
+    return [[trustedProxiesAnnotation, `must be ${addresses.expected}`]]
   if (protocol === undefined) return [[proxyProtocolAnnotation, `must be ${flag.expected}`]]
-  return protocol && trusted === undefined ? [[proxyProtocolAnnotation, `needs ${trustedProxiesAnnotation}, which says who may use it`]] : []
+  return protocol && trusted === undefined
+    ? [[proxyProtocolAnnotation, `needs ${trustedProxiesAnnotation}, which says who may use it`]]
+    : []
 }
 
 /** The proxies that the cluster trusts; undefined if there are none. */
 export function trustedProxies(classes: readonly IngressClass[]): TrustedProxies | undefined {
-  const own = classes.find(({ metadata, spec }) => metadata.name === ownIngressClass && spec?.controller === ownIngressController)
+  const own = classes.find(
+    ({ metadata, spec }) => metadata.name === ownIngressClass && spec?.controller === ownIngressController,
+  )
   const { annotations = {} } = own?.metadata ?? {}
   const ranges = addresses.read(annotations[trustedProxiesAnnotation] ?? '')
-  return ranges === undefined ? undefined : { ranges, useProxyProtocol: flag.read(annotations[proxyProtocolAnnotation] ?? '') === true }
+  return ranges === undefined
+    ? undefined
+    : { ranges, useProxyProtocol: flag.read(annotations[proxyProtocolAnnotation] ?? '') === true }
 }

@@ -6,8 +6,18 @@ import { nginxPrefix } from './values.ts'
 
 /** The domains of annotations that are meant for an Ingress proxy, with all below them. */
 const proxyDomains = [
-  'ingress.kubernetes.io', 'nginx.org', 'nginx.com', 'f5.com', 'traefik.io', 'haproxy.org', 'haproxy.com', 'haproxy-ingress.github.io',
-  'haproxy.router.openshift.io', 'konghq.com', 'projectcontour.io', 'apisix.apache.org',
+  'ingress.kubernetes.io',
+  'nginx.org',
+  'nginx.com',
+  'f5.com',
+  'traefik.io',
+  'haproxy.org',
+  'haproxy.com',
+  'haproxy-ingress.github.io',
+  'haproxy.router.openshift.io',
+  'konghq.com',
+  'projectcontour.io',
+  'apisix.apache.org',
 ]
 
 const protecting = [
@@ -25,7 +35,8 @@ const protecting = [
 ]
 
 /** These have such words, and tune what another annotation turns on. */
-const tuning = /^(auth-(cache|keepalive|signin|method|response|request|always|secret-type|tls-(?!secret))|modsecurity-transaction)|realm$/
+const tuning =
+  /^(auth-(cache|keepalive|signin|method|response|request|always|secret-type|tls-(?!secret))|modsecurity-transaction)|realm$/
 
 /** These hold for all paths of a host, whichever Ingress has them. */
 const ofWholeHosts = /server-snippet|auth-tls|client-(ca|crt)|tls\.options/
@@ -34,8 +45,13 @@ const switchedOff = /^(|false|off|none)$/i
 
 /** Annotations of ingress-nginx with the value that says what Shoal does anyway. */
 const alreadySo = new Map([
-  ['proxy-buffering', 'off'], ['proxy-request-buffering', 'off'], ['proxy-http-version', '1.1'], ['load-balance', 'round_robin'],
-  ['service-upstream', 'false'], ['preserve-trailing-slash', 'true'], ['enable-access-log', 'false'],
+  ['proxy-buffering', 'off'],
+  ['proxy-request-buffering', 'off'],
+  ['proxy-http-version', '1.1'],
+  ['load-balance', 'round_robin'],
+  ['service-upstream', 'false'],
+  ['preserve-trailing-slash', 'true'],
+  ['enable-access-log', 'false'],
 ])
 
 const nameOf = (key: string): string => key.slice(key.indexOf('/') + 1).toLowerCase()
@@ -53,6 +69,8 @@ export function objectionTo(annotation: string, value: string): Objection | unde
   if (annotation.startsWith(nginxPrefix) && alreadySo.get(name) === value) return undefined
   const protects = protecting.some((words) => words.test(name)) && !tuning.test(name) && !switchedOff.test(value)
   if (!protects) return { annotation, why: 'is not supported', closes: 'nothing' }
-  const why = name.includes('snippet') ? 'may protect the route, and Shoal runs no snippets' : 'may protect the route, and is not supported'
+  const why = name.includes('snippet')
+    ? 'may protect the route, and Shoal runs no snippets'
+    : 'may protect the route, and is not supported'
   return { annotation, why, closes: ofWholeHosts.test(name) ? 'hosts' : 'paths' }
 }

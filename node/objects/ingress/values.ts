@@ -19,14 +19,24 @@ export interface Format<T> {
 }
 
 /** The parts between commas; line ends of a folded YAML text do not count. */
-export const listOf = (text: string): readonly string[] => text.split(',').map((part) => part.trim()).filter((part) => part !== '')
+export const listOf = (text: string): readonly string[] =>
+  text
+    .split(',')
+    .map((part) => part.trim())
+    .filter((part) => part !== '')
 
 /** Text of this shape, as it is. */
-export const matching = (shape: RegExp, expected: string): Format<string> => ({ expected, read: (text) => (shape.test(text) ? text : undefined) })
+export const matching = (shape: RegExp, expected: string): Format<string> => ({
+  expected,
+  read: (text) => (shape.test(text) ? text : undefined),
+})
 
 /** One of these words, in whatever case. */
 export function oneOf<const T extends string>(...words: readonly T[]): Format<T> {
-  return { expected: `one of ${words.join(', ')}`, read: (text) => words.find((word) => word.toLowerCase() === text.toLowerCase()) }
+  return {
+    expected: `one of ${words.join(', ')}`,
+    read: (text) => words.find((word) => word.toLowerCase() === text.toLowerCase()),
+  }
 }
 
 export const flag: Format<boolean> = {
@@ -34,9 +44,15 @@ export const flag: Format<boolean> = {
   read: (text) => (/^(true|t|1|on)$/i.test(text) ? true : /^(false|f|0|off)$/i.test(text) ? false : undefined),
 }
 
-export const count: Format<number> = { expected: 'a whole number', read: (text) => (/^\d{1,12}$/.test(text) ? Number(text) : undefined) }
+export const count: Format<number> = {
+  expected: 'a whole number',
+  read: (text) => (/^\d{1,12}$/.test(text) ? Number(text) : undefined),
+}
 
-export const seconds: Format<number> = { expected: 'a number of seconds', read: (text) => count.read(text.replace(/s$/, '')) }
+export const seconds: Format<number> = {
+  expected: 'a number of seconds',
+  read: (text) => count.read(text.replace(/s$/, '')),
+}
 
 export const bytes: Format<number> = {
   expected: 'a size such as 512k, 8m or 1g',

@@ -46,8 +46,11 @@ export function unknownVariable(template: string): string | undefined {
 
 /** The template with the values of a request. */
 export function expanded(template: string, facts: RequestFacts): string {
-  return template.replace(variable, (_, digit: string | undefined, braced: string | undefined, bare: string | undefined) => {
-    const name = digit ?? braced ?? bare ?? ''
-    return variables.get(name)?.(facts) ?? facts.groups[Number(name)] ?? ''
-  })
+  return template.replace(
+    variable,
+    (_, digit: string | undefined, braced: string | undefined, bare: string | undefined) => {
+      const name = digit ?? braced ?? bare ?? ''
+      return variables.get(name)?.(facts) ?? facts.groups[Number(name)] ?? ''
+    },
+  )
 }

@@ -11,14 +11,19 @@ export function sorted(value: Json): Json {
   if (Array.isArray(value)) return value.map(sorted)
   if (!isObject(value)) return value
   const fields = Object.entries(value).filter((entry): entry is [string, Json] => entry[1] !== undefined)
-  return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, inner]): [string, Json] => [name, sorted(inner)]))
+  return Object.fromEntries(
+    fields.sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, inner]): [string, Json] => [name, sorted(inner)]),
+  )
 }
 
 /** Equal values have equal texts. */
 export const byValue = (value: Json): string => JSON.stringify(sorted(value))
 
 /** Objects are the same if they have the same value in the field. */
-export const byField = (name: string): Identify => (item) => (isObject(item) ? byValue(item[name] ?? null) : undefined)
+export const byField =
+  (name: string): Identify =>
+  (item) =>
+    isObject(item) ? byValue(item[name] ?? null) : undefined
 
 /** The place of each item by its text; of several that are the same it is that of the first. */
 export function placesOf(list: readonly Json[], identify: Identify): Map<string, number> {

@@ -23,14 +23,23 @@ function isNamed(shape: Shape, value: Json | undefined): boolean {
   return parts(value, shape).size === value.length
 }
 
-const isDeep = (shape: Shape, value: Json | undefined): boolean => value === undefined || (!isLeaf(shape, value) && isNamed(shape, value))
+const isDeep = (shape: Shape, value: Json | undefined): boolean =>
+  value === undefined || (!isLeaf(shape, value) && isNamed(shape, value))
 
 /** The fields that differ between two states, as deep as the schema tells parts apart. */
-export function differences(before: Json | undefined, after: Json | undefined, shape: Shape, path = ''): readonly FieldDifference[] {
+export function differences(
+  before: Json | undefined,
+  after: Json | undefined,
+  shape: Shape,
+  path = '',
+): readonly FieldDifference[] {
   if (before === after || (before !== undefined && after !== undefined && isEqual(before, after))) return []
-  if (before === undefined || after === undefined || !isDeep(shape, before) || !isDeep(shape, after)) return [{ path, before, after }]
+  if (before === undefined || after === undefined || !isDeep(shape, before) || !isDeep(shape, after))
+    return [{ path, before, after }]
   const [left, right] = [parts(before, shape), parts(after, shape)]
-  return [...new Map([...left, ...right])].flatMap(([element, part]) => differences(left.get(element)?.value, right.get(element)?.value, part.shape, path + elementText(element)))
+  return [...new Map([...left, ...right])].flatMap(([element, part]) =>
+    differences(left.get(element)?.value, right.get(element)?.value, part.shape, path + elementText(element)),
+  )
 }
 
 export interface TakenBack {
@@ -39,26 +48,50 @@ export interface TakenBack {
   readonly conflicts: readonly FieldDifference[]
 }
 
-const isSame = (left: Json | undefined, right: Json | undefined): boolean => left === right || (left !== undefined && right !== undefined && isEqual(left, right))
+const isSame = (left: Json | undefined, right: Json | undefined): boolean =>
+  left === right || (left !== undefined && right !== undefined && isEqual(left, right))
 
 /** The value as it is now without the change from `before` to `after`. Conflicts stay as they are now, unless `isForced`. */
-export function takeBack(before: Json | undefined, after: Json | undefined, now: Json | undefined, shape: Shape, isForced = false, path = ''): TakenBack {
+export function takeBack(
+  before: Json | undefined,
+  after: Json | undefined,
+  now: Json | undefined,
+  shape: Shape,
+  isForced = false,
+  path = '',
+): TakenBack {
   if (isSame(before, after) || isSame(now, before)) return { value: now, conflicts: [] }
   if (isSame(now, after)) return { value: before, conflicts: [] }
-  if (![before, after, now].every((value) => isDeep(shape, value))) return { value: isForced ? before : now, conflicts: [{ path, before: after, after: now }] }
+  if (![before, after, now].every((value) => isDeep(shape, value)))
+    return { value: isForced ? before : now, conflicts: [{ path, before: after, after: now }] }
   const [old, made, present] = [parts(before, shape), parts(after, shape), parts(now, shape)]
   const merged = new Map([...present].map(([element, { value }]) => [element, value]))
   const conflicts: FieldDifference[] = []
   for (const [element, part] of new Map([...old, ...made])) {
-    const inner = takeBack(old.get(element)?.value, made.get(element)?.value, merged.get(element), part.shape, isForced, path + elementText(element))
+    const inner = takeBack(
+      old.get(element)?.value,
+      made.get(element)?.value,
+      merged.get(element),
+      part.shape,
+      isForced,
+      path + elementText(element),
+    )
     conflicts.push(...inner.conflicts)
     if (inner.value === undefined) merged.delete(element)
     else merged.set(element, inner.value)
   }
-  return { value: merged.size === 0 && before === undefined ? undefined : rebuilt(merged, before, now, shape), conflicts }
+  return {
+    value: merged.size === 0 && before === undefined ? undefined : rebuilt(merged, before, now, shape),
+    conflicts,
+  }
 }
 
-function rebuilt(merged: ReadonlyMap<string, Json>, before: Json | undefined, now: Json | undefined, shape: Shape): Json {
+function rebuilt(
+  merged: ReadonlyMap<string, Json>,
+  before: Json | undefined,
+  now: Json | undefined,
+  shape: Shape,
+): Json {
   if (shape.kind === 'list') {
     const list = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : [])
     const identify = (item: Json): string | undefined => {
@@ -69,5 +102,8 @@ function rebuilt(merged: ReadonlyMap<string, Json>, before: Json | undefined, no
   }
   // Fields that the schema does not know stay: they are in no part.
   const unknown = isObject(now) ? Object.entries(now).filter(([name]) => !parts(now, shape).has(`f:${name}`)) : []
-  return Object.fromEntries([...unknown, ...[...merged].map(([element, value]): [string, Json] => [element.slice('f:'.length), value])])
+  return Object.fromEntries([
+    ...unknown,
+    ...[...merged].map(([element, value]): [string, Json] => [element.slice('f:'.length), value]),
+  ])
 }

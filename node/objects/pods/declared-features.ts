@@ -19,7 +19,8 @@ export function featuresToRun({ containers, initContainers = [] }: PodSpec): rea
 
 /** What the Pod's Node must declare for this resize. */
 export function featuresToResize(spec: PodSpec, before: PodSpec): readonly string[] {
-  const ofInit = ({ initContainers = [] }: PodSpec): readonly unknown[] => initContainers.filter((one) => !isSidecar(one)).map(({ resources }) => resources)
+  const ofInit = ({ initContainers = [] }: PodSpec): readonly unknown[] =>
+    initContainers.filter((one) => !isSidecar(one)).map(({ resources }) => resources)
   return [
     ...(isEqual(spec.resources, before.resources) ? [] : [declaredFeatures.podResize]),
     ...(isEqual(ofInit(spec), ofInit(before)) ? [] : [declaredFeatures.initContainerResize]),

@@ -9,18 +9,29 @@ export interface Shortage {
 }
 
 const shortages: ReadonlyMap<string, Shortage> = new Map([
-  ['MemoryPressure', {
-    what: 'it is short of memory, and evicts Pods',
-    remedy: 'Give its Pods requests and limits for memory, or move some elsewhere. `kubectl top pods -A` shows who uses it.',
-  }],
-  ['DiskPressure', {
-    what: 'its disk is nearly full, and it evicts Pods',
-    remedy: 'Free space on that machine, or give it a larger disk. It takes no new Pods until then.',
-  }],
-  ['PIDPressure', {
-    what: 'it has too many processes, and evicts Pods',
-    remedy: 'Find the program that starts them: `ps -eLo comm | sort | uniq -c | sort -n` on that machine counts them.',
-  }],
+  [
+    'MemoryPressure',
+    {
+      what: 'it is short of memory, and evicts Pods',
+      remedy:
+        'Give its Pods requests and limits for memory, or move some elsewhere. `kubectl top pods -A` shows who uses it.',
+    },
+  ],
+  [
+    'DiskPressure',
+    {
+      what: 'its disk is nearly full, and it evicts Pods',
+      remedy: 'Free space on that machine, or give it a larger disk. It takes no new Pods until then.',
+    },
+  ],
+  [
+    'PIDPressure',
+    {
+      what: 'it has too many processes, and evicts Pods',
+      remedy:
+        'Find the program that starts them: `ps -eLo comm | sort | uniq -c | sort -n` on that machine counts them.',
+    },
+  ],
 ])
 
 /** What the conditions of the Node say. Their messages name the cause after a colon; kubelets of older versions name none. */

@@ -5,15 +5,22 @@ import type { JsonObject } from '../json.ts'
 import type { JsonOf } from '../typed-json.ts'
 import type { ResourceList } from './totals.ts'
 
-const listOutline = (list: JsonObject): ResourceList => Object.fromEntries(Object.entries(list).map(([name, amount]) => [name, String(amount)]))
+const listOutline = (list: JsonObject): ResourceList =>
+  Object.fromEntries(Object.entries(list).map(([name, amount]) => [name, String(amount)]))
 
 function resourcesOutline(holder: JsonObject): ResourceRequirements | undefined {
   if (!has(holder, 'resources')) return undefined
-  return { requests: listOutline(objectIn(holder, 'resources', 'requests')), limits: listOutline(objectIn(holder, 'resources', 'limits')) }
+  return {
+    requests: listOutline(objectIn(holder, 'resources', 'requests')),
+    limits: listOutline(objectIn(holder, 'resources', 'limits')),
+  }
 }
 
-const containerOutline = (container: JsonOf<Container>): Container =>
-  ({ name: stringIn(container, 'name'), restartPolicy: stringIn(container, 'restartPolicy'), resources: resourcesOutline(container) })
+const containerOutline = (container: JsonOf<Container>): Container => ({
+  name: stringIn(container, 'name'),
+  restartPolicy: stringIn(container, 'restartPolicy'),
+  resources: resourcesOutline(container),
+})
 
 /** Of a spec, what says how much it needs. */
 export const specOutline = (spec: JsonOf<PodSpec>): PodSpec => ({
@@ -24,12 +31,21 @@ export const specOutline = (spec: JsonOf<PodSpec>): PodSpec => ({
 })
 
 const reportOutline = (report: JsonOf<ContainerStatus>): ContainerStatus => ({
-  name: stringIn(report, 'name'), image: '', imageID: '', ready: false, restartCount: 0,
-  resources: resourcesOutline(report), allocatedResources: listOutline(objectIn(report, 'allocatedResources')),
+  name: stringIn(report, 'name'),
+  image: '',
+  imageID: '',
+  ready: false,
+  restartCount: 0,
+  resources: resourcesOutline(report),
+  allocatedResources: listOutline(objectIn(report, 'allocatedResources')),
 })
 
 const statusOutline = (status: JsonOf<PodStatus>): PodStatus => ({
-  conditions: objectsIn(status, 'conditions').map((one) => ({ type: stringIn(one, 'type'), status: stringIn(one, 'status'), reason: stringIn(one, 'reason') })),
+  conditions: objectsIn(status, 'conditions').map((one) => ({
+    type: stringIn(one, 'type'),
+    status: stringIn(one, 'status'),
+    reason: stringIn(one, 'reason'),
+  })),
   containerStatuses: objectsIn(status, 'containerStatuses').map(reportOutline),
   initContainerStatuses: objectsIn(status, 'initContainerStatuses').map(reportOutline),
   resources: resourcesOutline(status),
@@ -37,5 +53,7 @@ const statusOutline = (status: JsonOf<PodStatus>): PodStatus => ({
 })
 
 /** Of a Pod, what says how much it needs and how much it has been granted. */
-export const podOutline = (pod: JsonOf<Pod>): Pick<Pod, 'spec' | 'status'> =>
-  ({ spec: specOutline(objectIn(pod, 'spec')), status: statusOutline(objectIn(pod, 'status')) })
+export const podOutline = (pod: JsonOf<Pod>): Pick<Pod, 'spec' | 'status'> => ({
+  spec: specOutline(objectIn(pod, 'spec')),
+  status: statusOutline(objectIn(pod, 'status')),
+})

@@ -4,4 +4,7 @@ import type { Pod } from '../generated/core-v1.ts'
 
 /** Whether the Pod was made with `spec.nodeName`. A scheduler writes that field through the subresource `binding`. */
 export const namesItsNode = ({ metadata: { managedFields = [] } }: Pod): boolean =>
-  managedFields.some(({ subresource = '', fieldsV1 }) => subresource === '' && fieldOf(fieldOf(fieldsV1, 'f:spec'), 'f:nodeName') !== undefined)
+  managedFields.some(
+    ({ subresource = '', fieldsV1 }) =>
+      subresource === '' && fieldOf(fieldOf(fieldsV1, 'f:spec'), 'f:nodeName') !== undefined,
+  )

@@ -21,12 +21,14 @@ function nanosOf(resources: ResourceRequirements | undefined, bound: Bound, name
 
 /** The class of a Pod's spec after its defaults. Resources of the whole Pod decide alone. */
 export function qualityOfService(spec: PodSpec): Quality {
-  const containers = [...spec.containers, ...spec.initContainers ?? []]
+  const containers = [...spec.containers, ...(spec.initContainers ?? [])]
   const deciding = hasPodResources(spec) ? [spec.resources] : containers.map(({ resources }) => resources)
-  const pairs = deciding.flatMap((resources) => ['cpu', 'memory'].map((name) => ({
-    request: nanosOf(resources, 'requests', name),
-    limit: nanosOf(resources, 'limits', name),
-  })))
+  const pairs = deciding.flatMap((resources) =>
+    ['cpu', 'memory'].map((name) => ({
+      request: nanosOf(resources, 'requests', name),
+      limit: nanosOf(resources, 'limits', name),
+    })),
+  )
   if (pairs.every(({ request, limit }) => request <= 0n && limit <= 0n)) return 'BestEffort'
   return pairs.every(({ request, limit }) => limit > 0n && request === limit) ? 'Guaranteed' : 'Burstable'
 }

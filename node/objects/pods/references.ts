@@ -24,7 +24,9 @@ export function podReferences(pod: JsonOf<Pod>): PodReferences {
   const containers = containerLists.flatMap((list) => objectsIn(pod, 'spec', list))
   const volumes = objectsIn(pod, 'spec', 'volumes')
   const secrets = [
-    ...objectsIn(pod, 'spec', 'imagePullSecrets').map((one) => stringIn(one, 'name')), ...containers.flatMap(secretsOfContainer), ...volumes.flatMap(secretsOfVolume),
+    ...objectsIn(pod, 'spec', 'imagePullSecrets').map((one) => stringIn(one, 'name')),
+    ...containers.flatMap(secretsOfContainer),
+    ...volumes.flatMap(secretsOfVolume),
   ]
   const configMaps = [...containers.flatMap(configMapsOfContainer), ...volumes.flatMap(configMapsOfVolume)]
   const claims = volumes.map((volume) => claimOfVolume(volume, stringIn(pod, 'metadata', 'name')))
@@ -44,18 +46,29 @@ const configMapsOfContainer = (container: JsonOf<Container>): readonly string[] 
 ]
 
 const secretsOfVolume = (volume: JsonOf<Volume>): readonly string[] => [
-  stringIn(volume, 'secret', 'secretName'), stringIn(volume, 'azureFile', 'secretName'), stringIn(volume, 'csi', 'nodePublishSecretRef', 'name'),
-  stringIn(volume, 'cephfs', 'secretRef', 'name'), stringIn(volume, 'cinder', 'secretRef', 'name'), stringIn(volume, 'flexVolume', 'secretRef', 'name'),
-  stringIn(volume, 'iscsi', 'secretRef', 'name'), stringIn(volume, 'rbd', 'secretRef', 'name'), stringIn(volume, 'scaleIO', 'secretRef', 'name'),
-  stringIn(volume, 'storageos', 'secretRef', 'name'), ...objectsIn(volume, 'projected', 'sources').map((source) => stringIn(source, 'secret', 'name')),
+  stringIn(volume, 'secret', 'secretName'),
+  stringIn(volume, 'azureFile', 'secretName'),
+  stringIn(volume, 'csi', 'nodePublishSecretRef', 'name'),
+  stringIn(volume, 'cephfs', 'secretRef', 'name'),
+  stringIn(volume, 'cinder', 'secretRef', 'name'),
+  stringIn(volume, 'flexVolume', 'secretRef', 'name'),
+  stringIn(volume, 'iscsi', 'secretRef', 'name'),
+  stringIn(volume, 'rbd', 'secretRef', 'name'),
+  stringIn(volume, 'scaleIO', 'secretRef', 'name'),
+  stringIn(volume, 'storageos', 'secretRef', 'name'),
+  ...objectsIn(volume, 'projected', 'sources').map((source) => stringIn(source, 'secret', 'name')),
 ]
 
-const configMapsOfVolume = (volume: JsonOf<Volume>): readonly string[] =>
-  [stringIn(volume, 'configMap', 'name'), ...objectsIn(volume, 'projected', 'sources').map((source) => stringIn(source, 'configMap', 'name'))]
+const configMapsOfVolume = (volume: JsonOf<Volume>): readonly string[] => [
+  stringIn(volume, 'configMap', 'name'),
+  ...objectsIn(volume, 'projected', 'sources').map((source) => stringIn(source, 'configMap', 'name')),
+]
 
 /** The claim of an ephemeral volume has the names of both. */
 const claimOfVolume = (volume: JsonOf<Volume>, pod: string): string =>
-  (has(volume, 'ephemeral') ? `${pod}-${stringIn(volume, 'name')}` : stringIn(volume, 'persistentVolumeClaim', 'claimName'))
+  has(volume, 'ephemeral')
+    ? `${pod}-${stringIn(volume, 'name')}`
+    : stringIn(volume, 'persistentVolumeClaim', 'claimName')
 
 /** Kinds of volumes whose secret may lie in any namespace. */
 const secretHolders = ['cephfs', 'cinder', 'flexVolume', 'iscsi', 'rbd', 'scaleIO', 'storageos'] as const
@@ -69,8 +82,14 @@ export function volumeSecrets(volume: JsonOf<PersistentVolume>): readonly string
   const claimed = stringIn(spec, 'claimRef', 'namespace')
   const references = [
     { name: stringIn(spec, 'azureFile', 'secretName'), namespace: stringIn(spec, 'azureFile', 'secretNamespace') },
-    ...secretHolders.map((holder) => objectIn(spec, holder, 'secretRef')).map((one) => ({ name: stringIn(one, 'name'), namespace: stringIn(one, 'namespace') })),
-    ...(['nodePublishSecretRef', 'nodeStageSecretRef', 'nodeExpandSecretRef'] as const).map((field) => objectIn(spec, 'csi', field)).map((one) => ({ name: stringIn(one, 'name'), namespace: stringIn(one, 'namespace') })),
+    ...secretHolders
+      .map((holder) => objectIn(spec, holder, 'secretRef'))
+      .map((one) => ({ name: stringIn(one, 'name'), namespace: stringIn(one, 'namespace') })),
+    ...(['nodePublishSecretRef', 'nodeStageSecretRef', 'nodeExpandSecretRef'] as const)
+      .map((field) => objectIn(spec, 'csi', field))
+      .map((one) => ({ name: stringIn(one, 'name'), namespace: stringIn(one, 'namespace') })),
   ]
-  return references.filter(({ name }) => name !== '').map(({ name, namespace }) => `${namespace === '' ? claimed : namespace}/${name}`)
+  return references
+    .filter(({ name }) => name !== '')
+    .map(({ name, namespace }) => `${namespace === '' ? claimed : namespace}/${name}`)
 }

@@ -11,7 +11,8 @@ interface Revised {
   readonly metadata: Pick<ObjectMeta, 'annotations'>
 }
 
-const narrowed = (revision: bigint): RevisionNumber => (Number.isSafeInteger(Number(revision)) ? Number(revision) : revision)
+const narrowed = (revision: bigint): RevisionNumber =>
+  Number.isSafeInteger(Number(revision)) ? Number(revision) : revision
 
 /** 0 if it carries none, or something that is no number of 64 bits. */
 export function revisionOf({ metadata }: Revised): RevisionNumber {

@@ -8,7 +8,10 @@ import { controllerOf } from './owners.ts'
 export const shuttingDownMessage = 'node is shutting down'
 
 /** The reason and the message of a Pod that has ended for it. */
-export const terminatedByShutdown = { reason: 'Terminated', message: 'Pod was terminated in response to imminent node shutdown.' } as const
+export const terminatedByShutdown = {
+  reason: 'Terminated',
+  message: 'Pod was terminated in response to imminent node shutdown.',
+} as const
 
 /** A condition of our own, since Ready turns Unknown once the machine is off. It is there from the shutdown until the Node is Ready again. */
 export const shutdownType = 'Shutdown'

@@ -21,27 +21,49 @@ interface ContainerSeen {
   readonly ready: boolean
   readonly restartCount: number
   readonly image: string
-  readonly state?: { readonly running?: Pick<Ended, 'startedAt'> | undefined; readonly waiting?: Waits | undefined; readonly terminated?: Ended | undefined } | undefined
+  readonly state?:
+    | {
+        readonly running?: Pick<Ended, 'startedAt'> | undefined
+        readonly waiting?: Waits | undefined
+        readonly terminated?: Ended | undefined
+      }
+    | undefined
   readonly lastState?: { readonly terminated?: Ended | undefined } | undefined
 }
 
 /** What is looked at of a Pod; both the API's types and the dashboard's have it. */
 export interface PodSeen {
-  readonly metadata: { readonly name?: string | undefined; readonly namespace?: string | undefined; readonly deletionTimestamp?: string | undefined; readonly finalizers?: readonly string[] | undefined }
-  readonly spec?: {
-    readonly nodeName?: string | undefined
-    readonly restartPolicy?: string | undefined
-    readonly containers?: readonly Container[] | undefined
-    readonly initContainers?: readonly Container[] | undefined
-  } | undefined
-  readonly status?: {
-    readonly phase?: string | undefined
-    readonly reason?: string | undefined
-    readonly message?: string | undefined
-    readonly conditions?: readonly { readonly type: string; readonly status: string; readonly reason?: string | undefined; readonly message?: string | undefined }[] | undefined
-    readonly containerStatuses?: readonly ContainerSeen[] | undefined
-    readonly initContainerStatuses?: readonly ContainerSeen[] | undefined
-  } | undefined
+  readonly metadata: {
+    readonly name?: string | undefined
+    readonly namespace?: string | undefined
+    readonly deletionTimestamp?: string | undefined
+    readonly finalizers?: readonly string[] | undefined
+  }
+  readonly spec?:
+    | {
+        readonly nodeName?: string | undefined
+        readonly restartPolicy?: string | undefined
+        readonly containers?: readonly Container[] | undefined
+        readonly initContainers?: readonly Container[] | undefined
+      }
+    | undefined
+  readonly status?:
+    | {
+        readonly phase?: string | undefined
+        readonly reason?: string | undefined
+        readonly message?: string | undefined
+        readonly conditions?:
+          | readonly {
+              readonly type: string
+              readonly status: string
+              readonly reason?: string | undefined
+              readonly message?: string | undefined
+            }[]
+          | undefined
+        readonly containerStatuses?: readonly ContainerSeen[] | undefined
+        readonly initContainerStatuses?: readonly ContainerSeen[] | undefined
+      }
+    | undefined
 }
 
 export interface EventSeen {
@@ -88,30 +110,73 @@ const lastWordsMost = 200
 
 /** What exit statuses mean that a shell or the kernel gives. Source: POSIX, "Exit Status for Commands"; signal(7). */
 const statuses: { readonly [status: number]: string } = {
-  126: 'its command is there but cannot be run', 127: 'its command was not found', 134: 'it aborted', 137: 'it was killed', 139: 'it crashed (segmentation fault)', 143: 'it was asked to end',
+  126: 'its command is there but cannot be run',
+  127: 'its command was not found',
+  134: 'it aborted',
+  137: 'it was killed',
+  139: 'it crashed (segmentation fault)',
+  143: 'it was asked to end',
 }
 
-const imageReasons = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull', 'ImageInspectError', 'RegistryUnavailable', 'SignatureValidationFailed'])
+const imageReasons = new Set([
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'InvalidImageName',
+  'ErrImageNeverPull',
+  'ImageInspectError',
+  'RegistryUnavailable',
+  'SignatureValidationFailed',
+])
 
 /** Parts of what the scheduler says, with what helps. The first that is found counts. */
 const placing: readonly (readonly [RegExp, string])[] = [
-  [/selector #\d+: CEL/, 'A selector of its claim or class fails on a device: ask with has() whether the device has the attribute.'],
-  [/allocate all claims|allocate devices/, 'No Node has free devices that meet its claims: compare `kubectl get resourceclaims,resourceslices -o yaml`.'],
-  [/device class .* does not exist/, 'Install the driver that brings the class, or name one of `kubectl get deviceclasses`.'],
-  [/resource ?claim|device binding/i, 'Its claim of devices cannot be used: see `kubectl describe resourceclaims`, and the events of the Pod.'],
+  [
+    /selector #\d+: CEL/,
+    'A selector of its claim or class fails on a device: ask with has() whether the device has the attribute.',
+  ],
+  [
+    /allocate all claims|allocate devices/,
+    'No Node has free devices that meet its claims: compare `kubectl get resourceclaims,resourceslices -o yaml`.',
+  ],
+  [
+    /device class .* does not exist/,
+    'Install the driver that brings the class, or name one of `kubectl get deviceclasses`.',
+  ],
+  [
+    /resource ?claim|device binding/i,
+    'Its claim of devices cannot be used: see `kubectl describe resourceclaims`, and the events of the Pod.',
+  ],
   [/Insufficient /, 'Ask for less in resources.requests, stop something else, or add a machine.'],
   [/Too many pods/, 'Stop other Pods, or add a machine.'],
   [/untolerated taint/, 'Tolerate the taint, or take it off a Node (`kubectl taint`).'],
   [/volume node affinity/, 'Its volume lies on a Node that cannot take it: `shoal why node/NAME` says why.'],
-  [/node affinity|node selector/, 'No Node has the labels that the Pod wants: change nodeSelector or affinity, or label a Node.'],
+  [
+    /node affinity|node selector/,
+    'No Node has the labels that the Pod wants: change nodeSelector or affinity, or label a Node.',
+  ],
   [/unbound|persistentvolumeclaim/i, 'Its volume claim cannot be used yet: `shoal why pvc/NAME` says why.'],
   [/free ports/, 'Every Node has something on that host port already.'],
-  [/support user namespaces/, 'A Node needs containerd 2.0, runc 1.2 and Linux 6.3 or later, and Shoal must run as root there. Or leave out hostUsers: false.'],
-  [/support image volumes/, 'Install containerd 2.1 or later on a Node, or copy the files into an emptyDir in an init container.'],
-  [/support supplementalGroupsPolicy/, 'Install containerd 2.0 or later on a Node, or leave out supplementalGroupsPolicy.'],
-  [/didn't support|required features/, 'Upgrade kernel, container runtime or Shoal on a machine, or do without that feature.'],
+  [
+    /support user namespaces/,
+    'A Node needs containerd 2.0, runc 1.2 and Linux 6.3 or later, and Shoal must run as root there. Or leave out hostUsers: false.',
+  ],
+  [
+    /support image volumes/,
+    'Install containerd 2.1 or later on a Node, or copy the files into an emptyDir in an init container.',
+  ],
+  [
+    /support supplementalGroupsPolicy/,
+    'Install containerd 2.0 or later on a Node, or leave out supplementalGroupsPolicy.',
+  ],
+  [
+    /didn't support|required features/,
+    'Upgrade kernel, container runtime or Shoal on a machine, or do without that feature.',
+  ],
   [/unschedulable/, 'Nodes are cordoned: `kubectl uncordon` opens them again.'],
-  [/pod affinity|anti-affinity|topology spread/, 'The rules about which Pods may be together leave no place: relax them, or add a machine.'],
+  [
+    /pod affinity|anti-affinity|topology spread/,
+    'The rules about which Pods may be together leave no place: relax them, or add a machine.',
+  ],
 ]
 
 /** What helps against something that the scheduler says; empty if nothing is known to. */
@@ -120,7 +185,8 @@ export const placingRemedy = (said: string): string => placing.find(([pattern]) 
 const newest = (events: readonly EventSeen[], reasons: readonly string[], text = /^/): EventSeen | undefined =>
   events.findLast(({ reason = '', message = '' }) => reasons.includes(reason) && text.test(message))
 
-const sentence = (...parts: readonly (string | undefined)[]): string => parts.filter((part) => part !== undefined && part !== '').join(': ')
+const sentence = (...parts: readonly (string | undefined)[]): string =>
+  parts.filter((part) => part !== undefined && part !== '').join(': ')
 
 const times = (count: number): string => `${count} ${count === 1 ? 'time' : 'times'}`
 
@@ -141,27 +207,47 @@ function endOf(ended: Ended, spec: Container | undefined): string {
   return `it ended with status ${exitCode}${lasted}${meaning}${lastWords === '' ? '' : `, saying "${lastWords}"`}`
 }
 
-const portOf = ({ httpGet, tcpSocket, grpc }: Probe): number | string | undefined => (httpGet ?? tcpSocket ?? grpc)?.port
+const portOf = ({ httpGet, tcpSocket, grpc }: Probe): number | string | undefined =>
+  (httpGet ?? tcpSocket ?? grpc)?.port
 
 /** The probe that a failure speaks of, and the name of its field. */
-function probeOf(spec: Container | undefined, failure: string): { readonly field: string; readonly probe: Probe | undefined } {
-  const field = /^Startup|failed startup/.test(failure) ? 'startupProbe' : failure.startsWith('Readiness') ? 'readinessProbe' : 'livenessProbe'
+function probeOf(
+  spec: Container | undefined,
+  failure: string,
+): { readonly field: string; readonly probe: Probe | undefined } {
+  const field = /^Startup|failed startup/.test(failure)
+    ? 'startupProbe'
+    : failure.startsWith('Readiness')
+      ? 'readinessProbe'
+      : 'livenessProbe'
   return { field, probe: spec?.[field] }
 }
 
 /** What the probe does and how often, and what to do about its failure. */
-function probeAdvice(spec: Container | undefined, failure: string, otherwise: string): Pick<Cause, 'figures' | 'remedy'> {
+function probeAdvice(
+  spec: Container | undefined,
+  failure: string,
+  otherwise: string,
+): Pick<Cause, 'figures' | 'remedy'> {
   const { field, probe } = probeOf(spec, failure)
   if (probe === undefined) return { remedy: otherwise }
   const { httpGet, exec, periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = probe
   const port = portOf(probe)
   const asks = httpGet === undefined ? 'connects to' : `asks for ${httpGet.path ?? '/'} on`
   const action = exec === undefined ? `${asks} port ${port}` : `runs \`${(exec.command ?? []).join(' ')}\``
-  const figures = [`Its ${field} ${action} every ${periodSeconds} s, waits ${timeoutSeconds} s, and gives up after failing ${times(failureThreshold)} in a row.`]
+  const figures = [
+    `Its ${field} ${action} every ${periodSeconds} s, waits ${timeoutSeconds} s, and gives up after failing ${times(failureThreshold)} in a row.`,
+  ]
   if (port === undefined || !/ECONNREFUSED|connection refused/.test(failure)) return { figures, remedy: otherwise }
   const declared = (spec?.ports ?? []).map(({ containerPort }) => containerPort)
-  const hint = declared.length === 0 || typeof port === 'string' || declared.includes(port) ? '' : ` (the container declares ${declared.join(', ')})`
-  return { figures, remedy: `Nothing listens on port ${port} of the Pod's address. Correct the port${hint}, have the program listen on 0.0.0.0, or give it more time to start.` }
+  const hint =
+    declared.length === 0 || typeof port === 'string' || declared.includes(port)
+      ? ''
+      : ` (the container declares ${declared.join(', ')})`
+  return {
+    figures,
+    remedy: `Nothing listens on port ${port} of the Pod's address. Correct the port${hint}, have the program listen on 0.0.0.0, or give it more time to start.`,
+  }
 }
 
 /** What the probe said for which the kubelet ended this run; undefined if it ended otherwise. The status alone does not tell it. */
@@ -184,60 +270,119 @@ function startCause(name: string, message: string | undefined): Cause {
   const [, command, reason = ''] = /exec: "(.+?)": (.*)/.exec(message ?? '') ?? []
   const cannot = `Container ${name} cannot be started`
   if (command === undefined) {
-    const remedy = /not found/.test(message ?? '') ? 'Create what is missing; the Pod then starts by itself.' : 'Correct the Pod, or the template that it is made of.'
+    const remedy = /not found/.test(message ?? '')
+      ? 'Create what is missing; the Pod then starts by itself.'
+      : 'Correct the Pod, or the template that it is made of.'
     return { level: 'broken', what: sentence(cannot, message), remedy }
   }
   if (/no such file|not found/.test(reason)) {
     const hint = command.includes(' ') ? ' Each argument is an item of its own in the list.' : ''
-    return { level: 'broken', what: `${cannot}: its image has no program ${command}`, remedy: `Correct its command, or use an image that has the program.${hint}` }
+    return {
+      level: 'broken',
+      what: `${cannot}: its image has no program ${command}`,
+      remedy: `Correct its command, or use an image that has the program.${hint}`,
+    }
   }
-  return { level: 'broken', what: `${cannot}: ${command} cannot be run (${reason.replace(/: unknown$/, '')})`, remedy: 'Make the file executable for the user of the container (chmod +x), or correct its command.' }
+  return {
+    level: 'broken',
+    what: `${cannot}: ${command} cannot be run (${reason.replace(/: unknown$/, '')})`,
+    remedy: 'Make the file executable for the user of the container (chmod +x), or correct its command.',
+  }
 }
 
 function crashRemedy({ reason, exitCode }: Ended): string {
   if (reason === 'OOMKilled') return 'Raise resources.limits.memory, or have the program use less.'
-  if (exitCode === 0) return 'A container of such a Pod is to run on: does its command end by itself, or go to the background?'
-  return exitCode === 127 || exitCode === 126 ? 'Look at command and args, and whether the image has that program.' : 'Its log says more.'
+  if (exitCode === 0)
+    return 'A container of such a Pod is to run on: does its command end by itself, or go to the background?'
+  return exitCode === 127 || exitCode === 126
+    ? 'Look at command and args, and whether the image has that program.'
+    : 'Its log says more.'
 }
 
 function crashOf(looked: Looked, ended: Ended | undefined): Cause {
-  const { status: { name, restartCount }, spec } = looked
+  const {
+    status: { name, restartCount },
+    spec,
+  } = looked
   if (ended?.reason === 'StartError') return startCause(name, ended.message)
   const probe = killingProbe(looked, ended)
   if (probe !== undefined) {
-    const advice = probeAdvice(spec, probe, 'Give it more time (initialDelaySeconds, failureThreshold, a startupProbe), or mend what the probe asks for.')
+    const advice = probeAdvice(
+      spec,
+      probe,
+      'Give it more time (initialDelaySeconds, failureThreshold, a startupProbe), or mend what the probe asks for.',
+    )
     const soFar = restartCount > 0 ? `, ${times(restartCount)} so far` : ''
-    return { level: 'broken', container: name, what: `Container ${name} fails its probe and is therefore restarted${soFar}: ${probe}`, ...advice }
+    return {
+      level: 'broken',
+      container: name,
+      what: `Container ${name} fails its probe and is therefore restarted${soFar}: ${probe}`,
+      ...advice,
+    }
   }
   const again = restartCount > 0 ? `, and was started again ${times(restartCount)}` : ''
-  if (ended === undefined) return { level: 'broken', container: name, what: `Container ${name} does not stay up${again}`, remedy: 'Its log says more.' }
+  if (ended === undefined)
+    return {
+      level: 'broken',
+      container: name,
+      what: `Container ${name} does not stay up${again}`,
+      remedy: 'Its log says more.',
+    }
   const verdict = looked.isLasting || restartCount > 0 ? 'does not stay up' : 'has failed'
-  return { level: 'broken', container: name, what: `Container ${name} ${verdict}: ${endOf(ended, spec)}${again}`, remedy: crashRemedy(ended) }
+  return {
+    level: 'broken',
+    container: name,
+    what: `Container ${name} ${verdict}: ${endOf(ended, spec)}${again}`,
+    remedy: crashRemedy(ended),
+  }
 }
 
 function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
-  const { status: { name, image, lastState }, events } = looked
+  const {
+    status: { name, image, lastState },
+    events,
+  } = looked
   const { reason = '', message } = waiting
   if (reason === 'CrashLoopBackOff') return crashOf(looked, lastState?.terminated)
-  if (reason === 'RestartingAllContainers') return { level: 'waiting', what: 'All its containers are started anew, as a restart rule says', remedy: '' }
+  if (reason === 'RestartingAllContainers')
+    return { level: 'waiting', what: 'All its containers are started anew, as a restart rule says', remedy: '' }
   if (imageReasons.has(reason)) {
     const said = newest(events, ['Failed'], /pull/)?.message ?? message
     const ofVolume = /^image "(.*?)" of (volume ".*?")/.exec(message ?? '')
-    const wanted = ofVolume === null ? `The image ${image} of container ${name}` : `The image ${ofVolume[1]} of ${ofVolume[2]}`
-    const remedy = 'Is its name right, with registry and tag? A private registry needs imagePullSecrets; `shoal image load` brings an image from a file.'
+    const wanted =
+      ofVolume === null ? `The image ${image} of container ${name}` : `The image ${ofVolume[1]} of ${ofVolume[2]}`
+    const remedy =
+      'Is its name right, with registry and tag? A private registry needs imagePullSecrets; `shoal image load` brings an image from a file.'
     return { level: 'broken', what: sentence(`${wanted} cannot be had`, said), remedy }
   }
-  if (reason === 'CreateContainerConfigError' || reason === 'CreateContainerError' || reason === 'RunContainerError') return startCause(name, message)
-  if (reason !== 'ContainerCreating' && reason !== 'PodInitializing' && reason !== '') return { level: 'broken', what: sentence(`Container ${name} waits`, reason, message), remedy: '' }
-  const held = newest(events, ['FailedMount', 'FailedAttachVolume', 'FailedMapVolume', 'FailedCreatePodSandBox', 'FailedPrepareDynamicResources'])?.message
+  if (reason === 'CreateContainerConfigError' || reason === 'CreateContainerError' || reason === 'RunContainerError')
+    return startCause(name, message)
+  if (reason !== 'ContainerCreating' && reason !== 'PodInitializing' && reason !== '')
+    return { level: 'broken', what: sentence(`Container ${name} waits`, reason, message), remedy: '' }
+  const held = newest(events, [
+    'FailedMount',
+    'FailedAttachVolume',
+    'FailedMapVolume',
+    'FailedCreatePodSandBox',
+    'FailedPrepareDynamicResources',
+  ])?.message
   if (held === undefined && (message ?? '') === '') return undefined
   const level = held === undefined ? 'waiting' : 'broken'
-  return { level, what: sentence('Its containers cannot be prepared', held ?? message), remedy: 'If something is missing, create it; the Pod then starts by itself.' }
+  return {
+    level,
+    what: sentence('Its containers cannot be prepared', held ?? message),
+    remedy: 'If something is missing, create it; the Pod then starts by itself.',
+  }
 }
 
 /** A container that is ready now may be between two restarts, or on its way to the first. */
 function readyCause(looked: Looked): Cause | undefined {
-  const { status: { name, restartCount, state, lastState }, spec, events, nowMs } = looked
+  const {
+    status: { name, restartCount, state, lastState },
+    spec,
+    events,
+    nowMs,
+  } = looked
   const ended = lastState?.terminated
   const runsMs = nowMs - msOf(state?.running?.startedAt)
   if (ended !== undefined && runsMs < restartToldMs) {
@@ -252,34 +397,53 @@ function readyCause(looked: Looked): Cause | undefined {
   const { periodSeconds = 10, failureThreshold = 3 } = spec?.livenessProbe ?? {}
   const isFresh = nowMs - msOf(failure?.lastTimestamp) < periodSeconds * failureThreshold * 1000
   if (failure?.message === undefined || !isFresh) return undefined
-  return { level: 'note', what: `Container ${name} is restarted if this goes on: ${failure.message}`, ...probeAdvice(spec, failure.message, '') }
+  return {
+    level: 'note',
+    what: `Container ${name} is restarted if this goes on: ${failure.message}`,
+    ...probeAdvice(spec, failure.message, ''),
+  }
 }
 
 function containerCause(looked: Looked): Cause | undefined {
-  const { status: { name, ready, state = {}, lastState }, spec, events } = looked
+  const {
+    status: { name, ready, state = {}, lastState },
+    spec,
+    events,
+  } = looked
   if (state.waiting !== undefined) return waitingCause(looked, state.waiting)
-  if (state.terminated !== undefined) return state.terminated.exitCode === 0 && !looked.isLasting ? undefined : crashOf(looked, state.terminated)
+  if (state.terminated !== undefined)
+    return state.terminated.exitCode === 0 && !looked.isLasting ? undefined : crashOf(looked, state.terminated)
   if (ready) return readyCause(looked)
   const ended = lastState?.terminated
   if (ended !== undefined && killingProbe(looked, ended) !== undefined) return crashOf(looked, ended)
-  const probe = (newest(events, ['Unhealthy'], /^Readiness probe failed/) ?? newest(events, ['Unhealthy'], /^Startup probe failed/))?.message
+  const probe = (
+    newest(events, ['Unhealthy'], /^Readiness probe failed/) ?? newest(events, ['Unhealthy'], /^Startup probe failed/)
+  )?.message
   if (probe !== undefined) {
     const advice = probeAdvice(spec, probe, 'Until the probe succeeds, Services send it nothing. Its log may say why.')
     return { level: 'waiting', container: name, what: `Container ${name} runs but is not ready: ${probe}`, ...advice }
   }
   if (ended !== undefined) return crashOf(looked, ended)
-  const what = looked.isInit ? `Init container ${name} still runs, and the others wait for it` : `Container ${name} runs but is not ready yet`
+  const what = looked.isInit
+    ? `Init container ${name} still runs, and the others wait for it`
+    : `Container ${name} runs but is not ready yet`
   return { level: 'waiting', container: name, what, remedy: '' }
 }
 
 function containerCauses({ spec, status }: PodSeen, all: readonly EventSeen[], nowMs: number): readonly Cause[] {
-  const causesOf = (seen: readonly ContainerSeen[] = [], specs: readonly Container[] = [], areInit = false): readonly Cause[] => seen.flatMap((one) => {
-    const own = specs.find(({ name }) => name === one.name)
-    const isSidecar = own?.restartPolicy === 'Always'
-    const events = all.filter(({ involvedObject }) => involvedObject?.fieldPath?.endsWith(`{${one.name}}`) ?? true)
-    const isLasting = status?.phase !== 'Failed' && (areInit ? isSidecar : (own?.restartPolicy ?? spec?.restartPolicy) === 'Always')
-    return containerCause({ status: one, spec: own, isInit: areInit && !isSidecar, isLasting, events, nowMs }) ?? []
-  })
+  const causesOf = (
+    seen: readonly ContainerSeen[] = [],
+    specs: readonly Container[] = [],
+    areInit = false,
+  ): readonly Cause[] =>
+    seen.flatMap((one) => {
+      const own = specs.find(({ name }) => name === one.name)
+      const isSidecar = own?.restartPolicy === 'Always'
+      const events = all.filter(({ involvedObject }) => involvedObject?.fieldPath?.endsWith(`{${one.name}}`) ?? true)
+      const isLasting =
+        status?.phase !== 'Failed' && (areInit ? isSidecar : (own?.restartPolicy ?? spec?.restartPolicy) === 'Always')
+      return containerCause({ status: one, spec: own, isInit: areInit && !isSidecar, isLasting, events, nowMs }) ?? []
+    })
   const first = causesOf(status?.initContainerStatuses, spec?.initContainers, true)
   // Containers behind one that holds them up say nothing of their own.
   const isHeld = status?.phase === 'Pending' && first.some(({ level }) => level !== 'note')
@@ -292,22 +456,56 @@ function containerCauses({ spec, status }: PodSeen, all: readonly EventSeen[], n
  * Without the time nothing is said of containers that are ready.
  */
 export function whyPod(pod: PodSeen, events: readonly EventSeen[], nowMs = Number.NaN): readonly Cause[] {
-  const { metadata: { deletionTimestamp, finalizers = [] }, spec, status = {} } = pod
+  const {
+    metadata: { deletionTimestamp, finalizers = [] },
+    spec,
+    status = {},
+  } = pod
   const { phase = 'Pending', conditions = [] } = status
   if (deletionTimestamp !== undefined) {
-    if (finalizers.length === 0) return [{ level: 'waiting', what: 'It is being deleted', remedy: 'Its containers have until their grace period ends.' }]
-    return [{ level: 'waiting', what: `It is being deleted and waits for ${finalizers.join(', ')}`, remedy: 'Whatever put the finalizer there has to take it off.' }]
+    if (finalizers.length === 0)
+      return [
+        { level: 'waiting', what: 'It is being deleted', remedy: 'Its containers have until their grace period ends.' },
+      ]
+    return [
+      {
+        level: 'waiting',
+        what: `It is being deleted and waits for ${finalizers.join(', ')}`,
+        remedy: 'Whatever put the finalizer there has to take it off.',
+      },
+    ]
   }
   if (phase === 'Succeeded') return []
   if (phase === 'Failed' && status.reason !== undefined) {
-    const what = sentence(status.reason === 'Evicted' ? 'It was evicted' : `It failed (${status.reason})`, status.message)
-    return [{ level: 'broken', what, remedy: 'A workload makes another one in its place; a Pod of its own does not come back.' }]
+    const what = sentence(
+      status.reason === 'Evicted' ? 'It was evicted' : `It failed (${status.reason})`,
+      status.message,
+    )
+    return [
+      {
+        level: 'broken',
+        what,
+        remedy: 'A workload makes another one in its place; a Pod of its own does not come back.',
+      },
+    ]
   }
   const unplaced = conditions.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False')
-  if (unplaced !== undefined) return [{ level: 'broken', what: sentence('No Node can take it', unplaced.message), remedy: placingRemedy(unplaced.message ?? '') }]
-  if (spec?.nodeName === undefined) return [{ level: 'waiting', what: 'The scheduler has not looked at it yet', remedy: '' }]
+  if (unplaced !== undefined)
+    return [
+      {
+        level: 'broken',
+        what: sentence('No Node can take it', unplaced.message),
+        remedy: placingRemedy(unplaced.message ?? ''),
+      },
+    ]
+  if (spec?.nodeName === undefined)
+    return [{ level: 'waiting', what: 'The scheduler has not looked at it yet', remedy: '' }]
   const causes = containerCauses(pod, events, nowMs)
   if (causes.some(({ level }) => level !== 'note')) return causes
-  const unmet = conditions.find(({ type, status: is, message = '' }) => type === 'Ready' && is !== 'True' && message !== '')
-  return unmet === undefined ? causes : [{ level: 'waiting', what: sentence('It is not ready', unmet.message), remedy: '' }, ...causes]
+  const unmet = conditions.find(
+    ({ type, status: is, message = '' }) => type === 'Ready' && is !== 'True' && message !== '',
+  )
+  return unmet === undefined
+    ? causes
+    : [{ level: 'waiting', what: sentence('It is not ready', unmet.message), remedy: '' }, ...causes]
 }

@@ -39,7 +39,11 @@ const known: readonly FieldChange[] = [
   { definition: `${core}.ResourceRequirements`, field: 'claims', worksSince: '1.36' },
   { definition: `${core}.Container`, field: 'resizePolicy', worksSince: '1.36' },
   { definition: `${core}.EphemeralContainer`, field: 'resizePolicy', worksSince: '1.36' },
-  { definition: `${core}.PodSecurityContext`, field: 'supplementalGroupsPolicy', newValues: new Map([['Strict', '1.36']]) },
+  {
+    definition: `${core}.PodSecurityContext`,
+    field: 'supplementalGroupsPolicy',
+    newValues: new Map([['Strict', '1.36']]),
+  },
   { definition: `${core}.Lifecycle`, field: 'stopSignal', takesEmptyParent: true },
   { definition: `${core}.TypedObjectReference`, field: 'namespace', voidsParent: true },
   { definition: 'io.k8s.api.storage.v1.CSIDriverSpec', field: 'serviceAccountTokenInSecrets', protectsWith: true },
@@ -49,7 +53,8 @@ const known: readonly FieldChange[] = [
 const turnedOn: { readonly [resource: string]: Release } = { '/v1/pods/resize': '1.36' }
 
 const zeroRules: readonly ZeroRule[] = ['omitted', 'kept', 'null', 'written']
-const releaseOf = (name: string): Release => required(releaseNamed(name), `the release ${name} in node/base/releases.ts`)
+const releaseOf = (name: string): Release =>
+  required(releaseNamed(name), `the release ${name} in node/base/releases.ts`)
 
 function parseChange(line: string): FieldChange {
   const [definition = '', field = '', since = '', offGate = '', values = '', zeroBefore = ''] = line.split('\t')
@@ -59,7 +64,8 @@ function parseChange(line: string): FieldChange {
     field,
     since: since === '' ? undefined : releaseOf(since),
     offGate: offGate === '' ? undefined : offGate,
-    newValues: values === '' ? undefined : new Map(pairs.map(([value = '', release = '']) => [value, releaseOf(release)])),
+    newValues:
+      values === '' ? undefined : new Map(pairs.map(([value = '', release = '']) => [value, releaseOf(release)])),
     zeroBefore: zeroRules.find((rule) => rule === zeroBefore),
   }
 }

@@ -31,11 +31,17 @@ const tooNew = (needed: Release, release: Release): string =>
 
 /** Undefined if the value may be stored without a word. */
 function verdictOn(change: FieldChange, value: Json, release: Release, isPod: boolean): Verdict | undefined {
-  if (change.offGate !== undefined) return { action: 'drop', why: `belongs to the feature ${change.offGate}, which is off in Kubernetes ${newestRelease}` }
-  const isLater = (needed: Release | undefined): needed is Release => needed !== undefined && !speaks({ release }, needed)
+  if (change.offGate !== undefined)
+    return {
+      action: 'drop',
+      why: `belongs to the feature ${change.offGate}, which is off in Kubernetes ${newestRelease}`,
+    }
+  const isLater = (needed: Release | undefined): needed is Release =>
+    needed !== undefined && !speaks({ release }, needed)
   for (const [newValue, needed] of change.newValues ?? []) {
     const isUsed = [value].flat().includes(newValue)
-    if (isUsed && isLater(needed)) return { action: 'refuse', why: `has the value ${JSON.stringify(newValue)}, which ${tooNew(needed, release)}` }
+    if (isUsed && isLater(needed))
+      return { action: 'refuse', why: `has the value ${JSON.stringify(newValue)}, which ${tooNew(needed, release)}` }
   }
   const needed = change.since ?? change.worksSince
   if (!isLater(needed)) return undefined
@@ -56,7 +62,12 @@ function valuesIn(definition: string, object: JsonObject, wanted: FieldChange): 
 }
 
 /** What to store of an object of that definition, which replaces `old`, in a cluster that speaks `release`. */
-export function storable(definition: string, written: JsonObject, old: JsonObject | undefined, release: Release): Storable {
+export function storable(
+  definition: string,
+  written: JsonObject,
+  old: JsonObject | undefined,
+  release: Release,
+): Storable {
   const isPlain = release === newestRelease && old === undefined && !hasOffField(definition, written)
   if (isPlain) return { object: written, warnings: [], refusals: [] }
   const warnings: string[] = []

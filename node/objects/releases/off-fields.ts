@@ -20,8 +20,13 @@ function searchOfType(type: FieldType): Search | undefined {
 }
 
 function searchesByField(definition: string): ReadonlyMap<string, Search | undefined> {
-  const byField = new Map(knownDefinition(definition).fields.values().map(({ name, type }) => [name, searchOfType(type)]))
-  for (const { field, offGate } of changesOf(definition) ?? []) if (offGate !== undefined) byField.set(field, () => true)
+  const byField = new Map(
+    knownDefinition(definition)
+      .fields.values()
+      .map(({ name, type }) => [name, searchOfType(type)]),
+  )
+  for (const { field, offGate } of changesOf(definition) ?? [])
+    if (offGate !== undefined) byField.set(field, () => true)
   return byField
 }
 

@@ -28,10 +28,17 @@ export function pathOf({ above, change }: Visited): string {
 
 /** Whether a value that has changed is what is left of a struct that goes with its last field. */
 const isEmptied = (type: FieldType | undefined, value: Json | undefined): boolean =>
-  type?.kind === 'object' && isEqual(value, {}) && changesOf(type.definition)?.some((change) => change.takesEmptyParent) === true
+  type?.kind === 'object' &&
+  isEqual(value, {}) &&
+  changesOf(type.definition)?.some((change) => change.takesEmptyParent) === true
 
 /** The object with the answers of `visit`; itself if they change nothing. Parts that it shares with `old` are passed over. */
-export function rewriteFields(definition: string, object: JsonObject, old: JsonObject | undefined, visit: Visit): JsonObject {
+export function rewriteFields(
+  definition: string,
+  object: JsonObject,
+  old: JsonObject | undefined,
+  visit: Visit,
+): JsonObject {
   const above: (string | number)[] = []
 
   const inStruct = (name: string, struct: JsonObject, oldParent: JsonObject | undefined): JsonObject => {
@@ -54,14 +61,18 @@ export function rewriteFields(definition: string, object: JsonObject, old: JsonO
   }
 
   const inValue = (type: FieldType, value: Json, before: Json | undefined): Json => {
-    if (type.kind === 'object' && isObject(value)) return inStruct(type.definition, value, isObject(before) ? before : undefined)
+    if (type.kind === 'object' && isObject(value))
+      return inStruct(type.definition, value, isObject(before) ? before : undefined)
     if (type.kind === 'scalar' || type.kind === 'object' || type.of.kind === 'scalar') return value
     if (Array.isArray(value)) {
       const items = value.map((item, at) => below(at, type.of, item, Array.isArray(before) ? before[at] : undefined))
       return items.every((item, at) => item === value[at]) ? value : items
     }
     if (!isObject(value)) return value
-    const entries = Object.entries(value).map(([key, item]) => [key, below(key, type.of, item ?? null, isObject(before) ? before[key] : undefined)])
+    const entries = Object.entries(value).map(([key, item]) => [
+      key,
+      below(key, type.of, item ?? null, isObject(before) ? before[key] : undefined),
+    ])
     return withFields(value, Object.fromEntries(entries))
   }
 

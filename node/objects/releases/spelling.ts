@@ -9,10 +9,15 @@ import type { Visited } from './rewrite.ts'
 /** A value as the oldest release writes it. */
 function oldestSpelling({ zeroBefore }: FieldChange, value: Json | undefined): Json | undefined {
   switch (zeroBefore) {
-    case undefined: return value
-    case 'written': case 'null': return value ?? null
-    case 'kept': return value ?? undefined
-    case 'omitted': return value === null || value === '' || value === 0 || value === false ? undefined : value
+    case undefined:
+      return value
+    case 'written':
+    case 'null':
+      return value ?? null
+    case 'kept':
+      return value ?? undefined
+    case 'omitted':
+      return value === null || value === '' || value === 0 || value === false ? undefined : value
   }
 }
 
@@ -36,4 +41,5 @@ export function inOneSpelling(definition: string, object: JsonObject): JsonObjec
 }
 
 /** The same for a Pod template. */
-export const templateInOneSpelling = <T extends object>(template: T): T => inOneSpelling('io.k8s.api.core.v1.PodTemplateSpec', template)
+export const templateInOneSpelling = <T extends object>(template: T): T =>
+  inOneSpelling('io.k8s.api.core.v1.PodTemplateSpec', template)

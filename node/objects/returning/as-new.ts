@@ -16,26 +16,37 @@ export function kindOf(object: JsonObject): string {
 const ofDeletion: readonly Json[] = ['foregroundDeletion', 'orphan']
 
 const ofServer = {
-  uid: undefined, resourceVersion: undefined, generation: undefined, creationTimestamp: undefined, deletionTimestamp: undefined,
-  deletionGracePeriodSeconds: undefined, selfLink: undefined,
+  uid: undefined,
+  resourceVersion: undefined,
+  generation: undefined,
+  creationTimestamp: undefined,
+  deletionTimestamp: undefined,
+  deletionGracePeriodSeconds: undefined,
+  selfLink: undefined,
 } as const
 
-const without = (object: JsonObject, ...names: readonly string[]): JsonObject => withFields(object, Object.fromEntries(names.map((name) => [name, undefined])))
+const without = (object: JsonObject, ...names: readonly string[]): JsonObject =>
+  withFields(object, Object.fromEntries(names.map((name) => [name, undefined])))
 
 /** Labels by which a Job's controller finds its Pods; they hold the uid that the Job had. */
 const jobLabels = ['controller-uid', 'batch.kubernetes.io/controller-uid', 'job-name', 'batch.kubernetes.io/job-name']
 
-const withoutJobLabels = (object: JsonObject): JsonObject => mapField(object, 'metadata', (metadata) => mapField(metadata, 'labels', (labels) => without(labels, ...jobLabels)))
+const withoutJobLabels = (object: JsonObject): JsonObject =>
+  mapField(object, 'metadata', (metadata) => mapField(metadata, 'labels', (labels) => without(labels, ...jobLabels)))
 
 function newJob(job: JsonObject): JsonObject {
   if (isTrue(job, 'spec', 'manualSelector')) return job
-  return withoutJobLabels(mapField(job, 'spec', (spec) => mapField(without(spec, 'selector'), 'template', withoutJobLabels)))
+  return withoutJobLabels(
+    mapField(job, 'spec', (spec) => mapField(without(spec, 'selector'), 'template', withoutJobLabels)),
+  )
 }
 
 /** A token names the uid of its account: the controller fills in another. */
 function newSecret(secret: JsonObject): JsonObject {
   if (stringIn(secret, 'type') !== 'kubernetes.io/service-account-token') return secret
-  const annotated = mapField(secret, 'metadata', (metadata) => mapField(metadata, 'annotations', (annotations) => without(annotations, 'kubernetes.io/service-account.uid')))
+  const annotated = mapField(secret, 'metadata', (metadata) =>
+    mapField(metadata, 'annotations', (annotations) => without(annotations, 'kubernetes.io/service-account.uid')),
+  )
   return mapField(annotated, 'data', (data) => without(data, 'token', 'ca.crt', 'namespace'))
 }
 
@@ -49,7 +60,9 @@ const ofKind: { readonly [kind: string]: (object: JsonObject) => JsonObject } = 
 /** The object as it can be created. Its owners are still those that it had. */
 export function asNew(object: JsonObject): JsonObject {
   const finalizers = listIn(object, 'metadata', 'finalizers').filter((one) => !ofDeletion.includes(one))
-  const metadata = withFields(withFields(metadataOf(object), ofServer), { finalizers: finalizers.length === 0 ? undefined : finalizers })
+  const metadata = withFields(withFields(metadataOf(object), ofServer), {
+    finalizers: finalizers.length === 0 ? undefined : finalizers,
+  })
   const bare = withFields(object, { metadata, status: undefined })
   return ofKind[kindOf(object)]?.(bare) ?? bare
 }
@@ -63,5 +76,7 @@ export function withOwners(object: JsonObject, uidNow: (uid: string) => string |
     const uid = uidNow(stringIn(owner, 'uid'))
     return uid === undefined ? [] : [withFields(owner, { uid })]
   })
-  return withFields(object, { metadata: withFields(objectIn(object, 'metadata'), { ownerReferences: owners.length === 0 ? undefined : owners }) })
+  return withFields(object, {
+    metadata: withFields(objectIn(object, 'metadata'), { ownerReferences: owners.length === 0 ? undefined : owners }),
+  })
 }

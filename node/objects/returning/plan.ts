@@ -32,18 +32,47 @@ export interface ReturnPlan {
 
 /** What others need, before them; kinds that are not here come between the two. */
 const first = [
-  '/Namespace', 'apiextensions.k8s.io/CustomResourceDefinition', 'scheduling.k8s.io/PriorityClass', 'storage.k8s.io/StorageClass', 'node.k8s.io/RuntimeClass', '/PersistentVolume',
-  'networking.k8s.io/ServiceCIDR', 'storage.k8s.io/VolumeAttributesClass',
-  '/ServiceAccount', '/Secret', '/ConfigMap', 'rbac.authorization.k8s.io/ClusterRole', 'rbac.authorization.k8s.io/Role', 'rbac.authorization.k8s.io/ClusterRoleBinding',
-  'rbac.authorization.k8s.io/RoleBinding', '/LimitRange', 'networking.k8s.io/NetworkPolicy', '/PersistentVolumeClaim', '/Service',
+  '/Namespace',
+  'apiextensions.k8s.io/CustomResourceDefinition',
+  'scheduling.k8s.io/PriorityClass',
+  'storage.k8s.io/StorageClass',
+  'node.k8s.io/RuntimeClass',
+  '/PersistentVolume',
+  'networking.k8s.io/ServiceCIDR',
+  'storage.k8s.io/VolumeAttributesClass',
+  '/ServiceAccount',
+  '/Secret',
+  '/ConfigMap',
+  'rbac.authorization.k8s.io/ClusterRole',
+  'rbac.authorization.k8s.io/Role',
+  'rbac.authorization.k8s.io/ClusterRoleBinding',
+  'rbac.authorization.k8s.io/RoleBinding',
+  '/LimitRange',
+  'networking.k8s.io/NetworkPolicy',
+  '/PersistentVolumeClaim',
+  '/Service',
 ]
 /** What starts something, or judges other objects, comes after them. */
 const last = [
-  '/Pod', 'apps/Deployment', 'apps/ReplicaSet', 'apps/ControllerRevision', 'apps/StatefulSet', 'apps/DaemonSet', '/ReplicationController', 'batch/Job', 'batch/CronJob',
-  'policy/PodDisruptionBudget', 'autoscaling/HorizontalPodAutoscaler', '/ResourceQuota', 'apiregistration.k8s.io/APIService',
-  'admissionregistration.k8s.io/ValidatingAdmissionPolicy', 'admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding',
-  'admissionregistration.k8s.io/MutatingAdmissionPolicy', 'admissionregistration.k8s.io/MutatingAdmissionPolicyBinding',
-  'admissionregistration.k8s.io/MutatingWebhookConfiguration', 'admissionregistration.k8s.io/ValidatingWebhookConfiguration',
+  '/Pod',
+  'apps/Deployment',
+  'apps/ReplicaSet',
+  'apps/ControllerRevision',
+  'apps/StatefulSet',
+  'apps/DaemonSet',
+  '/ReplicationController',
+  'batch/Job',
+  'batch/CronJob',
+  'policy/PodDisruptionBudget',
+  'autoscaling/HorizontalPodAutoscaler',
+  '/ResourceQuota',
+  'apiregistration.k8s.io/APIService',
+  'admissionregistration.k8s.io/ValidatingAdmissionPolicy',
+  'admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding',
+  'admissionregistration.k8s.io/MutatingAdmissionPolicy',
+  'admissionregistration.k8s.io/MutatingAdmissionPolicyBinding',
+  'admissionregistration.k8s.io/MutatingWebhookConfiguration',
+  'admissionregistration.k8s.io/ValidatingWebhookConfiguration',
 ]
 
 function rank(object: JsonObject): number {
@@ -77,14 +106,26 @@ export function inOrder(objects: readonly JsonObject[]): readonly JsonObject[] {
 
 /** What the cluster makes and removes by itself. */
 const ofCluster = new Set([
-  '/Event', 'events.k8s.io/Event', '/Endpoints', 'discovery.k8s.io/EndpointSlice', 'coordination.k8s.io/Lease', '/Node', 'storage.k8s.io/VolumeAttachment', 'storage.k8s.io/CSINode',
-  'certificates.k8s.io/CertificateSigningRequest', 'resource.k8s.io/ResourceSlice', 'networking.k8s.io/IPAddress',
+  '/Event',
+  'events.k8s.io/Event',
+  '/Endpoints',
+  'discovery.k8s.io/EndpointSlice',
+  'coordination.k8s.io/Lease',
+  '/Node',
+  'storage.k8s.io/VolumeAttachment',
+  'storage.k8s.io/CSINode',
+  'certificates.k8s.io/CertificateSigningRequest',
+  'resource.k8s.io/ResourceSlice',
+  'networking.k8s.io/IPAddress',
 ])
 /** What somebody who manages it makes again, and differently. */
 const ofManagers = new Set(['/Pod', 'batch/Job', 'resource.k8s.io/ResourceClaim'])
 
-const hasEnded = (object: JsonObject): boolean => ['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase'))
-  || objectsIn(object, 'status', 'conditions').some((one) => ['Complete', 'Failed'].includes(stringIn(one, 'type')) && stringIn(one, 'status') === 'True')
+const hasEnded = (object: JsonObject): boolean =>
+  ['Succeeded', 'Failed'].includes(stringIn(object, 'status', 'phase')) ||
+  objectsIn(object, 'status', 'conditions').some(
+    (one) => ['Complete', 'Failed'].includes(stringIn(one, 'type')) && stringIn(one, 'status') === 'True',
+  )
 
 /** Why an object stays away: `cluster` if it is made anew by itself. */
 function staysAway(object: JsonObject): string | 'cluster' | undefined {
@@ -100,23 +141,30 @@ function returnOfClaim(claim: JsonObject, volumeNow: (name: string) => JsonObjec
   const name = stringIn(claim, 'spec', 'volumeName')
   const plan = returnClaim(claim, volumeNow(name))
   return {
-    object: asNew(plan.claim), uid: uidOf(claim), ...(plan.releases ? { releases: name } : {}),
+    object: asNew(plan.claim),
+    uid: uidOf(claim),
+    ...(plan.releases ? { releases: name } : {}),
     ...(plan.isEmpty ? { note: 'its data was deleted with its volume: it begins empty' } : {}),
   }
 }
 
 /** Whoever made such a volume has deleted what was on it. */
-const isEmptied = (volume: JsonObject): boolean => stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' && has(volume, 'spec', 'claimRef')
+const isEmptied = (volume: JsonObject): boolean =>
+  stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' && has(volume, 'spec', 'claimRef')
 
 /** Plans the return of objects as they were. `volumeNow` has the volumes that are there, by name. */
-export function planReturn(gone: readonly JsonObject[], volumeNow: (name: string) => JsonObject | undefined): ReturnPlan {
+export function planReturn(
+  gone: readonly JsonObject[],
+  volumeNow: (name: string) => JsonObject | undefined,
+): ReturnPlan {
   const left: Left[] = []
   const returns: Return[] = []
   const volumesBack = new Map<string, JsonObject>()
   for (const object of inOrder(gone)) {
     const why = staysAway(object)
     if (why !== undefined) left.push({ object, why: why === 'cluster' ? undefined : why })
-    else if (kindOf(object) === '/PersistentVolumeClaim') returns.push(returnOfClaim(object, (name) => volumeNow(name) ?? volumesBack.get(name)))
+    else if (kindOf(object) === '/PersistentVolumeClaim')
+      returns.push(returnOfClaim(object, (name) => volumeNow(name) ?? volumesBack.get(name)))
     else if (kindOf(object) !== '/PersistentVolume') returns.push({ object: asNew(object), uid: uidOf(object) })
     else if (isEmptied(object)) left.push({ object, why: undefined })
     else {

@@ -16,22 +16,38 @@ export interface ClaimReturn {
 
 /** The volume without the uid of its claim: whichever claim of that name is there may have it. */
 export function released(volume: JsonObject): JsonObject {
-  return mapField(volume, 'spec', (spec) => mapField(spec, 'claimRef', (claim) => withFields(claim, { uid: undefined, resourceVersion: undefined })))
+  return mapField(volume, 'spec', (spec) =>
+    mapField(spec, 'claimRef', (claim) => withFields(claim, { uid: undefined, resourceVersion: undefined })),
+  )
 }
 
 /** The merge patch that does the same. */
 export const releasePatch: JsonObject = { spec: { claimRef: { uid: null, resourceVersion: null } } }
 
 const isOf = (volume: JsonObject, claim: JsonObject): boolean =>
-  stringIn(volume, 'spec', 'claimRef', 'name') === stringIn(claim, 'metadata', 'name') && stringIn(volume, 'spec', 'claimRef', 'namespace') === stringIn(claim, 'metadata', 'namespace')
+  stringIn(volume, 'spec', 'claimRef', 'name') === stringIn(claim, 'metadata', 'name') &&
+  stringIn(volume, 'spec', 'claimRef', 'namespace') === stringIn(claim, 'metadata', 'namespace')
 
 /** `claim` as it was; `volume` is the one that it names, as it is now. */
 export function returnClaim(claim: JsonObject, volume: JsonObject | undefined): ClaimReturn {
   const notes = { [bindCompleted]: undefined, [boundByController]: undefined }
-  const annotated = (changes: JsonObject): JsonObject => mapField(claim, 'metadata', (metadata) => mapField(metadata, 'annotations', (annotations) => withFields(annotations, changes)))
+  const annotated = (changes: JsonObject): JsonObject =>
+    mapField(claim, 'metadata', (metadata) =>
+      mapField(metadata, 'annotations', (annotations) => withFields(annotations, changes)),
+    )
   const name = stringIn(claim, 'spec', 'volumeName')
-  const isKept = volume !== undefined && !has(volume, 'metadata', 'deletionTimestamp') && (!has(volume, 'spec', 'claimRef') || isOf(volume, claim))
-  if (isKept && name !== '') return { claim: annotated(notes), releases: has(volume, 'spec', 'claimRef', 'uid'), isEmpty: false }
+  const isKept =
+    volume !== undefined &&
+    !has(volume, 'metadata', 'deletionTimestamp') &&
+    (!has(volume, 'spec', 'claimRef') || isOf(volume, claim))
+  if (isKept && name !== '')
+    return { claim: annotated(notes), releases: has(volume, 'spec', 'claimRef', 'uid'), isEmpty: false }
   // Where the volume was says nothing about where the next one should be.
-  return { claim: mapField(annotated({ ...notes, [selectedNode]: undefined }), 'spec', (spec) => withFields(spec, { volumeName: undefined })), releases: false, isEmpty: name !== '' }
+  return {
+    claim: mapField(annotated({ ...notes, [selectedNode]: undefined }), 'spec', (spec) =>
+      withFields(spec, { volumeName: undefined }),
+    ),
+    releases: false,
+    isEmpty: name !== '',
+  }
 }

@@ -10,7 +10,10 @@ export const addressOfAnnotation = 'shoal.dev/address-of'
 
 /** The name of the Service that stands for a host name: a DNS label that begins with a letter. */
 export function serviceNameOf(name: string): string {
-  const dashed = name.toLowerCase().replaceAll(/[^a-z0-9-]/g, '-').replace(/^-+/, '')
+  const dashed = name
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9-]/g, '-')
+    .replace(/^-+/, '')
   const withLetter = /^[a-z]/.test(dashed) ? dashed : `s-${dashed}`
   return withLetter.slice(0, 63).replace(/-+$/, '')
 }

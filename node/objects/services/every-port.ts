@@ -6,4 +6,5 @@ import type { ObjectMeta } from '../generated/meta-v1.ts'
 export const everyPortLabel = 'shoal.dev/every-port'
 
 /** Whether a Service asks for that, or an EndpointSlice is of one that does. */
-export const servesEveryPort = ({ metadata }: { readonly metadata: ObjectMeta }): boolean => metadata.labels?.[everyPortLabel] === 'true'
+export const servesEveryPort = ({ metadata }: { readonly metadata: ObjectMeta }): boolean =>
+  metadata.labels?.[everyPortLabel] === 'true'

@@ -17,7 +17,13 @@ export function rangesOf(ports: readonly NetworkPolicyPort[], pods: readonly Pod
     const protocol = name === 'UDP' ? 'udp' : name === 'SCTP' ? 'sctp' : 'tcp'
     if (port === undefined) return [{ protocol, first: 0, last: 65_535 }]
     if (typeof port === 'number') return [{ protocol, first: port, last: endPort ?? port }]
-    const named = pods.flatMap((pod) => [...pod.spec?.initContainers ?? [], ...pod.spec?.containers ?? []].flatMap((container) => container.ports ?? []))
-    return named.filter((one) => one.name === port && (one.protocol ?? 'TCP') === name).map(({ containerPort }) => ({ protocol, first: containerPort, last: containerPort }))
+    const named = pods.flatMap((pod) =>
+      [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].flatMap(
+        (container) => container.ports ?? [],
+      ),
+    )
+    return named
+      .filter((one) => one.name === port && (one.protocol ?? 'TCP') === name)
+      .map(({ containerPort }) => ({ protocol, first: containerPort, last: containerPort }))
   })
 }

@@ -27,21 +27,39 @@ export interface Occupied {
 /** Addresses that are not routed (RFC 6890). */
 const special: Occupied = {
   by: 'special uses',
-  ranges: ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/4', '240.0.0.0/4', '::/127', 'fe80::/10', 'ff00::/8'],
+  ranges: [
+    '0.0.0.0/8',
+    '127.0.0.0/8',
+    '169.254.0.0/16',
+    '224.0.0.0/4',
+    '240.0.0.0/4',
+    '::/127',
+    'fe80::/10',
+    'ff00::/8',
+  ],
 }
 
 /** What a machine has: its networks as its Node's annotation lists them, and the addresses of its status. */
-export const occupiedByNode = (name: string, networks: string, addresses: readonly string[]): Occupied =>
-  ({ by: `the Node ${name}`, ranges: [...networks.split(','), ...addresses] })
+export const occupiedByNode = (name: string, networks: string, addresses: readonly string[]): Occupied => ({
+  by: `the Node ${name}`,
+  ranges: [...networks.split(','), ...addresses],
+})
 
 /** What a pool gives to load balancers. */
-export const occupiedByPool = (name: string, ranges: readonly string[]): Occupied => ({ by: `the AddressPool ${name}`, ranges })
+export const occupiedByPool = (name: string, ranges: readonly string[]): Occupied => ({
+  by: `the AddressPool ${name}`,
+  ranges,
+})
 
 /** Why no Service may have an address of the network; undefined if they may. */
 export function obstacleTo(cidr: string, ranges: ObjectRanges, others: readonly Occupied[]): string | undefined {
   const network = addressRange(cidr)
   if (network === undefined) return undefined
-  const ofCluster = [{ by: 'Pods', ranges: [ranges.pods, podNetworkIpv6] }, { by: 'the tunnel', ranges: [ranges.tunnel ?? ''] }, special]
+  const ofCluster = [
+    { by: 'Pods', ranges: [ranges.pods, podNetworkIpv6] },
+    { by: 'the tunnel', ranges: [ranges.tunnel ?? ''] },
+    special,
+  ]
   const isInTheWay = (text: string): boolean => {
     const range = addressRange(text)
     return range !== undefined && familyOf(text) === familyOf(cidr) && overlaps(range, network)

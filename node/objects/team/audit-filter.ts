@@ -6,7 +6,9 @@ import type { JsonObject } from '../json.ts'
 export const auditFilterFields = ['user', 'verb', 'namespace', 'resource', 'name', 'id'] as const
 
 /** Besides those: `since` and `until` in milliseconds since 1970, and `failed`. */
-export type AuditFilter = { readonly [field in (typeof auditFilterFields)[number] | 'since' | 'until' | 'failed']?: string }
+export type AuditFilter = {
+  readonly [field in (typeof auditFilterFields)[number] | 'since' | 'until' | 'failed']?: string
+}
 
 /** When the event was written, in milliseconds since 1970. */
 export const eventTimeMs = (event: JsonObject): number => Date.parse(stringIn(event, 'stageTimestamp'))
@@ -19,11 +21,17 @@ export function passesFilter(event: JsonObject, filter: AuditFilter): boolean {
     user: [stringIn(event, 'user', 'username'), stringIn(event, 'impersonatedUser', 'username')],
     verb: [stringIn(event, 'verb')],
     namespace: [stringIn(target, 'namespace')],
-    resource: [resource, `${resource}/${stringIn(target, 'subresource')}`, `${resource}.${stringIn(target, 'apiGroup')}`],
+    resource: [
+      resource,
+      `${resource}/${stringIn(target, 'subresource')}`,
+      `${resource}.${stringIn(target, 'apiGroup')}`,
+    ],
     name: [stringIn(target, 'name')],
     id: [stringIn(event, 'auditID')],
   }
-  const hasAll = auditFilterFields.every((field) => filter[field] === undefined || values[field].includes(filter[field]))
+  const hasAll = auditFilterFields.every(
+    (field) => filter[field] === undefined || values[field].includes(filter[field]),
+  )
   const timeMs = eventTimeMs(event)
   const isInTime = timeMs >= Number(filter.since ?? 0) && timeMs <= Number(filter.until ?? Infinity)
   const hasFailed = (numberIn(event, 'responseStatus', 'code') ?? 0) >= 400

@@ -55,45 +55,69 @@ interface AskedResource {
 export type Asked = AskedResource | { readonly kind: 'path'; readonly verb: string; readonly path: string }
 
 const ruleFields = {
-  level: 'string', users: texts, userGroups: texts, verbs: texts, namespaces: texts, nonResourceURLs: texts, omitStages: texts, omitManagedFields: 'boolean',
+  level: 'string',
+  users: texts,
+  userGroups: texts,
+  verbs: texts,
+  namespaces: texts,
+  nonResourceURLs: texts,
+  omitStages: texts,
+  omitManagedFields: 'boolean',
   resources: { listOf: { fields: { group: 'string', resources: texts, resourceNames: texts } } },
 } as const
 
 const fileKind: FileKind = {
   kind: 'Policy',
   apiVersions: ['audit.k8s.io/v1'],
-  fields: { metadata: 'anything', omitStages: texts, omitManagedFields: 'boolean', rules: { listOf: { fields: ruleFields } } },
+  fields: {
+    metadata: 'anything',
+    omitStages: texts,
+    omitManagedFields: 'boolean',
+    rules: { listOf: { fields: ruleFields } },
+  },
 }
 
 function stageProblems(given: readonly string[], path: string): readonly string[] {
   const isStage = (name: string): boolean => stages.some((stage) => stage === name)
-  return given.flatMap((name, index) => (isStage(name) ? [] : [invalidValue(`${path}[${index}]`, name, `allowed stages are ${stages.join(',')}`)]))
+  return given.flatMap((name, index) =>
+    isStage(name) ? [] : [invalidValue(`${path}[${index}]`, name, `allowed stages are ${stages.join(',')}`)],
+  )
 }
 
 function* ruleProblems(given: JsonObject, rule: Rule, path: string): Iterable<string> {
   const level = stringIn(given, 'level')
   const supported = levels.map((one) => `"${one}"`).join(', ')
   if (level === '') yield requiredValue(`${path}.level`)
-  else if (level !== rule.level) yield `${path}.level: Unsupported value: ${JSON.stringify(level)}: supported values: ${supported}`
+  else if (level !== rule.level)
+    yield `${path}.level: Unsupported value: ${JSON.stringify(level)}: supported values: ${supported}`
   for (const [index, url] of rule.paths.entries()) {
     const at = `${path}.nonResourceURLs[${index}]`
-    if (url !== '*' && !url.startsWith('/')) yield invalidValue(at, url, "non-resource URL rules must begin with a '/' character")
-    if (url.slice(0, -1).includes('*')) yield invalidValue(at, url, "non-resource URL wildcards '*' must be the final character of the rule")
+    if (url !== '*' && !url.startsWith('/'))
+      yield invalidValue(at, url, "non-resource URL rules must begin with a '/' character")
+    if (url.slice(0, -1).includes('*'))
+      yield invalidValue(at, url, "non-resource URL wildcards '*' must be the final character of the rule")
   }
   for (const { group, resources, names } of rule.resources) {
     const wrong = group === '' || group === '*' ? [] : dnsSubdomain(group)
     if (wrong.length > 0) yield invalidValue(`${path}.resources.group`, group, wrong.join(','))
-    if (names.length > 0 && resources.length === 0) yield invalidValue(`${path}.resources.resourceNames`, names, 'using resourceNames requires at least one resource')
+    if (names.length > 0 && resources.length === 0)
+      yield invalidValue(`${path}.resources.resourceNames`, names, 'using resourceNames requires at least one resource')
   }
   yield* stageProblems(stringsIn(given, 'omitStages'), `${path}.omitStages`)
   if (rule.paths.length > 0 && isAboutResources(rule)) {
-    yield invalidValue(`${path}.nonResourceURLs`, rule.paths, 'rules cannot apply to both regular resources and non-resource URLs')
+    yield invalidValue(
+      `${path}.nonResourceURLs`,
+      rule.paths,
+      'rules cannot apply to both regular resources and non-resource URLs',
+    )
   }
 }
 
 function ruleOf(given: JsonObject, file: JsonObject): Rule {
   const resources = objectsIn(given, 'resources').map((one) => ({
-    group: stringIn(one, 'group'), resources: stringsIn(one, 'resources'), names: stringsIn(one, 'resourceNames'),
+    group: stringIn(one, 'group'),
+    resources: stringsIn(one, 'resources'),
+    names: stringsIn(one, 'resourceNames'),
   }))
   return {
     level: levels.find((level) => level === given['level']) ?? 'None',
@@ -128,13 +152,18 @@ const admits = (list: readonly string[], value: string): boolean => list.length 
 function hasResource({ group, resources, names }: Resources, asked: AskedResource): boolean {
   if (group !== asked.group && group !== '*') return false
   const { resource, subresource } = asked
-  const spellings = ['*', `${resource}/*`, ...(subresource === '' ? [resource] : [`${resource}/${subresource}`, `*/${subresource}`])]
+  const spellings = [
+    '*',
+    `${resource}/*`,
+    ...(subresource === '' ? [resource] : [`${resource}/${subresource}`, `*/${subresource}`]),
+  ]
   return resources.length === 0 || (admits(names, asked.name) && resources.some((one) => spellings.includes(one)))
 }
 
 function hasTarget(rule: Rule, asked: Asked): boolean {
   if (asked.kind === 'path') {
-    const isIt = (url: string): boolean => (url.endsWith('*') ? asked.path.startsWith(url.slice(0, -1)) : url === asked.path)
+    const isIt = (url: string): boolean =>
+      url.endsWith('*') ? asked.path.startsWith(url.slice(0, -1)) : url === asked.path
     return !isAboutResources(rule) && (rule.paths.length === 0 || rule.paths.some(isIt))
   }
   if (rule.paths.length > 0 || !admits(rule.namespaces, asked.namespace)) return false
@@ -144,7 +173,12 @@ function hasTarget(rule: Rule, asked: Asked): boolean {
 const unrecorded: AuditVerdict = { level: 'None', omitStages: [], omitManagedFields: false }
 
 /** What the policy wants of a request. Whoever was not authenticated has no name and no groups. */
-export function auditVerdict(policy: AuditPolicy, user: { readonly name: string; readonly groups: readonly string[] }, asked: Asked): AuditVerdict {
-  const hasUser = ({ users, groups }: Rule): boolean => admits(users, user.name) && (groups.length === 0 || user.groups.some((one) => groups.includes(one)))
+export function auditVerdict(
+  policy: AuditPolicy,
+  user: { readonly name: string; readonly groups: readonly string[] },
+  asked: Asked,
+): AuditVerdict {
+  const hasUser = ({ users, groups }: Rule): boolean =>
+    admits(users, user.name) && (groups.length === 0 || user.groups.some((one) => groups.includes(one)))
   return policy.find((rule) => admits(rule.verbs, asked.verb) && hasUser(rule) && hasTarget(rule, asked)) ?? unrecorded
 }

@@ -16,7 +16,10 @@ import type { Json } from '../json.ts'
 export type Subject = 'claims' | 'user'
 
 const userFields = new Map([
-  ['username', stringType], ['uid', stringType], ['groups', listOf(stringType)], ['extra', mapOf(stringType, listOf(stringType))],
+  ['username', stringType],
+  ['uid', stringType],
+  ['groups', listOf(stringType)],
+  ['extra', mapOf(stringType, listOf(stringType))],
 ])
 
 const subjectTypes = {
@@ -25,25 +28,44 @@ const subjectTypes = {
 }
 
 /** Compiles an expression, or says why it is none. A condition must be known to be true or false. */
-export function compileAbout(subject: Subject, text: string, isCondition: boolean): Compiled | { readonly problem: string } {
-  const compiled = compileExpression(text, { functions: kubernetesFunctions, variables: new Map([[subject, subjectTypes[subject]]]) })
+export function compileAbout(
+  subject: Subject,
+  text: string,
+  isCondition: boolean,
+): Compiled | { readonly problem: string } {
+  const compiled = compileExpression(text, {
+    functions: kubernetesFunctions,
+    variables: new Map([[subject, subjectTypes[subject]]]),
+  })
   if ('problem' in compiled) return { problem: `compilation failed: ${compiled.problem}` }
   return isCondition && compiled.type.kind !== 'bool' ? { problem: 'must evaluate to bool' } : compiled
 }
 
 /** Whether the expression has `claims.NAME` in it. */
 export function usesClaim(tree: Expression, name: string): boolean {
-  const isIt = tree.kind === 'select' && tree.field === name && tree.operand.kind === 'identifier' && tree.operand.name === 'claims'
+  const isIt =
+    tree.kind === 'select' &&
+    tree.field === name &&
+    tree.operand.kind === 'identifier' &&
+    tree.operand.name === 'claims'
   return isIt || partsOf(tree).some((part) => usesClaim(part, name))
 }
 
-const escapes = new Map([['underscores', '__'], ['dot', '.'], ['dash', '-'], ['slash', '/']])
+const escapes = new Map([
+  ['underscores', '__'],
+  ['dot', '.'],
+  ['dash', '-'],
+  ['slash', '/'],
+])
 
 /** A map whose keys may be written as Kubernetes escapes names of fields: `a__dash__b` for `a-b`, and `__in__` for the keyword. */
 class EscapedMap extends MapValue {
   override get(key: Key): Value | undefined {
     if (typeof key !== 'string' || !key.includes('__')) return super.get(key)
-    const plain = key.replaceAll(/__([a-z]+)__/g, (whole, word: string) => escapes.get(word) ?? (whole === key ? word : whole))
+    const plain = key.replaceAll(
+      /__([a-z]+)__/g,
+      (whole, word: string) => escapes.get(word) ?? (whole === key ? word : whole),
+    )
     return super.get(key) ?? super.get(plain)
   }
 }

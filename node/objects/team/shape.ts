@@ -4,21 +4,30 @@ import { isObject } from '../encoding.ts'
 import type { Json, JsonObject } from '../json.ts'
 
 /** What a value must look like. */
-export type Shape = 'string' | 'boolean' | 'anything' | { readonly listOf: Shape } | { readonly fields: { readonly [name: string]: Shape } }
+export type Shape =
+  | 'string'
+  | 'boolean'
+  | 'anything'
+  | { readonly listOf: Shape }
+  | { readonly fields: { readonly [name: string]: Shape } }
 
 /** A list of texts. */
 export const texts: Shape = { listOf: 'string' }
 
 /** A value is there, and wrong. */
-export const invalidValue = (path: string, value: Json, why: string): string => `${path}: Invalid value: ${JSON.stringify(value)}: ${why}`
+export const invalidValue = (path: string, value: Json, why: string): string =>
+  `${path}: Invalid value: ${JSON.stringify(value)}: ${why}`
 
 /** A value is missing. */
-export const requiredValue = (path: string, why = ''): string => `${path}: Required value${why === '' ? '' : `: ${why}`}`
+export const requiredValue = (path: string, why = ''): string =>
+  `${path}: Required value${why === '' ? '' : `: ${why}`}`
 
 /** The values that an earlier one of the list has already. Empty ones do not count. */
 export function duplicates(values: readonly string[], pathAt: (index: number) => string): readonly string[] {
   const isRepeated = (value: string, index: number): boolean => value !== '' && values.indexOf(value) < index
-  return values.flatMap((value, index) => (isRepeated(value, index) ? [`${pathAt(index)}: Duplicate value: ${JSON.stringify(value)}`] : []))
+  return values.flatMap((value, index) =>
+    isRepeated(value, index) ? [`${pathAt(index)}: Duplicate value: ${JSON.stringify(value)}`] : [],
+  )
 }
 
 function shapeProblems(value: Json | undefined, shape: Shape, path: string): readonly string[] {
@@ -48,6 +57,7 @@ export interface FileKind {
 export function fileProblems(file: JsonObject, { kind, apiVersions, fields }: FileKind): readonly string[] {
   if (file['kind'] !== kind) return [invalidValue('kind', file['kind'] ?? '', `must be ${kind}`)]
   const isKnownVersion = apiVersions.some((version) => version === file['apiVersion'])
-  if (!isKnownVersion) return [invalidValue('apiVersion', file['apiVersion'] ?? '', `must be ${apiVersions.join(' or ')}`)]
+  if (!isKnownVersion)
+    return [invalidValue('apiVersion', file['apiVersion'] ?? '', `must be ${apiVersions.join(' or ')}`)]
   return shapeProblems(file, { fields: { apiVersion: 'string', kind: 'string', ...fields } }, '')
 }

@@ -19,7 +19,9 @@ export const attachedName = ({ driver, volumeHandle }: CsiVolume): string => `${
 /** The volume of this name there, or undefined if it is of another kind. */
 export function volumeOfName(name: string): CsiVolume | undefined {
   const at = name.indexOf('^')
-  return name.startsWith(prefix) && at > 0 ? { driver: name.slice(prefix.length, at), volumeHandle: name.slice(at + 1) } : undefined
+  return name.startsWith(prefix) && at > 0
+    ? { driver: name.slice(prefix.length, at), volumeHandle: name.slice(at + 1) }
+    : undefined
 }
 
 /** The name of the VolumeAttachment for the volume and the Node. */
@@ -27,7 +29,8 @@ export const attachmentName = ({ driver, volumeHandle }: CsiVolume, node: string
   `csi-${new Sha256().add(new TextEncoder().encode(volumeHandle + driver + node)).hex()}`
 
 /** Whether the VolumeAttachment has such a name. Others are of people and programs that look after them. */
-export const isOwnAttachment = ({ metadata }: VolumeAttachment): boolean => /^csi-[0-9a-f]{64}$/.test(metadata.name ?? '')
+export const isOwnAttachment = ({ metadata }: VolumeAttachment): boolean =>
+  /^csi-[0-9a-f]{64}$/.test(metadata.name ?? '')
 
 /** Whether the volumes of a driver are attached before a Node mounts them. One that has not declared itself counts as such. */
 export const isAttachable = (driver: CSIDriver | undefined): boolean => driver?.spec?.attachRequired !== false

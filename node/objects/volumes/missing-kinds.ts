@@ -16,7 +16,11 @@ const successors: ReadonlyMap<string, string> = new Map([
   ['scaleIO', 'csi-vxflexos.dellemc.com'],
   ['storageos', 'csi.storageos.com'],
   ['vsphereVolume', 'csi.vsphere.vmware.com'],
-  ['fc', ''], ['flexVolume', ''], ['flocker', ''], ['glusterfs', ''], ['photonPersistentDisk', ''],
+  ['fc', ''],
+  ['flexVolume', ''],
+  ['flocker', ''],
+  ['glusterfs', ''],
+  ['photonPersistentDisk', ''],
 ])
 
 /** What to take in the place of a kind that is missing; undefined for one that works. */

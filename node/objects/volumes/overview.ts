@@ -25,7 +25,13 @@ export function volumeStatusOf(volume: PersistentVolume, nodes: readonly Node[],
   const { namespace, name: claim } = volume.spec?.claimRef ?? {}
   const peer = homeOf(volume) ?? ''
   const report = folderReportOf(nodes.find(({ metadata }) => metadata.name === peer))
-  return { claim: `${namespace}/${claim}`, volume: name, peer, sizeBytes: report?.sizes.get(name), copy: copyStatusOf(volume, nowMs) }
+  return {
+    claim: `${namespace}/${claim}`,
+    volume: name,
+    peer,
+    sizeBytes: report?.sizes.get(name),
+    copy: copyStatusOf(volume, nowMs),
+  }
 }
 
 /** What is wrong with the copies, as a phrase; undefined if nothing is. */
@@ -59,13 +65,20 @@ function deletedOn(node: Node, nowMs: number): readonly DeletedVolumeStatus[] {
 }
 
 /** All data that lies on the peers. */
-export function volumesStatusOf(volumes: readonly PersistentVolume[], nodes: readonly Node[], nowMs: number): VolumesStatus {
+export function volumesStatusOf(
+  volumes: readonly PersistentVolume[],
+  nodes: readonly Node[],
+  nowMs: number,
+): VolumesStatus {
   const claimed = volumes.filter((volume) => isOwnVolume(volume) && volume.spec?.claimRef !== undefined)
   const bound = claimed.filter((volume) => volume.status?.phase === 'Bound' && !isSetAside(volume))
   // For a moment after a move a claim has two.
   const used = new Map(bound.map((volume) => [volume.spec?.claimRef?.uid, volume]))
-  const shown = (some: readonly PersistentVolume[]): readonly VolumeStatus[] => some.map((volume) => volumeStatusOf(volume, nodes, nowMs)).sort(worstFirst)
-  const living = new Set(volumes.filter(({ metadata }) => metadata.deletionTimestamp === undefined).map(({ metadata }) => metadata.name))
+  const shown = (some: readonly PersistentVolume[]): readonly VolumeStatus[] =>
+    some.map((volume) => volumeStatusOf(volume, nodes, nowMs)).sort(worstFirst)
+  const living = new Set(
+    volumes.filter(({ metadata }) => metadata.deletionTimestamp === undefined).map(({ metadata }) => metadata.name),
+  )
   // A peer that is away still lists a folder that has come back since.
   const deleted = nodes.flatMap((node) => deletedOn(node, nowMs)).filter(({ volume }) => !living.has(volume))
   return {
@@ -89,7 +102,9 @@ export function copyFindings({ used }: Pick<VolumesStatus, 'used'>): readonly Co
   const findings = used.flatMap(({ claim, peer, copy }): readonly CopyFinding[] => {
     const complaint = copyComplaint(copy)
     if (complaint === undefined) return []
-    return [{ level: copy?.isOverdue === true ? 'broken' : 'warning', text: `the volume ${claim} on ${peer}: ${complaint}` }]
+    return [
+      { level: copy?.isOverdue === true ? 'broken' : 'warning', text: `the volume ${claim} on ${peer}: ${complaint}` },
+    ]
   })
   if (findings.length <= namedMost + 1) return findings
   const rest = findings.slice(namedMost)

@@ -19,7 +19,8 @@ const driver = 'restore.shoal.dev'
 const nobody = 'restoring'
 
 /** Whether the volume is filled only if its peer has no folder of it. */
-export const isFilledOnlyIfMissing = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[fillIfMissing] !== undefined
+export const isFilledOnlyIfMissing = ({ metadata }: PersistentVolume): boolean =>
+  metadata.annotations?.[fillIfMissing] !== undefined
 
 /** Whether the volume is a placeholder. */
 export const isPlaceholder = ({ spec }: PersistentVolume): boolean => spec?.csi?.driver === driver
@@ -27,21 +28,37 @@ export const isPlaceholder = ({ spec }: PersistentVolume): boolean => spec?.csi?
 /** The name of the placeholder that the claim waits for. A claim that was made from another one's text has that one's, which does not count. */
 export function awaitedBy({ metadata }: PersistentVolumeClaim): string | undefined {
   const name = metadata.annotations?.[restoringFrom]
-  return name === unnamedPlaceholder || name?.startsWith(`${placeholderPrefix}${metadata.uid}-`) === true ? name : undefined
+  return name === unnamedPlaceholder || name?.startsWith(`${placeholderPrefix}${metadata.uid}-`) === true
+    ? name
+    : undefined
 }
 
 /** The placeholder of a claim. `attempt` tells it, and the volume after it, from those of earlier restores. */
-export function placeholderFor(claim: PersistentVolumeClaim, copies: readonly Copy[], attempt: string, policy: string | undefined): PersistentVolume {
+export function placeholderFor(
+  claim: PersistentVolumeClaim,
+  copies: readonly Copy[],
+  attempt: string,
+  policy: string | undefined,
+): PersistentVolume {
   const name = `${placeholderPrefix}${claim.metadata.uid}-${attempt}`
   return {
-    metadata: { name, annotations: { ...fillingFrom(copies), ...(policy === undefined ? {} : { [formerPolicy]: policy }) } },
+    metadata: {
+      name,
+      annotations: { ...fillingFrom(copies), ...(policy === undefined ? {} : { [formerPolicy]: policy }) },
+    },
     spec: {
       capacity: { storage: claim.spec?.resources?.requests?.['storage'] ?? '1' },
       accessModes: claim.spec?.accessModes,
       volumeMode: 'Filesystem',
       persistentVolumeReclaimPolicy: 'Retain',
       csi: { driver, volumeHandle: name },
-      claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace: claim.metadata.namespace, name: claim.metadata.name, uid: nobody },
+      claimRef: {
+        apiVersion: 'v1',
+        kind: 'PersistentVolumeClaim',
+        namespace: claim.metadata.namespace,
+        name: claim.metadata.name,
+        uid: nobody,
+      },
     },
     status: { phase: 'Released' },
   }

@@ -22,16 +22,21 @@ interface SnapshotObject {
 
 export interface VolumeSnapshot extends SnapshotObject {
   readonly spec: {
-    readonly source: { readonly persistentVolumeClaimName?: string | undefined; readonly volumeSnapshotContentName?: string | undefined }
+    readonly source: {
+      readonly persistentVolumeClaimName?: string | undefined
+      readonly volumeSnapshotContentName?: string | undefined
+    }
     readonly volumeSnapshotClassName?: string | undefined
   }
-  readonly status?: {
-    readonly boundVolumeSnapshotContentName?: string | undefined
-    readonly creationTime?: string | undefined
-    readonly readyToUse?: boolean | undefined
-    readonly restoreSize?: string | undefined
-    readonly error?: { readonly message?: string | undefined; readonly time?: string | undefined } | undefined
-  } | undefined
+  readonly status?:
+    | {
+        readonly boundVolumeSnapshotContentName?: string | undefined
+        readonly creationTime?: string | undefined
+        readonly readyToUse?: boolean | undefined
+        readonly restoreSize?: string | undefined
+        readonly error?: { readonly message?: string | undefined; readonly time?: string | undefined } | undefined
+      }
+    | undefined
 }
 
 export interface VolumeSnapshotContent extends SnapshotObject {
@@ -41,15 +46,21 @@ export interface VolumeSnapshotContent extends SnapshotObject {
     readonly source: { readonly volumeHandle?: string | undefined; readonly snapshotHandle?: string | undefined }
     readonly sourceVolumeMode?: string | undefined
     readonly volumeSnapshotClassName?: string | undefined
-    readonly volumeSnapshotRef: { readonly namespace?: string | undefined; readonly name?: string | undefined; readonly uid?: string | undefined }
+    readonly volumeSnapshotRef: {
+      readonly namespace?: string | undefined
+      readonly name?: string | undefined
+      readonly uid?: string | undefined
+    }
   }
-  readonly status?: {
-    /** Nanoseconds. */
-    readonly creationTime?: number | undefined
-    readonly readyToUse?: boolean | undefined
-    readonly restoreSize?: number | undefined
-    readonly snapshotHandle?: string | undefined
-  } | undefined
+  readonly status?:
+    | {
+        /** Nanoseconds. */
+        readonly creationTime?: number | undefined
+        readonly readyToUse?: boolean | undefined
+        readonly restoreSize?: number | undefined
+        readonly snapshotHandle?: string | undefined
+      }
+    | undefined
 }
 
 export interface VolumeSnapshotClass extends SnapshotObject {
@@ -64,7 +75,9 @@ export function snapshotOf({ spec }: PersistentVolumeClaim): string | undefined 
 }
 
 /** Whether the claim gets a volume of ours from a snapshot: it lies where the snapshot does, and no Pod's Node is waited for. */
-export const isFromOwnSnapshot = (claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): boolean => storageClass?.provisioner === ownProvisioner && snapshotOf(claim) !== undefined
+export const isFromOwnSnapshot = (claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): boolean =>
+  storageClass?.provisioner === ownProvisioner && snapshotOf(claim) !== undefined
 
 /** Whether the volume still waits for the content that it begins with. */
-export const isToBeCopied = ({ metadata: { annotations } }: PersistentVolume): boolean => annotations?.[copyOf] !== undefined && annotations[copiedAt] === undefined
+export const isToBeCopied = ({ metadata: { annotations } }: PersistentVolume): boolean =>
+  annotations?.[copyOf] !== undefined && annotations[copiedAt] === undefined

@@ -28,7 +28,11 @@ export interface Answer {
 }
 
 /** The subject that an object is. */
-export const subjectOf = (kind: Kind, { metadata: { namespace = '', name = '' } }: Item): Subject => ({ kind, namespace, name })
+export const subjectOf = (kind: Kind, { metadata: { namespace = '', name = '' } }: Item): Subject => ({
+  kind,
+  namespace,
+  name,
+})
 
 /** A cause that does not pass by itself. */
 export const broken = (what: string, remedy = ''): Cause => ({ level: 'broken', what, remedy })
@@ -40,14 +44,19 @@ export const note = (what: string, remedy = ''): Cause => ({ level: 'note', what
 const worstFirst: readonly Level[] = ['broken', 'waiting', 'note']
 
 /** The level of the worst cause; `note` if there is none. */
-export const levelOf = (causes: readonly Cause[]): Level => worstFirst.find((level) => causes.some((cause) => cause.level === level)) ?? 'note'
+export const levelOf = (causes: readonly Cause[]): Level =>
+  worstFirst.find((level) => causes.some((cause) => cause.level === level)) ?? 'note'
 
 /** Whether nothing is broken or waited for. */
 export const isWell = ({ causes }: Pick<Answer, 'causes'>): boolean => levelOf(causes) === 'note'
 
 /** A cause that is as bad as what lies behind it. */
-export const leadingTo = (what: string, behind: readonly Answer[]): Cause =>
-  ({ level: levelOf(behind.flatMap(({ causes }) => causes)), what, remedy: '', behind })
+export const leadingTo = (what: string, behind: readonly Answer[]): Cause => ({
+  level: levelOf(behind.flatMap(({ causes }) => causes)),
+  what,
+  remedy: '',
+  behind,
+})
 
 /** The last link of the worst chain: what to say where there is room for one line. */
 export function rootCause(causes: readonly Cause[]): Cause | undefined {
@@ -58,4 +67,5 @@ export function rootCause(causes: readonly Cause[]): Cause | undefined {
 }
 
 /** Whether something began more than `patienceMs` ago. What has no time has just begun. */
-export const hasLasted = (since: string | null | undefined, patienceMs: number, nowMs: number): boolean => nowMs - Date.parse(since ?? '') > patienceMs
+export const hasLasted = (since: string | null | undefined, patienceMs: number, nowMs: number): boolean =>
+  nowMs - Date.parse(since ?? '') > patienceMs

@@ -31,11 +31,20 @@ function causesOf(backend: Backend, requests: string, world: World): readonly Ca
     const figures = others.length === 0 ? [] : [`The namespace ${namespace} has ${listed(others)}.`]
     return [{ ...broken(`${leads}, which does not exist`, 'Make it, or correct the name.'), figures }]
   }
-  const ofProtocol = service.spec?.ports?.find(({ port, protocol = 'TCP' }) => port === backend.port?.number && protocol === backend.protocol)
+  const ofProtocol = service.spec?.ports?.find(
+    ({ port, protocol = 'TCP' }) => port === backend.port?.number && protocol === backend.protocol,
+  )
   const port = ofProtocol ?? portOf(service, backend)
   if (port === undefined) {
-    const ports = (service.spec?.ports ?? []).map((one) => (one.name === undefined ? one.port : `${one.port} (${one.name})`))
-    return [broken(`${leads}, which has no port ${portText(backend)}`, `Name a port of the Service, not one of its Pods: it has ${listed(ports) || 'none'}.`)]
+    const ports = (service.spec?.ports ?? []).map((one) =>
+      one.name === undefined ? one.port : `${one.port} (${one.name})`,
+    )
+    return [
+      broken(
+        `${leads}, which has no port ${portText(backend)}`,
+        `Name a port of the Service, not one of its Pods: it has ${listed(ports) || 'none'}.`,
+      ),
+    ]
   }
   const answer = whyService(service, world, port)
   return isWell(answer) ? [] : [leadingTo(`${leads}, port ${port.port}`, [answer])]
@@ -51,7 +60,11 @@ export function backendCauses(backends: readonly Backend[], world: World): reado
 
 /** What only a peer finds out: a port that it cannot open, a key that does not fit its certificate. */
 export function peerReports(owner: Item, world: World): readonly Cause[] {
-  const reports = world.eventsOf(owner).filter(({ reason }) => reason === 'PeerNotServing' || reason === 'CertificateBroken')
+  const reports = world
+    .eventsOf(owner)
+    .filter(({ reason }) => reason === 'PeerNotServing' || reason === 'CertificateBroken')
   const recent = reports.filter(({ lastTimestamp }) => !hasLasted(lastTimestamp, recentEventMs, world.nowMs))
-  return [...new Set(recent.map(({ message }) => message))].map((message) => note(`A peer has lately reported: ${message}`))
+  return [...new Set(recent.map(({ message }) => message))].map((message) =>
+    note(`A peer has lately reported: ${message}`),
+  )
 }

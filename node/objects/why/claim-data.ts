@@ -5,7 +5,15 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../generated/core-
 import { isUnreachable } from '../pods/tolerations.ts'
 import { isOwnVolume } from '../volumes/classes.ts'
 import { copyComplaint, volumeStatusOf } from '../volumes/overview.ts'
-import { ageWords, type Choice, choiceWords, claimInstants, holdersWords, setAsideAt, setAsideOf } from '../volumes/replacing/choices.ts'
+import {
+  ageWords,
+  type Choice,
+  choiceWords,
+  claimInstants,
+  holdersWords,
+  setAsideAt,
+  setAsideOf,
+} from '../volumes/replacing/choices.ts'
 import { type Progress, progressOf } from '../volumes/replacing/progress.ts'
 import { current, notAsking, requestOf, requestPatch } from '../volumes/replacing/request.ts'
 import { kinds } from './kinds.ts'
@@ -50,7 +58,8 @@ export function ownVolumeOf({ spec, status }: PersistentVolumeClaim, world: Worl
   return volume !== undefined && isOwnVolume(volume) ? volume : undefined
 }
 
-const statusOf = (volume: PersistentVolume, world: World): VolumeStatus => volumeStatusOf(volume, world.list(kinds.nodes) ?? [], world.nowMs)
+const statusOf = (volume: PersistentVolume, world: World): VolumeStatus =>
+  volumeStatusOf(volume, world.list(kinds.nodes) ?? [], world.nowMs)
 
 /** A row of the list of claims. */
 export interface VolumeRow extends VolumeStatus {
@@ -60,21 +69,47 @@ export interface VolumeRow extends VolumeStatus {
 
 /** The volumes of the claims that the world surveys, by `namespace/name`. */
 export function volumeRows(world: World): ReadonlyMap<string, VolumeRow> {
-  const statuses = world.surveyed(kinds.claims).flatMap((claim) => ownVolumeOf(claim, world) ?? []).map((volume) => statusOf(volume, world))
+  const statuses = world
+    .surveyed(kinds.claims)
+    .flatMap((claim) => ownVolumeOf(claim, world) ?? [])
+    .map((volume) => statusOf(volume, world))
   return new Map(statuses.map((status) => [status.claim, { ...status, complaint: copyComplaint(status.copy) }]))
 }
 
-function startsOf(claim: PersistentVolumeClaim, volume: PersistentVolume, world: World, isPeerGone: boolean): Pick<ClaimData, 'copies' | 'setAside'> {
+function startsOf(
+  claim: PersistentVolumeClaim,
+  volume: PersistentVolume,
+  world: World,
+  isPeerGone: boolean,
+): Pick<ClaimData, 'copies' | 'setAside'> {
   const volumes = world.list(kinds.volumes) ?? [volume]
-  const start = (choice: Choice, source: string, at: string): Pick<Start, 'source' | 'at' | 'age' | 'warning' | 'patch'> =>
-    ({ source, at, age: ageWords(at, world.nowMs), warning: choiceWords(choice, volume, world.nowMs, isPeerGone).join(' '), patch: requestPatch(claim, source) })
+  const start = (
+    choice: Choice,
+    source: string,
+    at: string,
+  ): Pick<Start, 'source' | 'at' | 'age' | 'warning' | 'patch'> => ({
+    source,
+    at,
+    age: ageWords(at, world.nowMs),
+    warning: choiceWords(choice, volume, world.nowMs, isPeerGone).join(' '),
+    patch: requestPatch(claim, source),
+  })
   const copies = claimInstants(claim, volumes).map((instant) => ({
     ...start({ kind: 'copy', instant }, instant.id, instant.at),
-    bytes: instant.bytes, where: holdersWords(instant), isDamaged: instant.isDamaged, isEarlier: instant.volume !== volume.metadata.name,
+    bytes: instant.bytes,
+    where: holdersWords(instant),
+    isDamaged: instant.isDamaged,
+    isEarlier: instant.volume !== volume.metadata.name,
   }))
   const setAside = setAsideOf(claim, volumes).map((aside) => {
     const { volume: name, sizeBytes, peer } = statusOf(aside, world)
-    return { ...start({ kind: 'set aside', volume: aside }, name, setAsideAt(aside)), bytes: sizeBytes, where: peer, isDamaged: false, isEarlier: false }
+    return {
+      ...start({ kind: 'set aside', volume: aside }, name, setAsideAt(aside)),
+      bytes: sizeBytes,
+      where: peer,
+      isDamaged: false,
+      isEarlier: false,
+    }
   })
   return { copies, setAside }
 }
@@ -84,7 +119,8 @@ export function claimDataOf(namespace: string, name: string, world: World): Clai
   const claim = ifThere(world.get(kinds.claims, namespace, name))
   if (claim?.status?.phase !== 'Bound') return undefined
   const volume = ownVolumeOf(claim, world)
-  if (volume === undefined) return world.get(kinds.volumes, '', claim.spec?.volumeName ?? '') === 'hidden' ? 'hidden' : undefined
+  if (volume === undefined)
+    return world.get(kinds.volumes, '', claim.spec?.volumeName ?? '') === 'hidden' ? 'hidden' : undefined
   const status = statusOf(volume, world)
   const node = world.get(kinds.nodes, '', status.peer)
   const isPeerGone = node === 'missing' || (node !== 'hidden' && isUnreachable(node))
@@ -94,6 +130,7 @@ export function claimDataOf(namespace: string, name: string, world: World): Clai
     isPeerGone,
     progress: progressOf(claim),
     move: requestPatch(claim, current),
-    cancel: requestOf(claim) === undefined ? undefined : { metadata: { uid: claim.metadata.uid, annotations: notAsking } },
+    cancel:
+      requestOf(claim) === undefined ? undefined : { metadata: { uid: claim.metadata.uid, annotations: notAsking } },
   }
 }

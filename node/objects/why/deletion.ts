@@ -22,7 +22,7 @@ const ownFinalizers: ReadonlyMap<string, string> = new Map([
 ])
 
 /** A name as a shell takes it: names of roles may hold nearly anything. */
-const quoted = (name: string): string => (/^[\w.:/-]+$/.test(name) ? name : `'${name.replaceAll('\'', '\'\\\'\'')}'`)
+const quoted = (name: string): string => (/^[\w.:/-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`)
 
 /** What holds an object that is being deleted; nothing for any other. */
 export function finalizerCauses(kind: Kind, { metadata }: Item, nowMs: number): readonly Cause[] {
@@ -34,9 +34,18 @@ export function finalizerCauses(kind: Kind, { metadata }: Item, nowMs: number): 
   if (foreign < 0) return [{ level, what, remedy: finalizers.map((one) => ownFinalizers.get(one)).join(' ') }]
   const target = `${quoted(`${fullResource(kind)}/${name}`)}${namespace === undefined ? '' : ` -n ${namespace}`}`
   const patch = `kubectl patch ${target} --type json -p '[{"op":"remove","path":"/metadata/finalizers/${foreign}"}]'`
-  return [{ level, what, remedy: `The program that put ${finalizers[foreign]} there has to take it off: does it run? To go on without its clean-up: ${patch}` }]
+  return [
+    {
+      level,
+      what,
+      remedy: `The program that put ${finalizers[foreign]} there has to take it off: does it run? To go on without its clean-up: ${patch}`,
+    },
+  ]
 }
 
 /** Of an object of which nothing else is known. */
-export const whyAny = (kind: Kind, item: Item, world: World): Answer =>
-  ({ subject: subjectOf(kind, item), causes: finalizerCauses(kind, item, world.nowMs), well: 'Nothing is known to be wrong with it.' })
+export const whyAny = (kind: Kind, item: Item, world: World): Answer => ({
+  subject: subjectOf(kind, item),
+  causes: finalizerCauses(kind, item, world.nowMs),
+  well: 'Nothing is known to be wrong with it.',
+})

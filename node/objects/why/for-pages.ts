@@ -26,8 +26,12 @@ export type ListName = keyof typeof lists
 /** Of the objects of a list that are broken the root cause, by `Kind/namespace/name`. */
 export function troublesOf(list: ListName, world: World): ReadonlyMap<string, string> {
   const broken = lists[list](world).filter(({ causes }) => levelOf(causes) === 'broken')
-  return new Map(broken.flatMap(({ subject, alike = [], causes }) => {
-    const what = rootCause(causes)?.what ?? ''
-    return [subject, ...alike].map(({ kind, namespace, name }) => [`${kind.kind}/${namespace}/${name}`, what] as const)
-  }))
+  return new Map(
+    broken.flatMap(({ subject, alike = [], causes }) => {
+      const what = rootCause(causes)?.what ?? ''
+      return [subject, ...alike].map(
+        ({ kind, namespace, name }) => [`${kind.kind}/${namespace}/${name}`, what] as const,
+      )
+    }),
+  )
 }

@@ -37,26 +37,39 @@ export interface Entrance {
 }
 
 const isFault = ({ type, status }: Condition): boolean =>
-  (['Conflicted', 'PartiallyInvalid'].includes(type) ? status === 'True' : ['Accepted', 'Programmed', 'ResolvedRefs'].includes(type) && status === 'False')
+  ['Conflicted', 'PartiallyInvalid'].includes(type)
+    ? status === 'True'
+    : ['Accepted', 'Programmed', 'ResolvedRefs'].includes(type) && status === 'False'
 
 /** The messages of the conditions that tell of a fault, each once. */
-const faultsIn = (conditions: readonly Condition[]): readonly string[] => [...new Set(conditions.filter(isFault).map(({ message, reason }) => message || reason))]
+const faultsIn = (conditions: readonly Condition[]): readonly string[] => [
+  ...new Set(conditions.filter(isFault).map(({ message, reason }) => message || reason)),
+]
 
-const lateOrWaiting = ({ metadata }: Item, world: World): typeof broken => (hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs) ? broken : waiting)
+const lateOrWaiting = ({ metadata }: Item, world: World): typeof broken =>
+  hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs) ? broken : waiting
 
 /** The certificate that a listener shows for a host. */
-export function listenerCertificate({ gateway, listener: { protocol, tls, hostname = '' }, host }: Entrance, world: World): Certificate {
+export function listenerCertificate(
+  { gateway, listener: { protocol, tls, hostname = '' }, host }: Entrance,
+  world: World,
+): Certificate {
   if (tls?.mode === 'Passthrough') return { state: 'passthrough', causes: [] }
   const [first] = tls?.certificateRefs ?? []
   if (protocol === 'HTTP' || first === undefined) return { state: 'none', causes: [] }
   const secret = { namespace: first.namespace ?? gateway.metadata.namespace ?? '', name: first.name }
   // Certificates are ordered for the name of the listener.
   const ofListener = certificateOf({ owner: gateway, host: hostname.toLowerCase(), secret }, world)
-  return ofListener.state === 'valid' && host !== hostname ? certificateOf({ owner: gateway, host, secret }, world) : ofListener
+  return ofListener.state === 'valid' && host !== hostname
+    ? certificateOf({ owner: gateway, host, secret }, world)
+    : ofListener
 }
 
 function listenerCauses(entrance: Entrance, world: World): readonly Cause[] {
-  const { gateway, listener: { name, port } } = entrance
+  const {
+    gateway,
+    listener: { name, port },
+  } = entrance
   const { causes } = listenerCertificate(entrance, world)
   // What the status says of a certificate that is not there adds nothing to why it is not.
   if (!isWell({ causes })) return causes
@@ -65,7 +78,11 @@ function listenerCauses(entrance: Entrance, world: World): readonly Cause[] {
 }
 
 /** Parents of other kinds, such as the Services of a mesh, count as hidden. */
-function parentOf({ metadata }: Item, { kind = 'Gateway', namespace = metadata.namespace ?? '', name }: ParentReference, world: World): Found<Parent> {
+function parentOf(
+  { metadata }: Item,
+  { kind = 'Gateway', namespace = metadata.namespace ?? '', name }: ParentReference,
+  world: World,
+): Found<Parent> {
   if (kind === 'ListenerSet') return world.get(kinds.listenerSets, namespace, name)
   return kind === 'Gateway' ? world.get(kinds.gateways, namespace, name) : 'hidden'
 }
@@ -73,8 +90,12 @@ function parentOf({ metadata }: Item, { kind = 'Gateway', namespace = metadata.n
 /** Why a route or a ListenerSet has no word of its parent in its status. */
 function untakenCause(child: Item, parent: ParentReference, world: World): Cause {
   const { kind = 'Gateway', namespace = child.metadata.namespace ?? '', name } = parent
-  if (parentOf(child, parent, world) !== 'missing') return lateOrWaiting(child, world)(`The ${kind} ${name} has not taken it`)
-  return broken(`There is no ${kind} ${name} in the namespace ${namespace}`, 'Make it, or correct the name and the namespace of the parent.')
+  if (parentOf(child, parent, world) !== 'missing')
+    return lateOrWaiting(child, world)(`The ${kind} ${name} has not taken it`)
+  return broken(
+    `There is no ${kind} ${name} in the namespace ${namespace}`,
+    'Make it, or correct the name and the namespace of the parent.',
+  )
 }
 
 /** Reasons that only sum up what listeners say. A route is not to be blamed for a listener that it does not use. */
@@ -88,34 +109,60 @@ function ownCauses(gateway: Parent, world: World): readonly Cause[] {
   if (isSet(gateway)) return [untakenCause(gateway, gateway.spec.parentRef, world)]
   const name = gateway.spec.gatewayClassName
   const remedy = `Set spec.gatewayClassName to ${ownGatewayClass}.`
-  if (world.get(kinds.gatewayClasses, '', name) === 'missing') return [broken(`Nobody serves it: there is no GatewayClass ${name}`, remedy)]
-  return [lateOrWaiting(gateway, world)(`The controller of its class ${name} has not looked at it`, name === ownGatewayClass ? '' : `Does that controller run? Or: ${remedy}`)]
+  if (world.get(kinds.gatewayClasses, '', name) === 'missing')
+    return [broken(`Nobody serves it: there is no GatewayClass ${name}`, remedy)]
+  return [
+    lateOrWaiting(gateway, world)(
+      `The controller of its class ${name} has not looked at it`,
+      name === ownGatewayClass ? '' : `Does that controller run? Or: ${remedy}`,
+    ),
+  ]
 }
 
 /** A Gateway, as far as these of its entrances go. */
 function whyEntrances(gateway: Parent, entrances: readonly Entrance[], world: World): Answer {
   const all = [
-    ...finalizerCauses(kindOf(gateway), gateway, world.nowMs), ...ownCauses(gateway, world),
-    ...entrances.flatMap((entrance) => listenerCauses(entrance, world)), ...peerReports(gateway, world),
+    ...finalizerCauses(kindOf(gateway), gateway, world.nowMs),
+    ...ownCauses(gateway, world),
+    ...entrances.flatMap((entrance) => listenerCauses(entrance, world)),
+    ...peerReports(gateway, world),
   ]
-  const addresses = isSet(gateway) ? `the Gateway ${gateway.spec.parentRef.name}` : listed((gateway.status?.addresses ?? []).map(({ value }) => value ?? ''))
+  const addresses = isSet(gateway)
+    ? `the Gateway ${gateway.spec.parentRef.name}`
+    : listed((gateway.status?.addresses ?? []).map(({ value }) => value ?? ''))
   const routes = Math.max(0, ...(gateway.status?.listeners ?? []).map(({ attachedRoutes }) => attachedRoutes))
   const where = `${addresses}, port ${listed(entrances.map(({ listener }) => listener.port))}`
   const well = `It has ${counted(entrances.length, 'listener')} at ${where}${routes === 0 ? ', and no route' : ''}.`
-  return { subject: subjectOf(kindOf(gateway), gateway), causes: [...new Map(all.map((cause) => [cause.what, cause])).values()], well }
+  return {
+    subject: subjectOf(kindOf(gateway), gateway),
+    causes: [...new Map(all.map((cause) => [cause.what, cause])).values()],
+    well,
+  }
 }
 
 /** A Gateway or a ListenerSet with all its listeners. */
 export const whyGateway = (gateway: Parent, world: World): Answer =>
-  whyEntrances(gateway, gateway.spec.listeners.map((listener) => ({ gateway, listener, host: listener.hostname ?? '' })), world)
+  whyEntrances(
+    gateway,
+    gateway.spec.listeners.map((listener) => ({ gateway, listener, host: listener.hostname ?? '' })),
+    world,
+  )
 
 /** Whether a listener takes routes of this kind and namespace. What cannot be told counts as a yes. */
-function takes(gateway: Parent, { name, allowedRoutes }: Listener, { kind = 'HTTPRoute', metadata: { namespace = '' } }: Route, world: World): boolean {
+function takes(
+  gateway: Parent,
+  { name, allowedRoutes }: Listener,
+  { kind = 'HTTPRoute', metadata: { namespace = '' } }: Route,
+  world: World,
+): boolean {
   const taken = gateway.status?.listeners?.find((one) => one.name === name)?.supportedKinds
   if (taken?.some((one) => one.kind === kind) === false) return false
   const { from = 'Same', selector } = allowedRoutes?.namespaces ?? {}
   const home = from === 'Selector' ? world.get(kinds.namespaces, '', namespace) : 'missing'
-  return home === 'hidden' || admitsNamespace({ from, selector }, gateway.metadata.namespace, namespace, ifThere(home)?.metadata.labels)
+  return (
+    home === 'hidden' ||
+    admitsNamespace({ from, selector }, gateway.metadata.namespace, namespace, ifThere(home)?.metadata.labels)
+  )
 }
 
 /** Where a route wants to hold, as far as its Gateways can be read. */
@@ -125,17 +172,28 @@ export function entrancesOf(route: Route, world: World): readonly Entrance[] {
     const { sectionName, port } = parent
     const gateway = ifThere(parentOf(route, parent, world))
     if (gateway === undefined) return []
-    const meant = gateway.spec.listeners.filter((listener) => (sectionName ?? listener.name) === listener.name && (port ?? listener.port) === listener.port)
+    const meant = gateway.spec.listeners.filter(
+      (listener) => (sectionName ?? listener.name) === listener.name && (port ?? listener.port) === listener.port,
+    )
     const open = meant.filter((listener) => takes(gateway, listener, route, world))
-    return open.flatMap((listener) => commonHosts(listener.hostname, hostnames).map((host) => ({ gateway, listener, host })))
+    return open.flatMap((listener) =>
+      commonHosts(listener.hostname, hostnames).map((host) => ({ gateway, listener, host })),
+    )
   })
 }
 
 function parentCauses(route: Route, parent: ParentReference, world: World): readonly Cause[] {
-  const keyOf = ({ kind = 'Gateway', namespace = route.metadata.namespace, name, sectionName, port }: ParentReference): string => [kind, namespace, name, sectionName, port].join('/')
+  const keyOf = ({
+    kind = 'Gateway',
+    namespace = route.metadata.namespace,
+    name,
+    sectionName,
+    port,
+  }: ParentReference): string => [kind, namespace, name, sectionName, port].join('/')
   const conditions = route.status?.parents?.find(({ parentRef }) => keyOf(parentRef) === keyOf(parent))?.conditions
   // Services that are missing are told with the other backends.
-  if (conditions !== undefined) return faultsIn(conditions.filter(({ reason }) => reason !== 'BackendNotFound')).map((fault) => broken(fault))
+  if (conditions !== undefined)
+    return faultsIn(conditions.filter(({ reason }) => reason !== 'BackendNotFound')).map((fault) => broken(fault))
   return [untakenCause(route, parent, world)]
 }
 
@@ -143,24 +201,49 @@ const isForPort = ({ kind }: Route): boolean => kind === kinds.tcpRoutes.kind ||
 
 /** What a route is for, in words. */
 function servedBy(route: Route, entrances: readonly Entrance[]): string {
-  if (isForPort(route)) return entrances.length === 0 ? 'its ports' : `port ${listed(entrances.map(({ listener }) => listener.port))}`
-  const hosts = entrances.length === 0 ? route.spec.hostnames ?? [] : entrances.map(({ host }) => host)
+  if (isForPort(route))
+    return entrances.length === 0 ? 'its ports' : `port ${listed(entrances.map(({ listener }) => listener.port))}`
+  const hosts = entrances.length === 0 ? (route.spec.hostnames ?? []) : entrances.map(({ host }) => host)
   return listed(hosts.filter((host) => host !== '')) || 'any host'
 }
 
 /** What is wrong with some rules of a route, at some of its entrances, and behind them. */
-export function routeCauses(route: Route, rules: NonNullable<Route['spec']['rules']>, entrances: readonly Entrance[], world: World): readonly Cause[] {
-  const { metadata: { namespace: own = '' }, spec: { parentRefs = [] } } = route
+export function routeCauses(
+  route: Route,
+  rules: NonNullable<Route['spec']['rules']>,
+  entrances: readonly Entrance[],
+  world: World,
+): readonly Cause[] {
+  const {
+    metadata: { namespace: own = '' },
+    spec: { parentRefs = [] },
+  } = route
   if (parentRefs.length === 0) return [broken('It names no Gateway', 'Name one in spec.parentRefs.')]
-  const gateways = [...Map.groupBy(entrances, ({ gateway }) => gateway)].map(([gateway, its]) => whyEntrances(gateway, its, world))
-  const ofGateways = gateways.flatMap((answer) => (isWell(answer) ? answer.causes : [leadingTo(`It is reached through the ${answer.subject.kind.kind} ${answer.subject.name}`, [answer])]))
+  const gateways = [...Map.groupBy(entrances, ({ gateway }) => gateway)].map(([gateway, its]) =>
+    whyEntrances(gateway, its, world),
+  )
+  const ofGateways = gateways.flatMap((answer) =>
+    isWell(answer)
+      ? answer.causes
+      : [leadingTo(`It is reached through the ${answer.subject.kind.kind} ${answer.subject.name}`, [answer])],
+  )
   const requests = servedBy(route, entrances)
   const protocol = route.kind === kinds.udpRoutes.kind ? 'UDP' : 'TCP'
-  const references = rules.flatMap(({ backendRefs = [] }) => backendRefs).filter(({ kind = 'Service', weight }) => kind === 'Service' && weight !== 0)
-  const backends = references.map(({ name, namespace = own, port }): Backend => ({ name, namespace, port: { number: port }, protocol, requests }))
+  const references = rules
+    .flatMap(({ backendRefs = [] }) => backendRefs)
+    .filter(({ kind = 'Service', weight }) => kind === 'Service' && weight !== 0)
+  const backends = references.map(({ name, namespace = own, port }): Backend => ({
+    name,
+    namespace,
+    port: { number: port },
+    protocol,
+    requests,
+  }))
   const unseen = parentRefs.filter((parent) => parentOf(route, parent, world) === 'hidden')
   return [
-    ...ofGateways, ...parentRefs.flatMap((parent) => parentCauses(route, parent, world)), ...backendCauses(backends, world),
+    ...ofGateways,
+    ...parentRefs.flatMap((parent) => parentCauses(route, parent, world)),
+    ...backendCauses(backends, world),
     ...unseen.map(({ kind = 'Gateway', name }) => note(`Its ${kind} ${name} was not looked at: you may not read it`)),
   ]
 }

@@ -32,13 +32,16 @@ export const claimsIn = oncePerWorld((world) => {
   const [ingresses, ingressClasses] = [world.list(kinds.ingresses), world.list(kinds.ingressClasses)]
   if (ingresses === undefined || ingressClasses === undefined) return undefined
   const gateways = world.list(kinds.gateways) ?? []
-  const ofGateways = gateways.length === 0 ? { gatewayClasses: [], httpRoutes: [], grants: [] } : {
-    gatewayClasses: world.list(kinds.gatewayClasses) ?? [],
-    listenerSets: world.list(kinds.listenerSets),
-    httpRoutes: world.list(kinds.httpRoutes) ?? [],
-    otherRoutes: [...world.list(kinds.grpcRoutes) ?? [], ...world.list(kinds.tlsRoutes) ?? []],
-    grants: world.list(kinds.grants) ?? [],
-  }
+  const ofGateways =
+    gateways.length === 0
+      ? { gatewayClasses: [], httpRoutes: [], grants: [] }
+      : {
+          gatewayClasses: world.list(kinds.gatewayClasses) ?? [],
+          listenerSets: world.list(kinds.listenerSets),
+          httpRoutes: world.list(kinds.httpRoutes) ?? [],
+          otherRoutes: [...(world.list(kinds.grpcRoutes) ?? []), ...(world.list(kinds.tlsRoutes) ?? [])],
+          grants: world.list(kinds.grants) ?? [],
+        }
   const labelsOfNamespace = (name: string) => ifThere(world.get(kinds.namespaces, '', name))?.metadata.labels
   // Which certificates there are changes no claim.
   return hostClaims({ ingresses, ingressClasses, gateways, ...ofGateways, labelsOfNamespace, secret: () => undefined })
@@ -47,13 +50,24 @@ export const claimsIn = oncePerWorld((world) => {
 /** All rules of an Ingress. */
 export function rulesOf(ingress: Ingress, world: World): readonly IngressRule[] {
   const paths = pathsOf(ingress, readAnnotations(ingress, world.list(kinds.ingressClasses) ?? []).settings)
-  const fallback = (backend: IngressBackend, host: string): IngressRule => ({ host, written: '/', path: '/', match: 'prefix', isPattern: false, isDefault: true, backend })
+  const fallback = (backend: IngressBackend, host: string): IngressRule => ({
+    host,
+    written: '/',
+    path: '/',
+    match: 'prefix',
+    isPattern: false,
+    isDefault: true,
+    backend,
+  })
   const backend = ingress.spec?.defaultBackend
-  return backend === undefined ? paths : [...paths, ...[...new Set([...hostsOf(ingress), ''])].map((host) => fallback(backend, host))]
+  return backend === undefined
+    ? paths
+    : [...paths, ...[...new Set([...hostsOf(ingress), ''])].map((host) => fallback(backend, host))]
 }
 
 /** The addresses at which an Ingress says that it is served. */
-export const addressesOf = ({ status }: Ingress): readonly string[] => (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? [])
+export const addressesOf = ({ status }: Ingress): readonly string[] =>
+  (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? [])
 
 /** What keeps the cluster's own proxy from an Ingress, and whether that serves it. */
 function classCauses(ingress: Ingress, world: World): { readonly isOwn: boolean; readonly causes: readonly Cause[] } {
@@ -64,19 +78,46 @@ function classCauses(ingress: Ingress, world: World): { readonly isOwn: boolean;
   if (classes === undefined || isOwnIngress(ingress, classes)) {
     if (hasAddress) return { isOwn: true, causes: [] }
     const isLate = hasLasted(ingress.metadata.creationTimestamp, longestSettlingMs, world.nowMs)
-    const remedy = classes === undefined && name !== undefined ? `Does anything serve its class ${name}? ${ownRemedy}.` : 'Is a peer Ready? `shoal status` tells.'
+    const remedy =
+      classes === undefined && name !== undefined
+        ? `Does anything serve its class ${name}? ${ownRemedy}.`
+        : 'Is a peer Ready? `shoal status` tells.'
     return { isOwn: true, causes: [isLate ? broken('It has no address', remedy) : waiting('It has no address yet')] }
   }
   const controller = classes.find(({ metadata }) => metadata.name === name)?.spec?.controller
-  if (hasAddress) return { isOwn: false, causes: [note(`It is served by ${controller ?? 'another proxy'}, of which Shoal knows nothing`)] }
-  if (name === undefined) return { isOwn: false, causes: [broken('Nobody serves it: it names no class, and that of Shoal is not the default', `${ownRemedy}.`)] }
-  const what = controller === undefined ? `there is no IngressClass ${name}` : `${controller}, the controller of its class ${name}, has given it no address`
-  return { isOwn: false, causes: [broken(`Nobody serves it: ${what}`, `${ownRemedy}, or have Shoal serve that class too: shoal ingress --also-serve ${name}`)] }
+  if (hasAddress)
+    return {
+      isOwn: false,
+      causes: [note(`It is served by ${controller ?? 'another proxy'}, of which Shoal knows nothing`)],
+    }
+  if (name === undefined)
+    return {
+      isOwn: false,
+      causes: [broken('Nobody serves it: it names no class, and that of Shoal is not the default', `${ownRemedy}.`)],
+    }
+  const what =
+    controller === undefined
+      ? `there is no IngressClass ${name}`
+      : `${controller}, the controller of its class ${name}, has given it no address`
+  return {
+    isOwn: false,
+    causes: [
+      broken(
+        `Nobody serves it: ${what}`,
+        `${ownRemedy}, or have Shoal serve that class too: shoal ingress --also-serve ${name}`,
+      ),
+    ],
+  }
 }
 
 function takenCauses(ingress: Ingress, hosts: ReadonlySet<string>, world: World): readonly Cause[] {
   const claims = claimsIn(world)
-  if (claims === undefined) return world.eventsOf(ingress).filter(({ reason }) => reason === 'HostTaken').slice(-1).map(({ message = '' }) => broken(message))
+  if (claims === undefined)
+    return world
+      .eventsOf(ingress)
+      .filter(({ reason }) => reason === 'HostTaken')
+      .slice(-1)
+      .map(({ message = '' }) => broken(message))
   const wanted = claimsOfIngress(ingress, world.list(kinds.ingressClasses) ?? []).filter(({ host }) => hosts.has(host))
   const taken = wanted.flatMap((claim) => {
     const keeper = claims.keeperOf(claim)
@@ -92,39 +133,77 @@ function annotationCauses(ingress: Ingress, hosts: ReadonlySet<string>, world: W
   const classes = world.list(kinds.ingressClasses) ?? []
   const isHidden = secretsOfAnnotations(ingress, classes).some((name) => world.secret(namespace, name) === 'hidden')
   const secret = isHidden ? undefined : (name: string) => ifThere(world.secret(namespace, name))
-  const own = objectionsTo(ingress, { classes, secret }).map((one) => (one.closes === 'nothing' ? note : broken)(objectionText(one)))
-  const neighbours = (world.list(kinds.ingresses, namespace) ?? []).filter((other) => other.metadata.uid !== uid && hostsOf(other).some((host) => hosts.has(host)))
-  const ofOthers = neighbours.filter((other) => classes.length === 0 || isOwnIngress(other, classes)).flatMap((other) => {
-    const closing = objectionsTo(other, { classes }).filter(({ closes }) => closes === 'hosts')
-    return closing.map((one) => broken(`The Ingress ${other.metadata.name} has the same host. ${objectionText(one)}`))
-  })
+  const own = objectionsTo(ingress, { classes, secret }).map((one) =>
+    (one.closes === 'nothing' ? note : broken)(objectionText(one)),
+  )
+  const neighbours = (world.list(kinds.ingresses, namespace) ?? []).filter(
+    (other) => other.metadata.uid !== uid && hostsOf(other).some((host) => hosts.has(host)),
+  )
+  const ofOthers = neighbours
+    .filter((other) => classes.length === 0 || isOwnIngress(other, classes))
+    .flatMap((other) => {
+      const closing = objectionsTo(other, { classes }).filter(({ closes }) => closes === 'hosts')
+      return closing.map((one) => broken(`The Ingress ${other.metadata.name} has the same host. ${objectionText(one)}`))
+    })
   // Browsers do not load RE2, so the controller's word is taken.
-  const isRefused = (text: string): boolean => world.eventsOf(ingress).some(({ message }) => message?.includes(text) === true)
-  return [...own, ...ofOthers, ...patternsOf(ingress, classes).map(patternText).filter(isRefused).map((text) => broken(text))]
+  const isRefused = (text: string): boolean =>
+    world.eventsOf(ingress).some(({ message }) => message?.includes(text) === true)
+  return [
+    ...own,
+    ...ofOthers,
+    ...patternsOf(ingress, classes)
+      .map(patternText)
+      .filter(isRefused)
+      .map((text) => broken(text)),
+  ]
 }
 
 /** The certificate of one of its hosts. */
 export function ingressCertificate(ingress: Ingress, host: string, world: World): Certificate {
   const entries = (ingress.spec?.tls ?? []).filter(({ secretName = '' }) => secretName !== '')
-  const entry = entries.find(({ hosts = [] }) => hosts.length === 0 || hosts.some((one) => standsFor(one.toLowerCase(), host)))
-  const secret = entry?.secretName === undefined ? undefined : { namespace: ingress.metadata.namespace ?? '', name: entry.secretName }
+  const entry = entries.find(
+    ({ hosts = [] }) => hosts.length === 0 || hosts.some((one) => standsFor(one.toLowerCase(), host)),
+  )
+  const secret =
+    entry?.secretName === undefined
+      ? undefined
+      : { namespace: ingress.metadata.namespace ?? '', name: entry.secretName }
   return certificateOf({ owner: ingress, host, secret }, world)
 }
 
 /** What is wrong with some rules of an Ingress and behind them. `certificates`: what is to be said of these. */
-export function ruleCauses(ingress: Ingress, rules: readonly IngressRule[], certificates: readonly Certificate[], world: World): readonly Cause[] {
+export function ruleCauses(
+  ingress: Ingress,
+  rules: readonly IngressRule[],
+  certificates: readonly Certificate[],
+  world: World,
+): readonly Cause[] {
   const { namespace = '' } = ingress.metadata
   const { isOwn, causes: ofClass } = classCauses(ingress, world)
   const hosts = new Set(rules.map(({ host }) => host))
-  const ofProxy = !isOwn ? [] : [
-    ...takenCauses(ingress, hosts, world), ...certificates.flatMap(({ causes }) => causes), ...annotationCauses(ingress, hosts, world), ...peerReports(ingress, world),
-  ]
+  const ofProxy = !isOwn
+    ? []
+    : [
+        ...takenCauses(ingress, hosts, world),
+        ...certificates.flatMap(({ causes }) => causes),
+        ...annotationCauses(ingress, hosts, world),
+        ...peerReports(ingress, world),
+      ]
   const backends = rules.flatMap(({ host, written, backend, isDefault }): readonly Backend[] => {
     const requests = isDefault === true ? 'all that no rule matches' : `${host || 'any host at '}${written}`
     return backend.service === undefined ? [] : [{ ...backend.service, namespace, requests }]
   })
-  const ofResources = isOwn && backends.length < rules.length ? [broken('A backend is a resource and not a Service', 'Name a Service instead.')] : []
-  return [...finalizerCauses(kinds.ingresses, ingress, world.nowMs), ...ofClass, ...ofProxy, ...ofResources, ...backendCauses(backends, world)]
+  const ofResources =
+    isOwn && backends.length < rules.length
+      ? [broken('A backend is a resource and not a Service', 'Name a Service instead.')]
+      : []
+  return [
+    ...finalizerCauses(kinds.ingresses, ingress, world.nowMs),
+    ...ofClass,
+    ...ofProxy,
+    ...ofResources,
+    ...backendCauses(backends, world),
+  ]
 }
 
 /** An Ingress with all its rules. */
@@ -132,7 +211,9 @@ export function whyIngress(ingress: Ingress, world: World): Answer {
   const rules = rulesOf(ingress, world)
   const hosts = [...new Set(rules.map(({ host }) => host))]
   const certificates = hosts.map((host) => ingressCertificate(ingress, host, world))
-  const sites = hosts.map((host, at) => (host === '' ? 'any host' : `${certificates[at]?.state === 'valid' ? 'https://' : ''}${host}`))
+  const sites = hosts.map((host, at) =>
+    host === '' ? 'any host' : `${certificates[at]?.state === 'valid' ? 'https://' : ''}${host}`,
+  )
   const well = `It serves ${listed(sites) || 'nothing'} at ${listed(addressesOf(ingress))}.`
   return { subject: subjectOf(kinds.ingresses, ingress), causes: ruleCauses(ingress, rules, certificates, world), well }
 }

@@ -1,8 +1,26 @@
 // The kinds that explanations read, each with its place in the API and its type. Browsers load this, and they have no typed client.
-import type { Gateway, GatewayClass, GrpcRoute, HttpRoute, ListenerSet, ReferenceGrant, TransportRoute } from '../gateway/types.ts'
+import type {
+  Gateway,
+  GatewayClass,
+  GrpcRoute,
+  HttpRoute,
+  ListenerSet,
+  ReferenceGrant,
+  TransportRoute,
+} from '../gateway/types.ts'
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../generated/apps-v1.ts'
 import type { CronJob, Job } from '../generated/batch-v1.ts'
-import type { ConfigMap, Event, Namespace, Node, PersistentVolume, PersistentVolumeClaim, Pod, Secret, Service } from '../generated/core-v1.ts'
+import type {
+  ConfigMap,
+  Event,
+  Namespace,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  Secret,
+  Service,
+} from '../generated/core-v1.ts'
 import type { EndpointSlice } from '../generated/discovery-v1.ts'
 import type { ObjectMeta } from '../generated/meta-v1.ts'
 import type { Ingress, IngressClass, NetworkPolicy } from '../generated/networking-v1.ts'
@@ -31,7 +49,9 @@ export interface Route extends Pick<HttpRoute, 'metadata' | 'status'> {
   }
 }
 
-const inGroup = (root: string) => <T extends Item>(kind: string, resource: string): Kind<T> => ({ kind, root, resource })
+const inGroup =
+  (root: string) =>
+  <T extends Item>(kind: string, resource: string): Kind<T> => ({ kind, root, resource })
 const core = inGroup('/api/v1')
 const apps = inGroup('/apis/apps/v1')
 const batch = inGroup('/apis/batch/v1')
@@ -71,7 +91,8 @@ export const kinds = {
 } as const
 
 /** The API group of a kind; empty for the core group. */
-export const groupOf = ({ root }: Kind): string => (root.startsWith('/apis/') ? root.split('/')[2] ?? '' : '')
+export const groupOf = ({ root }: Kind): string => (root.startsWith('/apis/') ? (root.split('/')[2] ?? '') : '')
 
 /** As kubectl takes a kind without doubt: `configmaps`, `deployments.apps`. */
-export const fullResource = (kind: Kind): string => (groupOf(kind) === '' ? kind.resource : `${kind.resource}.${groupOf(kind)}`)
+export const fullResource = (kind: Kind): string =>
+  groupOf(kind) === '' ? kind.resource : `${kind.resource}.${groupOf(kind)}`

@@ -7,13 +7,17 @@ function distance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i)
   for (let i = 1; i <= a.length; i++) {
     const next = [i]
-    for (let j = 1; j <= b.length; j++) next.push(Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1)))
+    for (let j = 1; j <= b.length; j++)
+      next.push(
+        Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1)),
+      )
     row = next
   }
   return row[b.length] ?? 0
 }
 
-const isAlike = (a: string, b: string): boolean => a.includes(b) || b.includes(a) || distance(a.toLowerCase(), b.toLowerCase()) <= 2
+const isAlike = (a: string, b: string): boolean =>
+  a.includes(b) || b.includes(a) || distance(a.toLowerCase(), b.toLowerCase()) <= 2
 
 /** What is wrong with labels that nearly fit, in words: `has app=wbe, not app=web`. Undefined if they fit, or are far off. */
 export function missOf(selector: Labels, labels: Labels): string | undefined {

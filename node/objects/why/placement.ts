@@ -54,7 +54,9 @@ function roomFor(pod: Pod, resource: string, world: World): readonly Room[] {
   const reserved = nodes === undefined ? undefined : reservedIn(world)
   if (nodes === undefined || reserved === undefined) return []
   const isOpen = (node: Node): boolean =>
-    node.spec?.unschedulable !== true && allowsNode(pod, node) && untoleratedTaint(pod, node.spec?.taints, ['NoSchedule', 'NoExecute']) === undefined
+    node.spec?.unschedulable !== true &&
+    allowsNode(pod, node) &&
+    untoleratedTaint(pod, node.spec?.taints, ['NoSchedule', 'NoExecute']) === undefined
   const rooms = nodes.filter(isOpen).map(({ metadata: { name = '' }, status }): Room => {
     const all = amountsOf(status?.allocatable).get(resource) ?? 0
     const taken = reserved.get(`${name} ${resource}`) ?? 0
@@ -69,7 +71,8 @@ function shortage(pod: Pod, resource: string, nodes: number, world: World): Caus
   const asks = `it asks for ${text(wanted)} ${resource === 'cpu' ? 'CPU' : `of ${resource}`}`
   const rooms = roomFor(pod, resource, world).filter(({ free }) => free < wanted)
   const [best] = rooms
-  if (best === undefined) return broken(`${asks}, which is more than is free on ${counted(nodes, 'Node')}`, placingRemedy('Insufficient '))
+  if (best === undefined)
+    return broken(`${asks}, which is more than is free on ${counted(nodes, 'Node')}`, placingRemedy('Insufficient '))
   const figures = firstLines(rooms.map(({ node, all, free }) => `${node}: ${text(free)} free of ${text(all)}`))
   const isTooLarge = rooms.every(({ all }) => all < wanted)
   const less = best.free === 0 ? 'Do without it' : `Ask for at most ${text(best.free)}`
@@ -83,7 +86,10 @@ const nodesHave = (nodes: number): string => counted(nodes, 'Node has', 'Nodes h
 function labelsWanted({ spec }: Pod): string {
   const terms = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
   const choices = terms.map(({ matchExpressions = [], matchFields = [] }) =>
-    [...matchExpressions, ...matchFields].map(({ key, operator, values = [] }) => `${key} ${operator} ${values.join('|')}`.trim()).join(', '))
+    [...matchExpressions, ...matchFields]
+      .map(({ key, operator, values = [] }) => `${key} ${operator} ${values.join('|')}`.trim())
+      .join(', '),
+  )
   return [labelsText(spec?.nodeSelector ?? {}), choices.join(' or ')].filter((part) => part !== '').join(', ')
 }
 
@@ -91,15 +97,30 @@ function causeOf(pod: Pod, { nodes, reason }: Rejection, world: World): Cause {
   const [, resource] = /^Insufficient (.+)$/.exec(reason) ?? []
   if (resource !== undefined) return shortage(pod, resource, nodes, world)
   const [, taint, value = ''] = /untolerated taint \{(.+): (.*)\}/.exec(reason) ?? []
-  if (taint === taintUnreachable || taint === taintNotReady || reason.includes('suspected')) return broken(`${nodesAre(nodes)} not Ready`, '`shoal why` without a name says which, and why.')
-  if (taint === taintUnschedulable || reason.includes('unschedulable')) return broken(`${nodesAre(nodes)} cordoned`, '`kubectl uncordon NAME` opens a Node again.')
+  if (taint === taintUnreachable || taint === taintNotReady || reason.includes('suspected'))
+    return broken(`${nodesAre(nodes)} not Ready`, '`shoal why` without a name says which, and why.')
+  if (taint === taintUnschedulable || reason.includes('unschedulable'))
+    return broken(`${nodesAre(nodes)} cordoned`, '`kubectl uncordon NAME` opens a Node again.')
   const remedy = placingRemedy(reason)
-  if (taint !== undefined) return broken(`${nodesHave(nodes)} the taint ${taint}${value === '' ? '' : `=${value}`}, which it does not tolerate`, remedy)
-  if (reason.includes('node affinity/selector')) return broken(`it wants ${labelsWanted(pod)}, which ${counted(nodes, 'Node lacks', 'Nodes lack')}`, 'Change its nodeSelector or affinity, or label a Node.')
+  if (taint !== undefined)
+    return broken(
+      `${nodesHave(nodes)} the taint ${taint}${value === '' ? '' : `=${value}`}, which it does not tolerate`,
+      remedy,
+    )
+  if (reason.includes('node affinity/selector'))
+    return broken(
+      `it wants ${labelsWanted(pod)}, which ${counted(nodes, 'Node lacks', 'Nodes lack')}`,
+      'Change its nodeSelector or affinity, or label a Node.',
+    )
   if (reason === 'Too many pods') return broken(`${nodesHave(nodes)} as many Pods as a Node may have`, remedy)
   if (!reason.includes('free ports')) return broken(reason.replace(/^node\(s\)|^node/, counted(nodes, 'Node')), remedy)
-  const ports = (pod.spec?.containers ?? []).flatMap((container) => container.ports ?? []).flatMap(({ hostPort }) => hostPort ?? [])
-  return broken(`its host port ${ports.join(' or ')} is taken on ${counted(nodes, 'Node')}`, 'Choose another hostPort, do without one, or add a machine.')
+  const ports = (pod.spec?.containers ?? [])
+    .flatMap((container) => container.ports ?? [])
+    .flatMap(({ hostPort }) => hostPort ?? [])
+  return broken(
+    `its host port ${ports.join(' or ')} is taken on ${counted(nodes, 'Node')}`,
+    'Choose another hostPort, do without one, or add a machine.',
+  )
 }
 
 /** A cause for each reason that the scheduler gives. What is short comes first: those Nodes have passed every other test. */
@@ -111,5 +132,8 @@ export function placementCauses(pod: Pod, message: string, world: World): readon
   }
   const isShort = ({ reason }: Rejection): number => Number(reason.startsWith('Insufficient'))
   const causes = rejections.toSorted((a, b) => isShort(b) - isShort(a)).map((one) => causeOf(pod, one, world))
-  return causes.map((cause, at) => ({ ...cause, what: `${at === 0 ? 'No Node can take it:' : 'Besides,'} ${cause.what}` }))
+  return causes.map((cause, at) => ({
+    ...cause,
+    what: `${at === 0 ? 'No Node can take it:' : 'Besides,'} ${cause.what}`,
+  }))
 }

@@ -24,29 +24,53 @@ export interface PodPort {
 const namesOf = (items: readonly Item[]): string => listed(items.map(({ metadata }) => metadata.name ?? ''))
 
 /** The policies that isolate a Pod in one direction. */
-function policiesOf({ metadata, spec: own }: Pod, direction: 'Ingress' | 'Egress', world: World): readonly NetworkPolicy[] {
-  const all = own?.hostNetwork === true ? [] : world.list(kinds.policies, metadata.namespace) ?? []
-  return all.filter(({ spec }) => spec?.policyTypes?.includes(direction) === true && selects(spec.podSelector, metadata.labels))
+function policiesOf(
+  { metadata, spec: own }: Pod,
+  direction: 'Ingress' | 'Egress',
+  world: World,
+): readonly NetworkPolicy[] {
+  const all = own?.hostNetwork === true ? [] : (world.list(kinds.policies, metadata.namespace) ?? [])
+  return all.filter(
+    ({ spec }) => spec?.policyTypes?.includes(direction) === true && selects(spec.podSelector, metadata.labels),
+  )
 }
 
-function opens({ ports = [] }: Pick<NetworkPolicyIngressRule, 'ports'>, pod: Pod, { number, protocol }: PodPort): boolean {
+function opens(
+  { ports = [] }: Pick<NetworkPolicyIngressRule, 'ports'>,
+  pod: Pod,
+  { number, protocol }: PodPort,
+): boolean {
   const ranges = rangesOf(ports, [pod])
-  return ranges?.some((range) => range.protocol === protocol.toLowerCase() && range.first <= number && number <= range.last) ?? true
+  return (
+    ranges?.some(
+      (range) => range.protocol === protocol.toLowerCase() && range.first <= number && number <= range.last,
+    ) ?? true
+  )
 }
 
 /** Whether a rule lets peers in. Each has addresses of its own, and one in its range of Pods. */
 function admitsPeers({ from = [] }: NetworkPolicyIngressRule, nodes: readonly Node[] | undefined): boolean {
   const blocks = from.flatMap(({ ipBlock }) => addressRange(ipBlock?.cidr ?? '') ?? [])
   if (from.length === 0 || (nodes === undefined && blocks.length > 0)) return true
-  const texts = (nodes ?? []).flatMap(({ spec, status }) => [...spec?.podCIDRs ?? [], ...(status?.addresses ?? []).map(({ address }) => address)])
+  const texts = (nodes ?? []).flatMap(({ spec, status }) => [
+    ...(spec?.podCIDRs ?? []),
+    ...(status?.addresses ?? []).map(({ address }) => address),
+  ])
   return texts.flatMap((text) => addressRange(text) ?? []).some((own) => blocks.some((block) => overlaps(own, block)))
 }
 
 /** Whether a peer in a rule of the Pod's own namespace may mean it. What cannot be told counts as a yes. */
-function mayMean({ ipBlock, namespaceSelector, podSelector = {} }: NetworkPolicyPeer, { metadata }: Pod, world: World): boolean {
+function mayMean(
+  { ipBlock, namespaceSelector, podSelector = {} }: NetworkPolicyPeer,
+  { metadata }: Pod,
+  world: World,
+): boolean {
   if (ipBlock !== undefined) return true
-  const home = namespaceSelector === undefined ? undefined : ifThere(world.get(kinds.namespaces, '', metadata.namespace ?? ''))
-  return (home === undefined || selects(namespaceSelector, home.metadata.labels)) && selects(podSelector, metadata.labels)
+  const home =
+    namespaceSelector === undefined ? undefined : ifThere(world.get(kinds.namespaces, '', metadata.namespace ?? ''))
+  return (
+    (home === undefined || selects(namespaceSelector, home.metadata.labels)) && selects(podSelector, metadata.labels)
+  )
 }
 
 /** The policies that keep a Pod from sending to the port of another one in its namespace. */
@@ -63,14 +87,23 @@ function namesPods({ namespaceSelector, podSelector }: NetworkPolicyPeer): boole
 }
 
 /** Of the Pods that these rules let in by name, those whose own policies do not let them out. */
-function egressCauses(rules: readonly NetworkPolicyIngressRule[], pod: Pod, port: PodPort, world: World): readonly Cause[] {
+function egressCauses(
+  rules: readonly NetworkPolicyIngressRule[],
+  pod: Pod,
+  port: PodPort,
+  world: World,
+): readonly Cause[] {
   const peers = rules.flatMap(({ from = [] }) => from)
   const named = peers.filter(namesPods)
-  const others = named.length === 0 ? [] : (world.list(kinds.pods, pod.metadata.namespace) ?? []).filter((one) => one !== pod && isPodActive(one))
+  const others =
+    named.length === 0
+      ? []
+      : (world.list(kinds.pods, pod.metadata.namespace) ?? []).filter((one) => one !== pod && isPodActive(one))
   const senders = others.filter((one) => named.some(({ podSelector }) => selects(podSelector, one.metadata.labels)))
   const barred = senders.filter((sender) => barring(sender, pod, port, world).length > 0)
   if (barred.length === 0) return []
-  const isClosed = barred.length === senders.length && named.length === peers.length && rules.every(({ from = [] }) => from.length > 0)
+  const isClosed =
+    barred.length === senders.length && named.length === peers.length && rules.every(({ from = [] }) => from.length > 0)
   const which = namesOf(barred.flatMap((sender) => barring(sender, pod, port, world)))
   const what = `Port ${port.number} of its Pods is open to ${namesOf(barred)}, but the NetworkPolicy ${which} lets nothing out from there to it`
   return [(isClosed ? broken : note)(what, `Add an egress rule for port ${port.number} of these Pods.`)]
@@ -82,7 +115,12 @@ export function egressNotes(pod: Pod, world: World): readonly Cause[] {
   const rules = policies.flatMap(({ spec }) => spec?.egress ?? [])
   if (policies.length === 0 || rules.some(({ to = [], ports = [] }) => to.length + ports.length === 0)) return []
   const where = rules.length === 0 ? 'nowhere' : 'only where its egress rules say'
-  return [note(`The NetworkPolicy ${namesOf(policies)} lets it connect ${where}`, 'If it waits for a database or another site, add an egress rule for that.')]
+  return [
+    note(
+      `The NetworkPolicy ${namesOf(policies)} lets it connect ${where}`,
+      'If it waits for a database or another site, add an egress rule for that.',
+    ),
+  ]
 }
 
 /** What policies do to requests for the port. `isProxied`: they come through an Ingress or a Gateway. */
@@ -91,7 +129,13 @@ export function policyCauses(pod: Pod, port: PodPort, isProxied: boolean, world:
   if (policies.length === 0) return []
   const which = `the NetworkPolicy ${namesOf(policies)}`
   const rules = policies.flatMap(({ spec }) => spec?.ingress ?? []).filter((rule) => opens(rule, pod, port))
-  if (rules.length === 0) return [broken(`Port ${port.number} of its Pods is closed by ${which}`, `Add an ingress rule for port ${port.number}: policies name the port of the Pod, not that of the Service.`)]
+  if (rules.length === 0)
+    return [
+      broken(
+        `Port ${port.number} of its Pods is closed by ${which}`,
+        `Add an ingress rule for port ${port.number}: policies name the port of the Pod, not that of the Service.`,
+      ),
+    ]
   const ofEgress = isProxied ? [] : egressCauses(rules, pod, port, world)
   if (ofEgress.length > 0 || rules.some(({ from = [] }) => from.length === 0)) return ofEgress
   if (!isProxied) return [note(`Port ${port.number} of its Pods is open only to those that ${which} names`)]

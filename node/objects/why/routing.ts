@@ -44,26 +44,43 @@ export interface Candidate {
   readonly causes: () => readonly Cause[]
 }
 
-const isBelow = (path: string, prefix: string): boolean => `${path}/`.startsWith(prefix.endsWith('/') ? prefix : `${prefix}/`)
-const hostRank = (host: string): number => (host === '' ? 0 : host.startsWith('*') ? host.length : Number.MAX_SAFE_INTEGER)
+const isBelow = (path: string, prefix: string): boolean =>
+  `${path}/`.startsWith(prefix.endsWith('/') ? prefix : `${prefix}/`)
+const hostRank = (host: string): number =>
+  host === '' ? 0 : host.startsWith('*') ? host.length : Number.MAX_SAFE_INTEGER
 
 function ofIngress(ingress: Ingress, request: Request, world: World): readonly Candidate[] {
   const { namespace = '', creationTimestamp: created = '' } = ingress.metadata
   const classes = world.list(kinds.ingressClasses)
   const isCanary = readAnnotations(ingress, classes ?? []).settings.canary !== undefined
-  return rulesOf(ingress, world).filter(({ host }) => host === '' || standsFor(host, request.host)).map((rule): Candidate => {
-    const { host, path, written, match, isPattern, isText, isDefault, backend } = rule
-    const isServed = (classes === undefined || isOwnIngress(ingress, classes)) && claimsIn(world)?.keeperOf({ host, path, match, port: 0, namespace }) === undefined
-    const hasPrefix = isBelow(request.path, path) || (isText === true && request.path.startsWith(path))
-    const fitsPath = match === 'exact' ? path === request.path : isPattern ? request.matches(written, 'beginning') : hasPrefix
-    return {
-      owner: subjectOf(kinds.ingresses, ingress), created, path: written, fitsPath,
-      rank: [hostRank(host), Number(isServed), Number(isDefault !== true), Number(match === 'exact'), written.length, Number(!isCanary)],
-      services: backend.service === undefined ? [] : [backend.service.name],
-      certificate: () => ingressCertificate(ingress, host, world),
-      causes: () => ruleCauses(ingress, [rule], [], world),
-    }
-  })
+  return rulesOf(ingress, world)
+    .filter(({ host }) => host === '' || standsFor(host, request.host))
+    .map((rule): Candidate => {
+      const { host, path, written, match, isPattern, isText, isDefault, backend } = rule
+      const isServed =
+        (classes === undefined || isOwnIngress(ingress, classes)) &&
+        claimsIn(world)?.keeperOf({ host, path, match, port: 0, namespace }) === undefined
+      const hasPrefix = isBelow(request.path, path) || (isText === true && request.path.startsWith(path))
+      const fitsPath =
+        match === 'exact' ? path === request.path : isPattern ? request.matches(written, 'beginning') : hasPrefix
+      return {
+        owner: subjectOf(kinds.ingresses, ingress),
+        created,
+        path: written,
+        fitsPath,
+        rank: [
+          hostRank(host),
+          Number(isServed),
+          Number(isDefault !== true),
+          Number(match === 'exact'),
+          written.length,
+          Number(!isCanary),
+        ],
+        services: backend.service === undefined ? [] : [backend.service.name],
+        certificate: () => ingressCertificate(ingress, host, world),
+        causes: () => ruleCauses(ingress, [rule], [], world),
+      }
+    })
 }
 
 function fits({ path, headers = [], queryParams = [], method = 'GET' }: HttpMatch, request: Request): boolean {
@@ -74,7 +91,13 @@ function fits({ path, headers = [], queryParams = [], method = 'GET' }: HttpMatc
 }
 
 /** `rules`: those of the route, each with what it matches. */
-function ofRoute(kind: Kind, route: Route, rules: NonNullable<HttpRoute['spec']['rules']>, request: Request, world: World): readonly Candidate[] {
+function ofRoute(
+  kind: Kind,
+  route: Route,
+  rules: NonNullable<HttpRoute['spec']['rules']>,
+  request: Request,
+  world: World,
+): readonly Candidate[] {
   const isForHost = (host: string): boolean => commonHosts(host, [request.host]).length > 0
   const all = entrancesOf(route, world)
   const entrances = all.filter(({ listener, host }) => listener.port === request.port && isForHost(host))
@@ -82,13 +105,28 @@ function ofRoute(kind: Kind, route: Route, rules: NonNullable<HttpRoute['spec'][
   const hosts = all.length > 0 ? entrances.map(({ host }) => host) : (route.spec.hostnames ?? []).filter(isForHost)
   if (hosts.length === 0) return []
   const [first] = entrances
-  return rules.flatMap((rule) => (rule.matches?.length ? rule.matches : [{}]).map((match): Candidate => ({
-    owner: subjectOf(kind, route), created: route.metadata.creationTimestamp ?? '', path: match.path?.value ?? '/', fitsPath: fits(match, request),
-    rank: [Math.max(...hosts.map(hostRank)), Number(first !== undefined), 1, Number(match.path?.type === 'Exact'), (match.path?.value ?? '/').length, 1],
-    services: (rule.backendRefs ?? []).map(({ name }) => name),
-    certificate: () => (first === undefined ? { state: 'unknown', causes: [] } : listenerCertificate({ ...first, host: request.host }, world)),
-    causes: () => routeCauses(route, [rule], entrances, world),
-  })))
+  return rules.flatMap((rule) =>
+    (rule.matches?.length ? rule.matches : [{}]).map((match): Candidate => ({
+      owner: subjectOf(kind, route),
+      created: route.metadata.creationTimestamp ?? '',
+      path: match.path?.value ?? '/',
+      fitsPath: fits(match, request),
+      rank: [
+        Math.max(...hosts.map(hostRank)),
+        Number(first !== undefined),
+        1,
+        Number(match.path?.type === 'Exact'),
+        (match.path?.value ?? '/').length,
+        1,
+      ],
+      services: (rule.backendRefs ?? []).map(({ name }) => name),
+      certificate: () =>
+        first === undefined
+          ? { state: 'unknown', causes: [] }
+          : listenerCertificate({ ...first, host: request.host }, world),
+      causes: () => routeCauses(route, [rule], entrances, world),
+    })),
+  )
 }
 
 function bestFirst(a: Candidate, b: Candidate): number {
@@ -100,11 +138,21 @@ function bestFirst(a: Candidate, b: Candidate): number {
 export function candidatesFor(request: Request, world: World): readonly Candidate[] {
   const isUsualPort = request.port === (request.isSecure ? 443 : 80)
   const ofIngresses = world.surveyed(kinds.ingresses).flatMap((ingress) => ofIngress(ingress, request, world))
-  const ofHttp = world.surveyed(kinds.httpRoutes).flatMap((route) => ofRoute(kinds.httpRoutes, route, route.spec.rules ?? [], request, world))
+  const ofHttp = world
+    .surveyed(kinds.httpRoutes)
+    .flatMap((route) => ofRoute(kinds.httpRoutes, route, route.spec.rules ?? [], request, world))
   // Of these a URL tells only the host.
-  const ofOthers = [kinds.grpcRoutes, kinds.tlsRoutes].flatMap((kind: Kind<Route>) => world.surveyed(kind).flatMap((route) => {
-    return ofRoute(kind, route, (route.spec.rules ?? []).map(({ backendRefs }) => ({ backendRefs })), request, world)
-  }))
+  const ofOthers = [kinds.grpcRoutes, kinds.tlsRoutes].flatMap((kind: Kind<Route>) =>
+    world.surveyed(kind).flatMap((route) => {
+      return ofRoute(
+        kind,
+        route,
+        (route.spec.rules ?? []).map(({ backendRefs }) => ({ backendRefs })),
+        request,
+        world,
+      )
+    }),
+  )
   const ofGateways = [...ofHttp, ...ofOthers]
   // Another port leads to an Ingress only where something forwards it.
   return [...(isUsualPort || ofGateways.length === 0 ? ofIngresses : []), ...ofGateways].sort(bestFirst)

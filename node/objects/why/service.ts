@@ -40,7 +40,9 @@ interface Asked {
 
 /** How many endpoints take requests for a port, or for a Service that has none. */
 function readyEndpoints(slices: readonly EndpointSlice[], port: ServicePort | undefined): number {
-  const serving = slices.filter(({ ports }) => port === undefined || (ports ?? []).some(({ name = '' }) => name === (port.name ?? '')))
+  const serving = slices.filter(
+    ({ ports }) => port === undefined || (ports ?? []).some(({ name = '' }) => name === (port.name ?? '')),
+  )
   const ready = serving.flatMap(endpointsIn).filter(({ conditions }) => conditions?.ready !== false)
   // A Pod of both families is in two slices.
   return new Set(ready.map(({ targetRef, addresses }) => targetRef?.name ?? addresses[0])).size
@@ -49,7 +51,11 @@ function readyEndpoints(slices: readonly EndpointSlice[], port: ServicePort | un
 function addressCauses(service: Service, world: World): readonly Cause[] {
   const { metadata, spec, status } = service
   if (isOnPeers(service)) {
-    const taken = world.eventsOf(service).filter(({ reason, lastTimestamp }) => reason === 'PortTaken' && !hasLasted(lastTimestamp, recentEventMs, world.nowMs))
+    const taken = world
+      .eventsOf(service)
+      .filter(
+        ({ reason, lastTimestamp }) => reason === 'PortTaken' && !hasLasted(lastTimestamp, recentEventMs, world.nowMs),
+      )
     return [...new Set(taken.map(({ message = '' }) => message))].map((message) => broken(message))
   }
   if (spec?.type !== 'LoadBalancer' || (status?.loadBalancer?.ingress ?? []).length > 0) return []
@@ -58,30 +64,48 @@ function addressCauses(service: Service, world: World): readonly Cause[] {
   if (said !== undefined) return [broken(what, said)]
   if (!hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs)) return [waiting(`${what} yet`)]
   const balancer = spec.loadBalancerClass
-  return [broken(what, balancer === undefined ? 'Make an AddressPool that has a free address.' : `Does the load balancer of the class ${balancer} run?`)]
+  return [
+    broken(
+      what,
+      balancer === undefined
+        ? 'Make an AddressPool that has a free address.'
+        : `Does the load balancer of the class ${balancer} run?`,
+    ),
+  ]
 }
 
 /** A selector that chooses nothing is misspelt, or the workload that it means has no Pods. */
 function noPodCause(namespace: string, selector: Labels, world: World): Cause {
   const what = `No Pod has the labels ${labelsText(selector)}`
   const makers = <T extends Maker>(kind: Kind<T>, why: (workload: T, world: World) => Answer): readonly Answer[] =>
-    (world.list(kind, namespace) ?? []).filter(({ spec }) => containsLabels(selector, spec?.template.metadata?.labels)).map((one) => why(one, world))
-  const lasting = [...makers(kinds.deployments, whyDeployment), ...makers(kinds.statefulSets, whyStatefulSet), ...makers(kinds.daemonSets, whyDaemonSet)]
+    (world.list(kind, namespace) ?? [])
+      .filter(({ spec }) => containsLabels(selector, spec?.template.metadata?.labels))
+      .map((one) => why(one, world))
+  const lasting = [
+    ...makers(kinds.deployments, whyDeployment),
+    ...makers(kinds.statefulSets, whyStatefulSet),
+    ...makers(kinds.daemonSets, whyDaemonSet),
+  ]
   const behind = [...lasting, ...makers(kinds.jobs, whyJob)]
   if (!behind.every(isWell)) return leadingTo(what, behind)
   if (lasting.length > 0) return { ...broken(what, 'Scale its workload up.'), behind }
   if (behind.length > 0) return { ...note('It has Pods only while its Job runs'), behind }
-  const misses = (world.list(kinds.pods, namespace) ?? []).filter(isPodActive).flatMap(({ metadata: { name, labels = {} } }) => {
-    const miss = missOf(selector, labels)
-    return miss === undefined ? [] : [`Pod ${name} ${miss}`]
-  })
-  const remedy = misses.length > 0 ? 'Correct the selector of the Service, or the labels in the template of those Pods.' : `Start Pods with these labels in the namespace ${namespace}, or correct the selector.`
+  const misses = (world.list(kinds.pods, namespace) ?? [])
+    .filter(isPodActive)
+    .flatMap(({ metadata: { name, labels = {} } }) => {
+      const miss = missOf(selector, labels)
+      return miss === undefined ? [] : [`Pod ${name} ${miss}`]
+    })
+  const remedy =
+    misses.length > 0
+      ? 'Correct the selector of the Service, or the labels in the template of those Pods.'
+      : `Start Pods with these labels in the namespace ${namespace}, or correct the selector.`
   return { ...broken(what, remedy), figures: firstLines(misses) }
 }
 
 function declaredPorts({ spec }: Pod): readonly ContainerPort[] {
   const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always')
-  return [...spec?.containers ?? [], ...sidecars].flatMap(({ ports = [] }) => ports)
+  return [...(spec?.containers ?? []), ...sidecars].flatMap(({ ports = [] }) => ports)
 }
 
 const targetOf = ({ targetPort, port }: ServicePort): number | string => targetPort ?? port
@@ -89,31 +113,43 @@ const targetOf = ({ targetPort, port }: ServicePort): number | string => targetP
 /** The declared port of the Pod that a port of the Service leads to. */
 function declaredFor(port: ServicePort, pod: Pod): ContainerPort | undefined {
   const target = targetOf(port)
-  return declaredPorts(pod).find(({ name, containerPort, protocol = 'TCP' }) => protocol === (port.protocol ?? 'TCP') && (name === target || containerPort === target))
+  return declaredPorts(pod).find(
+    ({ name, containerPort, protocol = 'TCP' }) =>
+      protocol === (port.protocol ?? 'TCP') && (name === target || containerPort === target),
+  )
 }
 
 /** A probe that passes has found somebody listening. */
 const isProbed = (target: number | string, pod: Pod): boolean =>
-  (pod.spec?.containers ?? []).some(({ readinessProbe: probe }) => (probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc)?.port === target)
+  (pod.spec?.containers ?? []).some(
+    ({ readinessProbe: probe }) => (probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc)?.port === target,
+  )
 
 function portCauses({ service, ports }: Asked, pods: readonly Pod[]): readonly Cause[] {
   const declared = pods.flatMap(declaredPorts)
-  const texts = declared.map(({ name, containerPort, protocol = 'TCP' }) => `${containerPort}${protocol === 'TCP' ? '' : `/${protocol}`}${name === undefined ? '' : ` (${name})`}`)
+  const texts = declared.map(
+    ({ name, containerPort, protocol = 'TCP' }) =>
+      `${containerPort}${protocol === 'TCP' ? '' : `/${protocol}`}${name === undefined ? '' : ` (${name})`}`,
+  )
   const figures = [declared.length === 0 ? 'Its Pods declare no ports.' : `Its Pods declare ${listed(texts)}.`]
   const number = new Set(texts).size === 1 ? declared[0]?.containerPort : 'the port on which the program listens'
   const isMet = (port: ServicePort): boolean => pods.some((pod) => declaredFor(port, pod) !== undefined)
-  return ports.filter((port) => !isMet(port)).flatMap((port): readonly Cause[] => {
-    const target = targetOf(port)
-    if (typeof target === 'string') {
-      const remedy = `Set targetPort to ${number}, or give a port of the container the name ${target}.`
-      return [{ ...broken(`No Pod has a port named "${target}", to which its port ${port.port} leads`, remedy), figures }]
-    }
-    // Numbers need not be declared. But Pods that declare others, and none that the Service means, will hardly listen there.
-    if (declared.length === 0 || pods.some((pod) => isProbed(target, pod))) return []
-    const level = (service.spec?.ports ?? []).some(isMet) ? 'note' : 'broken'
-    const remedy = `Set targetPort to ${number}. If the program does listen on ${target}, add that to the ports of its container.`
-    return [{ level, what: `No Pod declares port ${target}, to which its port ${port.port} leads`, figures, remedy }]
-  })
+  return ports
+    .filter((port) => !isMet(port))
+    .flatMap((port): readonly Cause[] => {
+      const target = targetOf(port)
+      if (typeof target === 'string') {
+        const remedy = `Set targetPort to ${number}, or give a port of the container the name ${target}.`
+        return [
+          { ...broken(`No Pod has a port named "${target}", to which its port ${port.port} leads`, remedy), figures },
+        ]
+      }
+      // Numbers need not be declared. But Pods that declare others, and none that the Service means, will hardly listen there.
+      if (declared.length === 0 || pods.some((pod) => isProbed(target, pod))) return []
+      const level = (service.spec?.ports ?? []).some(isMet) ? 'note' : 'broken'
+      const remedy = `Set targetPort to ${number}. If the program does listen on ${target}, add that to the ports of its container.`
+      return [{ level, what: `No Pod declares port ${target}, to which its port ${port.port} leads`, figures, remedy }]
+    })
 }
 
 function policiesBefore({ ports, isProxied }: Asked, pod: Pod, world: World): readonly Cause[] {
@@ -130,12 +166,28 @@ function podCauses({ ports, slices }: Asked, pods: readonly Pod[], world: World)
   const all = pods.length === 1 ? 'Its only Pod is not well' : `None of its ${pods.length} Pods is well`
   if (failing.length > 0 && (failingCount === pods.length || !pods.some(isPodReady))) return [leadingTo(all, failing)]
   const isEmpty = slices !== undefined && readyEndpoints(slices, ports[0]) === 0
-  const some = { ...note(`${failingCount} of its ${pods.length} Pods ${failingCount === 1 ? 'is' : 'are'} not well, and the others get its requests`), behind: failing }
-  return [...(isEmpty ? [waiting('Its Pods are not yet among its endpoints')] : []), ...(failing.length === 0 ? [] : [some])]
+  const some = {
+    ...note(
+      `${failingCount} of its ${pods.length} Pods ${failingCount === 1 ? 'is' : 'are'} not well, and the others get its requests`,
+    ),
+    behind: failing,
+  }
+  return [
+    ...(isEmpty ? [waiting('Its Pods are not yet among its endpoints')] : []),
+    ...(failing.length === 0 ? [] : [some]),
+  ]
 }
 
 function endpointCauses(asked: Asked, world: World): readonly Cause[] {
-  const { service: { metadata: { namespace = '', name }, spec }, ports, slices, isProxied } = asked
+  const {
+    service: {
+      metadata: { namespace = '', name },
+      spec,
+    },
+    ports,
+    slices,
+    isProxied,
+  } = asked
   const { selector = {}, type } = spec ?? {}
   if (type === 'ExternalName') return []
   if (Object.keys(selector).length === 0) {
@@ -156,9 +208,12 @@ function endpointCauses(asked: Asked, world: World): readonly Cause[] {
 
 /** A Service. With `proxiedPort` only that port, for requests through an Ingress or a Gateway. */
 export function whyService(service: Service, world: World, proxiedPort?: ServicePort): Answer {
-  const { metadata: { namespace = '', name = '' }, spec } = service
+  const {
+    metadata: { namespace = '', name = '' },
+    spec,
+  } = service
   // One that serves every port has to list some all the same, and they need not mean anything.
-  const listedPorts = servesEveryPort(service) ? [] : spec?.ports ?? []
+  const listedPorts = servesEveryPort(service) ? [] : (spec?.ports ?? [])
   const ports = proxiedPort === undefined ? listedPorts : [proxiedPort]
   const slices = world.labelled(kinds.slices, namespace, { [serviceNameLabel]: name })
   const isProxied = proxiedPort !== undefined
@@ -167,6 +222,13 @@ export function whyService(service: Service, world: World, proxiedPort?: Service
     ...(isProxied ? [] : addressCauses(service, world)),
     ...endpointCauses({ service, ports, slices, isProxied }, world),
   ]
-  const endpoints = slices === undefined ? 'Nothing is known to be wrong with it.' : `It has ${counted(readyEndpoints(slices, ports[0]), 'ready endpoint')}.`
-  return { subject: subjectOf(kinds.services, service), causes, well: spec?.type === 'ExternalName' ? `It is another name for ${spec.externalName}.` : endpoints }
+  const endpoints =
+    slices === undefined
+      ? 'Nothing is known to be wrong with it.'
+      : `It has ${counted(readyEndpoints(slices, ports[0]), 'ready endpoint')}.`
+  return {
+    subject: subjectOf(kinds.services, service),
+    causes,
+    well: spec?.type === 'ExternalName' ? `It is another name for ${spec.externalName}.` : endpoints,
+  }
 }

@@ -23,7 +23,9 @@ export interface Site {
 
 function urlOf(host: string, isSecure: boolean, port?: number): string | undefined {
   const isUsual = port === undefined || port === (isSecure ? 443 : 80)
-  return host === '' || host.startsWith('*') ? undefined : `${isSecure ? 'https' : 'http'}://${host}${isUsual ? '' : `:${port}`}/`
+  return host === '' || host.startsWith('*')
+    ? undefined
+    : `${isSecure ? 'https' : 'http'}://${host}${isUsual ? '' : `:${port}`}/`
 }
 
 function sitesOfIngress(ingress: Ingress, world: World): readonly Site[] {
@@ -31,17 +33,25 @@ function sitesOfIngress(ingress: Ingress, world: World): readonly Site[] {
     const certificate = ingressCertificate(ingress, host, world)
     const url = urlOf(host, certificate.state === 'valid' || certificate.state === 'passthrough')
     const causes = ruleCauses(ingress, rules, [certificate], world)
-    return { host, url, owner: subjectOf(kinds.ingresses, ingress), labels: ingress.metadata.labels ?? {}, certificate, causes }
+    return {
+      host,
+      url,
+      owner: subjectOf(kinds.ingresses, ingress),
+      labels: ingress.metadata.labels ?? {},
+      certificate,
+      causes,
+    }
   })
 }
 
 function sitesOfRoute(kind: Kind, route: Route, world: World): readonly Site[] {
   const byHost = Map.groupBy(entrancesOf(route, world), ({ host }) => host)
-  const hosts = byHost.size > 0 ? [...byHost.keys()] : route.spec.hostnames ?? ['']
+  const hosts = byHost.size > 0 ? [...byHost.keys()] : (route.spec.hostnames ?? [''])
   return hosts.map((host) => {
     const entrances = byHost.get(host) ?? []
     const shown = entrances.find(({ listener }) => listener.protocol !== 'HTTP') ?? entrances[0]
-    const certificate: Certificate = shown === undefined ? { state: 'unknown', causes: [] } : listenerCertificate(shown, world)
+    const certificate: Certificate =
+      shown === undefined ? { state: 'unknown', causes: [] } : listenerCertificate(shown, world)
     const url = urlOf(host, shown !== undefined && shown.listener.protocol !== 'HTTP', shown?.listener.port)
     const causes = routeCauses(route, route.spec.rules ?? [], entrances, world)
     return { host, url, owner: subjectOf(kind, route), labels: route.metadata.labels ?? {}, certificate, causes }
@@ -51,6 +61,8 @@ function sitesOfRoute(kind: Kind, route: Route, world: World): readonly Site[] {
 /** The sites of the namespaces that the world surveys, by host. */
 export function sitesIn(world: World): readonly Site[] {
   const ofIngresses = world.surveyed(kinds.ingresses).flatMap((ingress) => sitesOfIngress(ingress, world))
-  const ofRoutes = hostRouteKinds.flatMap((kind) => world.surveyed(kind).flatMap((route) => sitesOfRoute(kind, route, world)))
+  const ofRoutes = hostRouteKinds.flatMap((kind) =>
+    world.surveyed(kind).flatMap((route) => sitesOfRoute(kind, route, world)),
+  )
   return [...ofIngresses, ...ofRoutes].sort((a, b) => a.host.localeCompare(b.host))
 }

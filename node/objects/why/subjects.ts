@@ -22,7 +22,11 @@ interface Explained {
   readonly why: (namespace: string, name: string, world: World) => Found<Answer>
 }
 
-function explained<T extends Item>(kind: Kind<T>, why: (item: T, world: World) => Answer, ...names: readonly string[]): Explained {
+function explained<T extends Item>(
+  kind: Kind<T>,
+  why: (item: T, world: World) => Answer,
+  ...names: readonly string[]
+): Explained {
   return {
     kind,
     names,
@@ -34,7 +38,8 @@ function explained<T extends Item>(kind: Kind<T>, why: (item: T, world: World) =
 }
 
 /** Of most kinds it is only known what keeps an object from being deleted. */
-const plain = (kind: Kind, ...names: readonly string[]): Explained => explained(kind, (item, world) => whyAny(kind, item, world), ...names)
+const plain = (kind: Kind, ...names: readonly string[]): Explained =>
+  explained(kind, (item, world) => whyAny(kind, item, world), ...names)
 
 const namespaces: Explained = {
   kind: kinds.namespaces,
@@ -59,7 +64,9 @@ const all: readonly Explained[] = [
   explained(kinds.ingresses, whyIngress, 'ing'),
   explained(kinds.gateways, whyGateway, 'gtw'),
   explained(kinds.listenerSets, whyGateway),
-  ...routeKinds.map((kind) => explained(kind, (route, world) => whyRoute(kind, route, world), ...(kind === kinds.httpRoutes ? ['route'] : []))),
+  ...routeKinds.map((kind) =>
+    explained(kind, (route, world) => whyRoute(kind, route, world), ...(kind === kinds.httpRoutes ? ['route'] : [])),
+  ),
   explained(kinds.claims, whyClaim, 'pvc', 'claim'),
   explained(kinds.nodes, whyNodeWithLoad, 'no'),
   namespaces,
@@ -75,7 +82,8 @@ export function kindNamed(word: string): Kind | undefined {
 }
 
 /** Whether the objects of one of these kinds are in namespaces. */
-export const isNamespaced = (kind: Kind): boolean => kind !== kinds.nodes && kind !== kinds.namespaces && kind !== kinds.volumes
+export const isNamespaced = (kind: Kind): boolean =>
+  kind !== kinds.nodes && kind !== kinds.namespaces && kind !== kinds.volumes
 
 /** The answer about an object of any kind. */
 export function why({ kind, namespace, name }: Subject, world: World): Found<Answer> {

@@ -25,8 +25,14 @@ export function withoutRepeats(answers: readonly Answer[]): readonly Answer[] {
   const shortened = (answer: Answer): Answer => {
     const keys = answer.causes.map(({ what }) => `${keyOf(answer.subject)} ${what}`)
     if (keys.length > 0 && keys.every((key) => told.has(key))) return { ...answer, isTold: true }
-    for (const one of [answer.subject, ...answer.alike ?? []]) for (const { what } of answer.causes) told.add(`${keyOf(one)} ${what}`)
-    return { ...answer, causes: answer.causes.map((cause) => (cause.behind === undefined ? cause : { ...cause, behind: cause.behind.map(shortened) })) }
+    for (const one of [answer.subject, ...(answer.alike ?? [])])
+      for (const { what } of answer.causes) told.add(`${keyOf(one)} ${what}`)
+    return {
+      ...answer,
+      causes: answer.causes.map((cause) =>
+        cause.behind === undefined ? cause : { ...cause, behind: cause.behind.map(shortened) },
+      ),
+    }
   }
   const isBroken = ({ causes }: Answer): number => Number(levelOf(causes) === 'broken')
   const sorted = answers.filter((answer) => !isWell(answer)).sort((a, b) => isBroken(b) - isBroken(a))
@@ -41,15 +47,22 @@ export function whyEachPod(pods: readonly Pod[], world: World): readonly Answer[
 
 /** Pods that no workload of the survey answers for. */
 function ofOtherPods(world: World): readonly Answer[] {
-  const workloads = [kinds.deployments, kinds.statefulSets, kinds.daemonSets, kinds.jobs].flatMap((kind: Kind) => world.surveyed(kind))
+  const workloads = [kinds.deployments, kinds.statefulSets, kinds.daemonSets, kinds.jobs].flatMap((kind: Kind) =>
+    world.surveyed(kind),
+  )
   const covered = new Set(workloads.flatMap((workload) => podsOf(workload, world) ?? []))
-  const others = world.surveyed(kinds.pods).filter((pod) => !covered.has(pod) && !(isPodTerminal(pod) && controllerOf(pod.metadata) !== undefined))
+  const others = world
+    .surveyed(kinds.pods)
+    .filter((pod) => !covered.has(pod) && !(isPodTerminal(pod) && controllerOf(pod.metadata) !== undefined))
   return whyEachPod(others, world)
 }
 
 /** An answer for each object of a kind in the namespaces that the world surveys. */
-export const whyEach = <T extends Item>(kind: Kind<T>, why: (item: T, world: World) => Answer, world: World): readonly Answer[] =>
-  world.surveyed(kind).map((item) => why(item, world))
+export const whyEach = <T extends Item>(
+  kind: Kind<T>,
+  why: (item: T, world: World) => Answer,
+  world: World,
+): readonly Answer[] => world.surveyed(kind).map((item) => why(item, world))
 
 /** The same for all workloads; of Jobs only for these. */
 export const whyWorkloads = (jobs: readonly Job[], world: World): readonly Answer[] => [

@@ -14,10 +14,13 @@ export function listed(all: readonly (string | number)[]): string {
 
 /** The first lines, and a last one that counts the others. */
 export const firstLines = (lines: readonly string[]): readonly string[] =>
-  (lines.length > mostListed ? [...lines.slice(0, mostListed), `and ${lines.length - mostListed} more`] : lines)
+  lines.length > mostListed ? [...lines.slice(0, mostListed), `and ${lines.length - mostListed} more`] : lines
 
 /** `app=web, tier=front`. */
-export const labelsText = (labels: { readonly [key: string]: string }): string => Object.entries(labels).map(([key, value]) => `${key}=${value}`).join(', ')
+export const labelsText = (labels: { readonly [key: string]: string }): string =>
+  Object.entries(labels)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(', ')
 
 /** ` for 5m`; empty if the beginning is not known. */
 export function forHowLong(since: string | null | undefined, nowMs: number): string {
@@ -28,7 +31,12 @@ export function forHowLong(since: string | null | undefined, nowMs: number): str
 /** `2026-03-01`. */
 export const dayText = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
 
-const binaryUnits = [['Ti', 2 ** 40], ['Gi', 2 ** 30], ['Mi', 2 ** 20], ['Ki', 2 ** 10]] as const
+const binaryUnits = [
+  ['Ti', 2 ** 40],
+  ['Gi', 2 ** 30],
+  ['Mi', 2 ** 20],
+  ['Ki', 2 ** 10],
+] as const
 
 /** An amount of pods/requests.ts as people write it in `resources`: `250m`, `2`, `1.5Gi`. */
 export function amountText(resource: string, amount: number): string {

@@ -29,13 +29,21 @@ export interface Source {
 export type Found<T> = T | 'missing' | 'hidden'
 
 /** The object of a search that found one. */
-export const ifThere = <T extends Item>(found: Found<T>): T | undefined => (typeof found === 'string' ? undefined : found)
+export const ifThere = <T extends Item>(found: Found<T>): T | undefined =>
+  typeof found === 'string' ? undefined : found
 
 /** The objects by a key of theirs. Lists do not change, so each is sorted once. */
-function grouping<T extends Item>(keysOf: (item: T) => readonly string[]): <Own extends T>(items: readonly Own[], key: string) => readonly Own[] {
+function grouping<T extends Item>(
+  keysOf: (item: T) => readonly string[],
+): <Own extends T>(items: readonly Own[], key: string) => readonly Own[] {
   const known = new WeakMap<readonly T[], ReadonlyMap<string, readonly { readonly at: number }[]>>()
   return (items, key) => {
-    const groups = known.get(items) ?? Map.groupBy(items.flatMap((item, at) => keysOf(item).map((own) => ({ own, at }))), ({ own }) => own)
+    const groups =
+      known.get(items) ??
+      Map.groupBy(
+        items.flatMap((item, at) => keysOf(item).map((own) => ({ own, at }))),
+        ({ own }) => own,
+      )
     known.set(items, groups)
     return (groups.get(key) ?? []).flatMap(({ at }) => items[at] ?? [])
   }
@@ -43,10 +51,13 @@ function grouping<T extends Item>(keysOf: (item: T) => readonly string[]): <Own 
 
 const byNamespace = grouping<Item>(({ metadata }) => [metadata.namespace ?? ''])
 const byName = grouping<Item>(({ metadata }) => [`${metadata.namespace ?? ''}/${metadata.name ?? ''}`])
-const byLabel = grouping<Item>(({ metadata }) => Object.entries(metadata.labels ?? {}).map(([key, value]) => `${metadata.namespace ?? ''}/${key}=${value}`))
+const byLabel = grouping<Item>(({ metadata }) =>
+  Object.entries(metadata.labels ?? {}).map(([key, value]) => `${metadata.namespace ?? ''}/${key}=${value}`),
+)
 const bySubject = grouping<Event>(({ involvedObject }) => [involvedObject.uid ?? ''])
 
-const timeOf = ({ lastTimestamp, eventTime, metadata }: Event): string => lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? ''
+const timeOf = ({ lastTimestamp, eventTime, metadata }: Event): string =>
+  lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? ''
 
 /** Has `make` run once for each world, for what many explanations need. */
 export function oncePerWorld<T>(make: (world: World) => T): (world: World) => T {
@@ -96,12 +107,17 @@ export class World {
   }
 
   /** The objects of a namespace that have all the labels. */
-  labelled<T extends Item>(kind: Kind<T>, namespace: string, labels: { readonly [key: string]: string }): readonly T[] | undefined {
+  labelled<T extends Item>(
+    kind: Kind<T>,
+    namespace: string,
+    labels: { readonly [key: string]: string },
+  ): readonly T[] | undefined {
     const all = this.#read(kind, { namespace: this.#widest(namespace) })
     if (all === undefined) return undefined
     const wanted = Object.entries(labels)
     const [first] = wanted
-    const candidates = first === undefined ? byNamespace(all, namespace) : byLabel(all, `${namespace}/${first[0]}=${first[1]}`)
+    const candidates =
+      first === undefined ? byNamespace(all, namespace) : byLabel(all, `${namespace}/${first[0]}=${first[1]}`)
     return candidates.filter(({ metadata }) => wanted.every(([key, value]) => metadata.labels?.[key] === value))
   }
 
@@ -109,7 +125,7 @@ export class World {
   get<T extends Item>(kind: Kind<T>, namespace: string, name: string): Found<T> {
     if (this.#survey === undefined) return this.#one(kind, namespace, name)
     const all = this.#read(kind, { namespace: this.#widest(namespace) })
-    return all === undefined ? 'hidden' : byName(all, `${namespace}/${name}`)[0] ?? 'missing'
+    return all === undefined ? 'hidden' : (byName(all, `${namespace}/${name}`)[0] ?? 'missing')
   }
 
   /** A Secret. These are read one by one, so that no more of them travel than are needed. */
@@ -119,8 +135,11 @@ export class World {
 
   /** A Secret of the type for certificates; of these a survey needs most. One of another type may be taken for missing. */
   tlsSecret(namespace: string, name: string): Found<Secret> {
-    const all = this.#survey === undefined ? undefined : this.#read(kinds.secrets, { namespace: this.#widest(namespace), fields: 'type=kubernetes.io/tls' })
-    return all === undefined ? this.secret(namespace, name) : byName(all, `${namespace}/${name}`)[0] ?? 'missing'
+    const all =
+      this.#survey === undefined
+        ? undefined
+        : this.#read(kinds.secrets, { namespace: this.#widest(namespace), fields: 'type=kubernetes.io/tls' })
+    return all === undefined ? this.secret(namespace, name) : (byName(all, `${namespace}/${name}`)[0] ?? 'missing')
   }
 
   /** The objects of a namespace that have a label, whatever its value. The others are not read. */
@@ -135,8 +154,13 @@ export class World {
 
   /** The events about an object of a namespace, the oldest first. In a survey only warnings, and the routine events of `reasons`. */
   eventsOf({ metadata: { namespace = '', uid = '' } }: Item, ...reasons: readonly string[]): readonly Event[] {
-    const selectors = this.#survey === undefined ? [`involvedObject.uid=${uid}`] : ['type=Warning', ...reasons.map((reason) => `reason=${reason}`)]
-    const lists = selectors.map((fields) => this.#read(kinds.events, { namespace: this.#widest(namespace), fields }) ?? [])
+    const selectors =
+      this.#survey === undefined
+        ? [`involvedObject.uid=${uid}`]
+        : ['type=Warning', ...reasons.map((reason) => `reason=${reason}`)]
+    const lists = selectors.map(
+      (fields) => this.#read(kinds.events, { namespace: this.#widest(namespace), fields }) ?? [],
+    )
     return lists.flatMap((events) => bySubject(events, uid)).sort((a, b) => timeOf(a).localeCompare(timeOf(b)))
   }
 
@@ -162,7 +186,7 @@ export class World {
 
   #one<T extends Item>(kind: Kind<T>, namespace: string, name: string): Found<T> {
     const found = this.#read(kind, { namespace, name })
-    return found === undefined ? 'hidden' : found[0] ?? 'missing'
+    return found === undefined ? 'hidden' : (found[0] ?? 'missing')
   }
 
   /** The server answers the kind that was asked for: the one place where this trust is spent. */

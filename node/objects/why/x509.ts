@@ -38,12 +38,16 @@ const textOf = (value: Value | undefined): string => new TextDecoder().decode(va
 
 /** Of pairs of an identifier and a value, the value with that identifier. */
 const valueOf = (pairs: readonly Value[], identifier: string): Value | undefined =>
-  pairs.map(partsOf).find(([first]) => first?.bytes.join() === identifier)?.at(-1)
+  pairs
+    .map(partsOf)
+    .find(([first]) => first?.bytes.join() === identifier)
+    ?.at(-1)
 
 function timeMs(time: Value | undefined): number {
   const text = textOf(time)
   const century = time?.tag !== tags.utcTime ? '' : text < '50' ? '20' : '19'
-  const [, year, month, day, hour, minute, second] = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(century + text) ?? []
+  const [, year, month, day, hour, minute, second] =
+    /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(century + text) ?? []
   return Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`)
 }
 

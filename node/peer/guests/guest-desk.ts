@@ -11,7 +11,16 @@ import type { NoAgreement } from '../../base/agreed-state.ts'
 import type { StateReader } from '../../store/types.ts'
 import { noAgreement } from '../errors.ts'
 import { guestWriteMs } from '../limits.ts'
-import { clusterKey, dataKeyKeyOf, type Json, parseObject, peerKeyOf, readPeer, readSystem, unchanged } from '../records.ts'
+import {
+  clusterKey,
+  dataKeyKeyOf,
+  type Json,
+  parseObject,
+  peerKeyOf,
+  readPeer,
+  readSystem,
+  unchanged,
+} from '../records.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
 import { AttachedNews, type AttachedNewsDeps } from './attached-news.ts'
 import { roleAnswer } from './own-role.ts'
@@ -20,7 +29,11 @@ import { TableNews, type TableNewsDeps } from './table-news.ts'
 import { TableViews } from './table-views.ts'
 import { writeAnswer, writtenIn } from './write-messages.ts'
 
-export interface GuestDeskDeps extends Pick<TableNewsDeps, 'ask' | 'guests'>, Pick<AttachedNewsDeps, 'clock'>, Partial<Pick<AttachedNewsDeps, 'attached'>> {
+export interface GuestDeskDeps
+  extends
+    Pick<TableNewsDeps, 'ask' | 'guests'>,
+    Pick<AttachedNewsDeps, 'clock'>,
+    Partial<Pick<AttachedNewsDeps, 'attached'>> {
   readonly store: StateReader
   readonly leader: () => PeerId | undefined
   readonly commit: (transaction: Transaction, timeoutMs: number) => Promise<TransactionResult>
@@ -101,14 +114,23 @@ export class GuestDesk {
     const member = record === undefined ? undefined : memberIn(record.value)
     const transaction = transactionOf(command)
     if (member === undefined) return 'behind'
-    if (transaction === undefined || member.role !== 'guest' || !mayPropose(member, () => transaction, false)) return 'overloaded'
+    if (transaction === undefined || member.role !== 'guest' || !mayPropose(member, () => transaction, false))
+      return 'overloaded'
     if (!keepsPlace(member, () => transaction)) return 'overloaded'
     // The log knows it as a write of this peer, which may write everything. Who was trusted meanwhile has a data key, and what it wrote as
     // a guest would make it one again.
     const own = transaction.conditions.length
     // A follower has no data key, so only its record tells that its trust came or went meanwhile.
-    const sameTrust = agreedLevel(store) >= sizeLevel && transaction.writes.some((write) => write.key === key) ? [unchanged(store, key)] : []
-    const conditions: readonly Condition[] = [...transaction.conditions, { kind: 'present', key, live: false }, ...sameTrust, { kind: 'absent', key: dataKeyKeyOf(from) }]
+    const sameTrust =
+      agreedLevel(store) >= sizeLevel && transaction.writes.some((write) => write.key === key)
+        ? [unchanged(store, key)]
+        : []
+    const conditions: readonly Condition[] = [
+      ...transaction.conditions,
+      { kind: 'present', key, live: false },
+      ...sameTrust,
+      { kind: 'absent', key: dataKeyKeyOf(from) },
+    ]
     try {
       const result = await commit({ ...transaction, conditions }, guestWriteMs)
       if (result.kind === 'applied' || result.condition < own) return result
@@ -127,7 +149,10 @@ export class GuestDesk {
     const record = store.get(key)
     if (record === undefined) return
     const conditions: readonly Condition[] = [{ kind: 'present', key, live: false }, unchanged(store, key)]
-    const result = await commit({ conditions, writes: [{ kind: 'put', key, value: record.value, terminating: false }] }, guestWriteMs)
+    const result = await commit(
+      { conditions, writes: [{ kind: 'put', key, value: record.value, terminating: false }] },
+      guestWriteMs,
+    )
     if (result.kind !== 'applied') await this.#repair(key)
   }
 }

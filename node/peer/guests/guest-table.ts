@@ -61,13 +61,15 @@ export class GuestTable {
   }
 
   #begin(): Promise<boolean> {
-    this.#looking = this.#look().finally(() => { this.#looking = undefined })
+    this.#looking = this.#look().finally(() => {
+      this.#looking = undefined
+    })
     return this.#looking
   }
 
   async #look(): Promise<boolean> {
     const { peers, followers } = this.#deps
-    return await this.#lookAt(peers) || (followers !== undefined && await this.#lookAt(followers(), true))
+    return (await this.#lookAt(peers)) || (followers !== undefined && (await this.#lookAt(followers(), true)))
   }
 
   async #lookAt(peers: Pick<FullPeers, 'ask'>, areFollowers = false): Promise<boolean> {
@@ -113,10 +115,20 @@ export class GuestTable {
   #apply(writes: readonly Write[], timeMs: number): void {
     const { store } = this.#deps
     const first = store.appliedIndex() + 1
-    const parts = Array.from({ length: Math.ceil(writes.length / tableWritesMost) }, (_, part) => writes.slice(part * tableWritesMost, (part + 1) * tableWritesMost))
-    store.apply(parts.map((part, number) => ({
-      term: 1, index: first + number, timeMs,
-      body: { kind: 'command', proposal: { peer: proposer, counter: first + number }, command: encodeTransaction({ conditions: [], writes: part }) },
-    })))
+    const parts = Array.from({ length: Math.ceil(writes.length / tableWritesMost) }, (_, part) =>
+      writes.slice(part * tableWritesMost, (part + 1) * tableWritesMost),
+    )
+    store.apply(
+      parts.map((part, number) => ({
+        term: 1,
+        index: first + number,
+        timeMs,
+        body: {
+          kind: 'command',
+          proposal: { peer: proposer, counter: first + number },
+          command: encodeTransaction({ conditions: [], writes: part }),
+        },
+      })),
+    )
   }
 }

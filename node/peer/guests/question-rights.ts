@@ -27,7 +27,10 @@ const questions: { readonly [what: string]: Row } = {
   // Certificates of the asker itself, and of whom it lets in; and what they are verified by.
   node: everybody,
   authorities: forGuests,
-  administrator: { ...signed, follower: true }, 'front-proxy': signed, user: signed, token: signed,
+  administrator: { ...signed, follower: true },
+  'front-proxy': signed,
+  user: signed,
+  token: signed,
   state: notGuests,
   recover: notGuests,
   'full-disk': notGuests,
@@ -37,7 +40,8 @@ const questions: { readonly [what: string]: Row } = {
 }
 
 /** The answer to whoever may not ask: nobody has looked at the question. */
-export const refusedAnswer = (name: string): Uint8Array => Buffer.from(JSON.stringify({ refused: `${name} may not ask for this`, isUnread: true }))
+export const refusedAnswer = (name: string): Uint8Array =>
+  Buffer.from(JSON.stringify({ refused: `${name} may not ask for this`, isUnread: true }))
 
 /** What a question is that its asker may not ask; undefined if it may. `role`: undefined for one that is not in the table. */
 export function refusedQuestion(frame: Uint8Array, role: StoredRole | undefined): string | undefined {

@@ -17,11 +17,17 @@ export interface TableAnswer {
 
 /** `have`: the parts that the guest has. `isShort`: it needs no records of other guests. */
 export function tableQuestion(have: readonly TablePart[], isShort = false): Uint8Array {
-  return Buffer.from(JSON.stringify({ what: 'table', have: have.map(({ hash }) => hash), ...(isShort ? { isShort } : {}) }))
+  return Buffer.from(
+    JSON.stringify({ what: 'table', have: have.map(({ hash }) => hash), ...(isShort ? { isShort } : {}) }),
+  )
 }
 
 /** The answer to a question, of which `have` is the field. */
-export function tableAnswer(table: readonly TablePart[], have: unknown, { timeMs, leader }: Pick<TableAnswer, 'timeMs' | 'leader'>): Uint8Array {
+export function tableAnswer(
+  table: readonly TablePart[],
+  have: unknown,
+  { timeMs, leader }: Pick<TableAnswer, 'timeMs' | 'leader'>,
+): Uint8Array {
   const known = strings(have)
   const parts: { [part: number]: readonly TableRow[] } = {}
   let sizeBytes = 0
@@ -42,8 +48,15 @@ export function readTableAnswer(frame: Uint8Array): TableAnswer | undefined {
   const { timeMs, leader, parts, more } = parseObject(frame) ?? {}
   if (typeof timeMs !== 'number' || !isObject(parts)) return undefined
   return {
-    timeMs, leader: typeof leader === 'string' ? leader : undefined, more: more === true,
-    parts: new Map(Object.entries(parts).map(([number, rows]) => [Number(number), (Array.isArray(rows) ? rows : []).flatMap(readRow)])),
+    timeMs,
+    leader: typeof leader === 'string' ? leader : undefined,
+    more: more === true,
+    parts: new Map(
+      Object.entries(parts).map(([number, rows]) => [
+        Number(number),
+        (Array.isArray(rows) ? rows : []).flatMap(readRow),
+      ]),
+    ),
   }
 }
 

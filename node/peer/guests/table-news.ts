@@ -37,7 +37,10 @@ export class TableNews {
   }
 
   #hashes(): string {
-    return this.#deps.table().map(({ hash }) => hash).join()
+    return this.#deps
+      .table()
+      .map(({ hash }) => hash)
+      .join()
   }
 
   #tell(): void {

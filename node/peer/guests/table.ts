@@ -4,7 +4,15 @@
 import { createHash } from 'node:crypto'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { tableRowBytes } from '../limits.ts'
-import { authorityKey, forGuestsKeys, forGuestsPrefixes, levelsPrefix, parseObject, upgradeKey, upgradePrefix } from '../records.ts'
+import {
+  authorityKey,
+  forGuestsKeys,
+  forGuestsPrefixes,
+  levelsPrefix,
+  parseObject,
+  upgradeKey,
+  upgradePrefix,
+} from '../records.ts'
 
 /** A key and its value, which is JSON. */
 export type TableRow = readonly [key: string, value: string]
@@ -39,7 +47,9 @@ function placeOf(row: TableRow): number {
 /** All rows that guests may know, in the order in which parts have them. */
 export function rowsForGuests(store: StateReader): readonly TableRow[] {
   // Each member writes its own, and one that fits into no answer would keep the others' from all guests. The wish of an upgrade names all members.
-  const ofMembers = forGuestsPrefixes.flatMap((prefix) => store.range(prefix).items).filter(({ key, value }) => key === upgradeKey || value.length <= tableRowBytes)
+  const ofMembers = forGuestsPrefixes
+    .flatMap((prefix) => store.range(prefix).items)
+    .filter(({ key, value }) => key === upgradeKey || value.length <= tableRowBytes)
   return [...ofMembers, ...forGuestsKeys.flatMap((key) => store.get(key) ?? [])].map(rowOf)
 }
 
@@ -55,14 +65,16 @@ export const tableOf = (store: StateReader): readonly TablePart[] => cutRows(row
 /** The same table with a few more rows, as if they had been cut with the others. */
 export function withRows(table: readonly TablePart[], more: readonly TableRow[]): readonly TablePart[] {
   const byPlace = Map.groupBy(more, placeOf)
-  return table.map((part, place) => (byPlace.has(place) ? partOf([...part.rows, ...byPlace.get(place) ?? []].sort(byOrder)) : part))
+  return table.map((part, place) =>
+    byPlace.has(place) ? partOf([...part.rows, ...(byPlace.get(place) ?? [])].sort(byOrder)) : part,
+  )
 }
 
 /** A follower knows levels and upgrades only as far as they concern itself. So of a part that comes from one, those rows stay as they were. */
 export function atSecondHand(came: TablePart, had: TablePart | undefined): TablePart {
   const isPersonal = ([key]: TableRow): boolean => key.startsWith(levelsPrefix) || key.startsWith(upgradePrefix)
   const taken = came.rows.filter((row) => !isPersonal(row))
-  return partOf([...taken, ...had?.rows.filter(isPersonal) ?? []].sort(byOrder))
+  return partOf([...taken, ...(had?.rows.filter(isPersonal) ?? [])].sort(byOrder))
 }
 
 const groups = [...forGuestsPrefixes, ...forGuestsKeys]
@@ -70,7 +82,10 @@ const groupOf = ([key]: TableRow): number => groups.findIndex((group) => key.sta
 const byOrder = (a: TableRow, b: TableRow): number => groupOf(a) - groupOf(b) || (a[0] < b[0] ? -1 : 1)
 
 /** A part of these rows. */
-export const partOf = (rows: readonly TableRow[]): TablePart => ({ rows, hash: hashOf(JSON.stringify(rows)).toString('base64url').slice(0, 8) })
+export const partOf = (rows: readonly TableRow[]): TablePart => ({
+  rows,
+  hash: hashOf(JSON.stringify(rows)).toString('base64url').slice(0, 8),
+})
 
 function textOf({ key, value }: StoredValue): string {
   if (key !== authorityKey) return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString()

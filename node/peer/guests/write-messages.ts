@@ -4,16 +4,26 @@ import type { NoAgreement } from '../../base/agreed-state.ts'
 import { isObject, parseObject, type Json } from '../records.ts'
 
 /** `transaction`: encoded. */
-export const writeQuestion = (transaction: Uint8Array): Uint8Array => Buffer.from(JSON.stringify({ what: 'write', transaction: Buffer.from(transaction).toString('base64') }))
+export const writeQuestion = (transaction: Uint8Array): Uint8Array =>
+  Buffer.from(JSON.stringify({ what: 'write', transaction: Buffer.from(transaction).toString('base64') }))
 
 /** The encoded transaction of a question. */
 export function writtenIn({ transaction }: Json): Uint8Array {
   return Buffer.from(typeof transaction === 'string' ? transaction : '', 'base64')
 }
 
-export const writeAnswer = (outcome: TransactionResult | NoAgreement): Uint8Array => Buffer.from(JSON.stringify(typeof outcome === 'string' ? { refused: outcome } : { result: outcome }))
+export const writeAnswer = (outcome: TransactionResult | NoAgreement): Uint8Array =>
+  Buffer.from(JSON.stringify(typeof outcome === 'string' ? { refused: outcome } : { result: outcome }))
 
-const reasons: readonly NoAgreement[] = ['noMajority', 'behind', 'overloaded', 'diskFull', 'maybe', 'stopped', 'removed']
+const reasons: readonly NoAgreement[] = [
+  'noMajority',
+  'behind',
+  'overloaded',
+  'diskFull',
+  'maybe',
+  'stopped',
+  'removed',
+]
 
 /** Reads an answer; what cannot be read may stand for anything. */
 export function readWriteAnswer(frame: Uint8Array): TransactionResult | NoAgreement {

@@ -30,9 +30,15 @@ export function placeOfTrusted(store: StateReader, limit: number): Place {
 }
 
 /** The member's record with another role, and the data key that comes or goes with it. Undefined while this peer does not have that key. */
-export function roleWrites(store: StateReader, keys: Pick<ClusterKeys, 'dataKeyFor'>, peer: PeerId, role: StoredRole): readonly Write[] | undefined {
+export function roleWrites(
+  store: StateReader,
+  keys: Pick<ClusterKeys, 'dataKeyFor'>,
+  peer: PeerId,
+  role: StoredRole,
+): readonly Write[] | undefined {
   const key = peerKeyOf(peer)
-  const dataKey: Write | undefined = role === 'peer' ? keys.dataKeyFor(peer) : { kind: 'delete', key: dataKeyKeyOf(peer) }
+  const dataKey: Write | undefined =
+    role === 'peer' ? keys.dataKeyFor(peer) : { kind: 'delete', key: dataKeyKeyOf(peer) }
   // The record as it is stored: a newer version may have put more into it than this one reads.
   const stored = parseObject(store.get(key)?.value)
   const hasHeld = role === 'follower' && peerRole(stored?.['role']) === 'peer' ? true : undefined
@@ -41,6 +47,9 @@ export function roleWrites(store: StateReader, keys: Pick<ClusterKeys, 'dataKeyF
 
 /** The names of the followers that have held the state. */
 export function formerHolders(store: StateReader): readonly string[] {
-  const hasHeld = ({ peer }: PeerRecord): boolean => parseObject(store.get(peerKeyOf(peer))?.value)?.['hasHeld'] === true
-  return readPeers(store).filter((record) => isFollower(record) && hasHeld(record)).map(({ name }) => name)
+  const hasHeld = ({ peer }: PeerRecord): boolean =>
+    parseObject(store.get(peerKeyOf(peer))?.value)?.['hasHeld'] === true
+  return readPeers(store)
+    .filter((record) => isFollower(record) && hasHeld(record))
+    .map(({ name }) => name)
 }

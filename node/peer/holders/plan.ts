@@ -45,7 +45,8 @@ export function planHolders(view: HoldersView): HoldersStep | undefined {
   if (view.isUpgrading && liveSpares >= view.limit / 2) return undefined
   const lost = spare.find(({ presence }) => presence === 'lost')?.record
   const promote = successor(followers, kept)?.record
-  if (kept.length >= view.limit) return lost === undefined ? betterSpread(view, promote, holders, spare) : { demote: lost, why: 'a holder is lost' }
+  if (kept.length >= view.limit)
+    return lost === undefined ? betterSpread(view, promote, holders, spare) : { demote: lost, why: 'a holder is lost' }
   if (promote === undefined) return undefined
   if (holders.length < view.limit) return { promote, why: 'a place is free' }
   if (lost !== undefined) return { promote, demote: lost, why: 'a holder is lost' }
@@ -64,11 +65,16 @@ function crowds(holders: readonly Candidate[]): (record: PeerRecord) => number {
 }
 
 /** The one whose figures are the lowest, each counting before all later ones; then by id. */
-function lowest(machines: readonly Candidate[], figuresOf: (machine: Candidate) => readonly number[]): Candidate | undefined {
+function lowest(
+  machines: readonly Candidate[],
+  figuresOf: (machine: Candidate) => readonly number[],
+): Candidate | undefined {
   const ranked = machines.map((machine) => ({ machine, figures: figuresOf(machine) }))
   ranked.sort((a, b) => {
     const differences = a.figures.map((figure, at) => figure - (b.figures[at] ?? 0))
-    return differences.find((difference) => difference !== 0) ?? (a.machine.record.peer < b.machine.record.peer ? -1 : 1)
+    return (
+      differences.find((difference) => difference !== 0) ?? (a.machine.record.peer < b.machine.record.peer ? -1 : 1)
+    )
   })
   return ranked[0]?.machine
 }
@@ -79,7 +85,9 @@ function lowest(machines: readonly Candidate[], figuresOf: (machine: Candidate) 
  */
 function successor(followers: readonly Candidate[], holders: readonly Candidate[]): Candidate | undefined {
   const crowd = crowds(holders)
-  const able = followers.filter(({ presence, isWell, record }) => presence === 'alive' && isWell && record.leaving !== true)
+  const able = followers.filter(
+    ({ presence, isWell, record }) => presence === 'alive' && isWell && record.leaving !== true,
+  )
   const isShut = areHidden(holders)
   return lowest(able, ({ record, memoryBytes }) => {
     const hidden = Number(!hasPublicAddress(record))
@@ -88,13 +96,24 @@ function successor(followers: readonly Candidate[], holders: readonly Candidate[
 }
 
 /** While all is well, the follower takes the place of a holder that sleeps, or whose zone has two more; of any, if it alone has a public address. */
-function betterSpread(view: HoldersView, promote: PeerRecord | undefined, holders: readonly Candidate[], spare: readonly Candidate[]): HoldersStep | undefined {
+function betterSpread(
+  view: HoldersView,
+  promote: PeerRecord | undefined,
+  holders: readonly Candidate[],
+  spare: readonly Candidate[],
+): HoldersStep | undefined {
   if (promote === undefined || sleeps(promote) || !view.isSettled || view.isUpgrading) return undefined
   if (holders.some(({ presence, record }) => presence !== 'alive' && !sleeps(record))) return undefined
   const crowd = crowds(holders)
-  const isCrowded = (record: PeerRecord): boolean => crowd(record) >= crowd(promote) + 2 && (hasPublicAddress(promote) || !hasPublicAddress(record))
+  const isCrowded = (record: PeerRecord): boolean =>
+    crowd(record) >= crowd(promote) + 2 && (hasPublicAddress(promote) || !hasPublicAddress(record))
   const opens = hasPublicAddress(promote) && areHidden(holders)
   const worse = spare.filter(({ record }) => opens || sleeps(record) || isCrowded(record))
-  const demote = lowest(worse, ({ record, memoryBytes }) => [Number(!sleeps(record)), -crowd(record), Number(hasPublicAddress(record)), memoryBytes])?.record
+  const demote = lowest(worse, ({ record, memoryBytes }) => [
+    Number(!sleeps(record)),
+    -crowd(record),
+    Number(hasPublicAddress(record)),
+    memoryBytes,
+  ])?.record
   return demote === undefined ? undefined : { promote, demote, why: 'they are better spread' }
 }

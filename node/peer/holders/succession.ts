@@ -80,7 +80,11 @@ export class Succession implements Startable {
     const seen = new Map(peer.members.members().map((member) => [member.peerId, member]))
     const { voters, learners } = status.configuration
     return planHolders({
-      members: readPeers(store).map((record) => ({ record, presence: this.#presence(seen.get(record.peer)), ...fitness(record.name) })),
+      members: readPeers(store).map((record) => ({
+        record,
+        presence: this.#presence(seen.get(record.peer)),
+        ...fitness(record.name),
+      })),
       busy: new Set([...voters, ...learners, ...status.assignments.map((assignment) => assignment.peer)]),
       limit: this.#options.holders,
       isSettled: clock.bootMs() - this.#changedMs >= holdersSettleMs,
@@ -97,13 +101,17 @@ export class Succession implements Startable {
   async #take({ promote, demote, why }: HoldersStep): Promise<void> {
     const { store, peer, clock, logger } = this.#deps
     const change = (record: PeerRecord | undefined, role: 'peer' | 'follower'): ReturnType<typeof roleWrites> =>
-      (record === undefined ? [] : roleWrites(store, peer.keys, record.peer, role))
+      record === undefined ? [] : roleWrites(store, peer.keys, record.peer, role)
     const [promotion, demotion] = [change(promote, 'peer'), change(demote, 'follower')]
     if (promotion === undefined || demotion === undefined) return
     const keys = [promote, demote].flatMap((record) => (record === undefined ? [] : [peerKeyOf(record.peer)]))
     this.#changedMs = clock.bootMs()
-    const result = await peer.commit({ conditions: conditionsOn(store, keys), writes: [...promotion, ...demotion] }, holdersLookMs)
-    if (result.kind === 'applied') logger.info('other machines hold the state', { holds: promote?.name, follows: demote?.name, why })
+    const result = await peer.commit(
+      { conditions: conditionsOn(store, keys), writes: [...promotion, ...demotion] },
+      holdersLookMs,
+    )
+    if (result.kind === 'applied')
+      logger.info('other machines hold the state', { holds: promote?.name, follows: demote?.name, why })
     else await this.#confirm(keys)
   }
 
@@ -113,7 +121,16 @@ export class Succession implements Startable {
     const rows = keys.flatMap((key) => store.get(key) ?? [])
     if (rows.length === 0) return
     const writes = rows.map(({ key, value }): Write => ({ kind: 'put', key, value, terminating: false }))
-    const result = await peer.commit({ conditions: conditionsOn(store, rows.map(({ key }) => key)), writes }, holdersLookMs)
+    const result = await peer.commit(
+      {
+        conditions: conditionsOn(
+          store,
+          rows.map(({ key }) => key),
+        ),
+        writes,
+      },
+      holdersLookMs,
+    )
     if (result.kind === 'refused') await this.#confirm(keys)
   }
 }

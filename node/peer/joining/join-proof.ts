@@ -6,7 +6,14 @@ import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { NodeRequest } from '../../identity/certificates.ts'
 import { ed25519Public, peerPublicKey, verifyEd25519 } from '../../identity/peer-key.ts'
 import type { StateReader } from '../../store/types.ts'
-import { invitationKeyOf, invitationRecord, invitationUsesPrefix, parseObject, removedKeyOf, type Json } from '../records.ts'
+import {
+  invitationKeyOf,
+  invitationRecord,
+  invitationUsesPrefix,
+  parseObject,
+  removedKeyOf,
+  type Json,
+} from '../records.ts'
 import { transcript } from './join-messages.ts'
 
 /** What the signature covers besides the request itself. */
@@ -21,9 +28,19 @@ export interface JoinProof {
 }
 
 /** Whether the holder of this key asked `member` for exactly these certificates. */
-export function isSignedBy(key: KeyObject, cluster: string, member: PeerId, request: Omit<NodeRequest, 'hosts'>, proof: JoinProof): boolean {
+export function isSignedBy(
+  key: KeyObject,
+  cluster: string,
+  member: PeerId,
+  request: Omit<NodeRequest, 'hosts'>,
+  proof: JoinProof,
+): boolean {
   const { peer, name, nodeCsr, servingCsr } = request
-  return verifyEd25519(key, transcript({ ...proof, cluster, joiner: peer, member, nodeCsr, servingCsr, name }), Buffer.from(proof.signature, 'base64url'))
+  return verifyEd25519(
+    key,
+    transcript({ ...proof, cluster, joiner: peer, member, nodeCsr, servingCsr, name }),
+    Buffer.from(proof.signature, 'base64url'),
+  )
 }
 
 /** The key of an invitation; undefined for one that is no key. */
@@ -33,11 +50,18 @@ export function invitationPublic(publicKey: string): KeyObject | undefined {
 }
 
 /** Whether the agreed state says that this machine was let in by what it shows here. */
-export function hasJoined(store: StateReader, cluster: string, member: PeerId, request: NodeRequest, shown: Json): boolean {
+export function hasJoined(
+  store: StateReader,
+  cluster: string,
+  member: PeerId,
+  request: NodeRequest,
+  shown: Json,
+): boolean {
   const proof = readProof(shown)
   if (proof === undefined) return false
   const { invitation, instead } = proof
-  const key = instead === undefined ? keyOfInvitation(store, invitation, request.peer) : keyOfFormer(store, instead, request.peer)
+  const key =
+    instead === undefined ? keyOfInvitation(store, invitation, request.peer) : keyOfFormer(store, instead, request.peer)
   return key !== undefined && isSignedBy(key, cluster, member, request, proof)
 }
 
@@ -48,11 +72,19 @@ function keyOfInvitation(store: StateReader, id: string, peer: PeerId): KeyObjec
 }
 
 const keyOfFormer = (store: StateReader, instead: PeerId, peer: PeerId): KeyObject | undefined =>
-  (parseObject(store.get(removedKeyOf(instead))?.value)?.['by'] === peer ? peerPublicKey(instead) : undefined)
+  parseObject(store.get(removedKeyOf(instead))?.value)?.['by'] === peer ? peerPublicKey(instead) : undefined
 
 function readProof(value: Json): JoinProof | undefined {
   const { invitation, instead, authorityHash, joinerNonce, memberNonce, signature } = value
-  if (typeof invitation !== 'string' || typeof authorityHash !== 'string' || typeof signature !== 'string') return undefined
+  if (typeof invitation !== 'string' || typeof authorityHash !== 'string' || typeof signature !== 'string')
+    return undefined
   if (typeof joinerNonce !== 'string' || typeof memberNonce !== 'string') return undefined
-  return { invitation, instead: typeof instead === 'string' ? instead : undefined, authorityHash, joinerNonce, memberNonce, signature }
+  return {
+    invitation,
+    instead: typeof instead === 'string' ? instead : undefined,
+    authorityHash,
+    joinerNonce,
+    memberNonce,
+    signature,
+  }
 }

@@ -13,7 +13,13 @@ import { type Applicant, askPeer, type JoinOptions, NotNow, type Pass, Unreachab
 const waitedShare = 0.25
 
 /** Asks until somebody lets it in. Throws what is final, SHOAL_JOIN_UNREACHABLE when nobody answers, and SHOAL_JOIN_NO_TURN. */
-export async function askAround(node: Libp2p, pass: Pass, applicant: Applicant, options: JoinOptions, clock: Clock): Promise<PeerIdentity> {
+export async function askAround(
+  node: Libp2p,
+  pass: Pass,
+  applicant: Applicant,
+  options: JoinOptions,
+  clock: Clock,
+): Promise<PeerIdentity> {
   const startMs = clock.bootMs()
   for (let round = 0; ; round++) {
     const answer = await askEach(node, pass, applicant, options, clock).catch((error: unknown) => {
@@ -27,7 +33,8 @@ export async function askAround(node: Libp2p, pass: Pass, applicant: Applicant, 
     // Up to half as long again, or all who were told the same would come at once.
     const waitMs = leastMs + randomInt(Math.ceil(leastMs / 2) + 1)
     const waitedMs = clock.bootMs() - startMs
-    if (waitedMs + waitMs > pass.patienceMs) throw answer.refusal ?? joinNoTurn.make({ seconds: Math.round(waitedMs / 1_000), why: answer.message })
+    if (waitedMs + waitMs > pass.patienceMs)
+      throw answer.refusal ?? joinNoTurn.make({ seconds: Math.round(waitedMs / 1_000), why: answer.message })
     options.waits?.(answer.message)
     await pause(clock, waitMs, options.signal)
   }
@@ -44,7 +51,13 @@ async function pause(clock: Clock, waitMs: number, signal: AbortSignal | undefin
 }
 
 /** One round: an answer is final, everything else makes it ask the next. Answers the shortest wait that it was told. */
-async function askEach(node: Libp2p, pass: Pass, applicant: Applicant, options: JoinOptions, clock: Clock): Promise<PeerIdentity | NotNow> {
+async function askEach(
+  node: Libp2p,
+  pass: Pass,
+  applicant: Applicant,
+  options: JoinOptions,
+  clock: Clock,
+): Promise<PeerIdentity | NotNow> {
   let refusal: Error | undefined
   let soonest: NotNow | undefined
   for (const address of pass.addresses) {

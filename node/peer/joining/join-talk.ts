@@ -17,8 +17,23 @@ import { hostsOf } from '../addresses.ts'
 import type { PeerIdentity } from '../data-directory.ts'
 import { joinClockWrong, joinNameTaken, joinRefused, joinWrongCluster } from '../errors.ts'
 import { joinProtocol } from './join-door.ts'
-import { encodeJson, readChallenge, readWelcome, transcript, type Application, type Challenge, type Refusal } from './join-messages.ts'
-import { addressDialTimeoutMs, dialTimeoutMs, highestLevel, joinAgainMs, joinFrameBytes, joinTimeoutMs } from '../limits.ts'
+import {
+  encodeJson,
+  readChallenge,
+  readWelcome,
+  transcript,
+  type Application,
+  type Challenge,
+  type Refusal,
+} from './join-messages.ts'
+import {
+  addressDialTimeoutMs,
+  dialTimeoutMs,
+  highestLevel,
+  joinAgainMs,
+  joinFrameBytes,
+  joinTimeoutMs,
+} from '../limits.ts'
 import { Conversation, ConversationEnded } from '../wire/streams.ts'
 
 export interface JoinOptions {
@@ -92,7 +107,12 @@ export class NotNow extends Error {
 
 /** Asks one peer. Throws Unreachable, NotNow, IdUsedUp, and what is final. */
 export async function askPeer(
-  node: Libp2p, address: string, pass: Pass, applicant: Applicant, options: JoinOptions, clock: Clock,
+  node: Libp2p,
+  address: string,
+  pass: Pass,
+  applicant: Applicant,
+  options: JoinOptions,
+  clock: Clock,
 ): Promise<PeerIdentity> {
   let conversation
   let member
@@ -102,7 +122,8 @@ export async function askPeer(
     conversation = new Conversation(await connection.newStream(joinProtocol), clock, joinFrameBytes)
   } catch (error) {
     // The kernel answers also for a peer that has no time to speak, as when many start on one machine.
-    if (await listens(address)) throw new NotNow(`${address} accepts connections, but does not answer as a peer`, joinAgainMs)
+    if (await listens(address))
+      throw new NotNow(`${address} accepts connections, but does not answer as a peer`, joinAgainMs)
     throw new Unreachable(address, { cause: error })
   }
   try {
@@ -126,7 +147,10 @@ function listens(address: string): Promise<boolean> {
       resolve(answer)
     }
     // Where this process itself had no time, the answer may be there, and is read in the rest of this turn.
-    socket.once('connect', end(true)).once('error', end(false)).once('timeout', () => setImmediate(end(false)))
+    socket
+      .once('connect', end(true))
+      .once('error', end(false))
+      .once('timeout', () => setImmediate(end(false)))
   })
 }
 
@@ -142,7 +166,10 @@ interface Talk {
 async function talk(conversation: Conversation, about: Talk): Promise<PeerIdentity> {
   const { address, member, pass, applicant, options, clock } = about
   const nonce = randomBytes(16).toString('hex')
-  await conversation.write(encodeJson({ kind: 'knock', invitation: pass.invitation, nonce, wallMs: clock.wallMs() }), joinTimeoutMs)
+  await conversation.write(
+    encodeJson({ kind: 'knock', invitation: pass.invitation, nonce, wallMs: clock.wallMs() }),
+    joinTimeoutMs,
+  )
   const challenge = readChallenge(await conversation.read(joinTimeoutMs))
   if (challenge === undefined) throw new Unreachable(address)
   if (challenge.kind === 'refusal') throw refused(challenge, about)
@@ -150,14 +177,28 @@ async function talk(conversation: Conversation, about: Talk): Promise<PeerIdenti
   const { network } = challenge
   await options.check?.(network ?? earlierNetwork)
   const words = transcript({
-    cluster: challenge.cluster, authorityHash: pass.authorityHash, joiner: applicant.key.peerId, member,
-    joinerNonce: nonce, memberNonce: challenge.nonce, nodeCsr: applicant.nodeCsr, servingCsr: applicant.servingCsr, name: options.name,
+    cluster: challenge.cluster,
+    authorityHash: pass.authorityHash,
+    joiner: applicant.key.peerId,
+    member,
+    joinerNonce: nonce,
+    memberNonce: challenge.nonce,
+    nodeCsr: applicant.nodeCsr,
+    servingCsr: applicant.servingCsr,
+    name: options.name,
     instead: pass.instead,
   })
   const application: Application = {
-    kind: 'apply', name: options.name, zone: options.zone, level: options.featureLevel ?? highestLevel, addresses: options.addresses,
+    kind: 'apply',
+    name: options.name,
+    zone: options.zone,
+    level: options.featureLevel ?? highestLevel,
+    addresses: options.addresses,
     hosts: [...new Set([...hostsOf(options.addresses), ...options.hosts])],
-    nodeCsr: applicant.nodeCsr, servingCsr: applicant.servingCsr, instead: pass.instead, tunnelKey: tunnelKeyOf(applicant.key).publicKey,
+    nodeCsr: applicant.nodeCsr,
+    servingCsr: applicant.servingCsr,
+    instead: pass.instead,
+    tunnelKey: tunnelKeyOf(applicant.key).publicKey,
     signature: Buffer.from(pass.sign(words)).toString('base64url'),
   }
   await conversation.write(encodeJson(application), joinTimeoutMs)
@@ -168,11 +209,22 @@ async function talk(conversation: Conversation, about: Talk): Promise<PeerIdenti
   verifyNodeCertificate(welcome.nodeCertificate, challenge.authority, applicant.key.peerId, challenge.wallMs)
   const tunnel = welcome.peers.find(({ peer }) => peer === applicant.key.peerId)?.tunnel
   const file = {
-    cluster: challenge.cluster, incarnation: challenge.incarnation, left: challenge.left, name: options.name, ...standingOf(storedRole(welcome)), zone: options.zone, peers: welcome.peers, ran: 0, logged: 0,
-    ...(network === undefined ? {} : { network }), ...(tunnel === undefined ? {} : { tunnel }),
+    cluster: challenge.cluster,
+    incarnation: challenge.incarnation,
+    left: challenge.left,
+    name: options.name,
+    ...standingOf(storedRole(welcome)),
+    zone: options.zone,
+    peers: welcome.peers,
+    ran: 0,
+    logged: 0,
+    ...(network === undefined ? {} : { network }),
+    ...(tunnel === undefined ? {} : { tunnel }),
   }
   return {
-    key: applicant.key, file, authority: challenge.authority,
+    key: applicant.key,
+    file,
+    authority: challenge.authority,
     node: { certificate: welcome.nodeCertificate, privateKey: applicant.nodeKey },
     serving: { certificate: welcome.servingCertificate, privateKey: applicant.servingKey },
   }
@@ -188,7 +240,8 @@ function checkChallenge(challenge: Challenge, { address, pass }: Talk): void {
     hash = undefined
   }
   if (hash !== pass.authorityHash) throw joinWrongCluster.make({ address })
-  if (pass.incarnation !== undefined && pass.incarnation !== challenge.incarnation) throw joinRefused.make({ why: `it is at incarnation ${challenge.incarnation} of the cluster` })
+  if (pass.incarnation !== undefined && pass.incarnation !== challenge.incarnation)
+    throw joinRefused.make({ why: `it is at incarnation ${challenge.incarnation} of the cluster` })
 }
 
 function refused(refusal: Refusal, { pass, options, clock }: Talk): Error {

@@ -29,8 +29,14 @@ export async function changeTrust(deps: TrustDeps, name: string, trusted: boolea
   if (record === undefined) throw peerUnknown.make({ name })
   if (record.role === 'witness') throw trustFixed.make({ name, why: 'it is a witness' })
   if (trusted && isFollower(record)) return
-  if (trusted) return change(deps, record, record.role === 'peer' ? 'peer' : placeOfTrusted(deps.store, deps.holders ?? defaultHolders).role)
-  if (isApiName(name)) throw trustFixed.make({ name, why: 'its name is one of the API, for which no guest may be taken' })
+  if (trusted)
+    return change(
+      deps,
+      record,
+      record.role === 'peer' ? 'peer' : placeOfTrusted(deps.store, deps.holders ?? defaultHolders).role,
+    )
+  if (isApiName(name))
+    throw trustFixed.make({ name, why: 'its name is one of the API, for which no guest may be taken' })
   otherFullPeer(deps, name)
   if (isUntrustedGuest(record)) return
   await giveVoteUp(deps, name)
@@ -56,9 +62,14 @@ async function change(deps: TrustDeps, about: PeerRecord, role: StoredRole): Pro
   const key = peerKeyOf(peer)
   const writes = roleWrites(store, keys, peer, role)
   if (writes === undefined) throw noAgreement.make({ reason: 'behind' })
-  const conditions: Condition[] = [{ kind: 'featureLevel', atLeast: guestLevel }, { kind: 'present', key, live: false }, unchanged(store, key)]
+  const conditions: Condition[] = [
+    { kind: 'featureLevel', atLeast: guestLevel },
+    { kind: 'present', key, live: false },
+    unchanged(store, key),
+  ]
   // Two that become guests at once must not be the last two: the other one's data key would be gone.
-  if (role !== 'peer') conditions.push({ kind: 'present', key: dataKeyKeyOf(otherFullPeer(deps, name).peer), live: false })
+  if (role !== 'peer')
+    conditions.push({ kind: 'present', key: dataKeyKeyOf(otherFullPeer(deps, name).peer), live: false })
   const result = await commit({ conditions, writes }, manageTimeoutMs)
   if (result.kind === 'applied') return
   if (result.condition === 0) throw guestsNotYet.make({})

@@ -17,7 +17,8 @@ export type Location = Pick<PeerRecord, 'addresses' | 'endpoints' | 'tunnel'>
 
 /** Where a founder or a joiner is, by the addresses of its machine: in the tunnel these are only its endpoints. */
 export function locationOf(addresses: readonly string[], tunnel: PeerRecord['tunnel']): Location {
-  if (tunnel === undefined || tunnel.stage !== undefined) return { addresses, ...(tunnel === undefined ? {} : { tunnel }) }
+  if (tunnel === undefined || tunnel.stage !== undefined)
+    return { addresses, ...(tunnel === undefined ? {} : { tunnel }) }
   return { addresses: [movedTo(tunnel.address, addresses[0])], endpoints: addresses, tunnel }
 }
 
@@ -28,18 +29,25 @@ export const nobodyJoined = (store: StateReader, joiners: number): readonly Cond
 ]
 
 const isAsEarlier = ({ pods, services, nodePorts, tunnel }: ClusterNetwork): boolean =>
-  tunnel === undefined && JSON.stringify([pods, services, nodePorts]) === JSON.stringify([earlierNetwork.pods, earlierNetwork.services, earlierNetwork.nodePorts])
+  tunnel === undefined &&
+  JSON.stringify([pods, services, nodePorts]) ===
+    JSON.stringify([earlierNetwork.pods, earlierNetwork.services, earlierNetwork.nodePorts])
 
 /** Why the applicant does not fit into the cluster's network; undefined if it does. */
 export function misfit(store: StateReader, { level, tunnelKey }: Application): string | undefined {
   const network = readClusterNetwork(store)
   if (isAsEarlier(network)) return undefined
-  if (level < tunnelLevel || tunnelKey === undefined) return "this version of shoal does not know the cluster's network; install a newer one"
-  return readPeers(store).some(({ tunnel }) => tunnel?.key === tunnelKey) ? 'another member has this WireGuard key' : undefined
+  if (level < tunnelLevel || tunnelKey === undefined)
+    return "this version of shoal does not know the cluster's network; install a newer one"
+  return readPeers(store).some(({ tunnel }) => tunnel?.key === tunnelKey)
+    ? 'another member has this WireGuard key'
+    : undefined
 }
 
 /** The location of a newcomer and the conditions under which it holds, or why it gets none. */
-export type Placement = { readonly location: Location; readonly conditions: readonly Condition[] } | { readonly why: string }
+export type Placement =
+  | { readonly location: Location; readonly conditions: readonly Condition[] }
+  | { readonly why: string }
 
 const remedy = (option: string): string =>
   `A cluster's ranges never change: remove a machine (\`shoal peer remove\`), or make a new cluster with a wider ${option} and restore a backup of this one into it`
@@ -52,11 +60,18 @@ export function placeNewcomer(store: StateReader, application: Application, role
   const why = misfit(store, application)
   if (why !== undefined) return { why }
   if (role !== 'witness' && members.filter((member) => member.role !== 'witness').length >= nodesMost(pods)) {
-    return { why: `the range of Pods, ${pods}, has room for ${nodesMost(pods)} machines, and is full. ${remedy('--pod-range')}` }
+    return {
+      why: `the range of Pods, ${pods}, has room for ${nodesMost(pods)} machines, and is full. ${remedy('--pod-range')}`,
+    }
   }
   if (range === undefined) return { location: { addresses }, conditions: [] }
-  if (overlay !== 'wireguard') return { why: 'the cluster is moving between VXLAN and WireGuard; let `shoal overlay` finish first' }
-  const address = freeAddress(range, members.flatMap(({ tunnel }) => tunnel?.address ?? []))
-  if (address === undefined) return { why: `all addresses of the tunnel's range ${range} are taken. ${remedy('--tunnel-range')}` }
+  if (overlay !== 'wireguard')
+    return { why: 'the cluster is moving between VXLAN and WireGuard; let `shoal overlay` finish first' }
+  const address = freeAddress(
+    range,
+    members.flatMap(({ tunnel }) => tunnel?.address ?? []),
+  )
+  if (address === undefined)
+    return { why: `all addresses of the tunnel's range ${range} are taken. ${remedy('--tunnel-range')}` }
   return { location: locationOf(addresses, { address, key }), conditions: nobodyJoined(store, 1) }
 }

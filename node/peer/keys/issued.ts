@@ -25,31 +25,58 @@ export interface IssuedRecord {
 }
 
 /** SHA-256 of a certificate's bytes, hex. */
-export const fingerprintOf = (certificate: X509Certificate): string => createHash('sha256').update(certificate.raw).digest('hex')
+export const fingerprintOf = (certificate: X509Certificate): string =>
+  createHash('sha256').update(certificate.raw).digest('hex')
 
 /** Notes a certificate (PEM) that was signed for a person a moment ago, and forgets those that have expired, and the first to expire of too many. */
-export function issuedTransaction(store: StateReader, certificatePem: string, authorityPem: string, peer: PeerId, nowMs: number): Transaction {
+export function issuedTransaction(
+  store: StateReader,
+  certificatePem: string,
+  authorityPem: string,
+  peer: PeerId,
+  nowMs: number,
+): Transaction {
   const certificate = new X509Certificate(certificatePem)
   const user = /^CN=(.+)$/m.exec(certificate.subject)?.[1] ?? ''
-  const record: IssuedRecord = { user, expiresMs: certificate.validToDate.getTime(), askedBy: peer, authority: fingerprintOf(new X509Certificate(authorityPem)) }
+  const record: IssuedRecord = {
+    user,
+    expiresMs: certificate.validToDate.getTime(),
+    askedBy: peer,
+    authority: fingerprintOf(new X509Certificate(authorityPem)),
+  }
   const endOf = ({ value }: StoredValue): number => issuedRecord(parseObject(value))?.expiresMs ?? 0
   const known = store.range(issuedPrefix).items
   // Who makes one a minute loses the oldest at the next rotation of the keys, not before.
-  const surplus = known.length < issuedMost ? [] : known.toSorted((a, b) => endOf(a) - endOf(b)).slice(0, known.length - issuedMost + 1)
+  const surplus =
+    known.length < issuedMost
+      ? []
+      : known.toSorted((a, b) => endOf(a) - endOf(b)).slice(0, known.length - issuedMost + 1)
   const forgotten = new Set([...surplus, ...known.filter((stored) => endOf(stored) < nowMs)].slice(0, expiredAtOnce))
   return {
     conditions: [],
-    writes: [putJson(issuedPrefix + fingerprintOf(certificate), record), ...[...forgotten].map(({ key }) => ({ kind: 'delete' as const, key }))],
+    writes: [
+      putJson(issuedPrefix + fingerprintOf(certificate), record),
+      ...[...forgotten].map(({ key }) => ({ kind: 'delete' as const, key })),
+    ],
   }
 }
 
 /** All certificates of people that were noted. */
 export const readIssued = (store: StateReader): readonly IssuedRecord[] =>
-  store.range(issuedPrefix).items.map(({ value }) => issuedRecord(parseObject(value))).filter((record) => record !== undefined)
+  store
+    .range(issuedPrefix)
+    .items.map(({ value }) => issuedRecord(parseObject(value)))
+    .filter((record) => record !== undefined)
 
 function issuedRecord(value: Json | undefined): IssuedRecord | undefined {
   const { user, expiresMs, askedBy: peer, authority } = value ?? {}
-  if (typeof user !== 'string' || typeof expiresMs !== 'number' || typeof peer !== 'string' || typeof authority !== 'string') return undefined
+  if (
+    typeof user !== 'string' ||
+    typeof expiresMs !== 'number' ||
+    typeof peer !== 'string' ||
+    typeof authority !== 'string'
+  )
+    return undefined
   return { user, expiresMs, askedBy: peer, authority }
 }
 
@@ -64,11 +91,20 @@ const endsWithKeys = (store: Pick<StateReader, 'get'>, peer: PeerId): boolean =>
   isLost(store, peer) || isUntrustedGuest(readPeer(store, peer))
 
 /** All that were noted and hold. */
-export const readHeld = (store: StateReader): readonly IssuedRecord[] => readIssued(store).filter(({ askedBy: peer }) => !isLost(store, peer))
+export const readHeld = (store: StateReader): readonly IssuedRecord[] =>
+  readIssued(store).filter(({ askedBy: peer }) => !isLost(store, peer))
 
 /** Those of these authorities (PEM, each) that a person's certificate still needs. */
-export function neededAuthorities(store: StateReader, authorities: readonly string[], nowMs: number): readonly string[] {
-  const needed = new Set(readIssued(store).filter((record) => record.expiresMs >= nowMs && !endsWithKeys(store, record.askedBy)).map(({ authority }) => authority))
+export function neededAuthorities(
+  store: StateReader,
+  authorities: readonly string[],
+  nowMs: number,
+): readonly string[] {
+  const needed = new Set(
+    readIssued(store)
+      .filter((record) => record.expiresMs >= nowMs && !endsWithKeys(store, record.askedBy))
+      .map(({ authority }) => authority),
+  )
   return [...new Set(authorities)].filter((pem) => needed.has(fingerprintOf(new X509Certificate(pem))))
 }
 
@@ -83,19 +119,25 @@ export interface PersonCertificate {
  * Tells why a person's certificate counts no more, though an authority has signed it and it has not expired; undefined for those that do.
  * `former`: authorities (PEM) that were replaced. Each request asks, so what a certificate was signed by is found once.
  */
-export function judgeOfPeople(store: StateReader, former: () => string): (certificate: PersonCertificate) => string | undefined {
+export function judgeOfPeople(
+  store: StateReader,
+  former: () => string,
+): (certificate: PersonCertificate) => string | undefined {
   const signers = new WeakMap<X509Certificate, { readonly former: string; readonly isFormer: boolean }>()
   const isFormer = (certificate: X509Certificate): boolean => {
     const present = former()
     const known = signers.get(certificate)
     if (known?.former === present) return known.isFormer
-    const found = certificatesIn(present).some((authority) => certificate.checkIssued(authority) && certificate.verify(authority.publicKey))
+    const found = certificatesIn(present).some(
+      (authority) => certificate.checkIssued(authority) && certificate.verify(authority.publicKey),
+    )
     signers.set(certificate, { former: present, isFormer: found })
     return found
   }
   return ({ alternativeNames, x509 }) => {
     const peer = askedBy(alternativeNames)
-    if (peer !== undefined && isLost(store, peer)) return 'the certificate was made by a machine that was removed; `shoal kubeconfig` makes a new one'
+    if (peer !== undefined && isLost(store, peer))
+      return 'the certificate was made by a machine that was removed; `shoal kubeconfig` makes a new one'
     if (!isFormer(x509)) return undefined
     const note = issuedRecord(parseObject(store.get(issuedPrefix + fingerprintOf(x509))?.value))
     if (note !== undefined && !endsWithKeys(store, note.askedBy)) return undefined

@@ -13,7 +13,16 @@ import { isAuthorityDue } from '../../identity/ca.ts'
 import type { StateReader } from '../../store/types.ts'
 import { noAgreement, rotationNotWished } from '../errors.ts'
 import { authorityLookMs, resealTimeoutMs, rotationOverlapMs } from '../limits.ts'
-import { dataKeyKeyOf, lostPrefix, parseObject, putJson, readPeers, rotationKey, unchanged, type Json } from '../records.ts'
+import {
+  dataKeyKeyOf,
+  lostPrefix,
+  parseObject,
+  putJson,
+  readPeers,
+  rotationKey,
+  unchanged,
+  type Json,
+} from '../records.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
 import { type ClusterKeys, type DataKeys, dataKeyWrite, generationOf } from './cluster-keys.ts'
 
@@ -38,7 +47,10 @@ export interface RotationRecord {
 }
 
 /** What comes next, and is not somebody else's matter. `restamp`: the time was set back, and the overlap counts from now. Pure. */
-export function nextStep(record: RotationRecord | undefined, nowMs: number): 'begin' | 'restamp' | 'end' | 'again' | undefined {
+export function nextStep(
+  record: RotationRecord | undefined,
+  nowMs: number,
+): 'begin' | 'restamp' | 'end' | 'again' | undefined {
   if (record?.endedMs !== undefined && record.againMs !== undefined) return 'again'
   if (record === undefined || record.endedMs !== undefined) return undefined
   if (record.begunMs === undefined) return 'begin'
@@ -76,7 +88,13 @@ export class Rotation {
   record(): RotationRecord | undefined {
     const value = parseObject(this.#deps.store.get(rotationKey)?.value)
     if (typeof value?.['wishedMs'] !== 'number') return undefined
-    return { wishedMs: value['wishedMs'], ...time(value, 'begunMs'), ...time(value, 'secretsMs'), ...time(value, 'endedMs'), ...time(value, 'againMs') }
+    return {
+      wishedMs: value['wishedMs'],
+      ...time(value, 'begunMs'),
+      ...time(value, 'secretsMs'),
+      ...time(value, 'endedMs'),
+      ...time(value, 'againMs'),
+    }
   }
 
   /** Has all keys replaced, unless that is under way. Throws SHOAL_ROTATION_NOT_WISHED while a peer runs an older version, SHOAL_NO_AGREEMENT. */
@@ -89,14 +107,17 @@ export class Rotation {
     const { store, keys, clock, logger } = this.#deps
     this.#authorityLookMs = clock.bootMs() + authorityLookMs
     const authority = keys.authorityCertificate()
-    const isDue = authority !== undefined && agreedLevel(store) >= timeLevel && isAuthorityDue(authority, clock.wallMs())
-    this.#dueSinceMs = isDue ? this.#dueSinceMs ?? clock.bootMs() : undefined
+    const isDue =
+      authority !== undefined && agreedLevel(store) >= timeLevel && isAuthorityDue(authority, clock.wallMs())
+    this.#dueSinceMs = isDue ? (this.#dueSinceMs ?? clock.bootMs()) : undefined
     if (this.#dueSinceMs === undefined || clock.bootMs() - this.#dueSinceMs < patienceMs) return
     try {
       await this.wish()
     } catch (error) {
       if (!noAgreement.is(error)) throw error
-      logger.warn("the authority's certificate is due, and its renewal was not agreed yet", { reason: error.details.reason })
+      logger.warn("the authority's certificate is due, and its renewal was not agreed yet", {
+        reason: error.details.reason,
+      })
     }
   }
 
@@ -106,13 +127,20 @@ export class Rotation {
     const present = this.record()
     const isUnderWay = present !== undefined && present.endedMs === undefined
     if (isUnderWay && lost.length === 0) return
-    const record: RotationRecord = !isUnderWay ? { wishedMs: clock.wallMs() } : present.begunMs === undefined ? present : { ...present, againMs: clock.wallMs() }
+    const record: RotationRecord = !isUnderWay
+      ? { wishedMs: clock.wallMs() }
+      : present.begunMs === undefined
+        ? present
+        : { ...present, againMs: clock.wallMs() }
     const done = [...lost, ...(present === undefined || isUnderWay ? [] : [begunKeyOf(present)])]
-    const result = await commit({
-      conditions: [{ kind: 'featureLevel', atLeast: levelNeeded }, unchanged(store, rotationKey)],
-      // Also if it is the same: whoever begins at this moment has to look again who is there.
-      writes: [putJson(rotationKey, record), ...done.map((key) => ({ kind: 'delete' as const, key }))],
-    }, resealTimeoutMs)
+    const result = await commit(
+      {
+        conditions: [{ kind: 'featureLevel', atLeast: levelNeeded }, unchanged(store, rotationKey)],
+        // Also if it is the same: whoever begins at this moment has to look again who is there.
+        writes: [putJson(rotationKey, record), ...done.map((key) => ({ kind: 'delete' as const, key }))],
+      },
+      resealTimeoutMs,
+    )
     // Of two wishes at once the first is granted. Notes that are left count on the next beat.
     if (result.kind === 'refused' && result.condition === 0) throw rotationNotWished.make({})
   }
@@ -131,15 +159,28 @@ export class Rotation {
       return
     }
     const signers = keys.signers()
-    if (!signers.includes(this.#self) || (leader !== this.#self && leader !== undefined && signers.includes(leader))) return
+    if (!signers.includes(this.#self) || (leader !== this.#self && leader !== undefined && signers.includes(leader)))
+      return
     this.#busy = true
     try {
       const nowMs = clock.wallMs()
       const step = nextStep(record, nowMs)
       if (lost.length > 0 || record === undefined || step === 'again') await this.#wish(lost)
       else if (step === 'begin') await this.#begin(record, nowMs)
-      else if (step === 'restamp') await this.#write('the rotation of keys goes on at the right time', record, { begunMs: nowMs }, { conditions: [], writes: [] })
-      else if (step === 'end') await this.#write('the keys that were replaced open nothing any more', record, { endedMs: nowMs }, keys.withoutEarlier(nowMs))
+      else if (step === 'restamp')
+        await this.#write(
+          'the rotation of keys goes on at the right time',
+          record,
+          { begunMs: nowMs },
+          { conditions: [], writes: [] },
+        )
+      else if (step === 'end')
+        await this.#write(
+          'the keys that were replaced open nothing any more',
+          record,
+          { endedMs: nowMs },
+          keys.withoutEarlier(nowMs),
+        )
       else if (record.begunMs !== undefined) await this.#provide()
     } catch (error) {
       // The next beat tries again.
@@ -154,7 +195,12 @@ export class Rotation {
   async secretsDone(): Promise<void> {
     const record = this.record()
     if (record?.begunMs === undefined || record.secretsMs !== undefined) return
-    await this.#write('all Secrets are encrypted under the new key', record, { secretsMs: this.#deps.clock.wallMs() }, { conditions: [], writes: [] })
+    await this.#write(
+      'all Secrets are encrypted under the new key',
+      record,
+      { secretsMs: this.#deps.clock.wallMs() },
+      { conditions: [], writes: [] },
+    )
   }
 
   async #begin(record: RotationRecord, nowMs: number): Promise<void> {
@@ -162,10 +208,19 @@ export class Rotation {
     if (present === undefined) return
     const next: DataKeys = { key: randomBytes(dataKeyBytes), earlier: present.key, generation: present.generation + 1 }
     const signing = await this.#deps.keys.newSigningKeys(nowMs)
-    await this.#write('the keys of the cluster are replaced', record, { begunMs: nowMs }, {
-      conditions: [{ kind: 'absent', key: begunKeyOf(record) }, ...signing.conditions],
-      writes: [putJson(begunKeyOf(record), nowMs), ...signing.writes, ...this.#full().map((peer) => dataKeyWrite(this.#cluster, peer, next))],
-    })
+    await this.#write(
+      'the keys of the cluster are replaced',
+      record,
+      { begunMs: nowMs },
+      {
+        conditions: [{ kind: 'absent', key: begunKeyOf(record) }, ...signing.conditions],
+        writes: [
+          putJson(begunKeyOf(record), nowMs),
+          ...signing.writes,
+          ...this.#full().map((peer) => dataKeyWrite(this.#cluster, peer, next)),
+        ],
+      },
+    )
   }
 
   /** Who was let in while the keys changed may have got the old data key. */
@@ -176,17 +231,33 @@ export class Rotation {
     for (const peer of this.#full()) {
       const key = dataKeyKeyOf(peer)
       if (generationOf(parseObject(store.get(key)?.value)) >= present.generation) continue
-      await commit({ conditions: [unchanged(store, key)], writes: [dataKeyWrite(this.#cluster, peer, present)] }, resealTimeoutMs)
+      await commit(
+        { conditions: [unchanged(store, key)], writes: [dataKeyWrite(this.#cluster, peer, present)] },
+        resealTimeoutMs,
+      )
     }
   }
 
   #full(): readonly PeerId[] {
-    return readPeers(this.#deps.store).filter(({ role }) => role === 'peer').map(({ peer }) => peer)
+    return readPeers(this.#deps.store)
+      .filter(({ role }) => role === 'peer')
+      .map(({ peer }) => peer)
   }
 
-  async #write(what: string, record: RotationRecord, step: Partial<RotationRecord>, { conditions, writes }: Transaction): Promise<void> {
+  async #write(
+    what: string,
+    record: RotationRecord,
+    step: Partial<RotationRecord>,
+    { conditions, writes }: Transaction,
+  ): Promise<void> {
     const { store, logger, commit } = this.#deps
-    const result = await commit({ conditions: [unchanged(store, rotationKey), ...conditions], writes: [putJson(rotationKey, { ...record, ...step }), ...writes] }, resealTimeoutMs)
+    const result = await commit(
+      {
+        conditions: [unchanged(store, rotationKey), ...conditions],
+        writes: [putJson(rotationKey, { ...record, ...step }), ...writes],
+      },
+      resealTimeoutMs,
+    )
     if (result.kind === 'applied') logger.warn(what, {})
   }
 }
@@ -194,5 +265,5 @@ export class Rotation {
 function time<Name extends string>(value: Json, name: Name): { readonly [name in Name]?: number } {
   const ms = value[name]
   // The type has just this field.
-  return typeof ms === 'number' ? { [name]: ms } as { readonly [name in Name]: number } : {}
+  return typeof ms === 'number' ? ({ [name]: ms } as { readonly [name in Name]: number }) : {}
 }

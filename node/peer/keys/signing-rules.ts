@@ -38,8 +38,10 @@ export function refusalOf(question: SignQuestion, from: PeerId, deps: RuleDeps, 
   if (asker.role !== 'peer') return `a ${asker.role} takes no part in what the cluster does`
   switch (question.what) {
     case 'administrator':
-    case 'front-proxy': return undefined
-    case 'user': return approvedSeconds(store, question.csr) === undefined ? 'nobody approved this request of a user' : undefined
+    case 'front-proxy':
+      return undefined
+    case 'user':
+      return approvedSeconds(store, question.csr) === undefined ? 'nobody approved this request of a user' : undefined
     case 'token': {
       const token = readUnsigned(question.input)
       if (token?.keyId !== question.keyId) return 'this is no token of the cluster'
@@ -48,7 +50,11 @@ export function refusalOf(question: SignQuestion, from: PeerId, deps: RuleDeps, 
   }
 }
 
-function nodeRefusal(question: SignQuestion & { readonly what: 'node' }, from: PeerId, { store, joined }: RuleDeps): string | undefined {
+function nodeRefusal(
+  question: SignQuestion & { readonly what: 'node' },
+  from: PeerId,
+  { store, joined }: RuleDeps,
+): string | undefined {
   const { peer, name, proof } = question
   if (memberOf(store, peer)?.name !== name) return `it is no member under the name ${name}`
   if (peer === from) return undefined
@@ -59,7 +65,8 @@ function nodeRefusal(question: SignQuestion & { readonly what: 'node' }, from: P
   return isProven ? undefined : `${name} did not ask for it`
 }
 
-const memberOf = (store: StateReader, peer: PeerId): ReturnType<typeof peerRecord> => peerRecord(parseObject(store.get(peerKeyOf(peer))?.value))
+const memberOf = (store: StateReader, peer: PeerId): ReturnType<typeof peerRecord> =>
+  peerRecord(parseObject(store.get(peerKeyOf(peer))?.value))
 
 /** Addresses and DNS names under which a member serves, and whether it serves the API. */
 export interface ServingNames {
@@ -75,19 +82,36 @@ export function namesOf(store: StateReader, peer: PeerId): ServingNames {
   const own = hostsOf(record?.addresses ?? [])
   const nothing: ServingNames = { hosts: [], guests: [], servesApi: false }
   switch (record?.role) {
-    case undefined: return nothing
+    case undefined:
+      return nothing
     // Clients that trust the API at a guest's address must not take the guest for it. Its kubelet is asked for by its name.
-    case 'guest': return nothing
+    case 'guest':
+      return nothing
     case 'witness': {
       // It says itself where it is, and might say that it is where the API is.
-      const others = new Set([...sharedAddresses(store), ...readPeers(store).filter(({ role }) => role !== 'witness').flatMap(({ addresses, endpoints = [] }) => hostsOf([...addresses, ...endpoints]))])
+      const others = new Set([
+        ...sharedAddresses(store),
+        ...readPeers(store)
+          .filter(({ role }) => role !== 'witness')
+          .flatMap(({ addresses, endpoints = [] }) => hostsOf([...addresses, ...endpoints])),
+      ])
       return { ...nothing, hosts: own.filter((address) => !others.has(address)) }
     }
     case 'peer': {
       const outer = endpointsOf(record.endpoints ?? []).map(({ host }) => host)
       const hosts = new Set([...own, ...outer, ...sharedAddresses(store)])
-      const guests = new Set(readPeers(store).filter(({ role }) => role === 'guest').flatMap(({ addresses, endpoints = [] }) => hostsOf([...addresses, ...endpoints]).slice(0, guestAddressesMost)))
-      return { hosts: [...hosts], guests: [...guests].filter((address) => !hosts.has(address)).slice(0, guestsAddressesMost), servesApi: true }
+      const guests = new Set(
+        readPeers(store)
+          .filter(({ role }) => role === 'guest')
+          .flatMap(({ addresses, endpoints = [] }) =>
+            hostsOf([...addresses, ...endpoints]).slice(0, guestAddressesMost),
+          ),
+      )
+      return {
+        hosts: [...hosts],
+        guests: [...guests].filter((address) => !hosts.has(address)).slice(0, guestsAddressesMost),
+        servesApi: true,
+      }
     }
   }
 }
@@ -97,7 +121,9 @@ export const sharedApiKey = '/registry/core/services/kube-system/shoal-api'
 
 function sharedAddresses(store: StateReader): readonly string[] {
   const ingress = at(parseObject(store.get(sharedApiKey)?.value), 'status', 'loadBalancer')?.['ingress']
-  return (Array.isArray(ingress) ? ingress : []).flatMap((one) => (isObject(one) && typeof one['ip'] === 'string' ? [one['ip']] : []))
+  return (Array.isArray(ingress) ? ingress : []).flatMap((one) =>
+    isObject(one) && typeof one['ip'] === 'string' ? [one['ip']] : [],
+  )
 }
 
 function accountUid(store: StateReader, namespace: string, name: string): string | undefined {
@@ -114,10 +140,14 @@ export function approvedSeconds(store: StateReader, csr: string): number | undef
   for (const { value } of store.range(userRequestsPrefix).items) {
     const object = parseObject(value)
     const { request, signerName, expirationSeconds } = at(object, 'spec') ?? {}
-    if (signerName !== clientSigner || typeof request !== 'string' || Buffer.from(request, 'base64').toString() !== csr) continue
+    if (signerName !== clientSigner || typeof request !== 'string' || Buffer.from(request, 'base64').toString() !== csr)
+      continue
     const conditions = at(object, 'status')?.['conditions']
-    const types = (Array.isArray(conditions) ? conditions : []).map((condition) => (isObject(condition) ? condition['type'] : undefined))
-    if (types.includes('Approved') && !types.includes('Denied')) return typeof expirationSeconds === 'number' ? expirationSeconds : 0
+    const types = (Array.isArray(conditions) ? conditions : []).map((condition) =>
+      isObject(condition) ? condition['type'] : undefined,
+    )
+    if (types.includes('Approved') && !types.includes('Denied'))
+      return typeof expirationSeconds === 'number' ? expirationSeconds : 0
   }
   return undefined
 }

@@ -17,9 +17,18 @@ export interface Examined {
 export function chooseExamined(records: readonly PeerRecord[], self: PeerId, misses: ReadonlySet<PeerId>): Examined {
   const others = records.filter(({ peer }) => peer !== self)
   if (records.length <= fewMachines) return { asked: others, missed: [] }
-  const at = Math.max(0, records.findIndex(({ peer }) => peer === self))
+  const at = Math.max(
+    0,
+    records.findIndex(({ peer }) => peer === self),
+  )
   const stateless = [...others.slice(at), ...others.slice(0, at)].filter(({ role }) => role === 'guest')
   const missed = stateless.filter(({ peer }) => misses.has(peer))
-  const sample = new Set([...missed.slice(0, sampleMachines), ...stateless.filter(({ peer }) => !misses.has(peer)).slice(0, sampleMachines)])
-  return { asked: others.filter((record) => record.role !== 'guest' || sample.has(record)), missed: missed.slice(sampleMachines) }
+  const sample = new Set([
+    ...missed.slice(0, sampleMachines),
+    ...stateless.filter(({ peer }) => !misses.has(peer)).slice(0, sampleMachines),
+  ])
+  return {
+    asked: others.filter((record) => record.role !== 'guest' || sample.has(record)),
+    missed: missed.slice(sampleMachines),
+  }
 }

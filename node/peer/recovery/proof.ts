@@ -28,8 +28,14 @@ export function prove(cluster: string, lineage: Lineage, key: PeerKey, authority
   if (last === undefined) return lineage
   const text = textOf(cluster, { from: last.incarnation, to: lineage.incarnation, leftMs: last.leftMs }, key.peerId)
   const signature = Buffer.from(key.sign(text)).toString('base64url')
-  const authority = authorityKey === undefined ? {} : { authority: sign('sha256', text, createPrivateKey(authorityKey)).toString('base64url') }
-  return { ...lineage, left: [...lineage.left.slice(0, -1), { ...last, proof: { by: key.peerId, signature, ...authority } }] }
+  const authority =
+    authorityKey === undefined
+      ? {}
+      : { authority: sign('sha256', text, createPrivateKey(authorityKey)).toString('base64url') }
+  return {
+    ...lineage,
+    left: [...lineage.left.slice(0, -1), { ...last, proof: { by: key.peerId, signature, ...authority } }],
+  }
 }
 
 /** Whether each recovery that led from `incarnation` to the newer one is proved to this follower. */
@@ -47,5 +53,7 @@ function isStepProven({ proof, ...step }: RecoveryStep, { cluster, isFullPeer, a
   }
   const { authority: signature } = proof
   if (signature === undefined) return false
-  return certificatesIn(authority).some(({ publicKey }) => verify('sha256', text, publicKey, Buffer.from(signature, 'base64url')))
+  return certificatesIn(authority).some(({ publicKey }) =>
+    verify('sha256', text, publicKey, Buffer.from(signature, 'base64url')),
+  )
 }

@@ -3,7 +3,10 @@ import type { Logger } from '../../base/logger.ts'
 import type { DataDirectory } from '../data-directory.ts'
 
 /** Answers a function that removes the damaged state, if there is one; only its first call does anything. */
-export function stateAsideDropper(directory: Pick<DataDirectory, 'hasStateAside' | 'dropStateAside'>, logger: Logger): () => void {
+export function stateAsideDropper(
+  directory: Pick<DataDirectory, 'hasStateAside' | 'dropStateAside'>,
+  logger: Logger,
+): () => void {
   let isThere = directory.hasStateAside()
   return () => {
     if (!isThere) return

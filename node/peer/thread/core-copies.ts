@@ -11,9 +11,16 @@ import type { Trust } from '../wire/trust.ts'
 const addressOf = (connection: Connection): string => hostsOf([connection.remoteAddr.toString()])[0] ?? ''
 
 /** Keeps machines apart on the connections of a host. */
-export function refusingCopies(trust: Trust, clock: Clock, refusals: Refusals, report: (report: Report) => void): Copies<Connection> {
+export function refusingCopies(
+  trust: Trust,
+  clock: Clock,
+  refusals: Refusals,
+  report: (report: Report) => void,
+): Copies<Connection> {
   return new Copies({
-    trust, clock, addressOf,
+    trust,
+    clock,
+    addressOf,
     runOf: (connection) => askRun(connection, clock),
     refused: (peer, connection, kept) => {
       refusals.refused('copy', peer, { address: addressOf(connection), kept })

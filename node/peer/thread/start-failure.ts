@@ -11,7 +11,11 @@ export function startFailure(error: unknown): { readonly why: string; readonly c
 }
 
 /** In the main thread. `listen` and `logDirectory` are what the peer thread was told to use. */
-export function startError(why: string, cause: StartFailure, { listen, logDirectory }: { readonly listen: readonly string[]; readonly logDirectory: string }): Error {
+export function startError(
+  why: string,
+  cause: StartFailure,
+  { listen, logDirectory }: { readonly listen: readonly string[]; readonly logDirectory: string },
+): Error {
   if (cause === 'listen') return listenFailed.make({ addresses: listen })
   if (cause === 'onlyCopy') return onlyLogDamaged.make({ directory: logDirectory, found: why })
   return peerThreadFailed.make({ why })

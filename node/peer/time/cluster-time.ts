@@ -134,8 +134,16 @@ export class ClusterTime {
 
   #viewUnder(leader: PeerId | undefined): TimeView {
     const { clock, store, file } = this.#deps
-    const counted = file().peers.filter(({ role }) => role !== 'guest').map(({ peer }) => peer)
-    return { bootMs: clock.bootMs(), machineMs: clock.machine.wallMs(), agreedMs: store.appliedTimeMs(), leader, counted }
+    const counted = file()
+      .peers.filter(({ role }) => role !== 'guest')
+      .map(({ peer }) => peer)
+    return {
+      bootMs: clock.bootMs(),
+      machineMs: clock.machine.wallMs(),
+      agreedMs: store.appliedTimeMs(),
+      leader,
+      counted,
+    }
   }
 
   async #ask(leader: PeerId, report: TimeReport): Promise<void> {
@@ -157,7 +165,11 @@ export class ClusterTime {
     const { clock, commit, logger } = this.#deps
     try {
       const { kind } = await commit(transaction, setBackTimeoutMs)
-      if (kind === 'applied') logger.warn('the agreed time lay in the future, and was set back', { from: timestamp(fromMs), to: timestamp(clock.wallMs()) })
+      if (kind === 'applied')
+        logger.warn('the agreed time lay in the future, and was set back', {
+          from: timestamp(fromMs),
+          to: timestamp(clock.wallMs()),
+        })
     } catch (error) {
       if (!noAgreement.is(error)) throw error
       logger.debug('the agreed time was not set back yet', { reason: error.details.reason })
@@ -182,13 +194,15 @@ export class ClusterTime {
     const beforeMs = this.#offsetMs
     this.#offsetMs = nowMs - view.bootMs
     if (beforeMs !== undefined && areTogether(beforeMs, this.#offsetMs)) return
-    if (beforeMs !== undefined) logger.warn("the cluster's time has moved", { from: timestamp(view.bootMs + beforeMs), to: timestamp(nowMs) })
+    if (beforeMs !== undefined)
+      logger.warn("the cluster's time has moved", { from: timestamp(view.bootMs + beforeMs), to: timestamp(nowMs) })
     moved()
   }
 
   #tellThread(offsetMs: number | undefined): void {
     const toldMs = this.#entryOffsetMs
-    const isSame = offsetMs === undefined || toldMs === undefined ? offsetMs === toldMs : Math.abs(offsetMs - toldMs) < timeToldMs
+    const isSame =
+      offsetMs === undefined || toldMs === undefined ? offsetMs === toldMs : Math.abs(offsetMs - toldMs) < timeToldMs
     if (isSame) return
     this.#entryOffsetMs = offsetMs
     this.#deps.send({ kind: 'time', offsetMs })
@@ -200,7 +214,11 @@ export class ClusterTime {
     const isWrong = !areTogether(aheadMs, 0)
     if (isWrong === this.#wasWrong) return
     this.#wasWrong = isWrong
-    if (isWrong) logger.warn("this machine's clock is wrong; the daemon goes by the cluster's time", { clock: offInWords(aheadMs), remedy: clockRemedy })
+    if (isWrong)
+      logger.warn("this machine's clock is wrong; the daemon goes by the cluster's time", {
+        clock: offInWords(aheadMs),
+        remedy: clockRemedy,
+      })
     else logger.info("this machine's clock shows the cluster's time again", {})
   }
 }

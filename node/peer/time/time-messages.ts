@@ -26,4 +26,5 @@ export function readTimeAnswer(frame: Uint8Array): TimeAnswer | undefined {
   return { timeMs, isSure: isSure === true, wrong: wrong.filter(isObject).flatMap(readWrongClock) }
 }
 
-const readWrongClock = ({ peer, aheadMs }: Json): readonly WrongClock[] => (typeof peer === 'string' && typeof aheadMs === 'number' ? [{ peer, aheadMs }] : [])
+const readWrongClock = ({ peer, aheadMs }: Json): readonly WrongClock[] =>
+  typeof peer === 'string' && typeof aheadMs === 'number' ? [{ peer, aheadMs }] : []

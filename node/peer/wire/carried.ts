@@ -1,7 +1,13 @@
 // Lets WireGuard's datagrams in at the peers' TCP port, for machines whose UDP does not get here (node/tunnel/carrier.ts is their end).
 // The first bytes of a connection say whether it is libp2p's or carries datagrams. Those go to the local WireGuard as if they had come to
 // its UDP port: it is WireGuard that proves who sent them, and a connection that it does not answer is ended.
-import type { CreateListenerOptions, MultiaddrConnection, StreamMessageEvent, Transport, Upgrader } from '@libp2p/interface'
+import type {
+  CreateListenerOptions,
+  MultiaddrConnection,
+  StreamMessageEvent,
+  Transport,
+  Upgrader,
+} from '@libp2p/interface'
 import { datagramSocket, frameReader, framesGreeting, frameWriter } from '../../platform/datagram-frames.ts'
 import { carriedMost, carriedSilenceMs, handshakeMs, maxPendingInbound } from '../limits.ts'
 import { mappingUpgrader } from './mapping-upgrader.ts'
@@ -14,7 +20,7 @@ export function withCarried(transport: Transport, wireGuardPort: number): Transp
     const upgrader: Upgrader = {
       ...mappingUpgrader(options.upgrader, (connection) => connection),
       upgradeInbound: async (connection, upgrade) => {
-        if (!await door.takes(connection)) await options.upgrader.upgradeInbound(connection, upgrade)
+        if (!(await door.takes(connection))) await options.upgrader.upgradeInbound(connection, upgrade)
       },
     }
     return createListener({ ...options, upgrader })
@@ -42,8 +48,9 @@ class Door {
     connection.addEventListener('close', settle, { once: true })
     this.#unproven.add(connection)
     // The newest stays: whoever holds a place without a word has done so longest.
-    if (this.#unproven.size > maxPendingInbound) this.#unproven.values().next().value?.abort(new Error('too many connections wait'))
-    if (await firstByte(connection) !== framesGreeting[0]) {
+    if (this.#unproven.size > maxPendingInbound)
+      this.#unproven.values().next().value?.abort(new Error('too many connections wait'))
+    if ((await firstByte(connection)) !== framesGreeting[0]) {
       settle()
       return false
     }
@@ -58,7 +65,10 @@ class Door {
       waitingBytes: () => (connection.writableNeedsDrain ? Number.POSITIVE_INFINITY : 0),
     })
     // WireGuard answers elsewhere once the machine has connected anew, or has found a way for UDP.
-    const silence = setTimeout(() => connection.abort(new Error('WireGuard no longer answers here')), carriedSilenceMs).unref()
+    const silence = setTimeout(
+      () => connection.abort(new Error('WireGuard no longer answers here')),
+      carriedSilenceMs,
+    ).unref()
     socket.on('message', (datagram, from) => {
       if (from.port !== this.#port) return
       if (settle()) this.#count(connection)
@@ -71,14 +81,19 @@ class Door {
     connection.addEventListener('message', ({ data }) => {
       const bytes = data.subarray()
       const length = Math.min(greeting.length, bytes.length)
-      if (!greeting.subarray(0, length).equals(bytes.subarray(0, length))) return connection.abort(new Error('not a greeting'))
+      if (!greeting.subarray(0, length).equals(bytes.subarray(0, length)))
+        return connection.abort(new Error('not a greeting'))
       greeting = greeting.subarray(length)
       read(bytes.subarray(length))
     })
-    connection.addEventListener('close', () => {
-      clearTimeout(silence)
-      socket.close()
-    }, { once: true })
+    connection.addEventListener(
+      'close',
+      () => {
+        clearTimeout(silence)
+        socket.close()
+      },
+      { once: true },
+    )
   }
 
   #count(connection: MultiaddrConnection): void {

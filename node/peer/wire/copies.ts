@@ -123,7 +123,8 @@ export class Copies<Link extends CopiesConnection> {
 
   #note(runs: Runs<Link>, run: string | undefined): void {
     if (run === undefined || run === runs.present) return
-    if (runs.present !== undefined) runs.former = { run: runs.present, untilMs: this.#deps.clock.bootMs() + copyReturnMs }
+    if (runs.present !== undefined)
+      runs.former = { run: runs.present, untilMs: this.#deps.clock.bootMs() + copyReturnMs }
     runs.present = run
   }
 }

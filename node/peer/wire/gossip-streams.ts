@@ -28,7 +28,8 @@ export class GossipStreams {
       try {
         const stream = await connection.newStream(protocols, options)
         // Its end was told before anybody listened: gossipsub would keep it for good, and open none when the peer is back.
-        if (stream.status !== 'open' || stream.remoteWriteStatus !== 'writable') throw new ConversationEnded('the stream ended while it was opened')
+        if (stream.status !== 'open' || stream.remoteWriteStatus !== 'writable')
+          throw new ConversationEnded('the stream ended while it was opened')
         return this.#watch(peer, stream)
       } catch (error) {
         this.onLost(peer)
@@ -41,7 +42,10 @@ export class GossipStreams {
 
   #watch(peer: PeerId, stream: Stream): Stream {
     const send = stream.send.bind(stream)
-    stream.send = (data) => splitRpc(data.subarray()).map((part) => send(part)).every(Boolean)
+    stream.send = (data) =>
+      splitRpc(data.subarray())
+        .map((part) => send(part))
+        .every(Boolean)
     // The other side never writes here. If it says that it won't, it has stopped listening, and would never say so otherwise.
     stream.addEventListener('remoteCloseWrite', () => stream.abort(new Error('nobody listens')))
     stream.addEventListener('close', () => this.onLost(peer))

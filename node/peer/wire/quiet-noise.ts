@@ -16,7 +16,8 @@ function quiet(connection: MessageStream): MessageStream {
   if (typeof decoder !== 'object' || decoder === null) return connection
   const decode: unknown = Reflect.get(decoder, 'lengthDecoder')
   if (typeof decode !== 'function') return connection
-  const lengthDecoder: LengthDecoder = (bytes) => bytes.byteLength < lengthBytes ? leastLength : Number(Reflect.apply(decode, undefined, [bytes]))
+  const lengthDecoder: LengthDecoder = (bytes) =>
+    bytes.byteLength < lengthBytes ? leastLength : Number(Reflect.apply(decode, undefined, [bytes]))
   Reflect.set(decoder, 'lengthDecoder', lengthDecoder)
   return connection
 }
@@ -29,7 +30,9 @@ export function quietNoise(encrypter: ConnectionEncrypter): ConnectionEncrypter 
     const made = await secured
     return { ...made, connection: heardOnly(quiet(made.connection)) }
   }
-  encrypter.secureInbound = (connection: MessageStream, options?: SecureConnectionOptions) => hushed(secureInbound(connection, options))
-  encrypter.secureOutbound = (connection: MessageStream, options?: SecureConnectionOptions) => hushed(secureOutbound(connection, options))
+  encrypter.secureInbound = (connection: MessageStream, options?: SecureConnectionOptions) =>
+    hushed(secureInbound(connection, options))
+  encrypter.secureOutbound = (connection: MessageStream, options?: SecureConnectionOptions) =>
+    hushed(secureOutbound(connection, options))
   return encrypter
 }

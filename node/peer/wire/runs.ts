@@ -43,10 +43,18 @@ export class OwnRun {
 }
 
 /** Asks which run is at the other end: undefined when nobody answers, empty for a version that does not know the question. */
-export async function askRun(connection: Pick<Connection, 'newStream'>, clock: Clock, words?: RefusedWords): Promise<string | undefined> {
+export async function askRun(
+  connection: Pick<Connection, 'newStream'>,
+  clock: Clock,
+  words?: RefusedWords,
+): Promise<string | undefined> {
   let conversation
   try {
-    conversation = new Conversation(await connection.newStream(runProtocol, { signal: AbortSignal.timeout(runTimeoutMs) }), clock, answerMaxBytes)
+    conversation = new Conversation(
+      await connection.newStream(runProtocol, { signal: AbortSignal.timeout(runTimeoutMs) }),
+      clock,
+      answerMaxBytes,
+    )
     await conversation.write(Buffer.from(JSON.stringify(words ?? {})), runTimeoutMs)
     const run = parseObject(await conversation.read(runTimeoutMs))?.['run']
     return typeof run === 'string' ? run : ''

@@ -30,7 +30,10 @@ function open(sealed: Uint8Array, nonce: Uint8Array, about: Uint8Array, key: Uin
 /** For the option `crypto` of libp2p's encryption. */
 export const sealing: ICryptoInterface = {
   ...defaultCrypto,
-  chaCha20Poly1305Encrypt: (plain, ...rest) => (plain.byteLength < longBytes ? asCrypto.chaCha20Poly1305Encrypt(plain, ...rest) : seal(plain.subarray(), ...rest)),
+  chaCha20Poly1305Encrypt: (plain, ...rest) =>
+    plain.byteLength < longBytes ? asCrypto.chaCha20Poly1305Encrypt(plain, ...rest) : seal(plain.subarray(), ...rest),
   chaCha20Poly1305Decrypt: (sealed, nonce, about, key, into) =>
-    (sealed.byteLength < longBytes ? asCrypto.chaCha20Poly1305Decrypt(sealed, nonce, about, key, into) : open(sealed.subarray(), nonce, about, key)),
+    sealed.byteLength < longBytes
+      ? asCrypto.chaCha20Poly1305Decrypt(sealed, nonce, about, key, into)
+      : open(sealed.subarray(), nonce, about, key),
 }

@@ -34,7 +34,9 @@ export function diskWords(name: string, { directory, lacks, isStuck }: FullDisk)
 
 /** The same with what follows from it. `lacksRoom`: the voters with room are no majority. Pure. */
 export function diskTrouble(name: string, disk: FullDisk, lacksRoom: boolean): string {
-  const whileReserveLasts = lacksRoom ? 'the cluster takes only deletions and small changes' : 'it goes on from its reserve'
+  const whileReserveLasts = lacksRoom
+    ? 'the cluster takes only deletions and small changes'
+    : 'it goes on from its reserve'
   return `${diskWords(name, disk)}: ${disk.isStuck ? 'nothing is written through it' : whileReserveLasts} until there is room`
 }
 
@@ -51,7 +53,11 @@ export function addsToState(write: Write, beforeBytes: number | undefined): bool
 }
 
 /** The voters for whose disks a write cannot be agreed; none if it can, or if a majority is missing anyway. Pure. */
-export function inTheWay(voters: readonly PeerId[], dead: readonly PeerId[], isFull: (peer: PeerId) => boolean): readonly PeerId[] {
+export function inTheWay(
+  voters: readonly PeerId[],
+  dead: readonly PeerId[],
+  isFull: (peer: PeerId) => boolean,
+): readonly PeerId[] {
   const majority = Math.floor(voters.length / 2) + 1
   const alive = voters.filter((peer) => !dead.includes(peer))
   const full = alive.filter(isFull)
@@ -89,11 +95,13 @@ export class FullDisks {
   answer(from: PeerId, frame: Uint8Array): Uint8Array | undefined {
     const { what, disk } = parseObject(frame) ?? {}
     if (what !== topic) return undefined
-    const told: FullDisk | undefined = !isObject(disk) ? undefined : {
-      directory: String(disk['directory']).slice(0, directoryMostChars).replaceAll(/\p{C}/gu, ' '),
-      lacks: disk['lacks'] === 'inodes' ? 'inodes' : 'bytes',
-      isStuck: disk['isStuck'] === true,
-    }
+    const told: FullDisk | undefined = !isObject(disk)
+      ? undefined
+      : {
+          directory: String(disk['directory']).slice(0, directoryMostChars).replaceAll(/\p{C}/gu, ' '),
+          lacks: disk['lacks'] === 'inodes' ? 'inodes' : 'bytes',
+          isStuck: disk['isStuck'] === true,
+        }
     this.#note(from, told, this.#deps.clock.bootMs() + 3 * diskNewsMs)
     return new Uint8Array()
   }
@@ -125,7 +133,11 @@ export class FullDisks {
     const blocking = this.blocking()
     if (blocking !== undefined) return `${blocking}: nothing is written through this peer until there is room`
     const hindering = this.hindering()
-    if (hindering === undefined || !writes.some((write) => addsToState(write, this.#deps.store.get(write.key)?.value.length))) return undefined
+    if (
+      hindering === undefined ||
+      !writes.some((write) => addsToState(write, this.#deps.store.get(write.key)?.value.length))
+    )
+      return undefined
     return `${hindering}: the cluster takes only deletions and small changes until there is room`
   }
 
@@ -146,7 +158,9 @@ export class FullDisks {
     const records = readPeers(this.#deps.store)
     const words = peers.flatMap((peer) => {
       const disk = this.of(peer)
-      return disk === undefined ? [] : [diskWords(records.find((record) => record.peer === peer)?.name ?? 'this peer', disk)]
+      return disk === undefined
+        ? []
+        : [diskWords(records.find((record) => record.peer === peer)?.name ?? 'this peer', disk)]
     })
     return words.toSorted().join('; ')
   }

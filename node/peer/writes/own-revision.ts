@@ -9,5 +9,7 @@ const nothing: Write = { kind: 'delete', key: objectPrefix }
 /** The transaction with a revision of its own. */
 export function withOwnRevision(transaction: Transaction): Transaction {
   const { writes } = transaction
-  return writes.length === 0 || writes.some(({ key }) => key.startsWith(objectPrefix)) ? transaction : { ...transaction, writes: [...writes, nothing] }
+  return writes.length === 0 || writes.some(({ key }) => key.startsWith(objectPrefix))
+    ? transaction
+    : { ...transaction, writes: [...writes, nothing] }
 }

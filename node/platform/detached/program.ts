@@ -26,7 +26,9 @@ const tunables = 'glibc.malloc.arena_max=2:glibc.malloc.mmap_threshold=1048576:g
 export async function programAt(entry: URL, args: readonly string[]): Promise<Program> {
   const file = fileURLToPath(entry)
   const sources = file.endsWith('.ts') ? await buildIn(join(import.meta.dirname, '../../..')) : undefined
-  const names = Object.keys(process.env).filter((name) => inherited.test(name)).sort()
+  const names = Object.keys(process.env)
+    .filter((name) => inherited.test(name))
+    .sort()
   return {
     executable: process.execPath,
     args: [...nodeFlags, file, ...args],

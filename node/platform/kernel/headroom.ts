@@ -26,7 +26,8 @@ export const kernelFiles: KernelFiles = (path) => {
   }
 }
 
-const figureOf = (text: string, name: string): number => Number(new RegExp(`^${name}:? +(\\d+)`, 'm').exec(text)?.[1] ?? 0)
+const figureOf = (text: string, name: string): number =>
+  Number(new RegExp(`^${name}:? +(\\d+)`, 'm').exec(text)?.[1] ?? 0)
 
 /** Version 2 says `max` where there is no bound, and version 1 the largest number that it has. */
 function limitOf(text: string): number {
@@ -73,12 +74,17 @@ export class GroupFiles {
     const sum = (...names: readonly string[]): number => names.reduce((total, name) => total + figureOf(stat, name), 0)
     // Version 1 does not tell which of the kernel's own memory is a cache.
     if (!this.#isUnified()) return sum('total_active_anon', 'total_inactive_anon', 'total_unevictable')
-    return Math.max(0, Number(this.#text(group, 'memory.current')) - sum('active_file', 'inactive_file', 'slab_reclaimable'))
+    return Math.max(
+      0,
+      Number(this.#text(group, 'memory.current')) - sum('active_file', 'inactive_file', 'slab_reclaimable'),
+    )
   }
 
   /** The memory of a group without files that were not used for long: the figure by which Kubernetes compares Pods. */
   workingSet(group: string): number {
-    const [usage, inactive] = this.#isUnified() ? ['memory.current', 'inactive_file'] : ['memory.usage_in_bytes', 'total_inactive_file']
+    const [usage, inactive] = this.#isUnified()
+      ? ['memory.current', 'inactive_file']
+      : ['memory.usage_in_bytes', 'total_inactive_file']
     return Math.max(0, Number(this.#text(group, usage)) - figureOf(this.#text(group, 'memory.stat'), inactive))
   }
 
@@ -90,7 +96,10 @@ export class GroupFiles {
 
   /** Of the machine in which `group` lies: the kernel's, or that of a group above with a tighter bound, as a container has. */
   machineHeadroom(group: string, what: Bounded): Headroom {
-    const rooms = [kernelHeadroom(what, this.#read), ...groupsAbove(group).flatMap((each) => this.headroom(each, what) ?? [])]
+    const rooms = [
+      kernelHeadroom(what, this.#read),
+      ...groupsAbove(group).flatMap((each) => this.headroom(each, what) ?? []),
+    ]
     const capacity = Math.min(...rooms.map((each) => each.capacity))
     const available = Math.min(...rooms.map((each) => each.capacity - each.used))
     return { capacity, used: capacity - available }

@@ -36,7 +36,11 @@ function addressesSeen(): string | undefined {
   const ipv4 = kernelTable('/proc/net/fib_trie')
   const routes = kernelTable('/proc/net/route')
   if (ipv4 === undefined || routes === undefined) return undefined
-  const found = [...ipv4.matchAll(ownIpv4), ...routes.matchAll(ownRoute), ...(kernelTable('/proc/net/if_inet6') ?? '').matchAll(ownIpv6)]
+  const found = [
+    ...ipv4.matchAll(ownIpv4),
+    ...routes.matchAll(ownRoute),
+    ...(kernelTable('/proc/net/if_inet6') ?? '').matchAll(ownIpv6),
+  ]
   return found.map(([, ...parts]) => parts.join(' ')).join('\n')
 }
 
@@ -45,7 +49,12 @@ interface PrintedInterface {
   readonly ifindex: number
   readonly ifname: string
   readonly flags: readonly string[]
-  readonly addr_info: readonly { readonly family: string; readonly local: string; readonly prefixlen: number; readonly scope: string }[]
+  readonly addr_info: readonly {
+    readonly family: string
+    readonly local: string
+    readonly prefixlen: number
+    readonly scope: string
+  }[]
 }
 
 /** As Node answers it, by a process that may wait for the kernel; undefined when it could not. */
@@ -53,11 +62,20 @@ async function askBeside(): Promise<Interfaces | undefined> {
   const { status, stdout } = await runCommand('ip', ['-json', 'addr'], { timeoutMs: commandTimeoutMs })
   if (status !== 0) return undefined
   const printed: readonly PrintedInterface[] = JSON.parse(stdout)
-  const running = printed.filter(({ flags, addr_info: addresses }) => addresses.length > 0 && flags.includes('UP') && !flags.includes('NO-CARRIER'))
-  return Object.fromEntries(running.map(({ ifindex, ifname, flags, addr_info: addresses }) => [ifname, addresses.map(({ family, local, prefixlen, scope }) => ({
-    address: local, cidr: `${local}/${prefixlen}`, internal: flags.includes('LOOPBACK'),
-    ...(family === 'inet' ? { family: 'IPv4' } : { family: 'IPv6', scopeid: scope === 'link' ? ifindex : 0 }),
-  }))]))
+  const running = printed.filter(
+    ({ flags, addr_info: addresses }) => addresses.length > 0 && flags.includes('UP') && !flags.includes('NO-CARRIER'),
+  )
+  return Object.fromEntries(
+    running.map(({ ifindex, ifname, flags, addr_info: addresses }) => [
+      ifname,
+      addresses.map(({ family, local, prefixlen, scope }) => ({
+        address: local,
+        cidr: `${local}/${prefixlen}`,
+        internal: flags.includes('LOOPBACK'),
+        ...(family === 'inet' ? { family: 'IPv4' } : { family: 'IPv6', scopeid: scope === 'link' ? ifindex : 0 }),
+      })),
+    ]),
+  )
 }
 
 /** Answers what `ask` says, which is asked again only after an address has come or gone. What else has changed is known some time after `forMs`. */

@@ -9,7 +9,9 @@ const waiting = { tcp: '0A', udp: '07' } as const
 /** The listening ports in a table, each as `8080/tcp`. */
 export function listeningIn(table: string, protocol: keyof typeof waiting): readonly string[] {
   const sockets = [...table.matchAll(/^ *\d+: \w+:(\w+) \S+ (\w+) /gm)]
-  return sockets.filter(([, , state]) => state === waiting[protocol]).map(([, port = '']) => `${Number.parseInt(port, 16)}/${protocol}`)
+  return sockets
+    .filter(([, , state]) => state === waiting[protocol])
+    .map(([, port = '']) => `${Number.parseInt(port, 16)}/${protocol}`)
 }
 
 /** Those of this machine, at any of its addresses. */

@@ -53,12 +53,17 @@ function addressesOf(device: string, cidrs: readonly string[]): readonly KnownNe
 
 function printedAddresses({ ifname = '', addr_info: addresses = [] }: PrintedDevice): readonly KnownNetwork[] {
   const own = addresses.map(({ local, prefixlen, address }) => `${local}/${address === undefined ? prefixlen : 32}`)
-  const otherEnds = addresses.flatMap(({ prefixlen, address }) => (address === undefined ? [] : [`${address}/${prefixlen}`]))
+  const otherEnds = addresses.flatMap(({ prefixlen, address }) =>
+    address === undefined ? [] : [`${address}/${prefixlen}`],
+  )
   return [...addressesOf(ifname, own), ...otherEnds.map((cidr) => ({ device: ifname, cidr, isOnLink: true }))]
 }
 
 /** `withNeighbours` are the devices that find addresses by ARP. Routes into a VPN have no gateway either, but its device is none of them. */
-function printedRoute({ type = 'unicast', dst, dev, protocol, scope, nexthops }: PrintedRoute, withNeighbours: ReadonlySet<string>): readonly KnownNetwork[] {
+function printedRoute(
+  { type = 'unicast', dst, dev, protocol, scope, nexthops }: PrintedRoute,
+  withNeighbours: ReadonlySet<string>,
+): readonly KnownNetwork[] {
   // The kernel's routes only repeat the addresses, and those of other types, such as `unreachable`, lead to nobody.
   if (type !== 'unicast' || protocol === 'kernel') return []
   const device = dev ?? nexthops?.[0]?.dev ?? ''
@@ -77,7 +82,10 @@ function knownAddresses(): readonly KnownNetwork[] {
 
 /** The addresses, then the routes of all tables. Without the program `ip` only the addresses. */
 export async function machineNetworks(): Promise<readonly KnownNetwork[]> {
-  const [devices, routes = []] = await Promise.all([ask<PrintedDevice>('addr'), ask<PrintedRoute>('route', 'show', 'table', 'all')])
+  const [devices, routes = []] = await Promise.all([
+    ask<PrintedDevice>('addr'),
+    ask<PrintedRoute>('route', 'show', 'table', 'all'),
+  ])
   const withArp = (devices ?? []).filter(({ flags = [] }) => !flags.includes('NOARP'))
   const withNeighbours = new Set(withArp.map(({ ifname = '' }) => ifname))
   const addresses = devices?.flatMap(printedAddresses) ?? knownAddresses()

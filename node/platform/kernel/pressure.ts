@@ -39,10 +39,13 @@ const orNothing = expecting(['ENOENT', 'ENODEV', 'EOPNOTSUPP', 'ENOTSUP'], '')
 
 /** Those of a group; without one, those of the machine. */
 export async function readPressures(group?: string): Promise<Pressures> {
-  const read = await Promise.all(pressedResources.map(async (resource) => {
-    const path = group === undefined ? `/proc/pressure/${resource}` : join('/sys/fs/cgroup', group, `${resource}.pressure`)
-    const text = await readFile(path, 'utf8').catch(orNothing)
-    return text === '' ? [] : [[resource, parsePressure(text)]]
-  }))
+  const read = await Promise.all(
+    pressedResources.map(async (resource) => {
+      const path =
+        group === undefined ? `/proc/pressure/${resource}` : join('/sys/fs/cgroup', group, `${resource}.pressure`)
+      const text = await readFile(path, 'utf8').catch(orNothing)
+      return text === '' ? [] : [[resource, parsePressure(text)]]
+    }),
+  )
   return Object.fromEntries(read.flat())
 }

@@ -42,7 +42,10 @@ export function runLinkedScript(path: string): void {
   const file = `${path}.code`
   const cachedData = keptCode(file)
   const address = pathToFileURL(path).href
-  const script = new Script(readFileSync(path, 'utf8'), { filename: address, ...(cachedData === undefined ? {} : { cachedData }) })
+  const script = new Script(readFileSync(path, 'utf8'), {
+    filename: address,
+    ...(cachedData === undefined ? {} : { cachedData }),
+  })
   const run: LinkedScript = script.runInThisContext()
   // What is asked later must not hold the code's bytes.
   const isMissing = cachedData === undefined || script.cachedDataRejected === true

@@ -28,10 +28,19 @@ export interface ProviderTokens {
 }
 
 /** Begins a sign-in: where the browser must go, and what must be kept meanwhile. Throws SHOAL_OIDC_PROVIDER_FAILED. */
-export async function beginSignIn(client: ProviderClient, redirectUri: string, scopes: readonly string[]): Promise<{ readonly url: string; readonly attempt: Attempt }> {
+export async function beginSignIn(
+  client: ProviderClient,
+  redirectUri: string,
+  scopes: readonly string[],
+): Promise<{ readonly url: string; readonly attempt: Attempt }> {
   const url = URL.parse(client.metadata.authorizationEndpoint)
-  if (url?.protocol !== 'https:') throw providerFailed.make({ url: client.address.url, why: 'it names no page at which people sign in' })
-  const attempt = { state: oauth.generateRandomState(), nonce: oauth.generateRandomNonce(), verifier: oauth.generateRandomCodeVerifier() }
+  if (url?.protocol !== 'https:')
+    throw providerFailed.make({ url: client.address.url, why: 'it names no page at which people sign in' })
+  const attempt = {
+    state: oauth.generateRandomState(),
+    nonce: oauth.generateRandomNonce(),
+    verifier: oauth.generateRandomCodeVerifier(),
+  }
   const parameters = {
     response_type: 'code',
     client_id: client.clientId,
@@ -48,14 +57,21 @@ export async function beginSignIn(client: ProviderClient, redirectUri: string, s
 }
 
 /** Provider, client and the way between them, as the library wants them. */
-function partiesOf({ address, metadata, clientId }: ProviderClient): readonly [oauth.AuthorizationServer, oauth.Client, oauth.TokenEndpointRequestOptions] {
+function partiesOf({
+  address,
+  metadata,
+  clientId,
+}: ProviderClient): readonly [oauth.AuthorizationServer, oauth.Client, oauth.TokenEndpointRequestOptions] {
   const server = {
     issuer: address.url,
     token_endpoint: metadata.tokenEndpoint,
     authorization_response_iss_parameter_supported: metadata.namesItself,
     ...(metadata.algorithms === undefined ? {} : { id_token_signing_alg_values_supported: [...metadata.algorithms] }),
   }
-  const send = async (url: string, { method, headers, body }: oauth.CustomFetchOptions<'POST', URLSearchParams>): Promise<Response> => {
+  const send = async (
+    url: string,
+    { method, headers, body }: oauth.CustomFetchOptions<'POST', URLSearchParams>,
+  ): Promise<Response> => {
     const { status, contentType, text } = await askProvider(url, address.ca, { method, headers, body: body.toString() })
     if (status >= 500) throw providerFailed.make({ url, why: `it answers with status ${status}` })
     return new Response(text, { status, headers: { 'content-type': contentType } })
@@ -65,7 +81,8 @@ function partiesOf({ address, metadata, clientId }: ProviderClient): readonly [o
 
 function tokensOf(answer: oauth.TokenEndpointResponse): ProviderTokens {
   const claims = oauth.getValidatedIdTokenClaims(answer)
-  if (answer.id_token === undefined || claims === undefined) throw signInRefused.make({ why: 'its answer has no ID token' })
+  if (answer.id_token === undefined || claims === undefined)
+    throw signInRefused.make({ why: 'its answer has no ID token' })
   return { idToken: answer.id_token, expiresMs: claims.exp * 1000, refreshToken: answer.refresh_token }
 }
 
@@ -77,12 +94,30 @@ function explained(error: unknown): Error {
 }
 
 /** Ends a sign-in with the query with which the browser came back. Throws SHOAL_OIDC_SIGN_IN_REFUSED and SHOAL_OIDC_PROVIDER_FAILED. */
-export async function finishSignIn(client: ProviderClient, redirectUri: string, attempt: Attempt, query: URLSearchParams): Promise<ProviderTokens> {
+export async function finishSignIn(
+  client: ProviderClient,
+  redirectUri: string,
+  attempt: Attempt,
+  query: URLSearchParams,
+): Promise<ProviderTokens> {
   const [server, self, options] = partiesOf(client)
   try {
     const checked = oauth.validateAuthResponse(server, self, query, attempt.state)
-    const answer = await oauth.authorizationCodeGrantRequest(server, self, oauth.None(), checked, redirectUri, attempt.verifier, options)
-    return tokensOf(await oauth.processAuthorizationCodeResponse(server, self, answer, { expectedNonce: attempt.nonce, requireIdToken: true }))
+    const answer = await oauth.authorizationCodeGrantRequest(
+      server,
+      self,
+      oauth.None(),
+      checked,
+      redirectUri,
+      attempt.verifier,
+      options,
+    )
+    return tokensOf(
+      await oauth.processAuthorizationCodeResponse(server, self, answer, {
+        expectedNonce: attempt.nonce,
+        requireIdToken: true,
+      }),
+    )
   } catch (error) {
     throw explained(error)
   }

@@ -4,11 +4,13 @@ import { defineError } from '../../base/errors.ts'
 export const providerFailed = defineError<{ readonly url: string; readonly why: string }>({
   code: 'SHOAL_OIDC_PROVIDER_FAILED',
   message: ({ url, why }) => `the OpenID provider cannot be used at ${url}: ${why}`,
-  remedy: 'Check that this machine reaches it, and that its address and certificate authority are right (`shoal oidc status`).',
+  remedy:
+    'Check that this machine reaches it, and that its address and certificate authority are right (`shoal oidc status`).',
 })
 
 export const signInRefused = defineError<{ readonly why: string }>({
   code: 'SHOAL_OIDC_SIGN_IN_REFUSED',
   message: ({ why }) => `the sign-in at the OpenID provider failed: ${why}`,
-  remedy: 'Try again. The client at the provider must be a public one, and know the redirect addresses that `shoal oidc status` names.',
+  remedy:
+    'Try again. The client at the provider must be a public one, and know the redirect addresses that `shoal oidc status` names.',
 })

@@ -63,23 +63,40 @@ async function readAnswer(answer: IncomingMessage): Promise<ProviderAnswer> {
 /** Node's own advice about unknown authorities is for those who start it. */
 function wordsOf(error: unknown): string {
   const isUntrusted = /^UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED/.test(failureCode(error) ?? '')
-  return isUntrusted ? 'its certificate is of an authority that is not trusted here. --ca, or certificateAuthority in the file, names one' : messageOf(error)
+  return isUntrusted
+    ? 'its certificate is of an authority that is not trusted here. --ca, or certificateAuthority in the file, names one'
+    : messageOf(error)
 }
 
 /** One request, whatever its status. Throws SHOAL_OIDC_PROVIDER_FAILED. */
-export async function askProvider(url: string, ca: string, { method, headers, body }: ProviderRequest): Promise<ProviderAnswer> {
-  if (URL.parse(url)?.protocol !== 'https:') throw providerFailed.make({ url, why: 'the address does not begin with https://' })
+export async function askProvider(
+  url: string,
+  ca: string,
+  { method, headers, body }: ProviderRequest,
+): Promise<ProviderAnswer> {
+  if (URL.parse(url)?.protocol !== 'https:')
+    throw providerFailed.make({ url, why: 'the address does not begin with https://' })
   const signal = AbortSignal.timeout(providerTimeoutMs)
   try {
     return await readAnswer(await askOutside(new URL(url), { method, headers, body, ca, signal }))
   } catch (error) {
-    throw providerFailed.make({ url, why: signal.aborted ? `no answer within ${providerTimeoutMs / 1000} s` : wordsOf(error) }, error)
+    throw providerFailed.make(
+      { url, why: signal.aborted ? `no answer within ${providerTimeoutMs / 1000} s` : wordsOf(error) },
+      error,
+    )
   }
 }
 
 /** The JSON object at an address. Throws SHOAL_OIDC_PROVIDER_FAILED. */
-export async function providerDocument(url: string, ca: string, redirectsLeft = redirectsMost): Promise<{ readonly [field: string]: unknown }> {
-  const { status, location, text } = await askProvider(url, ca, { method: 'GET', headers: { accept: 'application/json', 'user-agent': 'shoal' } })
+export async function providerDocument(
+  url: string,
+  ca: string,
+  redirectsLeft = redirectsMost,
+): Promise<{ readonly [field: string]: unknown }> {
+  const { status, location, text } = await askProvider(url, ca, {
+    method: 'GET',
+    headers: { accept: 'application/json', 'user-agent': 'shoal' },
+  })
   const next = status >= 300 && status < 400 && location !== undefined ? URL.parse(location, url) : null
   if (next !== null && redirectsLeft > 0) return providerDocument(next.href, ca, redirectsLeft - 1)
   if (status !== 200) throw providerFailed.make({ url, why: `it answers with status ${status}` })
@@ -91,14 +108,18 @@ export async function providerDocument(url: string, ca: string, redirectsLeft = 
 }
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
-const textsOf = (value: unknown): readonly string[] | undefined => (Array.isArray(value) ? value.map(textOf) : undefined)
+const textsOf = (value: unknown): readonly string[] | undefined =>
+  Array.isArray(value) ? value.map(textOf) : undefined
 
 /** Asks the provider what it says of itself. Throws SHOAL_OIDC_PROVIDER_FAILED, also if it is another than `url` names. */
 export async function discoverProvider({ url: issuer, discoveryUrl, ca }: ProviderAddress): Promise<ProviderMetadata> {
   const url = discoveryUrl || `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`
   const said = await providerDocument(url, ca)
   if (said['issuer'] !== issuer) {
-    throw providerFailed.make({ url, why: `it calls itself ${JSON.stringify(textOf(said['issuer']))}, and not ${JSON.stringify(issuer)}` })
+    throw providerFailed.make({
+      url,
+      why: `it calls itself ${JSON.stringify(textOf(said['issuer']))}, and not ${JSON.stringify(issuer)}`,
+    })
   }
   return {
     keysUrl: textOf(said['jwks_uri']),
@@ -116,5 +137,7 @@ export const offlineScope = 'offline_access'
 /** What a sign-in asks for: the `chosen` scopes, or else those that usually bring a name, groups and a refresh token, if they are offered. */
 export function scopesFor(chosen: readonly string[], metadata: ProviderMetadata | undefined): readonly string[] {
   const offered = metadata?.scopes ?? ['email', 'profile']
-  return chosen.length > 0 ? chosen : ['email', 'profile', 'groups', offlineScope].filter((scope) => offered.includes(scope))
+  return chosen.length > 0
+    ? chosen
+    : ['email', 'profile', 'groups', offlineScope].filter((scope) => offered.includes(scope))
 }

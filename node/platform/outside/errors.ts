@@ -5,7 +5,8 @@ import { defineError } from '../../base/errors.ts'
 export const badProxy = defineError<{ variable: string; why: string }>({
   code: 'SHOAL_BAD_PROXY',
   message: ({ variable, why }) => `${variable} names no proxy that Shoal can use: ${why}`,
-  remedy: 'Write it as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with signs such as # and / in the password percent-encoded.',
+  remedy:
+    'Write it as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with signs such as # and / in the password percent-encoded.',
   exitStatus: 2,
 })
 

@@ -11,15 +11,30 @@ export const proxyVariables = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY'] as const
 
 /** Never asked through a proxy, whatever NO_PROXY says: names of Services, and addresses that the Internet does not route. */
 export const alwaysDirect: readonly string[] = [
-  'localhost', '.svc', '.cluster.local',
-  '127.0.0.0/8', '10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', '169.254.0.0/16', '198.18.0.0/15',
-  '::1/128', 'fc00::/7', 'fe80::/10',
+  'localhost',
+  '.svc',
+  '.cluster.local',
+  '127.0.0.0/8',
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  '169.254.0.0/16',
+  '198.18.0.0/15',
+  '::1/128',
+  'fc00::/7',
+  'fe80::/10',
 ]
 
 /** Docker and systemd pass on the quotes that a shell would have taken off. */
-const unquoted = (text: string): string => text.trim().replace(/^(["'])(.*)\1$/s, '$2').trim()
+const unquoted = (text: string): string =>
+  text
+    .trim()
+    .replace(/^(["'])(.*)\1$/s, '$2')
+    .trim()
 
-const valueOf = (variables: Variables, name: string): string => unquoted(variables[name] || variables[name.toLowerCase()] || '')
+const valueOf = (variables: Variables, name: string): string =>
+  unquoted(variables[name] || variables[name.toLowerCase()] || '')
 
 /** Whether the variables say anything of a proxy. One that is set and empty says that there is none. */
 export function speaksOfProxy(variables: Variables): boolean {
@@ -32,7 +47,8 @@ export function proxyIn(variables: Variables, variable: 'HTTP_PROXY' | 'HTTPS_PR
   if (text === '') return undefined
   const url = URL.parse(text.includes('://') ? text : `http://${text}`)
   if (url === null) throw badProxy.make({ variable, why: 'it is no URL' })
-  if (url.protocol !== 'http:' && url.protocol !== 'https:') throw badProxy.make({ variable, why: `${url.protocol}// is not supported` })
+  if (url.protocol !== 'http:' && url.protocol !== 'https:')
+    throw badProxy.make({ variable, why: `${url.protocol}// is not supported` })
   const hasMoreThanHost = url.pathname !== '/' || url.search !== '' || url.hash !== ''
   if (hasMoreThanHost) throw badProxy.make({ variable, why: 'something follows its host and port' })
   const hasLonePercent = /%(?![\da-f]{2})/i.test(`${url.username}:${url.password}`)
@@ -42,7 +58,10 @@ export function proxyIn(variables: Variables, variable: 'HTTP_PROXY' | 'HTTPS_PR
 
 /** The entries of NO_PROXY, and what is always direct. */
 export function directIn(variables: Variables): readonly string[] {
-  const entries = valueOf(variables, 'NO_PROXY').toLowerCase().match(/[^\s,;"']+/g) ?? []
+  const entries =
+    valueOf(variables, 'NO_PROXY')
+      .toLowerCase()
+      .match(/[^\s,;"']+/g) ?? []
   return [...new Set([...entries, ...alwaysDirect])]
 }
 

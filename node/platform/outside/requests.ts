@@ -1,6 +1,12 @@
 // HTTP requests to servers outside the cluster, on the route that route.ts chooses. Node's agents speak to the proxy.
 import { hash } from 'node:crypto'
-import { Agent as PlainAgent, type ClientRequest, type IncomingMessage, request as plainRequest, type RequestOptions } from 'node:http'
+import {
+  Agent as PlainAgent,
+  type ClientRequest,
+  type IncomingMessage,
+  request as plainRequest,
+  type RequestOptions,
+} from 'node:http'
 import { Agent as SecureAgent, request as secureRequest } from 'node:https'
 import { Readable } from 'node:stream'
 import { createSecureContext } from 'node:tls'
@@ -26,16 +32,18 @@ export interface Route {
 /** Why the proxy gave no connection; undefined if it gave one. With a proxy, nobody else is looked up or dialled. */
 function faultOfProxy(error: unknown): string | undefined {
   const first = error instanceof AggregateError ? error.errors[0] : error
-  if (failureCode(first) === 'ERR_PROXY_TUNNEL') return /HTTP\/[\d.]+ (\d{3}.*)/.exec(messageOf(first))?.[1] ?? messageOf(first)
+  if (failureCode(first) === 'ERR_PROXY_TUNNEL')
+    return /HTTP\/[\d.]+ (\d{3}.*)/.exec(messageOf(first))?.[1] ?? messageOf(first)
   const call = first instanceof Error && 'syscall' in first ? first.syscall : undefined
   return call === 'connect' || call === 'getaddrinfo' ? messageOf(first) : undefined
 }
 
 function routeThrough(proxy: URL | undefined, url: URL, ca: string): Route {
   const proxyEnv = proxy === undefined ? undefined : { HTTP_PROXY: proxy.href, HTTPS_PROXY: proxy.href }
-  const agent = url.protocol === 'https:'
-    ? new SecureAgent({ proxyEnv, keepAlive: true, secureContext: createSecureContext({ ca }) })
-    : new PlainAgent({ proxyEnv, keepAlive: true })
+  const agent =
+    url.protocol === 'https:'
+      ? new SecureAgent({ proxyEnv, keepAlive: true, secureContext: createSecureContext({ ca }) })
+      : new PlainAgent({ proxyEnv, keepAlive: true })
   // The agent's own timeout would also end the wait for a slow proxy.
   agent.on('free', (socket) => socket.setTimeout(idleMs))
   const request = url.protocol === 'https:' ? secureRequest : plainRequest
@@ -43,7 +51,9 @@ function routeThrough(proxy: URL | undefined, url: URL, ca: string): Route {
     request: (options, answered) => request({ ...options, agent }, answered),
     explain: (error) => {
       const why = faultOfProxy(error)
-      return proxy === undefined || why === undefined ? error : proxyFailed.make({ proxy: proxy.host, host: url.host, why }, error)
+      return proxy === undefined || why === undefined
+        ? error
+        : proxyFailed.make({ proxy: proxy.host, host: url.host, why }, error)
     },
   }
 }
@@ -74,7 +84,10 @@ export interface OutsideRequest {
 }
 
 /** Sends one request, and resolves with the head of its answer. Throws SHOAL_BAD_PROXY, SHOAL_PROXY_FAILED, or Node's own errors. */
-export async function askOutside(url: URL, { method, headers, body, signal, ca }: OutsideRequest): Promise<IncomingMessage> {
+export async function askOutside(
+  url: URL,
+  { method, headers, body, signal, ca }: OutsideRequest,
+): Promise<IncomingMessage> {
   const route = await routeTo(url, ca)
   signal?.throwIfAborted()
   return new Promise((resolve, reject) => {
@@ -92,7 +105,9 @@ export async function askOutside(url: URL, { method, headers, body, signal, ca }
 export async function outsideFetch(url: string | URL, request: OutsideRequest = {}): Promise<Response> {
   const answer = await askOutside(new URL(url), request)
   const status = answer.statusCode ?? 502
-  const pairs = Object.entries(answer.headersDistinct).flatMap(([name, values = []]) => values.map((value): [string, string] => [name, value]))
+  const pairs = Object.entries(answer.headersDistinct).flatMap(([name, values = []]) =>
+    values.map((value): [string, string] => [name, value]),
+  )
   const hasBody = request.method !== 'HEAD' && !statusWithoutBody.has(status)
   if (!hasBody) answer.resume()
   return new Response(hasBody ? Readable.toWeb(answer) : null, { status, headers: pairs })

@@ -23,7 +23,12 @@ export function keepDirect(networks: () => readonly string[]): void {
   clusterNetworks = networks
   // With NODE_USE_ENV_PROXY, Node's default agents would send calls of kubelets to the proxy.
   if (https.globalAgent.options.proxyEnv === undefined) return
-  http.globalAgent = new http.Agent({ ...https.globalAgent.options, protocol: 'http:', defaultPort: 80, proxyEnv: undefined })
+  http.globalAgent = new http.Agent({
+    ...https.globalAgent.options,
+    protocol: 'http:',
+    defaultPort: 80,
+    proxyEnv: undefined,
+  })
   https.globalAgent = new https.Agent({ ...https.globalAgent.options, proxyEnv: undefined })
 }
 

@@ -20,7 +20,8 @@ const beginning = /s\W*h\W*o\W*a\W*l\W*1\W*?\./gi
 const checksumOf = (body: Uint8Array): Buffer => hash('sha256', body, 'buffer').subarray(0, checksumBytes)
 
 /** The one-line string. */
-export const invitationText = (body: Uint8Array): string => invitationPrefix + Buffer.concat([checksumOf(body), body]).toString('base64url')
+export const invitationText = (body: Uint8Array): string =>
+  invitationPrefix + Buffer.concat([checksumOf(body), body]).toString('base64url')
 
 /** Joins the runs of base64url at the beginning of the text until the checksum fits. */
 function bodyAtStart(text: string): Buffer | undefined {

@@ -6,7 +6,8 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 const harmlessBytes = 64 * 1024 * 1024
 
 /** Whether the holes between old objects are worth a pause even to clients. */
-export const isFragmented = (sizeBytes: number, usedBytes: number): boolean => sizeBytes - usedBytes > Math.max(harmlessBytes, usedBytes)
+export const isFragmented = (sizeBytes: number, usedBytes: number): boolean =>
+  sizeBytes - usedBytes > Math.max(harmlessBytes, usedBytes)
 
 /** V8's own rule, for all threads. */
 export function allowCompaction(): void {

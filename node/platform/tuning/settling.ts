@@ -23,7 +23,8 @@ const restfulProcessShare = 0.2
 const lookMs = 5_000
 
 /** Whether a pause would be noticed, by the share of the last seconds that this thread has worked, and all threads of the process. */
-export const isAtWork = (threadShare: number, processShare: number): boolean => threadShare > restfulShare || processShare > restfulProcessShare
+export const isAtWork = (threadShare: number, processShare: number): boolean =>
+  threadShare > restfulShare || processShare > restfulProcessShare
 
 /** So many looks without work are a rest, and no pause between two bursts. Collecting also drops compiled code that the next burst needs. */
 const restLooks = 4

@@ -9,7 +9,8 @@ const sweepMs = 1_000
 /** A smaller process has hardly more holes than the package takes in a thread that stays, which is up to 8 MiB. */
 const smallProcessBytes = 180 * 1024 * 1024
 
-const warn = (logger: Logger, error: unknown): void => logger.warn('free memory could not be given back to the system', { error })
+const warn = (logger: Logger, error: unknown): void =>
+  logger.warn('free memory could not be given back to the system', { error })
 
 /**
  * Call once, when the start is over. It runs in a thread that ends at once: in one that stays, the package would take a part of what it saves.

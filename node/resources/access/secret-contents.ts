@@ -2,16 +2,23 @@
 // than one character of them. Keys and certificates are only looked for, not read.
 
 const literals = ['null', 'true', 'false']
-const jsonKinds = new Map([['string', 'string'], ['number', 'number'], ['boolean', 'bool']])
+const jsonKinds = new Map([
+  ['string', 'string'],
+  ['number', 'number'],
+  ['boolean', 'bool'],
+])
 
 /** Why the text is no JSON. The reference names the first wrong character; that is done here for text that does not even begin as JSON. */
 function syntaxFault(text: string): string {
   const [first] = text
   if (first === undefined) return 'unexpected end of JSON input'
   const literal = literals.find((one) => one.startsWith(first))
-  if (literal === undefined) return /["{[\d-]/.test(first) ? 'invalid JSON' : `invalid character '${first}' looking for beginning of value`
+  if (literal === undefined)
+    return /["{[\d-]/.test(first) ? 'invalid JSON' : `invalid character '${first}' looking for beginning of value`
   const at = [...literal].findIndex((character, index) => text[index] !== character)
-  return at < 0 ? 'invalid JSON' : `invalid character '${text[at] ?? ' '}' in literal ${literal} (expecting '${literal[at]}')`
+  return at < 0
+    ? 'invalid JSON'
+    : `invalid character '${text[at] ?? ' '}' in literal ${literal} (expecting '${literal[at]}')`
 }
 
 /** Why the text is no configuration of Docker, which is an object in JSON; undefined if it is one. */
@@ -28,7 +35,8 @@ export function dockerConfigFault(text: string): string | undefined {
 }
 
 /** The types of the PEM blocks in a text (RFC 7468). */
-export const pemTypes = (text: string): readonly string[] => [...text.matchAll(/^-----BEGIN ([^\n-]*)-----\s*\n[^-]*-----END \1-----/gm)].map(([, type = '']) => type)
+export const pemTypes = (text: string): readonly string[] =>
+  [...text.matchAll(/^-----BEGIN ([^\n-]*)-----\s*\n[^-]*-----END \1-----/gm)].map(([, type = '']) => type)
 
 const isKey = (type: string): boolean => type.endsWith('PRIVATE KEY')
 
@@ -36,10 +44,13 @@ const isKey = (type: string): boolean => type.endsWith('PRIVATE KEY')
 export function keyPairFault(certificate: string, key: string): string | undefined {
   const [ofCertificate, ofKey] = [pemTypes(certificate), pemTypes(key)]
   if (ofCertificate.length === 0) return 'tls: failed to find any PEM data in certificate input'
-  if (ofCertificate.every(isKey)) return 'tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched'
+  if (ofCertificate.every(isKey))
+    return 'tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched'
   if (!ofCertificate.includes('CERTIFICATE')) {
     return `tls: failed to find "CERTIFICATE" PEM block in certificate input after skipping PEM blocks of the following types: [${ofCertificate.join(' ')}]`
   }
   if (ofKey.length === 0) return 'tls: failed to find any PEM data in key input'
-  return ofKey.join() === 'CERTIFICATE' ? 'tls: found a certificate rather than a key in the PEM for the private key' : undefined
+  return ofKey.join() === 'CERTIFICATE'
+    ? 'tls: found a certificate rather than a key in the PEM for the private key'
+    : undefined
 }

@@ -6,7 +6,18 @@ import { functionsOf } from '../../objects/cel/functions.ts'
 import { authorizerType, resourceCheckType } from '../../objects/cel/library/authorizer.ts'
 import { kubernetesFunctions } from '../../objects/cel/library/kubernetes.ts'
 import { patchFunctions, patchType } from '../../objects/cel/library/patches.ts'
-import { boolType, dynType, intType, isSameType, listOf, mapOf, objectType, showType, stringType, timestampType } from '../../objects/cel/types.ts'
+import {
+  boolType,
+  dynType,
+  intType,
+  isSameType,
+  listOf,
+  mapOf,
+  objectType,
+  showType,
+  stringType,
+  timestampType,
+} from '../../objects/cel/types.ts'
 import type { Type } from '../../objects/cel/types.ts'
 import type { FieldErrors } from '../field-errors.ts'
 
@@ -19,23 +30,50 @@ const texts = listOf(stringType)
 const textMap = mapOf(stringType, stringType)
 const kindType = struct('GroupVersionKind', { group: stringType, version: stringType, kind: stringType })
 const resourceType = struct('GroupVersionResource', { group: stringType, version: stringType, resource: stringType })
-const userType = struct('UserInfo', { username: stringType, uid: stringType, groups: texts, extra: mapOf(stringType, texts) })
+const userType = struct('UserInfo', {
+  username: stringType,
+  uid: stringType,
+  groups: texts,
+  extra: mapOf(stringType, texts),
+})
 
 const requestType = struct('AdmissionRequest', {
-  kind: kindType, resource: resourceType, subResource: stringType,
-  requestKind: kindType, requestResource: resourceType, requestSubResource: stringType,
-  name: stringType, namespace: stringType, operation: stringType, userInfo: userType, dryRun: boolType, options: dynType,
+  kind: kindType,
+  resource: resourceType,
+  subResource: stringType,
+  requestKind: kindType,
+  requestResource: resourceType,
+  requestSubResource: stringType,
+  name: stringType,
+  namespace: stringType,
+  operation: stringType,
+  userInfo: userType,
+  dryRun: boolType,
+  options: dynType,
 })
 
 const conditionType = struct('NamespaceCondition', {
-  status: stringType, type: stringType, lastTransitionTime: timestampType, message: stringType, reason: stringType,
+  status: stringType,
+  type: stringType,
+  lastTransitionTime: timestampType,
+  message: stringType,
+  reason: stringType,
 })
 
 const namespaceType = struct('Namespace', {
   metadata: struct('NamespaceMetadata', {
-    name: stringType, generateName: stringType, namespace: stringType, labels: textMap, annotations: textMap, UID: stringType,
-    creationTimestamp: timestampType, deletionGracePeriodSeconds: intType, deletionTimestamp: timestampType,
-    generation: intType, resourceVersion: stringType, finalizers: texts,
+    name: stringType,
+    generateName: stringType,
+    namespace: stringType,
+    labels: textMap,
+    annotations: textMap,
+    UID: stringType,
+    creationTimestamp: timestampType,
+    deletionGracePeriodSeconds: intType,
+    deletionTimestamp: timestampType,
+    generation: intType,
+    resourceVersion: stringType,
+    finalizers: texts,
   }),
   spec: struct('NamespaceSpec', { finalizers: texts }),
   status: struct('NamespaceStatus', { conditions: listOf(conditionType), phase: stringType }),
@@ -60,11 +98,26 @@ export const patchDeclarations = {
 } satisfies Partial<Declarations>
 
 /** All that an expression in this scope may name. */
-export function declarationsOf({ object = dynType, params, hasAuthorizer, variables, makesPatches }: Scope): Declarations {
-  const names = new Map([['object', object], ['oldObject', object], ['request', requestType], ['namespaceObject', namespaceType]])
+export function declarationsOf({
+  object = dynType,
+  params,
+  hasAuthorizer,
+  variables,
+  makesPatches,
+}: Scope): Declarations {
+  const names = new Map([
+    ['object', object],
+    ['oldObject', object],
+    ['request', requestType],
+    ['namespaceObject', namespaceType],
+  ])
   if (params !== undefined) names.set('params', params)
   if (hasAuthorizer) names.set('authorizer', authorizerType).set('authorizer.requestResource', resourceCheckType)
-  if (variables !== undefined) names.set('variables', objectType('kubernetes.variables', (name) => variables.get(name)))
+  if (variables !== undefined)
+    names.set(
+      'variables',
+      objectType('kubernetes.variables', (name) => variables.get(name)),
+    )
   return { variables: names, ...(makesPatches === true ? patchDeclarations : { functions: kubernetesFunctions }) }
 }
 
@@ -77,7 +130,13 @@ export function variableType(type: Type): Type {
 const typeText = (type: Type): string => (type.kind === 'null' ? 'null_type' : showType(type))
 
 /** Adds what is wrong with an expression, and answers its type. If `wanted` is empty, any type will do. */
-export function checkExpression(errors: FieldErrors, path: string, text: string, scope: Scope, wanted: readonly Type[]): Type {
+export function checkExpression(
+  errors: FieldErrors,
+  path: string,
+  text: string,
+  scope: Scope,
+  wanted: readonly Type[],
+): Type {
   const found = compileExpression(text, declarationsOf(scope))
   if ('problem' in found) {
     errors.invalid(path, text, `compilation failed: ${found.problem}`)
@@ -85,7 +144,11 @@ export function checkExpression(errors: FieldErrors, path: string, text: string,
   }
   if (wanted.length > 0 && !wanted.some((type) => isSameType(type, found.type))) {
     const names = wanted.map(typeText).join(' ')
-    errors.invalid(path, text, `must evaluate to ${wanted.length === 1 ? names : `one of [${names}]`} but got ${typeText(found.type)}`)
+    errors.invalid(
+      path,
+      text,
+      `must evaluate to ${wanted.length === 1 ? names : `one of [${names}]`} but got ${typeText(found.type)}`,
+    )
   }
   return found.type
 }

@@ -3,7 +3,10 @@ import { has, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/acc
 import { configurationType, jsonPatchType } from '../../objects/cel/library/patches.ts'
 import { listOf } from '../../objects/cel/types.ts'
 import type {
-  MatchResources, MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, Mutation,
+  MatchResources,
+  MutatingAdmissionPolicy,
+  MutatingAdmissionPolicyBinding,
+  Mutation,
 } from '../../objects/generated/admissionregistration-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
@@ -34,7 +37,8 @@ function checkMutation(errors: FieldErrors, mutation: JsonOf<Mutation>, path: st
   if (!has(mutation, field)) errors.required(`${path}.${field}`, `must be specified when patchType is ${name}`)
   else if (expression === '') errors.required(`${path}.${field}.expression`)
   else checkExpression(errors, `${path}.${field}.expression`, expression, { ...scope, makesPatches: true }, [result])
-  if (has(mutation, other)) errors.invalid(`${path}.${other}`, `{${other}}`, `must not be specified when patchType is ${name}`)
+  if (has(mutation, other))
+    errors.invalid(`${path}.${other}`, `{${other}}`, `must not be specified when patchType is ${name}`)
 }
 
 /** Checks a mutating policy. */

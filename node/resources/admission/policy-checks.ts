@@ -4,7 +4,11 @@ import { has, listIn, objectIn, objectsIn, stringIn } from '../../objects/access
 import { dynType } from '../../objects/cel/types.ts'
 import type { Type } from '../../objects/cel/types.ts'
 import type {
-  ParamKind, ParamRef, ValidatingAdmissionPolicyBindingSpec, ValidatingAdmissionPolicySpec, Variable,
+  ParamKind,
+  ParamRef,
+  ValidatingAdmissionPolicyBindingSpec,
+  ValidatingAdmissionPolicySpec,
+  Variable,
 } from '../../objects/generated/admissionregistration-v1.ts'
 import { dns1035Label, dnsSubdomain, pathSegment } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -14,12 +18,36 @@ import { checkExpression, variableType } from './expression-types.ts'
 import type { Scope } from './expression-types.ts'
 import { checkChoice, checkConditions, checkConstraints } from './rule-checks.ts'
 
-type PolicySpec = JsonOf<Pick<ValidatingAdmissionPolicySpec, 'failurePolicy' | 'paramKind' | 'matchConstraints' | 'matchConditions' | 'variables'>>
+type PolicySpec = JsonOf<
+  Pick<
+    ValidatingAdmissionPolicySpec,
+    'failurePolicy' | 'paramKind' | 'matchConstraints' | 'matchConditions' | 'variables'
+  >
+>
 type BindingSpec = JsonOf<Pick<ValidatingAdmissionPolicyBindingSpec, 'policyName' | 'paramRef' | 'matchResources'>>
 
 const reservedWords = new Set([
-  'true', 'false', 'null', 'in', 'as', 'break', 'const', 'continue', 'else', 'for', 'function', 'if', 'import', 'let', 'loop', 'package',
-  'namespace', 'return', 'var', 'void', 'while',
+  'true',
+  'false',
+  'null',
+  'in',
+  'as',
+  'break',
+  'const',
+  'continue',
+  'else',
+  'for',
+  'function',
+  'if',
+  'import',
+  'let',
+  'loop',
+  'package',
+  'namespace',
+  'return',
+  'var',
+  'void',
+  'while',
 ])
 
 function checkApiVersion(errors: FieldErrors, apiVersion: string, path: string): void {
@@ -38,7 +66,8 @@ function checkParamKind(errors: FieldErrors, paramKind: JsonOf<ParamKind>): void
   const kind = stringIn(paramKind, 'kind')
   const faults = dns1035Label(kind.toLowerCase())
   if (kind === '') errors.required('spec.paramKind.kind')
-  else if (faults.length > 0) errors.invalid('spec.paramKind.kind', kind, `may have mixed case, but should otherwise match: ${faults.join(',')}`)
+  else if (faults.length > 0)
+    errors.invalid('spec.paramKind.kind', kind, `may have mixed case, but should otherwise match: ${faults.join(',')}`)
 }
 
 /** Checks which requests a policy is for, and what happens if it fails. */
@@ -47,12 +76,14 @@ export function checkPolicyMatching(errors: FieldErrors, spec: PolicySpec): void
   if (has(spec, 'paramKind')) checkParamKind(errors, objectIn(spec, 'paramKind'))
   if (!has(spec, 'matchConstraints')) return errors.required('spec.matchConstraints')
   checkConstraints(errors, objectIn(spec, 'matchConstraints'), 'spec.matchConstraints')
-  if (listIn(spec, 'matchConstraints', 'resourceRules').length === 0) errors.required('spec.matchConstraints.resourceRules')
+  if (listIn(spec, 'matchConstraints', 'resourceRules').length === 0)
+    errors.required('spec.matchConstraints.resourceRules')
 }
 
 function checkVariableName(errors: FieldErrors, name: string, path: string): void {
   if (name.trim() === '') errors.required(path, 'name is not specified')
-  else if (!/^[_a-zA-Z]\w*$/.test(name) || reservedWords.has(name)) errors.invalid(path, name, 'must be a valid CEL identifier')
+  else if (!/^[_a-zA-Z]\w*$/.test(name) || reservedWords.has(name))
+    errors.invalid(path, name, 'must be a valid CEL identifier')
 }
 
 function variableTypeOf(errors: FieldErrors, variable: JsonOf<Variable>, path: string, scope: Scope): Type | undefined {

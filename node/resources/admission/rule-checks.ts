@@ -3,7 +3,11 @@
 import { objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { boolType } from '../../objects/cel/types.ts'
 import type { Type } from '../../objects/cel/types.ts'
-import type { MatchCondition, MatchResources, RuleWithOperations } from '../../objects/generated/admissionregistration-v1.ts'
+import type {
+  MatchCondition,
+  MatchResources,
+  RuleWithOperations,
+} from '../../objects/generated/admissionregistration-v1.ts'
 import { pathSegment, qualifiedName } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
@@ -21,7 +25,8 @@ export function checkChoice(errors: FieldErrors, path: string, value: string, ch
 /** A list is not empty, and nothing stands beside a `*`. */
 function checkNames(errors: FieldErrors, names: readonly string[], path: string, what: string): void {
   if (names.length === 0) errors.required(path)
-  if (names.length > 1 && names.includes('*')) errors.invalid(path, names, `if '*' is present, must not specify other ${what}`)
+  if (names.length > 1 && names.includes('*'))
+    errors.invalid(path, names, `if '*' is present, must not specify other ${what}`)
 }
 
 function checkResources(errors: FieldErrors, resources: readonly string[], path: string): void {
@@ -32,11 +37,13 @@ function checkResources(errors: FieldErrors, resources: readonly string[], path:
     const slash = name.indexOf('/')
     const wildcards = slash === -1 ? [] : [`${name.slice(0, slash)}/*`, `*/${name.slice(slash + 1)}`]
     for (const wildcard of wildcards) {
-      if (earlier.has(wildcard)) errors.invalid(`${path}[${at}]`, name, `if '${wildcard}' is present, must not specify ${name}`)
+      if (earlier.has(wildcard))
+        errors.invalid(`${path}[${at}]`, name, `if '${wildcard}' is present, must not specify ${name}`)
     }
     earlier.add(name)
   }
-  if (resources.length > 1 && earlier.has('*/*')) errors.invalid(path, resources, "if '*/*' is present, must not specify other resources")
+  if (resources.length > 1 && earlier.has('*/*'))
+    errors.invalid(path, resources, "if '*/*' is present, must not specify other resources")
   // The reference looks at the last one only.
   const lastPlain = resources.findLast((name) => name !== '' && !name.includes('/'))
   if (earlier.has('*') && lastPlain !== '*') {
@@ -48,7 +55,8 @@ function checkResources(errors: FieldErrors, resources: readonly string[], path:
 export function checkRule(errors: FieldErrors, rule: JsonOf<RuleWithOperations>, path: string): void {
   const wanted = stringsIn(rule, 'operations')
   checkNames(errors, wanted, `${path}.operations`, 'operations')
-  for (const [at, operation] of wanted.entries()) checkChoice(errors, `${path}.operations[${at}]`, operation, operations)
+  for (const [at, operation] of wanted.entries())
+    checkChoice(errors, `${path}.operations[${at}]`, operation, operations)
   checkNames(errors, stringsIn(rule, 'apiGroups'), `${path}.apiGroups`, 'API groups')
   const versions = stringsIn(rule, 'apiVersions')
   checkNames(errors, versions, `${path}.apiVersions`, 'API versions')
@@ -66,7 +74,8 @@ export function checkMatchPolicy(errors: FieldErrors, owner: Selection, path: st
 
 /** Checks both selectors. */
 export function checkSelectors(errors: FieldErrors, owner: Selection, path: string): void {
-  for (const field of ['namespaceSelector', 'objectSelector'] as const) validateLabelSelector(errors, objectIn(owner, field), `${path}.${field}`)
+  for (const field of ['namespaceSelector', 'objectSelector'] as const)
+    validateLabelSelector(errors, objectIn(owner, field), `${path}.${field}`)
 }
 
 /** Checks the constraints of a policy or a binding. */
@@ -91,7 +100,12 @@ function checkResourceNames(errors: FieldErrors, names: readonly string[], path:
 }
 
 /** Checks conditions and their expressions. */
-export function checkConditions(errors: FieldErrors, conditions: readonly JsonOf<MatchCondition>[], path: string, params?: Type): void {
+export function checkConditions(
+  errors: FieldErrors,
+  conditions: readonly JsonOf<MatchCondition>[],
+  path: string,
+  params?: Type,
+): void {
   if (conditions.length > conditionsMost) errors.tooMany(path, conditions.length, conditionsMost)
   const earlier = new Set<string>()
   for (const [at, condition] of conditions.entries()) {

@@ -1,7 +1,18 @@
 // Checks the expressions of a validating policy against the schemas of the kinds that it names, so that a misspelt field is found before a
 // request meets it. What is found only warns. Pure. Source: Kubernetes documentation, "Validating Admission Policy", type checking.
 import { compileExpression } from '../../objects/cel/expression.ts'
-import { boolType, bytesType, doubleType, dynType, intType, listOf, mapOf, objectType, stringType, timestampType } from '../../objects/cel/types.ts'
+import {
+  boolType,
+  bytesType,
+  doubleType,
+  dynType,
+  intType,
+  listOf,
+  mapOf,
+  objectType,
+  stringType,
+  timestampType,
+} from '../../objects/cel/types.ts'
 import type { Type } from '../../objects/cel/types.ts'
 import type { ExpressionWarning, ValidatingAdmissionPolicy } from '../../objects/generated/admissionregistration-v1.ts'
 import type { CustomResourceDefinition } from '../../objects/generated/apiextensions-v1.ts'
@@ -22,44 +33,71 @@ interface Kind extends Pick<ResourceDefinition, 'group' | 'version' | 'resource'
 }
 
 const scalars = new Map([
-  ['bool', boolType], ['int32', intType], ['int64', intType], ['double', doubleType], ['string', stringType], ['bytes', bytesType],
-  ['Time', timestampType], ['MicroTime', timestampType],
+  ['bool', boolType],
+  ['int32', intType],
+  ['int64', intType],
+  ['double', doubleType],
+  ['string', stringType],
+  ['bytes', bytesType],
+  ['Time', timestampType],
+  ['MicroTime', timestampType],
 ])
 
 function typeOfShape(shape: Shape, name: string): Type {
   switch (shape.kind) {
-    case 'untyped': return dynType
-    case 'scalar': return scalars.get(shape.scalar) ?? dynType
-    case 'list': return listOf(typeOfShape(shape.of, `${name}.@idx`))
-    case 'map': return mapOf(stringType, typeOfShape(shape.of, `${name}.@elem`))
-    case 'struct': return objectType(name, (field) => {
-      const inner = shape.field(field.replace(/^__([a-z]+)__$/, '$1'))
-      return inner === undefined ? undefined : typeOfShape(inner, `${name}.${field}`)
-    })
+    case 'untyped':
+      return dynType
+    case 'scalar':
+      return scalars.get(shape.scalar) ?? dynType
+    case 'list':
+      return listOf(typeOfShape(shape.of, `${name}.@idx`))
+    case 'map':
+      return mapOf(stringType, typeOfShape(shape.of, `${name}.@elem`))
+    case 'struct':
+      return objectType(name, (field) => {
+        const inner = shape.field(field.replace(/^__([a-z]+)__$/, '$1'))
+        return inner === undefined ? undefined : typeOfShape(inner, `${name}.${field}`)
+      })
   }
 }
 
-const declaredKind = ({ group, version, resource, kind, definition }: ResourceDefinition): Kind =>
-  ({ group, version, resource, kind, type: () => typeOfShape(rootShape(definition), kind) })
+const declaredKind = ({ group, version, resource, kind, definition }: ResourceDefinition): Kind => ({
+  group,
+  version,
+  resource,
+  kind,
+  type: () => typeOfShape(rootShape(definition), kind),
+})
 
-const customKinds = ({ spec: { group, names, versions } }: CustomResourceDefinition): readonly Kind[] => versions.map(({ name, schema }) => ({
-  group, version: name, resource: names.plural, kind: names.kind,
-  type: () => declare(readSchema(JSON.parse(JSON.stringify(schema?.openAPIV3Schema ?? {}))), true)?.type ?? dynType,
-}))
+const customKinds = ({ spec: { group, names, versions } }: CustomResourceDefinition): readonly Kind[] =>
+  versions.map(({ name, schema }) => ({
+    group,
+    version: name,
+    resource: names.plural,
+    kind: names.kind,
+    type: () => declare(readSchema(JSON.parse(JSON.stringify(schema?.openAPIV3Schema ?? {}))), true)?.type ?? dynType,
+  }))
 
 const nameOf = ({ group, version, kind }: Kind): string => `${group}/${version}, Kind=${kind}`
 
 /** The kinds that a policy names without wildcards. */
 function namedKinds({ spec }: ValidatingAdmissionPolicy, all: readonly Kind[]): readonly Kind[] {
-  const isNamed = ({ group, version, resource }: Kind): boolean => (spec?.matchConstraints?.resourceRules ?? [])
-    .some(({ apiGroups = [], apiVersions = [], resources = [] }) => apiGroups.includes(group) && apiVersions.includes(version) && resources.includes(resource))
-  return all.filter(isNamed).slice(0, kindsMost).toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
+  const isNamed = ({ group, version, resource }: Kind): boolean =>
+    (spec?.matchConstraints?.resourceRules ?? []).some(
+      ({ apiGroups = [], apiVersions = [], resources = [] }) =>
+        apiGroups.includes(group) && apiVersions.includes(version) && resources.includes(resource),
+    )
+  return all
+    .filter(isNamed)
+    .slice(0, kindsMost)
+    .toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
 }
 
 function paramsType({ spec }: ValidatingAdmissionPolicy, all: readonly Kind[]): Type | undefined {
   if (spec?.paramKind === undefined) return undefined
   const { apiVersion, kind } = spec.paramKind
-  const isMeant = (one: Kind): boolean => one.kind === kind && apiVersion === (one.group === '' ? one.version : `${one.group}/${one.version}`)
+  const isMeant = (one: Kind): boolean =>
+    one.kind === kind && apiVersion === (one.group === '' ? one.version : `${one.group}/${one.version}`)
   return all.find(isMeant)?.type() ?? dynType
 }
 
@@ -75,11 +113,16 @@ function scopeOf(policy: ValidatingAdmissionPolicy, object: Type, params: Type |
 
 /** What is wrong with each validation and message, for each kind. `definitions` are the cluster's CustomResourceDefinitions. */
 export function typeWarnings(
-  policy: ValidatingAdmissionPolicy, declared: readonly ResourceDefinition[], definitions: readonly CustomResourceDefinition[],
+  policy: ValidatingAdmissionPolicy,
+  declared: readonly ResourceDefinition[],
+  definitions: readonly CustomResourceDefinition[],
 ): readonly ExpressionWarning[] {
   const all = [...declared.map(declaredKind), ...definitions.flatMap(customKinds)]
   const params = paramsType(policy, all)
-  const scopes = namedKinds(policy, all).map((kind) => ({ kind, declarations: declarationsOf(scopeOf(policy, kind.type(), params)) }))
+  const scopes = namedKinds(policy, all).map((kind) => ({
+    kind,
+    declarations: declarationsOf(scopeOf(policy, kind.type(), params)),
+  }))
   const warningsOf = (fieldRef: string, expression: string | undefined): readonly ExpressionWarning[] => {
     if (expression === undefined) return []
     const problems = scopes.flatMap(({ kind, declarations }) => {

@@ -2,7 +2,10 @@
 import { has, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { boolType, nullType, stringType } from '../../objects/cel/types.ts'
 import type {
-  AuditAnnotation, ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding, Validation,
+  AuditAnnotation,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
+  Validation,
 } from '../../objects/generated/admissionregistration-v1.ts'
 import { qualifiedName } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -25,33 +28,49 @@ function checkValidation(errors: FieldErrors, validation: JsonOf<Validation>, pa
   else checkExpression(errors, `${path}.expression`, expression, scope, [boolType])
 
   const computed = stringIn(validation, 'messageExpression')
-  if (computed.trim() !== '') checkExpression(errors, `${path}.messageExpression`, computed, { ...scope, hasAuthorizer: false }, [stringType])
+  if (computed.trim() !== '')
+    checkExpression(errors, `${path}.messageExpression`, computed, { ...scope, hasAuthorizer: false }, [stringType])
   else if (computed !== '') errors.invalid(`${path}.messageExpression`, computed, 'must be non-empty if specified')
 
   const message = stringIn(validation, 'message')
-  if (message !== '' && message.trim() === '') errors.invalid(`${path}.message`, message, 'must be non-empty if specified')
+  if (message !== '' && message.trim() === '')
+    errors.invalid(`${path}.message`, message, 'must be non-empty if specified')
   if (/[\n\r]/.test(message.trim())) errors.invalid(`${path}.message`, message, 'must not contain line breaks')
 
   if (has(validation, 'reason')) {
-    checkChoice(errors, `${path}.reason`, stringIn(validation, 'reason'), ['Forbidden', 'Invalid', 'RequestEntityTooLarge'])
+    checkChoice(errors, `${path}.reason`, stringIn(validation, 'reason'), [
+      'Forbidden',
+      'Invalid',
+      'RequestEntityTooLarge',
+    ])
   }
 }
 
-function checkAnnotation(errors: FieldErrors, annotation: JsonOf<AuditAnnotation>, path: string, policy: string, scope: Scope): void {
+function checkAnnotation(
+  errors: FieldErrors,
+  annotation: JsonOf<AuditAnnotation>,
+  path: string,
+  policy: string,
+  scope: Scope,
+): void {
   const key = stringIn(annotation, 'key')
   if (policy === '') errors.invalid(`${path}.key`, key, 'requires metadata.name be non-empty')
   else errors.each(`${path}.key`, `${policy}/${key}`, qualifiedName(`${policy}/${key}`))
   const expression = stringIn(annotation, 'valueExpression').trim()
   const field = `${path}.valueExpression`
   if (expression === '') errors.required(field, 'valueExpression is not specified')
-  else if (expression.length > valueExpressionBytesMost) errors.required(field, `must not exceed ${valueExpressionBytesMost} bytes in length`)
+  else if (expression.length > valueExpressionBytesMost)
+    errors.required(field, `must not exceed ${valueExpressionBytesMost} bytes in length`)
   else checkExpression(errors, field, stringIn(annotation, 'valueExpression'), scope, [stringType, nullType])
 }
 
 function checkAnnotations(errors: FieldErrors, policy: Policy, scope: Scope): void {
   const annotations = objectsIn(policy, 'spec', 'auditAnnotations')
   if (annotations.length > annotationsMost) {
-    const shown = annotations.map((one) => ({ Key: stringIn(one, 'key'), ValueExpression: stringIn(one, 'valueExpression') }))
+    const shown = annotations.map((one) => ({
+      Key: stringIn(one, 'key'),
+      ValueExpression: stringIn(one, 'valueExpression'),
+    }))
     errors.invalid('spec.auditAnnotations', shown, `must not have more than ${annotationsMost} auditAnnotations`)
   }
   const earlier = new Set<string>()
@@ -68,7 +87,8 @@ function checkFieldRef(errors: FieldErrors, reference: string, path: string): vo
   const [first = ''] = reference
   const code = `U+${(first.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`
   if (reference === '') errors.required(path)
-  else if (!/[\p{L}\d_.@$["'+-]/u.test(first)) errors.invalid(path, reference, `invalid JSONPath: unrecognized character in action: ${code} '${first}'`)
+  else if (!/[\p{L}\d_.@$["'+-]/u.test(first))
+    errors.invalid(path, reference, `invalid JSONPath: unrecognized character in action: ${code} '${first}'`)
 }
 
 function checkStatus(errors: FieldErrors, policy: Policy): void {
@@ -81,7 +101,12 @@ function checkStatus(errors: FieldErrors, policy: Policy): void {
 }
 
 /** Checks a validating policy, or its status. */
-export function checkPolicy(errors: FieldErrors, policy: Policy, _old: Policy | undefined, context: StrategyContext): void {
+export function checkPolicy(
+  errors: FieldErrors,
+  policy: Policy,
+  _old: Policy | undefined,
+  context: StrategyContext,
+): void {
   if (context.subresource === 'status') return checkStatus(errors, policy)
   const spec = objectIn(policy, 'spec')
   checkPolicyMatching(errors, spec)
@@ -92,7 +117,8 @@ export function checkPolicy(errors: FieldErrors, policy: Policy, _old: Policy | 
       errors.required(`spec.${field}`, 'validations or auditAnnotations must contain at least one item')
     }
   }
-  for (const [at, validation] of validations.entries()) checkValidation(errors, validation, `spec.validations[${at}]`, scope)
+  for (const [at, validation] of validations.entries())
+    checkValidation(errors, validation, `spec.validations[${at}]`, scope)
   checkAnnotations(errors, policy, scope)
 }
 

@@ -14,7 +14,8 @@ function checkName(errors: FieldErrors, name: string, path: string): void {
   const faults = dnsSubdomain(name)
   if (name === '') errors.required(path)
   else if (faults.length > 0) errors.invalid(path, name, faults.join(','))
-  else if (name.split('.').length < 3) errors.invalid(path, name, 'should be a domain with at least three segments separated by dots')
+  else if (name.split('.').length < 3)
+    errors.invalid(path, name, 'should be a domain with at least three segments separated by dots')
 }
 
 function checkReviewVersions(errors: FieldErrors, versions: readonly string[], path: string): void {
@@ -33,10 +34,12 @@ function checkWebhook(errors: FieldErrors, webhook: JsonOf<MutatingWebhook>, pat
   for (const [at, rule] of objectsIn(webhook, 'rules').entries()) checkRule(errors, rule, `${path}.rules[${at}]`)
   checkChoice(errors, `${path}.failurePolicy`, stringIn(webhook, 'failurePolicy'), ['Fail', 'Ignore'])
   checkMatchPolicy(errors, webhook, path)
-  if (has(webhook, 'sideEffects')) checkChoice(errors, `${path}.sideEffects`, stringIn(webhook, 'sideEffects'), sideEffects)
+  if (has(webhook, 'sideEffects'))
+    checkChoice(errors, `${path}.sideEffects`, stringIn(webhook, 'sideEffects'), sideEffects)
   else errors.required(`${path}.sideEffects`, `must specify one of ${sideEffects.join(', ')}`)
   const timeout = numberIn(webhook, 'timeoutSeconds') ?? 10
-  if (timeout < 1 || timeout > 30) errors.invalid(`${path}.timeoutSeconds`, timeout, 'the timeout value must be between 1 and 30 seconds')
+  if (timeout < 1 || timeout > 30)
+    errors.invalid(`${path}.timeoutSeconds`, timeout, 'the timeout value must be between 1 and 30 seconds')
   checkSelectors(errors, webhook, path)
   if (has(webhook, 'reinvocationPolicy')) {
     checkChoice(errors, `${path}.reinvocationPolicy`, stringIn(webhook, 'reinvocationPolicy'), ['IfNeeded', 'Never'])

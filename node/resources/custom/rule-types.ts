@@ -4,7 +4,19 @@
 import { listIn, numberIn } from '../../objects/access.ts'
 import { requestBytesMost } from '../../objects/cel/limits.ts'
 import type { SizeAt } from '../../objects/cel/estimate.ts'
-import { boolType, bytesType, doubleType, durationType, dynType, intType, listOf, mapOf, objectType, stringType, timestampType } from '../../objects/cel/types.ts'
+import {
+  boolType,
+  bytesType,
+  doubleType,
+  durationType,
+  dynType,
+  intType,
+  listOf,
+  mapOf,
+  objectType,
+  stringType,
+  timestampType,
+} from '../../objects/cel/types.ts'
 import type { Type } from '../../objects/cel/types.ts'
 import { readSchema, required } from './schema.ts'
 import type { Schema } from './schema.ts'
@@ -20,12 +32,38 @@ export interface Declared {
   readonly fields?: ReadonlyMap<string, Declared>
 }
 
-const words: readonly string[] = ['true', 'false', 'null', 'in', 'as', 'break', 'const', 'continue', 'else', 'for', 'function', 'if', 'import', 'let', 'loop', 'package', 'namespace', 'return', 'var', 'void', 'while']
+const words: readonly string[] = [
+  'true',
+  'false',
+  'null',
+  'in',
+  'as',
+  'break',
+  'const',
+  'continue',
+  'else',
+  'for',
+  'function',
+  'if',
+  'import',
+  'let',
+  'loop',
+  'package',
+  'namespace',
+  'return',
+  'var',
+  'void',
+  'while',
+]
 
 /** A field's name as rules write it. */
 export function escapeName(name: string): string {
   if (words.includes(name)) return `__${name}__`
-  return name.replace(/__/g, '__underscores__').replace(/\./g, '__dot__').replace(/-/g, '__dash__').replace(/\//g, '__slash__')
+  return name
+    .replace(/__/g, '__underscores__')
+    .replace(/\./g, '__dot__')
+    .replace(/-/g, '__dash__')
+    .replace(/\//g, '__slash__')
 }
 
 /** The names of objects' names have a length of their own. */
@@ -34,8 +72,18 @@ const nameMost = 253
 const withMetadata = (schema: Schema): Schema => {
   const text = readSchema({ type: 'string' })
   const name = readSchema({ type: 'string', maxLength: nameMost / 4 })
-  const metadata = { ...readSchema({ type: 'object' }), properties: new Map([...schema.properties.get('metadata')?.properties ?? [], ['name', name], ['generateName', name]]) }
-  return { ...schema, properties: new Map([...schema.properties, ['apiVersion', text], ['kind', text], ['metadata', metadata]]) }
+  const metadata = {
+    ...readSchema({ type: 'object' }),
+    properties: new Map([
+      ...(schema.properties.get('metadata')?.properties ?? []),
+      ['name', name],
+      ['generateName', name],
+    ]),
+  }
+  return {
+    ...schema,
+    properties: new Map([...schema.properties, ['apiVersion', text], ['kind', text], ['metadata', metadata]]),
+  }
 }
 
 const known = new WeakMap<Schema, Declared | null>()
@@ -61,12 +109,18 @@ function make(schema: Schema): Declared | undefined {
       const most = countMost(schema, 'maxItems') ?? Math.floor((requestBytesMost - 2) / (inner.bytesLeast + 1))
       return { type: listOf(inner.type), most, bytesLeast: 2, inner }
     }
-    case 'object': return schema.additional === undefined ? makeObject(schema) : makeMap(schema, declare(schema.additional))
-    case 'string': return makeText(schema)
-    case 'boolean': return { type: boolType, most: 0, bytesLeast: 4 }
-    case 'number': return { type: doubleType, most: 0, bytesLeast: 1 }
-    case 'integer': return { type: intType, most: 0, bytesLeast: 1 }
-    case undefined: return undefined
+    case 'object':
+      return schema.additional === undefined ? makeObject(schema) : makeMap(schema, declare(schema.additional))
+    case 'string':
+      return makeText(schema)
+    case 'boolean':
+      return { type: boolType, most: 0, bytesLeast: 4 }
+    case 'number':
+      return { type: doubleType, most: 0, bytesLeast: 1 }
+    case 'integer':
+      return { type: intType, most: 0, bytesLeast: 1 }
+    case undefined:
+      return undefined
   }
 }
 
@@ -98,31 +152,47 @@ function makeObject(schema: Schema): Declared {
     if (needed.includes(name) && property.default === undefined) bytesLeast += name.length + declared.bytesLeast + 4
   }
   // Words of the language may also stand plainly behind a dot.
-  return { type: objectType('object', (name) => (fields.get(name) ?? fields.get(escapeName(name)))?.type), most: 0, bytesLeast, fields }
+  return {
+    type: objectType('object', (name) => (fields.get(name) ?? fields.get(escapeName(name)))?.type),
+    most: 0,
+    bytesLeast,
+    fields,
+  }
 }
 
 function makeText(schema: Schema): Declared {
   switch (schema.source.format) {
-    case 'byte': return { type: bytesType, most: countMost(schema, 'maxLength') ?? textMost, bytesLeast: 2 }
-    case 'duration': return { type: durationType, most: 32, bytesLeast: 3 }
-    case 'date': return { type: timestampType, most: 12, bytesLeast: 12 }
-    case 'date-time': return { type: timestampType, most: 32, bytesLeast: 21 }
+    case 'byte':
+      return { type: bytesType, most: countMost(schema, 'maxLength') ?? textMost, bytesLeast: 2 }
+    case 'duration':
+      return { type: durationType, most: 32, bytesLeast: 3 }
+    case 'date':
+      return { type: timestampType, most: 12, bytesLeast: 12 }
+    case 'date-time':
+      return { type: timestampType, most: 32, bytesLeast: 21 }
     default: {
       const choices = listIn(schema.source, 'enum').filter((choice) => typeof choice === 'string')
-      const most = lengthMost(schema) ?? (choices.length === 0 ? textMost : Math.max(...choices.map((choice) => Buffer.byteLength(choice))))
+      const most =
+        lengthMost(schema) ??
+        (choices.length === 0 ? textMost : Math.max(...choices.map((choice) => Buffer.byteLength(choice))))
       return { type: stringType, most, bytesLeast: 2 }
     }
   }
 }
 
 /** The sizes of what lies below a declared value, for estimates. */
-export const sizesOf = (declared: Declared): SizeAt => ([, ...path]) => {
-  let at: Declared | undefined = declared
-  for (const [index, step] of path.entries()) {
-    // Keys are not bounded one by one.
-    if (step === '@keys') return at?.inner !== undefined && at.type.kind === 'map' && index === path.length - 1 ? { min: 0, max: 0 } : undefined
-    at = step === '@items' || step === '@values' ? at?.inner : at?.fields?.get(step)
-    if (at === undefined) return undefined
+export const sizesOf =
+  (declared: Declared): SizeAt =>
+  ([, ...path]) => {
+    let at: Declared | undefined = declared
+    for (const [index, step] of path.entries()) {
+      // Keys are not bounded one by one.
+      if (step === '@keys')
+        return at?.inner !== undefined && at.type.kind === 'map' && index === path.length - 1
+          ? { min: 0, max: 0 }
+          : undefined
+      at = step === '@items' || step === '@values' ? at?.inner : at?.fields?.get(step)
+      if (at === undefined) return undefined
+    }
+    return at === undefined ? undefined : { min: 0, max: at.most }
   }
-  return at === undefined ? undefined : { min: 0, max: at.most }
-}

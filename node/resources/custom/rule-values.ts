@@ -10,7 +10,12 @@ import type { Schema } from './schema.ts'
 
 /** Undoes escapeName. */
 const unescapeName = (name: string): string =>
-  name.replace(/__(underscores|dot|dash|slash)__/g, (_, word: string) => ({ underscores: '__', dot: '.', dash: '-', slash: '/' })[word] ?? '').replace(/^__([a-z]+)__$/, (whole, word: string) => (escapeName(word) === whole ? word : whole))
+  name
+    .replace(
+      /__(underscores|dot|dash|slash)__/g,
+      (_, word: string) => ({ underscores: '__', dot: '.', dash: '-', slash: '/' })[word] ?? '',
+    )
+    .replace(/^__([a-z]+)__$/, (whole, word: string) => (escapeName(word) === whole ? word : whole))
 
 /** An object or a map of the API. */
 class ObjectView extends CelMap {
@@ -28,7 +33,8 @@ class ObjectView extends CelMap {
   }
 
   get size(): number {
-    return Object.values(this.#object).filter((value) => value !== undefined && (value !== null || !this.#hasFields)).length
+    return Object.values(this.#object).filter((value) => value !== undefined && (value !== null || !this.#hasFields))
+      .length
   }
 
   get(key: Key): Value | undefined {
@@ -64,11 +70,16 @@ export function celValue(value: Json, schema?: Schema): Value {
 
 function textValue(text: string, format: Json | undefined): Value {
   switch (format) {
-    case 'byte': return Uint8Array.from(atob(text), (character) => character.charCodeAt(0))
-    case 'duration': return durationOf(text)
-    case 'date': return timestampOf(`${text}T00:00:00Z`)
-    case 'date-time': return timestampOf(text)
-    default: return text
+    case 'byte':
+      return Uint8Array.from(atob(text), (character) => character.charCodeAt(0))
+    case 'duration':
+      return durationOf(text)
+    case 'date':
+      return timestampOf(`${text}T00:00:00Z`)
+    case 'date-time':
+      return timestampOf(text)
+    default:
+      return text
   }
 }
 

@@ -21,7 +21,8 @@ const units = (text: string): number => quantityUnits(quantity(text))
 
 function validateValues(errors: FieldErrors, values: readonly string[], path: string, { whole, usual }: Amounts): void {
   for (const [at, value] of values.entries()) {
-    if (nanos(value) < nanos(values[at - 1] ?? value)) errors.invalid(`${path}[${at}]`, value, 'values must be sorted in ascending order')
+    if (nanos(value) < nanos(values[at - 1] ?? value))
+      errors.invalid(`${path}[${at}]`, value, 'values must be sorted in ascending order')
   }
   validateList(errors, path, values, {
     most: validValuesMost,
@@ -30,20 +31,33 @@ function validateValues(errors: FieldErrors, values: readonly string[], path: st
       if (nanos(value) > nanos(whole)) errors.invalid(own, value, `option is larger than capacity value: ${whole}`)
     },
   })
-  if (!values.some((value) => nanos(value) === nanos(usual))) errors.invalid(path, usual, 'default value is not valid according to the requestPolicy')
+  if (!values.some((value) => nanos(value) === nanos(usual)))
+    errors.invalid(path, usual, 'default value is not valid according to the requestPolicy')
 }
 
-function validateStep(errors: FieldErrors, range: JsonOf<CapacityRequestPolicyRange>, path: string, { whole, usual }: Amounts): void {
+function validateStep(
+  errors: FieldErrors,
+  range: JsonOf<CapacityRequestPolicyRange>,
+  path: string,
+  { whole, usual }: Amounts,
+): void {
   const [min, max, step] = [stringIn(range, 'min'), stringIn(range, 'max'), stringIn(range, 'step')]
   if (nanos(step) <= 0n) return errors.invalid(path, step, 'must be greater than zero')
   const second = { ...quantity(min), nanos: nanos(min) + nanos(step) }
-  if (second.nanos > nanos(whole)) errors.invalid(path, step, `one step ${formatQuantity(second)} is larger than capacity value: ${whole}`)
+  if (second.nanos > nanos(whole))
+    errors.invalid(path, step, `one step ${formatQuantity(second)} is larger than capacity value: ${whole}`)
   for (const value of max === '' ? [usual] : [usual, max]) {
-    if ((units(value) - units(min)) % units(step) !== 0) errors.invalid(path, value, `value is not a multiple of a given step (${step}) from (${min})`)
+    if ((units(value) - units(min)) % units(step) !== 0)
+      errors.invalid(path, value, `value is not a multiple of a given step (${step}) from (${min})`)
   }
 }
 
-function validateRange(errors: FieldErrors, range: JsonOf<CapacityRequestPolicyRange>, path: string, amounts: Amounts): void {
+function validateRange(
+  errors: FieldErrors,
+  range: JsonOf<CapacityRequestPolicyRange>,
+  path: string,
+  amounts: Amounts,
+): void {
   const { whole, usual } = amounts
   const [min, max] = [stringIn(range, 'min'), stringIn(range, 'max')]
   if (min === '') return errors.required(`${path}.min`, 'required when validRange is defined')
@@ -58,7 +72,12 @@ function validateRange(errors: FieldErrors, range: JsonOf<CapacityRequestPolicyR
 }
 
 /** Checks one capacity of a device; `isShared` if several claims may have the device. */
-export function validateCapacity(errors: FieldErrors, capacity: JsonOf<DeviceCapacity>, capacityPath: string, isShared: boolean): void {
+export function validateCapacity(
+  errors: FieldErrors,
+  capacity: JsonOf<DeviceCapacity>,
+  capacityPath: string,
+  isShared: boolean,
+): void {
   if (!has(capacity, 'requestPolicy')) return undefined
   const path = `${capacityPath}.requestPolicy`
   if (!isShared) return errors.forbidden(path, 'allowMultipleAllocations must be true')
@@ -66,10 +85,14 @@ export function validateCapacity(errors: FieldErrors, capacity: JsonOf<DeviceCap
   const values = stringsIn(policy, 'validValues')
   const hasRange = has(policy, 'validRange')
   if (values.length > 0 && hasRange) {
-    return errors.forbidden(path, 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time')
+    return errors.forbidden(
+      path,
+      'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time',
+    )
   }
   if (values.length === 0 && !hasRange) return undefined
-  if (!has(policy, 'default')) return errors.required(`${path}.default`, `required when ${hasRange ? 'validRange' : 'validValues'} is defined`)
+  if (!has(policy, 'default'))
+    return errors.required(`${path}.default`, `required when ${hasRange ? 'validRange' : 'validValues'} is defined`)
   const amounts = { whole: stringIn(capacity, 'value') || '0', usual: stringIn(policy, 'default') }
   if (hasRange) validateRange(errors, objectIn(policy, 'validRange'), `${path}.validRange`, amounts)
   else validateValues(errors, values, `${path}.validValues`, amounts)

@@ -5,13 +5,27 @@ import { isExtendedResource } from '../../objects/devices/extended-resources.ts'
 import { alternativesMost, claimItemsMost, textMostBytes } from '../../objects/devices/limits.ts'
 import { isTooCostly, readSelector } from '../../objects/devices/selectors.ts'
 import type {
-  DeviceClass, DeviceClassSpec, DeviceConstraint, DeviceRequest, DeviceSubRequest, ResourceClaim, ResourceClaimSpec, ResourceClaimTemplate,
+  DeviceClass,
+  DeviceClassSpec,
+  DeviceConstraint,
+  DeviceRequest,
+  DeviceSubRequest,
+  ResourceClaim,
+  ResourceClaimSpec,
+  ResourceClaimTemplate,
 } from '../../objects/generated/resource-v1.ts'
 import { dnsSubdomain } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import { validateAnnotations, validateLabels } from '../metadata.ts'
-import { byName, validateBytes, validateLabel, validateList, validatePropertyName, validateTolerations } from './part-checks.ts'
+import {
+  byName,
+  validateBytes,
+  validateLabel,
+  validateList,
+  validatePropertyName,
+  validateTolerations,
+} from './part-checks.ts'
 import { printedSpec } from './printed.ts'
 import { requestNamesOf, validateConfiguration, validateReferences } from './request-references.ts'
 import { validateClaimStatus } from './status-checks.ts'
@@ -23,11 +37,16 @@ function validateExpression(errors: FieldErrors, path: string, text: string): vo
   else if (isTooCostly(selector)) errors.forbidden(path, 'too complex, exceeds cost limit')
 }
 
-function validateSelectors(errors: FieldErrors, owner: JsonOf<Pick<DeviceClassSpec, 'selectors'>>, ownerPath: string): void {
+function validateSelectors(
+  errors: FieldErrors,
+  owner: JsonOf<Pick<DeviceClassSpec, 'selectors'>>,
+  ownerPath: string,
+): void {
   validateList(errors, `${ownerPath}.selectors`, objectsIn(owner, 'selectors'), {
     most: claimItemsMost,
     check: (selector, path) => {
-      if (has(selector, 'cel')) validateExpression(errors, `${path}.cel.expression`, stringIn(selector, 'cel', 'expression'))
+      if (has(selector, 'cel'))
+        validateExpression(errors, `${path}.cel.expression`, stringIn(selector, 'cel', 'expression'))
       else errors.required(`${path}.cel`)
     },
   })
@@ -42,7 +61,8 @@ function validateWanted(errors: FieldErrors, wanted: JsonOf<Omit<DeviceSubReques
   const mode = stringIn(wanted, 'allocationMode')
   const count = numberIn(wanted, 'count') ?? 0
   errors.oneOf(`${path}.allocationMode`, mode, ['All', 'ExactCount'])
-  if (mode === 'All' && count !== 0) errors.invalid(`${path}.count`, count, "must not be specified when allocationMode is 'All'")
+  if (mode === 'All' && count !== 0)
+    errors.invalid(`${path}.count`, count, "must not be specified when allocationMode is 'All'")
   if (mode === 'ExactCount' && count <= 0) errors.invalid(`${path}.count`, count, 'must be greater than zero')
   validateTolerations(errors, wanted, path)
 }
@@ -66,13 +86,23 @@ function validateRequest(errors: FieldErrors, request: JsonOf<DeviceRequest>, pa
   if (isExact && alternatives.length > 0) errors.invalid(path, null, `${oneForm}, but multiple fields are set`)
 }
 
-function validateConstraint(errors: FieldErrors, constraint: JsonOf<DeviceConstraint>, path: string, requests: ReadonlySet<string>): void {
+function validateConstraint(
+  errors: FieldErrors,
+  constraint: JsonOf<DeviceConstraint>,
+  path: string,
+  requests: ReadonlySet<string>,
+): void {
   validateReferences(errors, `${path}.requests`, stringsIn(constraint, 'requests'), requests)
   const field = (['matchAttribute', 'distinctAttribute'] as const).find((one) => has(constraint, one))
-  if (field === undefined) return errors.required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set')
+  if (field === undefined)
+    return errors.required(
+      path,
+      'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
+    )
   const attribute = stringIn(constraint, field)
   validatePropertyName(errors, `${path}.${field}`, attribute)
-  if (attribute !== '' && !attribute.includes('/')) errors.invalid(`${path}.${field}`, attribute, 'must include a domain')
+  if (attribute !== '' && !attribute.includes('/'))
+    errors.invalid(`${path}.${field}`, attribute, 'must include a domain')
 }
 
 function validateSpec(errors: FieldErrors, spec: JsonOf<ResourceClaimSpec>, specPath: string): void {
@@ -80,10 +110,13 @@ function validateSpec(errors: FieldErrors, spec: JsonOf<ResourceClaimSpec>, spec
   const requests = requestNamesOf(spec)
   const path = `${specPath}.devices`
   validateList(errors, `${path}.requests`, objectsIn(devices, 'requests'), {
-    most: claimItemsMost, unique: byName, check: (request, own) => validateRequest(errors, request, own),
+    most: claimItemsMost,
+    unique: byName,
+    check: (request, own) => validateRequest(errors, request, own),
   })
   validateList(errors, `${path}.constraints`, objectsIn(devices, 'constraints'), {
-    most: claimItemsMost, check: (constraint, own) => validateConstraint(errors, constraint, own, requests),
+    most: claimItemsMost,
+    check: (constraint, own) => validateConstraint(errors, constraint, own, requests),
   })
   validateList(errors, `${path}.config`, objectsIn(devices, 'config'), {
     most: claimItemsMost,
@@ -95,7 +128,12 @@ function validateSpec(errors: FieldErrors, spec: JsonOf<ResourceClaimSpec>, spec
 }
 
 /** Checks a claim. Its spec never changes, so its selectors are compiled once, and not with each write of a scheduler or a driver. */
-export function validateClaim(errors: FieldErrors, claim: JsonOf<ResourceClaim>, old: JsonOf<ResourceClaim> | undefined, subresource: string): void {
+export function validateClaim(
+  errors: FieldErrors,
+  claim: JsonOf<ResourceClaim>,
+  old: JsonOf<ResourceClaim> | undefined,
+  subresource: string,
+): void {
   if (old !== undefined && subresource === 'status') return validateClaimStatus(errors, claim, old)
   const spec = objectIn(claim, 'spec')
   if (old !== undefined && isEqual(spec, objectIn(old, 'spec'))) return undefined
@@ -105,12 +143,27 @@ export function validateClaim(errors: FieldErrors, claim: JsonOf<ResourceClaim>,
 
 /** Of a template's metadata only labels and annotations reach its claims. */
 const unsettable = [
-  'name', 'generateName', 'namespace', 'selfLink', 'uid', 'resourceVersion', 'generation', 'creationTimestamp', 'deletionTimestamp',
-  'deletionGracePeriodSeconds', 'ownerReferences', 'finalizers', 'managedFields',
+  'name',
+  'generateName',
+  'namespace',
+  'selfLink',
+  'uid',
+  'resourceVersion',
+  'generation',
+  'creationTimestamp',
+  'deletionTimestamp',
+  'deletionGracePeriodSeconds',
+  'ownerReferences',
+  'finalizers',
+  'managedFields',
 ] as const
 
 /** Checks a template of claims. */
-export function validateTemplate(errors: FieldErrors, template: JsonOf<ResourceClaimTemplate>, old: JsonOf<ResourceClaimTemplate> | undefined): void {
+export function validateTemplate(
+  errors: FieldErrors,
+  template: JsonOf<ResourceClaimTemplate>,
+  old: JsonOf<ResourceClaimTemplate> | undefined,
+): void {
   const metadata = objectIn(template, 'spec', 'metadata')
   const spec = objectIn(template, 'spec', 'spec')
   validateAnnotations(errors, objectIn(metadata, 'annotations'), 'spec.metadata.annotations')
@@ -119,14 +172,18 @@ export function validateTemplate(errors: FieldErrors, template: JsonOf<ResourceC
     if (has(metadata, field)) errors.forbidden(`spec.metadata.${field === 'uid' ? 'uID' : field}`, 'cannot be set')
   }
   validateSpec(errors, spec, 'spec.spec')
-  if (old !== undefined) errors.immutable('spec', valueIn(template, 'spec'), valueIn(old, 'spec'), { ...metadata, Spec: printedSpec(spec) })
+  if (old !== undefined)
+    errors.immutable('spec', valueIn(template, 'spec'), valueIn(old, 'spec'), { ...metadata, Spec: printedSpec(spec) })
 }
 
 /** Checks a class of devices. */
 export function validateClass(errors: FieldErrors, deviceClass: JsonOf<DeviceClass>): void {
   const spec = objectIn(deviceClass, 'spec')
   validateSelectors(errors, spec, 'spec')
-  validateList(errors, 'spec.config', objectsIn(spec, 'config'), { most: claimItemsMost, check: (config, path) => validateConfiguration(errors, config, path) })
+  validateList(errors, 'spec.config', objectsIn(spec, 'config'), {
+    most: claimItemsMost,
+    check: (config, path) => validateConfiguration(errors, config, path),
+  })
   const resource = stringIn(spec, 'extendedResourceName')
   if (has(spec, 'extendedResourceName') && !isExtendedResource(resource)) {
     errors.invalid('spec.extendedResourceName', resource, 'must be a valid extended resource name')

@@ -1,7 +1,13 @@
 // Checks of the parts that claims, classes and slices of devices have in common: lists, names, parameters, tolerations and conditions.
 // The messages are those of the reference server.
 import { objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
-import { bindingConditionsMost, domainMostBytes, identifierMostBytes, poolNameMostBytes, textMostBytes } from '../../objects/devices/limits.ts'
+import {
+  bindingConditionsMost,
+  domainMostBytes,
+  identifierMostBytes,
+  poolNameMostBytes,
+  textMostBytes,
+} from '../../objects/devices/limits.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Device, ExactDeviceRequest } from '../../objects/generated/resource-v1.ts'
 import type { Json } from '../../objects/json.ts'
@@ -18,13 +24,19 @@ export interface ListRule<Item> {
 }
 
 /** Checks a list. The items of one that is too long are not looked at: each may cost much. */
-export function validateList<Item>(errors: FieldErrors, path: string, items: readonly Item[], { most = Infinity, check, unique }: ListRule<Item>): void {
+export function validateList<Item>(
+  errors: FieldErrors,
+  path: string,
+  items: readonly Item[],
+  { most = Infinity, check, unique }: ListRule<Item>,
+): void {
   if (items.length > most) return errors.tooMany(path, items.length, most)
   for (const [at, item] of items.entries()) check(item, `${path}[${at}]`)
   if (unique === undefined) return
   const seen = new Set<string>()
   for (const [at, key] of items.map(unique.of).entries()) {
-    if (seen.has(key)) errors.duplicate(unique.field === undefined ? `${path}[${at}]` : `${path}[${at}].${unique.field}`, key)
+    if (seen.has(key))
+      errors.duplicate(unique.field === undefined ? `${path}[${at}]` : `${path}[${at}].${unique.field}`, key)
     seen.add(key)
   }
 }
@@ -60,8 +72,9 @@ export function validatePool(errors: FieldErrors, path: string, text: string): v
   for (const part of text.split('/')) errors.each(path, part, dnsSubdomain(part))
 }
 
-const identifierRule = "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' "
-  + "(e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')"
+const identifierRule =
+  "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_' " +
+  "(e.g. 'my_name',  or 'MY_NAME',  or 'MyName', regex used for validation is '[A-Za-z_][A-Za-z0-9_]*')"
 
 function validateIdentifier(errors: FieldErrors, path: string, text: string): void {
   validateBytes(errors, path, text, identifierMostBytes)
@@ -91,7 +104,11 @@ export function validateOpaque(errors: FieldErrors, path: string, value: Json | 
 export const taintEffects: readonly string[] = ['NoExecute', 'NoSchedule', 'None']
 
 /** Checks the tolerations of a request, or their copy in an allocation. */
-export function validateTolerations(errors: FieldErrors, owner: JsonOf<Pick<ExactDeviceRequest, 'tolerations'>>, ownerPath: string): void {
+export function validateTolerations(
+  errors: FieldErrors,
+  owner: JsonOf<Pick<ExactDeviceRequest, 'tolerations'>>,
+  ownerPath: string,
+): void {
   for (const [at, toleration] of objectsIn(owner, 'tolerations').entries()) {
     const path = `${ownerPath}.tolerations[${at}]`
     const key = stringIn(toleration, 'key')
@@ -100,23 +117,35 @@ export function validateTolerations(errors: FieldErrors, owner: JsonOf<Pick<Exac
     const effect = stringIn(toleration, 'effect')
     if (key !== '') errors.each(`${path}.key`, key, qualifiedName(key))
     errors.oneOf(`${path}.operator`, operator, ['Equal', 'Exists'])
-    if (operator === 'Exists' && value !== '') errors.invalid(`${path}.value`, value, 'must be empty for operator `Exists`')
+    if (operator === 'Exists' && value !== '')
+      errors.invalid(`${path}.value`, value, 'must be empty for operator `Exists`')
     if (operator === 'Equal') errors.each(`${path}.value`, value, labelValueErrors(value))
     if (effect !== '') errors.oneOf(`${path}.effect`, effect, taintEffects)
   }
 }
 
 /** Checks the conditions that a device waits for and fails by, or their copy in an allocation. */
-export function validateBindingConditions(errors: FieldErrors, owner: JsonOf<Pick<Device, 'bindingConditions' | 'bindingFailureConditions'>>, path: string): void {
+export function validateBindingConditions(
+  errors: FieldErrors,
+  owner: JsonOf<Pick<Device, 'bindingConditions' | 'bindingFailureConditions'>>,
+  path: string,
+): void {
   const awaited = stringsIn(owner, 'bindingConditions')
   const failing = stringsIn(owner, 'bindingFailureConditions')
   const [awaitedPath, failingPath] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`]
-  const rule = { most: bindingConditionsMost, unique: byText, check: (type: string, own: string) => errors.each(own, type, qualifiedName(type)) }
+  const rule = {
+    most: bindingConditionsMost,
+    unique: byText,
+    check: (type: string, own: string) => errors.each(own, type, qualifiedName(type)),
+  }
   validateList(errors, awaitedPath, awaited, rule)
   validateList(errors, failingPath, failing, rule)
   for (const [at, type] of failing.slice(0, bindingConditionsMost).entries()) {
-    if (awaited.includes(type)) errors.invalid(`${failingPath}[${at}]`, type, 'bindingFailureConditions must not overlap with bindingConditions')
+    if (awaited.includes(type))
+      errors.invalid(`${failingPath}[${at}]`, type, 'bindingFailureConditions must not overlap with bindingConditions')
   }
-  if (awaited.length === 0 && failing.length > 0) errors.invalid(awaitedPath, null, 'bindingConditions are required to use bindingFailureConditions')
-  if (failing.length === 0 && awaited.length > 0) errors.invalid(failingPath, null, 'bindingFailureConditions are required to use bindingConditions')
+  if (awaited.length === 0 && failing.length > 0)
+    errors.invalid(awaitedPath, null, 'bindingConditions are required to use bindingFailureConditions')
+  if (failing.length === 0 && awaited.length > 0)
+    errors.invalid(failingPath, null, 'bindingFailureConditions are required to use bindingConditions')
 }

@@ -7,12 +7,20 @@ type Printer = (value: Json | undefined) => Json
 
 const orNull: Printer = (value) => value ?? null
 const text: Printer = (value) => value ?? ''
-const listOf = (item: Printer): Printer => (value) => (listIn(value).length === 0 ? null : listIn(value).map(item))
-const optional = (print: Printer): Printer => (value) => (value === undefined || value === null ? null : print(value))
+const listOf =
+  (item: Printer): Printer =>
+  (value) =>
+    listIn(value).length === 0 ? null : listIn(value).map(item)
+const optional =
+  (print: Printer): Printer =>
+  (value) =>
+    value === undefined || value === null ? null : print(value)
 
 /** Fields by their names in JSON, in Go's order. */
-const struct = (fields: { readonly [name: string]: Printer }): Printer => (value) =>
-  Object.fromEntries(Object.entries(fields).map(([name, print]) => [goName(name), print(valueIn(value, name))]))
+const struct =
+  (fields: { readonly [name: string]: Printer }): Printer =>
+  (value) =>
+    Object.fromEntries(Object.entries(fields).map(([name, print]) => [goName(name), print(valueIn(value, name))]))
 
 const goName = (name: string): string => (name === 'cel' ? 'CEL' : name.charAt(0).toUpperCase() + name.slice(1))
 
@@ -29,11 +37,13 @@ const wanted = {
 /** The spec of a claim. */
 export const printedSpec = struct({
   devices: struct({
-    requests: listOf(struct({
-      name: text,
-      exactly: optional(struct({ ...wanted, adminAccess: orNull, tolerations, capacity })),
-      firstAvailable: listOf(struct({ name: text, ...wanted, tolerations, capacity })),
-    })),
+    requests: listOf(
+      struct({
+        name: text,
+        exactly: optional(struct({ ...wanted, adminAccess: orNull, tolerations, capacity })),
+        firstAvailable: listOf(struct({ name: text, ...wanted, tolerations, capacity })),
+      }),
+    ),
     constraints: listOf(struct({ requests: orNull, matchAttribute: orNull, distinctAttribute: orNull })),
     config: listOf(struct({ requests: orNull, opaque })),
   }),
@@ -47,10 +57,20 @@ export const printedTerms = listOf(struct({ matchExpressions: requirements, matc
 /** The allocation of a claim. */
 export const printedAllocation = struct({
   devices: struct({
-    results: listOf(struct({
-      request: text, driver: text, pool: text, device: text, adminAccess: orNull, tolerations,
-      bindingConditions: orNull, bindingFailureConditions: orNull, shareID: orNull, consumedCapacity: orNull,
-    })),
+    results: listOf(
+      struct({
+        request: text,
+        driver: text,
+        pool: text,
+        device: text,
+        adminAccess: orNull,
+        tolerations,
+        bindingConditions: orNull,
+        bindingFailureConditions: orNull,
+        shareID: orNull,
+        consumedCapacity: orNull,
+      }),
+    ),
     config: listOf(struct({ source: text, requests: orNull, opaque })),
   }),
   nodeSelector: optional(struct({ nodeSelectorTerms: printedTerms })),
@@ -58,5 +78,9 @@ export const printedAllocation = struct({
 })
 
 /** An attribute of a device. */
-export const printedAttribute = ({ int = null, bool = null, string = null, version = null }: JsonObject): Json =>
-  ({ IntValue: int, BoolValue: bool, StringValue: string, VersionValue: version })
+export const printedAttribute = ({ int = null, bool = null, string = null, version = null }: JsonObject): Json => ({
+  IntValue: int,
+  BoolValue: bool,
+  StringValue: string,
+  VersionValue: version,
+})

@@ -8,27 +8,54 @@ import { byText, validateDriver, validateLabel, validateList, validateOpaque } f
 
 /** The names of the requests, and `request/alternative` of each alternative. */
 export function requestNamesOf(spec: JsonOf<ResourceClaimSpec>): ReadonlySet<string> {
-  return new Set(objectsIn(spec, 'devices', 'requests').flatMap((request) => {
-    const name = stringIn(request, 'name')
-    return [name, ...objectsIn(request, 'firstAvailable').map((alternative) => `${name}/${stringIn(alternative, 'name')}`)]
-  }))
+  return new Set(
+    objectsIn(spec, 'devices', 'requests').flatMap((request) => {
+      const name = stringIn(request, 'name')
+      return [
+        name,
+        ...objectsIn(request, 'firstAvailable').map((alternative) => `${name}/${stringIn(alternative, 'name')}`),
+      ]
+    }),
+  )
 }
 
 /** Checks that a text names one of the requests. */
-export function validateReference(errors: FieldErrors, path: string, reference: string, requests: ReadonlySet<string>): void {
+export function validateReference(
+  errors: FieldErrors,
+  path: string,
+  reference: string,
+  requests: ReadonlySet<string>,
+): void {
   const parts = reference.split('/')
   if (parts.length <= 2) for (const part of parts) validateLabel(errors, path, part)
   if (requests.has(reference)) return
-  errors.invalid(path, reference, "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'")
+  errors.invalid(
+    path,
+    reference,
+    "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'",
+  )
 }
 
 /** Checks a list of such names. */
-export function validateReferences(errors: FieldErrors, path: string, references: readonly string[], requests: ReadonlySet<string>): void {
-  validateList(errors, path, references, { most: claimItemsMost, unique: byText, check: (one, own) => validateReference(errors, own, one, requests) })
+export function validateReferences(
+  errors: FieldErrors,
+  path: string,
+  references: readonly string[],
+  requests: ReadonlySet<string>,
+): void {
+  validateList(errors, path, references, {
+    most: claimItemsMost,
+    unique: byText,
+    check: (one, own) => validateReference(errors, own, one, requests),
+  })
 }
 
 /** Checks a configuration of a class, a claim or an allocation. */
-export function validateConfiguration(errors: FieldErrors, config: JsonOf<DeviceClassConfiguration>, path: string): void {
+export function validateConfiguration(
+  errors: FieldErrors,
+  config: JsonOf<DeviceClassConfiguration>,
+  path: string,
+): void {
   if (!has(config, 'opaque')) return errors.required(`${path}.opaque`)
   validateDriver(errors, `${path}.opaque.driver`, stringIn(config, 'opaque', 'driver'))
   validateOpaque(errors, `${path}.opaque.parameters`, valueIn(config, 'opaque', 'parameters'))

@@ -2,10 +2,24 @@
 // the scheduler. Source: Kubernetes API reference, ResourceSlice v1.
 import { has, isTrue, listIn, numberIn, objectIn, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
 import {
-  attributeMostBytes, consumedSetsMost, counterSetsMost, countersMost, domainMostBytes, identifierMostBytes, propertiesMost, sliceDevicesMost,
-  sliceDevicesWithExtrasMost, taintsMost,
+  attributeMostBytes,
+  consumedSetsMost,
+  counterSetsMost,
+  countersMost,
+  domainMostBytes,
+  identifierMostBytes,
+  propertiesMost,
+  sliceDevicesMost,
+  sliceDevicesWithExtrasMost,
+  taintsMost,
 } from '../../objects/devices/limits.ts'
-import type { Device, DeviceAttribute, DeviceTaint, ResourceSlice, ResourceSliceSpec } from '../../objects/generated/resource-v1.ts'
+import type {
+  Device,
+  DeviceAttribute,
+  DeviceTaint,
+  ResourceSlice,
+  ResourceSliceSpec,
+} from '../../objects/generated/resource-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { dnsSubdomain, labelValueErrors, qualifiedName } from '../../objects/names.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -13,14 +27,24 @@ import type { FieldErrors } from '../field-errors.ts'
 import { validateNodeSelector } from '../node-selectors.ts'
 import { validateCapacity } from './capacity-checks.ts'
 import {
-  byName, taintEffects, validateBindingConditions, validateBytes, validateDriver, validateLabel, validateList, validatePool, validatePropertyName,
+  byName,
+  taintEffects,
+  validateBindingConditions,
+  validateBytes,
+  validateDriver,
+  validateLabel,
+  validateList,
+  validatePool,
+  validatePropertyName,
 } from './part-checks.ts'
 import { printedAttribute, printedTerms } from './printed.ts'
 
 const number = '(0|[1-9]\\d*)'
 const preRelease = '(0|[1-9]\\d*|\\d*[a-zA-Z-][0-9a-zA-Z-]*)'
 /** Semantic Versioning 2.0.0. */
-const semver = new RegExp(`^${number}\\.${number}\\.${number}(-${preRelease}(\\.${preRelease})*)?(\\+[0-9a-zA-Z-]+(\\.[0-9a-zA-Z-]+)*)?$`)
+const semver = new RegExp(
+  `^${number}\\.${number}\\.${number}(-${preRelease}(\\.${preRelease})*)?(\\+[0-9a-zA-Z-]+(\\.[0-9a-zA-Z-]+)*)?$`,
+)
 
 /** The path of a map's entry. A key that is longer than any may be is shown without its middle. */
 function keyPath(path: string, key: string, most = domainMostBytes + 1 + identifierMostBytes): string {
@@ -31,7 +55,8 @@ function keyPath(path: string, key: string, most = domainMostBytes + 1 + identif
 function validateAttribute(errors: FieldErrors, attribute: JsonOf<DeviceAttribute>, path: string): void {
   const version = stringIn(attribute, 'version')
   validateBytes(errors, `${path}.string`, stringIn(attribute, 'string'), attributeMostBytes)
-  if (has(attribute, 'version') && !semver.test(version)) errors.invalid(`${path}.version`, version, 'must be a string compatible with semver.org spec 2.0.0')
+  if (has(attribute, 'version') && !semver.test(version))
+    errors.invalid(`${path}.version`, version, 'must be a string compatible with semver.org spec 2.0.0')
   validateBytes(errors, `${path}.version`, version, attributeMostBytes)
   const values = (['int', 'bool', 'string', 'version'] as const).filter((field) => has(attribute, field)).length
   if (values === 0) errors.required(path, 'exactly one value must be specified')
@@ -42,14 +67,20 @@ function validateProperties(errors: FieldErrors, device: JsonOf<Device>, path: s
   const attributes: JsonObject = objectIn(device, 'attributes')
   const capacity: JsonObject = objectIn(device, 'capacity')
   const count = Object.keys(attributes).length + Object.keys(capacity).length
-  if (count > propertiesMost) errors.invalid(path, count, `the total number of attributes and capacities must not exceed ${propertiesMost}`)
+  if (count > propertiesMost)
+    errors.invalid(path, count, `the total number of attributes and capacities must not exceed ${propertiesMost}`)
   for (const name of Object.keys(attributes)) {
     validatePropertyName(errors, keyPath(`${path}.attributes`, name), name)
     validateAttribute(errors, objectIn(attributes, name), keyPath(`${path}.attributes`, name))
   }
   for (const name of Object.keys(capacity)) {
     validatePropertyName(errors, keyPath(`${path}.capacity`, name), name)
-    validateCapacity(errors, objectIn(capacity, name), keyPath(`${path}.capacity`, name), isTrue(device, 'allowMultipleAllocations'))
+    validateCapacity(
+      errors,
+      objectIn(capacity, name),
+      keyPath(`${path}.capacity`, name),
+      isTrue(device, 'allowMultipleAllocations'),
+    )
   }
 }
 
@@ -60,7 +91,12 @@ function validateTaint(errors: FieldErrors, taint: JsonOf<DeviceTaint>, path: st
 }
 
 /** Checks a set of counters, or what a device consumes of one; `nameField` has the set's name. */
-function validateCounters(errors: FieldErrors, owner: JsonObject, path: string, nameField: 'name' | 'counterSet'): void {
+function validateCounters(
+  errors: FieldErrors,
+  owner: JsonObject,
+  path: string,
+  nameField: 'name' | 'counterSet',
+): void {
   if (stringIn(owner, nameField) === '') errors.required(`${path}.${nameField}`)
   else validateLabel(errors, `${path}.${nameField}`, stringIn(owner, nameField))
   const names = Object.keys(objectIn(owner, 'counters'))
@@ -85,7 +121,8 @@ function validatePlaces(errors: FieldErrors, owner: Placed, path: string, emptyN
     // The selectors of a claim's devices are joined into one, which takes single terms.
     const terms = valueIn(owner, 'nodeSelector', 'nodeSelectorTerms')
     const shown = printedTerms(terms) ?? terms
-    if (listIn(terms).length !== 1) errors.invalid(`${path}.nodeSelector.nodeSelectorTerms`, shown, 'must have exactly one node selector term')
+    if (listIn(terms).length !== 1)
+      errors.invalid(`${path}.nodeSelector.nodeSelectorTerms`, shown, 'must have exactly one node selector term')
   }
   for (const field of ['allNodes', 'perDeviceNodeSelection'] as const) {
     if (isTrue(owner, field)) set.push(`\`${field}\``)
@@ -99,7 +136,8 @@ const whenPerDevice = '`perDeviceNodeSelection` is set to true in the ResourceSl
 function validateDevicePlace(errors: FieldErrors, device: JsonOf<Device>, path: string, isPerDevice: boolean): void {
   if (!isPerDevice) {
     const isPlaced = has(device, 'nodeName') || has(device, 'nodeSelector') || has(device, 'allNodes')
-    if (isPlaced) errors.invalid(path, null, `\`nodeName\`, \`nodeSelector\` and \`allNodes\` can only be set if ${whenPerDevice}`)
+    if (isPlaced)
+      errors.invalid(path, null, `\`nodeName\`, \`nodeSelector\` and \`allNodes\` can only be set if ${whenPerDevice}`)
     return
   }
   const set = validatePlaces(errors, device, path, 'must not be empty')
@@ -111,7 +149,10 @@ function validateDevicePlace(errors: FieldErrors, device: JsonOf<Device>, path: 
 function validateDevice(errors: FieldErrors, device: JsonOf<Device>, path: string, isPerDevice: boolean): void {
   validateLabel(errors, `${path}.name`, stringIn(device, 'name'))
   validateProperties(errors, device, path)
-  validateList(errors, `${path}.taints`, objectsIn(device, 'taints'), { most: taintsMost, check: (taint, own) => validateTaint(errors, taint, own) })
+  validateList(errors, `${path}.taints`, objectsIn(device, 'taints'), {
+    most: taintsMost,
+    check: (taint, own) => validateTaint(errors, taint, own),
+  })
   validateList(errors, `${path}.consumesCounters`, objectsIn(device, 'consumesCounters'), {
     most: consumedSetsMost,
     unique: { of: (consumed) => stringIn(consumed, 'counterSet'), field: 'counterSet' },
@@ -121,7 +162,11 @@ function validateDevice(errors: FieldErrors, device: JsonOf<Device>, path: strin
   validateBindingConditions(errors, device, path)
 }
 
-function validateIdentity(errors: FieldErrors, spec: JsonOf<ResourceSliceSpec>, old: JsonOf<ResourceSliceSpec> | undefined): void {
+function validateIdentity(
+  errors: FieldErrors,
+  spec: JsonOf<ResourceSliceSpec>,
+  old: JsonOf<ResourceSliceSpec> | undefined,
+): void {
   const slices = numberIn(spec, 'pool', 'resourceSliceCount') ?? 0
   const generation = numberIn(spec, 'pool', 'generation') ?? 0
   validateDriver(errors, 'spec.driver', stringIn(spec, 'driver'))
@@ -135,14 +180,19 @@ function validateIdentity(errors: FieldErrors, spec: JsonOf<ResourceSliceSpec>, 
 }
 
 /** Checks a slice. */
-export function validateSlice(errors: FieldErrors, slice: JsonOf<ResourceSlice>, old: JsonOf<ResourceSlice> | undefined): void {
+export function validateSlice(
+  errors: FieldErrors,
+  slice: JsonOf<ResourceSlice>,
+  old: JsonOf<ResourceSlice> | undefined,
+): void {
   const spec = objectIn(slice, 'spec')
   validateIdentity(errors, spec, old === undefined ? undefined : objectIn(old, 'spec'))
   const set = validatePlaces(errors, spec, 'spec', 'must be either unset or set to a non-empty string')
   const rule = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required'
   if (set.length === 0) errors.required('spec', rule)
   if (set.length > 1) errors.invalid('spec', `{${set.join(', ')}}`, `${rule}, but multiple fields are set`)
-  if (has(spec, 'sharedCounters') && has(spec, 'devices')) errors.invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')
+  if (has(spec, 'sharedCounters') && has(spec, 'devices'))
+    errors.invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')
   const devices = objectsIn(spec, 'devices')
   const hasExtras = devices.some((device) => has(device, 'taints') || has(device, 'consumesCounters'))
   validateList(errors, 'spec.devices', devices, {
@@ -151,6 +201,8 @@ export function validateSlice(errors: FieldErrors, slice: JsonOf<ResourceSlice>,
     check: (device, path) => validateDevice(errors, device, path, isTrue(spec, 'perDeviceNodeSelection')),
   })
   validateList(errors, 'spec.sharedCounters', objectsIn(spec, 'sharedCounters'), {
-    most: counterSetsMost, unique: byName, check: (counters, path) => validateCounters(errors, counters, path, 'name'),
+    most: counterSetsMost,
+    unique: byName,
+    check: (counters, path) => validateCounters(errors, counters, path, 'name'),
   })
 }

@@ -2,9 +2,20 @@
 // of its devices. Source: Kubernetes API reference, ResourceClaimStatus; the messages are the reference's.
 import { has, isEqual, objectIn, objectsIn, stringIn, stringsIn, valueIn } from '../../objects/access.ts'
 import {
-  claimDevicesMost, claimItemsMost, consumersMost, deviceAddressesMost, deviceConditionsMost, hardwareAddressMostBytes, interfaceNameMostBytes,
+  claimDevicesMost,
+  claimItemsMost,
+  consumersMost,
+  deviceAddressesMost,
+  deviceConditionsMost,
+  hardwareAddressMostBytes,
+  interfaceNameMostBytes,
 } from '../../objects/devices/limits.ts'
-import type { AllocatedDeviceStatus, AllocationResult, NetworkDeviceData, ResourceClaim } from '../../objects/generated/resource-v1.ts'
+import type {
+  AllocatedDeviceStatus,
+  AllocationResult,
+  NetworkDeviceData,
+  ResourceClaim,
+} from '../../objects/generated/resource-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import { lenientNetwork } from '../address-checks.ts'
 import { validateConditions } from '../conditions.ts'
@@ -12,14 +23,23 @@ import type { FieldErrors } from '../field-errors.ts'
 import { isDeleting } from '../kind.ts'
 import { validateNodeSelector } from '../node-selectors.ts'
 import {
-  byText, validateBindingConditions, validateBytes, validateDriver, validateLabel, validateList, validateOpaque, validatePool, validateTolerations,
+  byText,
+  validateBindingConditions,
+  validateBytes,
+  validateDriver,
+  validateLabel,
+  validateList,
+  validateOpaque,
+  validatePool,
+  validateTolerations,
 } from './part-checks.ts'
 import { printedAllocation } from './printed.ts'
 import { requestNamesOf, validateConfiguration, validateReference, validateReferences } from './request-references.ts'
 
 type Named = JsonOf<Pick<AllocatedDeviceStatus, 'driver' | 'pool' | 'device' | 'shareID'>>
 
-const shareOf = (named: Named): string => (['driver', 'pool', 'device', 'shareID'] as const).map((field) => stringIn(named, field)).join(' ')
+const shareOf = (named: Named): string =>
+  (['driver', 'pool', 'device', 'shareID'] as const).map((field) => stringIn(named, field)).join(' ')
 
 /** The reference prints the name of a device without its parts. */
 const printedName = { Driver: {}, Pool: {}, Device: {}, ShareID: {} }
@@ -28,7 +48,9 @@ const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 function shareProblem(id: string): string | undefined {
   if (uuid.test(id)) {
-    return id === id.toLowerCase() ? undefined : 'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters'
+    return id === id.toLowerCase()
+      ? undefined
+      : 'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters'
   }
   return `error validating uid: ${id.length === 36 ? 'invalid UUID format' : `invalid UUID length: ${id.length}`}`
 }
@@ -41,7 +63,11 @@ function validateName(errors: FieldErrors, named: Named, path: string): void {
   if (problem !== undefined) errors.invalid(`${path}.shareID`, stringIn(named, 'shareID'), problem)
 }
 
-function validateAllocation(errors: FieldErrors, allocation: JsonOf<AllocationResult>, requests: ReadonlySet<string>): void {
+function validateAllocation(
+  errors: FieldErrors,
+  allocation: JsonOf<AllocationResult>,
+  requests: ReadonlySet<string>,
+): void {
   validateList(errors, 'status.allocation.devices.results', objectsIn(allocation, 'devices', 'results'), {
     most: claimDevicesMost,
     check: (result, path) => {
@@ -60,7 +86,8 @@ function validateAllocation(errors: FieldErrors, allocation: JsonOf<AllocationRe
       validateConfiguration(errors, config, path)
     },
   })
-  if (has(allocation, 'nodeSelector')) validateNodeSelector(errors, objectIn(allocation, 'nodeSelector'), 'status.allocation.nodeSelector')
+  if (has(allocation, 'nodeSelector'))
+    validateNodeSelector(errors, objectIn(allocation, 'nodeSelector'), 'status.allocation.nodeSelector')
 }
 
 function interfaceAddressErrors(text: string): readonly string[] {
@@ -74,7 +101,9 @@ function validateNetwork(errors: FieldErrors, network: JsonOf<NetworkDeviceData>
   validateBytes(errors, `${path}.interfaceName`, stringIn(network, 'interfaceName'), interfaceNameMostBytes)
   validateBytes(errors, `${path}.hardwareAddress`, stringIn(network, 'hardwareAddress'), hardwareAddressMostBytes)
   validateList(errors, `${path}.ips`, stringsIn(network, 'ips'), {
-    most: deviceAddressesMost, unique: byText, check: (address, own) => errors.each(own, address, interfaceAddressErrors(address)),
+    most: deviceAddressesMost,
+    unique: byText,
+    check: (address, own) => errors.each(own, address, interfaceAddressErrors(address)),
   })
 }
 
@@ -86,7 +115,8 @@ function validateDevices(errors: FieldErrors, claim: JsonOf<ResourceClaim>): voi
     const conditions = objectsIn(device, 'conditions')
     validateName(errors, device, path)
     if (!allocated.has(shareOf(device))) errors.invalid(path, printedName, 'must be an allocated device in the claim')
-    if (conditions.length > deviceConditionsMost) errors.tooMany(`${path}.conditions`, conditions.length, deviceConditionsMost)
+    if (conditions.length > deviceConditionsMost)
+      errors.tooMany(`${path}.conditions`, conditions.length, deviceConditionsMost)
     validateConditions(errors, conditions, `${path}.conditions`)
     if (has(device, 'data')) validateOpaque(errors, `${path}.data`, valueIn(device, 'data'))
     validateNetwork(errors, objectIn(device, 'networkData'), `${path}.networkData`)
@@ -96,13 +126,18 @@ function validateDevices(errors: FieldErrors, claim: JsonOf<ResourceClaim>): voi
 }
 
 /** Checks a new status against the stored one. */
-export function validateClaimStatus(errors: FieldErrors, claim: JsonOf<ResourceClaim>, old: JsonOf<ResourceClaim>): void {
+export function validateClaimStatus(
+  errors: FieldErrors,
+  claim: JsonOf<ResourceClaim>,
+  old: JsonOf<ResourceClaim>,
+): void {
   const consumers = objectsIn(claim, 'status', 'reservedFor')
   validateList(errors, 'status.reservedFor', consumers, {
     most: consumersMost,
     unique: { of: (consumer) => stringIn(consumer, 'uid'), field: 'uid' },
     check: (consumer, path) => {
-      for (const field of ['resource', 'name', 'uid'] as const) if (stringIn(consumer, field) === '') errors.required(`${path}.${field}`)
+      for (const field of ['resource', 'name', 'uid'] as const)
+        if (stringIn(consumer, field) === '') errors.required(`${path}.${field}`)
     },
   })
   validateDevices(errors, claim)
@@ -112,9 +147,18 @@ export function validateClaimStatus(errors: FieldErrors, claim: JsonOf<ResourceC
   }
   const known = objectsIn(old, 'status', 'reservedFor')
   if (isDeleting(claim) && consumers.some((consumer) => !known.some((one) => isEqual(one, consumer)))) {
-    errors.forbidden('status.reservedFor', 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set')
+    errors.forbidden(
+      'status.reservedFor',
+      'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set',
+    )
   }
   const allocation = objectIn(claim, 'status', 'allocation')
-  if (has(old, 'status', 'allocation')) errors.immutable('status.allocation', allocation, objectIn(old, 'status', 'allocation'), printedAllocation(allocation))
+  if (has(old, 'status', 'allocation'))
+    errors.immutable(
+      'status.allocation',
+      allocation,
+      objectIn(old, 'status', 'allocation'),
+      printedAllocation(allocation),
+    )
   else validateAllocation(errors, allocation, requestNamesOf(objectIn(claim, 'spec')))
 }

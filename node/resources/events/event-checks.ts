@@ -21,16 +21,23 @@ function isAtHome(event: JsonOf<Event>): boolean {
 
 /** What both versions ask. `reporterField` is the request's name for who reports. */
 export function validateEvent(errors: FieldErrors, event: JsonOf<Event>, reporterField: string): void {
-  if (!isAtHome(event)) errors.invalid('involvedObject.namespace', stringIn(event, 'involvedObject', 'namespace'), 'does not match event.namespace')
+  if (!isAtHome(event))
+    errors.invalid(
+      'involvedObject.namespace',
+      stringIn(event, 'involvedObject', 'namespace'),
+      'does not match event.namespace',
+    )
   if (!has(event, 'eventTime')) return
   const reporter = stringIn(event, 'reportingComponent')
   if (reporter === '') errors.required(reporterField)
   errors.each(reporterField, reporter, qualifiedName(reporter))
   for (const field of ['reportingInstance', 'action', 'reason'] as const) {
     if (stringIn(event, field) === '') errors.required(field)
-    if (byteLength(stringIn(event, field)) > wordMost) errors.invalid(field, '', `can have at most ${wordMost} characters`)
+    if (byteLength(stringIn(event, field)) > wordMost)
+      errors.invalid(field, '', `can have at most ${wordMost} characters`)
   }
-  if (byteLength(stringIn(event, 'message')) > messageMost) errors.invalid('message', '', `can have at most ${messageMost} characters`)
+  if (byteLength(stringIn(event, 'message')) > messageMost)
+    errors.invalid('message', '', `can have at most ${messageMost} characters`)
 }
 
 function validateSeries(errors: FieldErrors, event: JsonOf<Event>): void {
@@ -43,15 +50,22 @@ function validateCreation(errors: FieldErrors, event: JsonOf<Event>): void {
   if (!has(event, 'eventTime')) errors.required('eventTime')
   const type = stringIn(event, 'type')
   if (type !== 'Normal' && type !== 'Warning') errors.invalid('type', '', `has invalid value: ${type}`)
-  for (const field of ['firstTimestamp', 'lastTimestamp', 'count'] as const) if (has(event, field)) errors.invalid(field, '', 'needs to be unset')
-  if (stringIn(event, 'source', 'component') + stringIn(event, 'source', 'host') !== '') errors.invalid('source', '', 'needs to be unset')
+  for (const field of ['firstTimestamp', 'lastTimestamp', 'count'] as const)
+    if (has(event, field)) errors.invalid(field, '', 'needs to be unset')
+  if (stringIn(event, 'source', 'component') + stringIn(event, 'source', 'host') !== '')
+    errors.invalid('source', '', 'needs to be unset')
 }
 
 function shownReference(reference: JsonOf<ObjectReference>): Json {
   const text = (field: keyof ObjectReference): string => stringIn(reference, field)
   return {
-    Kind: text('kind'), Namespace: text('namespace'), Name: text('name'), UID: text('uid'), APIVersion: text('apiVersion'),
-    ResourceVersion: text('resourceVersion'), FieldPath: text('fieldPath'),
+    Kind: text('kind'),
+    Namespace: text('namespace'),
+    Name: text('name'),
+    UID: text('uid'),
+    APIVersion: text('apiVersion'),
+    ResourceVersion: text('resourceVersion'),
+    FieldPath: text('fieldPath'),
   }
 }
 

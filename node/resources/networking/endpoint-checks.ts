@@ -38,11 +38,15 @@ type Balanced = JsonOf<Pick<Service, 'status'>>
 
 /** Warnings for the addresses in such a status. */
 export const balancerWarnings = (object: Balanced): readonly string[] =>
-  objectsIn(object, 'status', 'loadBalancer', 'ingress').flatMap((entry, at) => ipWarnings(`status.loadBalancer.ingress[${at}]`, stringIn(entry, 'ip')))
+  objectsIn(object, 'status', 'loadBalancer', 'ingress').flatMap((entry, at) =>
+    ipWarnings(`status.loadBalancer.ingress[${at}]`, stringIn(entry, 'ip')),
+  )
 
 /** The addresses and host names in such a status, each once and in order, for a cell. */
 export function balancerAddresses(object: Balanced): readonly string[] {
-  const texts = objectsIn(object, 'status', 'loadBalancer', 'ingress').map((entry) => stringIn(entry, 'ip') || stringIn(entry, 'hostname'))
+  const texts = objectsIn(object, 'status', 'loadBalancer', 'ingress').map(
+    (entry) => stringIn(entry, 'ip') || stringIn(entry, 'hostname'),
+  )
   return [...new Set(texts)].filter((text) => text !== '').sort()
 }
 

@@ -21,7 +21,8 @@ export function isReserved(key: string, { stored }: StrategyContext): boolean {
 
 function validateParent(errors: FieldErrors, parent: JsonOf<ParentReference>): void {
   checkUnlessEmpty(errors, 'spec.parentRef.group', stringIn(parent, 'group'), dnsSubdomain)
-  for (const field of ['resource', 'name'] as const) requireText(errors, `spec.parentRef.${field}`, stringIn(parent, field), pathSegment)
+  for (const field of ['resource', 'name'] as const)
+    requireText(errors, `spec.parentRef.${field}`, stringIn(parent, field), pathSegment)
   checkUnlessEmpty(errors, 'spec.parentRef.namespace', stringIn(parent, 'namespace'), pathSegment)
 }
 
@@ -31,14 +32,21 @@ function validate(errors: FieldErrors, address: JsonOf<IPAddress>, old: JsonOf<I
   if (isGiven) validateParent(errors, parent)
   else errors.required('spec.parentRef')
   if (old === undefined) return
-  const shown = { Group: stringIn(parent, 'group'), Resource: stringIn(parent, 'resource'), Namespace: stringIn(parent, 'namespace'), Name: stringIn(parent, 'name') }
+  const shown = {
+    Group: stringIn(parent, 'group'),
+    Resource: stringIn(parent, 'resource'),
+    Namespace: stringIn(parent, 'namespace'),
+    Name: stringIn(parent, 'name'),
+  }
   errors.immutable('spec.parentRef', parent, objectIn(old, 'spec', 'parentRef'), isGiven ? shown : null)
 }
 
 /** `services/default/kubernetes`. */
 function parentCell(parent: JsonOf<ParentReference>): string {
   const kind = [stringIn(parent, 'resource'), stringIn(parent, 'group')].filter((part) => part !== '').join('.')
-  return [kind.toLowerCase(), stringIn(parent, 'namespace'), stringIn(parent, 'name')].filter((part) => part !== '').join('/')
+  return [kind.toLowerCase(), stringIn(parent, 'namespace'), stringIn(parent, 'name')]
+    .filter((part) => part !== '')
+    .join('/')
 }
 
 export const ipAddresses = defineKind({

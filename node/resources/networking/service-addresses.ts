@@ -19,10 +19,13 @@ export function validateAddresses(errors: FieldErrors, spec: Spec, before: Spec)
   const found = errors.count()
   const first = stringIn(spec, 'clusterIP')
   const addresses = stringsIn(spec, 'clusterIPs')
-  if (first === '' && addresses.length > 0) errors.invalid('spec.clusterIPs', addresses, 'must be empty when `clusterIP` is not specified')
-  if (first !== '' && addresses[0] !== first) errors.invalid('spec.clusterIPs', addresses, 'first value must match `clusterIP`')
+  if (first === '' && addresses.length > 0)
+    errors.invalid('spec.clusterIPs', addresses, 'must be empty when `clusterIP` is not specified')
+  if (first !== '' && addresses[0] !== first)
+    errors.invalid('spec.clusterIPs', addresses, 'first value must match `clusterIP`')
   validateFamilies(errors, spec)
-  if (validateEach(errors, addresses, stringsIn(before, 'clusterIPs'))) validatePairing(errors, addresses, stringsIn(spec, 'ipFamilies'))
+  if (validateEach(errors, addresses, stringsIn(before, 'clusterIPs')))
+    validatePairing(errors, addresses, stringsIn(spec, 'ipFamilies'))
   if (errors.count() === found) validatePolicy(errors, spec, before)
 }
 
@@ -40,7 +43,8 @@ function validateEach(errors: FieldErrors, addresses: readonly string[], known: 
   const found = errors.count()
   for (const [at, address] of addresses.entries()) {
     if (at > 0 || address !== 'None') validateIp(errors, `spec.clusterIPs[${at}]`, address, known)
-    else if (addresses.length > 1) errors.invalid('spec.clusterIPs', addresses, "'None' must be the first and only value")
+    else if (addresses.length > 1)
+      errors.invalid('spec.clusterIPs', addresses, "'None' must be the first and only value")
   }
   const areAddresses = errors.count() === found && addresses[0] !== 'None'
   if (addresses.length > 2) errors.invalid('spec.clusterIPs', addresses, 'may only hold up to 2 values')
@@ -48,11 +52,16 @@ function validateEach(errors: FieldErrors, addresses: readonly string[], known: 
 }
 
 function validatePairing(errors: FieldErrors, addresses: readonly string[], families: readonly string[]): void {
-  if (addresses.length > 1 && new Set(addresses.map(familyOf)).size === 1) errors.invalid('spec.clusterIPs', addresses, 'may specify no more than one IP for each IP family')
+  if (addresses.length > 1 && new Set(addresses.map(familyOf)).size === 1)
+    errors.invalid('spec.clusterIPs', addresses, 'may specify no more than one IP for each IP family')
   for (const [at, address] of addresses.entries()) {
     const family = families[at] ?? ''
     if (knownFamilies.includes(family) && family !== familyOf(address)) {
-      errors.invalid(`spec.clusterIPs[${at}]`, address, `expected an ${family} value as indicated by \`ipFamilies[${at}]\``)
+      errors.invalid(
+        `spec.clusterIPs[${at}]`,
+        address,
+        `expected an ${family} value as indicated by \`ipFamilies[${at}]\``,
+      )
     }
   }
 }
@@ -61,13 +70,18 @@ function validatePolicy(errors: FieldErrors, spec: Spec, before: Spec): void {
   const policy = stringIn(spec, 'ipFamilyPolicy')
   if (policy !== 'SingleStack') {
     const isReleased = listIn(spec, 'clusterIPs').length === 1 && listIn(before, 'clusterIPs').length === 2
-    if (isReleased) errors.invalid('spec.ipFamilyPolicy', policy, "must be 'SingleStack' to release the secondary cluster IP")
+    if (isReleased)
+      errors.invalid('spec.ipFamilyPolicy', policy, "must be 'SingleStack' to release the secondary cluster IP")
     return
   }
   if (listIn(spec, 'ipFamilies').length < 2) return
   // The families of two addresses follow from them: then the addresses are what was specified.
   const what = listIn(spec, 'clusterIPs').length > 1 ? 'cluster IPs' : 'IP families'
-  errors.invalid('spec.ipFamilyPolicy', policy, `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`)
+  errors.invalid(
+    'spec.ipFamilyPolicy',
+    policy,
+    `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`,
+  )
 }
 
 /** A second address may come and go; none may become another. */
@@ -75,11 +89,13 @@ export function validateAddressChanges(errors: FieldErrors, spec: Spec, before: 
   if (!needsAddress(spec) || !needsAddress(before)) return
   const given = stringsIn(spec, 'clusterIPs')
   for (const [at, known] of stringsIn(before, 'clusterIPs').entries()) {
-    if (at < given.length && given[at] !== known) errors.invalid(`spec.clusterIPs[${at}]`, given, 'may not change once set')
+    if (at < given.length && given[at] !== known)
+      errors.invalid(`spec.clusterIPs[${at}]`, given, 'may not change once set')
   }
   if (isHeadless(spec) || isHeadless(before)) return
   const families = stringsIn(spec, 'ipFamilies')
   for (const [at, known] of stringsIn(before, 'ipFamilies').entries()) {
-    if (at < families.length && families[at] !== known) errors.invalid('spec.ipFamilies[0]', families, 'may not change once set')
+    if (at < families.length && families[at] !== known)
+      errors.invalid('spec.ipFamilies[0]', families, 'may not change once set')
   }
 }

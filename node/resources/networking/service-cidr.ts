@@ -14,11 +14,13 @@ type Range = JsonOf<ServiceCIDR>
 
 /** A new one is in use at once, before its controller has said so. */
 const isInUse = (range: Range): boolean =>
-  !isDeleting(range) && !objectsIn(range, 'status', 'conditions').some((one) => one.type === 'Ready' && stringIn(one, 'status') !== 'True')
+  !isDeleting(range) &&
+  !objectsIn(range, 'status', 'conditions').some((one) => one.type === 'Ready' && stringIn(one, 'status') !== 'True')
 
 /** The networks of all ServiceCIDRs that give out addresses. They are read when the first is asked for. */
 export function* furtherRanges({ stored }: StrategyContext): Generator<string> {
-  for (const range of stored?.all('networking.k8s.io', 'servicecidrs') ?? []) if (isInUse(range)) yield* stringsIn(range, 'spec', 'cidrs')
+  for (const range of stored?.all('networking.k8s.io', 'servicecidrs') ?? [])
+    if (isInUse(range)) yield* stringsIn(range, 'spec', 'cidrs')
 }
 
 function validateNetworks(errors: FieldErrors, cidrs: readonly string[]): void {
@@ -27,14 +29,19 @@ function validateNetworks(errors: FieldErrors, cidrs: readonly string[]): void {
   for (const [at, cidr] of cidrs.entries()) errors.each(`spec.cidrs[${at}]`, cidr, canonicalCidrErrors(cidr))
   const [first, second] = cidrs.map((cidr) => lenientNetwork(cidr)?.network)
   if (first !== undefined && second !== undefined && familyOf(first) === familyOf(second)) {
-    errors.invalid('spec.cidrs', cidrs, 'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64')
+    errors.invalid(
+      'spec.cidrs',
+      cidrs,
+      'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64',
+    )
   }
 }
 
 /** The one change that is allowed adds a network of the other family. */
 function validateChange(errors: FieldErrors, cidrs: readonly string[], before: readonly string[]): void {
   const isExtended = before.length === 1 && cidrs.length === 2
-  if (!isExtended && cidrs.length !== before.length) return errors.invalid('spec.cidrs', cidrs.length === 0 ? null : cidrs, 'field is immutable')
+  if (!isExtended && cidrs.length !== before.length)
+    return errors.invalid('spec.cidrs', cidrs.length === 0 ? null : cidrs, 'field is immutable')
   for (const [at, known] of before.entries()) errors.immutable(`spec.cidrs[${at}]`, cidrs[at], known)
   if (isExtended) validateNetworks(errors, cidrs)
 }

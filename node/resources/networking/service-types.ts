@@ -25,10 +25,13 @@ export const isBalanced = (spec: Spec): boolean => typeOf(spec) === 'LoadBalance
 export const mayHaveNodePorts = (spec: Spec): boolean => typeOf(spec) === 'NodePort' || isBalanced(spec)
 
 /** Whether it gets node ports without asking. */
-export const needsNodePorts = (spec: Spec): boolean => typeOf(spec) === 'NodePort' || (isBalanced(spec) && valueIn(spec, 'allocateLoadBalancerNodePorts') !== false)
+export const needsNodePorts = (spec: Spec): boolean =>
+  typeOf(spec) === 'NodePort' || (isBalanced(spec) && valueIn(spec, 'allocateLoadBalancerNodePorts') !== false)
 
 /** Whether clients outside the cluster are meant to reach it. */
-export const isExternal = (spec: Spec): boolean => mayHaveNodePorts(spec) || (typeOf(spec) === 'ClusterIP' && listIn(spec, 'externalIPs').length > 0)
+export const isExternal = (spec: Spec): boolean =>
+  mayHaveNodePorts(spec) || (typeOf(spec) === 'ClusterIP' && listIn(spec, 'externalIPs').length > 0)
 
 /** Whether a load balancer has to ask which machines have endpoints. */
-export const needsHealthPort = (spec: Spec): boolean => isBalanced(spec) && stringIn(spec, 'externalTrafficPolicy') === 'Local'
+export const needsHealthPort = (spec: Spec): boolean =>
+  isBalanced(spec) && stringIn(spec, 'externalTrafficPolicy') === 'Local'

@@ -31,13 +31,24 @@ function validateAnnotatedTolerations(errors: FieldErrors, text: string, path: s
 }
 
 /** Checks the annotations, which stand at `path`. */
-export function validatePodAnnotations(errors: FieldErrors, annotations: JsonObject, spec: JsonOf<PodSpec>, path: string): void {
+export function validatePodAnnotations(
+  errors: FieldErrors,
+  annotations: JsonObject,
+  spec: JsonOf<PodSpec>,
+  path: string,
+): void {
   if (has(annotations, mirrorAnnotation) && stringIn(spec, 'nodeName') === '') {
-    errors.invalid(`${path}[${mirrorAnnotation}]`, stringIn(annotations, mirrorAnnotation), 'must set spec.nodeName if mirror pod annotation is set')
+    errors.invalid(
+      `${path}[${mirrorAnnotation}]`,
+      stringIn(annotations, mirrorAnnotation),
+      'must set spec.nodeName if mirror pod annotation is set',
+    )
   }
-  if (stringIn(annotations, tolerationsKey) !== '') validateAnnotatedTolerations(errors, stringIn(annotations, tolerationsKey), path)
+  if (stringIn(annotations, tolerationsKey) !== '')
+    validateAnnotatedTolerations(errors, stringIn(annotations, tolerationsKey), path)
   const cost = stringIn(annotations, deletionCostKey)
-  if (has(annotations, deletionCostKey) && !isDeletionCost(cost)) errors.invalid(`${path}[${deletionCostKey}]`, cost, 'must be a 32bit integer')
+  if (has(annotations, deletionCostKey) && !isDeletionCost(cost))
+    errors.invalid(`${path}[${deletionCostKey}]`, cost, 'must be a 32bit integer')
   validateProfileAnnotations(errors, annotations, spec, path)
 }
 
@@ -48,7 +59,10 @@ export function validateAnnotationChanges(errors: FieldErrors, pod: JsonOf<Pod>,
   for (const key of Object.keys({ ...before, ...now })) {
     if (now[key] === before[key] || !(key.startsWith(appArmorPrefix) || key === mirrorAnnotation)) continue
     const what = key === mirrorAnnotation ? 'mirror pod annotation' : 'AppArmor annotations'
-    errors.forbidden(`metadata.annotations[${key}]`, `may not ${before[key] === undefined ? 'add' : 'remove or update'} ${what}`)
+    errors.forbidden(
+      `metadata.annotations[${key}]`,
+      `may not ${before[key] === undefined ? 'add' : 'remove or update'} ${what}`,
+    )
   }
   validatePodAnnotations(errors, now, objectIn(pod, 'spec'), 'metadata.annotations')
 }

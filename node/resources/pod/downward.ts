@@ -11,20 +11,39 @@ export type DownwardUse = 'variable' | 'file'
 
 const fieldsFor: { readonly [Use in DownwardUse]: readonly string[] } = {
   variable: [
-    'metadata.name', 'metadata.namespace', 'metadata.uid', 'spec.nodeName', 'spec.serviceAccountName',
-    'status.hostIP', 'status.hostIPs', 'status.podIP', 'status.podIPs',
+    'metadata.name',
+    'metadata.namespace',
+    'metadata.uid',
+    'spec.nodeName',
+    'spec.serviceAccountName',
+    'status.hostIP',
+    'status.hostIPs',
+    'status.podIP',
+    'status.podIPs',
   ],
   file: ['metadata.annotations', 'metadata.labels', 'metadata.name', 'metadata.namespace', 'metadata.uid'],
 }
 
 /** Fields that the reference knows by name, whether or not they can be handed to a container. */
-const knownFields = new Set([...fieldsFor.variable, ...fieldsFor.file, 'spec.restartPolicy', 'spec.schedulerName', 'status.phase'])
+const knownFields = new Set([
+  ...fieldsFor.variable,
+  ...fieldsFor.file,
+  'spec.restartPolicy',
+  'spec.schedulerName',
+  'status.phase',
+])
 
 /** Checks a `fieldRef`. */
-export function validateFieldRef(errors: FieldErrors, ref: JsonOf<ObjectFieldSelector>, use: DownwardUse, path: string): void {
+export function validateFieldRef(
+  errors: FieldErrors,
+  ref: JsonOf<ObjectFieldSelector>,
+  use: DownwardUse,
+  path: string,
+): void {
   const written = stringIn(ref, 'fieldPath')
   const version = stringIn(ref, 'apiVersion')
-  const unreadable = (why: string): void => errors.invalid(`${path}.fieldPath`, written, `error converting fieldPath: ${why}`)
+  const unreadable = (why: string): void =>
+    errors.invalid(`${path}.fieldPath`, written, `error converting fieldPath: ${why}`)
   if (version === '') return errors.required(`${path}.apiVersion`)
   if (written === '') return errors.required(`${path}.fieldPath`)
   if (version !== 'v1') return unreadable(`unsupported pod version: ${version}`)
@@ -37,9 +56,20 @@ export function validateFieldRef(errors: FieldErrors, ref: JsonOf<ObjectFieldSel
   if (!fieldsFor[use].includes(field)) errors.notSupported(`${path}.fieldPath`, field, fieldsFor[use])
 }
 
-const resourceFields = ['limits.cpu', 'limits.ephemeral-storage', 'limits.memory', 'requests.cpu', 'requests.ephemeral-storage', 'requests.memory']
+const resourceFields = [
+  'limits.cpu',
+  'limits.ephemeral-storage',
+  'limits.memory',
+  'requests.cpu',
+  'requests.ephemeral-storage',
+  'requests.memory',
+]
 const byteDivisors = ['1', '1k', '1M', '1G', '1T', '1P', '1E', '1Ki', '1Mi', '1Gi', '1Ti', '1Pi', '1Ei']
-const resourceWords = new Map([['cpu', 'cpu'], ['memory', 'memory'], ['ephemeral-storage', 'local ephemeral storage']])
+const resourceWords = new Map([
+  ['cpu', 'cpu'],
+  ['memory', 'memory'],
+  ['ephemeral-storage', 'local ephemeral storage'],
+])
 
 /** What messages call the resource of a reference; undefined if there is no such resource. */
 function resourceWord(field: string): string | undefined {
@@ -48,7 +78,12 @@ function resourceWord(field: string): string | undefined {
 }
 
 /** Checks a `resourceFieldRef`. A file belongs to no container, so it must name one. */
-export function validateResourceFieldRef(errors: FieldErrors, ref: JsonOf<ResourceFieldSelector>, use: DownwardUse, path: string): void {
+export function validateResourceFieldRef(
+  errors: FieldErrors,
+  ref: JsonOf<ResourceFieldSelector>,
+  use: DownwardUse,
+  path: string,
+): void {
   const field = stringIn(ref, 'resource')
   const word = resourceWord(field)
   if (use === 'file' && stringIn(ref, 'containerName') === '') errors.required(`${path}.containerName`)
@@ -57,5 +92,6 @@ export function validateResourceFieldRef(errors: FieldErrors, ref: JsonOf<Resour
   const divisor = stringIn(ref, 'divisor')
   if (word === undefined || divisor === '' || divisor === '0') return
   const [allowed, shown] = word === 'cpu' ? [['1m', '1'], '1m and 1'] : [byteDivisors, byteDivisors.join(', ')]
-  if (!allowed.includes(divisor)) errors.invalid(`${path}.divisor`, field, `only divisor's values ${shown} are supported with the ${word} resource`)
+  if (!allowed.includes(divisor))
+    errors.invalid(`${path}.divisor`, field, `only divisor's values ${shown} are supported with the ${word} resource`)
 }

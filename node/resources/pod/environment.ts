@@ -18,14 +18,18 @@ export function validateEnvironment(errors: FieldErrors, container: JsonOf<Conta
     requireText(errors, `${path}.env[${at}].name`, stringIn(variable, 'name'), environmentName)
     if (has(variable, 'valueFrom')) validateValueFrom(errors, variable, `${path}.env[${at}].valueFrom`)
   }
-  for (const [at, source] of objectsIn(container, 'envFrom').entries()) validateEnvFrom(errors, source, `${path}.envFrom`, at)
+  for (const [at, source] of objectsIn(container, 'envFrom').entries())
+    validateEnvFrom(errors, source, `${path}.envFrom`, at)
 }
 
 function validateEnvFrom(errors: FieldErrors, source: JsonOf<EnvFromSource>, list: string, at: number): void {
   const prefix = stringIn(source, 'prefix')
   if (prefix !== '') errors.each(`${list}[${at}].prefix`, prefix, environmentName(prefix))
   const refs = (['configMapRef', 'secretRef'] as const).filter((ref) => has(source, ref))
-  for (const ref of refs) requireText(errors, `${list}[${at}].${ref}.name`, stringIn(source, ref, 'name'), (name) => dnsSubdomain(maskTrailingDash(name)))
+  for (const ref of refs)
+    requireText(errors, `${list}[${at}].${ref}.name`, stringIn(source, ref, 'name'), (name) =>
+      dnsSubdomain(maskTrailingDash(name)),
+    )
   if (refs.length === 0) errors.invalid(list, '', 'must specify one of: `configMapRef` or `secretRef`')
   if (refs.length > 1) errors.invalid(list, '', severalSources)
 }
@@ -44,8 +48,14 @@ function validateValueFrom(errors: FieldErrors, variable: JsonOf<EnvVar>, path: 
       requireText(errors, `${own}.key`, stringIn(source, ref, 'key'), configMapKey)
     }
   }
-  if (given.length === 0) errors.invalid(path, '', 'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`')
-  else if (stringIn(variable, 'value') !== '') errors.invalid(path, '', 'may not be specified when `value` is not empty')
+  if (given.length === 0)
+    errors.invalid(
+      path,
+      '',
+      'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`',
+    )
+  else if (stringIn(variable, 'value') !== '')
+    errors.invalid(path, '', 'may not be specified when `value` is not empty')
   else if (given.length > 1) errors.invalid(path, '', severalSources)
 }
 
@@ -56,7 +66,11 @@ function validateFileKeyRef(errors: FieldErrors, ref: JsonOf<FileKeySelector>, p
 }
 
 /** A file with variables lies in an `emptyDir` of the Pod. */
-export function validateEnvFiles(errors: FieldErrors, spec: JsonOf<PodSpec>, containers: readonly PlacedContainer[]): void {
+export function validateEnvFiles(
+  errors: FieldErrors,
+  spec: JsonOf<PodSpec>,
+  containers: readonly PlacedContainer[],
+): void {
   for (const { container, path } of containers) {
     for (const [at, variable] of objectsIn(container, 'env').entries()) {
       if (!has(variable, 'valueFrom', 'fileKeyRef')) continue

@@ -19,7 +19,8 @@ export interface PlacedContainer {
 export function everyContainer(spec: JsonOf<PodSpec>, path: string): readonly PlacedContainer[] {
   const placed: PlacedContainer[] = []
   for (const list of containerLists) {
-    for (const [at, container] of objectsIn(spec, list).entries()) placed.push({ container, path: `${path}.${list}[${at}]` })
+    for (const [at, container] of objectsIn(spec, list).entries())
+      placed.push({ container, path: `${path}.${list}[${at}]` })
   }
   return placed
 }

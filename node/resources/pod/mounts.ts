@@ -14,7 +14,12 @@ const propagations = ['Bidirectional', 'HostToContainer', 'None']
 const recursions = ['Disabled', 'Enabled', 'IfPossible']
 
 /** Checks `volumeMounts`. */
-export function validateMounts(errors: FieldErrors, container: JsonOf<Container>, path: string, volumes: VolumeKinds): void {
+export function validateMounts(
+  errors: FieldErrors,
+  container: JsonOf<Container>,
+  path: string,
+  volumes: VolumeKinds,
+): void {
   const list = `${path}.volumeMounts`
   const devices = objectsIn(container, 'volumeDevices')
   const deviceNames = new Set(devices.map((device) => stringIn(device, 'name')))
@@ -29,18 +34,26 @@ export function validateMounts(errors: FieldErrors, container: JsonOf<Container>
     if (places.has(place)) errors.invalid(`${own}.mountPath`, place, 'must be unique')
     places.add(place)
     if (deviceNames.has(name)) errors.invalid(`${own}.name`, name, 'must not already exist in volumeDevices')
-    if (devicePlaces.has(place)) errors.invalid(`${own}.mountPath`, place, 'must not already exist as a path in volumeDevices')
+    if (devicePlaces.has(place))
+      errors.invalid(`${own}.mountPath`, place, 'must not already exist as a path in volumeDevices')
     // The reference leaves out the index in most of what follows.
     const [subPath, expression] = [stringIn(mount, 'subPath'), stringIn(mount, 'subPathExpr')]
     validateDescending(errors, subPath, `${list}.subPath`)
-    if (subPath !== '' && expression !== '') errors.invalid(`${own}.subPathExpr`, expression, 'subPathExpr and subPath are mutually exclusive')
+    if (subPath !== '' && expression !== '')
+      errors.invalid(`${own}.subPathExpr`, expression, 'subPathExpr and subPath are mutually exclusive')
     validateDescending(errors, expression, `${list}.subPathExpr`)
-    if (has(mount, 'mountPropagation')) validatePropagation(errors, stringIn(mount, 'mountPropagation'), container, `${list}.mountPropagation`)
+    if (has(mount, 'mountPropagation'))
+      validatePropagation(errors, stringIn(mount, 'mountPropagation'), container, `${list}.mountPropagation`)
     if (has(mount, 'recursiveReadOnly')) validateRecursion(errors, mount, `${list}.recursiveReadOnly`)
   }
 }
 
-function validatePropagation(errors: FieldErrors, propagation: string, container: JsonOf<Container>, path: string): void {
+function validatePropagation(
+  errors: FieldErrors,
+  propagation: string,
+  container: JsonOf<Container>,
+  path: string,
+): void {
   checkWord(errors, path, propagation, propagations)
   if (propagation === 'Bidirectional' && !isTrue(container, 'securityContext', 'privileged')) {
     errors.forbidden(path, 'Bidirectional mount propagation is available only to privileged containers')
@@ -56,7 +69,12 @@ function validateRecursion(errors: FieldErrors, mount: JsonOf<VolumeMount>, path
 }
 
 /** Checks `volumeDevices`. */
-export function validateDevices(errors: FieldErrors, container: JsonOf<Container>, path: string, volumes: VolumeKinds): void {
+export function validateDevices(
+  errors: FieldErrors,
+  container: JsonOf<Container>,
+  path: string,
+  volumes: VolumeKinds,
+): void {
   if (!has(container, 'volumeDevices')) return
   const mounts = objectsIn(container, 'volumeMounts')
   const mountNames = new Set(mounts.map((mount) => stringIn(mount, 'name')))
@@ -71,7 +89,11 @@ export function validateDevices(errors: FieldErrors, container: JsonOf<Container
     names.add(name)
     if (kind === undefined) errors.notFound(namePath, name)
     else if (kind !== 'persistentVolumeClaim' && kind !== 'ephemeral') {
-      errors.invalid(namePath, name, 'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode')
+      errors.invalid(
+        namePath,
+        name,
+        'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode',
+      )
     }
     if (place === '') errors.required(placePath)
     if (places.has(place)) errors.invalid(placePath, place, 'must be unique')

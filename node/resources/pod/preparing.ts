@@ -1,7 +1,17 @@
 // What the server makes of a Pod before it is checked: what a new one gets, and what each way of changing one leaves as it was.
 import { timestamp } from '../../base/clock.ts'
 import { speaks } from '../../base/releases.ts'
-import { isEqual, listIn, mapField, mapItems, numberIn, objectIn, stringsIn, withDefaults, withFields } from '../../objects/access.ts'
+import {
+  isEqual,
+  listIn,
+  mapField,
+  mapItems,
+  numberIn,
+  objectIn,
+  stringsIn,
+  withDefaults,
+  withFields,
+} from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import { specOutline } from '../../objects/pods/outline.ts'
 import { qualityOfService } from '../../objects/pods/quality.ts'
@@ -20,51 +30,76 @@ type Keyed = JsonOf<Pick<PodAffinityTerm, 'labelSelector' | 'matchLabelKeys' | '
 function withOwnValues(term: Keyed, labels: JsonObject): JsonObject {
   const requirements = (keys: readonly string[], operator: string): readonly JsonObject[] =>
     keys.filter((key) => Object.hasOwn(labels, key)).map((key) => ({ key, operator, values: [labels[key] ?? ''] }))
-  const added = [...requirements(stringsIn(term, 'matchLabelKeys'), 'In'), ...requirements(stringsIn(term, 'mismatchLabelKeys'), 'NotIn')]
+  const added = [
+    ...requirements(stringsIn(term, 'matchLabelKeys'), 'In'),
+    ...requirements(stringsIn(term, 'mismatchLabelKeys'), 'NotIn'),
+  ]
   if (added.length === 0) return term
-  return mapField(term, 'labelSelector', (selector) => withFields(selector, { matchExpressions: [...listIn(selector, 'matchExpressions'), ...added] }))
+  return mapField(term, 'labelSelector', (selector) =>
+    withFields(selector, { matchExpressions: [...listIn(selector, 'matchExpressions'), ...added] }),
+  )
 }
 
 function joinAffinityKeys(spec: JsonOf<PodSpec>, labels: JsonObject): JsonOf<PodSpec> {
   const join = (term: JsonObject): JsonObject => withOwnValues(term, labels)
-  const joinAll = (terms: JsonObject): JsonObject => mapItems(mapItems(terms, demanded, join), preferred, (one) => mapField(one, 'podAffinityTerm', join))
-  return mapField(spec, 'affinity', (affinity) => mapField(mapField(affinity, 'podAffinity', joinAll), 'podAntiAffinity', joinAll))
+  const joinAll = (terms: JsonObject): JsonObject =>
+    mapItems(mapItems(terms, demanded, join), preferred, (one) => mapField(one, 'podAffinityTerm', join))
+  return mapField(spec, 'affinity', (affinity) =>
+    mapField(mapField(affinity, 'podAffinity', joinAll), 'podAntiAffinity', joinAll),
+  )
 }
 
 function firstStatus(spec: JsonOf<PodSpec>, nowMs: number): JsonObject {
   const status = { phase: 'Pending', qosClass: qualityOfService(specOutline(spec)) }
   if (listIn(spec, 'schedulingGates').length === 0) return status
   const gated = {
-    type: 'PodScheduled', status: 'False', lastProbeTime: null, lastTransitionTime: timestamp(nowMs),
-    reason: 'SchedulingGated', message: 'Scheduling is blocked due to non-empty scheduling gates',
+    type: 'PodScheduled',
+    status: 'False',
+    lastProbeTime: null,
+    lastTransitionTime: timestamp(nowMs),
+    reason: 'SchedulingGated',
+    message: 'Scheduling is blocked due to non-empty scheduling gates',
   }
   return { ...status, conditions: [gated] }
 }
 
 function prepareNew(pod: JsonOf<Pod>, context: StrategyContext): JsonObject {
   const labels = objectIn(pod, 'metadata', 'labels')
-  let spec = joinAffinityKeys(withAnnotatedProfiles(objectIn(pod, 'spec'), objectIn(pod, 'metadata', 'annotations')), labels)
-  if (speaks(context, '1.36')) spec = mapItems(spec, 'topologySpreadConstraints', (constraint) => withOwnValues(constraint, labels))
+  let spec = joinAffinityKeys(
+    withAnnotatedProfiles(objectIn(pod, 'spec'), objectIn(pod, 'metadata', 'annotations')),
+    labels,
+  )
+  if (speaks(context, '1.36'))
+    spec = mapItems(spec, 'topologySpreadConstraints', (constraint) => withOwnValues(constraint, labels))
   return withFields(pod, { spec, status: firstStatus(spec, context.nowMs) })
 }
 
 /** Of what is sent to a subresource for a part of the spec, nothing counts but that part. */
 function withSpecOnly(pod: JsonOf<Pod>, spec: JsonOf<PodSpec>, old: JsonOf<Pod>): JsonObject {
-  const metadata = withFields(metadataOf(old), { managedFields: metadataOf(pod).managedFields, resourceVersion: undefined })
+  const metadata = withFields(metadataOf(old), {
+    managedFields: metadataOf(pod).managedFields,
+    resourceVersion: undefined,
+  })
   return withFields(pod, { metadata, spec, status: old.status })
 }
 
 function prepareChange(pod: JsonOf<Pod>, old: JsonOf<Pod>, subresource: string): JsonObject {
   const [spec, before] = [objectIn(pod, 'spec'), objectIn(old, 'spec')]
   switch (subresource) {
-    case 'status': return withFields(pod, {
-      metadata: withFields(metadataOf(pod), { ownerReferences: metadataOf(old).ownerReferences }),
-      status: completedStatus(objectIn(pod, 'status'), objectIn(old, 'status')),
-    })
-    case 'ephemeralcontainers': return withSpecOnly(pod, withFields(before, { ephemeralContainers: spec.ephemeralContainers }), old)
-    case 'resize': return withSpecOnly(pod, resizedSpec(spec, before), old)
+    case 'status':
+      return withFields(pod, {
+        metadata: withFields(metadataOf(pod), { ownerReferences: metadataOf(old).ownerReferences }),
+        status: completedStatus(objectIn(pod, 'status'), objectIn(old, 'status')),
+      })
+    case 'ephemeralcontainers':
+      return withSpecOnly(pod, withFields(before, { ephemeralContainers: spec.ephemeralContainers }), old)
+    case 'resize':
+      return withSpecOnly(pod, resizedSpec(spec, before), old)
     // Admission has filled these in, so the file that a client replaces the Pod with does not have them.
-    default: return withFields(pod, { spec: withDefaults(spec, { priority: before.priority, preemptionPolicy: before.preemptionPolicy }) })
+    default:
+      return withFields(pod, {
+        spec: withDefaults(spec, { priority: before.priority, preemptionPolicy: before.preemptionPolicy }),
+      })
   }
 }
 

@@ -1,6 +1,16 @@
 // The subresource `resize`: CPU and memory of a Pod and of its containers change while it runs. Here is what a request may change and
 // what is wrong with one; whether its Node can do it says admission, and the kubelet does it. Source: KEP-1287, KEP-5419.
-import { has, isEqual, listIn, mapField, mapItems, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
+import {
+  has,
+  isEqual,
+  listIn,
+  mapField,
+  mapItems,
+  objectIn,
+  objectsIn,
+  stringIn,
+  withFields,
+} from '../../objects/access.ts'
 import { specOutline } from '../../objects/pods/outline.ts'
 import { qualityOfService } from '../../objects/pods/quality.ts'
 import { isMirrorPod } from '../../objects/pods/references.ts'
@@ -12,7 +22,8 @@ import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
 
 const bounds = ['requests', 'limits'] as const
-const namesIn = (spec: JsonOf<PodSpec>, list: typeof lastingLists[number]): readonly string[] => objectsIn(spec, list).map((one) => stringIn(one, 'name'))
+const namesIn = (spec: JsonOf<PodSpec>, list: (typeof lastingLists)[number]): readonly string[] =>
+  objectsIn(spec, list).map((one) => stringIn(one, 'name'))
 
 /** The stored spec with the sizes of the one that was sent. One with other containers is left as it came, to be refused. */
 export function resizedSpec(sent: JsonOf<PodSpec>, stored: JsonOf<PodSpec>): JsonOf<PodSpec> {
@@ -44,19 +55,27 @@ export function validateResize(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonO
   if (stringIn(before, 'os', 'name') === 'windows') return errors.forbidden('[]', 'windows pods cannot be resized')
   validatePodSpec(errors, pod)
   const quality = stringIn(old, 'status', 'qosClass') || qualityOfService(specOutline(before))
-  if (quality !== qualityOfService(specOutline(spec))) errors.invalid('spec', stringIn(pod, 'status', 'qosClass'), 'Pod QOS Class may not change as a result of resizing')
+  if (quality !== qualityOfService(specOutline(spec)))
+    errors.invalid('spec', stringIn(pod, 'status', 'qosClass'), 'Pod QOS Class may not change as a result of resizing')
   if (!isResizable(old)) errors.forbidden('spec', 'Pod running on node without support for resize')
   validatePodLevel(errors, spec, before)
   if (!validateSameContainers(errors, spec, before)) return
-  for (const { container, known, path } of [...pairs(spec, before, 'initContainers'), ...pairs(spec, before, 'containers')]) {
+  for (const { container, known, path } of [
+    ...pairs(spec, before, 'initContainers'),
+    ...pairs(spec, before, 'containers'),
+  ]) {
     forbidRemoval(errors, container, known, `${path}.resources`, 'resource')
   }
   for (const { container, known } of pairs(spec, before, 'containers')) {
-    if (!isEqual(fixedPart(container), fixedPart(known))) errors.forbidden('spec', 'only cpu and memory resources are mutable')
+    if (!isEqual(fixedPart(container), fixedPart(known)))
+      errors.forbidden('spec', 'only cpu and memory resources are mutable')
   }
   for (const { container, known, path } of pairs(spec, before, 'initContainers')) {
-    if (!isEqual(fixedPart(container), fixedPart(known))) errors.forbidden(path, 'only cpu and memory resources for init or sidecar containers are mutable')
-    const restarts = objectsIn(container, 'resizePolicy').some(({ restartPolicy }) => restartPolicy === 'RestartContainer')
+    if (!isEqual(fixedPart(container), fixedPart(known)))
+      errors.forbidden(path, 'only cpu and memory resources for init or sidecar containers are mutable')
+    const restarts = objectsIn(container, 'resizePolicy').some(
+      ({ restartPolicy }) => restartPolicy === 'RestartContainer',
+    )
     if (restarts && container.restartPolicy !== 'Always' && !isEqual(container, known)) {
       errors.forbidden(path, 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized')
     }
@@ -69,9 +88,13 @@ interface Pair {
   readonly path: string
 }
 
-function pairs(spec: JsonOf<PodSpec>, before: JsonOf<PodSpec>, list: typeof lastingLists[number]): readonly Pair[] {
+function pairs(spec: JsonOf<PodSpec>, before: JsonOf<PodSpec>, list: (typeof lastingLists)[number]): readonly Pair[] {
   const stored = objectsIn(before, list)
-  return objectsIn(spec, list).map((container, at) => ({ container, known: stored[at] ?? {}, path: `spec.${list}[${at}]` }))
+  return objectsIn(spec, list).map((container, at) => ({
+    container,
+    known: stored[at] ?? {},
+    path: `spec.${list}[${at}]`,
+  }))
 }
 
 /** Answers whether they are the same. */
@@ -83,7 +106,8 @@ function validateSameContainers(errors: FieldErrors, spec: JsonOf<PodSpec>, befo
       continue
     }
     for (const { container, known, path } of pairs(spec, before, list)) {
-      if (container.name !== known.name) errors.forbidden(`${path}.name`, `${list} may not be renamed or reordered on resize`)
+      if (container.name !== known.name)
+        errors.forbidden(`${path}.name`, `${list} may not be renamed or reordered on resize`)
     }
   }
   return errors.count() === found
@@ -93,14 +117,17 @@ type Sized = JsonOf<{ readonly resources?: ResourceRequirements | undefined }>
 
 function forbidRemoval(errors: FieldErrors, sized: Sized, known: Sized, path: string, words: string): void {
   for (const bound of bounds) {
-    const isKept = Object.keys(objectIn(known, 'resources', bound)).every((name) => has(sized, 'resources', bound, name))
+    const isKept = Object.keys(objectIn(known, 'resources', bound)).every((name) =>
+      has(sized, 'resources', bound, name),
+    )
     if (!isKept) errors.forbidden(`${path}.${bound}`, `${words} ${bound} cannot be removed`)
   }
 }
 
 /** The resources without the amounts of CPU and memory. */
 function fixedResources(resources: JsonOf<ResourceRequirements>): JsonObject {
-  const others = (bound: typeof bounds[number]): JsonObject => withFields(objectIn(resources, bound), { cpu: undefined, memory: undefined })
+  const others = (bound: (typeof bounds)[number]): JsonObject =>
+    withFields(objectIn(resources, bound), { cpu: undefined, memory: undefined })
   return withFields(resources, { requests: others('requests'), limits: others('limits') })
 }
 
@@ -108,7 +135,8 @@ const fixedPart = (container: JsonOf<Container>): JsonObject => mapField(contain
 
 function validatePodLevel(errors: FieldErrors, spec: JsonOf<PodSpec>, before: JsonOf<PodSpec>): void {
   const hadAmounts = bounds.some((bound) => has(before, 'resources', bound))
-  if (hadAmounts && !has(spec, 'resources')) return errors.forbidden('spec.resources', 'pod-level resources cannot be removed')
+  if (hadAmounts && !has(spec, 'resources'))
+    return errors.forbidden('spec.resources', 'pod-level resources cannot be removed')
   forbidRemoval(errors, spec, before, 'spec.resources', 'pod-level resource')
   if (isEqual(fixedResources(objectIn(spec, 'resources')), fixedResources(objectIn(before, 'resources')))) return
   errors.forbidden('spec', 'only cpu and memory resources are mutable at pod-level')

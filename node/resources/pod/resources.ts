@@ -4,7 +4,14 @@ import { has, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { dnsLabel, dnsSubdomain } from '../../objects/names.ts'
 import { specOutline } from '../../objects/pods/outline.ts'
 import { type Bound, containersTotal, isPodLevelResource, totalsOf } from '../../objects/pods/totals.ts'
-import { compareQuantities, formatQuantity, isWholeQuantity, parseQuantity, quantity, quantityUnits } from '../../objects/quantity.ts'
+import {
+  compareQuantities,
+  formatQuantity,
+  isWholeQuantity,
+  parseQuantity,
+  quantity,
+  quantityUnits,
+} from '../../objects/quantity.ts'
 import { requireText } from '../field-checks.ts'
 import { canOvercommit, containerResourceErrors, resourceNameErrors, validateAmount } from '../resource-names.ts'
 import { goStruct } from './shown.ts'
@@ -24,13 +31,15 @@ function validateContainerResourceName(errors: FieldErrors, name: string, path: 
 function validatePodResourceName(errors: FieldErrors, name: string, path: string): void {
   const wrong = resourceNameErrors(name)
   errors.each(path, name, wrong)
-  if (wrong.length === 0 && !isPodLevelResource(name)) errors.notSupported(path, name, ['cpu', hugePagesPrefix, 'memory'])
+  if (wrong.length === 0 && !isPodLevelResource(name))
+    errors.notSupported(path, name, ['cpu', hugePagesPrefix, 'memory'])
 }
 
 function validatePages(errors: FieldErrors, name: string, text: string, path: string): void {
   const size = parseQuantity(name.slice(hugePagesPrefix.length))
   const isSize = typeof size !== 'string' && size.nanos > 0n && isWholeQuantity(size)
-  if (!isSize || quantityUnits(quantity(text)) % quantityUnits(size) !== 0) errors.invalid(path, text, `${text} is not positive integer multiple of ${name}`)
+  if (!isSize || quantityUnits(quantity(text)) % quantityUnits(size) !== 0)
+    errors.invalid(path, text, `${text} is not positive integer multiple of ${name}`)
 }
 
 function validateAgainstLimit(errors: FieldErrors, name: string, request: string, limit: string, path: string): void {
@@ -39,12 +48,19 @@ function validateAgainstLimit(errors: FieldErrors, name: string, request: string
     return
   }
   const order = compareQuantities(quantity(request), quantity(limit))
-  if (order !== 0 && !canOvercommit(name)) errors.invalid(`${path}.requests`, request, `must be equal to ${name} limit of ${limit}`)
-  else if (order > 0) errors.invalid(`${path}.requests`, request, `must be less than or equal to ${name} limit of ${limit}`)
+  if (order !== 0 && !canOvercommit(name))
+    errors.invalid(`${path}.requests`, request, `must be equal to ${name} limit of ${limit}`)
+  else if (order > 0)
+    errors.invalid(`${path}.requests`, request, `must be less than or equal to ${name} limit of ${limit}`)
 }
 
 /** Checks the amounts under `limits` and `requests`. */
-export function validateResources(errors: FieldErrors, resources: JsonOf<ResourceRequirements>, path: string, validateName = validateContainerResourceName): void {
+export function validateResources(
+  errors: FieldErrors,
+  resources: JsonOf<ResourceRequirements>,
+  path: string,
+  validateName = validateContainerResourceName,
+): void {
   const names: string[] = []
   for (const bound of ['limits', 'requests'] as const) {
     for (const [name, amount] of Object.entries(objectIn(resources, bound))) {
@@ -52,15 +68,22 @@ export function validateResources(errors: FieldErrors, resources: JsonOf<Resourc
       names.push(name)
       validateName(errors, name, own)
       validateAmount(errors, own, name, String(amount))
-      if (bound === 'requests') validateAgainstLimit(errors, name, String(amount), stringIn(resources, 'limits', name), path)
+      if (bound === 'requests')
+        validateAgainstLimit(errors, name, String(amount), stringIn(resources, 'limits', name), path)
       if (isHugePage(name)) validatePages(errors, name, String(amount), own)
     }
   }
-  if (names.some(isHugePage) && !names.includes('cpu') && !names.includes('memory')) errors.forbidden(path, 'HugePages require cpu or memory')
+  if (names.some(isHugePage) && !names.includes('cpu') && !names.includes('memory'))
+    errors.forbidden(path, 'HugePages require cpu or memory')
 }
 
 /** Checks which of the Pod's claims (`known`) a container uses. It uses a whole claim or single requests of it, each once. */
-export function validateUsedClaims(errors: FieldErrors, resources: JsonOf<ResourceRequirements>, path: string, known: ReadonlySet<string>): void {
+export function validateUsedClaims(
+  errors: FieldErrors,
+  resources: JsonOf<ResourceRequirements>,
+  path: string,
+  known: ReadonlySet<string>,
+): void {
   const requestsOf = new Map<string, Set<string>>()
   for (const [at, claim] of objectsIn(resources, 'claims').entries()) {
     const own = `${path}.claims[${at}]`
@@ -91,15 +114,23 @@ export function validatePodClaims(errors: FieldErrors, spec: JsonOf<PodSpec>, pa
     if (name !== '') names.add(name)
     const sources = (['resourceClaimName', 'resourceClaimTemplateName'] as const).filter((source) => has(claim, source))
     const shown = goStruct(claim, { Name: '', ResourceClaimName: null, ResourceClaimTemplateName: null })
-    if (sources.length > 1) errors.invalid(own, shown, 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified')
-    if (sources.length === 0) errors.invalid(own, shown, 'must specify one of: `resourceClaimName`, `resourceClaimTemplateName`')
-    for (const source of sources) errors.each(`${own}.${source}`, stringIn(claim, source), dnsSubdomain(stringIn(claim, source)))
+    if (sources.length > 1)
+      errors.invalid(own, shown, 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified')
+    if (sources.length === 0)
+      errors.invalid(own, shown, 'must specify one of: `resourceClaimName`, `resourceClaimTemplateName`')
+    for (const source of sources)
+      errors.each(`${own}.${source}`, stringIn(claim, source), dnsSubdomain(stringIn(claim, source)))
   }
   return names
 }
 
 /** Checks what the Pod states for all its containers together. */
-export function validatePodResources(errors: FieldErrors, spec: JsonOf<PodSpec>, specPath: string, claims: ReadonlySet<string>): void {
+export function validatePodResources(
+  errors: FieldErrors,
+  spec: JsonOf<PodSpec>,
+  specPath: string,
+  claims: ReadonlySet<string>,
+): void {
   if (!has(spec, 'resources')) return
   const path = `${specPath}.resources`
   if (stringIn(spec, 'os', 'name') === 'windows') return errors.forbidden(path, 'may not be set for a windows pod')
@@ -117,7 +148,11 @@ function validateContainersFit(errors: FieldErrors, spec: PodSpec, path: string)
     for (const [name, stated] of totalsOf(spec.resources?.[bound])) {
       const sum = needed.get(name)
       if (sum === undefined || !counts(name) || compareQuantities(sum, stated) <= 0) continue
-      errors.invalid(`${path}.${bound}[${name}]`, formatQuantity(stated), `must be greater than or equal to aggregate container ${bound} of ${formatQuantity(sum)}`)
+      errors.invalid(
+        `${path}.${bound}[${name}]`,
+        formatQuantity(stated),
+        `must be greater than or equal to aggregate container ${bound} of ${formatQuantity(sum)}`,
+      )
     }
   }
   validateSum('requests', () => true)
@@ -127,7 +162,11 @@ function validateContainersFit(errors: FieldErrors, spec: PodSpec, path: string)
     for (const [name, own] of totalsOf(resources?.limits)) {
       const limit = limits.get(name)
       if (limit === undefined || compareQuantities(own, limit) <= 0) continue
-      errors.invalid(`${path}.containers[${at}][${name}].limits`, formatQuantity(own), `must be less than or equal to pod limits of ${formatQuantity(limit)}`)
+      errors.invalid(
+        `${path}.containers[${at}][${name}].limits`,
+        formatQuantity(own),
+        `must be less than or equal to pod limits of ${formatQuantity(limit)}`,
+      )
     }
   }
 }

@@ -2,7 +2,8 @@
 // that they have in Go, with every field, set or not.
 import type { Json, JsonObject } from '../../objects/json.ts'
 
-const uncapitalized = (name: string): string => name.replace(/^[A-Z](?:[A-Z]*(?=[A-Z][a-z]|$))?/, (head) => head.toLowerCase())
+const uncapitalized = (name: string): string =>
+  name.replace(/^[A-Z](?:[A-Z]*(?=[A-Z][a-z]|$))?/, (head) => head.toLowerCase())
 
 /** The object in that form. `unset` has the fields by their names in Go, in their order, each with what is shown if it is missing. */
 export function goStruct(object: JsonObject, unset: { readonly [goName: string]: Json }): JsonObject {

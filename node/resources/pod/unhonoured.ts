@@ -9,7 +9,11 @@ import type { PlacedContainer } from './every-container.ts'
 const noHugePages = 'no Node has huge pages, so the Pod waits'
 
 /** The warnings for the spec that stands at `path`. */
-export function* unhonouredWarnings(spec: JsonOf<PodSpec>, path: string, containers: readonly PlacedContainer[]): Iterable<string> {
+export function* unhonouredWarnings(
+  spec: JsonOf<PodSpec>,
+  path: string,
+  containers: readonly PlacedContainer[],
+): Iterable<string> {
   if (has(spec, 'securityContext', 'seLinuxChangePolicy')) {
     yield noEffect(`${path}.securityContext.seLinuxChangePolicy`, 'no volume is mounted with an SELinux context')
   }
@@ -18,10 +22,12 @@ export function* unhonouredWarnings(spec: JsonOf<PodSpec>, path: string, contain
       const instead = insteadOfKind(kind)
       if (instead !== undefined) yield unsupported(`${path}.volumes[${at}].${kind}`, instead)
     }
-    if (stringIn(volume, 'emptyDir', 'medium').startsWith('HugePages')) yield unsupported(`${path}.volumes[${at}].emptyDir.medium`, noHugePages)
+    if (stringIn(volume, 'emptyDir', 'medium').startsWith('HugePages'))
+      yield unsupported(`${path}.volumes[${at}].emptyDir.medium`, noHugePages)
   }
   for (const { container: sized, path: own } of [{ container: spec, path }, ...containers]) {
     const limits = objectIn<unknown, string[]>(sized, 'resources', 'limits')
-    for (const name of Object.keys(limits)) if (name.startsWith('hugepages-')) yield unsupported(`${own}.resources.limits[${name}]`, noHugePages)
+    for (const name of Object.keys(limits))
+      if (name.startsWith('hugepages-')) yield unsupported(`${own}.resources.limits[${name}]`, noHugePages)
   }
 }

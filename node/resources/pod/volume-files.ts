@@ -7,7 +7,14 @@ import { validateFieldRef, validateResourceFieldRef } from './downward.ts'
 import { comparedItemsMost } from './limits.ts'
 import { validateFilePath } from './paths.ts'
 import type {
-  ConfigMapVolumeSource, DownwardAPIVolumeFile, DownwardAPIVolumeSource, KeyToPath, ProjectedVolumeSource, ServiceAccountTokenProjection, Volume, VolumeProjection,
+  ConfigMapVolumeSource,
+  DownwardAPIVolumeFile,
+  DownwardAPIVolumeSource,
+  KeyToPath,
+  ProjectedVolumeSource,
+  ServiceAccountTokenProjection,
+  Volume,
+  VolumeProjection,
 } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -18,7 +25,8 @@ const tokenLeastSeconds = 600
 const tokenMostSeconds = 2 ** 32
 
 function validateMode(errors: FieldErrors, mode: number | undefined, path: string): void {
-  if (mode !== undefined && (mode < 0 || mode > modeMost)) errors.invalid(path, mode, 'must be a number between 0 and 0777 (octal), both inclusive')
+  if (mode !== undefined && (mode < 0 || mode > modeMost))
+    errors.invalid(path, mode, 'must be a number between 0 and 0777 (octal), both inclusive')
 }
 
 function validateKeyedFile(errors: FieldErrors, item: JsonOf<KeyToPath>, path: string): void {
@@ -32,20 +40,30 @@ function validateDownwardFile(errors: FieldErrors, item: JsonOf<DownwardAPIVolum
   validateFilePath(errors, stringIn(item, 'path'), `${path}.path`)
   if (has(item, 'fieldRef')) {
     validateFieldRef(errors, objectIn(item, 'fieldRef'), 'file', `${path}.fieldRef`)
-    if (has(item, 'resourceFieldRef')) errors.invalid(path, 'resource', 'fieldRef and resourceFieldRef can not be specified simultaneously')
-  } else if (has(item, 'resourceFieldRef')) validateResourceFieldRef(errors, objectIn(item, 'resourceFieldRef'), 'file', `${path}.resourceFieldRef`)
+    if (has(item, 'resourceFieldRef'))
+      errors.invalid(path, 'resource', 'fieldRef and resourceFieldRef can not be specified simultaneously')
+  } else if (has(item, 'resourceFieldRef'))
+    validateResourceFieldRef(errors, objectIn(item, 'resourceFieldRef'), 'file', `${path}.resourceFieldRef`)
   else errors.required(path, 'one of fieldRef and resourceFieldRef is required')
   validateMode(errors, numberIn(item, 'mode'), `${path}.mode`)
 }
 
 /** Checks the files of a volume of a Secret or a ConfigMap. */
-export function validateKeyedVolume(errors: FieldErrors, source: JsonOf<Pick<ConfigMapVolumeSource, 'defaultMode' | 'items'>>, path: string): void {
+export function validateKeyedVolume(
+  errors: FieldErrors,
+  source: JsonOf<Pick<ConfigMapVolumeSource, 'defaultMode' | 'items'>>,
+  path: string,
+): void {
   validateMode(errors, numberIn(source, 'defaultMode'), `${path}.defaultMode`)
   for (const [at, item] of objectsIn(source, 'items').entries()) validateKeyedFile(errors, item, `${path}.items[${at}]`)
 }
 
 /** Checks a volume of the Downward API. */
-export function validateDownwardVolume(errors: FieldErrors, source: JsonOf<DownwardAPIVolumeSource>, path: string): void {
+export function validateDownwardVolume(
+  errors: FieldErrors,
+  source: JsonOf<DownwardAPIVolumeSource>,
+  path: string,
+): void {
   validateMode(errors, numberIn(source, 'defaultMode'), `${path}.defaultMode`)
   for (const item of objectsIn(source, 'items')) validateDownwardFile(errors, item, path)
 }
@@ -76,15 +94,24 @@ export function validateProjected(errors: FieldErrors, volume: JsonOf<ProjectedV
       validateDownwardFile(errors, item, `${own}.downwardAPI`)
       takeFile(item, stringIn(item, 'path'))
     }
-    if (has(source, 'serviceAccountToken')) validateToken(errors, objectIn(source, 'serviceAccountToken'), `${own}.serviceAccountToken`, path)
-    if (projections.filter((kind) => has(source, kind)).length > 1) errors.forbidden(own, 'may not specify more than 1 volume type per source')
+    if (has(source, 'serviceAccountToken'))
+      validateToken(errors, objectIn(source, 'serviceAccountToken'), `${own}.serviceAccountToken`, path)
+    if (projections.filter((kind) => has(source, kind)).length > 1)
+      errors.forbidden(own, 'may not specify more than 1 volume type per source')
   }
 }
 
-function validateToken(errors: FieldErrors, token: JsonOf<ServiceAccountTokenProjection>, path: string, volumePath: string): void {
+function validateToken(
+  errors: FieldErrors,
+  token: JsonOf<ServiceAccountTokenProjection>,
+  path: string,
+  volumePath: string,
+): void {
   const seconds = numberIn(token, 'expirationSeconds') ?? 0
-  if (seconds < tokenLeastSeconds) errors.invalid(`${path}.expirationSeconds`, seconds, 'may not specify a duration less than 10 minutes')
-  if (seconds > tokenMostSeconds) errors.invalid(`${path}.expirationSeconds`, seconds, 'may not specify a duration larger than 2^32 seconds')
+  if (seconds < tokenLeastSeconds)
+    errors.invalid(`${path}.expirationSeconds`, seconds, 'may not specify a duration less than 10 minutes')
+  if (seconds > tokenMostSeconds)
+    errors.invalid(`${path}.expirationSeconds`, seconds, 'may not specify a duration larger than 2^32 seconds')
   // The reference names the volume here, not the source.
   validateFilePath(errors, stringIn(token, 'path'), `${volumePath}.path`)
 }
@@ -95,19 +122,24 @@ interface File {
   readonly origin: string
 }
 
-const filesOf = (holder: JsonObject, origin: string): readonly File[] => objectsIn(holder, 'items').map((item) => ({ path: stringIn(item, 'path'), origin }))
+const filesOf = (holder: JsonObject, origin: string): readonly File[] =>
+  objectsIn(holder, 'items').map((item) => ({ path: stringIn(item, 'path'), origin }))
 
 function projectedFiles(source: JsonOf<VolumeProjection>): readonly File[] {
-  if (has(source, 'serviceAccountToken')) return [{ path: stringIn(source, 'serviceAccountToken', 'path'), origin: 'ServiceAccountToken' }]
+  if (has(source, 'serviceAccountToken'))
+    return [{ path: stringIn(source, 'serviceAccountToken', 'path'), origin: 'ServiceAccountToken' }]
   if (has(source, 'downwardAPI')) return filesOf(objectIn(source, 'downwardAPI'), 'DownwardAPI')
-  if (has(source, 'secret')) return filesOf(objectIn(source, 'secret'), `Secret ${goQuoted(stringIn(source, 'secret', 'name'))}`)
+  if (has(source, 'secret'))
+    return filesOf(objectIn(source, 'secret'), `Secret ${goQuoted(stringIn(source, 'secret', 'name'))}`)
   return filesOf(objectIn(source, 'configMap'), `ConfigMap ${goQuoted(stringIn(source, 'configMap', 'name'))}`)
 }
 
 /** Each pair of files of which one is the other or lies in it, the later one first. */
 function* overlaps(given: readonly File[]): Iterable<string> {
   const shown = ({ path, origin }: File): string => (origin === '' ? goQuoted(path) : `${goQuoted(path)} (${origin})`)
-  const files = given.map((file) => ({ ...file, path: file.path.replace(/(?<!\/)\/+$/, '') })).filter(({ path }) => path !== '')
+  const files = given
+    .map((file) => ({ ...file, path: file.path.replace(/(?<!\/)\/+$/, '') }))
+    .filter(({ path }) => path !== '')
   const folders = files.map(({ path }) => `${path}/`)
   for (const [at, file] of files.entries()) {
     const own = `${file.path}/`
@@ -123,14 +155,17 @@ export function* fileWarnings(volume: JsonOf<Volume>): Iterable<string> {
   if (volume.projected === tokenProjection) return
   const name = (): string => goQuoted(stringIn(volume, 'name'))
   const sources = objectsIn(volume, 'projected', 'sources')
-  for (const source of sources) if (!projections.some((kind) => has(source, kind))) yield `volume ${name()} (Projected) has no sources provided`
+  for (const source of sources)
+    if (!projections.some((kind) => has(source, kind))) yield `volume ${name()} (Projected) has no sources provided`
   const [kind, files] = describedFiles(volume)
   for (const pair of overlaps(files)) yield `volume ${name()} (${kind}): overlapping paths: ${pair}`
 }
 
 function describedFiles(volume: JsonOf<Volume>): readonly [kind: string, files: readonly File[]] {
-  if (has(volume, 'configMap')) return [`ConfigMap ${goQuoted(stringIn(volume, 'configMap', 'name'))}`, filesOf(objectIn(volume, 'configMap'), '')]
-  if (has(volume, 'secret')) return [`Secret ${goQuoted(stringIn(volume, 'secret', 'secretName'))}`, filesOf(objectIn(volume, 'secret'), '')]
+  if (has(volume, 'configMap'))
+    return [`ConfigMap ${goQuoted(stringIn(volume, 'configMap', 'name'))}`, filesOf(objectIn(volume, 'configMap'), '')]
+  if (has(volume, 'secret'))
+    return [`Secret ${goQuoted(stringIn(volume, 'secret', 'secretName'))}`, filesOf(objectIn(volume, 'secret'), '')]
   if (has(volume, 'downwardAPI')) return ['DownwardAPI', filesOf(objectIn(volume, 'downwardAPI'), '')]
   return ['Projected', objectsIn(volume, 'projected', 'sources').flatMap(projectedFiles)]
 }

@@ -22,7 +22,9 @@ import type { JsonOf } from '../../objects/typed-json.ts'
 export function nameWarnings(name: string, whose: string): readonly string[] {
   const wrong = dnsLabel(name)
   if (wrong.length === 0) return []
-  return [`metadata.name: this is used in ${whose}, which can result in surprising behavior; a DNS label is recommended: [${wrong.join(' ')}]`]
+  return [
+    `metadata.name: this is used in ${whose}, which can result in surprising behavior; a DNS label is recommended: [${wrong.join(' ')}]`,
+  ]
 }
 
 /** The warnings of a template that stands at `path`, or of a Pod, whose path is empty. */
@@ -48,9 +50,11 @@ function* allWarnings(pod: JsonOf<PodTemplateSpec>, prefix: string): Iterable<st
   const containers = everyContainer(spec, path)
   yield* nodeWarnings(spec, path)
   for (const [key, release, field] of idleAnnotations) {
-    if (has(annotations, key)) yield `${prefix}metadata.annotations[${key}]: non-functional in ${release}+; use the "${field}" field instead`
+    if (has(annotations, key))
+      yield `${prefix}metadata.annotations[${key}]: non-functional in ${release}+; use the "${field}" field instead`
   }
-  for (const [at, volume] of objectsIn(spec, 'volumes').entries()) yield* volumeWarnings(volume, `${path}.volumes[${at}]`)
+  for (const [at, volume] of objectsIn(spec, 'volumes').entries())
+    yield* volumeWarnings(volume, `${path}.volumes[${at}]`)
   for (const volume of objectsIn(spec, 'volumes')) yield* fileWarnings(volume)
   yield* repetitions(objectsIn(spec, 'hostAliases'), `${path}.hostAliases`, 'ip')
   yield* repetitions(objectsIn(spec, 'imagePullSecrets'), `${path}.imagePullSecrets`, 'name')
@@ -66,13 +70,16 @@ function* allWarnings(pod: JsonOf<PodTemplateSpec>, prefix: string): Iterable<st
   }
   const terms = has(spec, 'affinity') ? podAffinityTerms(spec, path) : []
   for (const { term, path: own } of terms) if (!has(term, 'labelSelector')) yield `${own}.${matchesNothing}`
-  for (const [at, server] of stringsIn(spec, 'dnsConfig', 'nameservers').entries()) yield* ipWarnings(`${path}.dnsConfig.nameservers[${at}]`, server)
-  for (const [at, alias] of objectsIn(spec, 'hostAliases').entries()) yield* ipWarnings(`${path}.hostAliases[${at}].ip`, stringIn(alias, 'ip'))
+  for (const [at, server] of stringsIn(spec, 'dnsConfig', 'nameservers').entries())
+    yield* ipWarnings(`${path}.dnsConfig.nameservers[${at}]`, server)
+  for (const [at, alias] of objectsIn(spec, 'hostAliases').entries())
+    yield* ipWarnings(`${path}.hostAliases[${at}].ip`, stringIn(alias, 'ip'))
   yield* unhonouredWarnings(spec, path, containers)
 }
 
 function* nodeWarnings(spec: JsonOf<PodSpec>, path: string): Iterable<string> {
-  for (const key of Object.keys(objectIn(spec, 'nodeSelector'))) yield* labelDeprecation(key).map((text) => `${path}.nodeSelector[${key}]: ${text}`)
+  for (const key of Object.keys(objectIn(spec, 'nodeSelector')))
+    yield* labelDeprecation(key).map((text) => `${path}.nodeSelector[${key}]: ${text}`)
   const affinity = objectIn(spec, 'affinity', 'nodeAffinity')
   for (const [at, term] of objectsIn(affinity, demanded, 'nodeSelectorTerms').entries()) {
     yield* expressionWarnings(term, `${path}.affinity.nodeAffinity.${demanded}.nodeSelectorTerms[${at}]`)
@@ -105,7 +112,11 @@ const retiredVolumes: ReadonlyMap<string, string> = new Map([
 
 function* volumeWarnings(volume: JsonOf<Volume>, path: string): Iterable<string> {
   for (const kind of Object.keys(volume)) if (retiredVolumes.has(kind)) yield `${path}.${retiredVolumes.get(kind)}`
-  if (has(volume, 'ephemeral')) yield* claimSpecWarnings(objectIn(volume, 'ephemeral', 'volumeClaimTemplate', 'spec'), `${path}.ephemeral.volumeClaimTemplate.spec`)
+  if (has(volume, 'ephemeral'))
+    yield* claimSpecWarnings(
+      objectIn(volume, 'ephemeral', 'volumeClaimTemplate', 'spec'),
+      `${path}.ephemeral.volumeClaimTemplate.spec`,
+    )
 }
 
 function* repetitions(items: readonly JsonObject[], path: string, field: string): Iterable<string> {
@@ -121,18 +132,21 @@ function* repetitions(items: readonly JsonObject[], path: string, field: string)
 function* fractions(amounts: JsonObject, path: string): Iterable<string> {
   for (const name of ['memory', 'ephemeral-storage']) {
     const text = stringIn(amounts, name)
-    if (text !== '' && !isWholeQuantity(quantity(text))) yield `${path}[${name}]: fractional byte value "${text}" is invalid, must be an integer`
+    if (text !== '' && !isWholeQuantity(quantity(text)))
+      yield `${path}[${name}]: fractional byte value "${text}" is invalid, must be an integer`
   }
 }
 
 function* containerWarnings({ container, path }: PlacedContainer): Iterable<string> {
-  for (const bound of ['limits', 'requests'] as const) yield* fractions(objectIn(container, 'resources', bound), `${path}.resources.${bound}`)
+  for (const bound of ['limits', 'requests'] as const)
+    yield* fractions(objectIn(container, 'resources', bound), `${path}.resources.${bound}`)
   const seen = new Set<string>()
   for (const [at, variable] of objectsIn(container, 'env').entries()) {
     const [name, value] = [stringIn(variable, 'name'), stringIn(variable, 'value')]
     // `PATH=$(PATH):/opt/bin` builds on the one before.
     const isHiding = seen.has(name) && (value === `$(${name})` || !value.includes(`$(${name})`))
-    if (isHiding) yield `${path}.env[${at}]: hides previous definition of ${goQuoted(name)}, which may be dropped when using apply`
+    if (isHiding)
+      yield `${path}.env[${at}]: hides previous definition of ${goQuoted(name)}, which may be dropped when using apply`
     seen.add(name)
   }
 }
@@ -147,15 +161,24 @@ interface PlacedPort {
 function clashOf(one: JsonOf<ContainerPort>, other: JsonOf<ContainerPort>): string | undefined {
   if (one.hostPort === other.hostPort && one.hostIP === other.hostIP) return 'duplicate'
   if (!has(one, 'hostPort') || !has(other, 'hostPort')) return 'overlapping'
-  return one.hostPort === other.hostPort && has(one, 'hostIP') !== has(other, 'hostIP') ? 'dangerously ambiguous' : undefined
+  return one.hostPort === other.hostPort && has(one, 'hostIP') !== has(other, 'hostIP')
+    ? 'dangerously ambiguous'
+    : undefined
 }
 
 function* portWarnings(containers: readonly PlacedContainer[]): Iterable<string> {
-  const ports = containers.flatMap(({ container, path }) => objectsIn(container, 'ports').map((port, at) => ({ port, path: `${path}.ports[${at}]` })))
+  const ports = containers.flatMap(({ container, path }) =>
+    objectsIn(container, 'ports').map((port, at) => ({ port, path: `${path}.ports[${at}]` })),
+  )
   if (ports.length <= 1 && !has(ports[0]?.port, 'hostIP')) return
   const alike = new Map<string, PlacedPort[]>()
   for (const { port, path } of ports) {
-    const [name, number, protocol, address] = [stringIn(port, 'name'), numberIn(port, 'containerPort'), stringIn(port, 'protocol'), stringIn(port, 'hostIP')]
+    const [name, number, protocol, address] = [
+      stringIn(port, 'name'),
+      numberIn(port, 'containerPort'),
+      stringIn(port, 'protocol'),
+      stringIn(port, 'hostIP'),
+    ]
     if (address !== '' && !has(port, 'hostPort')) {
       yield `${path}: hostIP set without hostPort: {Name:${name} HostPort:0 ContainerPort:${number} Protocol:${protocol} HostIP:${address}}`
     }
@@ -171,7 +194,8 @@ function* portWarnings(containers: readonly PlacedContainer[]): Iterable<string>
   for (const { port, path } of ports) {
     const name = stringIn(port, 'name')
     const first = named.get(name)
-    if (first !== undefined) yield `${path}: duplicate port name ${goQuoted(name)} with ${first}, services and probes that select ports by name will use ${first}`
+    if (first !== undefined)
+      yield `${path}: duplicate port name ${goQuoted(name)} with ${first}, services and probes that select ports by name will use ${first}`
     else if (name !== '') named.set(name, path)
   }
 }

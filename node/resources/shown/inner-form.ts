@@ -8,8 +8,14 @@ import type { Json, JsonObject } from '../../objects/json.ts'
 
 /** The types that messages show. */
 export type InnerType =
-  | 'ObjectMeta' | 'PodSpec' | 'EphemeralContainer' | 'NodeSelectorTerm'
-  | 'PersistentVolumeClaimSpec' | 'PersistentVolumeSpec' | 'PersistentVolumeSource' | 'VolumeNodeAffinity'
+  | 'ObjectMeta'
+  | 'PodSpec'
+  | 'EphemeralContainer'
+  | 'NodeSelectorTerm'
+  | 'PersistentVolumeClaimSpec'
+  | 'PersistentVolumeSpec'
+  | 'PersistentVolumeSource'
+  | 'VolumeNodeAffinity'
 
 interface InnerField {
   readonly name: string
@@ -30,7 +36,11 @@ const parsed = new Map<string, readonly InnerField[]>()
 
 /** Only refusals need a type, so each stays text until then. */
 function fieldsOf(type: string): readonly InnerField[] {
-  const lineOf = (): string => required(innerTable.split('\n').find((line) => line.startsWith(`${type} `)), `the inner type ${type}`)
+  const lineOf = (): string =>
+    required(
+      innerTable.split('\n').find((line) => line.startsWith(`${type} `)),
+      `the inner type ${type}`,
+    )
   const fields = parsed.get(type) ?? lineOf().split(' ').slice(1).map(parseField)
   parsed.set(type, fields)
   return fields
@@ -39,7 +49,13 @@ function fieldsOf(type: string): readonly InnerField[] {
 /** The inner type has these in the security context. */
 function withHostSettingsMoved(spec: JsonObject): JsonObject {
   const { hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers } = spec
-  const securityContext = withFields(objectIn(spec, 'securityContext'), { hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers })
+  const securityContext = withFields(objectIn(spec, 'securityContext'), {
+    hostNetwork,
+    hostPID,
+    hostIPC,
+    shareProcessNamespace,
+    hostUsers,
+  })
   return withFields(spec, { securityContext })
 }
 
@@ -48,7 +64,9 @@ function printed(type: string, value: Json | undefined): Json | undefined {
   if (Array.isArray(value)) return value.map((item: Json) => printed(type, item) ?? null)
   if (!isObject(value)) return value
   const object = type === 'PodSpec' ? withHostSettingsMoved(value) : value
-  return Object.fromEntries(fieldsOf(type).map(({ name, path, unset, holds }) => [name, printed(holds, valueIn(object, ...path) ?? unset)]))
+  return Object.fromEntries(
+    fieldsOf(type).map(({ name, path, unset, holds }) => [name, printed(holds, valueIn(object, ...path) ?? unset)]),
+  )
 }
 
 /** A value of that type, or a list of them, in the inner form. */

@@ -57,7 +57,10 @@ function changesOf(oldLines: readonly string[], newLines: readonly string[]): re
   /** With the frequent lines around it. */
   function widened(run: Run, { old, now }: Stretch): Run {
     const isEqualAt = (offset: number): boolean => oldLines[run.old + offset] === newLines[run.now + offset]
-    const [first, last] = [Math.max(old.start - run.old, now.start - run.now), Math.min(old.end - run.old, now.end - run.now)]
+    const [first, last] = [
+      Math.max(old.start - run.old, now.start - run.now),
+      Math.min(old.end - run.old, now.end - run.now),
+    ]
     let [from, to] = [0, run.length]
     while (from > first && isEqualAt(from - 1)) from -= 1
     while (to < last && isEqualAt(to)) to += 1
@@ -95,10 +98,15 @@ function rangeText(start: number, length: number): string {
   return `${length === 0 ? start : start + 1},${length}`
 }
 
-function hunkLines(hunk: readonly Stretch[], oldLines: readonly string[], newLines: readonly string[]): readonly string[] {
+function hunkLines(
+  hunk: readonly Stretch[],
+  oldLines: readonly string[],
+  newLines: readonly string[],
+): readonly string[] {
   const [oldStart = 0, newStart = 0] = [hunk[0]?.old.start, hunk[0]?.now.start]
   const above = Math.min(contextLines, oldStart)
-  const marked = (mark: string, lines: readonly string[], start: number, end: number): readonly string[] => lines.slice(start, end).map((line) => mark + line)
+  const marked = (mark: string, lines: readonly string[], start: number, end: number): readonly string[] =>
+    lines.slice(start, end).map((line) => mark + line)
   const body = [
     ...marked(' ', oldLines, oldStart - above, oldStart),
     ...hunk.flatMap(({ old, now }, at) => [
@@ -115,5 +123,8 @@ function hunkLines(hunk: readonly Stretch[], oldLines: readonly string[], newLin
 export function unifiedDiff(oldLines: readonly string[], newLines: readonly string[]): string | undefined {
   const changes = changesOf(oldLines, newLines)
   if (changes === undefined) return undefined
-  return hunksOf(changes).flatMap((hunk) => hunkLines(hunk, oldLines, newLines)).map((line) => `${line}\n`).join('')
+  return hunksOf(changes)
+    .flatMap((hunk) => hunkLines(hunk, oldLines, newLines))
+    .map((line) => `${line}\n`)
+    .join('')
 }

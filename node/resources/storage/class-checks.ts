@@ -14,12 +14,19 @@ export function validateMaker(errors: FieldErrors, path: string, name: string): 
 /** Checks the number and size of parameters; what they mean only their driver knows. */
 export function validateParameters(errors: FieldErrors, parameters: JsonObject): void {
   // The reference counts entries here, and calls them bytes.
-  if (Object.keys(parameters).length > classParametersMost) return errors.tooManyBytes('parameters', classParametersMost)
+  if (Object.keys(parameters).length > classParametersMost)
+    return errors.tooManyBytes('parameters', classParametersMost)
   if (Object.hasOwn(parameters, '')) errors.invalid('parameters', '', 'field can not be empty.')
   if (mapBytes(parameters) > classParametersMostBytes) errors.tooManyBytes('parameters', classParametersMostBytes)
 }
 
 /** Volumes that exist were made by these fields. */
-export function forbidUpdates(errors: FieldErrors, object: JsonObject, old: JsonObject, fields: readonly string[]): void {
-  for (const field of fields) if (!isEqual(object[field], old[field])) errors.forbidden(field, `updates to ${field} are forbidden.`)
+export function forbidUpdates(
+  errors: FieldErrors,
+  object: JsonObject,
+  old: JsonObject,
+  fields: readonly string[],
+): void {
+  for (const field of fields)
+    if (!isEqual(object[field], old[field])) errors.forbidden(field, `updates to ${field} are forbidden.`)
 }

@@ -12,7 +12,11 @@ import { noEffect } from '../no-effect.ts'
 import { forbidUpdates, validateMaker, validateParameters } from './class-checks.ts'
 import { withProtection } from './volume-checks.ts'
 
-function validate(errors: FieldErrors, object: JsonOf<VolumeAttributesClass>, old: JsonOf<VolumeAttributesClass> | undefined): void {
+function validate(
+  errors: FieldErrors,
+  object: JsonOf<VolumeAttributesClass>,
+  old: JsonOf<VolumeAttributesClass> | undefined,
+): void {
   validateMaker(errors, 'driverName', stringIn(object, 'driverName'))
   const parameters = objectIn(object, 'parameters')
   validateParameters(errors, parameters)
@@ -25,6 +29,9 @@ export const volumeAttributesClasses = defineKind({
   definition: 'io.k8s.api.storage.v1.VolumeAttributesClass',
   prepare: (object, old) => (old === undefined ? withProtection(object, attributesProtection) : object),
   validate,
-  warnings: ({ driverName }) => (driverName === ownProvisioner ? [noEffect(`a class for ${ownProvisioner}`, 'its volumes are folders, which have no attributes')] : []),
+  warnings: ({ driverName }) =>
+    driverName === ownProvisioner
+      ? [noEffect(`a class for ${ownProvisioner}`, 'its volumes are folders, which have no attributes')]
+      : [],
   cells: (object, nowMs) => [name(object), stringIn(object, 'driverName'), age(object, nowMs)],
 })

@@ -1,6 +1,17 @@
 // The sources of storage that both Pods and PersistentVolumes can name: their defaults, and what is wrong with one. Those that no peer can
 // mount are checked all the same, so that YAML which is right here is right in Kubernetes. Messages are the reference's.
-import { has, isTrue, listIn, mapField, numberIn, objectIn, stringIn, stringsIn, withDefaults, withTexts } from '../../objects/access.ts'
+import {
+  has,
+  isTrue,
+  listIn,
+  mapField,
+  numberIn,
+  objectIn,
+  stringIn,
+  stringsIn,
+  withDefaults,
+  withTexts,
+} from '../../objects/access.ts'
 import type { PersistentVolumeSpec } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { between, dnsLabel, dnsSubdomain } from '../../objects/names.ts'
@@ -17,9 +28,23 @@ export interface SourceOwner {
 }
 
 type Source<Kind extends keyof PersistentVolumeSpec> = JsonOf<NonNullable<PersistentVolumeSpec[Kind]>>
-type Check<Kind extends keyof PersistentVolumeSpec> = (errors: FieldErrors, source: Source<Kind>, path: string, owner: SourceOwner) => void
+type Check<Kind extends keyof PersistentVolumeSpec> = (
+  errors: FieldErrors,
+  source: Source<Kind>,
+  path: string,
+  owner: SourceOwner,
+) => void
 
-const hostPathTypes = ['', 'BlockDevice', 'CharDevice', 'Directory', 'DirectoryOrCreate', 'File', 'FileOrCreate', 'Socket']
+const hostPathTypes = [
+  '',
+  'BlockDevice',
+  'CharDevice',
+  'Directory',
+  'DirectoryOrCreate',
+  'File',
+  'FileOrCreate',
+  'Socket',
+]
 const driverNameMost = 63
 const unitMost = 255
 const initiatorInterfaceMost = 64
@@ -29,13 +54,18 @@ const tenantMost = 64
 export function sourceDefaults(given: JsonObject): JsonObject {
   let volume = mapField(given, 'hostPath', (source) => withDefaults(source, { type: '' }))
   volume = mapField(volume, 'iscsi', (source) => withTexts(source, { iscsiInterface: 'default' }))
-  volume = mapField(volume, 'rbd', (source) => withTexts(source, { pool: 'rbd', user: 'admin', keyring: '/etc/ceph/keyring' }))
+  volume = mapField(volume, 'rbd', (source) =>
+    withTexts(source, { pool: 'rbd', user: 'admin', keyring: '/etc/ceph/keyring' }),
+  )
   volume = mapField(volume, 'scaleIO', (source) => withTexts(source, { storageMode: 'ThinProvisioned', fsType: 'xfs' }))
-  return mapField(volume, 'azureDisk', (source) => withDefaults(source, { cachingMode: 'ReadWrite', fsType: 'ext4', readOnly: false, kind: 'Shared' }))
+  return mapField(volume, 'azureDisk', (source) =>
+    withDefaults(source, { cachingMode: 'ReadWrite', fsType: 'ext4', readOnly: false, kind: 'Shared' }),
+  )
 }
 
 /** A path may not lead upwards. */
-export const backstepErrors = (path: string): readonly string[] => (path.split('/').includes('..') ? ["must not contain '..'"] : [])
+export const backstepErrors = (path: string): readonly string[] =>
+  path.split('/').includes('..') ? ["must not contain '..'"] : []
 
 /** Checks the name of a CSI driver, in which case does not matter. */
 export function validateDriverName(errors: FieldErrors, path: string, name: string): void {
@@ -48,7 +78,12 @@ function validateUnit(errors: FieldErrors, path: string, number: number | undefi
   if (number !== undefined && (number < 0 || number > unitMost)) errors.invalid(path, number, between(least, unitMost))
 }
 
-function validateSecretReference(errors: FieldErrors, source: Source<'cinder' | 'storageos'>, path: string, { persistent }: SourceOwner): void {
+function validateSecretReference(
+  errors: FieldErrors,
+  source: Source<'cinder' | 'storageos'>,
+  path: string,
+  { persistent }: SourceOwner,
+): void {
   if (!has(source, 'secretRef')) return
   requireFields(errors, `${path}.secretRef`, objectIn(source, 'secretRef'), 'name')
   if (persistent) requireFields(errors, `${path}.secretRef`, objectIn(source, 'secretRef'), 'namespace')
@@ -67,7 +102,9 @@ const nfs: Check<'nfs'> = (errors, source, path) => {
 
 /** RFC 3720, section 3.2.6.3, and RFC 3980. */
 const iscsiNames = new Map([
-  ['iqn', /iqn\.\d{4}-\d{2}\.[A-Za-z0-9.-]+:[^,;*&$|\s]+$/], ['eui', /^eui.[A-Za-z0-9]{16}$/], ['naa', /^naa.[A-Za-z0-9]{32}$/],
+  ['iqn', /iqn\.\d{4}-\d{2}\.[A-Za-z0-9.-]+:[^,;*&$|\s]+$/],
+  ['eui', /^eui.[A-Za-z0-9]{16}$/],
+  ['naa', /^naa.[A-Za-z0-9]{32}$/],
 ])
 
 function iscsiNameErrors(name: string, { persistent }: SourceOwner): readonly string[] {
@@ -81,17 +118,20 @@ export const isInterfaceTooLong = (source: Source<'iscsi'>, volumeName: string):
   has(source, 'initiatorName') && `${volumeName}:${stringIn(source, 'targetPortal')}`.length > initiatorInterfaceMost
 
 /** What is said then. */
-export const interfaceTooLong = 'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.'
+export const interfaceTooLong =
+  'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.'
 
 const iscsi: Check<'iscsi'> = (errors, source, path, owner) => {
   requireFields(errors, path, source, 'targetPortal')
   const portal = stringIn(source, 'targetPortal')
-  if (owner.persistent && isInterfaceTooLong(source, owner.volumeName)) errors.invalid(`${path}.targetportal`, portal, interfaceTooLong)
+  if (owner.persistent && isInterfaceTooLong(source, owner.volumeName))
+    errors.invalid(`${path}.targetportal`, portal, interfaceTooLong)
   requireText(errors, `${path}.iqn`, stringIn(source, 'iqn'), (name) => iscsiNameErrors(name, owner))
   validateUnit(errors, `${path}.lun`, numberIn(source, 'lun'), 0)
   const needsSecret = isTrue(source, 'chapAuthDiscovery') || isTrue(source, 'chapAuthSession')
   if (needsSecret && !has(source, 'secretRef')) errors.required(`${path}.secretRef`)
-  if (owner.persistent && has(source, 'secretRef')) requireFields(errors, `${path}.secretRef`, objectIn(source, 'secretRef'), 'name')
+  if (owner.persistent && has(source, 'secretRef'))
+    requireFields(errors, `${path}.secretRef`, objectIn(source, 'secretRef'), 'name')
   const initiator = stringIn(source, 'initiatorName')
   if (has(source, 'initiatorName')) errors.each(`${path}.initiatorname`, initiator, iscsiNameErrors(initiator, owner))
 }
@@ -112,7 +152,8 @@ const glusterfs: Check<'glusterfs'> = (errors, source, path) => {
   requireFields(errors, path, source, 'endpoints', 'path')
   const namespace = stringIn(source, 'endpointsNamespace')
   if (!has(source, 'endpointsNamespace')) return
-  const wrong = namespace === '' ? ['if the endpointnamespace is set, it must be a valid namespace name'] : dnsLabel(namespace)
+  const wrong =
+    namespace === '' ? ['if the endpointnamespace is set, it must be a valid namespace name'] : dnsLabel(namespace)
   errors.each(`${path}.endpointsNamespace`, namespace, wrong)
 }
 
@@ -120,7 +161,8 @@ const flocker: Check<'flocker'> = (errors, source, path) => {
   const name = stringIn(source, 'datasetName')
   const id = stringIn(source, 'datasetUUID')
   if (name === '' && id === '') errors.required(path, 'one of datasetName and datasetUUID is required')
-  if (name !== '' && id !== '') errors.invalid(path, 'resource', 'datasetName and datasetUUID can not be specified simultaneously')
+  if (name !== '' && id !== '')
+    errors.invalid(path, 'resource', 'datasetName and datasetUUID can not be specified simultaneously')
   if (name.includes('/')) errors.invalid(`${path}.datasetName`, name, "must not contain '/'")
 }
 
@@ -130,8 +172,11 @@ const quobyte: Check<'quobyte'> = (errors, source, path) => {
   const registry = stringIn(source, 'registry')
   const form = 'must be a host:port pair or multiple pairs separated by commas'
   if (registry === '') errors.required(`${path}.registry`, form)
-  else if (stringIn(source, 'tenant').length > tenantMost) errors.required(`${path}.tenant`, 'must be a UUID and may not exceed a length of 64 characters')
-  else for (const pair of registry.split(',')) if (!hostAndPort.test(pair)) errors.invalid(`${path}.registry`, registry, form)
+  else if (stringIn(source, 'tenant').length > tenantMost)
+    errors.required(`${path}.tenant`, 'must be a UUID and may not exceed a length of 64 characters')
+  else
+    for (const pair of registry.split(','))
+      if (!hostAndPort.test(pair)) errors.invalid(`${path}.registry`, registry, form)
   requireFields(errors, path, source, 'volume')
 }
 
@@ -139,12 +184,16 @@ const flexVolume: Check<'flexVolume'> = (errors, source, path) => {
   requireFields(errors, path, source, 'driver')
   for (const key of Object.keys(objectIn(source, 'options'))) {
     const [domain = ''] = key.split('/')
-    if (/(?:^|\.)(?:kubernetes|k8s)\.io$/i.test(domain)) errors.invalid(`${path}.options[${key}]`, key, 'kubernetes.io and k8s.io namespaces are reserved')
+    if (/(?:^|\.)(?:kubernetes|k8s)\.io$/i.test(domain))
+      errors.invalid(`${path}.options[${key}]`, key, 'kubernetes.io and k8s.io namespaces are reserved')
   }
 }
 
 const azureAddresses = {
-  managed: { begin: '/subscriptions/', form: '/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}' },
+  managed: {
+    begin: '/subscriptions/',
+    form: '/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}',
+  },
   blob: { begin: 'https://', form: 'https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd' },
 }
 
@@ -182,25 +231,51 @@ const cinder: Check<'cinder'> = (errors, source, path, owner) => {
   validateSecretReference(errors, source, path, owner)
 }
 
-const disk = (id: string) => (errors: FieldErrors, source: JsonObject, path: string): void => {
-  requireFields(errors, path, source, id)
-  validateUnit(errors, `${path}.partition`, numberIn(source, 'partition'), 1)
-}
+const disk =
+  (id: string) =>
+  (errors: FieldErrors, source: JsonObject, path: string): void => {
+    requireFields(errors, path, source, id)
+    validateUnit(errors, `${path}.partition`, numberIn(source, 'partition'), 1)
+  }
 
-const needing = (...fields: readonly string[]) => (errors: FieldErrors, source: JsonObject, path: string): void => requireFields(errors, path, source, ...fields)
+const needing =
+  (...fields: readonly string[]) =>
+  (errors: FieldErrors, source: JsonObject, path: string): void =>
+    requireFields(errors, path, source, ...fields)
 
-const checks = new Map<string, (errors: FieldErrors, source: JsonObject, path: string, owner: SourceOwner) => void>(Object.entries({
-  hostPath, nfs, iscsi, fc, glusterfs, flocker, quobyte, flexVolume, azureDisk, azureFile, storageos, cephfs, rbd, cinder,
-  gcePersistentDisk: disk('pdName'),
-  awsElasticBlockStore: disk('volumeID'),
-  vsphereVolume: needing('volumePath'),
-  photonPersistentDisk: needing('pdID'),
-  portworxVolume: needing('volumeID'),
-  scaleIO: needing('gateway', 'system', 'volumeName'),
-}))
+const checks = new Map<string, (errors: FieldErrors, source: JsonObject, path: string, owner: SourceOwner) => void>(
+  Object.entries({
+    hostPath,
+    nfs,
+    iscsi,
+    fc,
+    glusterfs,
+    flocker,
+    quobyte,
+    flexVolume,
+    azureDisk,
+    azureFile,
+    storageos,
+    cephfs,
+    rbd,
+    cinder,
+    gcePersistentDisk: disk('pdName'),
+    awsElasticBlockStore: disk('volumeID'),
+    vsphereVolume: needing('volumePath'),
+    photonPersistentDisk: needing('pdID'),
+    portworxVolume: needing('volumeID'),
+    scaleIO: needing('gateway', 'system', 'volumeName'),
+  }),
+)
 
 /** Checks a source of one of the shared kinds, which lies at `path`; others, such as `csi`, are left to their owner. */
-export function validateSharedSource(errors: FieldErrors, kind: string, source: JsonObject, path: string, owner: SourceOwner): void {
+export function validateSharedSource(
+  errors: FieldErrors,
+  kind: string,
+  source: JsonObject,
+  path: string,
+  owner: SourceOwner,
+): void {
   // The reference leaves the `gce` out of its messages.
   checks.get(kind)?.(errors, source, path.replace(/gcePersistentDisk$/, 'persistentDisk'), owner)
 }

@@ -14,14 +14,40 @@ type Spec = JsonOf<PersistentVolumeSpec>
 
 /** The order in which the reference looks for the source: the second one found is the forbidden one. */
 const sourceKinds = [
-  'hostPath', 'gcePersistentDisk', 'awsElasticBlockStore', 'glusterfs', 'flocker', 'nfs', 'rbd', 'quobyte', 'cephfs', 'iscsi', 'cinder', 'fc', 'flexVolume',
-  'azureFile', 'vsphereVolume', 'photonPersistentDisk', 'portworxVolume', 'azureDisk', 'scaleIO', 'local', 'storageos', 'csi',
+  'hostPath',
+  'gcePersistentDisk',
+  'awsElasticBlockStore',
+  'glusterfs',
+  'flocker',
+  'nfs',
+  'rbd',
+  'quobyte',
+  'cephfs',
+  'iscsi',
+  'cinder',
+  'fc',
+  'flexVolume',
+  'azureFile',
+  'vsphereVolume',
+  'photonPersistentDisk',
+  'portworxVolume',
+  'azureDisk',
+  'scaleIO',
+  'local',
+  'storageos',
+  'csi',
 ] as const
 
-const checkedSecrets = ['controllerPublishSecretRef', 'controllerExpandSecretRef', 'nodePublishSecretRef', 'nodeExpandSecretRef'] as const
+const checkedSecrets = [
+  'controllerPublishSecretRef',
+  'controllerExpandSecretRef',
+  'nodePublishSecretRef',
+  'nodeExpandSecretRef',
+] as const
 
 /** The kinds of source that the volume names: one, if it is valid. */
-export const sourceKindsOf = (spec: Spec): readonly (typeof sourceKinds)[number][] => sourceKinds.filter((kind) => has(spec, kind))
+export const sourceKindsOf = (spec: Spec): readonly (typeof sourceKinds)[number][] =>
+  sourceKinds.filter((kind) => has(spec, kind))
 
 function validateCsi(errors: FieldErrors, csi: JsonOf<CSIPersistentVolumeSource>, path: string): void {
   validateDriverName(errors, `${path}.driver`, stringIn(csi, 'driver'))
@@ -37,7 +63,8 @@ function validateSource(errors: FieldErrors, spec: Spec, path: string, volumeNam
   if (kinds.length === 0) errors.required(path, 'must specify a volume type')
   for (const [at, kind] of kinds.entries()) {
     // The reference lets a flexVolume stand behind another source, which is the one that is used.
-    if (at > 0 && kind !== 'flexVolume') errors.forbidden(`${path}.${kind === 'cephfs' ? 'cephFS' : kind}`, 'may not specify more than 1 volume type')
+    if (at > 0 && kind !== 'flexVolume')
+      errors.forbidden(`${path}.${kind === 'cephfs' ? 'cephFS' : kind}`, 'may not specify more than 1 volume type')
     else if (kind === 'csi') validateCsi(errors, objectIn(spec, kind), `${path}.csi`)
     else if (kind === 'local') validateLocal(errors, spec, path)
     else validateSharedSource(errors, kind, objectIn(spec, kind), `${path}.${kind}`, { persistent: true, volumeName })
@@ -72,28 +99,40 @@ export function validateVolumeSpec(errors: FieldErrors, spec: Spec, volumeName: 
   validateCapacity(errors, spec)
   const policy = spec.persistentVolumeReclaimPolicy
   checkWord(errors, 'spec.persistentVolumeReclaimPolicy', policy, ['Delete', 'Recycle', 'Retain'])
-  if (has(spec, 'nodeAffinity', 'required')) validateNodeSelector(errors, objectIn(spec, 'nodeAffinity', 'required'), 'spec.nodeAffinity.required')
-  else if (has(spec, 'nodeAffinity')) errors.required('spec.nodeAffinity.required', 'must specify required node constraints')
+  if (has(spec, 'nodeAffinity', 'required'))
+    validateNodeSelector(errors, objectIn(spec, 'nodeAffinity', 'required'), 'spec.nodeAffinity.required')
+  else if (has(spec, 'nodeAffinity'))
+    errors.required('spec.nodeAffinity.required', 'must specify required node constraints')
   validateSource(errors, spec, 'spec', volumeName)
   const isRoot = /^(?:\/\.?)+$/.test(stringIn(spec, 'hostPath', 'path'))
-  if (isRoot && policy === 'Recycle') errors.forbidden('spec.persistentVolumeReclaimPolicy', "may not be 'recycle' for a hostPath mount of '/'")
+  if (isRoot && policy === 'Recycle')
+    errors.forbidden('spec.persistentVolumeReclaimPolicy', "may not be 'recycle' for a hostPath mount of '/'")
   validateClassAndMode(errors, spec, 'spec')
   if (!has(spec, 'volumeAttributesClassName')) return
-  requireText(errors, 'spec.volumeAttributesClassName', stringIn(spec, 'volumeAttributesClassName'), dnsSubdomain, 'an empty string is disallowed')
+  requireText(
+    errors,
+    'spec.volumeAttributesClassName',
+    stringIn(spec, 'volumeAttributesClassName'),
+    dnsSubdomain,
+    'an empty string is disallowed',
+  )
   if (!has(spec, 'csi')) errors.required('spec.csi', 'has to be specified when using volumeAttributesClassName')
 }
 
 /** Checks the spec of a volume that a Pod declares itself, as a VolumeAttachment has it at `path`. */
 export function validateInlineSpec(errors: FieldErrors, spec: Spec, path: string): void {
   const context = 'in the context of inline volumes'
-  const forbid = (field: keyof PersistentVolumeSpec): void => errors.forbidden(`${path}.${field}`, `may not be specified ${context}`)
+  const forbid = (field: keyof PersistentVolumeSpec): void =>
+    errors.forbidden(`${path}.${field}`, `may not be specified ${context}`)
   if (has(spec, 'claimRef')) forbid('claimRef')
   if (Object.keys(objectIn(spec, 'capacity')).length > 0) forbid('capacity')
   if (!has(spec, 'csi')) errors.required(`${path}.csi`, `has to be specified ${context}`)
   validateModes(errors, spec, path)
-  if (!['', 'Retain'].includes(stringIn(spec, 'persistentVolumeReclaimPolicy'))) errors.forbidden(`${path}.persistentVolumeReclaimPolicy`, `may only be Retain ${context}`)
+  if (!['', 'Retain'].includes(stringIn(spec, 'persistentVolumeReclaimPolicy')))
+    errors.forbidden(`${path}.persistentVolumeReclaimPolicy`, `may only be Retain ${context}`)
   if (has(spec, 'nodeAffinity')) forbid('nodeAffinity')
   validateSource(errors, spec, path, '')
   if (stringIn(spec, 'storageClassName') !== '') forbid('storageClassName')
-  if (has(spec, 'volumeMode') && spec.volumeMode !== 'Filesystem') errors.forbidden(`${path}.volumeMode`, `may not specify volumeMode other than Filesystem ${context}`)
+  if (has(spec, 'volumeMode') && spec.volumeMode !== 'Filesystem')
+    errors.forbidden(`${path}.volumeMode`, `may not specify volumeMode other than Filesystem ${context}`)
 }

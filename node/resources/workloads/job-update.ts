@@ -25,7 +25,8 @@ function withoutPlacement(template: JsonOf<PodTemplateSpec>): JsonObject {
   let spec = objectIn(template, 'spec')
   const affinity = withFields(objectIn(spec, 'affinity'), { nodeAffinity: undefined })
   spec = withFields(spec, { nodeSelector: undefined, tolerations: undefined, schedulingGates: undefined, affinity })
-  for (const list of lastingLists) spec = mapItems(spec, list, (container) => withFields(container, { resources: undefined }))
+  for (const list of lastingLists)
+    spec = mapItems(spec, list, (container) => withFields(container, { resources: undefined }))
   return { metadata: withFields(objectIn(template, 'metadata'), { labels: undefined, annotations: undefined }), spec }
 }
 
@@ -39,8 +40,10 @@ function validateTemplateKept(errors: FieldErrors, spec: JsonOf<JobSpec>, old: J
 }
 
 function validateCompletionsChange(errors: FieldErrors, spec: JsonOf<JobSpec>, before: JsonOf<JobSpec>): void {
-  if (spec.completionMode !== 'Indexed') return errors.immutable('spec.completions', spec.completions, before.completions)
-  if (!has(spec, 'completions') || spec.completions === before.completions || spec.completions === spec.parallelism) return
+  if (spec.completionMode !== 'Indexed')
+    return errors.immutable('spec.completions', spec.completions, before.completions)
+  if (!has(spec, 'completions') || spec.completions === before.completions || spec.completions === spec.parallelism)
+    return
   errors.invalid('spec.completions', spec.completions, 'can only be modified in tandem with spec.parallelism')
 }
 

@@ -50,7 +50,8 @@ export class Availability {
   allows({ device, consumed }: Share): boolean {
     const { holders, isExclusive, left } = this.#useOf(device)
     if (isExclusive) return false
-    if (isShareable(device) && consumed.entries().some(([name, { nanos }]) => nanos > (left.get(name) ?? 0n))) return false
+    if (isShareable(device) && consumed.entries().some(([name, { nanos }]) => nanos > (left.get(name) ?? 0n)))
+      return false
     // A shared device consumes its counters once.
     return holders > 0 || device.consumes.entries().every(([name, nanos]) => nanos <= (this.#counters.get(name) ?? 0n))
   }
@@ -80,7 +81,9 @@ export class Availability {
     if (known !== undefined) return known
     // Administrators only look: they take nothing from anybody.
     const held = this.#holdings(device.id).filter(({ adminAccess }) => adminAccess !== true)
-    const left = new Map(Object.entries(device.spec.capacity ?? {}).map(([name, { value }]) => [name, quantity(value).nanos]))
+    const left = new Map(
+      Object.entries(device.spec.capacity ?? {}).map(([name, { value }]) => [name, quantity(value).nanos]),
+    )
     for (const { consumedCapacity = {} } of held) {
       for (const [name, text] of Object.entries(consumedCapacity)) add(left, name, -quantity(text).nanos)
     }

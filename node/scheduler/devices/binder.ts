@@ -7,10 +7,22 @@ import { referenceTo } from '../../client/event-recorder.ts'
 import type { Informer } from '../../client/informer.ts'
 import { type Change, keyOf } from '../../client/object-cache.ts'
 import { deviceClasses, pods, resourceClaims, resourceSlices } from '../../client/resource-types.ts'
-import { deviceClaimKeysOf, deviceId, extendedClaimAnnotation, generatedName, isReservedFor, resultsOf } from '../../objects/devices/claims.ts'
+import {
+  deviceClaimKeysOf,
+  deviceId,
+  extendedClaimAnnotation,
+  generatedName,
+  isReservedFor,
+  resultsOf,
+} from '../../objects/devices/claims.ts'
 import { classOfResource } from '../../objects/devices/extended-resources.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
-import type { DeviceClass, DeviceRequestAllocationResult, ResourceClaim, ResourceSlice } from '../../objects/generated/resource-v1.ts'
+import type {
+  DeviceClass,
+  DeviceRequestAllocationResult,
+  ResourceClaim,
+  ResourceSlice,
+} from '../../objects/generated/resource-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { ClaimWriter } from './claim-writer.ts'
@@ -63,7 +75,9 @@ export class DeviceBinder {
       freed()
     })
     deps.informers.of(pods).onChange(({ object, previous }) => {
-      const isNamed = previous !== undefined && !sameJson(previous.status?.resourceClaimStatuses, object.status?.resourceClaimStatuses)
+      const isNamed =
+        previous !== undefined &&
+        !sameJson(previous.status?.resourceClaimStatuses, object.status?.resourceClaimStatuses)
       if (isNamed && !deps.signal.aborted) deps.changed((pod) => pod.metadata.uid === object.metadata.uid)
     })
     deps.signal.addEventListener('abort', () => this.#wakeAll(), { once: true })
@@ -77,9 +91,13 @@ export class DeviceBinder {
   /** Begins an attempt to place the Pod. */
   attempt(pod: Pod): DeviceAttempt {
     const plan = new DevicePlan(pod, this.#state())
-    const release = (): Promise<void> => this.#release(pod, plan).catch((error: unknown) => {
-      this.#deps.logger.debug('devices that stand in the way of a Pod could not be let go', { pod: keyOf(pod), error })
-    })
+    const release = (): Promise<void> =>
+      this.#release(pod, plan).catch((error: unknown) => {
+        this.#deps.logger.debug('devices that stand in the way of a Pod could not be let go', {
+          pod: keyOf(pod),
+          error,
+        })
+      })
     return { plan, bind: (node) => this.#bind(pod, node, plan), release }
   }
 
@@ -94,16 +112,27 @@ export class DeviceBinder {
       deviceClass: (name) => this.#classes.cache.get(name),
       classOfResource: (resource) => classOfResource(resource, this.#classes.cache.list()),
       isPending: ({ metadata }) => this.#pending.values().some(({ claim }) => claim.metadata.uid === metadata.uid),
-      leftovers: ({ metadata }) => this.#claims.cache.byIndex(leftoverIndex, metadata.uid ?? '').filter((claim) => claim.metadata.namespace === metadata.namespace),
+      leftovers: ({ metadata }) =>
+        this.#claims.cache
+          .byIndex(leftoverIndex, metadata.uid ?? '')
+          .filter((claim) => claim.metadata.namespace === metadata.namespace),
     }
   }
 
   #holdings(): (id: string) => readonly DeviceRequestAllocationResult[] {
-    const pending = Map.groupBy([...this.#pending].flatMap(({ allocation }) => allocation?.devices?.results ?? []), deviceId)
+    const pending = Map.groupBy(
+      [...this.#pending].flatMap(({ allocation }) => allocation?.devices?.results ?? []),
+      deviceId,
+    )
     return (id) => {
-      const written = this.#claims.cache.byIndex(deviceIndex, id).flatMap(resultsOf).filter((result) => deviceId(result) === id)
+      const written = this.#claims.cache
+        .byIndex(deviceIndex, id)
+        .flatMap(resultsOf)
+        .filter((result) => deviceId(result) === id)
       // The watch may show an allocation before the answer to its write is here.
-      const unwritten = (pending.get(id) ?? []).filter(({ shareID }) => shareID === undefined || !written.some((one) => one.shareID === shareID))
+      const unwritten = (pending.get(id) ?? []).filter(
+        ({ shareID }) => shareID === undefined || !written.some((one) => one.shareID === shareID),
+      )
       return [...written, ...unwritten]
     }
   }
@@ -112,7 +141,8 @@ export class DeviceBinder {
     if (this.#deps.signal.aborted) return
     this.#wakeAll()
     const hadDevices = previous !== undefined && resultsOf(previous).length > 0
-    const isFreed = hadDevices && (kind === 'deleted' || !sameJson(previous.status?.allocation, object.status?.allocation))
+    const isFreed =
+      hadDevices && (kind === 'deleted' || !sameJson(previous.status?.allocation, object.status?.allocation))
     if (isFreed) return this.#freed()
     const owner = controllerOf(object.metadata)?.uid
     this.#deps.changed((pod) => pod.metadata.uid === owner || deviceClaimKeysOf(pod).includes(keyOf(object)))
@@ -129,18 +159,31 @@ export class DeviceBinder {
     const reserved: ResourceClaim[] = []
     try {
       for (const reservation of reservations) {
-        const claim = reservation.mappings === undefined ? reservation.claim : await this.#writer.create(this.#named(reservation.claim))
+        const claim =
+          reservation.mappings === undefined
+            ? reservation.claim
+            : await this.#writer.create(this.#named(reservation.claim))
         const { allocation } = reservation
-        await this.#writer.reserve(claim, pod, allocation === undefined ? undefined : { ...allocation, allocationTimestamp })
+        await this.#writer.reserve(
+          claim,
+          pod,
+          allocation === undefined ? undefined : { ...allocation, allocationTimestamp },
+        )
         this.#pending.delete(reservation)
         reserved.push(claim)
       }
       const mappings = reservations.at(-1)?.mappings
-      await this.#tellExtended(pod, mappings === undefined ? undefined : { resourceClaimName: reserved.at(-1)?.metadata.name ?? '', requestMappings: mappings })
+      await this.#tellExtended(
+        pod,
+        mappings === undefined
+          ? undefined
+          : { resourceClaimName: reserved.at(-1)?.metadata.name ?? '', requestMappings: mappings },
+      )
       await this.#awaitDrivers(pod, node, reserved)
     } catch (error) {
       // A Pod that holds some of its devices while it waits for the others could keep another from the same for ever.
-      if (!this.#deps.signal.aborted) await Promise.allSettled(reserved.map((claim) => this.#writer.unreserve(claim, pod)))
+      if (!this.#deps.signal.aborted)
+        await Promise.allSettled(reserved.map((claim) => this.#writer.unreserve(claim, pod)))
       // A quota, say, or a policy: the Pod is told.
       throw error instanceof ApiError ? devicesNotBound.make({ reason: error.message }, error) : error
     } finally {
@@ -172,7 +215,8 @@ export class DeviceBinder {
     if (this.#deps.signal.aborted) throw devicesNotBound.make({ reason: 'the scheduler stops' })
     const deadlines = claims.flatMap((claim) => {
       const now = this.#claims.cache.get(keyOf(claim))
-      if (now === undefined || !isReservedFor(now, pod)) throw devicesNotBound.make({ reason: `claim ${keyOf(claim)} is not reserved for the pod any more` })
+      if (now === undefined || !isReservedFor(now, pod))
+        throw devicesNotBound.make({ reason: `claim ${keyOf(claim)} is not reserved for the pod any more` })
       const readiness = readinessOf(now, this.#deps.clock.wallMs())
       if (readiness.kind === 'failed') throw devicesNotBound.make({ reason: readiness.reason })
       return readiness.kind === 'waiting' ? [readiness.untilMs] : []
@@ -194,10 +238,15 @@ export class DeviceBinder {
   }
 
   async #release(pod: Pod, { obstacles, leftovers }: DevicePlan): Promise<void> {
-    const own = [...obstacles].filter((claim) => isReservedFor(claim, pod) || (claim.status?.reservedFor ?? []).length === 0)
+    const own = [...obstacles].filter(
+      (claim) => isReservedFor(claim, pod) || (claim.status?.reservedFor ?? []).length === 0,
+    )
     if (own.length === 0 && leftovers.length === 0) return
     // A binding whose answer was lost may have been made after all, and the Pod may run on these devices.
-    const now = await this.#deps.client.resource(pods).get(pod.metadata.name ?? '', pod.metadata.namespace).catch(ifNotFound(undefined))
+    const now = await this.#deps.client
+      .resource(pods)
+      .get(pod.metadata.name ?? '', pod.metadata.namespace)
+      .catch(ifNotFound(undefined))
     if (now === undefined || now.metadata.uid !== pod.metadata.uid || (now.spec?.nodeName ?? '') !== '') return
     for (const claim of own) await this.#writer.unreserve(claim, pod)
     for (const claim of leftovers) await this.#writer.discard(claim, pod)
@@ -205,12 +254,17 @@ export class DeviceBinder {
 
   /** With a name from here, a creation that is repeated makes no second claim. */
   #named(claim: ResourceClaim): ResourceClaim {
-    return { ...claim, metadata: { ...claim.metadata, name: generatedName(claim.metadata.generateName ?? '', this.#newUid()) } }
+    return {
+      ...claim,
+      metadata: { ...claim.metadata, name: generatedName(claim.metadata.generateName ?? '', this.#newUid()) },
+    }
   }
 
   /** A random UUID. RFC 9562, section 5.4. */
   #newUid(): string {
     const { random } = this.#deps
-    return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replaceAll(/[xy]/g, (place) => (place === 'x' ? random.integer(16) : 8 + random.integer(4)).toString(16))
+    return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replaceAll(/[xy]/g, (place) =>
+      (place === 'x' ? random.integer(16) : 8 + random.integer(4)).toString(16),
+    )
   }
 }

@@ -3,7 +3,12 @@
 import { splitName } from '../../objects/devices/selectors.ts'
 import { toleratesAll } from '../../objects/devices/taints.ts'
 import type {
-  DeviceClass, DeviceConstraint, DeviceRequest, DeviceSelector, ExactDeviceRequest, ResourceClaim,
+  DeviceClass,
+  DeviceConstraint,
+  DeviceRequest,
+  DeviceSelector,
+  ExactDeviceRequest,
+  ResourceClaim,
 } from '../../objects/generated/resource-v1.ts'
 import type { Availability, Share } from './availability.ts'
 import { consumptionOf } from './capacity.ts'
@@ -24,15 +29,21 @@ export interface Alternative {
 /** The ways to meet a request, the best first. */
 export function alternativesOf({ name, exactly, firstAvailable = [] }: DeviceRequest): readonly Alternative[] {
   if (exactly !== undefined) return [{ name, names: [name], wanted: exactly }]
-  return firstAvailable.map((wanted) => ({ name: `${name}/${wanted.name}`, names: [name, `${name}/${wanted.name}`], wanted }))
+  return firstAvailable.map((wanted) => ({
+    name: `${name}/${wanted.name}`,
+    names: [name, `${name}/${wanted.name}`],
+    wanted,
+  }))
 }
 
 /** The requests of a claim. */
 export const requestsOf = (claim: ResourceClaim): readonly DeviceRequest[] => claim.spec.devices?.requests ?? []
 
 /** Whether a constraint or a configuration is about the alternative. One that names no request is about all. */
-export const concerns = ({ requests = [] }: { readonly requests?: readonly string[] | undefined }, { names }: Alternative): boolean =>
-  requests.length === 0 || names.some((name) => requests.includes(name))
+export const concerns = (
+  { requests = [] }: { readonly requests?: readonly string[] | undefined },
+  { names }: Alternative,
+): boolean => requests.length === 0 || names.some((name) => requests.includes(name))
 
 /** A device that would do for an alternative. */
 export interface Candidate extends Share {
@@ -59,7 +70,10 @@ export interface Stock {
   readonly effort: Effort
 }
 
-function attributeOf({ driver, spec: { attributes = {} } }: PoolDevice, { matchAttribute, distinctAttribute }: DeviceConstraint): string | undefined {
+function attributeOf(
+  { driver, spec: { attributes = {} } }: PoolDevice,
+  { matchAttribute, distinctAttribute }: DeviceConstraint,
+): string | undefined {
   const fullName = matchAttribute ?? distinctAttribute ?? ''
   const [domain, name] = splitName(fullName, driver)
   const key = (domain === driver ? [fullName, name] : [fullName]).find((one) => Object.hasOwn(attributes, one))
@@ -80,15 +94,29 @@ function valuesOf(device: PoolDevice, constraints: readonly DeviceConstraint[]):
 
 function matchAll(owner: string, selectors: readonly DeviceSelector[] = [], device: PoolDevice, stock: Stock): Match {
   for (const [at, { cel }] of selectors.entries()) {
-    const match = stock.selectors.match(cel?.expression ?? '', device, (cost) => stock.effort.spend(cost / selectorCostPerStep))
+    const match = stock.selectors.match(cel?.expression ?? '', device, (cost) =>
+      stock.effort.spend(cost / selectorCostPerStep),
+    )
     if (match !== true) return match === false ? false : { problem: `${owner}: selector #${at}: ${match.problem}` }
   }
   return true
 }
 
-function isSelected(claim: ResourceClaim, { deviceClassName, selectors }: ExactDeviceRequest, device: PoolDevice, stock: Stock): Match {
-  const byClass = matchAll(`class ${deviceClassName}`, stock.deviceClass(deviceClassName)?.spec.selectors, device, stock)
-  return byClass === true ? matchAll(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, selectors, device, stock) : byClass
+function isSelected(
+  claim: ResourceClaim,
+  { deviceClassName, selectors }: ExactDeviceRequest,
+  device: PoolDevice,
+  stock: Stock,
+): Match {
+  const byClass = matchAll(
+    `class ${deviceClassName}`,
+    stock.deviceClass(deviceClassName)?.spec.selectors,
+    device,
+    stock,
+  )
+  return byClass === true
+    ? matchAll(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, selectors, device, stock)
+    : byClass
 }
 
 /** What the Node has for an alternative of a claim. */
@@ -110,8 +138,9 @@ export function offerFor(claim: ResourceClaim, alternative: Alternative, stock: 
     selected++
     const values = valuesOf(device, constraints)
     if (match !== true) candidates.push({ device, consumed, values: new Map(), problem: match.problem })
-    else if (isFree && values !== undefined && toleratesAll(wanted.tolerations ?? [], device.spec.taints ?? [])) candidates.push({ device, consumed, values })
+    else if (isFree && values !== undefined && toleratesAll(wanted.tolerations ?? [], device.spec.taints ?? []))
+      candidates.push({ device, consumed, values })
   }
   // All devices are at least one.
-  return { ...alternative, candidates, count: wantsAll ? Math.max(1, selected) : wanted.count ?? 1 }
+  return { ...alternative, candidates, count: wantsAll ? Math.max(1, selected) : (wanted.count ?? 1) }
 }

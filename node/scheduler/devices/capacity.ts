@@ -1,6 +1,11 @@
 // How much of a device's capacities a request takes. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation", consumable
 // capacity; API reference, CapacityRequestPolicy.
-import type { CapacityRequestPolicyRange, CapacityRequirements, Device, DeviceCapacity } from '../../objects/generated/resource-v1.ts'
+import type {
+  CapacityRequestPolicyRange,
+  CapacityRequirements,
+  Device,
+  DeviceCapacity,
+} from '../../objects/generated/resource-v1.ts'
 import { type Quantity, quantity } from '../../objects/quantity.ts'
 
 /** The next amount that the range allows. */
@@ -17,14 +22,19 @@ function amountOf(text: string | undefined, { value, requestPolicy: policy }: De
   if (text === undefined) return quantity(policy?.default ?? value)
   const asked = quantity(text)
   if (policy?.validRange !== undefined) return roundedUp(asked, policy.validRange)
-  return policy?.validValues === undefined ? asked : policy.validValues.map(quantity).find(({ nanos }) => nanos >= asked.nanos)
+  return policy?.validValues === undefined
+    ? asked
+    : policy.validValues.map(quantity).find(({ nanos }) => nanos >= asked.nanos)
 }
 
 /**
  * What a request would take of each capacity of the device; undefined if even the whole device does not do. Of a device that is not
  * shared a request takes all, and its amounts only say how large the device must be.
  */
-export function consumptionOf(wanted: CapacityRequirements | undefined, device: Device): ReadonlyMap<string, Quantity> | undefined {
+export function consumptionOf(
+  wanted: CapacityRequirements | undefined,
+  device: Device,
+): ReadonlyMap<string, Quantity> | undefined {
   const asked = new Map(Object.entries(wanted?.requests ?? {}))
   const capacities = new Map(Object.entries(device.capacity ?? {}))
   if (asked.keys().some((name) => !capacities.has(name))) return undefined

@@ -23,7 +23,8 @@ export interface ClaimWriterDeps {
 /** Whether the API has surely not done what failed so. */
 const isRefusal = (error: unknown): boolean => error instanceof ApiError && error.code < 500 && error.code !== 408
 
-const failure = (claim: ResourceClaim, what: string): Error => devicesNotBound.make({ reason: `claim ${keyOf(claim)} ${what}` })
+const failure = (claim: ResourceClaim, what: string): Error =>
+  devicesNotBound.make({ reason: `claim ${keyOf(claim)} ${what}` })
 
 /** See the head of this file. All methods reject with devicesNotBound or an ApiError. */
 export class ClaimWriter {
@@ -52,12 +53,17 @@ export class ClaimWriter {
       const { metadata, status } = now
       if (isReservedFor(now, pod) && isSameAllocation(status?.allocation, expected)) return undefined
       if (metadata.deletionTimestamp !== undefined) throw failure(now, 'got deleted in the meantime')
-      if (!isSameAllocation(status?.allocation, claim.status?.allocation)) throw failure(now, 'got allocated or deallocated elsewhere in the meantime')
+      if (!isSameAllocation(status?.allocation, claim.status?.allocation))
+        throw failure(now, 'got allocated or deallocated elsewhere in the meantime')
       const finalizers = metadata.finalizers ?? []
       if (allocation !== undefined && !finalizers.includes(claimFinalizer)) {
         return () => client.update({ ...now, metadata: { ...metadata, finalizers: [...finalizers, claimFinalizer] } })
       }
-      return () => client.updateStatus({ ...now, status: { ...status, allocation: expected, reservedFor: [...status?.reservedFor ?? [], consumer] } })
+      return () =>
+        client.updateStatus({
+          ...now,
+          status: { ...status, allocation: expected, reservedFor: [...(status?.reservedFor ?? []), consumer] },
+        })
     })
   }
 
@@ -79,7 +85,10 @@ export class ClaimWriter {
   }
 
   /** Makes the writes that `next` asks for, each on the claim as the last one left it, until it asks for none. */
-  async #change(claim: ResourceClaim, next: (now: ResourceClaim) => (() => Promise<ResourceClaim>) | undefined): Promise<void> {
+  async #change(
+    claim: ResourceClaim,
+    next: (now: ResourceClaim) => (() => Promise<ResourceClaim>) | undefined,
+  ): Promise<void> {
     const { name = '', namespace, uid } = claim.metadata
     let now = claim
     let conflicts = 0
@@ -113,6 +122,9 @@ export class ClaimWriter {
 /** An allocation never changes, so its time and its devices tell it from a later one. */
 function isSameAllocation(one: AllocationResult | undefined, other: AllocationResult | undefined): boolean {
   const outline = (allocation: AllocationResult | undefined): string =>
-    JSON.stringify([allocation?.allocationTimestamp, allocation?.devices?.results?.map(({ pool, device, shareID }) => [pool, device, shareID]) ?? []])
+    JSON.stringify([
+      allocation?.allocationTimestamp,
+      allocation?.devices?.results?.map(({ pool, device, shareID }) => [pool, device, shareID]) ?? [],
+    ])
   return (one === undefined) === (other === undefined) && outline(one) === outline(other)
 }

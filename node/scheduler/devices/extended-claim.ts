@@ -34,7 +34,10 @@ function wishesOf(pod: Pod, resource: string): readonly Wish[] {
 }
 
 /** The requests that an init container can borrow, and how many devices it lacks then. */
-function borrowed(wish: Wish, later: readonly Wish[]): { readonly requests: readonly string[]; readonly lacking: number } {
+function borrowed(
+  wish: Wish,
+  later: readonly Wish[],
+): { readonly requests: readonly string[]; readonly lacking: number } {
   const requests: string[] = []
   let lacking = wish.count
   for (const { request, count, isPassing } of later) {
@@ -46,15 +49,23 @@ function borrowed(wish: Wish, later: readonly Wish[]): { readonly requests: read
 }
 
 /** How many devices each request is for, and the requests of each container. */
-function shareOut(wishes: readonly Wish[]): { readonly counts: ReadonlyMap<string, number>; readonly uses: readonly (readonly [string, string])[] } {
+function shareOut(wishes: readonly Wish[]): {
+  readonly counts: ReadonlyMap<string, number>
+  readonly uses: readonly (readonly [string, string])[]
+} {
   const lasting = wishes.filter(({ isPassing }) => !isPassing)
-  const passing = wishes.flatMap((wish, at) => (wish.isPassing ? [{ ...wish, ...borrowed(wish, wishes.slice(at)) }] : []))
+  const passing = wishes.flatMap((wish, at) =>
+    wish.isPassing ? [{ ...wish, ...borrowed(wish, wishes.slice(at)) }] : [],
+  )
   // Init containers run one after another: one further request does for all that they lack.
   const [neediest] = passing.filter(({ lacking }) => lacking > 0).sort((one, other) => other.lacking - one.lacking)
   const counts = new Map(lasting.map(({ request, count }) => [request, count]))
   if (neediest !== undefined) counts.set(neediest.request, neediest.lacking)
   const ofPassing = passing.flatMap(({ container, requests, lacking }) =>
-    [...requests, ...(lacking > 0 && neediest !== undefined ? [neediest.request] : [])].map((request) => [container, request] as const))
+    [...requests, ...(lacking > 0 && neediest !== undefined ? [neediest.request] : [])].map(
+      (request) => [container, request] as const,
+    ),
+  )
   return { counts, uses: [...lasting.map(({ container, request }) => [container, request] as const), ...ofPassing] }
 }
 
@@ -64,7 +75,8 @@ export function extendedClaimOf(pod: Pod, classes: ReadonlyMap<string, string>):
   const mappings: ContainerExtendedResourceRequest[] = []
   for (const [resourceName, deviceClassName] of classes) {
     const { counts, uses } = shareOut(wishesOf(pod, resourceName))
-    for (const [name, count] of counts) requests.push({ name, exactly: { deviceClassName, allocationMode: 'ExactCount', count } })
+    for (const [name, count] of counts)
+      requests.push({ name, exactly: { deviceClassName, allocationMode: 'ExactCount', count } })
     for (const [containerName, requestName] of uses) mappings.push({ containerName, resourceName, requestName })
   }
   const { name = '', namespace, uid = '' } = pod.metadata

@@ -11,8 +11,10 @@ import { claimsAwaitedMs } from './limits.ts'
 import type { DeviceAttempt, DeviceSchedulingDeps } from './types.ts'
 
 function extendedResourcesOf({ spec }: Pod): readonly string[] {
-  const containers = [...spec?.initContainers ?? [], ...spec?.containers ?? []]
-  return containers.flatMap(({ resources }) => Object.keys(resources?.requests ?? {})).filter((name) => name.includes('/'))
+  const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
+  return containers
+    .flatMap(({ resources }) => Object.keys(resources?.requests ?? {}))
+    .filter((name) => name.includes('/'))
 }
 
 const mayNeedDevices = (pod: Pod): boolean => hasClaims(pod) || extendedResourcesOf(pod).length > 0
@@ -33,7 +35,9 @@ export class DevicesOnDemand {
     if (!mayNeedDevices(pod)) return undefined
     const classes = this.#followClasses()
     if (!classes.hasSynced()) return 'later'
-    const isNeeded = hasClaims(pod) || extendedResourcesOf(pod).some((resource) => classOfResource(resource, classes.cache.list()) !== undefined)
+    const isNeeded =
+      hasClaims(pod) ||
+      extendedResourcesOf(pod).some((resource) => classOfResource(resource, classes.cache.list()) !== undefined)
     if (!isNeeded) return undefined
     if (this.#binder === undefined && !this.#isLoading) void this.#load()
     return this.#binder === undefined || this.#awaitsClaims(pod) ? 'later' : this.#binder.attempt(pod)
@@ -77,7 +81,10 @@ export class DevicesOnDemand {
       this.#binder = binder
       this.#changed()
     } catch (error) {
-      this.#deps.logger.warn('the scheduler could not load its part for devices, and tries again with the next Pod that needs it', { error })
+      this.#deps.logger.warn(
+        'the scheduler could not load its part for devices, and tries again with the next Pod that needs it',
+        { error },
+      )
     } finally {
       this.#isLoading = false
     }

@@ -45,7 +45,8 @@ function claimsOf(pod: Pod, state: DeviceState): readonly ResourceClaim[] | stri
     if (!('name' in reference)) continue
     const claim = state.claim(`${namespace}/${reference.name}`)
     if (claim === undefined) return `could not find ResourceClaim "${namespace}/${reference.name}"`
-    const obstacle = reference.kind === 'own' && !isOwnedBy(claim, pod) ? notOwned(claim, pod) : obstacleOf(claim, pod, state)
+    const obstacle =
+      reference.kind === 'own' && !isOwnedBy(claim, pod) ? notOwned(claim, pod) : obstacleOf(claim, pod, state)
     if (obstacle !== undefined) return obstacle
     claims.add(claim)
   }
@@ -60,8 +61,12 @@ function obstacleOf(claim: ResourceClaim, pod: Pod, state: DeviceState): string 
     return isFull ? `resourceclaim "${name}" is in use by ${consumersMost} pods, and can have no more` : undefined
   }
   if (state.isPending(claim)) return `resource claim ${namespace}/${name} is in the process of being allocated`
-  const unknown = requestsOf(claim).flatMap(alternativesOf).find(({ wanted }) => state.deviceClass(wanted.deviceClassName) === undefined)
-  return unknown === undefined ? undefined : `request ${unknown.name}: device class ${unknown.wanted.deviceClassName} does not exist`
+  const unknown = requestsOf(claim)
+    .flatMap(alternativesOf)
+    .find(({ wanted }) => state.deviceClass(wanted.deviceClassName) === undefined)
+  return unknown === undefined
+    ? undefined
+    : `request ${unknown.name}: device class ${unknown.wanted.deviceClassName} does not exist`
 }
 
 const isAllocated = (claim: ResourceClaim): boolean => claim.status?.allocation !== undefined
@@ -104,17 +109,28 @@ export class DevicePlan {
       const className = amount > 0 ? state.classOfResource(resource) : undefined
       if (className !== undefined) this.#classes.set(resource, className)
     }
-    const claims = this.leftovers.length > 0 ? 'the claim that an earlier attempt made for extended resources is being removed' : claimsOf(pod, state)
+    const claims =
+      this.leftovers.length > 0
+        ? 'the claim that an earlier attempt made for extended resources is being removed'
+        : claimsOf(pod, state)
     this.#claims = typeof claims === 'string' ? [] : claims
-    this.verdict = typeof claims === 'string' ? { refusal: claims } : {
-      filter: () => ({ node }) => {
-        const reason = this.#reasonAgainst(node)
-        // Pods are not ended for their devices, as in Kubernetes.
-        return reason === undefined ? undefined : reject(reason, false)
-      },
-      score: () => ({ node }) => this.#score(node),
-      scale: 'highestBest',
-    }
+    this.verdict =
+      typeof claims === 'string'
+        ? { refusal: claims }
+        : {
+            filter:
+              () =>
+              ({ node }) => {
+                const reason = this.#reasonAgainst(node)
+                // Pods are not ended for their devices, as in Kubernetes.
+                return reason === undefined ? undefined : reject(reason, false)
+              },
+            score:
+              () =>
+              ({ node }) =>
+                this.#score(node),
+            scale: 'highestBest',
+          }
   }
 
   /** Whether a class stands for the extended resource, so that a Node without a device plugin for it may do. */
@@ -137,7 +153,10 @@ export class DevicePlan {
   #reasonAgainst(node: Node): string | undefined {
     const unavailable = this.#claims.filter((claim) => {
       const selector = claim.status?.allocation?.nodeSelector
-      return (selector !== undefined && !meetsNodeSelector(selector, node)) || readinessOf(claim, this.#state.nowMs).kind === 'failed'
+      return (
+        (selector !== undefined && !meetsNodeSelector(selector, node)) ||
+        readinessOf(claim, this.#state.nowMs).kind === 'failed'
+      )
     })
     for (const claim of unavailable) this.obstacles.add(claim)
     if (unavailable.length > 0) return 'resourceclaim not available on the node'
@@ -148,8 +167,18 @@ export class DevicePlan {
   #score(node: Node): number {
     const { claims, outcome } = this.#find(node)
     const choices = 'choices' in outcome ? outcome.choices : []
-    const fresh = claims.map((claim, at) => pointsOf(claim, (choices[at] ?? []).map(({ offer }) => offer.name)))
-    const kept = this.#claims.filter(isAllocated).map((claim) => pointsOf(claim, resultsOf(claim).map(({ request }) => request)))
+    const fresh = claims.map((claim, at) =>
+      pointsOf(
+        claim,
+        (choices[at] ?? []).map(({ offer }) => offer.name),
+      ),
+    )
+    const kept = this.#claims.filter(isAllocated).map((claim) =>
+      pointsOf(
+        claim,
+        resultsOf(claim).map(({ request }) => request),
+      ),
+    )
     return [...fresh, ...kept].reduce((sum, points) => sum + points, 0)
   }
 
@@ -160,7 +189,10 @@ export class DevicePlan {
     const allocatable = amountsOf(this.#classes.size === 0 ? undefined : node.status?.allocatable)
     const classes = new Map([...this.#classes].filter(([resource]) => (allocatable.get(resource) ?? 0) === 0))
     const extended = classes.size === 0 ? undefined : extendedClaimOf(this.#pod, classes)
-    const claims = [...this.#claims.filter((claim) => !isAllocated(claim)), ...(extended === undefined ? [] : [extended.claim])]
+    const claims = [
+      ...this.#claims.filter((claim) => !isAllocated(claim)),
+      ...(extended === undefined ? [] : [extended.claim]),
+    ]
     const outcome = claims.length === 0 ? { choices: [] } : allocate(claims, node, this.#state, this.#effort)
     const finding = { claims, extended, outcome }
     this.#findings.set(node, finding)

@@ -48,14 +48,23 @@ const countersOf = (poolId: string, set: string, counters: Counters): (readonly 
   Object.entries(counters).map(([name, { value }]) => [`${poolId}/${set}/${name}`, quantity(value).nanos])
 
 function devicesOf(slice: ResourceSlice): readonly PoolDevice[] {
-  const { driver, pool: { name: pool }, devices = [], perDeviceNodeSelection } = slice.spec
+  const {
+    driver,
+    pool: { name: pool },
+    devices = [],
+    perDeviceNodeSelection,
+  } = slice.spec
   return devices.map((spec) => ({
     id: deviceId({ driver, pool, device: spec.name }),
     driver,
     pool,
     spec,
     place: perDeviceNodeSelection === true ? spec : slice.spec,
-    consumes: new Map((spec.consumesCounters ?? []).flatMap(({ counterSet, counters }) => countersOf(poolIdOf(slice), counterSet, counters))),
+    consumes: new Map(
+      (spec.consumesCounters ?? []).flatMap(({ counterSet, counters }) =>
+        countersOf(poolIdOf(slice), counterSet, counters),
+      ),
+    ),
   }))
 }
 
@@ -65,7 +74,11 @@ function firstRepeated(names: readonly string[]): string | undefined {
 }
 
 /** How the slices of one generation contradict each other. */
-function contradiction(devices: readonly PoolDevice[], setNames: readonly string[], counters: Nanos): string | undefined {
+function contradiction(
+  devices: readonly PoolDevice[],
+  setNames: readonly string[],
+  counters: Nanos,
+): string | undefined {
   const device = firstRepeated(devices.map(({ spec }) => spec.name))
   if (device !== undefined) return `it has the device ${device} twice`
   const set = firstRepeated(setNames)
@@ -79,8 +92,13 @@ function poolOf(id: string, all: readonly ResourceSlice[]): Pool {
   const devices = slices.flatMap(devicesOf)
   const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? [])
   const counters = new Map(sets.flatMap((set) => countersOf(id, set.name, set.counters)))
-  if (slices.length !== slices[0]?.spec.pool.resourceSliceCount) return { id, devices, counters, problem: 'is currently being updated' }
-  const why = contradiction(devices, sets.map(({ name }) => name), counters)
+  if (slices.length !== slices[0]?.spec.pool.resourceSliceCount)
+    return { id, devices, counters, problem: 'is currently being updated' }
+  const why = contradiction(
+    devices,
+    sets.map(({ name }) => name),
+    counters,
+  )
   return { id, devices, counters, problem: why === undefined ? undefined : `is currently invalid: ${why}` }
 }
 
@@ -106,12 +124,12 @@ export class Pools {
       this.#shared.push(pool)
       return
     }
-    for (const name of names) this.#byNode.set(name ?? '', [...this.#byNode.get(name ?? '') ?? [], pool])
+    for (const name of names) this.#byNode.set(name ?? '', [...(this.#byNode.get(name ?? '') ?? []), pool])
   }
 
   /** The pools of which the Node reaches a device, in the order in which their devices are tried. */
   on(node: Node): readonly Pool[] {
     const shared = this.#shared.filter(({ devices }) => devices.some(({ place }) => reaches(place, node)))
-    return [...this.#byNode.get(node.metadata.name ?? '') ?? [], ...shared].sort(byPreference)
+    return [...(this.#byNode.get(node.metadata.name ?? '') ?? []), ...shared].sort(byPreference)
   }
 }

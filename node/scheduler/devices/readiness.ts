@@ -15,16 +15,23 @@ export function readinessOf(claim: ResourceClaim, nowMs: number): Readiness {
   const { devices = [], allocation } = claim.status ?? {}
   let isWaiting = false
   for (const result of resultsOf(claim)) {
-    const status = devices.find((one) => deviceId(one) === deviceId(result) && (one.shareID ?? result.shareID) === result.shareID)
+    const status = devices.find(
+      (one) => deviceId(one) === deviceId(result) && (one.shareID ?? result.shareID) === result.shareID,
+    )
     const holding = (status?.conditions ?? []).filter((condition) => condition.status === 'True')
     const failure = holding.find(({ type }) => result.bindingFailureConditions?.includes(type) === true)
     if (failure !== undefined) {
-      return { kind: 'failed', reason: `device binding failed: claim=${claim.metadata.name}, reason=${failure.reason}, message=${JSON.stringify(failure.message)}` }
+      return {
+        kind: 'failed',
+        reason: `device binding failed: claim=${claim.metadata.name}, reason=${failure.reason}, message=${JSON.stringify(failure.message)}`,
+      }
     }
     isWaiting ||= (result.bindingConditions ?? []).some((awaited) => !holding.some(({ type }) => type === awaited))
   }
   if (!isWaiting) return { kind: 'ready' }
   const sinceMs = allocation?.allocationTimestamp === undefined ? nowMs : Date.parse(allocation.allocationTimestamp)
   const untilMs = sinceMs + deviceBindingMostMs
-  return nowMs < untilMs ? { kind: 'waiting', untilMs } : { kind: 'failed', reason: `device binding timeout: claim=${claim.metadata.name}` }
+  return nowMs < untilMs
+    ? { kind: 'waiting', untilMs }
+    : { kind: 'failed', reason: `device binding timeout: claim=${claim.metadata.name}` }
 }

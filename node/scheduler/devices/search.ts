@@ -83,7 +83,9 @@ export class Search {
     if (demand === undefined) return true
     const ofClaim = this.#choices.filter(({ claim }) => claim === demand.claim).length
     const room = Math.min(claimDevicesMost - ofClaim, podDevicesMost - this.#choices.length)
-    return demand.offers.some((offer) => offer.count <= room && !this.#isEnded && this.#choose(at, demand.claim, offer, 0, offer.count))
+    return demand.offers.some(
+      (offer) => offer.count <= room && !this.#isEnded && this.#choose(at, demand.claim, offer, 0, offer.count),
+    )
   }
 
   /** Chooses `missing` more of the offer's candidates, from the one at `from` on, and then meets the further demands. */

@@ -42,7 +42,8 @@ export function placeVolumes(deps: PlacerDeps): () => void {
     if (!isStopped) timer ??= deps.clock.after(delayMs, () => void look())
   }
   const look = async (): Promise<void> => {
-    const waiting = (): PersistentVolumeClaim | undefined => claims.cache.list().find((one) => unplaced(one) !== undefined)
+    const waiting = (): PersistentVolumeClaim | undefined =>
+      claims.cache.list().find((one) => unplaced(one) !== undefined)
     let delayMs = 0
     try {
       await place(deps, waiting())
@@ -64,14 +65,22 @@ export function placeVolumes(deps: PlacerDeps): () => void {
   }
 }
 
-async function place({ client, informers, cluster, random }: PlacerDeps, claim: PersistentVolumeClaim | undefined): Promise<void> {
+async function place(
+  { client, informers, cluster, random }: PlacerDeps,
+  claim: PersistentVolumeClaim | undefined,
+): Promise<void> {
   const progress = claim === undefined ? undefined : unplaced(claim)
   if (claim === undefined || progress === undefined) return
   const claims = informers.of(claimType)
   const { name = '', namespace, uid, resourceVersion } = claim.metadata
-  const users = informers.of(podType).cache.list().filter((pod) => claimKeysOf(pod).includes(keyOf(claim)))
+  const users = informers
+    .of(podType)
+    .cache.list()
+    .filter((pod) => claimKeysOf(pod).includes(keyOf(claim)))
   const neighbours = claims.cache.list().filter((other) => other.metadata.namespace === namespace && other !== claim)
   const placement = planPlace({ claim, progress, users, neighbours, cluster: cluster() }, plugins, random)
   const annotations = progressAnnotation({ ...progress, ...placement })
-  claims.assume(await client.resource(claimType).patch(name, namespace, { metadata: { uid, resourceVersion, annotations } }))
+  claims.assume(
+    await client.resource(claimType).patch(name, namespace, { metadata: { uid, resourceVersion, annotations } }),
+  )
 }

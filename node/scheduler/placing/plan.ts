@@ -38,19 +38,25 @@ export function planPlace(view: PlacingView, plugins: readonly Plugin[], random:
   const nodes = view.cluster.nodes.map((state) => without(state, leaving))
   const cluster = { ...view.cluster, nodes, volumes: freed(view.cluster.volumes, progress.from) }
   const filters = [refusalOf(view), ...others.map((pod) => rejections(prepare(pod, cluster, plugins), nodes))]
-  const rejection = (state: NodeState): Rejection | undefined => filters.map((filter) => filter(state)).find((one) => one !== undefined)
+  const rejection = (state: NodeState): Rejection | undefined =>
+    filters.map((filter) => filter(state)).find((one) => one !== undefined)
   const placing: Plugin = { name: 'VolumePlace', weight: 0, prepare: () => ({ filter: () => rejection }) }
   const all = [...plugins, placing]
   const decision = decide(first, cluster, all, random)
   if (decision.kind === 'unschedulable') return { noPlace: decision.why }
   const isRejected = rejections(prepare(first, cluster, all), nodes)
-  const fitting = new Set(nodes.filter((state) => isRejected(state) === undefined).map(({ node }) => node.metadata.name))
+  const fitting = new Set(
+    nodes.filter((state) => isRejected(state) === undefined).map(({ node }) => node.metadata.name),
+  )
   const preferred = [...(users.length === 0 ? neighboursPlaces(view) : []), ...progress.preferred]
   return { place: preferred.find((name) => fitting.has(name)) ?? decision.name }
 }
 
 /** What stands for the Pods of a claim that has none now. */
-const anyPodOf = ({ metadata }: PersistentVolumeClaim): Pod => ({ metadata: { namespace: metadata.namespace }, spec: { containers: [] } })
+const anyPodOf = ({ metadata }: PersistentVolumeClaim): Pod => ({
+  metadata: { namespace: metadata.namespace },
+  spec: { containers: [] },
+})
 
 function unscheduled(pod: Pod): Pod {
   return { metadata: pod.metadata, spec: { containers: [], ...pod.spec, nodeName: undefined } }
@@ -79,14 +85,18 @@ function refusalOf({ claim, progress, users, cluster }: PlacingView): (state: No
   const siblings = users.flatMap(claimKeysOf).flatMap((key) => cluster.volumes.claim(key) ?? [])
   const taken = siblings.map((sibling) => runningOf(sibling)?.place ?? '').filter((place) => place !== '')
   // A guest could read the data: it gets only what a guest had, or what somebody sends there by name.
-  const allowsGuests = progress.only !== '' || cluster.nodes.some(({ node }) => node.metadata.name === progress.from && isGuestNode(node))
+  const allowsGuests =
+    progress.only !== '' || cluster.nodes.some(({ node }) => node.metadata.name === progress.from && isGuestNode(node))
   return ({ node }) => {
     const { name = '', annotations } = node.metadata
     if (progress.only !== '' && name !== progress.only) return reject(`node(s) were not ${progress.only}`, false)
     if (isMove && name === progress.from) return reject('node(s) had the volume already', false)
     if (taken.some((place) => place !== name)) return reject("node(s) did not get the Pod's other volumes", false)
     if (annotations?.[volumesDirectory] === undefined) return reject('node(s) kept no volumes', false)
-    if (storageClass !== undefined && !allowsTopology(storageClass, node)) return reject('node(s) were not allowed by the storage class', false)
-    return isGuestNode(node) && !allowsGuests ? reject('node(s) were guests, which get the data of a full peer only if they are named', false) : undefined
+    if (storageClass !== undefined && !allowsTopology(storageClass, node))
+      return reject('node(s) were not allowed by the storage class', false)
+    return isGuestNode(node) && !allowsGuests
+      ? reject('node(s) were guests, which get the data of a full peer only if they are named', false)
+      : undefined
   }
 }

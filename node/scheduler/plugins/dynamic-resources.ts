@@ -3,6 +3,7 @@
 import type { Plugin } from '../types.ts'
 
 export const dynamicResources: Plugin = {
-  name: 'DynamicResources', weight: 2,
+  name: 'DynamicResources',
+  weight: 2,
   prepare: (_, { devices }) => devices?.verdict ?? {},
 }

@@ -11,13 +11,20 @@ interface Feature {
   readonly reason: string
 }
 
-const declares = (name: string) => (node: Node): boolean => node.status?.declaredFeatures?.includes(name) === true
+const declares =
+  (name: string) =>
+  (node: Node): boolean =>
+    node.status?.declaredFeatures?.includes(name) === true
 
 /** Which handler a RuntimeClass stands for is left to the kubelet: here any will do. */
-const runtimeHas = (feature: keyof NodeRuntimeHandlerFeatures) => (node: Node, spec: PodSpec): boolean => {
-  const handlers = (node.status?.runtimeHandlers ?? []).filter(({ name = '' }) => spec.runtimeClassName !== undefined || name === '')
-  return handlers.some(({ features }) => features?.[feature] === true)
-}
+const runtimeHas =
+  (feature: keyof NodeRuntimeHandlerFeatures) =>
+  (node: Node, spec: PodSpec): boolean => {
+    const handlers = (node.status?.runtimeHandlers ?? []).filter(
+      ({ name = '' }) => spec.runtimeClassName !== undefined || name === '',
+    )
+    return handlers.some(({ features }) => features?.[feature] === true)
+  }
 
 const features: readonly Feature[] = [
   {
@@ -44,16 +51,19 @@ const features: readonly Feature[] = [
 
 /** The plugin. */
 export const nodeFeatures: Plugin = {
-  name: 'NodeDeclaredFeatures', weight: 0,
+  name: 'NodeDeclaredFeatures',
+  weight: 0,
   prepare: ({ spec }) => {
     if (spec === undefined) return {}
     const wanted = features.filter(({ isWanted }) => isWanted(spec))
     if (wanted.length === 0) return {}
     return {
-      filter: () => ({ node }) => {
-        const reasons = wanted.filter(({ isOffered }) => !isOffered(node, spec)).map(({ reason }) => reason)
-        return reasons.length === 0 ? undefined : { reasons, preemptionHelps: false }
-      },
+      filter:
+        () =>
+        ({ node }) => {
+          const reasons = wanted.filter(({ isOffered }) => !isOffered(node, spec)).map(({ reason }) => reason)
+          return reasons.length === 0 ? undefined : { reasons, preemptionHelps: false }
+        },
     }
   },
 }

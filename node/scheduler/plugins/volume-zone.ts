@@ -13,22 +13,34 @@ const places: readonly (readonly string[])[] = [
 /** A volume in several zones names them all in one label. */
 const separator = '__'
 
-const valueOf = ({ metadata }: Node | PersistentVolume, names: readonly string[]): string | undefined => names.map((name) => metadata.labels?.[name]).find((value) => value !== undefined)
+const valueOf = ({ metadata }: Node | PersistentVolume, names: readonly string[]): string | undefined =>
+  names.map((name) => metadata.labels?.[name]).find((value) => value !== undefined)
 
 /** Whether the labels place it anywhere. */
 const isPlaced = (object: Node | PersistentVolume): boolean => valueOf(object, places.flat()) !== undefined
 
-const isWithin = (volume: PersistentVolume, node: Node): boolean => places.every((names) => {
-  const allowed = valueOf(volume, names)
-  return allowed === undefined || allowed.split(separator).includes(valueOf(node, names) ?? '')
-})
+const isWithin = (volume: PersistentVolume, node: Node): boolean =>
+  places.every((names) => {
+    const allowed = valueOf(volume, names)
+    return allowed === undefined || allowed.split(separator).includes(valueOf(node, names) ?? '')
+  })
 
 export const volumeZone: Plugin = {
-  name: 'VolumeZone', weight: 0,
+  name: 'VolumeZone',
+  weight: 0,
   prepare: (pod, { volumes }) => {
-    const placed = claimKeysOf(pod).flatMap((key) => volumes.volume(volumes.claim(key)?.spec?.volumeName ?? '') ?? []).filter(isPlaced)
+    const placed = claimKeysOf(pod)
+      .flatMap((key) => volumes.volume(volumes.claim(key)?.spec?.volumeName ?? '') ?? [])
+      .filter(isPlaced)
     if (placed.length === 0) return {}
     // In a cluster without zones nobody labels Nodes.
-    return { filter: () => ({ node }) => (!isPlaced(node) || placed.every((volume) => isWithin(volume, node)) ? undefined : reject('node(s) had no available volume zone', false)) }
+    return {
+      filter:
+        () =>
+        ({ node }) =>
+          !isPlaced(node) || placed.every((volume) => isWithin(volume, node))
+            ? undefined
+            : reject('node(s) had no available volume zone', false),
+    }
   },
 }

@@ -101,7 +101,9 @@ export class Ranking {
     const homes = new Set(claims.flatMap(({ spec }) => volumes.volume(spec?.volumeName ?? '') ?? []).map(homeOf))
     // A volume that does not exist yet will be made on the node that was chosen for its Pod.
     const awaitsVolume = (pod: Pod): boolean =>
-      !claimKeysOf(pod).flatMap((key) => volumes.claim(key) ?? []).every(isBound)
+      !claimKeysOf(pod)
+        .flatMap((key) => volumes.claim(key) ?? [])
+        .every(isBound)
     return nodes.filter((state) => homes.has(nameOf(state)) || this.#othersOn(state).some(awaitsVolume))
   }
 

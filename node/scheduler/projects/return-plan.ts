@@ -59,7 +59,10 @@ function nodeNamed(name: string | undefined, { nodes }: ClusterState): NodeState
 
 /** The first displaced Pod that the scheduler would now put on a better node that is stable. */
 export function findMove(
-  { pods, cluster }: ReturnView, isStable: (nodeName: string) => boolean, plugins: readonly Plugin[], random: Random,
+  { pods, cluster }: ReturnView,
+  isStable: (nodeName: string) => boolean,
+  plugins: readonly Plugin[],
+  random: Random,
 ): Move | undefined {
   // A retained Pod whose node is back is about to serve again, and then its ReplicaSet removes the displaced one.
   const retaining = pods.filter(isRetained).flatMap(({ spec }) => nodeNamed(spec?.nodeName, cluster) ?? [])

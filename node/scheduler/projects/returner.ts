@@ -19,7 +19,13 @@ import { isOfProject, isReturning, returningAnnotation } from '../../objects/pod
 import { returnLookEveryMs, returnQueue } from '../limits.ts'
 import type { ClusterState, Plugin } from '../types.ts'
 import {
-  findMove, type Move, obstacleOf, planReturn, type ReturnView, wantsToReturn, type Workload,
+  findMove,
+  type Move,
+  obstacleOf,
+  planReturn,
+  type ReturnView,
+  wantsToReturn,
+  type Workload,
 } from './return-plan.ts'
 import { Stability } from './stability.ts'
 
@@ -60,12 +66,15 @@ export class Returner {
     this.#pods = deps.informers.of(podType)
     this.#pods.addIndex(replicaSetIndex, replicaSetKeys)
     this.#stability = new Stability(deps.clock, deps.membership)
-    this.#queue = new WorkQueue({
-      clock: deps.clock,
-      run: (key) => this.#reconcile(key),
-      failed: (replicaSet, error) => deps.logger.info('a displaced Pod could not return yet', { replicaSet, error }),
-      overflowed: () => this.#pods.cache.list().forEach((pod) => this.#notice(pod)),
-    }, returnQueue)
+    this.#queue = new WorkQueue(
+      {
+        clock: deps.clock,
+        run: (key) => this.#reconcile(key),
+        failed: (replicaSet, error) => deps.logger.info('a displaced Pod could not return yet', { replicaSet, error }),
+        overflowed: () => this.#pods.cache.list().forEach((pod) => this.#notice(pod)),
+      },
+      returnQueue,
+    )
   }
 
   /** Works until the answer is called. */

@@ -28,24 +28,37 @@ const cut = (text: string): string => text.slice(0, mostCharacters)
 let lastWritten: { readonly author: Author; readonly bytes: Uint8Array } | undefined
 let lastRead: typeof lastWritten
 
-const isSame = (a: Author, b: Author): boolean => a.user === b.user && a.agent === b.agent && a.command === b.command && a.session === b.session
+const isSame = (a: Author, b: Author): boolean =>
+  a.user === b.user && a.agent === b.agent && a.command === b.command && a.session === b.session
 
 /** The author as it is written. The bytes are shared and must not be changed. */
 export function encodeAuthor(author: Author): Uint8Array {
-  if (lastWritten === undefined || !isSame(lastWritten.author, author)) lastWritten = { author, bytes: encoder.encode(textOf(author)) }
+  if (lastWritten === undefined || !isSame(lastWritten.author, author))
+    lastWritten = { author, bytes: encoder.encode(textOf(author)) }
   return lastWritten.bytes
 }
 
 const textOf = ({ user, agent, command, session }: Author): string =>
-  JSON.stringify({ user: cut(user), agent: cut(agent), ...(command === undefined ? {} : { command: cut(command) }), ...(session === undefined ? {} : { session: cut(session) }) })
+  JSON.stringify({
+    user: cut(user),
+    agent: cut(agent),
+    ...(command === undefined ? {} : { command: cut(command) }),
+    ...(session === undefined ? {} : { session: cut(session) }),
+  })
 
 /** What a transaction has besides, so that journals know who made it. */
-export const authorWrite = (author: Author): Write => ({ kind: 'put', key: authorKey, value: encodeAuthor(author), terminating: false })
+export const authorWrite = (author: Author): Write => ({
+  kind: 'put',
+  key: authorKey,
+  value: encodeAuthor(author),
+  terminating: false,
+})
 
 /** What `encodeAuthor` wrote; what is missing is empty. */
 export function decodeAuthor(bytes: Uint8Array): Author {
   // A copy: the bytes may be part of a whole frame.
-  if (lastRead === undefined || Buffer.compare(lastRead.bytes, bytes) !== 0) lastRead = { author: authorIn(bytes), bytes: new Uint8Array(bytes) }
+  if (lastRead === undefined || Buffer.compare(lastRead.bytes, bytes) !== 0)
+    lastRead = { author: authorIn(bytes), bytes: new Uint8Array(bytes) }
   return lastRead.author
 }
 
@@ -56,5 +69,10 @@ function authorIn(bytes: Uint8Array): Author {
     return typeof found === 'string' ? found : undefined
   }
   const [command, session] = [text('command'), text('session')]
-  return { user: text('user') ?? '', agent: text('agent') ?? '', ...(command === undefined ? {} : { command }), ...(session === undefined ? {} : { session }) }
+  return {
+    user: text('user') ?? '',
+    agent: text('agent') ?? '',
+    ...(command === undefined ? {} : { command }),
+    ...(session === undefined ? {} : { session }),
+  }
 }

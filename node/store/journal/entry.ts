@@ -22,15 +22,28 @@ export interface JournalEntry {
 
 /** Kinds whose objects the cluster makes and renews by itself. */
 const routine = [
-  'core/events', 'events.k8s.io/events', 'core/endpoints', 'discovery.k8s.io/endpointslices', 'coordination.k8s.io/leases', 'storage.k8s.io/volumeattachments', 'storage.k8s.io/csinodes',
-  'certificates.k8s.io/certificatesigningrequests', 'resource.k8s.io/resourceslices', 'networking.k8s.io/ipaddresses',
+  'core/events',
+  'events.k8s.io/events',
+  'core/endpoints',
+  'discovery.k8s.io/endpointslices',
+  'coordination.k8s.io/leases',
+  'storage.k8s.io/volumeattachments',
+  'storage.k8s.io/csinodes',
+  'certificates.k8s.io/certificatesigningrequests',
+  'resource.k8s.io/resourceslices',
+  'networking.k8s.io/ipaddresses',
 ].map((kind) => `${objectPrefix}${kind}/`)
 
 /** Whether a key is of an object whose changes people may want back. */
-export const isJournaled = (key: string): boolean => key.startsWith(objectPrefix) && !routine.some((prefix) => key.startsWith(prefix))
+export const isJournaled = (key: string): boolean =>
+  key.startsWith(objectPrefix) && !routine.some((prefix) => key.startsWith(prefix))
 
 /** Pods, their claims of devices and Jobs go with the times; whoever manages them makes others. */
-const managed = [`${objectPrefix}core/pods/`, `${objectPrefix}resource.k8s.io/resourceclaims/`, `${objectPrefix}batch/jobs/`]
+const managed = [
+  `${objectPrefix}core/pods/`,
+  `${objectPrefix}resource.k8s.io/resourceclaims/`,
+  `${objectPrefix}batch/jobs/`,
+]
 const controlled = Buffer.from('"controller":true')
 
 /** Whether an object begins to go, or goes. */
@@ -38,7 +51,10 @@ function goes(event: RowEvent): boolean {
   const goesNow = event.kind === 'delete' || (event.value.terminating && event.previous?.terminating === false)
   if (!goesNow || event.previous === undefined) return false
   const { key, value } = event.previous
-  return !managed.some((prefix) => key.startsWith(prefix)) || !Buffer.from(value.buffer, value.byteOffset, value.byteLength).includes(controlled)
+  return (
+    !managed.some((prefix) => key.startsWith(prefix)) ||
+    !Buffer.from(value.buffer, value.byteOffset, value.byteLength).includes(controlled)
+  )
 }
 
 /** What the journal keeps of an entry, if anything. */
@@ -47,5 +63,11 @@ export function journalEntry({ index, timeMs, revision, events }: AppliedEntry):
   const author = events.find((event) => event.kind === 'put' && event.value.key === authorKey)
   const kept = events.filter((event) => isJournaled(keyOf(event)) && (author !== undefined || goes(event)))
   if (kept.length === 0) return undefined
-  return { index, timeMs, revision, by: author?.kind === 'put' ? decodeAuthor(author.value.value) : undefined, events: kept }
+  return {
+    index,
+    timeMs,
+    revision,
+    by: author?.kind === 'put' ? decodeAuthor(author.value.value) : undefined,
+    events: kept,
+  }
 }

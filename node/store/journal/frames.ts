@@ -25,9 +25,18 @@ export interface Frame {
 }
 
 function writeEntry(out: ByteWriter, { index, timeMs, revision, by, events, missedSinceMs }: JournalEntry): void {
-  out.count(index).count(timeMs).count(revision).count(missedSinceMs ?? 0).bytes(by === undefined ? new Uint8Array() : encodeAuthor(by)).u32(events.length)
+  out
+    .count(index)
+    .count(timeMs)
+    .count(revision)
+    .count(missedSinceMs ?? 0)
+    .bytes(by === undefined ? new Uint8Array() : encodeAuthor(by))
+    .u32(events.length)
   for (const event of events) {
-    out.u8(event.kind === 'put' ? 1 : 0).u8(event.previous === undefined ? 0 : 1).count(event.revision)
+    out
+      .u8(event.kind === 'put' ? 1 : 0)
+      .u8(event.previous === undefined ? 0 : 1)
+      .count(event.revision)
     if (event.kind === 'put') writeRow(out, event.value)
     if (event.previous !== undefined) writeRow(out, event.previous)
   }
@@ -46,7 +55,14 @@ function readEntry(from: ByteReader): JournalEntry {
   const [index, timeMs, revision, missedSinceMs] = [from.count(), from.count(), from.count(), from.count()]
   const author = from.bytes()
   const events = Array.from({ length: from.u32() }, () => readEvent(from))
-  return { index, timeMs, revision, by: author.length === 0 ? undefined : decodeAuthor(author), events, ...(missedSinceMs === 0 ? {} : { missedSinceMs }) }
+  return {
+    index,
+    timeMs,
+    revision,
+    by: author.length === 0 ? undefined : decodeAuthor(author),
+    events,
+    ...(missedSinceMs === 0 ? {} : { missedSinceMs }),
+  }
 }
 
 /** Entries in as few frames as their size allows, each with its header. */

@@ -37,7 +37,11 @@ interface JournalFile {
 
 const nameOf = (number: number): string => `${String(number).padStart(10, '0')}.journal`
 const numberOf = (name: string): number => (/^\d{10}\.journal$/.test(name) ? Number.parseInt(name, 10) : 0)
-const sizeOf = ({ events }: JournalEntry): number => events.reduce((sum, event) => sum + (event.previous?.value.length ?? 0) + (event.kind === 'put' ? event.value.value.length : 0), 0)
+const sizeOf = ({ events }: JournalEntry): number =>
+  events.reduce(
+    (sum, event) => sum + (event.previous?.value.length ?? 0) + (event.kind === 'put' ? event.value.value.length : 0),
+    0,
+  )
 
 type Place = Pick<JournalEntry, 'timeMs' | 'index' | 'revision'>
 
@@ -74,7 +78,8 @@ export class Journal implements ChangeRecorder {
   }
 
   missed(missedSinceMs: number, { index }: SnapshotMark, timeMs: number): void {
-    if (this.#options.mostBytes > 0) this.#queue({ index, timeMs, revision: 0, by: undefined, events: [], missedSinceMs })
+    if (this.#options.mostBytes > 0)
+      this.#queue({ index, timeMs, revision: 0, by: undefined, events: [], missedSinceMs })
   }
 
   #queue(entry: JournalEntry): void {
@@ -96,13 +101,13 @@ export class Journal implements ChangeRecorder {
   /** What happened from `sinceMs` on, and some of what was before, oldest first. */
   async *entries(sinceMs: number): AsyncGenerator<JournalEntry> {
     await this.flush()
-    for (const file of [...this.#files ?? []]) yield* this.#read(file.number, sinceMs)
+    for (const file of [...(this.#files ?? [])]) yield* this.#read(file.number, sinceMs)
   }
 
   /** Changes rows of the past where they lie, and notes for what. Rejects if the disk fails; may be repeated. */
   rewrite(change: (row: Row) => Row, reason: string): Promise<void> {
     const done = this.flush().then(async () => {
-      for (const file of [...this.#files ?? []]) if (file.sizeBytes > 0) await this.#pack(file, change)
+      for (const file of [...(this.#files ?? [])]) if (file.sizeBytes > 0) await this.#pack(file, change)
       if (this.#options.mostBytes > 0) await writeFile(this.#note, reason, { mode: 0o600 })
     })
     this.#turn = done.catch(() => undefined)
@@ -134,12 +139,16 @@ export class Journal implements ChangeRecorder {
     this.#pending = []
     this.#pendingBytes = 0
     try {
-      const files = this.#files ??= await this.#open()
+      const files = (this.#files ??= await this.#open())
       const fresh = entries.filter((entry) => isAfter(entry, this.#last))
       if (fresh.length > 0) await this.#append(files, fresh)
       this.#hasFailed = false
     } catch (error) {
-      if (!this.#hasFailed) this.#logger.warn('the journal of changes was not written, trying again', { directory: this.#options.directory, error: messageOf(error) })
+      if (!this.#hasFailed)
+        this.#logger.warn('the journal of changes was not written, trying again', {
+          directory: this.#options.directory,
+          error: messageOf(error),
+        })
       this.#hasFailed = true
       this.#putBack(entries, sizeBytes)
     }
@@ -150,7 +159,9 @@ export class Journal implements ChangeRecorder {
     const last = entries.at(-1)
     if (first === undefined || last === undefined) return
     const isLost = sizeBytes + this.#pendingBytes > journalPendingBytes
-    const back: readonly JournalEntry[] = isLost ? [{ ...last, by: undefined, events: [], missedSinceMs: first.missedSinceMs ?? first.timeMs }] : entries
+    const back: readonly JournalEntry[] = isLost
+      ? [{ ...last, by: undefined, events: [], missedSinceMs: first.missedSinceMs ?? first.timeMs }]
+      : entries
     this.#pending = [...back, ...this.#pending]
     this.#pendingBytes += isLost ? 0 : sizeBytes
   }
@@ -163,8 +174,13 @@ export class Journal implements ChangeRecorder {
       return []
     }
     await mkdir(directory, { recursive: true, mode: 0o700 })
-    const numbers = (await readdir(directory)).map(numberOf).filter((number) => number > 0).sort((a, b) => a - b)
-    const files = await Promise.all(numbers.map(async (number) => ({ number, sizeBytes: (await stat(this.#path(number))).size, frames: 0 })))
+    const numbers = (await readdir(directory))
+      .map(numberOf)
+      .filter((number) => number > 0)
+      .sort((a, b) => a - b)
+    const files = await Promise.all(
+      numbers.map(async (number) => ({ number, sizeBytes: (await stat(this.#path(number))).size, frames: 0 })),
+    )
     for (const { number } of files.toReversed()) {
       const { frames, isWhole } = framesOf(await readFile(this.#path(number)))
       // Nobody reads beyond a torn end, so nothing is written behind it.
@@ -240,7 +256,11 @@ async function* changed(entries: AsyncIterable<JournalEntry>, change: (row: Row)
       ...entry,
       events: entry.events.map((event) => {
         if (event.kind === 'delete') return { ...event, previous: change(event.previous) }
-        return { ...event, value: change(event.value), previous: event.previous === undefined ? undefined : change(event.previous) }
+        return {
+          ...event,
+          value: change(event.value),
+          previous: event.previous === undefined ? undefined : change(event.previous),
+        }
       }),
     }
   }

@@ -5,7 +5,10 @@ import { isReplaceable } from '../../objects/pods/shutdown.ts'
 import type { Shares } from '../budget-shares.ts'
 
 /** `canMove`: another machine takes Pods. */
-export function judgeBudgets(shares: Shares, canMove: boolean): { readonly toEvict: readonly Pod[]; readonly forbidding: string | undefined } {
+export function judgeBudgets(
+  shares: Shares,
+  canMove: boolean,
+): { readonly toEvict: readonly Pod[]; readonly forbidding: string | undefined } {
   const toEvict = new Set<Pod>()
   let forbidding: string | undefined
   for (const [{ metadata, status }, covered] of shares) {

@@ -11,7 +11,11 @@ interface Member {
 /** A machine that is not back stops all others; one whose turn failed only itself. */
 export function rebootFindings(reboots: Reboots, peers: readonly Member[], nowMs: number): DoctorReport['findings'] {
   const { past, notes } = reboots
-  const missed = new Set(rebootTurnsOf(reboots).filter((turn) => isOverdue(turn, nowMs)).map(({ peer }) => peer))
+  const missed = new Set(
+    rebootTurnsOf(reboots)
+      .filter((turn) => isOverdue(turn, nowMs))
+      .map(({ peer }) => peer),
+  )
   return peers.flatMap(({ peer, name }) => {
     const isMissed = missed.has(peer)
     const note = notes[name]

@@ -31,7 +31,10 @@ export class OwnReboot {
   /** The turn that was acted on last, and how that went. */
   #attempt: { readonly sinceMs: number; readonly failure: string | undefined } | undefined
 
-  constructor(deps: { readonly clock: Clock; readonly logger: Logger; readonly system: System }, windows: readonly string[]) {
+  constructor(
+    deps: { readonly clock: Clock; readonly logger: Logger; readonly system: System },
+    windows: readonly string[],
+  ) {
     this.#deps = deps
     this.#windows = windows
   }

@@ -41,7 +41,8 @@ const hasPassed = (spanMs: number, sinceMs: number, nowMs: number): boolean => !
 const isSameBoot = (turn: Turn, { report }: Machine): boolean => report?.reboot?.bootId === turn.bootId
 
 /** Whether a machine should have been back long ago. */
-export const isOverdue = (turn: Turn, nowMs: number): boolean => turn.stage === 'rebooting' && hasPassed(rebootMostMs, turn.sinceMs, nowMs)
+export const isOverdue = (turn: Turn, nowMs: number): boolean =>
+  turn.stage === 'rebooting' && hasPassed(rebootMostMs, turn.sinceMs, nowMs)
 
 /** A turn with its machine. */
 interface Held {
@@ -63,7 +64,8 @@ const forbiddenBy = 'the disruption budget'
 export function planReboots(before: Reboots, view: RebootView): Reboots {
   const { machines, several, nowMs } = view
   const machineOf = new Map(machines.map((machine) => [machine.peer, machine]))
-  const isKept = ([peer, { endedMs }]: readonly [PeerId, PastTurn]): boolean => machineOf.has(peer) && !hasPassed(rebootPauseMs, endedMs, nowMs)
+  const isKept = ([peer, { endedMs }]: readonly [PeerId, PastTurn]): boolean =>
+    machineOf.has(peer) && !hasPassed(rebootPauseMs, endedMs, nowMs)
   const past = Object.fromEntries(Object.entries(before.past).filter(isKept))
   // A machine that was removed has its turn no more.
   const had = rebootTurnsOf(before).flatMap((turn): readonly Held[] => {
@@ -83,7 +85,9 @@ export function planReboots(before: Reboots, view: RebootView): Reboots {
     if (next.stage === 'rebooting' && turn.stage !== 'rebooting') down.push(machine)
   }
   const standing = { held, past, notes: before.notes }
-  return had.length > 0 && several === undefined ? noted(standing, view) : begin(standing, before.leaderNextMs ?? nowMs, view)
+  return had.length > 0 && several === undefined
+    ? noted(standing, view)
+    : begin(standing, before.leaderNextMs ?? nowMs, view)
 }
 
 /** The turn as it goes on, or how it has ended; undefined if it is given back unused. `down`: the machines that have leave. */
@@ -94,13 +98,17 @@ function goOn(turn: Turn, machine: Machine, down: readonly Machine[], view: Rebo
     case 'draining': {
       if (!isUp || !isSameBoot(turn, machine) || clusterHindrance(machine, view) !== undefined) return undefined
       const { toDrain, forbidding } = view.budgets(machine.name)
-      if (toDrain === 0 && forbidding === undefined && view.several?.fits(machine, down) !== false) return { ...turn, stage: 'rebooting', sinceMs: nowMs }
+      if (toDrain === 0 && forbidding === undefined && view.several?.fits(machine, down) !== false)
+        return { ...turn, stage: 'rebooting', sinceMs: nowMs }
       const failure = `${forbidding === undefined ? 'its Pods have not left' : `the disruption budget ${forbidding} has not let its Pods go`} within ${minutes} minutes`
       return hasPassed(rebootMostMs, turn.sinceMs, nowMs) ? { endedMs: nowMs, failure } : turn
     }
     case 'rebooting': {
-      if (!isSameBoot(turn, machine)) return isUp && machine.ready ? { ...turn, stage: 'returned', sinceMs: nowMs } : turn
-      const failure = machine.report?.reboot?.failure ?? (isUp && machine.ready && isOverdue(turn, nowMs) ? `it has not gone down within ${minutes} minutes` : undefined)
+      if (!isSameBoot(turn, machine))
+        return isUp && machine.ready ? { ...turn, stage: 'returned', sinceMs: nowMs } : turn
+      const failure =
+        machine.report?.reboot?.failure ??
+        (isUp && machine.ready && isOverdue(turn, nowMs) ? `it has not gone down within ${minutes} minutes` : undefined)
       return failure === undefined ? turn : { endedMs: nowMs, failure }
     }
     case 'returned':
@@ -113,17 +121,27 @@ function goOn(turn: Turn, machine: Machine, down: readonly Machine[], view: Rebo
 function begin(standing: Standing, leaderNextMs: number, view: RebootView): Reboots {
   const { machines, several, nowMs } = view
   const { held, past } = standing
-  const asking = machines.filter((machine) => machine.report?.reboot !== undefined && !held.some((one) => one.machine === machine))
+  const asking = machines.filter(
+    (machine) => machine.report?.reboot !== undefined && !held.some((one) => one.machine === machine),
+  )
   const candidates = asking.filter((machine) => hindrance(machine, past, view) === undefined)
-  const chosen = several === undefined ? candidates.toSorted(inOrder).slice(0, 1) : chooseBeside(standing, candidates.filter(several.isJudged), view)
+  const chosen =
+    several === undefined
+      ? candidates.toSorted(inOrder).slice(0, 1)
+      : chooseBeside(standing, candidates.filter(several.isJudged), view)
   const [first] = chosen
   const mayOthersAsk = machines.some((machine) => machine !== first && past[machine.peer] === undefined)
-  if (first?.leads === true && mayOthersAsk && !hasPassed(rebootLeaderWaitMs, leaderNextMs, nowMs)) return { ...noted(standing, view), leaderNextMs }
-  const begun = chosen.map((machine): Held => ({ machine, turn: { peer: machine.peer, bootId: machine.report?.reboot?.bootId ?? '', stage: 'draining', sinceMs: nowMs } }))
+  if (first?.leads === true && mayOthersAsk && !hasPassed(rebootLeaderWaitMs, leaderNextMs, nowMs))
+    return { ...noted(standing, view), leaderNextMs }
+  const begun = chosen.map((machine): Held => ({
+    machine,
+    turn: { peer: machine.peer, bootId: machine.report?.reboot?.bootId ?? '', stage: 'draining', sinceMs: nowMs },
+  }))
   return noted({ ...standing, held: [...held, ...begun] }, view)
 }
 
-const rebooted = (past: Reboots['past']): number => Object.values(past).filter(({ failure }) => failure === undefined).length
+const rebooted = (past: Reboots['past']): number =>
+  Object.values(past).filter(({ failure }) => failure === undefined).length
 
 /** The machines that are not back, if they are too many for others to go on. */
 function stoppers({ held, past }: Standing, nowMs: number): readonly Machine[] {
@@ -132,26 +150,41 @@ function stoppers({ held, past }: Standing, nowMs: number): readonly Machine[] {
 }
 
 /** Who gets a turn in a large cluster. */
-function chooseBeside(standing: Standing, candidates: readonly Machine[], { machines, several, nowMs }: RebootView): readonly Machine[] {
+function chooseBeside(
+  standing: Standing,
+  candidates: readonly Machine[],
+  { machines, several, nowMs }: RebootView,
+): readonly Machine[] {
   if (stoppers(standing, nowMs).length > 0) return []
   const away = standing.held.filter(({ turn }) => !isOverdue(turn, nowMs)).map(({ machine }) => machine)
-  return chooseSeveral({ machines, candidates, away, most: atOnce(machines.length, rebooted(standing.past)), fits: several?.fits })
+  return chooseSeveral({
+    machines,
+    candidates,
+    away,
+    most: atOnce(machines.length, rebooted(standing.past)),
+    fits: several?.fits,
+  })
 }
 
 /** Why a machine that asks for a turn does not get one, though nobody has it. */
 function hindrance(machine: Machine, past: Reboots['past'], view: RebootView): string | undefined {
   const last = past[machine.peer]
   const hours = rebootPauseMs / 3_600_000
-  if (last?.failure !== undefined) return `its last turn failed (${last.failure}), and it gets another ${hours} hours after that`
+  if (last?.failure !== undefined)
+    return `its last turn failed (${last.failure}), and it gets another ${hours} hours after that`
   if (last !== undefined) return `it has rebooted less than ${hours} hours ago`
   if (machine.state !== 'alive' || !machine.ready) return 'it is not Ready'
   const window = machine.report?.reboot?.waitsFor
   if (window !== undefined) return `its window is ${window}`
   const { forbidding } = view.budgets(machine.name)
-  return clusterHindrance(machine, view) ?? (forbidding === undefined ? undefined : `${forbiddenBy} ${forbidding} lets none of its Pods go`)
+  return (
+    clusterHindrance(machine, view) ??
+    (forbidding === undefined ? undefined : `${forbiddenBy} ${forbidding} lets none of its Pods go`)
+  )
 }
 
-const clusterHindrance = (machine: Machine, { machines, heldBy }: RebootView): string | undefined => heldBy ?? majorityHindrance(machine, machines)
+const clusterHindrance = (machine: Machine, { machines, heldBy }: RebootView): string | undefined =>
+  heldBy ?? majorityHindrance(machine, machines)
 
 function turnNote(turn: Turn, stopsAll: boolean, nowMs: number): string {
   if (turn.stage === 'draining') return 'it is its turn to reboot: Pods under disruption budgets leave it first'
@@ -179,5 +212,13 @@ function noted(standing: Standing, view: RebootView): Reboots {
     const note = noteOf(machine)
     return note === undefined ? [] : [[machine.name, note] as const]
   })
-  return { version: 1, ...turnFields(held.map(({ turn }) => turn), several !== undefined), past, notes: Object.fromEntries(notes) }
+  return {
+    version: 1,
+    ...turnFields(
+      held.map(({ turn }) => turn),
+      several !== undefined,
+    ),
+    past,
+    notes: Object.fromEntries(notes),
+  }
 }

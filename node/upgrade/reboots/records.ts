@@ -54,9 +54,12 @@ export interface Reboots {
 const textMostChars = 200
 
 /** Guests write some of it, and it is shown on terminals. */
-const text = (value: unknown): string => (typeof value === 'string' ? value.slice(0, textMostChars).replaceAll(/\p{C}/gu, ' ') : '')
-const fields = (value: unknown): readonly (readonly [string, unknown])[] => (isObject(value) ? Object.entries(value) : [])
-const failureIn = (value: unknown): { readonly failure?: string } => (isObject(value) && text(value['failure']) !== '' ? { failure: text(value['failure']) } : {})
+const text = (value: unknown): string =>
+  typeof value === 'string' ? value.slice(0, textMostChars).replaceAll(/\p{C}/gu, ' ') : ''
+const fields = (value: unknown): readonly (readonly [string, unknown])[] =>
+  isObject(value) ? Object.entries(value) : []
+const failureIn = (value: unknown): { readonly failure?: string } =>
+  isObject(value) && text(value['failure']) !== '' ? { failure: text(value['failure']) } : {}
 
 /** Reads a request; undefined unless it names a boot. */
 export function requestRecord(value: unknown): RebootRequest | undefined {
@@ -68,17 +71,27 @@ export function requestRecord(value: unknown): RebootRequest | undefined {
 function turnRecord(value: unknown): Turn | undefined {
   if (!isObject(value)) return undefined
   const stage = (['draining', 'rebooting', 'returned'] as const).find((each) => each === value['stage'])
-  return stage === undefined ? undefined : { peer: text(value['peer']), bootId: text(value['bootId']), stage, sinceMs: Number(value['sinceMs']) }
+  return stage === undefined
+    ? undefined
+    : { peer: text(value['peer']), bootId: text(value['bootId']), stage, sinceMs: Number(value['sinceMs']) }
 }
 
 function rebootsRecord(value: Json | undefined): Reboots {
   const stored: readonly unknown[] = Array.isArray(value?.['alongside']) ? value['alongside'] : []
   const turns = [value?.['turn'], ...stored].flatMap((each) => turnRecord(each) ?? [])
-  const past = fields(value?.['past']).map(([peer, each]) => [peer, { endedMs: isObject(each) ? Number(each['endedMs']) : 0, ...failureIn(each) }] as const)
+  const past = fields(value?.['past']).map(
+    ([peer, each]) => [peer, { endedMs: isObject(each) ? Number(each['endedMs']) : 0, ...failureIn(each) }] as const,
+  )
   const notes = fields(value?.['notes']).map(([name, note]) => [name, String(note)] as const)
   const leaderNextMs = value?.['leaderNextMs']
   const waiting = typeof leaderNextMs === 'number' ? { leaderNextMs } : {}
-  return { version: 1, ...turnFields(turns, value?.['isSeveral'] === true), ...waiting, past: Object.fromEntries(past), notes: Object.fromEntries(notes) }
+  return {
+    version: 1,
+    ...turnFields(turns, value?.['isSeveral'] === true),
+    ...waiting,
+    past: Object.fromEntries(past),
+    notes: Object.fromEntries(notes),
+  }
 }
 
 /** Records that were read: that of a large cluster is long, and is looked at every second. */
@@ -94,11 +107,19 @@ export function readReboots(store: Pick<StateReader, 'get'>): Reboots {
 }
 
 /** All turns of the record. */
-export const rebootTurnsOf = ({ turn, alongside = [] }: Reboots): readonly Turn[] => (turn === undefined ? [] : [turn, ...alongside])
+export const rebootTurnsOf = ({ turn, alongside = [] }: Reboots): readonly Turn[] =>
+  turn === undefined ? [] : [turn, ...alongside]
 
 /** The reverse. */
-export function turnFields([turn, ...alongside]: readonly Turn[], isSeveral: boolean): Pick<Reboots, 'isSeveral' | 'turn' | 'alongside'> {
-  return { ...(isSeveral ? { isSeveral } : {}), ...(turn === undefined ? {} : { turn }), ...(alongside.length === 0 ? {} : { alongside }) }
+export function turnFields(
+  [turn, ...alongside]: readonly Turn[],
+  isSeveral: boolean,
+): Pick<Reboots, 'isSeveral' | 'turn' | 'alongside'> {
+  return {
+    ...(isSeveral ? { isSeveral } : {}),
+    ...(turn === undefined ? {} : { turn }),
+    ...(alongside.length === 0 ? {} : { alongside }),
+  }
 }
 
 /** The turn of this machine, if it has one. */

@@ -25,4 +25,5 @@ function isIn(window: string, now: LocalTime): boolean {
 }
 
 /** Without any window it always may. */
-export const isInWindow = (windows: readonly string[], now: LocalTime): boolean => windows.length === 0 || windows.some((window) => isIn(window, now))
+export const isInWindow = (windows: readonly string[], now: LocalTime): boolean =>
+  windows.length === 0 || windows.some((window) => isIn(window, now))

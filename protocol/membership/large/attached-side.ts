@@ -9,8 +9,17 @@ import { type Placed, rankHolders } from './choice.ts'
 import { paceIn } from './heartbeat-pace.ts'
 import type { SideDeps } from './holder-side.ts'
 import {
-  attachedHolders, avoidedMs, cutOffMs, heartbeatAgainMs, heartbeatLateMs, heartbeatMs, holdersDeadMs, holderSilentMs, holderSilentRoundTrips,
-  searchSlowMs, searchWidths,
+  attachedHolders,
+  avoidedMs,
+  cutOffMs,
+  heartbeatAgainMs,
+  heartbeatLateMs,
+  heartbeatMs,
+  holdersDeadMs,
+  holderSilentMs,
+  holderSilentRoundTrips,
+  searchSlowMs,
+  searchWidths,
 } from './limits.ts'
 import { ToldStates } from './told-states.ts'
 
@@ -118,7 +127,14 @@ export class AttachedSide {
     const sinceMs = this.#deps.time.runMs
     const asked = this.#holder === undefined ? this.#order().slice(0, 1) : [this.#holder]
     const untilMs = sinceMs + this.#patienceMs(asked, 0)
-    const wait = this.#wait = { sinceMs, firstSequence: this.#sequence + 1, asked, untilMs, round: 0, isCutOff: false }
+    const wait = (this.#wait = {
+      sinceMs,
+      firstSequence: this.#sequence + 1,
+      asked,
+      untilMs,
+      round: 0,
+      isCutOff: false,
+    })
     if (this.#holder !== undefined) this.#askRival(this.#holder, nowMs)
     if (avoided > 0 || this.#holder === undefined) this.#choose()
     return wait
@@ -127,7 +143,8 @@ export class AttachedSide {
   #askRival(holder: PeerId, nowMs: BootMs): void {
     if (this.#rival !== undefined) this.#avoid(this.#rival, nowMs)
     // One that is cut off takes all others for dead.
-    const mayBe = (peer: PeerId): boolean => (this.#isHolderCutOff ? peer !== holder : this.#told.absent(peer) === undefined)
+    const mayBe = (peer: PeerId): boolean =>
+      this.#isHolderCutOff ? peer !== holder : this.#told.absent(peer) === undefined
     const best = this.#ranked.find((peer) => mayBe(peer) && !this.#avoided.has(peer))
     this.#rival = best === holder ? undefined : best
     if (this.#rival !== undefined) this.#beat(this.#rival, nowMs)
@@ -162,7 +179,8 @@ export class AttachedSide {
   }
 
   #giveHoldersUp(nowMs: BootMs): void {
-    for (const holder of this.#ranked) if (this.#told.absent(holder)?.state !== 'left') this.#told.set(holder, 'dead', nowMs)
+    for (const holder of this.#ranked)
+      if (this.#told.absent(holder)?.state !== 'left') this.#told.set(holder, 'dead', nowMs)
   }
 
   #patienceMs(asked: readonly PeerId[], round: number): number {
@@ -200,7 +218,13 @@ export class AttachedSide {
     const seen = to === this.#holder ? this.#told.seen : 0
     this.#sentMs = nowMs
     this.#roundTrips.pinged(to, sequence, nowMs)
-    this.#deps.send(to, { kind: 'heartbeat', sequence, seen, roundTripMs: Math.round(this.roundTripMs(to)), leaves: this.#hasLeft })
+    this.#deps.send(to, {
+      kind: 'heartbeat',
+      sequence,
+      seen,
+      roundTripMs: Math.round(this.roundTripMs(to)),
+      leaves: this.#hasLeft,
+    })
   }
 
   step(from: PeerId, message: AttachmentMessage, nowMs: BootMs): void {
@@ -252,7 +276,8 @@ export class AttachedSide {
       return
     }
     // Nobody listens there. After a whole turn that is true of all, and haste would only dial in a circle.
-    const isHopeless = loss === 'refused' && wait.asked.length === 1 && wait.asked[0] === peer && wait.round < this.#ranked.length
+    const isHopeless =
+      loss === 'refused' && wait.asked.length === 1 && wait.asked[0] === peer && wait.round < this.#ranked.length
     if (isHopeless) wait.untilMs = this.#deps.time.runMs
   }
 

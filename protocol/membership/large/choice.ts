@@ -26,9 +26,15 @@ export function rankHolders(self: PeerId, members: readonly Placed[]): readonly 
   const zone = members.find(({ peer }) => peer === self)?.zone
   const inZone = (some: readonly Placed[]): number => some.filter((one) => one.zone === zone).length
   const hasRoomNear = inZone(members) * holders.length <= nearShareMost * members.length * inZone(holders)
-  const scored = holders.map(({ peer, zone: its }) => ({ peer, isNear: its === zone, score: hashOf(`${self} ${peer}`) }))
+  const scored = holders.map(({ peer, zone: its }) => ({
+    peer,
+    isNear: its === zone,
+    score: hashOf(`${self} ${peer}`),
+  }))
   const byScore = scored.sort((a, b) => b.score - a.score)
   // Without room the near ones still come right after those in use: they are all that is left when the zone's line fails.
   const inUse = byScore.splice(0, hasRoomNear ? 0 : attachedHolders)
-  return [...inUse, ...byScore.filter(({ isNear }) => isNear), ...byScore.filter(({ isNear }) => !isNear)].map(({ peer }) => peer)
+  return [...inUse, ...byScore.filter(({ isNear }) => isNear), ...byScore.filter(({ isNear }) => !isNear)].map(
+    ({ peer }) => peer,
+  )
 }

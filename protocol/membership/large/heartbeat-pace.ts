@@ -44,7 +44,7 @@ export class HeartbeatPace {
 
   /** Slows down by a step for each period of overload, and speeds up by one for each longer period without. */
   review(load: Load, nowMs: BootMs): void {
-    const last = this.#last ??= { load, atMs: nowMs }
+    const last = (this.#last ??= { load, atMs: nowMs })
     const periodMs = nowMs - last.atMs
     if (periodMs < paceLimits.reviewMs) return
     this.#last = { load, atMs: nowMs }

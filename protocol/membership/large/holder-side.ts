@@ -8,8 +8,17 @@ import { Deadlines } from './deadlines.ts'
 import { HeardLists } from './heard-lists.ts'
 import { HeartbeatPace, paceField } from './heartbeat-pace.ts'
 import {
-  compareListsMs, heartbeatLateMs, heartbeatLateRoundTrips, heartbeatMs, holderSilentMs, holderSilentRoundTrips,
-  listPauseMs, orphanedMs, pushEachMs, pushPauseMs, reconnectMs,
+  compareListsMs,
+  heartbeatLateMs,
+  heartbeatLateRoundTrips,
+  heartbeatMs,
+  holderSilentMs,
+  holderSilentRoundTrips,
+  listPauseMs,
+  orphanedMs,
+  pushEachMs,
+  pushPauseMs,
+  reconnectMs,
 } from './limits.ts'
 import type { OwnTime } from './own-time.ts'
 import { StateFeed } from './state-feed.ts'
@@ -132,7 +141,10 @@ export class HolderSide {
   }
 
   #alive(): readonly PeerId[] {
-    return this.#holders.keys().filter((peer) => this.#holders.get(peer) === 'alive').toArray()
+    return this.#holders
+      .keys()
+      .filter((peer) => this.#holders.get(peer) === 'alive')
+      .toArray()
   }
 
   step(from: PeerId, message: AttachmentMessage, nowMs: BootMs): void {
@@ -161,7 +173,8 @@ export class HolderSide {
 
   #take(lists: readonly HeardList[], isComplete: boolean, nowMs: BootMs): void {
     for (const list of lists) {
-      const counts = list.holder === this.#deps.self || (this.#holders.has(list.holder) && !isGone(this.#holders.get(list.holder)))
+      const counts =
+        list.holder === this.#deps.self || (this.#holders.has(list.holder) && !isGone(this.#holders.get(list.holder)))
       if (counts) for (const peer of this.#lists.take(list)) this.#verdicts.review(peer, nowMs)
     }
     if (!isComplete) return
@@ -195,7 +208,8 @@ export class HolderSide {
       this.#lists.note(machine, 'unheard')
       this.#verdicts.review(machine, nowMs)
     }
-    for (const holder of this.#orphaned.take(hasPassed)) for (const machine of this.#lists.drop(holder)) this.#verdicts.review(machine, nowMs)
+    for (const holder of this.#orphaned.take(hasPassed))
+      for (const machine of this.#lists.drop(holder)) this.#verdicts.review(machine, nowMs)
     this.#verdicts.tick(nowMs)
     if (nowMs >= this.#listDueMs) this.#publish(nowMs)
     if (nowMs >= this.#nextMs.compare) this.#compare(nowMs)
@@ -229,12 +243,21 @@ export class HolderSide {
   }
 
   #compareWith(holder: PeerId): void {
-    this.#deps.send(holder, { kind: 'listVersions', versions: this.#lists.versions(), isStarting: this.#inherited !== undefined })
+    this.#deps.send(holder, {
+      kind: 'listVersions',
+      versions: this.#lists.versions(),
+      isStarting: this.#inherited !== undefined,
+    })
   }
 
   #push(nowMs: BootMs): void {
     const { own } = this.#lists
-    const message = { kind: 'memberStates', sequence: 0, isCutOff: this.#isCutOff, ...this.#feed.since(this.#pushed.twice) } as const
+    const message = {
+      kind: 'memberStates',
+      sequence: 0,
+      isCutOff: this.#isCutOff,
+      ...this.#feed.since(this.#pushed.twice),
+    } as const
     this.#nextMs.push = nowMs + Math.max(pushPauseMs, own.size * pushEachMs) * this.#pace.asked
     this.#pushed = { once: message.to, twice: this.#pushed.once }
     for (const machine of own) this.#deps.send(machine, message)

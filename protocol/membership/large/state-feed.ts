@@ -48,6 +48,10 @@ export class StateFeed {
   }
 
   #states(isWanted: (change: Change) => boolean): readonly StateOf[] {
-    return this.#changes.values().filter(isWanted).map(({ peer, state }) => ({ peer, state })).toArray()
+    return this.#changes
+      .values()
+      .filter(isWanted)
+      .map(({ peer, state }) => ({ peer, state }))
+      .toArray()
   }
 }

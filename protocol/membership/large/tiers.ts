@@ -119,7 +119,7 @@ export class Tiers {
     const machines = others.filter(({ role }) => role === 'guest').map(({ peer }) => peer)
     const before = new Map(this.#swim.members().map((member) => [member.peer, member]))
     const isNew = this.#holderSide === undefined
-    const side = this.#holderSide ??= new HolderSide(this.#deps, machines, nowMs)
+    const side = (this.#holderSide ??= new HolderSide(this.#deps, machines, nowMs))
     for (const member of others) {
       if (member.role === 'guest') continue
       if (side.has(member.peer)) side.remove(member.peer)
@@ -199,7 +199,7 @@ export class Tiers {
   members(): readonly Member[] {
     const side = this.#holderSide ?? this.#attachedSide
     if (side === undefined) return this.#swim.members()
-    return this.#cachedMembers ??= [...this.#swim.members(), ...side.missed()]
+    return (this.#cachedMembers ??= [...this.#swim.members(), ...side.missed()])
   }
 
   take(): TiersOutput {

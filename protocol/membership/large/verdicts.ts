@@ -11,7 +11,13 @@ import { paceLimits, unheardDeadMs } from './limits.ts'
 import type { OwnTime } from './own-time.ts'
 
 /** A member of which only the state is known here; its addresses are those of the agreed table. */
-export const memberIn = (peer: PeerId, state: MemberState, sinceMs: BootMs): Member => ({ peer, state, incarnation: 0, hint: noHint, sinceMs })
+export const memberIn = (peer: PeerId, state: MemberState, sinceMs: BootMs): Member => ({
+  peer,
+  state,
+  incarnation: 0,
+  hint: noHint,
+  sinceMs,
+})
 
 const noHint = { addresses: [], sequence: 0 } as const
 

@@ -25,9 +25,15 @@ const ratios: Readonly<Record<RatioKey, Readonly<Record<Baseline, Limit>>>> = {
 }
 
 /** The figures of one row; `baselineName` is what people read. */
-export function figuresOfRow({ key, name, unit, turns }: Row, baseline: Baseline, baselineName: string): readonly Figure[] {
-  if (key !== undefined && key !== 'memory') return compared({ name, unit, baseline: baselineName, limit: ratios[key][baseline] }, turns)
+export function figuresOfRow(
+  { key, name, unit, turns }: Row,
+  baseline: Baseline,
+  baselineName: string,
+): readonly Figure[] {
+  if (key !== undefined && key !== 'memory')
+    return compared({ name, unit, baseline: baselineName, limit: ratios[key][baseline] }, turns)
   const middle = medians(turns)
-  const ours = key === 'memory' ? count(name, middle.ours, unit, { atMost: residentMiB }) : shown(name, middle.ours, unit)
+  const ours =
+    key === 'memory' ? count(name, middle.ours, unit, { atMost: residentMiB }) : shown(name, middle.ours, unit)
   return [ours, shown(`${name}: ${baselineName}`, middle.baseline, unit)]
 }

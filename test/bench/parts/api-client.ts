@@ -35,7 +35,13 @@ const ours: Side = { name: 'Shoal', servers: order.peers, access: kubeconfigAcce
 async function startPlainTwin(): Promise<StartedSide> {
   const whole = await askOnce(ours, requests.get.copy()(0))
   const pod = whole.subarray(whole.indexOf('{'), whole.lastIndexOf('}') + 1).toString()
-  return startPlain({ kubeconfig: order.kubeconfig, host: '127.0.0.1', logFile: join(order.folder, 'plain.log'), pod, pods: size.pods })
+  return startPlain({
+    kubeconfig: order.kubeconfig,
+    host: '127.0.0.1',
+    logFile: join(order.folder, 'plain.log'),
+    pod,
+    pods: size.pods,
+  })
 }
 
 async function first(measure: () => Promise<readonly Figure[]>): Promise<readonly Figure[]> {
@@ -46,7 +52,11 @@ async function first(measure: () => Promise<readonly Figure[]>): Promise<readonl
 async function besideBaseline(): Promise<readonly Figure[]> {
   const missing = missingPrograms()
   const kind = missing.length === 0 ? 'kubernetes' : 'plain'
-  say(kind === 'kubernetes' ? 'in turns with three replicas of Kubernetes' : `in turns with a plain TLS server; not in the PATH: ${missing.join(', ')}`)
+  say(
+    kind === 'kubernetes'
+      ? 'in turns with three replicas of Kubernetes'
+      : `in turns with a plain TLS server; not in the PATH: ${missing.join(', ')}`,
+  )
   const baseline = kind === 'kubernetes' ? await startKubernetes('Kubernetes', threeReplicas) : await startPlainTwin()
   // Not before: the baseline would have the same priority.
   return first(async () => {
@@ -56,8 +66,8 @@ async function besideBaseline(): Promise<readonly Figure[]> {
 }
 
 const figures = [
-  ...order.only.some((stage) => stage !== 'quota') ? await besideBaseline() : [],
-  ...order.only.includes('quota') ? await first(() => quotaFigures(ours, size, say)) : [],
+  ...(order.only.some((stage) => stage !== 'quota') ? await besideBaseline() : []),
+  ...(order.only.includes('quota') ? await first(() => quotaFigures(ours, size, say)) : []),
 ]
 say(describeLoad())
 process.exitCode = answer(figures, order.options, (line) => process.stdout.write(`${line}\n`))

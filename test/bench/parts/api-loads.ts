@@ -22,7 +22,12 @@ const pods = `/api/v1/namespaces/${namespace}/pods`
 export const requests = {
   create: new Template('POST', pods, podOf(namespace, '######')),
   get: new Template('GET', `${pods}/pod-######`),
-  patch: new Template('PATCH', `${pods}/pod-######`, { metadata: { labels: { turn: '++++++' } } }, 'application/merge-patch+json'),
+  patch: new Template(
+    'PATCH',
+    `${pods}/pod-######`,
+    { metadata: { labels: { turn: '++++++' } } },
+    'application/merge-patch+json',
+  ),
   list: new Template('GET', pods),
   listOne: new Template('GET', `${pods}?limit=1`),
   deleteAll: new Template('DELETE', pods),
@@ -67,7 +72,8 @@ export interface Watching {
 /** Resolves after that time. */
 export const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
-const revisionIn = (answer: Buffer | undefined): number => Number(/"resourceVersion":"(\d+)"/.exec(answer?.toString('latin1') ?? '')?.[1])
+const revisionIn = (answer: Buffer | undefined): number =>
+  Number(/"resourceVersion":"(\d+)"/.exec(answer?.toString('latin1') ?? '')?.[1])
 
 function addressOf({ servers }: Side, at: number): Address {
   const server = servers[at % servers.length]
@@ -96,7 +102,10 @@ function refuseFailures(side: Side, { failures, count }: LoadResult): void {
   if (failures > 0) throw new Error(`${side.name}: ${failures} of ${count + failures} requests failed`)
 }
 
-async function runLoop(side: Side, { template, clients, numberOf, durationMs = longestMs, ...options }: Loop): Promise<LoadResult & { readonly spentMs: number }> {
+async function runLoop(
+  side: Side,
+  { template, clients, numberOf, durationMs = longestMs, ...options }: Loop,
+): Promise<LoadResult & { readonly spentMs: number }> {
   const asks = (await connect(side, clients)).map((connection) => ({ connection, fill: template.copy() }))
   const beforeMs = processorMsOf(side)
   const result = await runLoad({ clients, durationMs, firstClient: 0, ...options }, async (client, turn) => {
@@ -112,7 +121,11 @@ async function runLoop(side: Side, { template, clients, numberOf, durationMs = l
 export async function load(side: Side, loop: Loop): Promise<Throughput> {
   const result = await runLoop(side, loop)
   refuseFailures(side, result)
-  return { perSecond: (result.count / result.elapsedMs) * 1000, p99Ms: quantile(result.latenciesMs, 0.99), processorMs: result.spentMs / result.count }
+  return {
+    perSecond: (result.count / result.elapsedMs) * 1000,
+    p99Ms: quantile(result.latenciesMs, 0.99),
+    processorMs: result.spentMs / result.count,
+  }
 }
 
 /** How many requests of a load were not refused. */
@@ -129,12 +142,15 @@ export async function listBesideOthers(side: Side, durationMs: number, numberOf:
   const listAgain = async (): Promise<void> => {
     while (!isOver) {
       const startMs = performance.now()
-      if (await connection.ask(requests.list.bytes) !== 200) throw new Error(`${side.name}: a list was refused`)
+      if ((await connection.ask(requests.list.bytes)) !== 200) throw new Error(`${side.name}: a list was refused`)
       seconds.push((performance.now() - startMs) / 1000)
     }
   }
   const loop = { ...others, durationMs, numberOf }
-  const loads = Promise.all([load(first, { ...loop, template: requests.get }), load(first, { ...loop, template: requests.patch })])
+  const loads = Promise.all([
+    load(first, { ...loop, template: requests.get }),
+    load(first, { ...loop, template: requests.patch }),
+  ])
   const [[gets, patches]] = await Promise.all([loads.finally(() => (isOver = true)), listAgain()])
   connection.close()
   return { seconds: median(seconds), getP99Ms: gets.p99Ms, patchP99Ms: patches.p99Ms }
@@ -146,8 +162,10 @@ async function openWatches(side: Side, count: number): Promise<readonly RawWatch
   const watches: RawWatch[] = []
   while (watches.length < count) {
     const length = Math.min(openAtOnce, count - watches.length)
-    const opening = Array.from({ length }, (_, at) => RawWatch.open(addressOf(side, watches.length + at), side.access, request))
-    watches.push(...await Promise.all(opening))
+    const opening = Array.from({ length }, (_, at) =>
+      RawWatch.open(addressOf(side, watches.length + at), side.access, request),
+    )
+    watches.push(...(await Promise.all(opening)))
   }
   return watches
 }
@@ -157,18 +175,24 @@ export async function watchP99Ms(side: Side, { watchers, perSecond, durationMs, 
   const watches = await openWatches(side, watchers)
   const asks = (await connect(side, writers)).map((connection) => ({ connection, fill: requests.patch.copy() }))
   const changes: { readonly sentMs: number; readonly revision: number }[] = []
-  const result = await runLoad({ clients: writers, durationMs, firstClient: 0, everyMs: (writers / perSecond) * 1000 }, async (client, turn) => {
-    const sentMs = performance.now()
-    const answer = await asks[client]?.connection.whole(asks[client].fill(numberOf(client, turn)))
-    changes.push({ sentMs, revision: revisionIn(answer) })
-  })
+  const result = await runLoad(
+    { clients: writers, durationMs, firstClient: 0, everyMs: (writers / perSecond) * 1000 },
+    async (client, turn) => {
+      const sentMs = performance.now()
+      const answer = await asks[client]?.connection.whole(asks[client].fill(numberOf(client, turn)))
+      changes.push({ sentMs, revision: revisionIn(answer) })
+    },
+  )
   refuseFailures(side, result)
   const untilMs = performance.now() + longestMs
-  while (watches.some(({ arrivalsMs }) => arrivalsMs.length < changes.length) && performance.now() < untilMs) await wait(50)
+  while (watches.some(({ arrivalsMs }) => arrivalsMs.length < changes.length) && performance.now() < untilMs)
+    await wait(50)
   for (const one of [...watches, ...asks.map(({ connection }) => connection)]) one.close()
   // Every watcher gets all changes in the order of their revisions.
   changes.sort((a, b) => a.revision - b.revision)
-  const latenciesMs = watches.flatMap(({ arrivalsMs }) => changes.map(({ sentMs }, at) => (arrivalsMs[at] ?? Infinity) - sentMs))
+  const latenciesMs = watches.flatMap(({ arrivalsMs }) =>
+    changes.map(({ sentMs }, at) => (arrivalsMs[at] ?? Infinity) - sentMs),
+  )
   return quantile(latenciesMs, 0.99)
 }
 

@@ -3,7 +3,17 @@
 import { readFileSync } from 'node:fs'
 import { residentMiB } from '../idle.ts'
 import { inTurns, medians, pick, type Turn } from '../turns.ts'
-import { deletionSeconds, listBesideOthers, load, type Loop, type NumberOf, requests, type Throughput, wait, watchP99Ms } from './api-loads.ts'
+import {
+  deletionSeconds,
+  listBesideOthers,
+  load,
+  type Loop,
+  type NumberOf,
+  requests,
+  type Throughput,
+  wait,
+  watchP99Ms,
+} from './api-loads.ts'
 import type { Side } from './api-sides.ts'
 import { type Stage, stages } from './api-stages.ts'
 
@@ -24,8 +34,15 @@ export const apiSizes: { readonly full: ApiSize; readonly quick: ApiSize } = {
 }
 
 /** `share` is the part of all Pods that so many clients create; the last create what is left. */
-const creates = [{ key: 'create1', clients: 1, share: 0.1 }, { key: 'create16', clients: 16, share: 0.3 }, { key: 'create64', clients: 64, share: undefined }] as const
-const watches = [{ key: 'watch1000', watchers: 1_000, perSecond: 10 }, { key: 'watch100', watchers: 100, perSecond: 100 }] as const
+const creates = [
+  { key: 'create1', clients: 1, share: 0.1 },
+  { key: 'create16', clients: 16, share: 0.3 },
+  { key: 'create64', clients: 64, share: undefined },
+] as const
+const watches = [
+  { key: 'watch1000', watchers: 1_000, perSecond: 10 },
+  { key: 'watch100', watchers: 100, perSecond: 100 },
+] as const
 const getClients = 32
 const patchClients = 64
 const fillClients = 64
@@ -35,7 +52,19 @@ const needingPods: readonly Stage[] = ['memory', 'patch', 'list', 'watch1000', '
 const pauseMs = 500
 
 /** The rows whose ratio has a bound. */
-export type RatioKey = 'get' | 'create1' | 'create16' | 'create64' | 'createP99' | 'patch' | 'list' | 'othersGet' | 'othersPatch' | 'watch1000' | 'watch100' | 'deletion'
+export type RatioKey =
+  | 'get'
+  | 'create1'
+  | 'create16'
+  | 'create64'
+  | 'createP99'
+  | 'patch'
+  | 'list'
+  | 'othersGet'
+  | 'othersPatch'
+  | 'watch1000'
+  | 'watch100'
+  | 'deletion'
 
 /** One thing that was measured on both sides. */
 export interface Row {
@@ -63,17 +92,23 @@ class Rounds {
     this.#say = say
   }
 
-  #inTurns<Sample>(rounds: number, measure: (side: Side, round: number) => Promise<Sample>): Promise<readonly Turn<Sample>[]> {
-    const turnOf = (side: Side) => async (round: number): Promise<Sample> => {
-      await wait(pauseMs)
-      return measure(side, round)
-    }
+  #inTurns<Sample>(
+    rounds: number,
+    measure: (side: Side, round: number) => Promise<Sample>,
+  ): Promise<readonly Turn<Sample>[]> {
+    const turnOf =
+      (side: Side) =>
+      async (round: number): Promise<Sample> => {
+        await wait(pauseMs)
+        return measure(side, round)
+      }
     return inTurns(rounds, { ours: turnOf(this.#sides.ours), baseline: turnOf(this.#sides.baseline) })
   }
 
   #add(key: Row['key'], name: string, unit: string, turns: readonly Turn<number>[]): void {
     this.rows.push({ key, name, unit, turns })
-    const describe = (side: keyof Turn<Side>): string => `${this.#sides[side].name} ${turns.map((turn) => turn[side].toFixed(2)).join(', ')} ${unit}`
+    const describe = (side: keyof Turn<Side>): string =>
+      `${this.#sides[side].name} ${turns.map((turn) => turn[side].toFixed(2)).join(', ')} ${unit}`
     this.#say(`${name}: ${describe('ours')}; ${describe('baseline')}`)
   }
 
@@ -81,17 +116,36 @@ class Rounds {
     const { rounds, spanMs } = this.#size
     // The plain server keeps nothing, and would be through a given number of requests before it is warm.
     const forPlain = { turns: Infinity, durationMs: Math.max(1_000, spanMs / 2) }
-    const turns = await this.#inTurns(rounds, (side, round) => load(side, { ...loopOf(round), ...(side.access === undefined ? forPlain : {}) }))
-    this.#add(key, name, '/s', pick(turns, ({ perSecond }) => perSecond))
+    const turns = await this.#inTurns(rounds, (side, round) =>
+      load(side, { ...loopOf(round), ...(side.access === undefined ? forPlain : {}) }),
+    )
+    this.#add(
+      key,
+      name,
+      '/s',
+      pick(turns, ({ perSecond }) => perSecond),
+    )
     const spent = medians(pick(turns, ({ processorMs }) => processorMs))
-    this.#say(`${name}: processor time of the API servers for each, ${spent.ours.toFixed(2)} ms and ${spent.baseline.toFixed(2)} ms`)
+    this.#say(
+      `${name}: processor time of the API servers for each, ${spent.ours.toFixed(2)} ms and ${spent.baseline.toFixed(2)} ms`,
+    )
     return turns
   }
 
   async gets(): Promise<void> {
     const name = `GET of a Pod, ${getClients} clients`
-    const turns = await this.#loads('get', name, () => ({ template: requests.get, clients: getClients, numberOf: () => 0, durationMs: this.#size.spanMs }))
-    this.#add(undefined, `${name}, p99`, 'ms', pick(turns, ({ p99Ms }) => p99Ms))
+    const turns = await this.#loads('get', name, () => ({
+      template: requests.get,
+      clients: getClients,
+      numberOf: () => 0,
+      durationMs: this.#size.spanMs,
+    }))
+    this.#add(
+      undefined,
+      `${name}, p99`,
+      'ms',
+      pick(turns, ({ p99Ms }) => p99Ms),
+    )
   }
 
   async creates(): Promise<void> {
@@ -102,11 +156,19 @@ class Rounds {
       const each = Math.ceil(wanted / clients / rounds)
       const name = `create, ${clients} clients`
       const turns = await this.#loads(key, name, (round) => ({
-        template: requests.create, clients, turns: each,
+        template: requests.create,
+        clients,
+        turns: each,
         numberOf: (client, turn) => first + (round * each + turn) * clients + client,
       }))
       this.#made += rounds * each * clients
-      if (share === undefined) this.#add('createP99', `${name}, p99`, 'ms', pick(turns, ({ p99Ms }) => p99Ms))
+      if (share === undefined)
+        this.#add(
+          'createP99',
+          `${name}, p99`,
+          'ms',
+          pick(turns, ({ p99Ms }) => p99Ms),
+        )
     }
   }
 
@@ -114,33 +176,62 @@ class Rounds {
   async fill(): Promise<void> {
     const first = this.#made
     const turns = Math.ceil((this.#size.pods - first) / fillClients)
-    const loop: Loop = { template: requests.create, clients: fillClients, turns, durationMs: Infinity, numberOf: (client, turn) => first + turn * fillClients + client }
+    const loop: Loop = {
+      template: requests.create,
+      clients: fillClients,
+      turns,
+      durationMs: Infinity,
+      numberOf: (client, turn) => first + turn * fillClients + client,
+    }
     if (turns > 0) await this.#inTurns(1, (side) => load(side, loop))
   }
 
   async patches(): Promise<void> {
-    const loop = { template: requests.patch, clients: patchClients, numberOf: this.#anyPod, durationMs: this.#size.spanMs }
+    const loop = {
+      template: requests.patch,
+      clients: patchClients,
+      numberOf: this.#anyPod,
+      durationMs: this.#size.spanMs,
+    }
     await this.#loads('patch', `patch, ${patchClients} clients`, () => loop)
   }
 
   async lists(): Promise<void> {
     const { pods, rounds, spanMs } = this.#size
     const turns = await this.#inTurns(rounds, (side) => listBesideOthers(side, spanMs, this.#anyPod))
-    this.#add('list', `LIST of ${pods} Pods`, 's', pick(turns, ({ seconds }) => seconds))
-    this.#add('othersGet', "LIST: others' GET meanwhile, p99", 'ms', pick(turns, ({ getP99Ms }) => getP99Ms))
-    this.#add('othersPatch', "LIST: others' PATCH meanwhile, p99", 'ms', pick(turns, ({ patchP99Ms }) => patchP99Ms))
+    this.#add(
+      'list',
+      `LIST of ${pods} Pods`,
+      's',
+      pick(turns, ({ seconds }) => seconds),
+    )
+    this.#add(
+      'othersGet',
+      "LIST: others' GET meanwhile, p99",
+      'ms',
+      pick(turns, ({ getP99Ms }) => getP99Ms),
+    )
+    this.#add(
+      'othersPatch',
+      "LIST: others' PATCH meanwhile, p99",
+      'ms',
+      pick(turns, ({ patchP99Ms }) => patchP99Ms),
+    )
   }
 
   async watches(): Promise<void> {
     const { rounds, spanMs } = this.#size
     for (const { key, watchers, perSecond } of watches.filter((one) => this.#only.includes(one.key))) {
-      const turns = await this.#inTurns(rounds, (side) => watchP99Ms(side, { watchers, perSecond, durationMs: spanMs, numberOf: this.#anyPod }))
+      const turns = await this.#inTurns(rounds, (side) =>
+        watchP99Ms(side, { watchers, perSecond, durationMs: spanMs, numberOf: this.#anyPod }),
+      )
       this.#add(key, `${watchers} watchers, ${perSecond} changes/s: until each has it, p99`, 'ms', turns)
     }
   }
 
   async memory(what: string, afterMs: number): Promise<void> {
-    const largestMiB = ({ servers }: Side): number => Math.max(...servers.map(({ pid }) => residentMiB(readFileSync(`/proc/${pid}/status`, 'utf8'))))
+    const largestMiB = ({ servers }: Side): number =>
+      Math.max(...servers.map(({ pid }) => residentMiB(readFileSync(`/proc/${pid}/status`, 'utf8'))))
     const read = (): readonly Turn<number>[] => pick([this.#sides], largestMiB)
     this.#add(undefined, `resident with ${what}, at once`, 'MiB', read())
     await wait(afterMs)
@@ -148,12 +239,22 @@ class Rounds {
   }
 
   async deletion(): Promise<void> {
-    this.#add('deletion', `deletion of ${this.#size.pods} Pods that never ran`, 's', await this.#inTurns(1, deletionSeconds))
+    this.#add(
+      'deletion',
+      `deletion of ${this.#size.pods} Pods that never ran`,
+      's',
+      await this.#inTurns(1, deletionSeconds),
+    )
   }
 }
 
 /** Runs the rounds of these stages. Throws if a request fails on either side. */
-export async function measureRounds(sides: Turn<Side>, size: ApiSize, say: (line: string) => void, only: readonly Stage[] = stages): Promise<readonly Row[]> {
+export async function measureRounds(
+  sides: Turn<Side>,
+  size: ApiSize,
+  say: (line: string) => void,
+  only: readonly Stage[] = stages,
+): Promise<readonly Row[]> {
   const rounds = new Rounds(sides, size, say, only)
   if (only.includes('get')) await rounds.gets()
   await rounds.creates()

@@ -34,7 +34,8 @@ async function insist(plane: ControlPlane, server: Address, request: Template): 
     const status = await connection.ask(request.bytes).finally(() => connection.close())
     return status < 300 || status === alreadyExists
   })
-  if (Number.isNaN(took)) throw new Error(['Kubernetes did not start in time. Its programs said last:', ...plane.lastWords()].join('\n'))
+  if (Number.isNaN(took))
+    throw new Error(['Kubernetes did not start in time. Its programs said last:', ...plane.lastWords()].join('\n'))
 }
 
 async function prepare(plane: ControlPlane, controllers: boolean): Promise<void> {
@@ -72,5 +73,10 @@ export async function startPlain(order: PlainOrder): Promise<StartedSide> {
     child.stdin.end()
     await exited
   }
-  return { name: 'a plain server', servers: [{ host: order.host, port: Number(port.toString()), pid: child.pid ?? 0 }], access: undefined, end }
+  return {
+    name: 'a plain server',
+    servers: [{ host: order.host, port: Number(port.toString()), pid: child.pid ?? 0 }],
+    access: undefined,
+    end,
+  }
 }

@@ -60,17 +60,36 @@ class BarePods {
     for (const { lib, count } of this.#machines) {
       const root = join(lib, folder)
       mkdirSync(join(root, 'files'), { recursive: true })
-      await must('sh', '-c', 'tar -xOf "$1" layer.tar | tar -x -C "$2"', 'sh', join(this.#cluster.home, 'images/busybox.tar'), join(root, 'files'))
+      await must(
+        'sh',
+        '-c',
+        'tar -xOf "$1" layer.tar | tar -x -C "$2"',
+        'sh',
+        join(this.#cluster.home, 'images/busybox.tar'),
+        join(root, 'files'),
+      )
       await must('runc', 'spec', '--bundle', root)
-      const { process, linux, ...rest } = JSON.parse(readFileSync(join(root, 'config.json'), 'utf8')) as ContainerDescription
-      const { plugins, ...network } = JSON.parse(readFileSync(join(lib, 'shoal/cni/10-shoal.conflist'), 'utf8')) as NetworkConfiguration
+      const { process, linux, ...rest } = JSON.parse(
+        readFileSync(join(root, 'config.json'), 'utf8'),
+      ) as ContainerDescription
+      const { plugins, ...network } = JSON.parse(
+        readFileSync(join(lib, 'shoal/cni/10-shoal.conflist'), 'utf8'),
+      ) as NetworkConfiguration
       writeFileSync(join(root, 'network.json'), JSON.stringify({ ...network, ...plugins[0] }))
       for (let number = 1; number <= count; number++) {
-        const namespaces = linux.namespaces.map((one) => (one.type === 'network' ? { ...one, path: `/run/netns/bench-${number}` } : one))
+        const namespaces = linux.namespaces.map((one) =>
+          one.type === 'network' ? { ...one, path: `/run/netns/bench-${number}` } : one,
+        )
         mkdirSync(join(root, String(number)))
-        writeFileSync(join(root, String(number), 'config.json'), JSON.stringify({
-          ...rest, process: { ...process, terminal: false, args: ['/bin/sleep', '1000000'] }, root: { path: `/var/lib/${folder}/files`, readonly: true }, linux: { ...linux, namespaces },
-        }))
+        writeFileSync(
+          join(root, String(number), 'config.json'),
+          JSON.stringify({
+            ...rest,
+            process: { ...process, terminal: false, args: ['/bin/sleep', '1000000'] },
+            root: { path: `/var/lib/${folder}/files`, readonly: true },
+            linux: { ...linux, namespaces },
+          }),
+        )
       }
     }
   }
@@ -87,7 +106,24 @@ class BarePods {
     const user = rootless ? ['-U', '--preserve-credentials'] : []
     const environment = [`PATH=${config.path}`, `PLUGINS=${config.cniPlugins}`, 'RUNC=runc', `MACHINE=${pid}`]
     const all = `cd /var/lib/${folder} && TIMEFORMAT="%U %S" && time seq ${count} | xargs -P ${atATime} -n 1 sh -c "$1" sh`
-    const said = await must('nsenter', '-t', String(pid), ...user, '-m', '-p', '-n', '-u', '-i', 'env', ...environment, 'bash', '-c', all, 'bash', script)
+    const said = await must(
+      'nsenter',
+      '-t',
+      String(pid),
+      ...user,
+      '-m',
+      '-p',
+      '-n',
+      '-u',
+      '-i',
+      'env',
+      ...environment,
+      'bash',
+      '-c',
+      all,
+      'bash',
+      script,
+    )
     const [, own, kernel] = /(\d+\.\d+) (\d+\.\d+)\s*$/.exec(said) ?? []
     return Number(own) + Number(kernel)
   }
@@ -113,7 +149,10 @@ export async function makeBarePods(cluster: BenchCluster, count: number): Promis
     if (pid === undefined) throw new Error(`${name} does not run`)
     return { pid, lib, count: Math.floor((count + at) / machines.length) }
   })
-  const bare = new BarePods(cluster, shares.filter((share) => share.count > 0))
+  const bare = new BarePods(
+    cluster,
+    shares.filter((share) => share.count > 0),
+  )
   try {
     await bare.prepare()
     const cost = await bare.forEach(makeOne)

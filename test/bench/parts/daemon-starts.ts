@@ -13,7 +13,8 @@ export function startsIn(log: string): readonly number[] {
   return [...log.matchAll(/^\{.*"processorMs":(\d+).*"this peer serves"/gm)].map((match) => Number(match[1]) / 1000)
 }
 
-const startsOf = (cluster: BenchCluster, name: string): readonly number[] => startsIn(readFileSync(join(cluster.local.machine(name).log, 'daemon.log'), 'utf8'))
+const startsOf = (cluster: BenchCluster, name: string): readonly number[] =>
+  startsIn(readFileSync(join(cluster.local.machine(name).log, 'daemon.log'), 'utf8'))
 
 /** Of the first start of each machine. */
 export function firstStarts(cluster: BenchCluster): readonly number[] {
@@ -26,7 +27,9 @@ export async function restarts(cluster: BenchCluster): Promise<readonly number[]
   for (const name of cluster.names) {
     const before = startsOf(cluster, name).length
     await cluster.local.killDaemon(name)
-    await secondsUntil(performance.now(), restartTimeoutSeconds, () => Promise.resolve(startsOf(cluster, name).length > before))
+    await secondsUntil(performance.now(), restartTimeoutSeconds, () =>
+      Promise.resolve(startsOf(cluster, name).length > before),
+    )
     samples.push(startsOf(cluster, name)[before] ?? Number.NaN)
     await new Promise((resolve) => setTimeout(resolve, restMs))
   }

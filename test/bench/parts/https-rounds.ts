@@ -22,30 +22,48 @@ export async function writeCertificate(folder: string): Promise<void> {
 export function startTraefik(port: number, backend: number, folder: string): ChildProcess {
   const pair = { certFile: join(folder, 'tls.crt'), keyFile: join(folder, 'tls.key') }
   const file = join(folder, 'traefik.yaml')
-  writeFileSync(file, JSON.stringify({
-    http: {
-      routers: { web: { rule: 'Host(`web.test`)', service: 'web', tls: {} } },
-      services: { web: { loadBalancer: { servers: [{ url: `http://127.0.0.1:${backend}` }] } } },
-    },
-    tls: { stores: { default: { defaultCertificate: pair } } },
-  }))
-  const words = [`--entrypoints.web.address=127.0.0.1:${port}`, `--providers.file.filename=${file}`, '--global.checknewversion=false', '--global.sendanonymoususage=false']
-  return spawn('taskset', ['--cpu-list', '0', condaProgram('traefik'), ...words], { stdio: ['ignore', 'ignore', 'inherit'] })
+  writeFileSync(
+    file,
+    JSON.stringify({
+      http: {
+        routers: { web: { rule: 'Host(`web.test`)', service: 'web', tls: {} } },
+        services: { web: { loadBalancer: { servers: [{ url: `http://127.0.0.1:${backend}` }] } } },
+      },
+      tls: { stores: { default: { defaultCertificate: pair } } },
+    }),
+  )
+  const words = [
+    `--entrypoints.web.address=127.0.0.1:${port}`,
+    `--providers.file.filename=${file}`,
+    '--global.checknewversion=false',
+    '--global.sendanonymoususage=false',
+  ]
+  return spawn('taskset', ['--cpu-list', '0', condaProgram('traefik'), ...words], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  })
 }
 
 function ask(session: ClientHttp2Session | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
-    const stream = session?.request({ ':authority': 'web.test', 'user-agent': 'bench', 'accept': '*/*' })
-    stream?.once('response', (headers) => (headers[':status'] === 200 ? stream.resume().once('end', resolve) : reject(new Error(`status ${headers[':status']}`))))
+    const stream = session?.request({ ':authority': 'web.test', 'user-agent': 'bench', accept: '*/*' })
+    stream?.once('response', (headers) =>
+      headers[':status'] === 200
+        ? stream.resume().once('end', resolve)
+        : reject(new Error(`status ${headers[':status']}`)),
+    )
     stream?.once('error', reject)
   })
 }
 
 /** So many clients with one request under way each: what a proxy answers in a second. */
 export async function http2Round(port: number, clients: number, durationMs: number): Promise<Round> {
-  const sessions = Array.from({ length: Math.ceil(clients / streamsOfOne) }, () => connect(`https://127.0.0.1:${port}`, { servername: 'web.test', rejectUnauthorized: false }))
+  const sessions = Array.from({ length: Math.ceil(clients / streamsOfOne) }, () =>
+    connect(`https://127.0.0.1:${port}`, { servername: 'web.test', rejectUnauthorized: false }),
+  )
   await Promise.all(sessions.map((session) => once(session, 'connect')))
-  const result = await runLoad({ clients, durationMs, firstClient: 0 }, (client) => ask(sessions[client % sessions.length]))
+  const result = await runLoad({ clients, durationMs, firstClient: 0 }, (client) =>
+    ask(sessions[client % sessions.length]),
+  )
   for (const session of sessions) session.destroy()
   return roundOf([result])
 }

@@ -43,12 +43,20 @@ const podAddress = (node: number, host: number): string => `10.${128 + (node >> 
 const template = (labels: { readonly [name: string]: string }) => ({
   metadata: { labels },
   spec: {
-    containers: [{
-      name: 'main', image: 'registry.example/web:1.2.3', imagePullPolicy: 'IfNotPresent' as const, ports: [{ name: 'http', containerPort: 8080 }],
-      env: [{ name: 'LOG_LEVEL', value: 'info' }, { name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
-      resources: { requests: { cpu: '100m', memory: '64Mi' }, limits: { memory: '128Mi' } },
-      readinessProbe: { httpGet: { path: '/ready', port: 'http' }, periodSeconds: 5 },
-    }],
+    containers: [
+      {
+        name: 'main',
+        image: 'registry.example/web:1.2.3',
+        imagePullPolicy: 'IfNotPresent' as const,
+        ports: [{ name: 'http', containerPort: 8080 }],
+        env: [
+          { name: 'LOG_LEVEL', value: 'info' },
+          { name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } },
+        ],
+        resources: { requests: { cpu: '100m', memory: '64Mi' }, limits: { memory: '128Mi' } },
+        readinessProbe: { httpGet: { path: '/ready', port: 'http' }, periodSeconds: 5 },
+      },
+    ],
   },
 })
 
@@ -73,8 +81,15 @@ export class LargeCluster {
   private constructor(api: ApiFixture) {
     this.api = api
     this.client = createClient(api.transport())
-    this.informers = new Informers({ client: this.client, clock, logger: silentLogger, shared: this.#objects }, { fromLocalCopy: true })
-    this.#events = createEventRecorder({ client: this.client, clock, random: seededRandom(2), logger: silentLogger, metrics: noMetrics }, 'kubelet', 'node')
+    this.informers = new Informers(
+      { client: this.client, clock, logger: silentLogger, shared: this.#objects },
+      { fromLocalCopy: true },
+    )
+    this.#events = createEventRecorder(
+      { client: this.client, clock, random: seededRandom(2), logger: silentLogger, metrics: noMetrics },
+      'kubelet',
+      'node',
+    )
   }
 
   /** Begins with Nodes and one application. */
@@ -84,7 +99,8 @@ export class LargeCluster {
     // What every peer follows; its kubelet sees its Pods so as well.
     for (const type of [nodes, pods, services, endpointSlices]) cluster.informers.of<never>(type as never)
     cluster.informers.of(pods).onChange(({ kind, object }) => {
-      if (cluster.#works.length > 0 && kind !== 'deleted' && object.spec?.nodeName !== undefined && !isPodReady(object)) void cluster.#run(object)
+      if (cluster.#works.length > 0 && kind !== 'deleted' && object.spec?.nodeName !== undefined && !isPodReady(object))
+        void cluster.#run(object)
     })
     cluster.informers.start()
     await cluster.informers.whenSynced()
@@ -112,13 +128,27 @@ export class LargeCluster {
     this.nodeNames.push(name)
     const amounts = { cpu: '64', memory: '256Gi', pods: '500' }
     const now = timestamp(clock.wallMs())
-    await this.client.resource(nodes).create({ metadata: { name, labels: { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': `zone-${number % 3}` } } })
-    await this.client.resource(nodes).patch(name, undefined, {
-      status: {
-        addresses: [{ type: 'InternalIP', address: nodeAddress(number) }], capacity: amounts, allocatable: amounts,
-        conditions: [{ type: 'Ready', status: 'True', reason: 'KubeletReady', lastTransitionTime: now, lastHeartbeatTime: now }],
+    await this.client.resource(nodes).create({
+      metadata: {
+        name,
+        labels: { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': `zone-${number % 3}` },
       },
-    }, { subresource: 'status' })
+    })
+    await this.client.resource(nodes).patch(
+      name,
+      undefined,
+      {
+        status: {
+          addresses: [{ type: 'InternalIP', address: nodeAddress(number) }],
+          capacity: amounts,
+          allocatable: amounts,
+          conditions: [
+            { type: 'Ready', status: 'True', reason: 'KubeletReady', lastTransitionTime: now, lastHeartbeatTime: now },
+          ],
+        },
+      },
+      { subresource: 'status' },
+    )
   }
 
   /** Controllers and scheduler, as on the peer that holds these works. */
@@ -127,9 +157,30 @@ export class LargeCluster {
     const members = this.nodeNames.map((name) => ({ name, peerId: name, state: 'alive', sinceMs }) as const)
     const membership: MembershipView = { members: () => members, onChange: () => () => undefined }
     const works: WorksView = { epoch: () => 1, onChange: () => () => undefined, progress: () => undefined }
-    const takeover: TakeoverView = { nodeIsOver: () => Promise.resolve(false), peerIsOver: () => Promise.resolve(false) }
-    const deps = { clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership, works, takeover, objects: this.#objects, transport: () => this.api.controllersTransport() }
-    this.#works = [createControllers({ ...deps, afterLongTurn, rootCa: this.api.authority.certificate, agreedTimeMs: () => clock.wallMs() }), createScheduler(deps)]
+    const takeover: TakeoverView = {
+      nodeIsOver: () => Promise.resolve(false),
+      peerIsOver: () => Promise.resolve(false),
+    }
+    const deps = {
+      clock,
+      logger: silentLogger,
+      metrics: noMetrics,
+      random: seededRandom(1),
+      membership,
+      works,
+      takeover,
+      objects: this.#objects,
+      transport: () => this.api.controllersTransport(),
+    }
+    this.#works = [
+      createControllers({
+        ...deps,
+        afterLongTurn,
+        rootCa: this.api.authority.certificate,
+        agreedTimeMs: () => clock.wallMs(),
+      }),
+      createScheduler(deps),
+    ]
     for (const part of this.#works) await part.start()
   }
 
@@ -142,11 +193,18 @@ export class LargeCluster {
   async deploy(names: readonly string[]): Promise<void> {
     for (const name of names) {
       const labels = { app: name }
-      await this.client.resource(services).create({ metadata: { name, namespace }, spec: { selector: labels, ports: [{ name: 'http', port: 80, targetPort: 'http' }] } })
-      await this.client.resource(deployments).create({ metadata: { name, namespace, labels }, spec: { replicas: podsPerApp, selector: { matchLabels: labels }, template: template(labels) } })
+      await this.client.resource(services).create({
+        metadata: { name, namespace },
+        spec: { selector: labels, ports: [{ name: 'http', port: 80, targetPort: 'http' }] },
+      })
+      await this.client.resource(deployments).create({
+        metadata: { name, namespace, labels },
+        spec: { replicas: podsPerApp, selector: { matchLabels: labels }, template: template(labels) },
+      })
     }
     for (const name of names) {
-      while ((await this.client.resource(deployments).get(name, namespace)).status?.readyReplicas !== podsPerApp) await wait(20)
+      while ((await this.client.resource(deployments).get(name, namespace)).status?.readyReplicas !== podsPerApp)
+        await wait(20)
     }
     await this.whenQuiet()
   }
@@ -169,33 +227,92 @@ export class LargeCluster {
     const [number, host] = [this.nodeNames.indexOf(node), this.#addresses.get(node) ?? 2]
     this.#addresses.set(node, host + 1)
     const [ip, now] = [podAddress(number, host), timestamp(clock.wallMs())]
-    const conditions = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'].map((type) => ({ type, status: 'True', lastTransitionTime: now }))
-    const containerStatuses = [{
-      name: 'main', ready: true, started: true, restartCount: 0, image: 'registry.example/web:1.2.3', imageID: `sha256:${'ab'.repeat(32)}`, containerID: `containerd://${'cd'.repeat(32)}`,
-      state: { running: { startedAt: now } },
-    }]
-    await this.client.resource(pods).patch(name, namespace, { status: { phase: 'Running', hostIP: nodeAddress(number), hostIPs: [{ ip: nodeAddress(number) }], podIP: ip, podIPs: [{ ip }], startTime: now, conditions, containerStatuses } }, { subresource: 'status' })
-    for (const [reason, message] of [['Pulled', 'Container image "registry.example/web:1.2.3" already present on machine'], ['Created', 'Created container: main'], ['Started', 'Started container main']] as const) {
+    const conditions = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'].map(
+      (type) => ({ type, status: 'True', lastTransitionTime: now }),
+    )
+    const containerStatuses = [
+      {
+        name: 'main',
+        ready: true,
+        started: true,
+        restartCount: 0,
+        image: 'registry.example/web:1.2.3',
+        imageID: `sha256:${'ab'.repeat(32)}`,
+        containerID: `containerd://${'cd'.repeat(32)}`,
+        state: { running: { startedAt: now } },
+      },
+    ]
+    await this.client.resource(pods).patch(
+      name,
+      namespace,
+      {
+        status: {
+          phase: 'Running',
+          hostIP: nodeAddress(number),
+          hostIPs: [{ ip: nodeAddress(number) }],
+          podIP: ip,
+          podIPs: [{ ip }],
+          startTime: now,
+          conditions,
+          containerStatuses,
+        },
+      },
+      { subresource: 'status' },
+    )
+    for (const [reason, message] of [
+      ['Pulled', 'Container image "registry.example/web:1.2.3" already present on machine'],
+      ['Created', 'Created container: main'],
+      ['Started', 'Started container main'],
+    ] as const) {
       this.#events.event(referenceTo(pods, pod, 'spec.containers{main}'), 'Normal', reason, message)
     }
   }
 
   /** Every copy has names, uids and addresses of its own, and its Pods are on the next Nodes. */
   #renaming(): Renaming {
-    const own = this.informers.of(pods).cache.list().filter(({ metadata }) => metadata.labels?.['app'] === original)
+    const own = this.informers
+      .of(pods)
+      .cache.list()
+      .filter(({ metadata }) => metadata.labels?.['app'] === original)
     const places = [...new Set(own.map(({ spec }) => spec?.nodeName ?? ''))]
-    const uids = new Set(this.#kept.flat().flatMap((event) => (event.kind === 'put' ? [...Buffer.from(event.value.value).toString().matchAll(/"uid":"([^"]+)"/g)].map((found) => found[1] ?? '') : [])))
+    const uids = new Set(
+      this.#kept.flat().flatMap((event) =>
+        event.kind === 'put'
+          ? [
+              ...Buffer.from(event.value.value)
+                .toString()
+                .matchAll(/"uid":"([^"]+)"/g),
+            ].map((found) => found[1] ?? '')
+          : [],
+      ),
+    )
     const clusterIp = this.informers.of(services).cache.get(`${namespace}/${original}`)?.spec?.clusterIP ?? ''
-    const words = new Map<string, (copy: number) => string>([[original, (copy) => `app-${copy}`], [clusterIp, (copy) => `10.96.${1 + (copy >> 8)}.${copy & 255}`]])
+    const words = new Map<string, (copy: number) => string>([
+      [original, (copy) => `app-${copy}`],
+      [clusterIp, (copy) => `10.96.${1 + (copy >> 8)}.${copy & 255}`],
+    ])
     for (const uid of uids) words.set(uid, (copy) => `${copy.toString(16).padStart(8, '0')}${uid.slice(8)}`)
-    const placeOf = (name: string, copy: number): number => (places.indexOf(name) + copy * places.length) % this.nodeNames.length
+    const placeOf = (name: string, copy: number): number =>
+      (places.indexOf(name) + copy * places.length) % this.nodeNames.length
     for (const name of places) words.set(name, (copy) => nodeName(placeOf(name, copy)))
-    for (const name of places) words.set(nodeAddress(this.nodeNames.indexOf(name)), (copy) => nodeAddress(placeOf(name, copy)))
+    for (const name of places)
+      words.set(nodeAddress(this.nodeNames.indexOf(name)), (copy) => nodeAddress(placeOf(name, copy)))
     for (const { status, spec } of own) {
       const host = Number(status?.podIP?.split('.')[3])
-      words.set(status?.podIP ?? '', (copy) => podAddress(placeOf(spec?.nodeName ?? '', copy), host + Math.floor((copy * places.length) / this.nodeNames.length)))
+      words.set(status?.podIP ?? '', (copy) =>
+        podAddress(
+          placeOf(spec?.nodeName ?? '', copy),
+          host + Math.floor((copy * places.length) / this.nodeNames.length),
+        ),
+      )
     }
-    const pattern = new RegExp([...words.keys()].sort((a, b) => b.length - a.length).map((word) => word.replaceAll('.', '\\.')).join('|'), 'g')
+    const pattern = new RegExp(
+      [...words.keys()]
+        .sort((a, b) => b.length - a.length)
+        .map((word) => word.replaceAll('.', '\\.'))
+        .join('|'),
+      'g',
+    )
     return (text, copy) => text.replace(pattern, (word) => words.get(word)?.(copy) ?? word)
   }
 
@@ -203,19 +320,29 @@ export class LargeCluster {
     return events.map((event): Write => {
       if (event.kind === 'delete') return { kind: 'delete', key: this.#rename(event.previous.key, copy) }
       const { key, value } = event.value
-      return { kind: 'put', key: this.#rename(key, copy), value: Buffer.from(this.#rename(Buffer.from(value).toString(), copy)), terminating: false }
+      return {
+        kind: 'put',
+        key: this.#rename(key, copy),
+        value: Buffer.from(this.#rename(Buffer.from(value).toString(), copy)),
+        terminating: false,
+      }
     })
   }
 
   /** Adds copies until there are so many Pods: their rows, as if they had been there for an hour. Events are those of the last hour, of `withEvents` of them. */
   async fill(podCount: number, withEvents = 1): Promise<void> {
-    const last = new Map(this.#kept.flat().map((event) => [event.kind === 'put' ? event.value.key : event.previous.key, event] as const))
+    const last = new Map(
+      this.#kept.flat().map((event) => [event.kind === 'put' ? event.value.key : event.previous.key, event] as const),
+    )
     const rows = [...last.values()].filter(({ kind }) => kind === 'put')
     const [events, others] = [rows.filter((event) => isEvent(event)), rows.filter((event) => !isEvent(event))]
     while (this.podCount < podCount) {
       for (let more = Math.min(100, Math.ceil((podCount - this.podCount) / podsPerApp)); more > 0; more--) {
         const copy = ++this.#copies
-        await this.api.agreed.commit({ conditions: [], writes: this.#copied(copy % Math.round(1 / withEvents) === 0 ? [...others, ...events] : others, copy) })
+        await this.api.agreed.commit({
+          conditions: [],
+          writes: this.#copied(copy % Math.round(1 / withEvents) === 0 ? [...others, ...events] : others, copy),
+        })
       }
       await wait(10)
     }
@@ -223,7 +350,16 @@ export class LargeCluster {
 
   /** An entry of the log that writes this. */
   entryOf(index: number, writes: readonly Write[]): Entry {
-    return { term: 1, index, timeMs: clock.wallMs(), body: { kind: 'command', proposal: { peer: 'one', counter: index }, command: encodeTransaction({ conditions: [], writes }) } }
+    return {
+      term: 1,
+      index,
+      timeMs: clock.wallMs(),
+      body: {
+        kind: 'command',
+        proposal: { peer: 'one', counter: index },
+        command: encodeTransaction({ conditions: [], writes }),
+      },
+    }
   }
 
   async stop(): Promise<void> {
@@ -233,4 +369,5 @@ export class LargeCluster {
   }
 }
 
-const isEvent = (event: RowEvent): boolean => event.kind === 'put' && event.value.key.startsWith('/registry/core/events/')
+const isEvent = (event: RowEvent): boolean =>
+  event.kind === 'put' && event.value.key.startsWith('/registry/core/events/')

@@ -22,8 +22,12 @@ const order: PlainOrder = JSON.parse(process.argv[2] ?? '')
 const { certificate, key } = kubeconfigAccess(order.kubeconfig)
 const log = openSync(order.logFile, 'w')
 
-const answerOf = (body: string): Buffer => Buffer.from(`HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`)
-const listOf = (count: number): Buffer => answerOf(`{"metadata":{"resourceVersion":"1"},"items":[${Array.from({ length: count }, () => order.pod).join()}]}`)
+const answerOf = (body: string): Buffer =>
+  Buffer.from(
+    `HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
+  )
+const listOf = (count: number): Buffer =>
+  answerOf(`{"metadata":{"resourceVersion":"1"},"items":[${Array.from({ length: count }, () => order.pod).join()}]}`)
 const answers = { one: answerOf(order.pod), all: listOf(order.pods), none: listOf(0) }
 const eventLine = `{"type":"MODIFIED","object":${order.pod}}\n`
 const event = Buffer.from(`${Buffer.byteLength(eventLine).toString(16)}\r\n${eventLine}\r\n`)

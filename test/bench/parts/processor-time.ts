@@ -15,7 +15,10 @@ export interface TimeUsed {
 /** Reads /proc/PID/stat (proc_pid_stat(5): fields 2 and 14 to 17). */
 export function timeUsed(stat: string): TimeUsed {
   const end = stat.lastIndexOf(')')
-  const fields = stat.slice(end + 2).split(' ').map(Number)
+  const fields = stat
+    .slice(end + 2)
+    .split(' ')
+    .map(Number)
   const sum = (first: number): number => (fields[first] ?? 0) + (fields[first + 1] ?? 0)
   return { name: stat.slice(stat.indexOf('(') + 1, end), ownTicks: sum(11), childrenTicks: sum(13) }
 }
@@ -38,7 +41,8 @@ function read(pid: number): string | undefined {
 
 /** Whether a container runs in the cluster in this folder: each Pod has a shim. */
 export function hasContainers(home: string): boolean {
-  const below = (pid: number): boolean => childrenOf(pid).some((child) => timeUsed(read(child) ?? '').name.startsWith('containerd-shim') || below(child))
+  const below = (pid: number): boolean =>
+    childrenOf(pid).some((child) => timeUsed(read(child) ?? '').name.startsWith('containerd-shim') || below(child))
   return below(yardPid(home) ?? 0)
 }
 

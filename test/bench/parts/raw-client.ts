@@ -17,12 +17,24 @@ export interface Address {
 }
 
 /** Opens a connection whose bytes go to `arrived`; they are gone when it returns. Whoever needs no access is not asked who he is either. */
-async function open(address: Address, access: Access | undefined, arrived: (bytes: Buffer) => void): Promise<TLSSocket> {
-  const known = access === undefined ? { rejectUnauthorized: false } : { ca: access.ca, cert: access.certificate, key: access.key }
+async function open(
+  address: Address,
+  access: Access | undefined,
+  arrived: (bytes: Buffer) => void,
+): Promise<TLSSocket> {
+  const known =
+    access === undefined ? { rejectUnauthorized: false } : { ca: access.ca, cert: access.certificate, key: access.key }
   // The types of Node leave out that connect() of tls takes this as that of net does.
   const options: ConnectionOptions & { readonly onread: object } = {
-    ...address, ...known,
-    onread: { buffer: shared, callback: (size: number) => { arrived(shared.subarray(0, size)); return true } },
+    ...address,
+    ...known,
+    onread: {
+      buffer: shared,
+      callback: (size: number) => {
+        arrived(shared.subarray(0, size))
+        return true
+      },
+    },
   }
   const socket = connect(options)
   socket.setNoDelay(true)
@@ -166,8 +178,15 @@ export class Template {
   constructor(method: string, path: string, body?: object, type = 'application/json') {
     const text = body === undefined ? '' : JSON.stringify(body)
     const about = body === undefined ? '' : `Content-Type: ${type}\r\nContent-Length: ${Buffer.byteLength(text)}\r\n`
-    this.bytes = Buffer.from(`${method} ${path} HTTP/1.1\r\nHost: shoal\r\nUser-Agent: bench\r\nAccept: application/json\r\n${about}\r\n${text}`)
-    const places = (mark: string): readonly number[] => this.bytes.toString('latin1').split(mark).slice(0, -1).map((part, at, parts) => parts.slice(0, at).reduce((sum, { length }) => sum + length + digits, part.length))
+    this.bytes = Buffer.from(
+      `${method} ${path} HTTP/1.1\r\nHost: shoal\r\nUser-Agent: bench\r\nAccept: application/json\r\n${about}\r\n${text}`,
+    )
+    const places = (mark: string): readonly number[] =>
+      this.bytes
+        .toString('latin1')
+        .split(mark)
+        .slice(0, -1)
+        .map((part, at, parts) => parts.slice(0, at).reduce((sum, { length }) => sum + length + digits, part.length))
     this.#numbers = places(numberMark)
     this.#news = places(newMark)
   }

@@ -2,7 +2,16 @@
 // They use no code of Shoal's, so they stay the same when Shoal changes.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, fdatasyncSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  fdatasyncSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -25,7 +34,10 @@ export interface Start {
 export async function startBareNode(): Promise<Start> {
   const script = 'renice -n 0 $$ > /dev/null 2>&1; exec "$0" -e "$1"'
   const startMs = performance.now()
-  const child = spawn('sh', ['-c', script, process.execPath, tellProcessorTime], { stdio: ['ignore', 'pipe', 'inherit'], detached: true })
+  const child = spawn('sh', ['-c', script, process.execPath, tellProcessorTime], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    detached: true,
+  })
   const [microseconds] = await Promise.all([text(child.stdout), once(child, 'exit')])
   return { seconds: (performance.now() - startMs) / 1000, processorSeconds: Number(microseconds) / 1e6 }
 }
@@ -34,7 +46,10 @@ export async function startBareNode(): Promise<Start> {
 export async function bareNodeStart(): Promise<Start> {
   const starts: Start[] = []
   while (starts.length < nodeStartRepeats) starts.push(await startBareNode())
-  return { seconds: median(starts.map(({ seconds }) => seconds)), processorSeconds: median(starts.map(({ processorSeconds }) => processorSeconds)) }
+  return {
+    seconds: median(starts.map(({ seconds }) => seconds)),
+    processorSeconds: median(starts.map(({ processorSeconds }) => processorSeconds)),
+  }
 }
 
 /** The median time of some repeats. */

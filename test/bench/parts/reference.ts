@@ -42,6 +42,10 @@ export async function besideReference<Result>(measure: () => Result | Promise<Re
 }
 
 /** Two figures: a time without a bound, and its ratio to the reference computation with one. */
-export function referenced(name: string, { result: ms, referenceMs: unitMs }: Referenced<number>, atMost: number): readonly Figure[] {
+export function referenced(
+  name: string,
+  { result: ms, referenceMs: unitMs }: Referenced<number>,
+  atMost: number,
+): readonly Figure[] {
   return [shown(name, ms, 'ms'), ratio(`${name}: ratio to the reference`, ms / unitMs, { atMost })]
 }

@@ -36,11 +36,21 @@ const [role = '', batchBytes = '8000'] = process.argv.slice(2)
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 const keyOf = (text: string): PeerKey => peerKeyFromBytes(Buffer.from(text, 'base64'), '')
 
-async function start(key: PeerKey, members: readonly PeerKey[]): Promise<{ readonly host: Host; readonly gossip: Gossip }> {
-  const trust = new Trust('', members.map(({ peerId }) => peerId), [])
+async function start(
+  key: PeerKey,
+  members: readonly PeerKey[],
+): Promise<{ readonly host: Host; readonly gossip: Gossip }> {
+  const trust = new Trust(
+    '',
+    members.map(({ peerId }) => peerId),
+    [],
+  )
   const host = await Host.create(trust, { key: key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic: gossipTopic(cluster) })
   const refusals = new Refusals({ clock, logger: silentLogger, metrics: noMetrics })
-  const gossip = new Gossip({ host, trust, clock, logger: silentLogger, refusals, key, cluster, isPresent: () => true }, () => undefined)
+  const gossip = new Gossip(
+    { host, trust, clock, logger: silentLogger, refusals, key, cluster, isPresent: () => true },
+    () => undefined,
+  )
   await gossip.start()
   await host.handle(greeting, (_from, stream) => void stream.close())
   return { host, gossip }
@@ -63,8 +73,27 @@ async function publish(): Promise<WireAnswer> {
   if (self === undefined) throw new Error('no key')
   const { host, gossip } = await start(self, members)
   const publishOne = (index: number): void => {
-    const entries: readonly Entry[] = [{ term: 1, index, timeMs: 1, body: { kind: 'command', proposal: { peer: self.peerId, counter: index }, command: new Uint8Array(Number(batchBytes)) } }]
-    gossip.publish({ cluster, leader: self.peerId, term: 1, first: index, last: index, chain: chainOf(entries), entries })
+    const entries: readonly Entry[] = [
+      {
+        term: 1,
+        index,
+        timeMs: 1,
+        body: {
+          kind: 'command',
+          proposal: { peer: self.peerId, counter: index },
+          command: new Uint8Array(Number(batchBytes)),
+        },
+      },
+    ]
+    gossip.publish({
+      cluster,
+      leader: self.peerId,
+      term: 1,
+      first: index,
+      last: index,
+      chain: chainOf(entries),
+      entries,
+    })
   }
   const costOfBatches = async (first: number): Promise<number> => {
     const before = process.cpuUsage()
@@ -79,7 +108,10 @@ async function publish(): Promise<WireAnswer> {
   const aloneMs = await costOfBatches(1 + batches)
   const child = fork(import.meta.filename, ['audience'], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
   try {
-    const audience: Audience = { keys: members.map((key) => Buffer.from(peerKeyBytes(key)).toString('base64')), addresses: host.addresses() }
+    const audience: Audience = {
+      keys: members.map((key) => Buffer.from(peerKeyBytes(key)).toString('base64')),
+      addresses: host.addresses(),
+    }
     child.send(audience)
     await once(child, 'message')
     await wait(settleMs)

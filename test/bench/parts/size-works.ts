@@ -82,7 +82,11 @@ function decisionMs(cluster: LargeCluster): number {
   const before = busyMs()
   for (let number = 0; number < decisions; number++) {
     const like = pods[number]
-    const pod: Pod = { ...like, metadata: { ...like?.metadata, uid: `new-${number}` }, spec: { ...like?.spec, containers: like?.spec?.containers ?? [], nodeName: undefined } }
+    const pod: Pod = {
+      ...like,
+      metadata: { ...like?.metadata, uid: `new-${number}` },
+      spec: { ...like?.spec, containers: like?.spec?.containers ?? [], nodeName: undefined },
+    }
     const decision = decide(pod, snapshot.cluster(surroundings), plugins, random)
     if (decision.kind !== 'node') throw new Error(decision.message)
     snapshot.assume(pod, decision.name)
@@ -94,7 +98,7 @@ async function costOfPod(cluster: LargeCluster, prefix: string): Promise<number>
   const costs: number[] = []
   for (let round = 0; round < rounds; round++) {
     const names = Array.from({ length: newApps }, (_, number) => `${prefix}-${round}-${number}`)
-    costs.push(await costOf(() => cluster.deploy(names)) / newApps / podsPerApp)
+    costs.push((await costOf(() => cluster.deploy(names))) / newApps / podsPerApp)
   }
   return median(costs)
 }
@@ -115,18 +119,33 @@ async function sample(cluster: LargeCluster, pods: number): Promise<SizeSample> 
   const memoryWithWorksMiB = usedMiB()
   const podMs = await costOfPod(cluster, `new-${pods}`)
   await cluster.stopWorks()
-  return { pods, memoryMiB, memoryWithWorksMiB, takeoverMs, longestTurnMs: turns.max / 1e6, podMs, decisionMs: decisionMs(cluster) }
+  return {
+    pods,
+    memoryMiB,
+    memoryWithWorksMiB,
+    takeoverMs,
+    longestTurnMs: turns.max / 1e6,
+    podMs,
+    decisionMs: decisionMs(cluster),
+  }
 }
 
 /** The whole state as a newcomer gets it, and as a peer finds it on its disk. */
-async function stateOnItsWay(cluster: LargeCluster): Promise<Pick<SizeAnswer, 'snapshotMiB' | 'snapshotMs' | 'openMs'>> {
+async function stateOnItsWay(
+  cluster: LargeCluster,
+): Promise<Pick<SizeAnswer, 'snapshotMiB' | 'snapshotMs' | 'openMs'>> {
   const directory = mkdtempSync(join(tmpdir(), 'shoal-size-'))
   const deps = { clock, logger: silentLogger, metrics: noMetrics }
   try {
     const first = await openStore(deps, { directory })
     const rows = cluster.api.agreed.store.range('').items
     for (let at = 0; at < rows.length; at += rowsTogether) {
-      first.apply([cluster.entryOf(1 + at / rowsTogether, rows.slice(at, at + rowsTogether).map(({ key, value }) => ({ kind: 'put', key, value, terminating: false })))])
+      first.apply([
+        cluster.entryOf(
+          1 + at / rowsTogether,
+          rows.slice(at, at + rowsTogether).map(({ key, value }) => ({ kind: 'put', key, value, terminating: false })),
+        ),
+      ])
     }
     const packedMs = busyMs()
     const source = await first.snapshot()
@@ -155,6 +174,6 @@ for (const prefix of ['warm', 'warmer']) await costOfPod(cluster, prefix)
 await cluster.stopWorks()
 const samples: SizeSample[] = []
 for (const pods of order) samples.push(await sample(cluster, pods))
-const result: SizeAnswer = { samples, ...await stateOnItsWay(cluster) }
+const result: SizeAnswer = { samples, ...(await stateOnItsWay(cluster)) }
 await cluster.stop()
 process.stdout.write(JSON.stringify(result), () => process.exit(0))

@@ -76,26 +76,53 @@ async function seconds(work: () => Promise<unknown>): Promise<number> {
 function roundsOf(bench: InstantBench, home: string, onFrozen: (frozenMs: number) => void): () => Promise<string> {
   const client = createClient(bench.api)
   const assignment = { key, holders: ['holder'], everyMs: 300_000, requests: [] }
-  bench.api.put('/api/v1/persistentvolumes', { metadata: { name: volume, annotations: { [assignmentAnnotation]: storedText(assignment) } } })
-  bench.api.put(`/api/v1/namespaces/${copiesNamespace}/secrets`, { metadata: { name: keySecretName(key) }, data: { [keyField]: btoa(password) } })
+  bench.api.put('/api/v1/persistentvolumes', {
+    metadata: { name: volume, annotations: { [assignmentAnnotation]: storedText(assignment) } },
+  })
+  bench.api.put(`/api/v1/namespaces/${copiesNamespace}/secrets`, {
+    metadata: { name: keySecretName(key) },
+    data: { [keyField]: btoa(password) },
+  })
   const files = new FolderFiles(join(home, 'held'))
-  const repositories = new Repositories({ client, holders: { filesOf: () => Promise.resolve(files) }, cacheDirectory: join(home, 'cache') })
+  const repositories = new Repositories({
+    client,
+    holders: { filesOf: () => Promise.resolve(files) },
+    cacheDirectory: join(home, 'cache'),
+  })
   const instants: VolumeInstants = {
-    use: (name, wish, read) => bench.instants.use(name, wish, (instant) => {
-      onFrozen(instant.frozenMs)
-      return read(instant)
-    }),
+    use: (name, wish, read) =>
+      bench.instants.use(name, wish, (instant) => {
+        onFrozen(instant.frozenMs)
+        return read(instant)
+      }),
     copyTo: (name, target) => bench.instants.copyTo(name, target),
     whenUnused: (name, signal) => bench.instants.whenUnused(name, signal),
     forget: (name) => bench.instants.forget(name),
   }
-  const deps = { client, repositories, instants, clock: systemClock(), logger: silentLogger, recorder: { event: () => undefined }, fingerprint: fingerprintOf }
-  const order = { assignment, deliveries: [{ holder: 'holder', tags: [] }], learnt: new Map<string, Learnt>(), signal: new AbortController().signal }
+  const deps = {
+    client,
+    repositories,
+    instants,
+    clock: systemClock(),
+    logger: silentLogger,
+    recorder: { event: () => undefined },
+    fingerprint: fingerprintOf,
+  }
+  const order = {
+    assignment,
+    deliveries: [{ holder: 'holder', tags: [] }],
+    learnt: new Map<string, Learnt>(),
+    signal: new AbortController().signal,
+  }
   const read = () => client.resource(persistentVolumes).get(volume, undefined)
   return async () => {
     await new Round({ ...deps, volumesDirectory: bench.volumesDirectory }, { ...order, volume: await read() }).run()
-    const { failures: [failure], repositories: [repository] } = recordOf(await read())
-    if (failure !== undefined || repository === undefined) throw new Error(`the round brought no copy: ${failure?.reason}`)
+    const {
+      failures: [failure],
+      repositories: [repository],
+    } = recordOf(await read())
+    if (failure !== undefined || repository === undefined)
+      throw new Error(`the round brought no copy: ${failure?.reason}`)
     return repository.name
   }
 }
@@ -115,15 +142,22 @@ export async function measureCopies(setting: CopiesSetting, say: (line: string) 
     const folder = join(bench.volumesDirectory, volume)
     await makeVolumeFolder(folder)
     writePieces(folder, setting, 0, 1)
-    const writing = 'open my $file, "+<", $ARGV[0] or die; syswrite STDOUT, "ready"; while (1) { sysseek $file, 0, 0; syswrite $file, ++$n; select undef, undef, undef, 0.01 }'
+    const writing =
+      'open my $file, "+<", $ARGV[0] or die; syswrite STDOUT, "ready"; while (1) { sysseek $file, 0, 0; syswrite $file, ++$n; select undef, undef, undef, 0.01 }'
     await bench.run('pod', volume, ['perl', '-e', writing, shapes[shape](0).file])
     await pause(settleMs)
     const frozenMs: number[] = []
     const round = roundsOf(bench, home.folder, (tookMs) => frozenMs.push(tookMs))
     // With the same key file both spend the same time on deriving the key.
     cpSync(join(home.folder, 'held', await round()), join(home.folder, 'alone'), { recursive: true })
-    const env = { ...process.env, RESTIC_REPOSITORY: join(home.folder, 'alone'), RESTIC_PASSWORD: password, RESTIC_CACHE_DIR: join(home.folder, 'cache-alone') }
-    const alone = () => run('nice', ['-n', '19', 'restic', 'backup', '--quiet', volume], { env, cwd: bench.volumesDirectory })
+    const env = {
+      ...process.env,
+      RESTIC_REPOSITORY: join(home.folder, 'alone'),
+      RESTIC_PASSWORD: password,
+      RESTIC_CACHE_DIR: join(home.folder, 'cache-alone'),
+    }
+    const alone = () =>
+      run('nice', ['-n', '19', 'restic', 'backup', '--quiet', volume], { env, cwd: bench.volumesDirectory })
     await alone()
     const turns = await inTurns(rounds, {
       baseline: async (number) => {
@@ -136,9 +170,19 @@ export async function measureCopies(setting: CopiesSetting, say: (line: string) 
       ours: () => seconds(round),
     })
     const name = `${mebibytes} MiB in ${shape}${type === undefined ? '' : ` on ${type}`}`
-    say(`${name}: ${turns.map(({ ours, baseline }) => `${ours.toFixed(2)} s to ${baseline.toFixed(2)} s`).join(', ')}; frozen for ${frozenMs.map(Math.round).join(', ')} ms`)
+    say(
+      `${name}: ${turns.map(({ ours, baseline }) => `${ours.toFixed(2)} s to ${baseline.toFixed(2)} s`).join(', ')}; frozen for ${frozenMs.map(Math.round).join(', ')} ms`,
+    )
     return [
-      ...compared({ name: `${name}: a round with 1 % changed`, unit: 's', baseline: 'restic alone', limit: { atMost: bounds.roundRatio } }, turns),
+      ...compared(
+        {
+          name: `${name}: a round with 1 % changed`,
+          unit: 's',
+          baseline: 'restic alone',
+          limit: { atMost: bounds.roundRatio },
+        },
+        turns,
+      ),
       timer(`${name}: the Pod stands still, maximum`, Math.max(...frozenMs) / 1000, 's', bounds.frozenSeconds),
     ]
   } finally {
@@ -153,7 +197,8 @@ export async function copiesFigures(isQuick: boolean, say: (line: string) => voi
   const figures: Figure[] = []
   const size = isQuick ? { mebibytes: 32, rounds: 1 } : { mebibytes: 1024, rounds: 3 }
   for (const type of process.getuid?.() === 0 ? fileSystems : [undefined]) {
-    for (const shape of ['many files', 'one file'] as const) figures.push(...await measureCopies({ type, shape, ...size }, say))
+    for (const shape of ['many files', 'one file'] as const)
+      figures.push(...(await measureCopies({ type, shape, ...size }, say)))
   }
   return figures
 }

@@ -10,7 +10,12 @@ import { type Finding, type Sides, Stage, type StageOptions, type Story } from '
 import { statefulAndDaemonSetStories } from './stateful-and-daemon-sets.ts'
 
 export const stories: readonly Story[] = [
-  ...deploymentStories, ...statefulAndDaemonSetStories, ...jobStories, ...housekeepingStories, ...serviceAndVolumeStories, ...schedulingStories,
+  ...deploymentStories,
+  ...statefulAndDaemonSetStories,
+  ...jobStories,
+  ...housekeepingStories,
+  ...serviceAndVolumeStories,
+  ...schedulingStories,
 ]
 
 const storiesAtOnce = 16
@@ -21,16 +26,22 @@ export interface PlayOptions extends Omit<StageOptions, 'namespace'> {
 }
 
 /** What each story found, in their order. A story that cannot go on has that as its last finding. */
-export function play(chosen: readonly Story[], sides: Sides, options: PlayOptions): readonly Promise<readonly Finding[]>[] {
+export function play(
+  chosen: readonly Story[],
+  sides: Sides,
+  options: PlayOptions,
+): readonly Promise<readonly Finding[]>[] {
   const slots = new Slots(storiesAtOnce)
-  return chosen.map((story) => slots.run(async () => {
-    const stage = new Stage(sides, { ...options, namespace: `${story.name}-${options.suffix}` })
-    try {
-      await stage.open()
-      await story.play(stage)
-      return stage.findings
-    } catch (error) {
-      return [...stage.findings, { step: 'it could not go on', differences: messageOf(error).split('\n') }]
-    }
-  }))
+  return chosen.map((story) =>
+    slots.run(async () => {
+      const stage = new Stage(sides, { ...options, namespace: `${story.name}-${options.suffix}` })
+      try {
+        await stage.open()
+        await story.play(stage)
+        return stage.findings
+      } catch (error) {
+        return [...stage.findings, { step: 'it could not go on', differences: messageOf(error).split('\n') }]
+      }
+    }),
+  )
 }

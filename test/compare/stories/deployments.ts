@@ -1,8 +1,27 @@
 // Stories of Deployments, ReplicaSets and replication controllers.
-import { deployments, pods, replicaSets, replicationControllers, resourceQuotas } from '../../../node/client/resource-types.ts'
+import {
+  deployments,
+  pods,
+  replicaSets,
+  replicationControllers,
+  resourceQuotas,
+} from '../../../node/client/resource-types.ts'
 import type { DeploymentSpec } from '../../../node/objects/generated/apps-v1.ts'
 import type { Stage, Story } from './stage.ts'
-import { all, count, labels, oneActive, pod, podsAre, says, selector, some, starting, template, withImage } from './words.ts'
+import {
+  all,
+  count,
+  labels,
+  oneActive,
+  pod,
+  podsAre,
+  says,
+  selector,
+  some,
+  starting,
+  template,
+  withImage,
+} from './words.ts'
 
 /** A Deployment `web` whose Pods are ready. */
 export async function deployed(stage: Stage, replicas: number, more: Partial<DeploymentSpec> = {}): Promise<void> {
@@ -55,7 +74,10 @@ export const deploymentStories: readonly Story[] = [
       await stage.patch(deployments, 'web', { spec: { paused: true } })
       await stage.until('it is paused', says(deployments, 'DeploymentPaused'))
       await stage.patch(deployments, 'web', withImage('two'))
-      await stage.until('the template waits', some(deployments, ({ status }) => status?.observedGeneration === 3))
+      await stage.until(
+        'the template waits',
+        some(deployments, ({ status }) => status?.observedGeneration === 3),
+      )
       await stage.patch(deployments, 'web', { spec: { paused: false } })
       await replaced(stage, 'two')
     },
@@ -86,8 +108,15 @@ export const deploymentStories: readonly Story[] = [
   {
     name: 'deployment-deadline',
     play: async (stage) => {
-      await stage.create(deployments, { metadata: { name: 'web' }, spec: { selector, template: template(), progressDeadlineSeconds: 2 } })
-      await stage.until('the deadline has passed', podsAre({ starting: 1 }), says(deployments, 'ProgressDeadlineExceeded'))
+      await stage.create(deployments, {
+        metadata: { name: 'web' },
+        spec: { selector, template: template(), progressDeadlineSeconds: 2 },
+      })
+      await stage.until(
+        'the deadline has passed',
+        podsAre({ starting: 1 }),
+        says(deployments, 'ProgressDeadlineExceeded'),
+      )
       await stage.report(starting, 'ready')
       await stage.until('it succeeds after all', says(deployments, 'NewReplicaSetAvailable'))
     },
@@ -108,10 +137,16 @@ export const deploymentStories: readonly Story[] = [
     name: 'deployment-adoption',
     play: async (stage) => {
       const annotations = { 'deployment.kubernetes.io/revision': '3546343826724305832' }
-      await stage.create(replicaSets, { metadata: { name: 'old', labels, annotations }, spec: { selector, template: template() } })
+      await stage.create(replicaSets, {
+        metadata: { name: 'old', labels, annotations },
+        spec: { selector, template: template() },
+      })
       await stage.until('the ReplicaSet has a Pod', podsAre({ starting: 1 }))
       await stage.report(starting, 'ready')
-      await stage.until('it is available', some(replicaSets, ({ status }) => status?.availableReplicas === 1))
+      await stage.until(
+        'it is available',
+        some(replicaSets, ({ status }) => status?.availableReplicas === 1),
+      )
       await stage.create(deployments, { metadata: { name: 'web' }, spec: { selector, template: template('two') } })
       await replaced(stage, 'two')
     },
@@ -120,8 +155,14 @@ export const deploymentStories: readonly Story[] = [
     name: 'deployment-min-ready',
     play: async (stage) => {
       await deployed(stage, 1, { minReadySeconds: 2 })
-      await stage.patch(deployments, 'web', { metadata: { annotations: { note: 'later' } }, spec: { minReadySeconds: 1 } })
-      await stage.until('its ReplicaSet follows', some(replicaSets, ({ spec }) => spec?.minReadySeconds === 1))
+      await stage.patch(deployments, 'web', {
+        metadata: { annotations: { note: 'later' } },
+        spec: { minReadySeconds: 1 },
+      })
+      await stage.until(
+        'its ReplicaSet follows',
+        some(replicaSets, ({ spec }) => spec?.minReadySeconds === 1),
+      )
       await stage.report(all, 'unready')
       await stage.until('it is not available', says(deployments, 'MinimumReplicasUnavailable'))
     },
@@ -130,7 +171,10 @@ export const deploymentStories: readonly Story[] = [
     name: 'deployment-over-quota',
     play: async (stage) => {
       await stage.create(resourceQuotas, { metadata: { name: 'none' }, spec: { hard: { pods: '0' } } })
-      await stage.until('the quota counts', some(resourceQuotas, ({ status }) => status?.used !== undefined))
+      await stage.until(
+        'the quota counts',
+        some(resourceQuotas, ({ status }) => status?.used !== undefined),
+      )
       await stage.create(deployments, { metadata: { name: 'web' }, spec: { selector, template: template() } })
       await stage.until('it says why there is no Pod', says(deployments, 'FailedCreate'))
     },
@@ -138,7 +182,10 @@ export const deploymentStories: readonly Story[] = [
   {
     name: 'deployment-born-paused',
     play: async (stage) => {
-      await stage.create(deployments, { metadata: { name: 'web' }, spec: { replicas: 0, paused: true, selector, template: template() } })
+      await stage.create(deployments, {
+        metadata: { name: 'web' },
+        spec: { replicas: 0, paused: true, selector, template: template() },
+      })
       await stage.until('nothing is made', says(deployments, 'DeploymentPaused'))
       await stage.patch(deployments, 'web', { spec: { paused: false } })
       await stage.until('an empty ReplicaSet is', count(replicaSets, 1), says(deployments, 'NewReplicaSetAvailable'))
@@ -161,7 +208,11 @@ export const deploymentStories: readonly Story[] = [
       await stage.delete(deployments, 'web', { propagationPolicy: 'Orphan' })
       await stage.until('its ReplicaSet is alone', count(deployments, 0))
       await stage.create(deployments, { metadata: { name: 'web' }, spec: { selector, template: template() } })
-      await stage.until('its namesake takes it over', says(deployments, 'NewReplicaSetAvailable'), count(replicaSets, 1))
+      await stage.until(
+        'its namesake takes it over',
+        says(deployments, 'NewReplicaSetAvailable'),
+        count(replicaSets, 1),
+      )
       await stage.delete(replicaSets, all)
       await stage.until('a ReplicaSet that goes comes back', podsAre({ starting: 1, ending: 1 }))
     },
@@ -171,7 +222,10 @@ export const deploymentStories: readonly Story[] = [
     play: async (stage) => {
       await stage.create(pods, pod('stray'))
       await stage.until('a Pod is there before', podsAre({ starting: 1 }))
-      await stage.create(replicaSets, { metadata: { name: 'web' }, spec: { replicas: 2, selector, template: template() } })
+      await stage.create(replicaSets, {
+        metadata: { name: 'web' },
+        spec: { replicas: 2, selector, template: template() },
+      })
       await stage.until('it adopts one Pod and makes one', podsAre({ starting: 2 }))
       await stage.patch(pods, 'stray', { metadata: { labels: { app: 'other' } } })
       await stage.until('it lets go of what it no longer selects', podsAre({ starting: 3 }))
@@ -184,7 +238,10 @@ export const deploymentStories: readonly Story[] = [
   {
     name: 'replication-controller',
     play: async (stage) => {
-      await stage.create(replicationControllers, { metadata: { name: 'web' }, spec: { replicas: 2, template: template() } })
+      await stage.create(replicationControllers, {
+        metadata: { name: 'web' },
+        spec: { replicas: 2, template: template() },
+      })
       await stage.until('the Pods are made', podsAre({ starting: 2 }))
       await stage.report(oneActive, 'ready')
       await stage.until('one is ready', podsAre({ starting: 1, ready: 1 }))

@@ -30,7 +30,15 @@ const placeholders: readonly (readonly [RegExp, string])[] = [
 const unseenFields = new Set(['managedFields', 'resourceVersion'])
 
 /** Lists whose order means nothing. */
-const unorderedLists = new Set(['endpoints', 'addresses', 'notReadyAddresses', 'subsets', 'ports', 'active', 'finalizers'])
+const unorderedLists = new Set([
+  'endpoints',
+  'addresses',
+  'notReadyAddresses',
+  'subsets',
+  'ports',
+  'active',
+  'finalizers',
+])
 
 /** Events that tell only who was faster: a loop or its cache, or one loop or another. */
 const races = [
@@ -43,11 +51,17 @@ const races = [
 /** The lines, sorted. */
 export function factsOf(side: Side, namespace: string): readonly string[] {
   const plain = plainTextOf(side, namespace)
-  const ofObjects = kinds.filter((kind) => kind.kind !== events.kind).flatMap((kind) => side.objectsOf(kind, namespace).flatMap((object) => {
-    const content: unknown = JSON.parse(plain(JSON.stringify({ ...object, apiVersion: undefined, kind: undefined })))
-    const subject = `${kind.kind} ${plain(object.metadata.name ?? '')}`
-    return leavesOf(content, '').map((leaf) => `${subject}: ${leaf}`)
-  }))
+  const ofObjects = kinds
+    .filter((kind) => kind.kind !== events.kind)
+    .flatMap((kind) =>
+      side.objectsOf(kind, namespace).flatMap((object) => {
+        const content: unknown = JSON.parse(
+          plain(JSON.stringify({ ...object, apiVersion: undefined, kind: undefined })),
+        )
+        const subject = `${kind.kind} ${plain(object.metadata.name ?? '')}`
+        return leavesOf(content, '').map((leaf) => `${subject}: ${leaf}`)
+      }),
+    )
   const told = side.objectsOf(events, namespace).filter(({ message = '' }) => !races.some((race) => race.test(message)))
   return [...ofObjects, ...new Set(told.map((event) => plain(lineOf(event))))].sort()
 }
@@ -65,7 +79,8 @@ function hashesOf(side: Side, namespace: string): ReadonlyMap<string, string> {
   knownHashes.set(side, hashes)
   for (const object of [...side.objectsOf(replicaSets, namespace), ...side.objectsOf(controllerRevisions, namespace)]) {
     const labels = object.metadata.labels ?? {}
-    const hash = labels['pod-template-hash'] ?? labels['controller-revision-hash'] ?? labels['controller.kubernetes.io/hash']
+    const hash =
+      labels['pod-template-hash'] ?? labels['controller-revision-hash'] ?? labels['controller.kubernetes.io/hash']
     const image = /"image":"([^"]+)"/.exec(JSON.stringify(object))?.[1]
     if (hash !== undefined) hashes.set(hash, `<${image}>`)
   }
@@ -84,8 +99,10 @@ function plainTextOf(side: Side, namespace: string): (text: string) => string {
 }
 
 function leavesOf(value: unknown, path: string): readonly string[] {
-  if (typeof value !== 'object' || value === null || Object.keys(value).length === 0) return [`${path} = ${JSON.stringify(value)}`]
-  if (Array.isArray(value)) return value.flatMap((item: unknown, at) => leavesOf(item, `${path}[${labelOf(item, at, path)}]`))
+  if (typeof value !== 'object' || value === null || Object.keys(value).length === 0)
+    return [`${path} = ${JSON.stringify(value)}`]
+  if (Array.isArray(value))
+    return value.flatMap((item: unknown, at) => leavesOf(item, `${path}[${labelOf(item, at, path)}]`))
   const fields = Object.entries(value).filter(([field]) => !unseenFields.has(field))
   return fields.flatMap(([field, inner]) => leavesOf(inner, path === '' ? field : `${path}.${field}`))
 }

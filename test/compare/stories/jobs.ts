@@ -15,8 +15,15 @@ async function started(stage: Stage, spec: Partial<JobSpec>): Promise<void> {
   await stage.until('the first Pods are made', podsAre({ starting: spec.parallelism ?? 1 }))
 }
 
-const indexed = (completions: number): Partial<JobSpec> => ({ completionMode: 'Indexed', completions, parallelism: completions })
-const ofIndex = (index: number) => (objects: readonly Pod[]): readonly Pod[] => active(objects).filter((one) => indexOf(one) === index)
+const indexed = (completions: number): Partial<JobSpec> => ({
+  completionMode: 'Indexed',
+  completions,
+  parallelism: completions,
+})
+const ofIndex =
+  (index: number) =>
+  (objects: readonly Pod[]): readonly Pod[] =>
+    active(objects).filter((one) => indexOf(one) === index)
 
 const hourMs = 3_600_000
 
@@ -29,7 +36,10 @@ function dailyAt(hoursAgo: number): Pick<CronJobSpec, 'schedule' | 'timeZone'> {
 /** A CronJob `tick` that has missed its time, so that the story need not wait for a minute to begin. */
 async function overdue(stage: Stage, more: Partial<CronJobSpec>): Promise<void> {
   const jobTemplate = { metadata: { labels: { made: 'daily' } }, spec: { template: once } }
-  await stage.create(cronJobs, { metadata: { name: 'tick' }, spec: { ...dailyAt(2), suspend: true, jobTemplate, ...more } })
+  await stage.create(cronJobs, {
+    metadata: { name: 'tick' },
+    spec: { ...dailyAt(2), suspend: true, jobTemplate, ...more },
+  })
   await stage.patch(cronJobs, 'tick', { status: { lastScheduleTime: timestamp(Date.now() - 3 * hourMs) } }, 'status')
   await stage.patch(cronJobs, 'tick', { spec: { suspend: false } })
   await stage.until('the missed Job is started', podsAre({ starting: 1 }))
@@ -47,7 +57,10 @@ export const jobStories: readonly Story[] = [
     play: async (stage) => {
       await started(stage, { completions: 3, parallelism: 2 })
       await stage.report(active, 'ready')
-      await stage.until('they are counted as ready', some(jobs, ({ status }) => status?.ready === 2))
+      await stage.until(
+        'they are counted as ready',
+        some(jobs, ({ status }) => status?.ready === 2),
+      )
       await stage.report(active, { exitCode: 0 })
       await stage.until('the last Pod is made', count(pods, 3), podsAre({ starting: 1 }))
       await stage.report(active, { exitCode: 0 })
@@ -64,7 +77,10 @@ export const jobStories: readonly Story[] = [
       await stage.until('one Pod is too many', podsAre({ starting: 2, ending: 1 }))
       await stage.endPods()
       await stage.report(oneActive, { exitCode: 0 })
-      await stage.until('after a success no Pod is made', some(jobs, ({ status }) => status?.succeeded === 1))
+      await stage.until(
+        'after a success no Pod is made',
+        some(jobs, ({ status }) => status?.succeeded === 1),
+      )
       await stage.report(active, { exitCode: 1 })
       await stage.until('it is complete', says(jobs, 'Complete'))
     },
@@ -113,7 +129,10 @@ export const jobStories: readonly Story[] = [
   {
     name: 'job-backoff-per-index',
     play: async (stage) => {
-      const rules = [{ action: 'FailIndex', onExitCodes: { operator: 'In', values: [42] } }, { action: 'Ignore', onExitCodes: { operator: 'In', values: [3] } }]
+      const rules = [
+        { action: 'FailIndex', onExitCodes: { operator: 'In', values: [42] } },
+        { action: 'Ignore', onExitCodes: { operator: 'In', values: [3] } },
+      ]
       await started(stage, { ...indexed(3), backoffLimitPerIndex: 1, podFailurePolicy: { rules } })
       await stage.report(ofIndex(0), { exitCode: 3 })
       await stage.until('an ignored failure does not count', count(pods, 4), podsAre({ starting: 3 }))
@@ -121,7 +140,10 @@ export const jobStories: readonly Story[] = [
       await stage.until('the index is tried again', count(pods, 5), podsAre({ starting: 3 }))
       await stage.report(ofIndex(0), { exitCode: 1 })
       await stage.report(ofIndex(1), { exitCode: 42 })
-      await stage.until('two indexes have failed', some(jobs, ({ status }) => status?.failedIndexes === '0,1'))
+      await stage.until(
+        'two indexes have failed',
+        some(jobs, ({ status }) => status?.failedIndexes === '0,1'),
+      )
       await stage.report(ofIndex(2), { exitCode: 0 })
       await stage.until('so has the Job', says(jobs, 'Failed'))
     },
@@ -139,7 +161,10 @@ export const jobStories: readonly Story[] = [
   {
     name: 'job-success-policy',
     play: async (stage) => {
-      await started(stage, { ...indexed(3), successPolicy: { rules: [{ succeededIndexes: '0,2', succeededCount: 1 }] } })
+      await started(stage, {
+        ...indexed(3),
+        successPolicy: { rules: [{ succeededIndexes: '0,2', succeededCount: 1 }] },
+      })
       await stage.report(ofIndex(2), { exitCode: 0 })
       await stage.until('the others are ended', says(jobs, 'SuccessCriteriaMet'), podsAre({ ending: 2 }))
       await stage.endPods()
@@ -151,7 +176,10 @@ export const jobStories: readonly Story[] = [
     play: async (stage) => {
       await started(stage, indexed(3))
       await stage.report(ofIndex(0), { exitCode: 0 })
-      await stage.until('one index is done', some(jobs, ({ status }) => status?.completedIndexes === '0'))
+      await stage.until(
+        'one index is done',
+        some(jobs, ({ status }) => status?.completedIndexes === '0'),
+      )
       await stage.patch(jobs, 'work', { spec: { completions: 2, parallelism: 2 } })
       await stage.until('the highest index goes', podsAre({ starting: 1, ending: 1 }))
       await stage.endPods()
@@ -165,9 +193,16 @@ export const jobStories: readonly Story[] = [
     play: async (stage) => {
       await started(stage, { podReplacementPolicy: 'Failed' })
       await stage.delete(pods, all)
-      await stage.until('no Pod is made beside the one that ends', some(jobs, ({ status }) => status?.terminating === 1))
+      await stage.until(
+        'no Pod is made beside the one that ends',
+        some(jobs, ({ status }) => status?.terminating === 1),
+      )
       await stage.endPods()
-      await stage.until('then one is', podsAre({ starting: 1 }), some(jobs, ({ status }) => status?.failed === 1))
+      await stage.until(
+        'then one is',
+        podsAre({ starting: 1 }),
+        some(jobs, ({ status }) => status?.failed === 1),
+      )
     },
   },
   {
@@ -184,7 +219,9 @@ export const jobStories: readonly Story[] = [
     play: async (stage) => {
       await stage.create(jobs, { metadata: { name: 'work' }, spec: { template: once, suspend: true } })
       await stage.until('it rests', says(jobs, 'JobSuspended'))
-      await stage.patch(jobs, 'work', { spec: { suspend: false, template: { spec: { nodeSelector: { 'kubernetes.io/hostname': 'b' } } } } })
+      await stage.patch(jobs, 'work', {
+        spec: { suspend: false, template: { spec: { nodeSelector: { 'kubernetes.io/hostname': 'b' } } } },
+      })
       await stage.until('it starts where it is sent', podsAre({ starting: 1 }))
       await stage.patch(jobs, 'work', { spec: { suspend: true } })
       await stage.until('its Pod is ended', podsAre({ ending: 1 }))
@@ -196,17 +233,29 @@ export const jobStories: readonly Story[] = [
   {
     name: 'job-managed-by',
     play: async (stage) => {
-      await stage.create(jobs, { metadata: { name: 'theirs' }, spec: { template: once, managedBy: 'example.com/queue' } })
+      await stage.create(jobs, {
+        metadata: { name: 'theirs' },
+        spec: { template: once, managedBy: 'example.com/queue' },
+      })
       await started(stage, { managedBy: 'kubernetes.io/job-controller' })
       await stage.delete(jobs, 'work', { propagationPolicy: 'Orphan' })
-      await stage.until('an orphan loses its finalizer', count(jobs, 1), some(pods, ({ metadata }) => metadata.finalizers === undefined))
+      await stage.until(
+        'an orphan loses its finalizer',
+        count(jobs, 1),
+        some(pods, ({ metadata }) => metadata.finalizers === undefined),
+      )
     },
   },
   {
     name: 'job-evicted',
     isSlow: true,
     play: async (stage) => {
-      await started(stage, { backoffLimit: 0, podFailurePolicy: { rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }] } })
+      await started(stage, {
+        backoffLimit: 0,
+        podFailurePolicy: {
+          rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }],
+        },
+      })
       await stage.evict(active)
       await stage.until('its Pod ends', podsAre({ ending: 1 }))
       await stage.endPods()
@@ -277,12 +326,21 @@ export const jobStories: readonly Story[] = [
       await stage.report(active, { exitCode: 1 })
       await stage.until('its failure is seen', told('SawCompletedJob'))
       await stage.create(jobs, (seen) => {
-        const owner = { apiVersion: 'batch/v1', kind: 'CronJob', name: 'tick', uid: seen(cronJobs)[0]?.metadata.uid ?? '', controller: true }
+        const owner = {
+          apiVersion: 'batch/v1',
+          kind: 'CronJob',
+          name: 'tick',
+          uid: seen(cronJobs)[0]?.metadata.uid ?? '',
+          controller: true,
+        }
         return { metadata: { name: 'now', ownerReferences: [owner] }, spec: { template: once } }
       })
       await stage.until('a Job of `kubectl create job --from` runs', podsAre({ starting: 1 }))
       await stage.report(active, { exitCode: 0 })
-      await stage.until('its success counts', some(cronJobs, ({ status }) => status?.lastSuccessfulTime !== undefined))
+      await stage.until(
+        'its success counts',
+        some(cronJobs, ({ status }) => status?.lastSuccessfulTime !== undefined),
+      )
     },
   },
 ]

@@ -15,7 +15,11 @@ export function podStatus(pod: Pod, state: PodState, now: string): PodStatus {
   const conditions = [{ type: 'Ready', status: ready ? 'True' : 'False', lastTransitionTime: now }]
   const common = { conditions, podIP, podIPs: [{ ip: podIP }], startTime: now }
   if (typeof state === 'string' || 'restarts' in state) {
-    return { ...common, phase: 'Running', containerStatuses: [{ ...container, state: { running: { startedAt: now } } }] }
+    return {
+      ...common,
+      phase: 'Running',
+      containerStatuses: [{ ...container, state: { running: { startedAt: now } } }],
+    }
   }
   // Long ago, so that the back-off of a Job is over.
   const terminated = { exitCode: state.exitCode, startedAt: '2020-01-01T00:00:00Z', finishedAt: '2020-01-01T00:00:01Z' }

@@ -7,20 +7,42 @@ import { condaProgram } from '../../support/conda.ts'
 import { gates, startRealServer } from '../real-server.ts'
 import { Side } from './side.ts'
 
-const loopFlags = ['--kubeconfig', 'kubeconfig', '--secure-port', '0', '--leader-elect=false', '--kube-api-qps', '500', '--kube-api-burst', '500']
+const loopFlags = [
+  '--kubeconfig',
+  'kubeconfig',
+  '--secure-port',
+  '0',
+  '--leader-elect=false',
+  '--kube-api-qps',
+  '500',
+  '--kube-api-burst',
+  '500',
+]
 
 // With the gates of devices the scheduler would wait for kinds that the server does not serve.
-const gateFlags = ['--feature-gates', gates.filter((gate) => !gate.startsWith('DRA')).map((gate) => `${gate}=true`).join(',')]
+const gateFlags = [
+  '--feature-gates',
+  gates
+    .filter((gate) => !gate.startsWith('DRA'))
+    .map((gate) => `${gate}=true`)
+    .join(','),
+]
 
 const controllerFlags = [
   // The Nodes of the stories send no heartbeats.
-  '--controllers', '*,-node-lifecycle-controller',
-  '--root-ca-file', 'ca.crt', '--service-account-private-key-file', 'tokens.key',
+  '--controllers',
+  '*,-node-lifecycle-controller',
+  '--root-ca-file',
+  'ca.crt',
+  '--service-account-private-key-file',
+  'tokens.key',
 ]
 
 function connectionOf(kubeconfig: string): HttpTransportOptions {
   const field = (name: string): string => new RegExp(`${name}: (\\S+)`).exec(kubeconfig)?.[1] ?? ''
-  const [ca = '', certificate = '', key = ''] = ['certificate-authority', 'client-certificate', 'client-key'].map((name) => atob(field(`${name}-data`)))
+  const [ca = '', certificate = '', key = ''] = ['certificate-authority', 'client-certificate', 'client-key'].map(
+    (name) => atob(field(`${name}-data`)),
+  )
   return { servers: [field('server')], ca, certificate, key }
 }
 
@@ -28,7 +50,10 @@ function connectionOf(kubeconfig: string): HttpTransportOptions {
 export async function startRealSide(): Promise<Side> {
   const plane = await startRealServer()
   const start = (program: string, flags: readonly string[]): ChildProcess =>
-    spawn('setpriv', ['--pdeathsig', 'KILL', condaProgram(program), ...loopFlags, ...gateFlags, ...flags], { cwd: plane.folder, stdio: 'ignore' })
+    spawn('setpriv', ['--pdeathsig', 'KILL', condaProgram(program), ...loopFlags, ...gateFlags, ...flags], {
+      cwd: plane.folder,
+      stdio: 'ignore',
+    })
   const loops = [start('kube-controller-manager', controllerFlags), start('kube-scheduler', [])]
   const transport = httpTransport(connectionOf(readFileSync(plane.kubeconfig, 'utf8')))
   const side = new Side(transport, async () => {

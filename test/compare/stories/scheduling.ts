@@ -9,10 +9,16 @@ const anywhere = { nodeSelector: undefined }
 
 /** A Pod that takes all that the first Node has of an extended resource. */
 function taking(name: string, resource: string, more: Partial<PodSpec> = {}): Pod {
-  return pod(name, { containers: [{ name: 'main', image: 'one', resources: { limits: { [resource]: '2' } } }], ...more })
+  return pod(name, {
+    containers: [{ name: 'main', image: 'one', resources: { limits: { [resource]: '2' } } }],
+    ...more,
+  })
 }
 
-const ofVersion = (name: string, version: string, more: Partial<PodSpec>): Pod => ({ ...pod(name, more), metadata: { name, labels: { ...labels, version } } })
+const ofVersion = (name: string, version: string, more: Partial<PodSpec>): Pod => ({
+  ...pod(name, more),
+  metadata: { name, labels: { ...labels, version } },
+})
 const waits = says(pods, 'Unschedulable')
 
 export const schedulingStories: readonly Story[] = [
@@ -24,7 +30,10 @@ export const schedulingStories: readonly Story[] = [
       await stage.create(pods, taking('second', 'example.com/seats'))
       await stage.until('the next waits', waits)
       await stage.report('first', { exitCode: 0 })
-      await stage.until('until the first has ended', some(pods, ({ metadata, spec }) => metadata.name === 'second' && spec?.nodeName === 'a'))
+      await stage.until(
+        'until the first has ended',
+        some(pods, ({ metadata, spec }) => metadata.name === 'second' && spec?.nodeName === 'a'),
+      )
       await stage.report('second', { exitCode: 0 })
     },
   },
@@ -35,7 +44,11 @@ export const schedulingStories: readonly Story[] = [
       await stage.until('one Pod fits', podsAre({ starting: 1 }))
       await stage.report('lesser', 'ready')
       await stage.create(pods, taking('urgent', 'example.com/beds', { priorityClassName: 'system-cluster-critical' }))
-      await stage.until('it must make room', podsAre({ ending: 1 }), some(pods, ({ status }) => status?.nominatedNodeName === 'a'))
+      await stage.until(
+        'it must make room',
+        podsAre({ ending: 1 }),
+        some(pods, ({ status }) => status?.nominatedNodeName === 'a'),
+      )
       await stage.endPods()
       await stage.until('the urgent one takes its place', count(pods, 1), podsAre({ starting: 1 }))
       await stage.report('urgent', { exitCode: 0 })
@@ -73,14 +86,25 @@ export const schedulingStories: readonly Story[] = [
   {
     name: 'scheduler-spread',
     play: async (stage) => {
-      const constraint = { maxSkew: 1, topologyKey: hostname, whenUnsatisfiable: 'DoNotSchedule', labelSelector: selector, matchLabelKeys: ['version'] }
+      const constraint = {
+        maxSkew: 1,
+        topologyKey: hostname,
+        whenUnsatisfiable: 'DoNotSchedule',
+        labelSelector: selector,
+        matchLabelKeys: ['version'],
+      }
       await stage.create(pods, ofVersion('on-a', '1', {}))
       await stage.until('one Node has a Pod', podsAre({ starting: 1 }))
       await stage.create(pods, ofVersion('on-b', '1', { ...anywhere, topologySpreadConstraints: [constraint] }))
       await stage.until('the next goes to the other', podsAre({ starting: 2 }))
       await stage.create(pods, ofVersion('third', '1', { ...anywhere, topologySpreadConstraints: [constraint] }))
       await stage.until('the tainted Node counts as empty', waits)
-      await stage.create(pods, ofVersion('fourth', '1', { topologySpreadConstraints: [{ ...constraint, nodeAffinityPolicy: 'Ignore', nodeTaintsPolicy: 'Honor' }] }))
+      await stage.create(
+        pods,
+        ofVersion('fourth', '1', {
+          topologySpreadConstraints: [{ ...constraint, nodeAffinityPolicy: 'Ignore', nodeTaintsPolicy: 'Honor' }],
+        }),
+      )
       await stage.until('unless taints are honoured', podsAre({ starting: 3 }))
     },
   },
@@ -95,7 +119,10 @@ export const schedulingStories: readonly Story[] = [
   {
     name: 'scheduler-missing-claim',
     play: async (stage) => {
-      await stage.create(pods, pod('user', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] }))
+      await stage.create(
+        pods,
+        pod('user', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] }),
+      )
       await stage.until('it waits for its claim', waits)
     },
   },

@@ -16,7 +16,14 @@ export async function startShoalSide(): Promise<Side> {
   const membership = new HandMembership(new ManualClock())
   for (const name of nodeNames) membership.set(name, 'alive')
   const as = (name: string) => () => fixture.server.transport({ name, groups: ['system:masters'] })
-  const shared = { clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership, works: new HandWorks() }
+  const shared = {
+    clock: systemClock(),
+    logger: silentLogger,
+    metrics: noMetrics,
+    random: seededRandom(1),
+    membership,
+    works: new HandWorks(),
+  }
   const loops = [
     createControllers({
       ...shared,

@@ -9,11 +9,33 @@ import { systemClock } from '../../../node/platform/clock.ts'
 
 /** The kinds that stories write and compare. */
 export const kinds: readonly types.ResourceType[] = [
-  types.namespaces, types.pods, types.deployments, types.replicaSets, types.replicationControllers, types.statefulSets, types.daemonSets,
-  types.controllerRevisions, types.jobs, types.cronJobs, types.podDisruptionBudgets, types.horizontalPodAutoscalers, types.resourceQuotas,
-  types.serviceAccounts, types.secrets, types.configMaps, types.services, types.endpoints, types.endpointSlices, types.persistentVolumes,
-  types.persistentVolumeClaims, types.storageClasses, types.clusterRoles, types.events,
-].map(({ group, version, resource, kind, namespaced }) => types.resourceType(group, version, resource, kind, namespaced))
+  types.namespaces,
+  types.pods,
+  types.deployments,
+  types.replicaSets,
+  types.replicationControllers,
+  types.statefulSets,
+  types.daemonSets,
+  types.controllerRevisions,
+  types.jobs,
+  types.cronJobs,
+  types.podDisruptionBudgets,
+  types.horizontalPodAutoscalers,
+  types.resourceQuotas,
+  types.serviceAccounts,
+  types.secrets,
+  types.configMaps,
+  types.services,
+  types.endpoints,
+  types.endpointSlices,
+  types.persistentVolumes,
+  types.persistentVolumeClaims,
+  types.storageClasses,
+  types.clusterRoles,
+  types.events,
+].map(({ group, version, resource, kind, namespaced }) =>
+  types.resourceType(group, version, resource, kind, namespaced),
+)
 
 /** The Nodes of each side. The last has a taint that keeps Pods off, and ends those that are there. */
 export const nodeNames = ['a', 'b', 'tainted'] as const
@@ -56,7 +78,9 @@ export class Side {
   /** The objects of one kind that belong to a story. */
   objectsOf<T extends ApiObject>(kind: types.ResourceType<T>, namespace: string): readonly T[] {
     const { cache } = this.informers.of(kind)
-    return kind.namespaced ? cache.inNamespace(namespace) : cache.list().filter((object) => storyOf(object) === namespace)
+    return kind.namespaced
+      ? cache.inNamespace(namespace)
+      : cache.list().filter((object) => storyOf(object) === namespace)
   }
 
   generatedNamesIn(namespace: string): ReadonlyMap<string, string> {

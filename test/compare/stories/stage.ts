@@ -71,20 +71,33 @@ export class Stage {
   async create<T extends ApiObject>(kind: ResourceType<T>, object: T | ((seen: Seen) => T)): Promise<void> {
     await this.#onBoth(async (side) => {
       const given = typeof object === 'function' ? object(this.#seenOn(side)) : object
-      const place = kind.namespaced ? { namespace: this.namespace } : { labels: { ...given.metadata.labels, [storyLabel]: this.namespace } }
-      side.informers.of(kind).assume(await side.client.resource(kind).create({ ...given, metadata: { ...given.metadata, ...place } }))
+      const place = kind.namespaced
+        ? { namespace: this.namespace }
+        : { labels: { ...given.metadata.labels, [storyLabel]: this.namespace } }
+      side.informers
+        .of(kind)
+        .assume(await side.client.resource(kind).create({ ...given, metadata: { ...given.metadata, ...place } }))
     })
   }
 
   /** A merge patch of the objects that have this name, or that are chosen. */
-  async patch<T extends ApiObject>(kind: ResourceType<T>, which: Choice<T>, patch: object, subresource?: string): Promise<void> {
+  async patch<T extends ApiObject>(
+    kind: ResourceType<T>,
+    which: Choice<T>,
+    patch: object,
+    subresource?: string,
+  ): Promise<void> {
     await this.#forEach(kind, which, async (side, { metadata: { name = '', namespace } }) => {
       const options = subresource === undefined ? {} : { subresource }
       await side.client.resource(kind).patch(name, namespace, patch, options)
     })
   }
 
-  async delete<T extends ApiObject>(kind: ResourceType<T>, which: Choice<T>, options: DeleteOptions = {}): Promise<void> {
+  async delete<T extends ApiObject>(
+    kind: ResourceType<T>,
+    which: Choice<T>,
+    options: DeleteOptions = {},
+  ): Promise<void> {
     await this.#forEach(kind, which, async (side, { metadata: { name = '', namespace } }) => {
       await side.client.resource(kind).delete(name, namespace, options).catch(ifNotFound(undefined))
     })
@@ -95,7 +108,13 @@ export class Stage {
     const answers = new Map<Side, string>()
     await this.#forEach(pods, which, async (side, { metadata: { name = '', namespace } }) => {
       const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } }
-      answers.set(side, await side.client.resource(pods).post(name, namespace, 'eviction', eviction).then(() => 'granted', refusalOf))
+      answers.set(
+        side,
+        await side.client
+          .resource(pods)
+          .post(name, namespace, 'eviction', eviction)
+          .then(() => 'granted', refusalOf),
+      )
     })
     const lines = (side: Side): readonly string[] => [`Eviction: ${answers.get(side)}`]
     this.#report('an eviction', differences(lines(this.#sides.real), lines(this.#sides.shoal)))
@@ -112,14 +131,16 @@ export class Stage {
 
   /** As a kubelet: the Pods that are being deleted have stopped. */
   async endPods(): Promise<void> {
-    const ending = (all: readonly Pod[]): readonly Pod[] => all.filter((pod) => pod.metadata.deletionTimestamp !== undefined)
+    const ending = (all: readonly Pod[]): readonly Pod[] =>
+      all.filter((pod) => pod.metadata.deletionTimestamp !== undefined)
     await this.#forEach(pods, ending, async (side, pod) => {
       const { name = '', uid } = pod.metadata
       const client = side.client.resource(pods)
       const hasEnded = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed'
       const killed = { status: { phase: 'Failed' } }
       // Only a Job looks at how a deleted Pod ended. Other owners would race the next request.
-      if (!hasEnded && pod.metadata.finalizers !== undefined) await client.patch(name, this.namespace, killed, { subresource: 'status' })
+      if (!hasEnded && pod.metadata.finalizers !== undefined)
+        await client.patch(name, this.namespace, killed, { subresource: 'status' })
       await client.delete(name, this.namespace, { gracePeriodSeconds: 0, uid }).catch(ifNotFound(undefined))
     })
   }
@@ -151,7 +172,8 @@ export class Stage {
   }
 
   #newDifferences(): readonly string[] {
-    const facts = (side: Side, whose: 'real' | 'ours'): readonly string[] => withoutKnown(factsOf(side, this.namespace), this.namespace, whose)
+    const facts = (side: Side, whose: 'real' | 'ours'): readonly string[] =>
+      withoutKnown(factsOf(side, this.namespace), this.namespace, whose)
     const all = differences(facts(this.#sides.real, 'real'), facts(this.#sides.shoal, 'ours'))
     return all.filter((line) => !this.#found.has(line))
   }
@@ -169,7 +191,11 @@ export class Stage {
     await Promise.all([act(this.#sides.real), act(this.#sides.shoal)])
   }
 
-  async #forEach<T extends ApiObject>(kind: ResourceType<T>, which: Choice<T>, act: (side: Side, object: T) => Promise<void>): Promise<void> {
+  async #forEach<T extends ApiObject>(
+    kind: ResourceType<T>,
+    which: Choice<T>,
+    act: (side: Side, object: T) => Promise<void>,
+  ): Promise<void> {
     await this.#onBoth(async (side) => {
       const all = side.objectsOf(kind, this.namespace)
       const chosen = typeof which === 'string' ? all.filter(({ metadata }) => metadata.name === which) : which(all)

@@ -1,12 +1,21 @@
 // Stories of StatefulSets and DaemonSets, which keep their history in ControllerRevisions.
-import { controllerRevisions, daemonSets, persistentVolumeClaims, pods, statefulSets } from '../../../node/client/resource-types.ts'
+import {
+  controllerRevisions,
+  daemonSets,
+  persistentVolumeClaims,
+  pods,
+  statefulSets,
+} from '../../../node/client/resource-types.ts'
 import type { DaemonSetSpec, StatefulSetSpec } from '../../../node/objects/generated/apps-v1.ts'
 import type { Stage, Story } from './stage.ts'
 import { count, pod, podsAre, selector, some, starting, template, told, withImage } from './words.ts'
 
 /** A StatefulSet `db` whose Pods are ready. */
 async function statefulSet(stage: Stage, replicas: number, more: Partial<StatefulSetSpec> = {}): Promise<void> {
-  await stage.create(statefulSets, { metadata: { name: 'db' }, spec: { replicas, serviceName: 'db', selector, template: template(), ...more } })
+  await stage.create(statefulSets, {
+    metadata: { name: 'db' },
+    spec: { replicas, serviceName: 'db', selector, template: template(), ...more },
+  })
   const atOnce = more.podManagementPolicy === 'Parallel' ? replicas : 1
   for (let ready = 0; ready < replicas; ready += atOnce) {
     await stage.until(`Pod ${ready} is made`, podsAre({ ready, starting: atOnce }))
@@ -25,7 +34,10 @@ async function replaced(stage: Stage, what: string, others: number): Promise<voi
 
 /** A DaemonSet `agent` whose Pod on the first Node is ready. */
 async function daemonSet(stage: Stage, more: Partial<DaemonSetSpec> = {}): Promise<void> {
-  await stage.create(daemonSets, { metadata: { name: 'agent', annotations: { note: 'first' } }, spec: { selector, template: template(), ...more } })
+  await stage.create(daemonSets, {
+    metadata: { name: 'agent', annotations: { note: 'first' } },
+    spec: { selector, template: template(), ...more },
+  })
   await stage.until('its Pod is made', podsAre({ starting: 1 }))
   await stage.report(starting, 'ready')
   await stage.until('it is ready', podsAre({ ready: 1 }))
@@ -91,11 +103,21 @@ export const statefulAndDaemonSetStories: readonly Story[] = [
     name: 'statefulset-claims',
     play: async (stage) => {
       const spec = {
-        replicas: 2, serviceName: 'db', selector, template: template(), podManagementPolicy: 'Parallel', volumeClaimTemplates: [claimTemplate],
+        replicas: 2,
+        serviceName: 'db',
+        selector,
+        template: template(),
+        podManagementPolicy: 'Parallel',
+        volumeClaimTemplates: [claimTemplate],
         persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Delete' },
       }
       await stage.create(statefulSets, { metadata: { name: 'db' }, spec })
-      await stage.until('each Pod has a claim', count(pods, 2), count(persistentVolumeClaims, 2), told('FailedScheduling'))
+      await stage.until(
+        'each Pod has a claim',
+        count(pods, 2),
+        count(persistentVolumeClaims, 2),
+        told('FailedScheduling'),
+      )
       await stage.patch(statefulSets, 'db', { spec: { replicas: 1 } })
       await stage.until('a claim goes with its Pod', count(pods, 1), count(persistentVolumeClaims, 1))
       await stage.delete(statefulSets, 'db')
@@ -108,10 +130,23 @@ export const statefulAndDaemonSetStories: readonly Story[] = [
       await stage.create(pods, pod('db-0'))
       await stage.until('a Pod is there before', podsAre({ starting: 1 }))
       await stage.report(starting, 'ready')
-      const spec = { serviceName: 'db', selector, template: template(), minReadySeconds: 1, updateStrategy: { type: 'OnDelete' } }
+      const spec = {
+        serviceName: 'db',
+        selector,
+        template: template(),
+        minReadySeconds: 1,
+        updateStrategy: { type: 'OnDelete' },
+      }
       await stage.create(statefulSets, { metadata: { name: 'db' }, spec })
-      const hasIdentity = some(pods, ({ metadata }) => metadata.labels?.['statefulset.kubernetes.io/pod-name'] === 'db-0')
-      await stage.until('it is adopted and gets its identity', hasIdentity, some(statefulSets, ({ status }) => status?.availableReplicas === 1))
+      const hasIdentity = some(
+        pods,
+        ({ metadata }) => metadata.labels?.['statefulset.kubernetes.io/pod-name'] === 'db-0',
+      )
+      await stage.until(
+        'it is adopted and gets its identity',
+        hasIdentity,
+        some(statefulSets, ({ status }) => status?.availableReplicas === 1),
+      )
     },
   },
   {
@@ -154,21 +189,31 @@ export const statefulAndDaemonSetStories: readonly Story[] = [
     name: 'daemonset-nodes',
     play: async (stage) => {
       const everywhere = template('one', { nodeSelector: undefined })
-      await stage.create(daemonSets, { metadata: { name: 'agent' }, spec: { selector, template: everywhere, updateStrategy: { type: 'OnDelete' } } })
+      await stage.create(daemonSets, {
+        metadata: { name: 'agent' },
+        spec: { selector, template: everywhere, updateStrategy: { type: 'OnDelete' } },
+      })
       await stage.until('each Node without a taint has a Pod', podsAre({ starting: 2 }))
       await stage.report((all) => all.filter(({ spec }) => spec?.nodeName === 'b'), { exitCode: 1 })
       await stage.until('a failed one is replaced', told('FailedDaemonPod'), count(pods, 2), podsAre({ starting: 2 }))
       await stage.patch(daemonSets, 'agent', { spec: { template: template('two') } })
       await stage.until('a Node that is no longer selected loses its Pod', podsAre({ starting: 1, ending: 1 }))
       await stage.endPods()
-      await stage.until('one is left', some(daemonSets, ({ status }) => status?.numberMisscheduled === 0), count(pods, 1))
+      await stage.until(
+        'one is left',
+        some(daemonSets, ({ status }) => status?.numberMisscheduled === 0),
+        count(pods, 1),
+      )
     },
   },
   {
     name: 'daemonset-unavailable',
     play: async (stage) => {
       const onHosts = template('one', { nodeSelector: undefined, hostNetwork: true })
-      await stage.create(daemonSets, { metadata: { name: 'agent' }, spec: { selector, template: onHosts, revisionHistoryLimit: 0 } })
+      await stage.create(daemonSets, {
+        metadata: { name: 'agent' },
+        spec: { selector, template: onHosts, revisionHistoryLimit: 0 },
+      })
       await stage.until('two Pods are made', podsAre({ starting: 2 }))
       await stage.report((all) => all.filter(({ spec }) => spec?.nodeName === 'a'), 'ready')
       await stage.until('one is ready', podsAre({ starting: 1, ready: 1 }))

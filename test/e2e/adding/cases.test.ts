@@ -14,7 +14,8 @@ function refused({ status, stdout, stderr }: CommandResult, why: RegExp): void {
   match(stdout + stderr, why)
 }
 
-const untouched = async (machine: SshMachine): Promise<void> => equal(await machine.sh('find /opt /var/cache /var/lib -name "*shoal*"'), '')
+const untouched = async (machine: SshMachine): Promise<void> =>
+  equal(await machine.sh('find /opt /var/cache /var/lib -name "*shoal*"'), '')
 
 describe('e2e / adding / cases', function () {
   this.timeout(900_000)
@@ -27,9 +28,16 @@ describe('e2e / adding / cases', function () {
 
   before(async () => {
     laptop = await lab.start()
-    ;[alpha, beta, gamma, cloud] = await Promise.all([lab.machine('alpha'), lab.machine('beta'), lab.machine('Alpha'), lab.machine('cloud')])
+    ;[alpha, beta, gamma, cloud] = await Promise.all([
+      lab.machine('alpha'),
+      lab.machine('beta'),
+      lab.machine('Alpha'),
+      lab.machine('cloud'),
+    ])
     // Options for logging in by hand, which must not get in the way.
-    await laptop.sh(`printf 'Host alpha\\n HostName ${alpha.address}\\n User free\\n RequestTTY force\\n RemoteCommand bash\\n' > ~/.ssh/config`)
+    await laptop.sh(
+      `printf 'Host alpha\\n HostName ${alpha.address}\\n User free\\n RequestTTY force\\n RemoteCommand bash\\n' > ~/.ssh/config`,
+    )
   })
   after(() => lab.end())
 
@@ -49,7 +57,8 @@ describe('e2e / adding / cases', function () {
   })
 
   it('refuses a processor without Node, one that it cannot get Node for, and a machine that is named twice', async () => {
-    const pretend = (architecture: string): Promise<string> => beta.sh(`printf '#!/bin/sh\\necho ${architecture}\\n' > /usr/local/bin/dpkg; chmod +x /usr/local/bin/dpkg`)
+    const pretend = (architecture: string): Promise<string> =>
+      beta.sh(`printf '#!/bin/sh\\necho ${architecture}\\n' > /usr/local/bin/dpkg; chmod +x /usr/local/bin/dpkg`)
     await pretend('armhf')
     refused(await lab.add('alpha', `root@${beta.address}`), /built for armhf[^]*SHOAL_MACHINE_UNFIT/)
     await pretend(process.arch === 'arm64' ? 'amd64' : 'arm64')
@@ -63,7 +72,10 @@ describe('e2e / adding / cases', function () {
   it('after a failure goes on where it stopped, and then has nothing to do', async () => {
     const hosts = ['alpha', `asked@${beta.address}`]
     await alpha.sh(': > /run/broken')
-    refused(await lab.addOnTerminal(['wrong', sudoPassword], ...hosts), /alpha: could not install Shoal[^]*Job for shoal.service failed[^]*SHOAL_ADD_UNFINISHED/)
+    refused(
+      await lab.addOnTerminal(['wrong', sudoPassword], ...hosts),
+      /alpha: could not install Shoal[^]*Job for shoal.service failed[^]*SHOAL_ADD_UNFINISHED/,
+    )
     await alpha.sh('rm /run/broken')
     const second = succeeded(await lab.addOnTerminal([sudoPassword], ...hosts))
     match(second, /alpha: installing/)
@@ -76,7 +88,9 @@ describe('e2e / adding / cases', function () {
   })
 
   it('adds a guest through a peer, by a jump host, under a name that is free', async () => {
-    await laptop.sh(`printf 'Host gamma\\n HostName ${gamma.address}\\n ProxyJump root@${beta.address}\\n' >> ~/.ssh/config`)
+    await laptop.sh(
+      `printf 'Host gamma\\n HostName ${gamma.address}\\n ProxyJump root@${beta.address}\\n' >> ~/.ssh/config`,
+    )
     match(succeeded(await lab.add('gamma', '--guest', '--via', 'alpha')), /has joined as the guest alpha-2/)
     match(await alpha.sh('shoal status'), /^alpha-2 +guest/m)
     equal(await alpha.sh('shoal token list --json'), '[]')
@@ -85,9 +99,14 @@ describe('e2e / adding / cases', function () {
 
   it('takes the cluster of the machine on which it runs', async () => {
     const delta = await lab.machine('delta')
-    await beta.sh(`mkdir -p ~/.ssh && cd ~/.ssh && echo '${await laptop.sh('cat ~/.ssh/known_hosts')}' > known_hosts && ssh-keygen -q -N '' -t ed25519 -f id_ed25519`)
+    await beta.sh(
+      `mkdir -p ~/.ssh && cd ~/.ssh && echo '${await laptop.sh('cat ~/.ssh/known_hosts')}' > known_hosts && ssh-keygen -q -N '' -t ed25519 -f id_ed25519`,
+    )
     await delta.sh(`echo '${await beta.sh('cat ~/.ssh/id_ed25519.pub')}' >> /etc/ssh/authorized`)
-    match(await beta.sh(`shoal add --no-kubeconfig ${delta.address} && test ! -e ~/.kube`), /this machine: [^]*has joined as delta/)
+    match(
+      await beta.sh(`shoal add --no-kubeconfig ${delta.address} && test ! -e ~/.kube`),
+      /this machine: [^]*has joined as delta/,
+    )
     deepEqual(await lab.nodes(4), ['alpha', 'alpha-2', 'beta', 'delta'])
   })
 

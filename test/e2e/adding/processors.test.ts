@@ -22,8 +22,12 @@ describe('e2e / adding / processors', function () {
     const processor = process.arch === 'arm64' ? 'x64' : 'arm64'
     const archive = await makeArchive({ project, node: process.execPath, processor, work })
     const listed = execFileSync('tar', ['-xvzf', archive, '-C', work], { encoding: 'utf8', maxBuffer: 1 << 26 })
-    const natives = [...listed.matchAll(/^shoal\/node_modules\/((?:@[^/]+\/)?[^/]*linux-\w+)\/package\.json$/gm)].map(([, name = '']) => name)
-    const wanted = ['@esbuild/', '@koromix/koffi-', '@msgpackr-extract/msgpackr-extract-', 'node-'].map((stem) => `${stem}linux-${processor}`)
+    const natives = [...listed.matchAll(/^shoal\/node_modules\/((?:@[^/]+\/)?[^/]*linux-\w+)\/package\.json$/gm)].map(
+      ([, name = '']) => name,
+    )
+    const wanted = ['@esbuild/', '@koromix/koffi-', '@msgpackr-extract/msgpackr-extract-', 'node-'].map(
+      (stem) => `${stem}linux-${processor}`,
+    )
     deepEqual(natives.toSorted(), wanted)
     const node = readFileSync(join(work, `shoal/node_modules/node-linux-${processor}/bin/node`))
     equal(node.readUInt16LE(elfMachineOffset), elfMachines[processor])

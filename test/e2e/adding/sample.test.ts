@@ -12,15 +12,23 @@ describe('e2e / adding / sample', function () {
   it('makes a cluster of two machines with one host name, with no secret in any command line', async () => {
     const [first, second] = await Promise.all([lab.machine('debian'), lab.machine('debian')])
     const seen = new Set<string>()
-    const watching = setInterval(() => { for (const line of lab.commandLines()) seen.add(line) }, 200)
+    const watching = setInterval(() => {
+      for (const line of lab.commandLines()) seen.add(line)
+    }, 200)
     const adding = lab.addOnTerminal([sudoPassword], `root@${first.address}`, `asked@${second.address}`)
     const { status, stdout } = await adding.finally(() => clearInterval(watching))
     equal(status, 0, stdout)
     match(stdout, /has made a new cluster, as debian\r\n[^]*has joined as debian-2\r\n[^]*is the current context/)
     deepEqual(await lab.nodes(2), ['debian', 'debian-2'])
     const secret = /shoal1\.|\$ecret/
-    ok([...seen].some((line) => line.includes('main.ts join -')), 'the command that got the invitation was seen')
-    deepEqual([...seen].filter((line) => secret.test(line)), [])
+    ok(
+      [...seen].some((line) => line.includes('main.ts join -')),
+      'the command that got the invitation was seen',
+    )
+    deepEqual(
+      [...seen].filter((line) => secret.test(line)),
+      [],
+    )
     doesNotMatch(stdout, secret)
   })
 })

@@ -19,14 +19,31 @@ describe('e2e / autoscaling', function () {
   after(() => cluster?.purge())
 
   it('kubectl top shows what is used, and the autoscaler follows the load up and down', async () => {
-    match(await eventually('figures of all nodes', async () => {
-      const { status, stdout } = await cluster.kubectl.run(['top', 'nodes', '--no-headers'])
-      return status === 0 && !stdout.includes('unknown') ? stdout : undefined
-    }), /peer-1 +\d+m +\d+%[^]*peer-2 +\d+m/)
-    match(await eventually('figures of the containers', async () => {
-      const { stdout } = await cluster.kubectl.run(['top', 'pods', '--containers', '-l', 'app=web-svr', '--no-headers'])
-      return stdout.trim().split('\n').length === 3 ? stdout : undefined
-    }, 20_000), /web-svr-\S+ +nginx +\d+m +\d+Mi/)
+    match(
+      await eventually('figures of all nodes', async () => {
+        const { status, stdout } = await cluster.kubectl.run(['top', 'nodes', '--no-headers'])
+        return status === 0 && !stdout.includes('unknown') ? stdout : undefined
+      }),
+      /peer-1 +\d+m +\d+%[^]*peer-2 +\d+m/,
+    )
+    match(
+      await eventually(
+        'figures of the containers',
+        async () => {
+          const { stdout } = await cluster.kubectl.run([
+            'top',
+            'pods',
+            '--containers',
+            '-l',
+            'app=web-svr',
+            '--no-headers',
+          ])
+          return stdout.trim().split('\n').length === 3 ? stdout : undefined
+        },
+        20_000,
+      ),
+      /web-svr-\S+ +nginx +\d+m +\d+Mi/,
+    )
     await kubectl('apply', '-f', join(examples, 'autoscaling/web-svr-hpa.yaml'))
     await kubectl('wait', '--for=condition=ScalingActive', 'hpa/web-svr', '--timeout=30s')
     const startMs = performance.now()
@@ -36,12 +53,31 @@ describe('e2e / autoscaling', function () {
     report('load to the first new Pod Ready', startMs)
     load.kill()
     // The example's window of five minutes is too long for a test; everything else is the example's.
-    await kubectl('patch', 'hpa', 'web-svr', '--type=merge', '-p', '{"spec":{"behavior":{"scaleDown":{"stabilizationWindowSeconds":5}}}}')
+    await kubectl(
+      'patch',
+      'hpa',
+      'web-svr',
+      '--type=merge',
+      '-p',
+      '{"spec":{"behavior":{"scaleDown":{"stabilizationWindowSeconds":5}}}}',
+    )
     // The command goes on in the container when its client is gone: it ends with its Pod.
     await kubectl('delete', 'pod', busy, '--wait=false', '--grace-period=1')
     await kubectl('wait', '--for=jsonpath={.spec.replicas}=3', 'deployment/web-svr', '--timeout=60s')
-    match(await kubectl('describe', 'hpa', 'web-svr'), /ScalingActive +True +ValidMetricFound[^]*SuccessfulRescale[^]*above target/)
-    match(await kubectl('get', 'horizontalpodautoscalers.v1.autoscaling', 'web-svr', '-o', 'jsonpath={.spec.targetCPUUtilizationPercentage} {.metadata.annotations}'), /^60 .*current-metrics.*currentAverageUtilization/)
+    match(
+      await kubectl('describe', 'hpa', 'web-svr'),
+      /ScalingActive +True +ValidMetricFound[^]*SuccessfulRescale[^]*above target/,
+    )
+    match(
+      await kubectl(
+        'get',
+        'horizontalpodautoscalers.v1.autoscaling',
+        'web-svr',
+        '-o',
+        'jsonpath={.spec.targetCPUUtilizationPercentage} {.metadata.annotations}',
+      ),
+      /^60 .*current-metrics.*currentAverageUtilization/,
+    )
     match(await kubectl('get', 'hpa', 'web-svr'), /Deployment\/web-svr +cpu: \d+%\/60% +3 +8/)
     await kubectl('patch', 'hpa', 'web-svr', '--type=merge', '-p', '{"spec":{"scaleTargetRef":{"name":"nobody"}}}')
     await kubectl('wait', '--for=condition=AbleToScale=false', 'hpa/web-svr', '--timeout=20s')

@@ -48,9 +48,12 @@ describe('e2e / backup', function () {
     rmSync(folder, { recursive: true })
   })
 
-  const said = async (at: TestCluster): Promise<string> => at.kubectl.ok(['exec', '-n', 'shop', 'deployment/web', '--', 'sh', '-c', 'echo $word'])
-  const ready = (at: TestCluster): Promise<string> => at.kubectl.ok(['rollout', 'status', '-n', 'shop', 'deployment/web', '--timeout=60s'])
-  const address = (at: TestCluster): Promise<string> => at.kubectl.ok(['get', '-n', 'shop', 'service/web', '-o', 'jsonpath={.spec.clusterIP}'])
+  const said = async (at: TestCluster): Promise<string> =>
+    at.kubectl.ok(['exec', '-n', 'shop', 'deployment/web', '--', 'sh', '-c', 'echo $word'])
+  const ready = (at: TestCluster): Promise<string> =>
+    at.kubectl.ok(['rollout', 'status', '-n', 'shop', 'deployment/web', '--timeout=60s'])
+  const address = (at: TestCluster): Promise<string> =>
+    at.kubectl.ok(['get', '-n', 'shop', 'service/web', '-o', 'jsonpath={.spec.clusterIP}'])
 
   it('goes from a peer without a majority into a new cluster, and brings back a deleted namespace', async () => {
     writeFileSync(words, 'four words that nobody says')
@@ -60,7 +63,15 @@ describe('e2e / backup', function () {
     const before = await address(cluster)
     const [survivor = '', ...lost] = cluster.names
     for (const name of lost) await cluster.local.killMachine(name)
-    const saved = await cluster.shoal('backup', join(folder, 'home.backup'), '--keys', '--passphrase-file', words, '--data-dir', cluster.dataDirectory(survivor))
+    const saved = await cluster.shoal(
+      'backup',
+      join(folder, 'home.backup'),
+      '--keys',
+      '--passphrase-file',
+      words,
+      '--data-dir',
+      cluster.dataDirectory(survivor),
+    )
     equal(saved.status, 0, saved.stderr)
     copyFileSync(cluster.kubeconfig, join(folder, 'kubeconfig'))
     await cluster.purge()
@@ -77,14 +88,26 @@ describe('e2e / backup', function () {
     // The kubeconfig of the cluster that is gone, at the new one's address.
     const server = await cluster.kubectl.ok(['config', 'view', '-o', 'jsonpath={.clusters[0].cluster.server}'])
     const then = new Kubectl(join(folder, 'kubeconfig'), folder)
-    await eventually('the kubeconfig of before to open the new cluster', async () => (await then.run(['get', 'pods', '-n', 'shop', '--server', server, '--request-timeout=5s'])).status === 0, 30_000)
+    await eventually(
+      'the kubeconfig of before to open the new cluster',
+      async () =>
+        (await then.run(['get', 'pods', '-n', 'shop', '--server', server, '--request-timeout=5s'])).status === 0,
+      30_000,
+    )
 
     equal((await cluster.shoal('backup', folder)).status, 0)
     await cluster.kubectl.ok(['delete', 'namespace', 'shop', '--timeout=60s'])
-    const again = await eventually('the namespace to come back', async () => {
-      const { status, stdout } = await cluster?.shoal('restore', folder, '--namespace', 'shop') ?? { status: 1, stdout: '' }
-      return status === 0 ? stdout : undefined
-    }, 30_000)
+    const again = await eventually(
+      'the namespace to come back',
+      async () => {
+        const { status, stdout } = (await cluster?.shoal('restore', folder, '--namespace', 'shop')) ?? {
+          status: 1,
+          stdout: '',
+        }
+        return status === 0 ? stdout : undefined
+      },
+      30_000,
+    )
     match(again, /0 were set back/)
     await ready(cluster)
     equal((await said(cluster)).trim(), 'sesame')

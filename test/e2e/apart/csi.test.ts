@@ -54,22 +54,45 @@ describe('e2e / volumes of storage drivers', function () {
     store.save({ id: 'spare', name: 'spare', capacityBytes: 8 * 1024 * 1024 })
     const path = (await cluster.must('losetup', '--find', '--show', store.image('spare'))).trim()
     try {
-      await cluster.apply(volumeManifests('spare', 'Block', { local: { path }, nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [nodeName] }] }] } } }))
+      await cluster.apply(
+        volumeManifests('spare', 'Block', {
+          local: { path },
+          nodeAffinity: {
+            required: {
+              nodeSelectorTerms: [
+                { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [nodeName] }] },
+              ],
+            },
+          },
+        }),
+      )
       await cluster.apply(diskUser(nodeName, 'spare'))
       await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pod/disk-user', '--timeout=30s'])
-      await eventually('what it wrote to be on the disk', () => readFileSync(store.image('spare'), 'utf8').startsWith('precious'))
+      await eventually('what it wrote to be on the disk', () =>
+        readFileSync(store.image('spare'), 'utf8').startsWith('precious'),
+      )
       await cluster.kubectl.ok(['delete', 'pod', 'disk-user', '--timeout=30s'])
     } finally {
       await cluster.must('losetup', '-d', path)
     }
   }
-  const mountsOf = async (name: string, volume: string): Promise<number> => (await cluster.inside(name, 'cat', '/proc/1/mounts')).split('\n').filter((line) => line.includes(`/${volume}/`) && line.includes('kubernetes.io')).length
+  const mountsOf = async (name: string, volume: string): Promise<number> =>
+    (await cluster.inside(name, 'cat', '/proc/1/mounts'))
+      .split('\n')
+      .filter((line) => line.includes(`/${volume}/`) && line.includes('kubernetes.io')).length
 
   it('are mounted by a driver in a Pod, outlive the daemon, and go where their Pod goes', async () => {
     const [first = '', second = ''] = cluster.names
     const startMs = performance.now()
     await cluster.apply(driverManifests(join(cluster.home, 'storage')))
-    await eventually('the drivers to be known', async () => (await cluster.get<{ readonly items: readonly CSINode[] }>('csinodes')).items.filter(({ spec }) => spec.drivers?.some(({ name }) => name === driverName) === true).length === cluster.names.length, 40_000)
+    await eventually(
+      'the drivers to be known',
+      async () =>
+        (await cluster.get<{ readonly items: readonly CSINode[] }>('csinodes')).items.filter(
+          ({ spec }) => spec.drivers?.some(({ name }) => name === driverName) === true,
+        ).length === cluster.names.length,
+      40_000,
+    )
     report('a storage driver on all machines', startMs)
 
     store.save({ id: 'books', name: 'books', capacityBytes: 8 * 1024 * 1024 })
@@ -82,10 +105,19 @@ describe('e2e / volumes of storage drivers', function () {
 
     await cluster.local.killDaemon(first)
     await cluster.member(first)
-    equal(await cluster.kubectl.ok(['exec', 'reader', '--', 'sh', '-c', 'echo again >> /data/log; tail -1 /data/log']), 'again\n')
+    equal(
+      await cluster.kubectl.ok(['exec', 'reader', '--', 'sh', '-c', 'echo again >> /data/log; tail -1 /data/log']),
+      'again\n',
+    )
     await cluster.kubectl.ok(['delete', 'pod', 'reader', '--timeout=30s'])
     equal(await mountsOf(first, 'books'), 0)
-    deepEqual(store.calls().filter(({ method }) => /Stage|Publish|Unstage|Unpublish/.test(method)).map(({ method }) => method), ['NodeStageVolume', 'NodePublishVolume', 'NodeUnpublishVolume', 'NodeUnstageVolume'])
+    deepEqual(
+      store
+        .calls()
+        .filter(({ method }) => /Stage|Publish|Unstage|Unpublish/.test(method))
+        .map(({ method }) => method),
+      ['NodeStageVolume', 'NodePublishVolume', 'NodeUnpublishVolume', 'NodeUnstageVolume'],
+    )
 
     await cluster.apply(user('writer', second, 'books'))
     await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pod/writer', '--timeout=30s'])
@@ -100,9 +132,21 @@ describe('e2e / volumes of storage drivers', function () {
     await cluster.apply(volumeManifests('disk', 'Block'))
     await cluster.apply(diskUser(first, 'disk'))
     await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pod/disk-user', '--timeout=30s'])
-    await eventually('what it wrote to be in the volume', () => readFileSync(store.image('disk'), 'utf8').startsWith('precious'))
+    await eventually('what it wrote to be in the volume', () =>
+      readFileSync(store.image('disk'), 'utf8').startsWith('precious'),
+    )
     await cluster.kubectl.ok(['delete', 'pod', 'disk-user', '--timeout=30s'])
     await usesLocalDisk(first)
-    deepEqual(store.calls().filter(({ method }) => /Unstage|Unpublish/.test(method)).slice(-2).map(({ method, request }) => [method, request['volumeId']]), [['NodeUnpublishVolume', 'disk'], ['NodeUnstageVolume', 'disk']])
+    deepEqual(
+      store
+        .calls()
+        .filter(({ method }) => /Unstage|Unpublish/.test(method))
+        .slice(-2)
+        .map(({ method, request }) => [method, request['volumeId']]),
+      [
+        ['NodeUnpublishVolume', 'disk'],
+        ['NodeUnstageVolume', 'disk'],
+      ],
+    )
   })
 })

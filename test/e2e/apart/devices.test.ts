@@ -60,15 +60,24 @@ describe('e2e / devices', function () {
     const start = async (): Promise<void> => {
       plugin = new TestDevicePlugin(folder, gpu, ['null', 'zero'])
       // Both are real devices, and what a container reads from them tells which one it has.
-      plugin.fittings = ([id]) => ({ envs: { GPU: id }, devices: [{ containerPath: '/dev/gpu', hostPath: `/dev/${id}`, permissions: 'rw' }] })
+      plugin.fittings = ([id]) => ({
+        envs: { GPU: id },
+        devices: [{ containerPath: '/dev/gpu', hostPath: `/dev/${id}`, permissions: 'rw' }],
+      })
       await plugin.start()
     }
-    const has = (amounts: string): Promise<unknown> => eventually(`the Node has ${amounts}`, async () => {
-      const { capacity, allocatable } = (await cluster.get<Node>('node', name)).status ?? {}
-      return `${capacity?.[gpu]} ${allocatable?.[gpu]}` === amounts
-    }, 20_000)
+    const has = (amounts: string): Promise<unknown> =>
+      eventually(
+        `the Node has ${amounts}`,
+        async () => {
+          const { capacity, allocatable } = (await cluster.get<Node>('node', name)).status ?? {}
+          return `${capacity?.[gpu]} ${allocatable?.[gpu]}` === amounts
+        },
+        20_000,
+      )
     /** Which device a Pod sees, by its variable and by the device itself. */
-    const seenBy = async (each: string): Promise<string> => (await kubectl('exec', each, '--', 'sh', '-c', 'echo $GPU $(head -c 3 /dev/gpu | wc -c)')).trim()
+    const seenBy = async (each: string): Promise<string> =>
+      (await kubectl('exec', each, '--', 'sh', '-c', 'echo $GPU $(head -c 3 /dev/gpu | wc -c)')).trim()
 
     let startMs = performance.now()
     await start()
@@ -80,11 +89,22 @@ describe('e2e / devices', function () {
     const seen = [await seenBy('one'), await seenBy('two')]
     deepEqual([...seen].sort(), ['null 0', 'zero 3'])
     await kubectl('create', 'quota', 'gpus', `--hard=requests.${gpu}=2`)
-    await eventually('the quota to be counted', async () => (await cluster.get<ResourceQuota>('quota', 'gpus')).status?.used?.[`requests.${gpu}`] === '2')
-    match((await cluster.kubectl.run(['apply', '-f', '-'], pod('three'))).stderr, /exceeded quota: gpus, requested: requests.example.com\/gpu=1, used: requests.example.com\/gpu=2, limited: requests.example.com\/gpu=2/)
+    await eventually(
+      'the quota to be counted',
+      async () => (await cluster.get<ResourceQuota>('quota', 'gpus')).status?.used?.[`requests.${gpu}`] === '2',
+    )
+    match(
+      (await cluster.kubectl.run(['apply', '-f', '-'], pod('three'))).stderr,
+      /exceeded quota: gpus, requested: requests.example.com\/gpu=1, used: requests.example.com\/gpu=2, limited: requests.example.com\/gpu=2/,
+    )
     await kubectl('delete', 'quota', 'gpus')
     await cluster.apply(pod('three'))
-    const waits = await eventually('the third to wait', async () => (await cluster.get<Pod>('pod', 'three')).status?.conditions?.find((each) => each.type === 'PodScheduled')?.message)
+    const waits = await eventually(
+      'the third to wait',
+      async () =>
+        (await cluster.get<Pod>('pod', 'three')).status?.conditions?.find((each) => each.type === 'PodScheduled')
+          ?.message,
+    )
     match(waits, /^0\/1 nodes are available: 1 Insufficient example.com\/gpu/)
 
     startMs = performance.now()
@@ -101,11 +121,21 @@ describe('e2e / devices', function () {
     report('the daemon is killed until the Node has its devices again', startMs)
     deepEqual([await seenBy('one'), await seenBy('two')], seen)
     // New ones in the same folders: so plugins and monitors find them.
-    await kubectl('exec', 'monitor', '--', 'sh', '-c', 'test -S /kubelet/device-plugins/kubelet.sock && test -S /kubelet/pod-resources/kubelet.sock')
+    await kubectl(
+      'exec',
+      'monitor',
+      '--',
+      'sh',
+      '-c',
+      'test -S /kubelet/device-plugins/kubelet.sock && test -S /kubelet/pod-resources/kubelet.sock',
+    )
 
     await kubectl('delete', 'pod', 'one')
     await kubectl('wait', '--for=condition=Ready', 'pod/three', '--timeout=20s')
     deepEqual([await seenBy('two'), await seenBy('three')], [seen[1], seen[0]])
-    equal((await cluster.pods('app=render')).some((each) => each.status?.phase === 'Failed'), false)
+    equal(
+      (await cluster.pods('app=render')).some((each) => each.status?.phase === 'Failed'),
+      false,
+    )
   })
 })

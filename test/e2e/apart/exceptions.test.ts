@@ -9,16 +9,19 @@ import { eventually } from '../../support/eventually.ts'
 const root = join(import.meta.dirname, '../../..')
 
 /** Each is put before a text of a source file. */
-const bugs = [{
-  file: 'node/scheduler/cycle.ts',
-  before: 'if (cluster.nodes.length === 0)',
-  code: `if (pod.metadata.labels?.bug === 'cycle') throw new TypeError('planted in the cycle')
+const bugs = [
+  {
+    file: 'node/scheduler/cycle.ts',
+    before: 'if (cluster.nodes.length === 0)',
+    code: `if (pod.metadata.labels?.bug === 'cycle') throw new TypeError('planted in the cycle')
     if (pod.metadata.labels?.bug === 'timer') setTimeout(() => { throw new TypeError('planted in a timer') })`,
-}, {
-  file: 'node/store/row-indexes.ts',
-  before: 'for (const [index, byValue] of this.#built)',
-  code: "if (keyOf(event).endsWith('/breaks-the-store')) throw new TypeError('planted in the store')",
-}]
+  },
+  {
+    file: 'node/store/row-indexes.ts',
+    before: 'for (const [index, byValue] of this.#built)',
+    code: "if (keyOf(event).endsWith('/breaks-the-store')) throw new TypeError('planted in the store')",
+  },
+]
 
 function checkoutWithBugs(): string {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-bugs-'))
@@ -74,7 +77,7 @@ describe('e2e / exceptions', () => {
   it('an exception while an entry is applied ends the daemon', async () => {
     const pid = await daemonPid()
     await cluster.kubectl.run(['create', 'configmap', 'breaks-the-store', '--request-timeout=10s'])
-    await eventually('its end', async () => await daemonPid() !== pid)
+    await eventually('its end', async () => (await daemonPid()) !== pid)
     match(cluster.crashes().join('\n'), /planted in the store.*nobody handled/)
   })
 })

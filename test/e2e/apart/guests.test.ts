@@ -114,7 +114,18 @@ describe('e2e / guests', function () {
     this.timeout(180_000)
     cluster = await TestCluster.up('--peers', '3', '--guests', '1')
     // As an image that was loaded by hand on one full peer, before the guest needs it.
-    await cluster.inside('peer-1', 'ctr', '--address', '/run/containerd/containerd.sock', '--namespace', 'k8s.io', 'images', 'tag', 'docker.io/library/busybox:latest', 'example.test/by-hand:1')
+    await cluster.inside(
+      'peer-1',
+      'ctr',
+      '--address',
+      '/run/containerd/containerd.sock',
+      '--namespace',
+      'k8s.io',
+      'images',
+      'tag',
+      'docker.io/library/busybox:latest',
+      'example.test/by-hand:1',
+    )
     await cluster.apply(objects)
     await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pod', '--all', '--timeout=60s'])
     await cluster.kubectl.ok(['rollout', 'status', 'deployment/page', '--timeout=50s'])
@@ -125,11 +136,16 @@ describe('e2e / guests', function () {
     await cluster?.purge()
   })
 
-  const pageOf = async (from: string, host: string): Promise<string> => (await cluster.kubectl.run(['exec', from, '--', 'timeout', '2', 'wget', '-q', '-O', '-', `http://${host}/`])).stdout
+  const pageOf = async (from: string, host: string): Promise<string> =>
+    (await cluster.kubectl.run(['exec', from, '--', 'timeout', '2', 'wget', '-q', '-O', '-', `http://${host}/`])).stdout
   const containers = async (): Promise<readonly string[]> =>
-    (await cluster.pods(selector)).flatMap((pod) => (pod.status?.containerStatuses ?? []).map(({ containerID, restartCount }) => `${containerID} ${restartCount}`))
+    (await cluster.pods(selector)).flatMap((pod) =>
+      (pod.status?.containerStatuses ?? []).map(({ containerID, restartCount }) => `${containerID} ${restartCount}`),
+    )
   const isReady = async (name: string): Promise<boolean> =>
-    (await cluster.get<Node>('node', name)).status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true
+    (await cluster.get<Node>('node', name)).status?.conditions?.some(
+      ({ type, status }) => type === 'Ready' && status === 'True',
+    ) === true
 
   it('its Pods have what they refer to, are reached by name and port from everywhere, and are shut off as policies say', async () => {
     const [pod] = await cluster.readyPods(selector)
@@ -147,9 +163,26 @@ describe('e2e / guests', function () {
   })
 
   it('kubectl gets on at its address, and its own commands name a full peer', async () => {
-    const nodes = await cluster.kubectlOn('peer-1', ['--server', `https://${cluster.address(guest)}:6443`, 'get', 'nodes', '-o', 'name'])
-    deepEqual(nodes.stdout.trim().split('\n').sort(), cluster.names.map((name) => `node/${name}`), nodes.stderr)
-    const endpoints = await cluster.kubectl.ok(['get', 'endpoints', 'kubernetes', '-o', 'jsonpath={.subsets[*].addresses[*].ip}'])
+    const nodes = await cluster.kubectlOn('peer-1', [
+      '--server',
+      `https://${cluster.address(guest)}:6443`,
+      'get',
+      'nodes',
+      '-o',
+      'name',
+    ])
+    deepEqual(
+      nodes.stdout.trim().split('\n').sort(),
+      cluster.names.map((name) => `node/${name}`),
+      nodes.stderr,
+    )
+    const endpoints = await cluster.kubectl.ok([
+      'get',
+      'endpoints',
+      'kubernetes',
+      '-o',
+      'jsonpath={.subsets[*].addresses[*].ip}',
+    ])
     equal(endpoints.split(' ').includes(cluster.address(guest)), false)
     equal((await cluster.local.status(guest)).peers.length, 4)
   })
@@ -159,7 +192,7 @@ describe('e2e / guests', function () {
     const requests = cluster.requests(guest, port)
     await cluster.local.killMachine('peer-2')
     await cluster.kubectl.ok(['create', 'configmap', 'later', '--from-literal=a=b'])
-    await eventually('the death to be known', async () => !await isReady('peer-2'), 30_000)
+    await eventually('the death to be known', async () => !(await isReady('peer-2')), 30_000)
     const { good, failures } = await requests.stop()
     deepEqual(failures, [], `beside ${good} good ones`)
     equal(await isReady(guest), true)
@@ -172,7 +205,7 @@ describe('e2e / guests', function () {
     const before = await containers()
     const address = await cluster.kubectl.ok(['get', 'service', 'page', '-o', 'jsonpath={.spec.clusterIP}'])
     await cluster.local.setLink(guest, false)
-    await eventually('the others to miss it', async () => !await isReady(guest), 30_000)
+    await eventually('the others to miss it', async () => !(await isReady(guest)), 30_000)
     await cluster.local.killDaemon(guest)
     await cluster.member(guest)
     // Long enough to end what it would not know.
@@ -186,8 +219,16 @@ describe('e2e / guests', function () {
   it('a folder is kept when its claim goes, until it is purged', async () => {
     equal((await cluster.inside(guest, 'ls', '/var/lib/shoal/volumes')).trim().split('\n').length, 1)
     await cluster.kubectl.ok(['delete', 'pod/keeper', 'pvc/data'])
-    await eventually('the folder to be purged', async () => (await cluster.shoal('volume', 'purge', 'default/data', '--yes')).status === 0, 20_000)
-    await eventually('the folder to be removed', async () => await cluster.inside(guest, 'ls', '/var/lib/shoal/volumes') === '', 20_000)
+    await eventually(
+      'the folder to be purged',
+      async () => (await cluster.shoal('volume', 'purge', 'default/data', '--yes')).status === 0,
+      20_000,
+    )
+    await eventually(
+      'the folder to be removed',
+      async () => (await cluster.inside(guest, 'ls', '/var/lib/shoal/volumes')) === '',
+      20_000,
+    )
   })
 
   it('its disk holds the Secrets of its own Pods and no others, and no state', async () => {
@@ -208,7 +249,11 @@ describe('e2e / guests', function () {
     ok(there.length > 0)
     const startMs = performance.now()
     await cluster.local.killMachine(guest)
-    await eventually('two Ready Pods on others', async () => (await cluster.readyPods('app=movable')).filter((pod) => pod.spec?.nodeName !== guest).length >= 2, 60_000)
+    await eventually(
+      'two Ready Pods on others',
+      async () => (await cluster.readyPods('app=movable')).filter((pod) => pod.spec?.nodeName !== guest).length >= 2,
+      60_000,
+    )
     ok(report('guest killed until its Pods are Ready elsewhere', startMs) < replacedWithinMs)
   })
 })

@@ -20,7 +20,8 @@ describe('e2e / installed machines', function () {
   let cluster: TestCluster
 
   before(async () => {
-    for (const name of ['shoal', 'package.json', 'package-lock.json', 'docs', 'node', 'protocol', 'sim']) cpSync(join(root, name), join(folder, name), { recursive: true })
+    for (const name of ['shoal', 'package.json', 'package-lock.json', 'docs', 'node', 'protocol', 'sim'])
+      cpSync(join(root, name), join(folder, name), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
     cluster = await installedMachines('shoal install', '--guests', '1')
   })
@@ -29,18 +30,30 @@ describe('e2e / installed machines', function () {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  const edit = (file: string, change: (text: string) => string): void => writeFileSync(join(folder, file), change(readFileSync(join(folder, file), 'utf8')))
+  const edit = (file: string, change: (text: string) => string): void =>
+    writeFileSync(join(folder, file), change(readFileSync(join(folder, file), 'utf8')))
   /** From the changed clone. */
   const upgrade = async (...args: readonly string[]): Promise<CommandResult> => {
     const startMs = performance.now()
-    const result = await run(join(folder, 'shoal'), ['upgrade', ...args], { ...process.env, SHOAL_HOME: cluster.home }, undefined, 590_000)
+    const result = await run(
+      join(folder, 'shoal'),
+      ['upgrade', ...args],
+      { ...process.env, SHOAL_HOME: cluster.home },
+      undefined,
+      590_000,
+    )
     report('shoal upgrade', startMs)
     return result
   }
   const builds = (): Promise<readonly (string | undefined)[]> =>
-    Promise.all(cluster.names.map(async (name) => (await buildIn(join(cluster.local.machine(name).lib, 'disk/opt/shoal')))?.id))
+    Promise.all(
+      cluster.names.map(async (name) => (await buildIn(join(cluster.local.machine(name).lib, 'disk/opt/shoal')))?.id),
+    )
   const containers = async (names: readonly string[]): Promise<readonly string[]> =>
-    (await cluster.pods('app=steady')).filter(({ spec }) => names.includes(spec?.nodeName ?? '')).map(({ status }) => status?.containerStatuses?.[0]?.containerID ?? '').sort()
+    (await cluster.pods('app=steady'))
+      .filter(({ spec }) => names.includes(spec?.nodeName ?? ''))
+      .map(({ status }) => status?.containerStatuses?.[0]?.containerID ?? '')
+      .sort()
 
   it('all get the version of a clone, one that was off when it returns; Pods run on, and the feature level rises at last', async () => {
     await cluster.apply(steadyPods)
@@ -51,7 +64,11 @@ describe('e2e / installed machines', function () {
     const before = await containers(rest)
     equal(before.length, 3)
     await cluster.local.killMachine(off)
-    await eventually('its death', async () => (await cluster.local.status(leader)).peers.find(({ name }) => name === off)?.state === 'dead', 20_000)
+    await eventually(
+      'its death',
+      async () => (await cluster.local.status(leader)).peers.find(({ name }) => name === off)?.state === 'dead',
+      20_000,
+    )
     edit('node/peer/limits.ts', (text) => text.replace(/highestLevel = \d+/, `highestLevel = ${highestLevel + 1}`))
     const newer = (await buildIn(folder))?.id
     const { status, stdout, stderr } = await upgrade()
@@ -61,7 +78,11 @@ describe('e2e / installed machines', function () {
     equal((await cluster.local.status(leader)).featureLevel, highestLevel)
     await cluster.local.startMachine(off)
     const startMs = performance.now()
-    await eventually('the level of the new version', async () => (await cluster.local.status(leader).catch(() => undefined))?.featureLevel === highestLevel + 1, 120_000)
+    await eventually(
+      'the level of the new version',
+      async () => (await cluster.local.status(leader).catch(() => undefined))?.featureLevel === highestLevel + 1,
+      120_000,
+    )
     report(`${off} was back, and upgraded`, startMs)
     deepEqual(await builds(), [newer, newer, newer, newer])
     deepEqual(await containers(rest), before)
@@ -79,12 +100,18 @@ describe('e2e / installed machines', function () {
     await cluster.must('cp', '-al', installed, broken)
     const daemon = join(broken, 'shoal/node/daemon.ts')
     rmSync(daemon)
-    writeFileSync(daemon, `${readFileSync(join(installed, 'node/daemon.ts'), 'utf8')}\nif (hostname() === '${second}') throw new TypeError('it does not like this machine')\n`)
+    writeFileSync(
+      daemon,
+      `${readFileSync(join(installed, 'node/daemon.ts'), 'utf8')}\nif (hostname() === '${second}') throw new TypeError('it does not like this machine')\n`,
+    )
     cluster.expectCrashes(/it does not like this machine/)
     await cluster.must('tar', '-cf', join(folder, 'broken.tar'), '-C', broken, '--exclude=shoal/.cache', 'shoal')
     const { status, stdout, stderr } = await upgrade(join(folder, 'broken.tar'))
     equal(status, 1, stdout + stderr)
-    match(stderr, new RegExp(`had before .*${second}: the daemon did not come back in its new version[^]*SHOAL_UPGRADE_WENT_BACK`))
+    match(
+      stderr,
+      new RegExp(`had before .*${second}: the daemon did not come back in its new version[^]*SHOAL_UPGRADE_WENT_BACK`),
+    )
     match(stdout, new RegExp(`${first} runs the new version[^]*${first} goes back to the version that it had`))
     deepEqual([await builds(), await containers(cluster.names)], before)
     await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'node', '--all', '--timeout=60s'])

@@ -29,7 +29,7 @@ interface Identity {
   readonly key: string
 }
 
-describe('e2e / machines\' doors', function () {
+describe("e2e / machines' doors", function () {
   this.timeout(120_000)
   let cluster: TestCluster
   let witness: Identity
@@ -51,13 +51,22 @@ describe('e2e / machines\' doors', function () {
     return { ca: text('authority.crt'), cert: text('node.crt'), key: text('node.key') }
   }
   /** The begin of an answer of the first machine's kubelet. */
-  const open = (who: Identity, path: string, method = 'GET'): Promise<IncomingMessage> => new Promise((resolve, reject) => {
-    const socket = openTunnel(yardLayout(cluster.home).tunnel, cluster.address('peer-1'), 10250)
-    request({ path, method, createConnection: () => connect({ socket, servername: 'peer-1', ...who }) }, resolve).on('error', reject).end()
-  })
+  const open = (who: Identity, path: string, method = 'GET'): Promise<IncomingMessage> =>
+    new Promise((resolve, reject) => {
+      const socket = openTunnel(yardLayout(cluster.home).tunnel, cluster.address('peer-1'), 10250)
+      request({ path, method, createConnection: () => connect({ socket, servername: 'peer-1', ...who }) }, resolve)
+        .on('error', reject)
+        .end()
+    })
   const asked = [
-    ['/metrics'], ['/pods'], ['/containerLogs/default/near/main'], ['/exec/default/near/main?command=id&output=1'], ['/portForward/default/near?port=8080'],
-    ['/shoal/image?name=docker.io/library/busybox:latest'], ['/shoal/images', 'POST'], [`/shoal/package?hash=${'a'.repeat(64)}`],
+    ['/metrics'],
+    ['/pods'],
+    ['/containerLogs/default/near/main'],
+    ['/exec/default/near/main?command=id&output=1'],
+    ['/portForward/default/near?port=8080'],
+    ['/shoal/image?name=docker.io/library/busybox:latest'],
+    ['/shoal/images', 'POST'],
+    [`/shoal/package?hash=${'a'.repeat(64)}`],
   ] as const
   const statuses = async (who: Identity): Promise<readonly number[]> => {
     const found: number[] = []
@@ -75,11 +84,28 @@ describe('e2e / machines\' doors', function () {
     await told('peer-1', 'init')
     await told('peer-2', 'join', await told('peer-1', 'token', 'create'))
     await told('peer-3', 'join', await told('peer-1', 'token', 'create', '--witness'))
-    await eventually('two Nodes', async () => (await cluster.kubectlOn('peer-1', ['get', 'nodes', '-o', 'name'])).stdout.trim().split('\n').length === 2, 60_000)
+    await eventually(
+      'two Nodes',
+      async () =>
+        (await cluster.kubectlOn('peer-1', ['get', 'nodes', '-o', 'name'])).stdout.trim().split('\n').length === 2,
+      60_000,
+    )
     // A name that no registry has, and only the first machine.
-    await cluster.inside('peer-1', 'ctr', '-n', 'k8s.io', 'images', 'tag', 'docker.io/library/busybox:latest', 'reg.example/only/here:1')
+    await cluster.inside(
+      'peer-1',
+      'ctr',
+      '-n',
+      'k8s.io',
+      'images',
+      'tag',
+      'docker.io/library/busybox:latest',
+      'reg.example/only/here:1',
+    )
     const host = '\n  volumes: [{ name: host, hostPath: { path: / } }]'
-    const pods = [pod('near', 'peer-1', 'busybox', host, ', volumeMounts: [{ name: host, mountPath: /host, readOnly: true }]'), pod('far', 'peer-2', 'busybox')]
+    const pods = [
+      pod('near', 'peer-1', 'busybox', host, ', volumeMounts: [{ name: host, mountPath: /host, readOnly: true }]'),
+      pod('far', 'peer-2', 'busybox'),
+    ]
     await kubectl('peer-1', ['apply', '-f', '-'], pods.join('\n'))
     await kubectl('peer-1', ['wait', '--for=condition=Ready', 'pod', '--all', '--timeout=60s'])
     witness = identityOf('peer-3')
@@ -94,7 +120,16 @@ describe('e2e / machines\' doors', function () {
     match(await kubectl(through, ['exec', name, '--', 'cat', '/tmp/index.html']), /^page$/m)
     equal(await kubectl(through, ['logs', name]), 'up\n')
     const script = `"$0" --kubeconfig "$1" port-forward pod/${name} 18080:8080 > /dev/null & for i in $(seq 50); do wget -q -O - http://127.0.0.1:18080/ && break; sleep 0.2; done; kill $!`
-    const answer = await cluster.inside(through, 'env', `HOME=${cluster.home}`, 'sh', '-c', script.replace('wget -q -O -', 'curl -s'), cluster.kubectlPath, join(cluster.home, `kubeconfig-${through}`))
+    const answer = await cluster.inside(
+      through,
+      'env',
+      `HOME=${cluster.home}`,
+      'sh',
+      '-c',
+      script.replace('wget -q -O -', 'curl -s'),
+      cluster.kubectlPath,
+      join(cluster.home, `kubeconfig-${through}`),
+    )
     equal(answer, 'page\n')
   }
 
@@ -109,11 +144,15 @@ describe('e2e / machines\' doors', function () {
   })
 
   it('a Pod that mounts the whole machine sees none of its keys', async () => {
-    const seen = async (...command: readonly string[]): Promise<string> => kubectl('peer-1', ['exec', 'near', '--', ...command])
+    const seen = async (...command: readonly string[]): Promise<string> =>
+      kubectl('peer-1', ['exec', 'near', '--', ...command])
     ok((await cluster.inside('peer-1', 'ls', '/var/lib/shoal')).includes('peer.key'))
     const shown = (await seen('ls', '/host/var/lib/shoal')).trim().split('\n')
     ok(shown.includes('kubelet'))
-    deepEqual(shown.filter((name) => !['cni', 'kubelet', 'volumes'].includes(name)), [])
+    deepEqual(
+      shown.filter((name) => !['cni', 'kubelet', 'volumes'].includes(name)),
+      [],
+    )
     match(await seen('ls', '/host/var/lib/shoal/kubelet/pods'), /[0-9a-f-]{36}/)
   })
 
@@ -131,9 +170,16 @@ describe('e2e / machines\' doors', function () {
     equal(following.statusCode, 200)
     const ended = once(following, 'close').catch(() => undefined)
     await told('peer-2', 'leave', '--force')
-    await eventually('the first machine to know', async () => (await open(second, '/healthz')).statusCode === 403, 20_000)
+    await eventually(
+      'the first machine to know',
+      async () => (await open(second, '/healthz')).statusCode === 403,
+      20_000,
+    )
     const startMs = performance.now()
-    deepEqual(await statuses(second), asked.map(() => 403))
+    deepEqual(
+      await statuses(second),
+      asked.map(() => 403),
+    )
     await ended
     report('the log that it followed has ended', startMs)
     await serve('peer-1', 'near')

@@ -41,7 +41,11 @@ describe('e2e / moving volumes', function () {
   before(async function () {
     this.timeout(240_000)
     cluster = await TestCluster.up()
-    storage = await ClusterStorage.start({ home: cluster.home, kubeconfig: cluster.kubeconfig, machines: cluster.names.length })
+    storage = await ClusterStorage.start({
+      home: cluster.home,
+      kubeconfig: cluster.kubeconfig,
+      machines: cluster.names.length,
+    })
   })
   after(async function () {
     this.timeout(60_000)
@@ -54,29 +58,43 @@ describe('e2e / moving volumes', function () {
     await cluster.kubectl.ok(['rollout', 'status', 'statefulset/ledger', '--timeout=60s'])
     const [volume] = (await cluster.get<{ readonly items: readonly PersistentVolume[] }>('pv')).items
     const handle = volume?.spec?.csi?.volumeHandle ?? ''
-    const log = (): readonly string[] => readFileSync(join(storage.store.content(handle), 'log'), 'utf8').trim().split('\n')
+    const log = (): readonly string[] =>
+      readFileSync(join(storage.store.content(handle), 'log'), 'utf8')
+        .trim()
+        .split('\n')
     const writers = [(await cluster.get<Pod>('pod', 'ledger-0')).spec?.nodeName ?? '']
     const faults = [
       ['killed', (name: string) => cluster.local.killMachine(name), (name: string) => cluster.local.startMachine(name)],
-      ['cut off', (name: string) => cluster.local.setLink(name, false), (name: string) => cluster.local.setLink(name, true)],
+      [
+        'cut off',
+        (name: string) => cluster.local.setLink(name, false),
+        (name: string) => cluster.local.setLink(name, true),
+      ],
     ] as const
     for (const [what, act, undo] of faults) {
       const victim = writers.at(-1) ?? ''
       deepEqual([storage.store.attached(handle), log().at(-1)], [[victim], victim])
       const startMs = performance.now()
       await act(victim)
-      const next = await eventually('the Pod to run elsewhere', async () => {
-        const answer = await cluster.kubectl.run(['get', 'pod', 'ledger-0', '-o', 'json', '--request-timeout=3s'])
-        const pod: Pod | undefined = answer.status === 0 ? JSON.parse(answer.stdout) : undefined
-        return pod !== undefined && isPodReady(pod) && pod.spec?.nodeName !== victim ? pod.spec?.nodeName : undefined
-      }, 40_000)
+      const next = await eventually(
+        'the Pod to run elsewhere',
+        async () => {
+          const answer = await cluster.kubectl.run(['get', 'pod', 'ledger-0', '-o', 'json', '--request-timeout=3s'])
+          const pod: Pod | undefined = answer.status === 0 ? JSON.parse(answer.stdout) : undefined
+          return pod !== undefined && isPodReady(pod) && pod.spec?.nodeName !== victim ? pod.spec?.nodeName : undefined
+        },
+        40_000,
+      )
       const tookMs = report(`${what} until its Pod runs elsewhere with its data`, startMs)
       ok(tookMs < 20_000, `it took ${tookMs} ms`)
       writers.push(next)
       await undo(victim)
       await cluster.kubectl.ok(['wait', '--for=condition=Ready', `node/${victim}`, '--timeout=60s'])
       // Whoever wrote, in order: a machine that writes after another one would be there twice.
-      deepEqual(log().filter((name, at, all) => name !== all[at - 1]), writers)
+      deepEqual(
+        log().filter((name, at, all) => name !== all[at - 1]),
+        writers,
+      )
       deepEqual(storage.store.attached(handle), [next])
     }
     await cluster.kubectl.ok(['delete', 'statefulset/ledger', 'pvc/data-ledger-0', '--timeout=30s'])

@@ -18,16 +18,21 @@ describe('e2e / packaged machines', function () {
   let cluster: TestCluster
 
   before(async () => {
-    for (const name of ['shoal', 'package.json', 'package-lock.json', 'docs', 'node', 'protocol', 'sim']) cpSync(join(root, name), join(folder, name), { recursive: true })
+    for (const name of ['shoal', 'package.json', 'package-lock.json', 'docs', 'node', 'protocol', 'sim'])
+      cpSync(join(root, name), join(folder, name), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
     cluster = await installedMachines('dpkg', '--apart')
     await told('peer-2', 'init')
     await told('peer-3', 'join', await told('peer-2', 'token', 'create'))
     await told('peer-1', 'join', await told('peer-2', 'token', 'create', '--witness'))
-    await eventually('three to vote', async () => {
-      const roles = (await cluster.local.status('peer-2')).peers.map(({ name, role }) => `${name} ${role}`)
-      return ['peer-1 witness', 'peer-3 voter'].every((one) => roles.includes(one))
-    }, 60_000)
+    await eventually(
+      'three to vote',
+      async () => {
+        const roles = (await cluster.local.status('peer-2')).peers.map(({ name, role }) => `${name} ${role}`)
+        return ['peer-1 witness', 'peer-3 voter'].every((one) => roles.includes(one))
+      },
+      60_000,
+    )
     equal((await cluster.kubectlOn('peer-2', ['apply', '-f', '-'], steadyPods)).status, 0)
     equal((await cluster.kubectlOn('peer-2', ['rollout', 'status', 'daemonset/steady', '--timeout=90s'])).status, 0)
   })
@@ -44,18 +49,37 @@ describe('e2e / packaged machines', function () {
   /** From the changed clone. */
   const upgrade = async (...args: readonly string[]): Promise<CommandResult> => {
     const startMs = performance.now()
-    const result = await run(join(folder, 'shoal'), ['upgrade', ...args, '--data-dir', cluster.dataDirectory('peer-2')], process.env, undefined, 390_000)
+    const result = await run(
+      join(folder, 'shoal'),
+      ['upgrade', ...args, '--data-dir', cluster.dataDirectory('peer-2')],
+      process.env,
+      undefined,
+      390_000,
+    )
     report('shoal upgrade', startMs)
     return result
   }
   /** What lies on each machine, what dpkg says of it, and what runs. */
-  const versions = (): Promise<readonly (readonly [string | undefined, string, number | undefined])[]> => Promise.all(cluster.names.map(async (name) => [
-    (await buildIn(join(cluster.local.machine(name).lib, 'disk/opt/shoal')))?.id,
-    await cluster.inside(name, 'dpkg-query', '--show', '--showformat=${db:Status-Status} ${Version}', 'shoal'),
-    (await cluster.local.pids()).get(name)?.pid,
-  ] as const))
+  const versions = (): Promise<readonly (readonly [string | undefined, string, number | undefined])[]> =>
+    Promise.all(
+      cluster.names.map(
+        async (name) =>
+          [
+            (await buildIn(join(cluster.local.machine(name).lib, 'disk/opt/shoal')))?.id,
+            await cluster.inside(name, 'dpkg-query', '--show', '--showformat=${db:Status-Status} ${Version}', 'shoal'),
+            (await cluster.local.pids()).get(name)?.pid,
+          ] as const,
+      ),
+    )
   const containers = async (): Promise<readonly string[]> => {
-    const { stdout } = await cluster.kubectlOn('peer-2', ['get', 'pods', '-l', 'app=steady', '-o', 'jsonpath={.items[*].status.containerStatuses[0].containerID}'])
+    const { stdout } = await cluster.kubectlOn('peer-2', [
+      'get',
+      'pods',
+      '-l',
+      'app=steady',
+      '-o',
+      'jsonpath={.items[*].status.containerStatuses[0].containerID}',
+    ])
     return stdout.split(' ').sort()
   }
 
@@ -68,7 +92,10 @@ describe('e2e / packaged machines', function () {
     equal(status, 0, stdout + stderr)
     match(stdout, /peer-1 runs the new version[^]*all machines run version/)
     const after = await versions()
-    deepEqual(after.map(([build]) => build), [newer, newer, newer])
+    deepEqual(
+      after.map(([build]) => build),
+      [newer, newer, newer],
+    )
     for (const [at, [, version, pid]] of after.entries()) {
       match(version, /^installed /)
       notEqual(version, before[at]?.[1])
@@ -85,13 +112,19 @@ describe('e2e / packaged machines', function () {
     await cluster.must('cp', '-al', installed, broken)
     const daemon = join(broken, 'shoal/node/daemon.ts')
     rmSync(daemon)
-    writeFileSync(daemon, `${readFileSync(join(installed, 'node/daemon.ts'), 'utf8')}\nif (hostname() === 'peer-1') throw new TypeError('it does not like this machine')\n`)
+    writeFileSync(
+      daemon,
+      `${readFileSync(join(installed, 'node/daemon.ts'), 'utf8')}\nif (hostname() === 'peer-1') throw new TypeError('it does not like this machine')\n`,
+    )
     cluster.expectCrashes(/it does not like this machine/)
     await cluster.must('tar', '-cf', join(folder, 'broken.tar'), '-C', broken, '--exclude=shoal/.cache', 'shoal')
     const { status, stdout, stderr } = await upgrade(join(folder, 'broken.tar'))
     equal(status, 1, stdout + stderr)
     match(stderr, /had before .*peer-1: the daemon did not come back in its new version[^]*SHOAL_UPGRADE_WENT_BACK/)
-    deepEqual((await versions()).map(([build]) => build), before.map(([build]) => build))
+    deepEqual(
+      (await versions()).map(([build]) => build),
+      before.map(([build]) => build),
+    )
     deepEqual(await containers(), pods)
   })
 })

@@ -23,11 +23,22 @@ describe('e2e / installed by npm', function () {
     equal(status, 0, `${file} ${args.join(' ')} ended with ${status}: ${stdout}${stderr}`)
     return stdout
   }
-  const git = (...args: readonly string[]): Promise<string> => must('git', '-C', clone, '-c', 'user.name=test', '-c', 'user.email=test@example.org', ...args)
+  const git = (...args: readonly string[]): Promise<string> =>
+    must('git', '-C', clone, '-c', 'user.name=test', '-c', 'user.email=test@example.org', ...args)
   /** Installs into a prefix; answers the command. */
   const install = async (prefix: string, what: string): Promise<string> => {
     const startMs = performance.now()
-    await must('npm', 'install', '--global', '--prefer-offline', '--no-audit', '--no-fund', '--prefix', join(folder, prefix), what)
+    await must(
+      'npm',
+      'install',
+      '--global',
+      '--prefer-offline',
+      '--no-audit',
+      '--no-fund',
+      '--prefix',
+      join(folder, prefix),
+      what,
+    )
     report(`npm install -g of a ${prefix}`, startMs)
     return join(folder, prefix, 'bin/shoal')
   }
@@ -57,7 +68,10 @@ describe('e2e / installed by npm', function () {
     await git('commit', '--quiet', '--message', 'all')
     const command = await install('repository', `git+file://${clone}`)
     const installed = (prefix: string): string => join(folder, prefix, 'lib/node_modules/shoal')
-    equal(await must('diff', '--recursive', '--exclude=node_modules', installed('repository'), installed('package')), '')
+    equal(
+      await must('diff', '--recursive', '--exclude=node_modules', installed('repository'), installed('package')),
+      '',
+    )
     match(await must(command, '--version'), /^shoal \d/)
   })
 })

@@ -12,13 +12,17 @@ describe('e2e / recipes', () => {
   let copy: string
   /** What a program says if it fails; nothing otherwise. */
   const complaint = (program: string, ...words: readonly string[]): string => {
-    const { status, stdout, stderr } = spawnSync(join(root, 'node_modules/.bin', program), words, { cwd: copy, encoding: 'utf8' })
+    const { status, stdout, stderr } = spawnSync(join(root, 'node_modules/.bin', program), words, {
+      cwd: copy,
+      encoding: 'utf8',
+    })
     return status === 0 ? '' : `${program}: ${stdout}${stderr}`
   }
 
   before(() => {
     copy = mkdtempSync(join(tmpdir(), 'shoal-recipes-'))
-    for (const part of ['node', 'protocol', 'sim', 'test', 'package.json', 'tsconfig.json', '.mocharc.json']) cpSync(join(root, part), join(copy, part), { recursive: true })
+    for (const part of ['node', 'protocol', 'sim', 'test', 'package.json', 'tsconfig.json', '.mocharc.json'])
+      cpSync(join(root, part), join(copy, part), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
   })
   after(() => rmSync(copy, { recursive: true, force: true }))

@@ -18,10 +18,16 @@ describe('e2e / signing', function () {
     await told('peer-1', 'init')
     const invitation = await told('peer-1', 'token', 'create', '--uses', '3')
     for (const name of ['peer-2', 'peer-3', 'peer-4']) await told(name, 'join', invitation)
-    const { peers } = await eventually('three voters and a mirror', async () => {
-      const status = await cluster.local.status('peer-1')
-      return status.peers.length === 4 && status.peers.filter(({ role }) => role === 'mirror').length === 1 ? status : undefined
-    }, 60_000)
+    const { peers } = await eventually(
+      'three voters and a mirror',
+      async () => {
+        const status = await cluster.local.status('peer-1')
+        return status.peers.length === 4 && status.peers.filter(({ role }) => role === 'mirror').length === 1
+          ? status
+          : undefined
+      },
+      60_000,
+    )
     mirror = peers.find(({ role }) => role === 'mirror')?.name ?? ''
   })
   after(async function () {
@@ -37,22 +43,37 @@ describe('e2e / signing', function () {
   /** How often the copy has ended. One peer's word may be too little for that: the copy logs it, and runs on until the others agree. */
   const endsOfCopy = (): number => {
     const lines = cluster.log('peer-5').split('\n')
-    return lines.filter((line) => line.includes('SHOAL_KEY_COPIED') && !line.includes('another peer takes this machine for a copy')).length
+    return lines.filter(
+      (line) => line.includes('SHOAL_KEY_COPIED') && !line.includes('another peer takes this machine for a copy'),
+    ).length
   }
-  const certificateOf = (name: string): X509Certificate => new X509Certificate(readFileSync(join(cluster.dataDirectory(name), 'certificates/serving.crt')))
+  const certificateOf = (name: string): X509Certificate =>
+    new X509Certificate(readFileSync(join(cluster.dataDirectory(name), 'certificates/serving.crt')))
 
   it('a mirror gives an administrator a kubeconfig that names it, and tokens', async () => {
     const kubeconfig = await told(mirror, 'kubeconfig', '--server', `https://${cluster.address(mirror)}:6443`)
     cluster.file(`kubeconfig-${mirror}`, kubeconfig, 0o600)
-    const certificate = new X509Certificate(Buffer.from(/client-certificate-data: "?([\w+/=]+)/.exec(kubeconfig)?.[1] ?? '', 'base64'))
+    const certificate = new X509Certificate(
+      Buffer.from(/client-certificate-data: "?([\w+/=]+)/.exec(kubeconfig)?.[1] ?? '', 'base64'),
+    )
     const { peers } = await cluster.local.status(mirror)
     equal(certificate.subjectAltName, `URI:shoal://asked-by/${peers.find(({ name }) => name === mirror)?.peerId}`)
     equal((await cluster.kubectlOn(mirror, ['create', 'serviceaccount', 'robot'])).status, 0)
     const token = await cluster.kubectlOn(mirror, ['create', 'token', 'robot'])
     equal(token.status, 0, token.stderr)
-    const who = await cluster.kubectlOn('peer-1', ['auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username}', '--token', token.stdout.trim(), '--client-certificate=', '--client-key='])
+    const who = await cluster.kubectlOn('peer-1', [
+      'auth',
+      'whoami',
+      '-o',
+      'jsonpath={.status.userInfo.username}',
+      '--token',
+      token.stdout.trim(),
+      '--client-certificate=',
+      '--client-key=',
+    ])
     ok(who.status === 0 || /cannot create|forbidden/i.test(who.stderr), who.stderr)
-    const pod = 'apiVersion: v1\nkind: Pod\nmetadata: { name: there }\nspec:\n' +
+    const pod =
+      'apiVersion: v1\nkind: Pod\nmetadata: { name: there }\nspec:\n' +
       `  nodeName: ${mirror}\n  containers: [{ name: main, image: busybox, imagePullPolicy: IfNotPresent, command: [sleep, "1000000"] }]\n`
     equal((await cluster.kubectlOn(mirror, ['apply', '-f', '-'], pod)).status, 0)
     const ready = await cluster.kubectlOn(mirror, ['wait', '--for=condition=Ready', 'pod/there', '--timeout=60s'])
@@ -67,10 +88,14 @@ describe('e2e / signing', function () {
     ok(!names.includes('kubernetes'), names)
     match(certificateOf(mirror).subjectAltName ?? '', /DNS:kubernetes\.default\.svc/)
     await told('peer-1', 'peer', 'remove', 'peer-5', '--force')
-    await eventually('the witness to know', () => Promise.resolve(cluster.log('peer-5').includes('this peer was removed from the cluster')), 30_000)
+    await eventually(
+      'the witness to know',
+      () => Promise.resolve(cluster.log('peer-5').includes('this peer was removed from the cluster')),
+      30_000,
+    )
   })
 
-  it('a copy of a peer\'s data ends with the reason, status names both machines, and the peer goes on', async () => {
+  it("a copy of a peer's data ends with the reason, status names both machines, and the peer goes on", async () => {
     const [from, to] = [cluster.dataDirectory(mirror), cluster.dataDirectory('peer-5')]
     await cluster.whileDown('peer-5', async () => {
       await cluster.whileDown(mirror, () => {
@@ -83,10 +108,18 @@ describe('e2e / signing', function () {
     })
     await eventually('the copy to end', () => endsOfCopy() > 0, 60_000)
     const both = `another machine (${cluster.address('peer-5')}) showed the key of this one (${cluster.address(mirror)}) and was refused`
-    await eventually('status to say so', async () => {
-      const seen = await Promise.all(['peer-1', 'peer-2', 'peer-3', 'peer-4'].filter((name) => name !== mirror).map((name) => cluster.local.status(name)))
-      return seen.some(({ peers }) => peers.some(({ name, trouble }) => name === mirror && trouble === both))
-    }, 30_000)
+    await eventually(
+      'status to say so',
+      async () => {
+        const seen = await Promise.all(
+          ['peer-1', 'peer-2', 'peer-3', 'peer-4']
+            .filter((name) => name !== mirror)
+            .map((name) => cluster.local.status(name)),
+        )
+        return seen.some(({ peers }) => peers.some(({ name, trouble }) => name === mirror && trouble === both))
+      },
+      30_000,
+    )
     equal((await cluster.kubectlOn(mirror, ['create', 'configmap', 'still-here'])).status, 0)
   })
 

@@ -46,30 +46,56 @@ describe('e2e / trust', function () {
     await cluster?.purge()
   })
 
-  const roleOf = async (name: string): Promise<PeerStatus['role'] | undefined> => (await cluster.local.status(full)).peers.find((peer) => peer.name === name)?.role
-  const hasWord = async (name: string): Promise<boolean> => (await cluster.inside(name, 'sh', '-c', `grep -rla ${word} /var/lib/shoal || true`)) !== ''
+  const roleOf = async (name: string): Promise<PeerStatus['role'] | undefined> =>
+    (await cluster.local.status(full)).peers.find((peer) => peer.name === name)?.role
+  const hasWord = async (name: string): Promise<boolean> =>
+    (await cluster.inside(name, 'sh', '-c', `grep -rla ${word} /var/lib/shoal || true`)) !== ''
   const runsOn = async (): Promise<void> => {
     const pod = await cluster.get<Pod>('pod', 'own')
-    deepEqual([pod.metadata.uid, pod.status?.phase, pod.status?.containerStatuses?.[0]?.restartCount], [uid, 'Running', 0])
+    deepEqual(
+      [pod.metadata.uid, pod.status?.phase, pod.status?.containerStatuses?.[0]?.restartCount],
+      [uid, 'Running', 0],
+    )
   }
 
   it('runs Pods, with what they use and nothing else on its disk', async () => {
     equal(await roleOf(guest), 'guest')
-    equal((await cluster.kubectl.ok(['get', 'nodes', '-l', 'shoal.dev/guest=true', '-o', 'name'])).trim(), `node/${guest}`)
+    equal(
+      (await cluster.kubectl.ok(['get', 'nodes', '-l', 'shoal.dev/guest=true', '-o', 'name'])).trim(),
+      `node/${guest}`,
+    )
     await cluster.apply(objects)
-    const [pod] = await eventually('the Pod', async () => {
-      const ready = await cluster.readyPods('app=own')
-      return ready.length === 1 ? ready : undefined
-    }, 60_000)
+    const [pod] = await eventually(
+      'the Pod',
+      async () => {
+        const ready = await cluster.readyPods('app=own')
+        return ready.length === 1 ? ready : undefined
+      },
+      60_000,
+    )
     uid = pod?.metadata.uid
     equal((await cluster.kubectl.ok(['exec', 'own', '--', 'sh', '-c', 'echo $word'])).trim(), 'of-the-guest')
     deepEqual([await hasWord(full), await hasWord(guest)], [true, false])
   })
 
   it('leads kubectl on, and sends who wants more to a full peer', async () => {
-    const { stdout } = await cluster.shoal('kubeconfig', '--server', `https://${cluster.address(guest)}:6443`, '--data-dir', cluster.dataDirectory(full))
+    const { stdout } = await cluster.shoal(
+      'kubeconfig',
+      '--server',
+      `https://${cluster.address(guest)}:6443`,
+      '--data-dir',
+      cluster.dataDirectory(full),
+    )
     const through = cluster.file('kubeconfig-through-guest', stdout, 0o600)
-    const read = await cluster.kubectlOn(full, ['--kubeconfig', through, 'get', 'configmap', 'elsewhere', '-o', 'jsonpath={.data.word}'])
+    const read = await cluster.kubectlOn(full, [
+      '--kubeconfig',
+      through,
+      'get',
+      'configmap',
+      'elsewhere',
+      '-o',
+      'jsonpath={.data.word}',
+    ])
     equal(read.stdout, word, read.stderr)
     const refused = await cluster.shoal('token', 'create', '--data-dir', cluster.dataDirectory(guest))
     equal(refused.status, 1)

@@ -66,19 +66,26 @@ describe('e2e / undo', function () {
   it('a deleted namespace comes back and runs again, with the data that was kept', async () => {
     const kubectl = (...args: readonly string[]): Promise<string> => cluster.kubectl.ok(args)
     const run = async (): Promise<void> => {
-      for (const name of ['deployment/web', 'statefulset/db']) await kubectl('rollout', 'status', name, '-n', 'shop', '--timeout=40s')
+      for (const name of ['deployment/web', 'statefulset/db'])
+        await kubectl('rollout', 'status', name, '-n', 'shop', '--timeout=40s')
     }
-    const lines = async (volume: string): Promise<number> => Number(await kubectl('exec', '-n', 'shop', 'db-0', '--', 'sh', '-c', `wc -l < /${volume}/log`))
+    const lines = async (volume: string): Promise<number> =>
+      Number(await kubectl('exec', '-n', 'shop', 'db-0', '--', 'sh', '-c', `wc -l < /${volume}/log`))
     await cluster.apply(shop)
     await run()
     const before = await cluster.get<PersistentVolumeClaim>('pvc', 'kept-db-0', '-n', 'shop')
     await kubectl('delete', 'namespace', 'shop')
-    await eventually('both deleted volumes are listed', async () => /(shop\/(lost|plain)-db-0[^]*){2}/.test((await cluster.shoal('volume', 'deleted')).stdout))
+    await eventually('both deleted volumes are listed', async () =>
+      /(shop\/(lost|plain)-db-0[^]*){2}/.test((await cluster.shoal('volume', 'deleted')).stdout),
+    )
     match((await cluster.shoal('volume', 'purge', 'shop/lost-db-0', '--yes')).stdout, /deletes 1 volume/)
     const startMs = performance.now()
 
     const told = await cluster.shoal('diff', '--since', '10m', '--peer', '2')
-    match(told.stdout, /shoal-admin \(kubectl apply\) +created StorageClass kept, Namespace shop, ConfigMap shop\/greeting and 2 more/)
+    match(
+      told.stdout,
+      /shoal-admin \(kubectl apply\) +created StorageClass kept, Namespace shop, ConfigMap shop\/greeting and 2 more/,
+    )
     match(told.stdout, /shoal-admin \(kubectl delete\) +deleted Namespace shop, and \d+ objects with it/)
     // Each peer has a journal of its own.
     const undone = await cluster.shoal('undo', '--yes', '--peer', '3')
@@ -90,7 +97,9 @@ describe('e2e / undo', function () {
     const after = await cluster.get<PersistentVolumeClaim>('pvc', 'kept-db-0', '-n', 'shop')
     deepEqual([after.spec?.volumeName, after.status?.phase], [before.spec?.volumeName, 'Bound'])
     deepEqual([await lines('kept'), await lines('plain'), await lines('lost')], [2, 2, 1])
-    await eventually('status has the size of a volume', async () => /shop\/plain-db-0 +\S+ +\d+ kB +none/.test((await cluster.shoal('status')).stdout))
+    await eventually('status has the size of a volume', async () =>
+      /shop\/plain-db-0 +\S+ +\d+ kB +none/.test((await cluster.shoal('status')).stdout),
+    )
     match(await kubectl('logs', '-n', 'shop', 'deployment/web'), /hello/)
     const { journal } = JSON.parse((await cluster.shoal('status', '--json')).stdout)
     deepEqual([typeof journal.since, journal.mostBytes], ['string', 64 * 1024 * 1024])

@@ -24,19 +24,28 @@ import { isolationStories, resizeStories, siteRecipe, type Stage } from './pod-s
 
 /** The programs are looked for when the containerd starts, and it hands its own path on. */
 async function startNewest(): Promise<TestContainerd> {
-  const newer = execFileSync(join(import.meta.dirname, '../../later-package.sh'), ['forky', 'containerd'], { encoding: 'utf8' }).trim()
+  const newer = execFileSync(join(import.meta.dirname, '../../later-package.sh'), ['forky', 'containerd'], {
+    encoding: 'utf8',
+  }).trim()
   const runc = condaProgram('runc')
   const path = process.env['PATH']
   process.env['PATH'] = `${newer}/usr/bin:${path}`
   try {
-    return await startContainerd(['busybox'], (text) => text.replace('BinaryName = "runc"', `BinaryName = "${runc}"`), true)
+    return await startContainerd(
+      ['busybox'],
+      (text) => text.replace('BinaryName = "runc"', `BinaryName = "${runc}"`),
+      true,
+    )
   } finally {
     process.env['PATH'] = path
   }
 }
 
 /** Sets a stage up for the tests of a suite. */
-function stageOn(start: () => Promise<TestContainerd>): { readonly stage: Stage; readonly parts: () => { readonly runtime: Runtime; readonly containerd: TestContainerd } } {
+function stageOn(start: () => Promise<TestContainerd>): {
+  readonly stage: Stage
+  readonly parts: () => { readonly runtime: Runtime; readonly containerd: TestContainerd }
+} {
   let api: ApiFixture
   let containerd: TestContainerd
   let runtime: Runtime
@@ -44,11 +53,29 @@ function stageOn(start: () => Promise<TestContainerd>): { readonly stage: Stage;
 
   async function startKubelet(): Promise<void> {
     const transport = api.transport()
-    kubelet = createKubelet({
-      transport, volumeTransport: transport, runtime, clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
-      lease: new HandLease(), takeover: new HandTakeover(), networkReady: () => true,
-      endpointsWithdrawn: () => Promise.resolve(), rulesInForce: () => Promise.resolve(), waitEndpointOut: () => Promise.resolve(true),
-    }, { ...testOptions(containerd.folder), criEndpoint: containerd.endpoint, rootless: false, cgroupParent: containerd.cgroup })
+    kubelet = createKubelet(
+      {
+        transport,
+        volumeTransport: transport,
+        runtime,
+        clock: systemClock(),
+        logger: silentLogger,
+        metrics: noMetrics,
+        random: seededRandom(1),
+        lease: new HandLease(),
+        takeover: new HandTakeover(),
+        networkReady: () => true,
+        endpointsWithdrawn: () => Promise.resolve(),
+        rulesInForce: () => Promise.resolve(),
+        waitEndpointOut: () => Promise.resolve(true),
+      },
+      {
+        ...testOptions(containerd.folder),
+        criEndpoint: containerd.endpoint,
+        rootless: false,
+        cgroupParent: containerd.cgroup,
+      },
+    )
     await kubelet.start()
   }
 
@@ -57,8 +84,14 @@ function stageOn(start: () => Promise<TestContainerd>): { readonly stage: Stage;
     patienceMs: 90_000,
     kubectl: (args, input) => api.kubectl.ok(args, input),
     inside: async ({ metadata }, script) => {
-      const container = (await runtime.listContainers(metadata.uid)).find(({ name, state }) => name === 'main' && state === 'running')
-      const { exitCode, stdout, stderr } = await runtime.execSync(container?.id ?? '', ['sh', '-c', script], stage.patienceMs)
+      const container = (await runtime.listContainers(metadata.uid)).find(
+        ({ name, state }) => name === 'main' && state === 'running',
+      )
+      const { exitCode, stdout, stderr } = await runtime.execSync(
+        container?.id ?? '',
+        ['sh', '-c', script],
+        stage.patienceMs,
+      )
       if (exitCode !== 0) throw new Error(Buffer.from(stderr).toString())
       return Buffer.from(stdout).toString()
     },
@@ -99,10 +132,17 @@ describe('e2e / kubernetes / kubelet / the newest containerd', function () {
   it('counts a mounted image as used, and leaves nothing of these Pods behind', async () => {
     const { runtime, containerd } = parts()
     await stage.kubectl(['delete', 'pod', 'merge', 'strict'])
-    await eventually('their containers are gone', async () => (await runtime.listSandboxes()).every(({ podName }) => !['merge', 'strict'].includes(podName)))
+    await eventually('their containers are gone', async () =>
+      (await runtime.listSandboxes()).every(({ podName }) => !['merge', 'strict'].includes(podName)),
+    )
     ok((await runtime.usedImages()).has((await runtime.imageStatus(siteRecipe.name))?.id ?? 'none'))
     await stage.kubectl(['delete', 'pods', '--all'])
     await eventually('the runtime is empty', async () => (await runtime.listSandboxes()).length === 0, stage.patienceMs)
-    deepEqual(readFileSync('/proc/self/mounts', 'utf8').split('\n').filter((line) => line.includes(`${containerd.folder}/`) && /pods|image-volumes/.test(line)), [])
+    deepEqual(
+      readFileSync('/proc/self/mounts', 'utf8')
+        .split('\n')
+        .filter((line) => line.includes(`${containerd.folder}/`) && /pods|image-volumes/.test(line)),
+      [],
+    )
   })
 })

@@ -1,6 +1,13 @@
 // Holds the real kube-apiserver and controller manager to the answers that the unit tests of admission policies ask of Shoal.
 import { type RealServer, startRealServer } from '../../compare/real-server.ts'
-import { checkCase, checkTypeWarnings, policyCases, type PolicyServer, prepareCase, untilInForce } from '../../support/policy-cases.ts'
+import {
+  checkCase,
+  checkTypeWarnings,
+  policyCases,
+  type PolicyServer,
+  prepareCase,
+  untilInForce,
+} from '../../support/policy-cases.ts'
 
 describe('e2e / kubernetes / admission policies on the real server', function () {
   this.timeout(240_000)

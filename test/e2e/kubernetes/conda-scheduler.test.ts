@@ -25,7 +25,10 @@ const hostPaths: { readonly [device: string]: string } = { 'gpu-0': '/dev/null',
 const cdiSpec = {
   cdiVersion: '0.5.0',
   kind: 'example.com/gpu',
-  devices: Object.entries(hostPaths).map(([name, hostPath]) => ({ name, containerEdits: { env: [`GPU=${name}`], deviceNodes: [{ path: '/dev/gpu', hostPath }] } })),
+  devices: Object.entries(hostPaths).map(([name, hostPath]) => ({
+    name,
+    containerEdits: { env: [`GPU=${name}`], deviceNodes: [{ path: '/dev/gpu', hostPath }] },
+  })),
 }
 
 const withClaim = { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'gpu' }] }
@@ -33,7 +36,12 @@ const withClaim = { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: '
 function podOf(name: string, spec: object, limits: object = {}): object {
   const resources = { limits, claims: 'resourceClaims' in spec ? [{ name: 'gpu' }] : [] }
   const containers = [{ name: 'main', image: 'busybox', command: ['sleep', '3600'], resources }]
-  return { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { terminationGracePeriodSeconds: 0, containers, ...spec } }
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name },
+    spec: { terminationGracePeriodSeconds: 0, containers, ...spec },
+  }
 }
 
 describe('e2e / kubernetes / the real scheduler, and claims of devices', function () {
@@ -42,29 +50,64 @@ describe('e2e / kubernetes / the real scheduler, and claims of devices', functio
   let driver: TestClaimDriver
   let machine: string
 
-  const apply = (...items: readonly object[]): Promise<string> => cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
-  const ready = (...names: readonly string[]): Promise<unknown> => eventually(`${names.join(' and ')} to be ready`, async () => {
-    const all = await Promise.all(names.map((name) => cluster.get<Pod>('pod', name)))
-    return all.every((pod) => podCondition(pod, 'Ready')?.status === 'True')
-  }, waitMs).catch(async (error: unknown) => { throw new Error(`${String(error)}\n${await cluster.kubectl.ok(['get', 'events'])}`) })
-  const seenBy = async (name: string): Promise<string> => (await cluster.kubectl.ok(['exec', name, '--', 'sh', '-c', 'echo $GPU $(head -c 3 /dev/gpu | wc -c)'])).trim()
-  const placedBy = (name: string): Promise<string> => eventually(`the event of ${name}`, async () => {
-    const query = ['events', `--field-selector=reason=Scheduled,involvedObject.name=${name}`]
-    const { items: [event] } = await cluster.get<{ items: readonly { reportingComponent?: string; source?: { component?: string } }[] }>(...query)
-    return event?.reportingComponent || event?.source?.component
-  }, waitMs)
+  const apply = (...items: readonly object[]): Promise<string> =>
+    cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
+  const ready = (...names: readonly string[]): Promise<unknown> =>
+    eventually(
+      `${names.join(' and ')} to be ready`,
+      async () => {
+        const all = await Promise.all(names.map((name) => cluster.get<Pod>('pod', name)))
+        return all.every((pod) => podCondition(pod, 'Ready')?.status === 'True')
+      },
+      waitMs,
+    ).catch(async (error: unknown) => {
+      throw new Error(`${String(error)}\n${await cluster.kubectl.ok(['get', 'events'])}`)
+    })
+  const seenBy = async (name: string): Promise<string> =>
+    (await cluster.kubectl.ok(['exec', name, '--', 'sh', '-c', 'echo $GPU $(head -c 3 /dev/gpu | wc -c)'])).trim()
+  const placedBy = (name: string): Promise<string> =>
+    eventually(
+      `the event of ${name}`,
+      async () => {
+        const query = ['events', `--field-selector=reason=Scheduled,involvedObject.name=${name}`]
+        const {
+          items: [event],
+        } = await cluster.get<{ items: readonly { reportingComponent?: string; source?: { component?: string } }[] }>(
+          ...query,
+        )
+        return event?.reportingComponent || event?.source?.component
+      },
+      waitMs,
+    )
 
   async function startScheduler(): Promise<void> {
-    const config = cluster.file('scheduler.json', JSON.stringify({
-      apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration', leaderElection: { leaderElect: false }, profiles: [{ schedulerName: second }],
-    }))
-    const roles = await cluster.get<{ items: readonly ClusterRole[] }>('clusterroles', 'system:kube-scheduler', 'system:volume-scheduler')
+    const config = cluster.file(
+      'scheduler.json',
+      JSON.stringify({
+        apiVersion: 'kubescheduler.config.k8s.io/v1',
+        kind: 'KubeSchedulerConfiguration',
+        leaderElection: { leaderElect: false },
+        profiles: [{ schedulerName: second }],
+      }),
+    )
+    const roles = await cluster.get<{ items: readonly ClusterRole[] }>(
+      'clusterroles',
+      'system:kube-scheduler',
+      'system:volume-scheduler',
+    )
     const command = [condaProgram('kube-scheduler'), `--config=${config}`, '--secure-port=0']
-    await startProgram(cluster, { name: second, command, paths: [config], rules: roles.items.flatMap(({ rules }) => rules ?? []) })
+    await startProgram(cluster, {
+      name: second,
+      command,
+      paths: [config],
+      rules: roles.items.flatMap(({ rules }) => rules ?? []),
+    })
   }
 
   before(async () => {
-    const newer = execFileSync(join(import.meta.dirname, '../../later-package.sh'), ['forky', 'containerd'], { encoding: 'utf8' }).trim()
+    const newer = execFileSync(join(import.meta.dirname, '../../later-package.sh'), ['forky', 'containerd'], {
+      encoding: 'utf8',
+    }).trim()
     // The launcher looks here before it looks at the system's programs.
     const home = freshHome()
     mkdirSync(join(home, 'debian/usr'), { recursive: true })
@@ -72,17 +115,33 @@ describe('e2e / kubernetes / the real scheduler, and claims of devices', functio
     cluster = await TestCluster.upIn(home, '--peers', '1')
     machine = cluster.names[0] ?? ''
     await startScheduler()
-    await cluster.inside(machine, 'sh', '-c', 'mkdir -p /run/cdi && echo "$0" > /run/cdi/gpu.json', JSON.stringify(cdiSpec))
+    await cluster.inside(
+      machine,
+      'sh',
+      '-c',
+      'mkdir -p /run/cdi && echo "$0" > /run/cdi/gpu.json',
+      JSON.stringify(cdiSpec),
+    )
     driver = await new TestClaimDriver({
       registry: join(cluster.dataDirectory(machine), 'kubelet/plugins_registry'),
-      devicesOf: async ({ name }) => resultsOf(await cluster.get<ResourceClaim>('resourceclaim', name))
-        .map(({ request, pool, device }) => ({ requestNames: [request], poolName: pool, deviceName: device, cdiDeviceIds: [`example.com/gpu=${device}`] })),
+      devicesOf: async ({ name }) =>
+        resultsOf(await cluster.get<ResourceClaim>('resourceclaim', name)).map(({ request, pool, device }) => ({
+          requestNames: [request],
+          poolName: pool,
+          deviceName: device,
+          cdiDeviceIds: [`example.com/gpu=${device}`],
+        })),
     }).start()
     await eventually('the registration of the driver', () => driver.isRegistered, waitMs)
     await apply(
       { apiVersion, kind: 'ResourceSlice', ...makeSlice(machine, gpus(2)) },
       { apiVersion, kind: 'DeviceClass', ...gpuClass({ extendedResourceName: 'example.com/gpu' }) },
-      { apiVersion, kind: 'ResourceClaimTemplate', metadata: { name: 'gpu' }, spec: { spec: makeDeviceClaim('').spec } },
+      {
+        apiVersion,
+        kind: 'ResourceClaimTemplate',
+        metadata: { name: 'gpu' },
+        spec: { spec: makeDeviceClaim('').spec },
+      },
     )
   })
   after(async () => {
@@ -107,15 +166,25 @@ describe('e2e / kubernetes / the real scheduler, and claims of devices', functio
   it('has a Pod wait while all are taken, and gives it one that is free again, also after the daemon was killed', async () => {
     const freed = await seenBy('ours')
     await apply(podOf('next', { ...withClaim, schedulerName: second }))
-    const reason = await eventually('the reason', async () => podCondition(await cluster.get<Pod>('pod', 'next'), 'PodScheduled')?.message, waitMs)
+    const reason = await eventually(
+      'the reason',
+      async () => podCondition(await cluster.get<Pod>('pod', 'next'), 'PodScheduled')?.message,
+      waitMs,
+    )
     match(reason, /cannot allocate all claims/)
     await cluster.local.killDaemon(machine)
     await cluster.member(machine)
     await cluster.kubectl.ok(['delete', 'pod', 'ours'])
     await ready('next')
     equal(await seenBy('next'), freed)
-    notEqual(driver.calls.findIndex((call) => call.startsWith('unprepare ours-')), -1)
-    deepEqual((await logOf(cluster, second)).split('\n').filter((line) => /forbidden/i.test(line)), [])
+    notEqual(
+      driver.calls.findIndex((call) => call.startsWith('unprepare ours-')),
+      -1,
+    )
+    deepEqual(
+      (await logOf(cluster, second)).split('\n').filter((line) => /forbidden/i.test(line)),
+      [],
+    )
   })
 
   it("gives a device for an extended resource by Shoal's scheduler, and tells the Pod its health", async () => {
@@ -124,11 +193,15 @@ describe('e2e / kubernetes / the real scheduler, and claims of devices', functio
     await cluster.kubectl.ok(['delete', 'pod', 'theirs'])
     await ready('extended')
     equal(await seenBy('extended'), freed)
-    const health = await eventually('the health', async () => {
-      driver.tell(machine, freed.split(' ')[0] ?? '', { health: 'UNHEALTHY', message: 'too hot' })
-      const [status] = (await cluster.get<Pod>('pod', 'extended')).status?.containerStatuses ?? []
-      return status?.allocatedResourcesStatus?.[0]?.resources?.find((one) => one.health === 'Unhealthy')
-    }, waitMs)
+    const health = await eventually(
+      'the health',
+      async () => {
+        driver.tell(machine, freed.split(' ')[0] ?? '', { health: 'UNHEALTHY', message: 'too hot' })
+        const [status] = (await cluster.get<Pod>('pod', 'extended')).status?.containerStatuses ?? []
+        return status?.allocatedResourcesStatus?.[0]?.resources?.find((one) => one.health === 'Unhealthy')
+      },
+      waitMs,
+    )
     equal(health.message, 'too hot')
   })
 })

@@ -7,6 +7,13 @@ const sampleSize = 24
 
 describe('e2e / kubernetes / a sample of the stories', () => {
   const random = seededRandom(43)
-  const drawn = stories.filter(({ isSlow }) => isSlow !== true).map((story) => ({ story, lot: random.integer(1_000_000) }))
-  itTellsTheSame(drawn.sort((a, b) => a.lot - b.lot).slice(0, sampleSize).map(({ story }) => story))
+  const drawn = stories
+    .filter(({ isSlow }) => isSlow !== true)
+    .map((story) => ({ story, lot: random.integer(1_000_000) }))
+  itTellsTheSame(
+    drawn
+      .sort((a, b) => a.lot - b.lot)
+      .slice(0, sampleSize)
+      .map(({ story }) => story),
+  )
 })

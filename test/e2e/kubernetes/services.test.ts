@@ -34,7 +34,11 @@ describe('e2e / kubernetes / services', function () {
   it('Pods and machines reach an address of a further range, and each gets the endpoint on its own machine', async () => {
     const tenTimes = `for n in 0 1 2 3 4 5 6 7 8 9; do ${curl('http://10.100.0.77/')}; done | cut -d ' ' -f 1 | uniq -c`
     for (const name of cluster.names) {
-      await eventually(`ten answers from the Pod on ${name}`, async () => (await pods.run(name, 'sh', '-c', tenTimes)).trim() === `10 ${name}`, 60_000)
+      await eventually(
+        `ten answers from the Pod on ${name}`,
+        async () => (await pods.run(name, 'sh', '-c', tenTimes)).trim() === `10 ${name}`,
+        60_000,
+      )
       equal((await cluster.inside(name, 'sh', '-c', tenTimes)).trim(), `10 ${name}`)
     }
   })

@@ -9,7 +9,11 @@ import { eventually } from '../../support/eventually.ts'
 
 const guest = 'peer-4'
 const pods = 'https://127.0.0.1:6443/api/v1/namespaces/default/pods'
-const closed = JSON.stringify({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', anonymous: { enabled: false } })
+const closed = JSON.stringify({
+  apiVersion: 'apiserver.config.k8s.io/v1',
+  kind: 'AuthenticationConfiguration',
+  anonymous: { enabled: false },
+})
 
 describe('e2e / kubernetes / team, long', function () {
   this.timeout(300_000)
@@ -27,7 +31,10 @@ describe('e2e / kubernetes / team, long', function () {
 
   /** Starts a command that goes on; answers how to get all that it has printed. */
   function start(...args: readonly string[]): () => string {
-    const child = spawn(join(import.meta.dirname, '../../../shoal'), args, { env: { ...process.env, SHOAL_HOME: cluster.home }, stdio: ['ignore', 'pipe', 'inherit'] })
+    const child = spawn(join(import.meta.dirname, '../../../shoal'), args, {
+      env: { ...process.env, SHOAL_HOME: cluster.home },
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
     const chunks: Buffer[] = []
     child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
     children.push(child)
@@ -38,7 +45,8 @@ describe('e2e / kubernetes / team, long', function () {
 
   /** The status at a machine's own address, once the answer has ended in whatever way. */
   function statusAt(name: string, token: string, url = pods): Promise<string> {
-    const curl = 'curl --silent --noproxy "*" --cacert /var/lib/shoal/certificates/authority.crt --output /dev/null --write-out "%{http_code}" --header "$0" "$1" || true'
+    const curl =
+      'curl --silent --noproxy "*" --cacert /var/lib/shoal/certificates/authority.crt --output /dev/null --write-out "%{http_code}" --header "$0" "$1" || true'
     return cluster.inside(name, 'sh', '-c', curl, `Authorization: ${token === '' ? '' : `Bearer ${token}`}`, url)
   }
 
@@ -77,7 +85,7 @@ describe('e2e / kubernetes / team, long', function () {
     await eventually('the revocation', async () => (await cluster.shoal('user', 'revoke', 'bob')).status === 0, 60_000)
     deepEqual([await watching, await statusAt('peer-3', bob)], ['200', '503'])
     await cluster.local.setLink('peer-3', true)
-    await eventually('its return', async () => await statusAt('peer-3', bob) === '401', 90_000)
+    await eventually('its return', async () => (await statusAt('peer-3', bob)) === '401', 90_000)
   })
 
   it('her kubeconfig and the reading of all logs outlive new keys', async () => {
@@ -92,7 +100,10 @@ describe('e2e / kubernetes / team, long', function () {
     await cluster.purge()
     cluster = await TestCluster.up('--peers', '1')
     await shoal('restore', backup, '--keys', '--passphrase-file', cluster.file('words', words))
-    deepEqual([await statusAt('peer-1', ann), await statusAt('peer-1', '', 'https://127.0.0.1:6443/version')], ['401', '401'])
+    deepEqual(
+      [await statusAt('peer-1', ann), await statusAt('peer-1', '', 'https://127.0.0.1:6443/version')],
+      ['401', '401'],
+    )
     match(await shoal('audit', 'log', '--failed'), /401/)
   })
 })

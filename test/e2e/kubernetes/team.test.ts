@@ -60,11 +60,22 @@ describe('e2e / kubernetes / team', function () {
   }
 
   /** Of a person who has the command on the PATH, and nothing but this kubeconfig. */
-  const environmentOf = (kubeconfig: string): NodeJS.ProcessEnv => ({ PATH: `${root}:${process.env['PATH']}`, HOME: cluster.home, KUBECONFIG: kubeconfig })
+  const environmentOf = (kubeconfig: string): NodeJS.ProcessEnv => ({
+    PATH: `${root}:${process.env['PATH']}`,
+    HOME: cluster.home,
+    KUBECONFIG: kubeconfig,
+  })
 
   /** A program that goes on; `said` has all that it has printed. */
-  function start(program: string, args: readonly string[], environment: NodeJS.ProcessEnv): { readonly ended: Promise<unknown>; readonly said: () => string } {
-    const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, ...args], { env: environment, stdio: ['ignore', 'pipe', 'pipe'] })
+  function start(
+    program: string,
+    args: readonly string[],
+    environment: NodeJS.ProcessEnv,
+  ): { readonly ended: Promise<unknown>; readonly said: () => string } {
+    const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, ...args], {
+      env: environment,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
     const chunks: Buffer[] = []
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => chunks.push(chunk))
     children.push(child)
@@ -73,8 +84,23 @@ describe('e2e / kubernetes / team', function () {
 
   /** What each peer answers to a list of Pods with this token. */
   async function statusesOf(token: string, names = cluster.names): Promise<readonly string[]> {
-    const curl = ['curl', '--silent', '--noproxy', '*', '--cacert', '/var/lib/shoal/certificates/authority.crt', '--output', '/dev/null', '--write-out', '%{http_code}', '--oauth2-bearer', token]
-    return Promise.all(names.map((name) => cluster.inside(name, ...curl, 'https://127.0.0.1:6443/api/v1/namespaces/shop/pods')))
+    const curl = [
+      'curl',
+      '--silent',
+      '--noproxy',
+      '*',
+      '--cacert',
+      '/var/lib/shoal/certificates/authority.crt',
+      '--output',
+      '/dev/null',
+      '--write-out',
+      '%{http_code}',
+      '--oauth2-bearer',
+      token,
+    ]
+    return Promise.all(
+      names.map((name) => cluster.inside(name, ...curl, 'https://127.0.0.1:6443/api/v1/namespaces/shop/pods')),
+    )
   }
 
   before(async function () {
@@ -87,15 +113,29 @@ describe('e2e / kubernetes / team', function () {
     const socket = join(cluster.home, 'provider.sock')
     door = createServer((client) => {
       const server = connect(Number(port), '127.0.0.1')
-      for (const [from, to] of [[client, server], [server, client]] as const) from.on('error', () => to.destroy()).pipe(to)
+      for (const [from, to] of [
+        [client, server],
+        [server, client],
+      ] as const)
+        from.on('error', () => to.destroy()).pipe(to)
     }).listen(socket)
     const enter = ['-t', String(yardPid(cluster.home)), ...(rootless ? ['-U', '--preserve-credentials'] : []), '-n']
     const leading = start('nsenter', [...enter, process.execPath, '-e', passage, inYard, port, socket], process.env)
     await eventually('the passage', () => leading.said().includes('open'), 30_000)
-    const issuer = { ...objectIn(objectsIn(provider.configuration(), 'jwt')[0], 'issuer'), discoveryURL: `https://${inYard}:${port}/.well-known/openid-configuration` }
+    const issuer = {
+      ...objectIn(objectsIn(provider.configuration(), 'jwt')[0], 'issuer'),
+      discoveryURL: `https://${inYard}:${port}/.well-known/openid-configuration`,
+    }
     await shoal('audit', 'setup')
     await cluster.apply(shop)
-    match(await shoal('oidc', 'setup', cluster.file('authentication.json', JSON.stringify(provider.configuration({ issuer })))), /shoal +1\n/)
+    match(
+      await shoal(
+        'oidc',
+        'setup',
+        cluster.file('authentication.json', JSON.stringify(provider.configuration({ issuer }))),
+      ),
+      /shoal +1\n/,
+    )
   })
   after(async function () {
     this.timeout(60_000)
@@ -111,10 +151,16 @@ describe('e2e / kubernetes / team', function () {
     const environment = environmentOf(cluster.file('team', text.replace(/( +- )token\n/, `$&$1--port=${loginPort}\n`)))
     await cluster.kubectl.ok(['-n', 'shop', 'rollout', 'status', 'deployment/web'])
     const first = start(cluster.kubectlPath, ['get', 'pods'], environment)
-    await provider.signIn(await eventually('the address', () => /go to:\s+(\S+)\n/.exec(first.said())?.[1], 60_000), 'ann')
+    await provider.signIn(
+      await eventually('the address', () => /go to:\s+(\S+)\n/.exec(first.said())?.[1], 60_000),
+      'ann',
+    )
     await first.ended
     match(first.said(), /web-\S+ +1\/1 +Running/)
-    match((await run(cluster.kubectlPath, ['delete', 'deployment', 'web'], environment)).stderr, /User "oidc:ann@example.org" cannot delete/)
+    match(
+      (await run(cluster.kubectlPath, ['delete', 'deployment', 'web'], environment)).stderr,
+      /User "oidc:ann@example.org" cannot delete/,
+    )
     const why = await run(join(root, 'shoal'), ['why', 'deployment/web', '-n', 'shop'], environment)
     equal(why.status, 0, why.stderr)
     deepEqual(await statusesOf(await provider.token()), ['200', '200', '200'])
@@ -128,7 +174,10 @@ describe('e2e / kubernetes / team', function () {
     deepEqual(await statusesOf(token), ['200', '200', '200'])
     const backup = join(cluster.home, 'before.backup')
     await shoal('backup', backup)
-    const open = [['exec', 'deployment/web', '--', 'sh', '-c', 'echo web; sleep 600'], ['get', 'pods', '--watch']].map((args) => start(cluster.kubectlPath, args, environment))
+    const open = [
+      ['exec', 'deployment/web', '--', 'sh', '-c', 'echo web; sleep 600'],
+      ['get', 'pods', '--watch'],
+    ].map((args) => start(cluster.kubectlPath, args, environment))
     await eventually('shell and watch', () => open.every(({ said }) => said().includes('web')), 60_000)
     await shoal('user', 'revoke', 'bob')
     deepEqual(await statusesOf(token), ['401', '401', '401'])
@@ -144,7 +193,8 @@ describe('e2e / kubernetes / team', function () {
 
   it('a provider that is silent stops nobody, also at a peer that starts then; the audit log names a peer that is away', async () => {
     const [, , last = ''] = cluster.names
-    const read = (...flags: readonly string[]): Promise<CommandResult> => cluster.shoal('audit', 'log', '--since', '1h', ...flags)
+    const read = (...flags: readonly string[]): Promise<CommandResult> =>
+      cluster.shoal('audit', 'log', '--since', '1h', ...flags)
     provider.state = 'silent'
     const all = await read('--user', 'bob')
     equal(all.status, 0, all.stderr)

@@ -18,7 +18,10 @@ const releasedCommit = '04671f07ea81'
 const parts = ['shoal', 'package.json', 'package-lock.json', 'node', 'protocol']
 const workloads = readFileSync(join(import.meta.dirname, 'upgrade-workloads.yaml'), 'utf8')
 /** A Job's selector is made by the server, and its manifest alone is no whole Job. */
-const replaceable = workloads.split('---\n').filter((manifest) => !manifest.includes('kind: Job')).join('---\n')
+const replaceable = workloads
+  .split('---\n')
+  .filter((manifest) => !manifest.includes('kind: Job'))
+  .join('---\n')
 const podCount = 8
 
 interface Owner {
@@ -36,13 +39,20 @@ describe('kubernetes / upgrade from the released build', function () {
   /** All that would show a restart or a rollout. */
   async function picture(): Promise<unknown> {
     const pods = await cluster.get<{ items: readonly Pod[] }>('pods')
-    const owners = await cluster.get<{ items: readonly Owner[] }>('deployments,statefulsets,daemonsets,jobs,replicasets,controllerrevisions')
+    const owners = await cluster.get<{ items: readonly Owner[] }>(
+      'deployments,statefulsets,daemonsets,jobs,replicasets,controllerrevisions',
+    )
     const ofPod = ({ metadata, status }: Pod): unknown => {
       const { containerID, lastState } = status?.containerStatuses?.[0] ?? {}
       return [metadata.name, metadata.uid, metadata.deletionTimestamp, status?.phase, containerID, lastState]
     }
     // The generation of a Deployment counts changes of its annotations too, which kubectl makes.
-    const ofOwner = ({ kind, metadata, spec }: Owner): unknown => [kind, metadata.name, kind === 'Deployment' ? 0 : metadata.generation, spec]
+    const ofOwner = ({ kind, metadata, spec }: Owner): unknown => [
+      kind,
+      metadata.name,
+      kind === 'Deployment' ? 0 : metadata.generation,
+      spec,
+    ]
     return { pods: pods.items.map(ofPod), owners: owners.items.map(ofOwner) }
   }
 
@@ -52,17 +62,24 @@ describe('kubernetes / upgrade from the released build', function () {
     return stdout
   }
 
-  const minorAt = async (name: string): Promise<string> => JSON.parse(await kubectlOn(name, ['get', '--raw', '/version'])).minor
+  const minorAt = async (name: string): Promise<string> =>
+    JSON.parse(await kubectlOn(name, ['get', '--raw', '/version'])).minor
 
   /** In all the ways in which tools send a whole manifest. */
   async function writeAgain(name: string): Promise<void> {
     await kubectlOn(name, ['apply', '-f', '-'], workloads)
-    await kubectlOn(name, ['apply', '--server-side', '--field-manager=tool', '--force-conflicts', '-f', '-'], replaceable)
+    await kubectlOn(
+      name,
+      ['apply', '--server-side', '--field-manager=tool', '--force-conflicts', '-f', '-'],
+      replaceable,
+    )
     await kubectlOn(name, ['replace', '--save-config', '-f', '-'], replaceable)
   }
 
   before(async () => {
-    execFileSync('tar', ['-x', '-C', folder], { input: execFileSync('git', ['archive', releasedCommit, ...parts], { cwd: root, maxBuffer: 1 << 28 }) })
+    execFileSync('tar', ['-x', '-C', folder], {
+      input: execFileSync('git', ['archive', releasedCommit, ...parts], { cwd: root, maxBuffer: 1 << 28 }),
+    })
     symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
     // Or the launcher would install the packages of then, into those of now.
     for (const name of ['package.json', 'package-lock.json']) cpSync(join(root, name), join(folder, name))
@@ -88,7 +105,11 @@ describe('kubernetes / upgrade from the released build', function () {
       equal((await cluster.pods('')).some(isTied), false)
       const pid = await eventually(`the daemon of ${name}`, async () => (await cluster.local.pids()).get(name)?.pid)
       process.kill(pid, 'SIGTERM')
-      await eventually(`another daemon on ${name}`, async () => ((await cluster.local.pids()).get(name)?.pid ?? pid) !== pid, 20_000)
+      await eventually(
+        `another daemon on ${name}`,
+        async () => ((await cluster.local.pids()).get(name)?.pid ?? pid) !== pid,
+        20_000,
+      )
       await cluster.member(name)
       await writeAgain(name)
       deepEqual(await picture(), atFirst)
@@ -96,12 +117,21 @@ describe('kubernetes / upgrade from the released build', function () {
   })
 
   it('speaks 1.36 after the last one, with its kinds and roles, and still changes no workload', async () => {
-    for (const name of cluster.names) await eventually(`1.36 at ${name}`, async () => await minorAt(name) === '36', levelSettleMs + 30_000)
-    await eventually('1.36 in all Nodes', async () => {
-      const { items } = await cluster.get<{ items: readonly Node[] }>('nodes')
-      return items.every(({ status }) => status?.nodeInfo?.kubeletVersion.startsWith('v1.36.'))
-    }, 60_000)
-    await eventually('the new rules of view', async () => (await cluster.kubectl.ok(['get', 'clusterrole', 'view', '-o', 'json'])).includes('resourceclaims'), 60_000)
+    for (const name of cluster.names)
+      await eventually(`1.36 at ${name}`, async () => (await minorAt(name)) === '36', levelSettleMs + 30_000)
+    await eventually(
+      '1.36 in all Nodes',
+      async () => {
+        const { items } = await cluster.get<{ items: readonly Node[] }>('nodes')
+        return items.every(({ status }) => status?.nodeInfo?.kubeletVersion.startsWith('v1.36.'))
+      },
+      60_000,
+    )
+    await eventually(
+      'the new rules of view',
+      async () => (await cluster.kubectl.ok(['get', 'clusterrole', 'view', '-o', 'json'])).includes('resourceclaims'),
+      60_000,
+    )
     match(await cluster.kubectl.ok(['get', '--raw', '/apis/resource.k8s.io/v1/deviceclasses']), /DeviceClassList/)
     match(await cluster.kubectl.ok(['get', 'componentstatus', 'scheduler']), /scheduler +Healthy/)
     await eventually('the Pod with a volume to be tied', async () => (await cluster.pods('')).some(isTied), 60_000)
@@ -110,7 +140,8 @@ describe('kubernetes / upgrade from the released build', function () {
   })
 
   it('makes further Pods of the old templates, under the same hashes', async () => {
-    const hashes = async (): Promise<string> => cluster.kubectl.ok(['get', 'replicasets,controllerrevisions', '-o', 'name'])
+    const hashes = async (): Promise<string> =>
+      cluster.kubectl.ok(['get', 'replicasets,controllerrevisions', '-o', 'name'])
     const before = await hashes()
     await cluster.kubectl.ok(['delete', 'replicaset', '--selector', 'app=plain', '--wait=false'])
     await cluster.kubectl.ok(['delete', 'controllerrevision', '--selector', 'app=daemon'])

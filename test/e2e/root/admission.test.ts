@@ -17,12 +17,18 @@ describe('e2e / admission of machines', function () {
   let homes: Homes
   let cluster: TestCluster
   let invitation = ''
-  const on = (machine: string, ...args: readonly string[]) => cluster.shoal(...args, '--data-dir', cluster.dataDirectory(machine))
+  const on = (machine: string, ...args: readonly string[]) =>
+    cluster.shoal(...args, '--data-dir', cluster.dataDirectory(machine))
 
   /** What the name server would say. */
   async function resolveName(): Promise<void> {
     for (const machine of cluster.names) {
-      await cluster.inside(machine, 'sh', '-ec', `echo '${homes.publicAddress(server)} ${name}' > /run/hosts; mountpoint -q /etc/hosts && [ /etc/hosts -ef /run/hosts ] || mount --bind /run/hosts /etc/hosts`)
+      await cluster.inside(
+        machine,
+        'sh',
+        '-ec',
+        `echo '${homes.publicAddress(server)} ${name}' > /run/hosts; mountpoint -q /etc/hosts && [ /etc/hosts -ef /run/hosts ] || mount --bind /run/hosts /etc/hosts`,
+      )
     }
   }
 
@@ -43,7 +49,17 @@ describe('e2e / admission of machines', function () {
 
   it('invitations, kubeconfigs and certificates carry the DNS name that a daemon was given', async () => {
     await cluster.whileDown(server, async () => {
-      const daemon = [process.execPath, join(import.meta.dirname, '../../../node/main.ts'), 'init', '--name', server, '--address', name, '--cni-dir', '/var/lib/shoal/cni']
+      const daemon = [
+        process.execPath,
+        join(import.meta.dirname, '../../../node/main.ts'),
+        'init',
+        '--name',
+        server,
+        '--address',
+        name,
+        '--cni-dir',
+        '/var/lib/shoal/cni',
+      ]
       await cluster.inside(server, 'sh', '-c', 'setsid "$@" >> /var/log/daemon.log 2>&1 < /dev/null &', 'sh', ...daemon)
       await cluster.member(server)
     })
@@ -51,8 +67,24 @@ describe('e2e / admission of machines', function () {
     match(parseInvitation(invitation).addresses[0] ?? '', /^\/dns4\/server\.example\.test\/tcp\/7447\/p2p\//)
     const kubeconfig = (await on(server, 'kubeconfig')).stdout
     match(kubeconfig, /server: https:\/\/server\.example\.test:6443/)
-    const addresses = () => cluster.inside(home, cluster.kubectlPath, '--kubeconfig', cluster.file('named', kubeconfig), '--cache-dir', '/run/cache', 'get', 'nodes', '-o', 'jsonpath={..addresses}')
-    await eventually('the Node with its name', async () => (await addresses()).includes(`"address":"${name}","type":"ExternalDNS"`), 30_000)
+    const addresses = () =>
+      cluster.inside(
+        home,
+        cluster.kubectlPath,
+        '--kubeconfig',
+        cluster.file('named', kubeconfig),
+        '--cache-dir',
+        '/run/cache',
+        'get',
+        'nodes',
+        '-o',
+        'jsonpath={..addresses}',
+      )
+    await eventually(
+      'the Node with its name',
+      async () => (await addresses()).includes(`"address":"${name}","type":"ExternalDNS"`),
+      30_000,
+    )
   })
 
   it('join refuses a machine whose network overlaps a range, and does not use the invitation up', async () => {
@@ -68,17 +100,30 @@ describe('e2e / admission of machines', function () {
   it('a home finds the server by its name after that has got another address', async () => {
     await homes.move(server)
     await resolveName()
-    await eventually('the new endpoint', async () => (await cluster.inside(home, 'wg', 'show', 'shoal.wg', 'endpoints')).includes(`${homes.publicAddress(server)}:`), 60_000)
+    await eventually(
+      'the new endpoint',
+      async () =>
+        (await cluster.inside(home, 'wg', 'show', 'shoal.wg', 'endpoints')).includes(`${homes.publicAddress(server)}:`),
+      60_000,
+    )
     await pathsBecome(cluster, { 'peer-1 peer-2': 'direct' })
   })
 
   it('a copy of a machine stays out of the tunnel, and status names it', async () => {
     await cluster.whileDown(clone, () => {
-      for (const file of ['peer.key', 'cluster.json', 'certificates', 'log']) cpSync(join(cluster.dataDirectory(home), file), join(cluster.dataDirectory(clone), file), { recursive: true })
+      for (const file of ['peer.key', 'cluster.json', 'certificates', 'log'])
+        cpSync(join(cluster.dataDirectory(home), file), join(cluster.dataDirectory(clone), file), { recursive: true })
     })
-    await eventually('status to name the copy', async () => /another machine \(203\.0\.113\.2\) showed the key/.test((await on(server, 'status')).stdout), 90_000)
+    await eventually(
+      'status to name the copy',
+      async () => /another machine \(203\.0\.113\.2\) showed the key/.test((await on(server, 'status')).stdout),
+      90_000,
+    )
     await pathsBecome(cluster, { 'peer-1 peer-2': 'direct' })
-    match(await cluster.inside(server, 'wg', 'show', 'shoal.wg', 'endpoints'), new RegExp(`${homes.publicAddress(home)}:`))
+    match(
+      await cluster.inside(server, 'wg', 'show', 'shoal.wg', 'endpoints'),
+      new RegExp(`${homes.publicAddress(home)}:`),
+    )
     deepEqual(await cluster.inside(clone, 'wg', 'show', 'shoal.wg', 'peers'), '')
   })
 })

@@ -3,5 +3,17 @@ import { everyPair } from './nat-pairs.ts'
 
 describe('e2e / every pair of NATs', function () {
   this.timeout(400_000)
-  everyPair(['public', 'public', 'cone', 'cone', 'restricted', 'restricted', 'careless', 'symmetric', 'symmetric', 'no-udp', 'no-udp'])
+  everyPair([
+    'public',
+    'public',
+    'cone',
+    'cone',
+    'restricted',
+    'restricted',
+    'careless',
+    'symmetric',
+    'symmetric',
+    'no-udp',
+    'no-udp',
+  ])
 })

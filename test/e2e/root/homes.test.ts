@@ -11,7 +11,15 @@ import { eventually } from '../../support/eventually.ts'
 import { Homes, internet, type Where } from '../../support/homes.ts'
 import { type Endpoint, UdpSocket } from './udp-socket.ts'
 
-const [server, cone, restricted, neighbour, careless, symmetric, noUdp] = ['peer-1', 'peer-2', 'peer-3', 'peer-4', 'peer-5', 'peer-6', 'peer-7']
+const [server, cone, restricted, neighbour, careless, symmetric, noUdp] = [
+  'peer-1',
+  'peer-2',
+  'peer-3',
+  'peer-4',
+  'peer-5',
+  'peer-6',
+  'peer-7',
+]
 const port = 5_000
 const strangerAt = { address: internet.seenByHomes, port: 5_001 }
 
@@ -26,9 +34,12 @@ describe('e2e / homes', function () {
   const lanEnd = (name: string): Endpoint => ({ address: homes.lanAddress(name), port })
   /** The machine's socket, as the server sees it. */
   const mapping = (name: string): Promise<Endpoint> => on(server).source(on(name).send(publicEnd(server)))
-  const pings = async (name: string, address: string): Promise<boolean> => (await homes.run({ machine: name }, 'ping', '-c1', '-W0.3', address)).status === 0
-  const reaches = (name: string, address: string): Promise<boolean> => eventually(`an answer from ${address} to ${name}`, () => pings(name, address))
-  const card = (name: string): Promise<string> => homes.cluster.inside(name, 'ip', '-4', '-brief', 'addr', 'show', 'scope', 'global')
+  const pings = async (name: string, address: string): Promise<boolean> =>
+    (await homes.run({ machine: name }, 'ping', '-c1', '-W0.3', address)).status === 0
+  const reaches = (name: string, address: string): Promise<boolean> =>
+    eventually(`an answer from ${address} to ${name}`, () => pings(name, address))
+  const card = (name: string): Promise<string> =>
+    homes.cluster.inside(name, 'ip', '-4', '-brief', 'addr', 'show', 'scope', 'global')
 
   async function machine(...args: readonly string[]): Promise<string> {
     const { status, stdout, stderr } = await homes.cluster.shoal('machine', ...args)
@@ -60,7 +71,9 @@ describe('e2e / homes', function () {
     this.timeout(180_000)
     homes = await Homes.up(['public', 'cone', 'restricted', 'same', 'careless', 'symmetric', 'no-udp'], '--apart')
     stranger = await UdpSocket.open(homes, 'internet', strangerAt.port)
-    await Promise.all(homes.cluster.names.map(async (name) => sockets.set(name, await UdpSocket.open(homes, { machine: name }, port))))
+    await Promise.all(
+      homes.cluster.names.map(async (name) => sockets.set(name, await UdpSocket.open(homes, { machine: name }, port))),
+    )
   })
   after(() => homes?.purge())
 
@@ -68,8 +81,12 @@ describe('e2e / homes', function () {
     match(await card(server), /^eth0\S* +UP +198\.51\.100\.1\/24 *\n$/)
     for (const name of [cone, restricted]) match(await card(name), /^eth0\S* +UP +192\.168\.1\.2\/24 *\n$/)
     equal(homes.lanAddress(neighbour), '192.168.1.3')
-    for (const name of [server, cone]) doesNotMatch(readFileSync(homes.cluster.local.machine(name).init, 'utf8'), /'--address'/)
-    doesNotMatch((await run('ip', ['route', 'show', 'table', 'all'])).stdout, /198\.51\.100|203\.0\.113|192\.168\.1\.|198\.18\./)
+    for (const name of [server, cone])
+      doesNotMatch(readFileSync(homes.cluster.local.machine(name).init, 'utf8'), /'--address'/)
+    doesNotMatch(
+      (await run('ip', ['route', 'show', 'table', 'all'])).stdout,
+      /198\.51\.100|203\.0\.113|192\.168\.1\.|198\.18\./,
+    )
   })
 
   it('the demo refuses such a cluster at once', async () => {
@@ -84,7 +101,10 @@ describe('e2e / homes', function () {
     await Promise.all([serve({ machine: server }), serve({ machine: restricted })])
     equal((await local.fetch(homes.publicAddress(server), 8080, '/', 10_000)).body, internet.seenByPublic)
     equal((await local.fetch(homes.cluster.address(restricted), 8080, '/', 10_000)).body, '192.168.1.1')
-    deepEqual(await Promise.all([server, cone].map((name) => pings(name, homes.cluster.address(restricted)))), [false, false])
+    deepEqual(await Promise.all([server, cone].map((name) => pings(name, homes.cluster.address(restricted)))), [
+      false,
+      false,
+    ])
   })
 
   it('a full cone opens a mapped port to anybody, and no other', async () => {
@@ -125,7 +145,10 @@ describe('e2e / homes', function () {
   it('a symmetric router takes a port for each end', async () => {
     const mapped = await mapping(symmetric)
     equal(await arrives(stranger, mapped, symmetric), false)
-    const others = [await stranger.source(on(symmetric).send(strangerAt)), await on(cone).source(on(symmetric).send(publicEnd(cone)))]
+    const others = [
+      await stranger.source(on(symmetric).send(strangerAt)),
+      await on(cone).source(on(symmetric).send(publicEnd(cone))),
+    ]
     // Two of three random ports may be the same.
     ok(others.some((other) => other.port !== mapped.port))
   })
@@ -133,7 +156,12 @@ describe('e2e / homes', function () {
   it('no-udp lets TCP out, and no UDP', async () => {
     const text = on(noUdp).send(publicEnd(server))
     await on(noUdp).source(on(noUdp).send(lanEnd(noUdp)))
-    const { stdout } = await homes.run({ machine: noUdp }, 'sh', '-c', `printf 'GET / HTTP/1.0\\r\\n\\r\\n' | socat -t5 - TCP:${homes.publicAddress(server)}:8080`)
+    const { stdout } = await homes.run(
+      { machine: noUdp },
+      'sh',
+      '-c',
+      `printf 'GET / HTTP/1.0\\r\\n\\r\\n' | socat -t5 - TCP:${homes.publicAddress(server)}:8080`,
+    )
     ok(stdout.endsWith(homes.publicAddress(noUdp)), stdout)
     equal(on(server).has(text), false)
   })
@@ -142,9 +170,15 @@ describe('e2e / homes', function () {
     equal(await arrives(stranger, publicEnd(restricted), restricted), true)
     await homes.restartRouter(restricted)
     equal(await arrives(stranger, publicEnd(restricted), restricted), false)
-    match(await machine('router', restricted, 'readdress'), /peer-3 is 192\.168\.1\.2 in home 2, behind the router 203\.0\.113\.100 \(restricted\)/)
+    match(
+      await machine('router', restricted, 'readdress'),
+      /peer-3 is 192\.168\.1\.2 in home 2, behind the router 203\.0\.113\.100 \(restricted\)/,
+    )
     equal((await mapping(neighbour)).address, '203.0.113.100')
-    match((await homes.run({ routerOf: restricted }, 'ip', '-4', '-brief', 'addr', 'show', 'wan')).stdout, /UP +203\.0\.113\.100\/32 *\n$/)
+    match(
+      (await homes.run({ routerOf: restricted }, 'ip', '-4', '-brief', 'addr', 'show', 'wan')).stdout,
+      /UP +203\.0\.113\.100\/32 *\n$/,
+    )
     await rejects(homes.restartRouter(server), /it stands in no home/)
   })
 
@@ -160,7 +194,11 @@ describe('e2e / homes', function () {
     const mapped = await mapping(cone)
     await machine('line', cone, '--mtu', '1400')
     const headerBytes = 28
-    for (const [bytes, fits] of [[1_400, true], [1_401, false], [1_600, false]] as const) {
+    for (const [bytes, fits] of [
+      [1_400, true],
+      [1_401, false],
+      [1_600, false],
+    ] as const) {
       equal(await arrives(on(server), mapped, cone, { bytes: bytes - headerBytes }), fits, `${bytes} in`)
       const text = on(cone).send(publicEnd(server), { bytes: bytes - headerBytes })
       await passed(on(cone))
@@ -176,7 +214,15 @@ describe('e2e / homes', function () {
       await homes.shapeLine(name, { delayMs: 100, lossPercent: 30 })
       // Whoever asks by ARP anew must not find a way past the line.
       await homes.run(name === server ? { machine: name } : { routerOf: name }, 'ip', 'neigh', 'flush', 'all')
-      const { stdout } = await homes.run({ machine: name }, 'ping', '-q', '-c60', '-i0.002', '-W2', internet.seenByHomes)
+      const { stdout } = await homes.run(
+        { machine: name },
+        'ping',
+        '-q',
+        '-c60',
+        '-i0.002',
+        '-W2',
+        internet.seenByHomes,
+      )
       ok(Number(/= ([\d.]+)\//.exec(stdout)?.[1]) >= 200, stdout)
       ok(Number(/(\d+) received/.exec(stdout)?.[1]) < 55, stdout)
       await homes.shapeLine(name, goodLine)
@@ -202,7 +248,9 @@ describe('e2e / homes', function () {
   it('a machine sleeps, and wakes in another home', async () => {
     const pid = required((await homes.cluster.local.pids()).get(symmetric)?.pid, 'its daemon')
     await homes.sleep(symmetric)
-    await eventually('the daemon to stand still', () => /^State:\s+T/m.test(readFileSync(`/proc/${pid}/status`, 'utf8')))
+    await eventually('the daemon to stand still', () =>
+      /^State:\s+T/m.test(readFileSync(`/proc/${pid}/status`, 'utf8')),
+    )
     await homes.moveTo(symmetric, 'cone')
     equal(await pings(symmetric, '192.168.1.1'), false)
     await homes.wake(symmetric)
@@ -223,14 +271,20 @@ describe('e2e / homes', function () {
     await serve({ machine: careless }, 6443)
     await homes.cluster.local.killMachine(server)
     const socketPath = yardLayout(homes.cluster.home).uplink
-    const ask = (): Promise<number | false | undefined> => new Promise((resolve) => {
-      get({ socketPath, agent: false }, (response) => resolve(response.resume().statusCode)).on('error', () => resolve(false))
-    })
+    const ask = (): Promise<number | false | undefined> =>
+      new Promise((resolve) => {
+        get({ socketPath, agent: false }, (response) => resolve(response.resume().statusCode)).on('error', () =>
+          resolve(false),
+        )
+      })
     equal(await eventually('an answer through the relay', ask), 200)
   })
 
   it('other places are refused; after down and up the machines are where they were', async () => {
-    match((await homes.cluster.shoal('up', '--homes', 'public,cone')).stderr, /was made with --homes public,cone,restricted.*SHOAL_MADE_OTHERWISE/s)
+    match(
+      (await homes.cluster.shoal('up', '--homes', 'public,cone')).stderr,
+      /was made with --homes public,cone,restricted.*SHOAL_MADE_OTHERWISE/s,
+    )
     const address = homes.lanAddress(noUdp)
     for (const args of [['down'], ['up', '--apart']]) equal((await homes.cluster.shoal(...args)).status, 0)
     ok((await card(noUdp)).includes(`${address}/24`))

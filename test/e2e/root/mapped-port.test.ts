@@ -11,10 +11,17 @@ const routerAddress = '11.0.0.2'
 const chains = `add table inet filter; add chain inet filter miniupnpd; add chain inet filter prerouting_miniupnpd; add chain inet filter postrouting_miniupnpd
   add chain inet filter mapped { type nat hook prerouting priority -100; }; add rule inet filter mapped jump prerouting_miniupnpd`
 
-const settings = (protocol: string): string => [
-  'ext_ifname=wan', 'listening_ip=lan', 'ipv6_disable=yes', 'secure_mode=yes', 'uuid=00000000-0000-0000-0000-000000000041',
-  `enable_natpmp=${protocol === 'NAT-PMP' ? 'yes' : 'no'}`, `enable_upnp=${protocol === 'UPnP' ? 'yes' : 'no'}`, '',
-].join('\n')
+const settings = (protocol: string): string =>
+  [
+    'ext_ifname=wan',
+    'listening_ip=lan',
+    'ipv6_disable=yes',
+    'secure_mode=yes',
+    'uuid=00000000-0000-0000-0000-000000000041',
+    `enable_natpmp=${protocol === 'NAT-PMP' ? 'yes' : 'no'}`,
+    `enable_upnp=${protocol === 'UPnP' ? 'yes' : 'no'}`,
+    '',
+  ].join('\n')
 
 for (const protocol of ['NAT-PMP', 'UPnP']) {
   describe(`e2e / a port that is mapped by ${protocol}`, function () {
@@ -30,15 +37,33 @@ for (const protocol of ['NAT-PMP', 'UPnP']) {
         equal(status, 0, stderr)
       }
       await must('internet', 'ip', 'route', 'add', routerAddress, 'dev', 'routers0')
-      await must(router, 'sh', '-ec', `ip addr flush dev wan; ip addr add ${routerAddress}/32 dev wan; ip route replace default via 203.0.113.254 dev wan onlink`)
+      await must(
+        router,
+        'sh',
+        '-ec',
+        `ip addr flush dev wan; ip addr add ${routerAddress}/32 dev wan; ip route replace default via 203.0.113.254 dev wan onlink`,
+      )
       await must(router, 'nft', chains)
-      const server = await homes.start(router, 'miniupnpd', '-d', '-f', homes.cluster.file('miniupnpd.conf', settings(protocol)), '-P', homes.cluster.file('miniupnpd.pid', ''))
+      const server = await homes.start(
+        router,
+        'miniupnpd',
+        '-d',
+        '-f',
+        homes.cluster.file('miniupnpd.conf', settings(protocol)),
+        '-P',
+        homes.cluster.file('miniupnpd.pid', ''),
+      )
       server.stdout.resume()
       server.stderr.resume()
       equal((await homes.cluster.shoal('up')).status, 0)
       await pathsBecome(homes.cluster, { 'peer-2 peer-3': 'direct' }, 90_000)
-      match(await homes.cluster.inside('peer-3', 'wg', 'show', 'shoal.wg', 'endpoints'), new RegExp(`${routerAddress}:47002`))
-      await eventually('doctor to say so', async () => /peer-2 +.*, port mapped/.test((await homes.cluster.shoal('doctor')).stdout))
+      match(
+        await homes.cluster.inside('peer-3', 'wg', 'show', 'shoal.wg', 'endpoints'),
+        new RegExp(`${routerAddress}:47002`),
+      )
+      await eventually('doctor to say so', async () =>
+        /peer-2 +.*, port mapped/.test((await homes.cluster.shoal('doctor')).stdout),
+      )
     })
   })
 }

@@ -29,7 +29,9 @@ export function everyPair(places: readonly Placement[]): void {
   after(() => homes?.purge())
 
   it('each pair has its best path', async () => {
-    const pairs = places.flatMap((a, i) => places.slice(0, i).map((b, j) => [[nameOf(i), nameOf(j)].sort().join(' '), best(a, b)]))
+    const pairs = places.flatMap((a, i) =>
+      places.slice(0, i).map((b, j) => [[nameOf(i), nameOf(j)].sort().join(' '), best(a, b)]),
+    )
     // A router that takes unasked packets may have to forget a failed round first.
     await pathsBecome(homes.cluster, Object.fromEntries(pairs), 150_000)
   })
@@ -43,7 +45,12 @@ export function everyPair(places: readonly Placement[]): void {
   it('doctor names the network that lets no UDP out', async () => {
     const { status, stdout } = await homes.cluster.shoal('doctor')
     equal(status, 0, stdout)
-    match(stdout, new RegExp(`warning: ${blocked} reaches peer-1 over TCP.*the network of ${blocked} lets no UDP out: allow UDP to port 7447`))
+    match(
+      stdout,
+      new RegExp(
+        `warning: ${blocked} reaches peer-1 over TCP.*the network of ${blocked} lets no UDP out: allow UDP to port 7447`,
+      ),
+    )
   })
 
   it("a link over TCP outlasts the server's daemon, and is left once UDP gets through", async () => {
@@ -52,6 +59,18 @@ export function everyPair(places: readonly Placement[]): void {
     await pods.reach(['peer-1', blocked])
     await homes.moveTo(blocked, 'restricted')
     await pathsBecome(homes.cluster, { [`peer-1 ${blocked}`]: 'direct' }, 60_000)
-    await eventually('the connection to end', async () => await homes.cluster.inside(blocked, 'ss', '-Htn', 'state', 'established', 'dst', homes.publicAddress('peer-1')) === '')
+    await eventually(
+      'the connection to end',
+      async () =>
+        (await homes.cluster.inside(
+          blocked,
+          'ss',
+          '-Htn',
+          'state',
+          'established',
+          'dst',
+          homes.publicAddress('peer-1'),
+        )) === '',
+    )
   })
 }

@@ -34,7 +34,10 @@ describe('e2e / two yards', function () {
     const ids = ['aaaaa1', 'aaaaa2', 'aaaaa3', 'aaaaa4']
     const subnets = await Promise.all(ids.map((id) => claimSubnet(id, undefined, false)))
     await Promise.all(ids.map((id) => unlinkHost(id, flat.home)))
-    deepEqual(subnets.toSorted((a, b) => a - b), [2, 3, 4, 5])
+    deepEqual(
+      subnets.toSorted((a, b) => a - b),
+      [2, 3, 4, 5],
+    )
   })
 
   it('a machine of the flat yard moves, and its daemon is told the new address when it starts again', async () => {
@@ -49,12 +52,22 @@ describe('e2e / two yards', function () {
 
   it('a cluster that exists refuses other settings', async () => {
     equal((await flat.shoal('up', ...small)).status, 0)
-    await controlRequest(flat.local.machine('peer-1').socket, { method: 'POST', path: '/init', body: { overlay: 'vxlan' } })
-    match((await flat.shoal('up', ...small, '--overlay', 'wireguard')).stderr, /--overlay wireguard: this cluster was made with --overlay vxlan/)
+    await controlRequest(flat.local.machine('peer-1').socket, {
+      method: 'POST',
+      path: '/init',
+      body: { overlay: 'vxlan' },
+    })
+    match(
+      (await flat.shoal('up', ...small, '--overlay', 'wireguard')).stderr,
+      /--overlay wireguard: this cluster was made with --overlay vxlan/,
+    )
   })
 
   it('forwarding stays on until the last one is down', async () => {
-    for (const [first, last] of [[flat, homes], [homes, flat]] as const) {
+    for (const [first, last] of [
+      [flat, homes],
+      [homes, flat],
+    ] as const) {
       await first.shoal('down')
       equal(forwards(), true)
       await last.shoal('down')
@@ -67,7 +80,10 @@ describe('e2e / two yards', function () {
 
   it('if its subnet was taken meanwhile, a flat cluster says by what, and one with homes takes another', async () => {
     for (const id of ['bbbbb1', 'bbbbb2']) await claimSubnet(id, undefined, false)
-    match((await flat.shoal('up', ...small)).stderr, /was taken while it was stopped \(.*shoal-bbbbb.*SHOAL_SUBNET_TAKEN/s)
+    match(
+      (await flat.shoal('up', ...small)).stderr,
+      /was taken while it was stopped \(.*shoal-bbbbb.*SHOAL_SUBNET_TAKEN/s,
+    )
     const again = await TestCluster.upIn(homes.home, ...small)
     equal(again.local.config.subnet, 2)
     await again.inside('peer-1', 'ping', '-c1', '10.213.2.253')

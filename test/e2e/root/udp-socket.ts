@@ -50,7 +50,9 @@ export class UdpSocket {
 
   /** Waits for the text, and answers where it seemed to come from. */
   async source(text: string): Promise<Endpoint> {
-    const { address, port } = await eventually(`the datagram ${text.slice(0, 8)}`, () => this.received.find((datagram) => datagram.text === text))
+    const { address, port } = await eventually(`the datagram ${text.slice(0, 8)}`, () =>
+      this.received.find((datagram) => datagram.text === text),
+    )
     return { address, port }
   }
 }

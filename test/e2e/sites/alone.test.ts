@@ -42,7 +42,8 @@ describe('e2e / sites / alone', () => {
   after(() => site?.close())
 
   const ctr = (...args: readonly string[]) => site.cluster.inside(site.server, 'ctr', '-n', 'k8s.io', ...args)
-  const echoes = async () => (await site.cluster.local.fetch(site.cluster.address(site.server), nodePort, '/', 2_000)).ok
+  const echoes = async () =>
+    (await site.cluster.local.fetch(site.cluster.address(site.server), nodePort, '/', 2_000)).ok
 
   /** The ids of the server's running containers, or sandboxes, of the Pods whose names begin so. */
   async function running(kind: 'container' | 'sandbox', prefix = ''): Promise<readonly string[]> {
@@ -62,7 +63,7 @@ describe('e2e / sites / alone', () => {
   async function changeReadiness(): Promise<void> {
     const [id = ''] = await running('container', 'echo')
     await ctr('tasks', 'exec', '--exec-id', 'sick', id, 'touch', '/sick')
-    await until('echo to leave its Service', async () => !await echoes())
+    await until('echo to leave its Service', async () => !(await echoes()))
     await ctr('tasks', 'exec', '--exec-id', 'well', id, 'rm', '/sick')
     await until('echo to serve again', echoes)
   }
@@ -70,7 +71,7 @@ describe('e2e / sites / alone', () => {
   /** Kills it, and waits until the Pod runs another container. */
   async function crash(kind: 'container' | 'sandbox', prefix: string): Promise<void> {
     const [before] = await running('container', prefix)
-    await ctr('tasks', 'kill', '--signal', 'SIGKILL', ...await running(kind, prefix))
+    await ctr('tasks', 'kill', '--signal', 'SIGKILL', ...(await running(kind, prefix)))
     await until(`${prefix} to restart`, async () => (await running('container', prefix)).some((id) => id !== before))
   }
 

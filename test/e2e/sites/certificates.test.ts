@@ -43,7 +43,16 @@ describe('sites / certificates', function () {
     root = await pebble.rootFile()
     await cluster.apply(application)
     const authority = ['--directory', pebble.directory, '--ca', pebble.caFile, '--dns-server', pebble.dnsServer]
-    const { status, stdout, stderr } = await cluster.shoal('acme', 'setup', '--email', 'me@example.test', '--agree-terms', ...authority, '--kubeconfig', cluster.kubeconfig)
+    const { status, stdout, stderr } = await cluster.shoal(
+      'acme',
+      'setup',
+      '--email',
+      'me@example.test',
+      '--agree-terms',
+      ...authority,
+      '--kubeconfig',
+      cluster.kubeconfig,
+    )
     equal(status, 0, stdout + stderr)
   })
   after(async () => {
@@ -53,17 +62,31 @@ describe('sites / certificates', function () {
 
   /** Waits until the record of a host is as `holds` wants it. The API may be out of reach for a moment. */
   function recordOf(host: string, holds: (record: CertificateRecord) => boolean): Promise<CertificateRecord> {
-    return eventually(`the record of ${host}`, async () => {
-      const list = await client.resource(configMaps).list({ namespace: acmeNamespace, labelSelector: acmeLabel }).catch(() => undefined)
-      return list?.items.map(readRecord).find((record) => record?.hosts.includes(host) === true && holds(record))
-    }, 90_000)
+    return eventually(
+      `the record of ${host}`,
+      async () => {
+        const list = await client
+          .resource(configMaps)
+          .list({ namespace: acmeNamespace, labelSelector: acmeLabel })
+          .catch(() => undefined)
+        return list?.items.map(readRecord).find((record) => record?.hosts.includes(host) === true && holds(record))
+      },
+      90_000,
+    )
   }
 
   /** Waits until the page comes from this peer, by HTTP, a redirect, and HTTPS with a certificate that curl trusts. */
   async function isServed(host: string, peer: string): Promise<void> {
     const resolving = [80, 443].flatMap((port) => ['--resolve', `${host}:${port}:${cluster.address(peer)}`])
-    const page = (): Promise<string> => pebble.curl('--location', '--cacert', root, ...resolving, '--write-out', '%{url_effective}', `http://${host}/?a=1`).catch(String)
-    await eventually(`${host} on HTTPS at ${peer}`, async () => await page() === `hello\nhttps://${host}/?a=1`, 90_000).catch(async (error: unknown) => {
+    const page = (): Promise<string> =>
+      pebble
+        .curl('--location', '--cacert', root, ...resolving, '--write-out', '%{url_effective}', `http://${host}/?a=1`)
+        .catch(String)
+    await eventually(
+      `${host} on HTTPS at ${peer}`,
+      async () => (await page()) === `hello\nhttps://${host}/?a=1`,
+      90_000,
+    ).catch(async (error: unknown) => {
       throw new Error(`${await page()}\n${pebble.log}`, { cause: error })
     })
   }
@@ -72,7 +95,9 @@ describe('sites / certificates', function () {
     await pebble.point('gate.example.test', ...cluster.names.map((name) => cluster.address(name)))
     await client.resource(gateways).create(gatewayOf('gate', 'gate.example.test'))
     const rules = [{ backendRefs: [{ name: 'web', port: 80 }] }]
-    await client.resource(httpRoutes).create({ metadata: { namespace: 'default', name: 'gate' }, spec: { parentRefs: [{ name: 'gate' }], rules } })
+    await client
+      .resource(httpRoutes)
+      .create({ metadata: { namespace: 'default', name: 'gate' }, spec: { parentRefs: [{ name: 'gate' }], rules } })
     for (const name of cluster.names) await isServed('gate.example.test', name)
   })
 
@@ -93,13 +118,23 @@ describe('sites / certificates', function () {
     const told = `The A record of wrong.example.test leads to ${elsewhere}, where nothing answers on port 80`
     ok((await cluster.shoal('acme', 'status', '--kubeconfig', cluster.kubeconfig)).stdout.includes(told))
     ok((await cluster.shoal('why', 'ingress/wrong', '--kubeconfig', cluster.kubeconfig)).stdout.includes(told))
-    await eventually('the event', async () => (await cluster.kubectl.ok(['describe', 'ingress', 'wrong'])).includes(told), 30_000)
-    equal((await cluster.local.fetch(cluster.address(cluster.names[0] ?? ''), 80, '/', 10_000, 'wrong.example.test')).body, 'hello\n')
+    await eventually(
+      'the event',
+      async () => (await cluster.kubectl.ok(['describe', 'ingress', 'wrong'])).includes(told),
+      30_000,
+    )
+    equal(
+      (await cluster.local.fetch(cluster.address(cluster.names[0] ?? ''), 80, '/', 10_000, 'wrong.example.test')).body,
+      'hello\n',
+    )
     equal(pebble.counts.orders, 4)
   })
 
   it('when the peer that orders is killed, another one finishes the same order', async () => {
-    const orderer = await eventually('the peer with the controllers', async () => (await cluster.local.status()).works.find(({ work }) => work === 'controllers')?.peer)
+    const orderer = await eventually(
+      'the peer with the controllers',
+      async () => (await cluster.local.status()).works.find(({ work }) => work === 'controllers')?.peer,
+    )
     const survivors = cluster.others(orderer)
     await pebble.point('late.example.test', ...survivors.map((name) => cluster.address(name)))
     await client.resource(ingresses).create(ingressOf('late', ['late.example.test'], [{ secretName: 'late' }]))

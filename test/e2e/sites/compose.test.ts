@@ -62,15 +62,23 @@ describe('e2e / compose', function () {
   let cluster: TestCluster
 
   const kubectl = (...args: readonly string[]): Promise<string> => cluster.kubectl.ok(['--namespace=shop', ...args])
-  const inside = (service: string, script: string): Promise<string> => kubectl('exec', `deployment/${service}`, '--', 'sh', '-c', script)
-  const page = async (from: string, url: string): Promise<string> => inside(from, `timeout 2 wget -qO- ${url} || echo closed`)
-  const shows = (from: string, url: string, text: string): Promise<boolean> => eventually(`${url} shows ${text}`, async () => await page(from, url) === text, 60_000)
+  const inside = (service: string, script: string): Promise<string> =>
+    kubectl('exec', `deployment/${service}`, '--', 'sh', '-c', script)
+  const page = async (from: string, url: string): Promise<string> =>
+    inside(from, `timeout 2 wget -qO- ${url} || echo closed`)
+  const shows = (from: string, url: string, text: string): Promise<boolean> =>
+    eventually(`${url} shows ${text}`, async () => (await page(from, url)) === text, 60_000)
 
   async function deploy(environment: Readonly<Record<string, string>>): Promise<void> {
     const { objects, workloads } = convert(readProject({ folder, environment }))
-    await cluster.kubectl.ok(['apply', '--server-side', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }))
-    const status = (name: string): Promise<string> => kubectl('rollout', 'status', `deployment/${name}`, '--watch=false')
-    for (const { name } of workloads) await eventually(`${name} is rolled out`, async () => (await status(name)).includes('successfully'), 120_000)
+    await cluster.kubectl.ok(
+      ['apply', '--server-side', '-f', '-'],
+      JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }),
+    )
+    const status = (name: string): Promise<string> =>
+      kubectl('rollout', 'status', `deployment/${name}`, '--watch=false')
+    for (const { name } of workloads)
+      await eventually(`${name} is rolled out`, async () => (await status(name)).includes('successfully'), 120_000)
   }
 
   before(async function () {
@@ -89,19 +97,44 @@ describe('e2e / compose', function () {
   it('keeps networks apart, and an internal one from the outside', async () => {
     const outside = `http://${cluster.address(cluster.names[0] ?? '')}:8080/`
     await shows('bare', outside, 'one\n')
-    deepEqual([await page('bare', 'http://db:5000/first.txt'), await page('db', outside), await page('db', 'http://front/')], ['closed\n', 'closed\n', 'closed\n'])
+    deepEqual(
+      [await page('bare', 'http://db:5000/first.txt'), await page('db', outside), await page('db', 'http://front/')],
+      ['closed\n', 'closed\n', 'closed\n'],
+    )
     await shows('db', 'http://my_api:8000/', 'one\n')
   })
 
   it('opens a port of 127.0.0.1 there, and nowhere else', async () => {
-    const machine = await kubectl('get', 'pods', `--selector=${serviceLabel}=bare`, '-o', 'jsonpath={.items[0].spec.nodeName}')
-    equal(await cluster.inside(machine, process.execPath, '--input-type=module', '-e', 'process.stdout.write(await (await fetch("http://127.0.0.1:9000")).text())'), 'bound\n')
-    for (const name of cluster.names) equal((await cluster.local.fetch(cluster.address(name), 9000, '/', 1_000)).ok, false)
+    const machine = await kubectl(
+      'get',
+      'pods',
+      `--selector=${serviceLabel}=bare`,
+      '-o',
+      'jsonpath={.items[0].spec.nodeName}',
+    )
+    equal(
+      await cluster.inside(
+        machine,
+        process.execPath,
+        '--input-type=module',
+        '-e',
+        'process.stdout.write(await (await fetch("http://127.0.0.1:9000")).text())',
+      ),
+      'bound\n',
+    )
+    for (const name of cluster.names)
+      equal((await cluster.local.fetch(cluster.address(name), 9000, '/', 1_000)).ok, false)
   })
 
   it('gives the container its variables, user and files as they were written', async () => {
     equal(await inside('my-api', 'printf %s "$ODD"'), `$(VERSION) $$ 'a'\n"b"`)
-    equal(await inside('my-api', 'id -u; cat /site/index.html; /site/deep/run.sh; cat /run/secrets/token; touch /site/cache/new'), '1000\nbound\nran\nhush')
+    equal(
+      await inside(
+        'my-api',
+        'id -u; cat /site/index.html; /site/deep/run.sh; cat /run/secrets/token; touch /site/cache/new',
+      ),
+      '1000\nbound\nran\nhush',
+    )
   })
 
   it('fills a new volume from the image and a data folder from the project, once', async () => {
@@ -124,7 +157,8 @@ describe('e2e / compose', function () {
   it('fails no request at the published port of any peer while nginx stays and its backend is replaced, nor when nginx is', async () => {
     await cluster.serves(cluster.names, 8080, 60_000)
     const loads = cluster.names.map((name) => cluster.requests(name, 8080))
-    const hasOnePod = (name: string) => async (): Promise<boolean> => (await kubectl('get', 'pods', '-o', 'name', `--selector=${serviceLabel}=${name}`)).trim().split('\n').length === 1
+    const hasOnePod = (name: string) => async (): Promise<boolean> =>
+      (await kubectl('get', 'pods', '-o', 'name', `--selector=${serviceLabel}=${name}`)).trim().split('\n').length === 1
     await deploy({ VERSION: 'two' })
     await eventually('the old backend is gone', hasOnePod('my-api'), 60_000)
     await shows('bare', 'http://front/', 'two\n')

@@ -20,7 +20,8 @@ describe('e2e / compose / as Docker Compose reads it', function () {
 
   it('refuses what Shoal calls a mistake', () => {
     const oracle = condaProgram('docker-compose')
-    for (const [files, message] of invalidSamples) equal(typeof askOracle(oracle, { folder: projectFolder(files), environment: {} }), 'string', message)
+    for (const [files, message] of invalidSamples)
+      equal(typeof askOracle(oracle, { folder: projectFolder(files), environment: {} }), 'string', message)
   })
 })
 
@@ -37,13 +38,19 @@ describe('e2e / compose / as Kubernetes takes it', function () {
   }
 
   it('an image with a host', async () => {
-    const { objects } = convert(imageProject('ghcr.io/acme/shop:2'), { hosts: ['shop.example.org'], port: 3000, environment: { A: 'b' } })
+    const { objects } = convert(imageProject('ghcr.io/acme/shop:2'), {
+      hosts: ['shop.example.org'],
+      port: 3000,
+      environment: { A: 'b' },
+    })
     deepEqual(await server.objections(objects), [])
   })
 
   it('objects to what is wrong', async () => {
     const { objects } = convert(imageProject('nginx'))
-    const objections = await server.objections(objects.map((object) => (object.kind === 'Deployment' ? { ...object, misspelt: true } : object)))
+    const objections = await server.objections(
+      objects.map((object) => (object.kind === 'Deployment' ? { ...object, misspelt: true } : object)),
+    )
     equal(objections.length, 1)
   })
 })

@@ -99,12 +99,13 @@ describe('e2e / sites / deploy', () => {
     return result
   }
 
-  const request = (peer: string, path: string): Promise<Answer> => new Promise((resolve) => {
-    const fail = (error: Error): void => resolve({ status: 0, body: error.message })
-    get({ host: cluster.address(peer), path, headers: { host }, agent: false }, (answer) => {
-      answer.toArray().then((chunks) => resolve({ status: answer.statusCode ?? 0, body: chunks.join('') }), fail)
-    }).on('error', fail)
-  })
+  const request = (peer: string, path: string): Promise<Answer> =>
+    new Promise((resolve) => {
+      const fail = (error: Error): void => resolve({ status: 0, body: error.message })
+      get({ host: cluster.address(peer), path, headers: { host }, agent: false }, (answer) => {
+        answer.toArray().then((chunks) => resolve({ status: answer.statusCode ?? 0, body: chunks.join('') }), fail)
+      }).on('error', fail)
+    })
 
   const answers: Answer[] = []
 
@@ -121,13 +122,17 @@ describe('e2e / sites / deploy', () => {
       isOn = false
       return Promise.all(visitors)
     })
-    deepEqual(answers.filter(({ status }) => status !== 200), [])
+    deepEqual(
+      answers.filter(({ status }) => status !== 200),
+      [],
+    )
     return result
   }
 
   const kubectl = (...args: readonly string[]): Promise<string> => cluster.kubectl.ok(['-n', 'shop', ...args])
   const page = async (path: string): Promise<string> => (await request(cluster.names[0] ?? '', path)).body
-  const rows = async (): Promise<number> => Number(await kubectl('exec', 'deployment/db', '--', 'psql', '-Atc', 'select count(*) from visits'))
+  const rows = async (): Promise<number> =>
+    Number(await kubectl('exec', 'deployment/db', '--', 'psql', '-Atc', 'select count(*) from visits'))
 
   /** Changes if a Pod is replaced or a container restarted. */
   async function containers(): Promise<readonly string[]> {
@@ -171,8 +176,23 @@ describe('e2e / sites / deploy', () => {
 
   it('lets only the services of one network reach each other', async () => {
     equal(await kubectl('exec', 'deployment/outsider', '--', 'wget', '-qO-', 'http://web:8080/greeting.txt'), 'hello')
-    const address = await kubectl('get', 'pods', '-l', 'app.kubernetes.io/name=db', '-o', 'jsonpath={.items[0].status.podIP}')
-    const knock = (service: string): Promise<string> => kubectl('exec', `deployment/${service}`, '--', 'sh', '-c', `nc -w 2 ${address} 5432 < /dev/null 2> /dev/null; echo $?`)
+    const address = await kubectl(
+      'get',
+      'pods',
+      '-l',
+      'app.kubernetes.io/name=db',
+      '-o',
+      'jsonpath={.items[0].status.podIP}',
+    )
+    const knock = (service: string): Promise<string> =>
+      kubectl(
+        'exec',
+        `deployment/${service}`,
+        '--',
+        'sh',
+        '-c',
+        `nc -w 2 ${address} 5432 < /dev/null 2> /dev/null; echo $?`,
+      )
     deepEqual([await knock('web'), await knock('outsider')], ['0\n', '1\n'])
   })
 
@@ -183,7 +203,7 @@ describe('e2e / sites / deploy', () => {
     write('compose.yaml', core + resources)
     await underLoad(deploy)
     deepEqual([...new Set(answers.map(({ body }) => body))], ['one', 'two'])
-    await eventually('the new file', async () => await page('/greeting.txt') === 'good evening')
+    await eventually('the new file', async () => (await page('/greeting.txt')) === 'good evening')
     equal(await rows(), answers.length)
     ok(!(await kubectl('get', 'deployments,services,pods', '-o', 'name')).includes('outsider'))
   })

@@ -54,16 +54,18 @@ describe('e2e / sites / edge', () => {
     await visits.goOn().finally(() => process.kill(pid, 'SIGCONT'))
   })
 
-  it('serves while the daemon crashes in a loop', () => outlasts(async () => {
-    for (let crashes = 0; crashes < 3; crashes++) {
-      await visits.goOn()
-      await endDaemon('SIGKILL')
-    }
-  }))
+  it('serves while the daemon crashes in a loop', () =>
+    outlasts(async () => {
+      for (let crashes = 0; crashes < 3; crashes++) {
+        await visits.goOn()
+        await endDaemon('SIGKILL')
+      }
+    }))
 
-  it('hands its ports to a successor, and finishes the download', () => visits.outlastTakeover(async () => {
-    for (const pid of await edgesOf(server)) process.kill(pid, 'SIGHUP')
-  }))
+  it('hands its ports to a successor, and finishes the download', () =>
+    visits.outlastTakeover(async () => {
+      for (const pid of await edgesOf(server)) process.kill(pid, 'SIGHUP')
+    }))
 
   it('ends on a machine that leaves', async () => {
     equal((await edgesOf(guest)).length, 1)

@@ -33,23 +33,35 @@ describe('e2e / sites / images', () => {
   before(async () => {
     // The daemons of `shoal up` have the environment of the command.
     process.env['SHOAL_UNUSED_IMAGE_SECONDS'] = String(unusedSeconds)
-    cluster = await TestCluster.up('--peers', '3', '--guests', '1').finally(() => delete process.env['SHOAL_UNUSED_IMAGE_SECONDS'])
+    cluster = await TestCluster.up('--peers', '3', '--guests', '1').finally(
+      () => delete process.env['SHOAL_UNUSED_IMAGE_SECONDS'],
+    )
   })
   after(async () => {
     await cluster.purge()
     rmSync(folder, { recursive: true, force: true })
   })
 
-  function send(page: string, from: { readonly laptop?: string; readonly transport?: Transport } = {}): Promise<SentImage> {
+  function send(
+    page: string,
+    from: { readonly laptop?: string; readonly transport?: Transport } = {},
+  ): Promise<SentImage> {
     const { laptop = 'laptop', transport = cluster.local.client().transport } = from
     const build: ImageBuild = { context: writeWebProject(join(folder, `${laptop}-project`), page) }
     if (laptop !== 'laptop') for (const file of ['busybox', 'page']) utimesSync(join(build.context, file), 1_000, 1_000)
-    const deps = { transport, environment: buildahIn(join(folder, laptop)), progress: () => undefined, warn: () => undefined }
+    const deps = {
+      transport,
+      environment: buildahIn(join(folder, laptop)),
+      progress: () => undefined,
+      warn: () => undefined,
+    }
     return imageSender(deps, 'default').build('web', build)
   }
 
-  const ctr = (machine: string, ...args: readonly string[]): Promise<string> => cluster.inside(machine, 'ctr', '-n', 'k8s.io', ...args)
-  const has = async (machine: string, image: string): Promise<boolean> => (await ctr(machine, 'images', 'list', '-q')).split('\n').includes(image)
+  const ctr = (machine: string, ...args: readonly string[]): Promise<string> =>
+    cluster.inside(machine, 'ctr', '-n', 'k8s.io', ...args)
+  const has = async (machine: string, image: string): Promise<boolean> =>
+    (await ctr(machine, 'images', 'list', '-q')).split('\n').includes(image)
 
   async function holders(image: string, among: readonly string[]): Promise<readonly string[]> {
     const having = await Promise.all(among.map((machine) => has(machine, image)))
@@ -58,13 +70,27 @@ describe('e2e / sites / images', () => {
 
   async function deploy(image: string, node: string, replicas = 1): Promise<void> {
     const metadata = { labels: { app: 'web' } }
-    const template = { metadata, spec: { nodeName: node, terminationGracePeriodSeconds: 1, containers: [{ name: 'web', image }] } }
-    await cluster.apply(JSON.stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec: { replicas, selector: { matchLabels: metadata.labels }, template } }))
+    const template = {
+      metadata,
+      spec: { nodeName: node, terminationGracePeriodSeconds: 1, containers: [{ name: 'web', image }] },
+    }
+    await cluster.apply(
+      JSON.stringify({
+        apiVersion: 'apps/v1',
+        kind: 'Deployment',
+        metadata: { name: 'web' },
+        spec: { replicas, selector: { matchLabels: metadata.labels }, template },
+      }),
+    )
   }
 
   async function pageOf(image: string, node: string): Promise<string> {
     const isIt = ({ spec }: Pod): boolean => spec?.nodeName === node && spec.containers[0]?.image === image
-    const pod = await eventually(`a Pod on ${node}`, async () => (await cluster.readyPods('app=web')).find(isIt), waitMs)
+    const pod = await eventually(
+      `a Pod on ${node}`,
+      async () => (await cluster.readyPods('app=web')).find(isIt),
+      waitMs,
+    )
     return cluster.kubectl.ok(['exec', pod.metadata.name ?? '', '--', '/bin/busybox', 'cat', '/www/index.html'])
   }
 
@@ -79,7 +105,8 @@ describe('e2e / sites / images', () => {
   })
 
   it('gives the same reference without a change, also on a laptop with other time stamps and no cache', async () => {
-    for (const again of [await send('one'), await send('one', { laptop: 'other' })]) deepEqual([again.reference, again.sentBytes], [first.reference, 0])
+    for (const again of [await send('one'), await send('one', { laptop: 'other' })])
+      deepEqual([again.reference, again.sentBytes], [first.reference, 0])
   })
 
   it('sends only the layer that has changed, and the guest gets nothing that its Pods do not name', async () => {
@@ -126,8 +153,12 @@ describe('e2e / sites / images', () => {
   })
 
   it('collects what nothing names, with its layers, and keeps a revision to roll back to', async () => {
-    await eventually('the end of the unnamed image', async () => (await holders(unnamed.reference, fullPeers)).length === 0, waitMs)
-    await eventually('the end of what the guest ran', async () => !await has(guest, first.reference), waitMs)
+    await eventually(
+      'the end of the unnamed image',
+      async () => (await holders(unnamed.reference, fullPeers)).length === 0,
+      waitMs,
+    )
+    await eventually('the end of what the guest ran', async () => !(await has(guest, first.reference)), waitMs)
     ok((await holders(second.reference, fullPeers)).length >= 2)
     equal((await send('three')).sentLayers, 1)
   })
@@ -138,6 +169,13 @@ describe('e2e / sites / images', () => {
     for (const other of others) await ctr(other, 'images', 'remove', second.reference)
     const { status, stderr } = await cluster.shoal('leave', '--data-dir', cluster.dataDirectory(leaving))
     equal(status, 0, stderr)
-    ok((await holders(second.reference, all.filter((name) => name !== leaving))).length >= 2)
+    ok(
+      (
+        await holders(
+          second.reference,
+          all.filter((name) => name !== leaving),
+        )
+      ).length >= 2,
+    )
   })
 })

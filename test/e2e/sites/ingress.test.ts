@@ -31,14 +31,30 @@ spec: {rules: [{host: admin.example.test, http: {paths: [{path: /, pathType: Pre
 
 describe('e2e / sites / ingress', () => {
   let cluster: TestCluster
-  before(async () => { cluster = await TestCluster.up('--peers', '2') })
+  before(async () => {
+    cluster = await TestCluster.up('--peers', '2')
+  })
   after(() => cluster.purge())
 
   /** Waits until every peer answers a client on its own machine so. */
   async function answers(status: number, ...words: readonly string[]): Promise<void> {
-    const flags = ['--silent', '--noproxy', '*', '--output', '/dev/null', '--write-out', '%{http_code}', '--header', 'Host: admin.example.test']
+    const flags = [
+      '--silent',
+      '--noproxy',
+      '*',
+      '--output',
+      '/dev/null',
+      '--write-out',
+      '%{http_code}',
+      '--header',
+      'Host: admin.example.test',
+    ]
     for (const name of cluster.names) {
-      await eventually(`${name} to answer ${status}`, async () => await cluster.inside(name, 'curl', ...flags, ...words, 'http://127.0.0.1/') === String(status), 90_000)
+      await eventually(
+        `${name} to answer ${status}`,
+        async () => (await cluster.inside(name, 'curl', ...flags, ...words, 'http://127.0.0.1/')) === String(status),
+        90_000,
+      )
     }
   }
 
@@ -48,15 +64,32 @@ describe('e2e / sites / ingress', () => {
     match(stderr, /^Warning: .*Secret admins, which does not exist.*503/m)
     await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pod/admin', '--timeout=90s'])
     await answers(503)
-    await eventually('the event', async () => (await cluster.kubectl.ok(['describe', 'ingress', 'admin'])).includes('RouteClosed'), 60_000)
+    await eventually(
+      'the event',
+      async () => (await cluster.kubectl.ok(['describe', 'ingress', 'admin'])).includes('RouteClosed'),
+      60_000,
+    )
   })
 
   it('keeps to the addresses and the passwords once it is there, as they change', async () => {
     const setPassword = (password: string): Promise<string> =>
-      cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'admins' }, stringData: { auth: `ann:${hashSync(password, 5)}` } }))
+      cluster.apply(
+        JSON.stringify({
+          apiVersion: 'v1',
+          kind: 'Secret',
+          metadata: { name: 'admins' },
+          stringData: { auth: `ann:${hashSync(password, 5)}` },
+        }),
+      )
     await setPassword('first')
     await answers(403, '--user', 'ann:first')
-    await cluster.kubectl.ok(['annotate', '--overwrite', 'ingress', 'admin', 'nginx.ingress.kubernetes.io/whitelist-source-range=127.0.0.0/8'])
+    await cluster.kubectl.ok([
+      'annotate',
+      '--overwrite',
+      'ingress',
+      'admin',
+      'nginx.ingress.kubernetes.io/whitelist-source-range=127.0.0.0/8',
+    ])
     await answers(401)
     await answers(200, '--user', 'ann:first')
     await setPassword('second')
@@ -65,9 +98,18 @@ describe('e2e / sites / ingress', () => {
   })
 
   it('serves the class nginx once it is told to', async () => {
-    await cluster.kubectl.ok(['patch', 'ingress', 'admin', '--type=merge', '--patch={"spec": {"ingressClassName": "nginx"}}'])
+    await cluster.kubectl.ok([
+      'patch',
+      'ingress',
+      'admin',
+      '--type=merge',
+      '--patch={"spec": {"ingressClassName": "nginx"}}',
+    ])
     await answers(404)
-    match((await cluster.shoal('ingress', '--also-serve', 'nginx')).stdout, /Ingresses: 1, with routes that answer 503: 0/)
+    match(
+      (await cluster.shoal('ingress', '--also-serve', 'nginx')).stdout,
+      /Ingresses: 1, with routes that answer 503: 0/,
+    )
     await answers(401)
   })
 })

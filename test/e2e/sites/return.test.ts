@@ -22,11 +22,12 @@ describe('e2e / sites / return', function () {
     return (await site.pods()).filter(isPodReady).map(({ status }) => status?.containerStatuses?.[0]?.containerID)
   }
 
-  const homeHasReplaced = () => until('the home to replace the web Pod', async () => {
-    const { stdout } = await site.cluster.kubectlOn('peer-2', ['get', 'pods', '--namespace=shop', '--output=json'])
-    const items: readonly Pod[] = JSON.parse(stdout).items
-    return items.some(isAwaited) && items.some(({ spec, status }) => spec?.nodeName !== site.server && status?.podIP)
-  })
+  const homeHasReplaced = () =>
+    until('the home to replace the web Pod', async () => {
+      const { stdout } = await site.cluster.kubectlOn('peer-2', ['get', 'pods', '--namespace=shop', '--output=json'])
+      const items: readonly Pod[] = JSON.parse(stdout).items
+      return items.some(isAwaited) && items.some(({ spec, status }) => spec?.nodeName !== site.server && status?.podIP)
+    })
 
   for (const fault of [lineDrops('peer-2'), daemonHangs]) {
     it(`${fault.name}: the Pods that served stay, and no request fails`, async () => {

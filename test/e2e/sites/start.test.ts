@@ -34,7 +34,12 @@ describe('e2e / first steps', function () {
     await laptop.sh(`buildah commit --quiet --squash --rm ${container} docker.io/library/busybox`)
     pebble = await Pebble.at({ address: laptop.address, enter: ['nsenter', '--target', laptop.pid, '--net'] })
     const root = await pebble.rootFile()
-    shell = lab.shell({ ...pebble.environment, CURL_CA_BUNDLE: root, NODE_EXTRA_CA_CERTS: root, SHOAL_BUILDER: 'buildah' })
+    shell = lab.shell({
+      ...pebble.environment,
+      CURL_CA_BUNDLE: root,
+      NODE_EXTRA_CA_CERTS: root,
+      SHOAL_BUILDER: 'buildah',
+    })
   })
   after(async () => {
     shell?.end()
@@ -44,7 +49,8 @@ describe('e2e / first steps', function () {
 
   for (const block of pageBlocks(page)) {
     it(block.commands.trim().split('\n')[0] ?? '', async () => {
-      if (block.commands.startsWith('getent')) await Promise.all([nameServer(recordName), pebble.point(recordName, server.address)])
+      if (block.commands.startsWith('getent'))
+        await Promise.all([nameServer(recordName), pebble.point(recordName, server.address)])
       const startMs = performance.now()
       const output = await shell.run(block.commands)
       report('typed', startMs)

@@ -64,10 +64,14 @@ describe('e2e / unattended / a boot without any holder', function () {
   }
 
   const page = (machine: string, port: number): Promise<string> =>
-    eventually(`port ${port} of ${machine}`, async () => {
-      const { ok, body } = await cluster.local.fetch(cluster.address(machine), port, '/', 2_000)
-      return ok ? body : undefined
-    }, patienceMs)
+    eventually(
+      `port ${port} of ${machine}`,
+      async () => {
+        const { ok, body } = await cluster.local.fetch(cluster.address(machine), port, '/', 2_000)
+        return ok ? body : undefined
+      },
+      patienceMs,
+    )
 
   it('their Pods start with volume, Secret, token and DNS, behind their Services and Ingress', async () => {
     const [follower, guest] = await Promise.all([machineWith(followerLabel), machineWith(guestLabel)])

@@ -3,7 +3,14 @@ import { deepEqual, equal } from 'node:assert/strict'
 import type { Event } from '../../../node/objects/generated/core-v1.ts'
 import { TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { hasGoodToken, podOn, setClock, stampDaysOff, withClocksOff, withOwnClocks } from '../../support/faked-clocks.ts'
+import {
+  hasGoodToken,
+  podOn,
+  setClock,
+  stampDaysOff,
+  withClocksOff,
+  withOwnClocks,
+} from '../../support/faked-clocks.ts'
 
 const patienceMs = 180_000
 const dayMs = 86_400_000
@@ -25,22 +32,40 @@ describe('e2e / unattended / clocks, for long', function () {
 
   const isNow = (stamp: string): boolean => Math.abs(Date.parse(stamp) - Date.now()) < dayMs
 
-  const events = async (): Promise<readonly Event[]> => JSON.parse(await cluster.kubectl.ok(['get', 'events', '-A', '-o', 'json'])).items
+  const events = async (): Promise<readonly Event[]> =>
+    JSON.parse(await cluster.kubectl.ok(['get', 'events', '-A', '-o', 'json'])).items
   /** An Event that happens again keeps its creation time. */
-  const wasSeenNow = (event: Event): boolean => isNow(event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? '')
+  const wasSeenNow = (event: Event): boolean =>
+    isNow(event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? '')
 
   async function isWhole(): Promise<void> {
-    await eventually('objects with the right time', async () => await stampDaysOff(cluster) === 0, patienceMs)
-    for (const name of cluster.names) await eventually(`a good token in the Pod on ${name}`, () => hasGoodToken(cluster, name), patienceMs)
-    await eventually('the CronJob to run', async () => isNow(await cluster.kubectl.ok(['get', 'cronjob', 'tick', '-o', 'jsonpath={.status.lastSuccessfulTime}'])), patienceMs)
+    await eventually('objects with the right time', async () => (await stampDaysOff(cluster)) === 0, patienceMs)
+    for (const name of cluster.names)
+      await eventually(`a good token in the Pod on ${name}`, () => hasGoodToken(cluster, name), patienceMs)
+    await eventually(
+      'the CronJob to run',
+      async () =>
+        isNow(await cluster.kubectl.ok(['get', 'cronjob', 'tick', '-o', 'jsonpath={.status.lastSuccessfulTime}'])),
+      patienceMs,
+    )
     await eventually('the Events of that time to go', async () => (await events()).every(wasSeenNow), patienceMs)
     deepEqual(cluster.crashes(), [])
   }
 
   /** At that time kubectl, which has the true one, may take the servers' certificates for expired. */
   async function fill(): Promise<void> {
-    await cluster.kubectl.ok(['--insecure-skip-tls-verify', 'apply', '-f', '-'], `${cluster.names.map((name) => podOn(name)).join('')}${everyMinute}`)
-    await cluster.kubectl.ok(['--insecure-skip-tls-verify', 'wait', '--for=condition=Ready', 'pod', ...cluster.names, `--timeout=${patienceMs}ms`])
+    await cluster.kubectl.ok(
+      ['--insecure-skip-tls-verify', 'apply', '-f', '-'],
+      `${cluster.names.map((name) => podOn(name)).join('')}${everyMinute}`,
+    )
+    await cluster.kubectl.ok([
+      '--insecure-skip-tls-verify',
+      'wait',
+      '--for=condition=Ready',
+      'pod',
+      ...cluster.names,
+      `--timeout=${patienceMs}ms`,
+    ])
   }
 
   for (const [what, days, shape] of [
@@ -61,9 +86,14 @@ describe('e2e / unattended / clocks, for long', function () {
   it('Pods that run on while all clocks are set back by 100 days get new tokens, and CronJobs go on', async () => {
     cluster = await withOwnClocks(() => TestCluster.up('--peers', '2', '--guests', '1'))
     for (const name of cluster.names) setClock(cluster, name, 100 * dayMs)
-    await eventually('objects to be ahead', async () => await stampDaysOff(cluster) === 100, patienceMs)
+    await eventually('objects to be ahead', async () => (await stampDaysOff(cluster)) === 100, patienceMs)
     await fill()
-    await eventually('a Job', async () => await cluster.kubectl.ok(['get', 'cronjob', 'tick', '-o', 'jsonpath={.status.lastScheduleTime}']) !== '', patienceMs)
+    await eventually(
+      'a Job',
+      async () =>
+        (await cluster.kubectl.ok(['get', 'cronjob', 'tick', '-o', 'jsonpath={.status.lastScheduleTime}'])) !== '',
+      patienceMs,
+    )
     for (const name of cluster.names) setClock(cluster, name, 0)
     await isWhole()
   })

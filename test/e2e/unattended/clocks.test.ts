@@ -30,30 +30,61 @@ describe('e2e / unattended / clocks', function () {
     const [behind = '', right = ''] = cluster.others(leader)
     for (const name of [leader, guest]) setClock(cluster, name, 100 * dayMs)
     setClock(cluster, behind, dayMs - Date.now())
-    await Promise.all([behind, guest].map((name) => cluster.whileDown(name, () => undefined).then(() => cluster.member(name))))
-    await eventually('status to name them', async () => {
-      const { stdout } = await cluster.shoal('status', '--data-dir', cluster.dataDirectory(behind))
-      return stdout.match(/its clock is (100 days ahead of|\d+ years behind) the cluster's time/g)?.length === 3
-    }, patienceMs)
-    match((await cluster.shoal('doctor', '--data-dir', cluster.dataDirectory(right))).stdout, new RegExp(`the clock of ${leader} is 100 days ahead of the cluster's time`))
+    await Promise.all(
+      [behind, guest].map((name) => cluster.whileDown(name, () => undefined).then(() => cluster.member(name))),
+    )
+    await eventually(
+      'status to name them',
+      async () => {
+        const { stdout } = await cluster.shoal('status', '--data-dir', cluster.dataDirectory(behind))
+        return stdout.match(/its clock is (100 days ahead of|\d+ years behind) the cluster's time/g)?.length === 3
+      },
+      patienceMs,
+    )
+    match(
+      (await cluster.shoal('doctor', '--data-dir', cluster.dataDirectory(right))).stdout,
+      new RegExp(`the clock of ${leader} is 100 days ahead of the cluster's time`),
+    )
     await cluster.apply([leader, behind, guest].map((name) => podOn(name)).join(''))
     await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pod', '--all', `--timeout=${patienceMs}ms`])
-    for (const [through, pod] of [[leader, behind], [behind, guest], [right, leader]] as const) {
+    for (const [through, pod] of [
+      [leader, behind],
+      [behind, guest],
+      [right, leader],
+    ] as const) {
       const { stdout, stderr } = await cluster.kubectlOn(through, ['logs', pod])
       equal(stdout, 'begun\n', stderr)
     }
-    const stamps = (await cluster.kubectl.ok(['get', 'pods,nodes,events,leases', '-A', '-o', 'json'])).match(/\d{4}-\d\d-\d\dT[\d:.]+Z/g) ?? []
+    const stamps =
+      (await cluster.kubectl.ok(['get', 'pods,nodes,events,leases', '-A', '-o', 'json'])).match(
+        /\d{4}-\d\d-\d\dT[\d:.]+Z/g,
+      ) ?? []
     ok(stamps.length > 50)
-    deepEqual(stamps.filter((stamp) => Math.abs(Date.parse(stamp) - Date.now()) > 3_600_000), [])
+    deepEqual(
+      stamps.filter((stamp) => Math.abs(Date.parse(stamp) - Date.now()) > 3_600_000),
+      [],
+    )
     deepEqual(cluster.names.map(certificateDaysLeft), [90, 90, 90, 90])
   })
 
   it('all 100 days ahead, then right again: kubectl works all along, and time and certificates come back', async () => {
     for (const days of [100, 0]) {
       for (const name of cluster.names) setClock(cluster, name, days * dayMs)
-      await eventually(`objects to be ${days} days ahead`, async () => await stampDaysOff(cluster) === days, patienceMs)
-      await eventually('new certificates', () => cluster.names.every((name) => certificateDaysLeft(name) === 90 + days), patienceMs)
-      await eventually('logs of the guest', async () => (await cluster.kubectl.run(['logs', guest])).stdout === 'begun\n', patienceMs)
+      await eventually(
+        `objects to be ${days} days ahead`,
+        async () => (await stampDaysOff(cluster)) === days,
+        patienceMs,
+      )
+      await eventually(
+        'new certificates',
+        () => cluster.names.every((name) => certificateDaysLeft(name) === 90 + days),
+        patienceMs,
+      )
+      await eventually(
+        'logs of the guest',
+        async () => (await cluster.kubectl.run(['logs', guest])).stdout === 'begun\n',
+        patienceMs,
+      )
     }
     ok(cluster.names.some((name) => cluster.log(name).includes('the agreed time lay in the future, and was set back')))
     deepEqual(cluster.crashes(), [])

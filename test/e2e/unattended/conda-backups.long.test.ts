@@ -41,13 +41,15 @@ describe('e2e / backups with volumes over time', function () {
       await cluster.purge()
     }
   }
-  const shoal = (...args: readonly string[]): Promise<CommandResult> => shoalWith(cluster, seaweed.environment, ...args, '--passphrase-file', words)
+  const shoal = (...args: readonly string[]): Promise<CommandResult> =>
+    shoalWith(cluster, seaweed.environment, ...args, '--passphrase-file', words)
   /** Setting the schedule makes a backup at once. */
   const backUp = (): Promise<CommandResult> => shoal('backup', address, '--every', '6h', '--keep', '2', '--volumes')
   const backups = async (): Promise<readonly string[]> => (await place.list(backupPrefix)).map(({ name }) => name)
   const write = (name: string, text: string): Promise<string> => inKeeper(cluster, name, `echo ${text} > /data/file`)
   const read = (name: string): Promise<string> => inKeeper(cluster, name, 'cat /data/file /data/starts | xargs')
-  const bytesThere = async (): Promise<number> => (await place.listBelow(repositoriesFolder)).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+  const bytesThere = async (): Promise<number> =>
+    (await place.listBelow(repositoriesFolder)).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
 
   before(async () => {
     writeFileSync(words, 'four words that nobody says')
@@ -70,15 +72,28 @@ describe('e2e / backups with volumes over time', function () {
       await write('orders', text)
       printed(await backUp())
     }
-    ok(await bytesThere() < 9_000_000)
+    ok((await bytesThere()) < 9_000_000)
     const marks = await marksAt(place)
     deepEqual([(await backups()).length, marks.map(({ backup }) => backup)], [2, await backups()])
 
     // As the volume's peer does once a day: it forgets all but the newest copy.
     const repository = marks[0]?.repository ?? ''
-    const { data } = await cluster.get<Secret>('secret', '-n', 'kube-system', keySecretName(keyOfRepository(repository)))
-    const restic = new Restic({ files: placeFiles(place), repository, password: atob(data?.[keyField] ?? ''), cacheDirectory: join(folder, 'cache'), signal: new AbortController().signal })
-    const older = (await snapshotsAt(place, repository)).map(({ id }) => id).filter((id) => !id.startsWith(marks.at(-1)?.snapshot ?? ''))
+    const { data } = await cluster.get<Secret>(
+      'secret',
+      '-n',
+      'kube-system',
+      keySecretName(keyOfRepository(repository)),
+    )
+    const restic = new Restic({
+      files: placeFiles(place),
+      repository,
+      password: atob(data?.[keyField] ?? ''),
+      cacheDirectory: join(folder, 'cache'),
+      signal: new AbortController().signal,
+    })
+    const older = (await snapshotsAt(place, repository))
+      .map(({ id }) => id)
+      .filter((id) => !id.startsWith(marks.at(-1)?.snapshot ?? ''))
     await restic.run(['forget', ...older])
     await restic.prune(false)
     equal((await snapshotsAt(place, repository)).length, 2)
@@ -86,14 +101,21 @@ describe('e2e / backups with volumes over time', function () {
 
   it('leaves living data alone, and brings a deleted namespace back as an older backup has it', async () => {
     const older = `${address}/${(await backups())[0]}`
-    match(printed(await shoal('restore', older, '--namespace', 'shop', '--yes')), /shop\/orders is there, and keeps its data/)
+    match(
+      printed(await shoal('restore', older, '--namespace', 'shop', '--yes')),
+      /shop\/orders is there, and keeps its data/,
+    )
     equal(await read('orders'), 'three empty')
     await cluster.kubectl.ok(['delete', 'namespace', 'shop', '--timeout=120s'])
     await cluster.kubectl.ok(['cordon', 'peer-1'])
     match(printed(await shoal('restore', older, '--namespace', 'shop', '--yes')), /shop\/orders has its data/)
     equal(await read('orders'), 'two empty')
     await cluster.kubectl.ok(['uncordon', 'peer-1'])
-    await eventually('the placeholder to go', async () => !(await cluster.kubectl.ok(['get', 'persistentvolumes', '-o', 'name'])).includes('/restore-'), 120_000)
+    await eventually(
+      'the placeholder to go',
+      async () => !(await cluster.kubectl.ok(['get', 'persistentvolumes', '-o', 'name'])).includes('/restore-'),
+      120_000,
+    )
   })
 
   it('saves once into a folder', async () => {
@@ -114,18 +136,28 @@ describe('e2e / backups with volumes over time', function () {
   })
 
   it('gives a new cluster that last copy, and the copy of a claim that is newer than the backup', async () => {
-    await startKeeper(cluster, 'peer-1', 'photos', { 'shoal.dev/copy-to-bucket': 'true', 'shoal.dev/copy-every': '10s' })
+    await startKeeper(cluster, 'peer-1', 'photos', {
+      'shoal.dev/copy-to-bucket': 'true',
+      'shoal.dev/copy-every': '10s',
+    })
     await write('photos', 'early')
     equal((await backUp()).status, 1)
     await write('photos', 'late')
     const writtenMs = Date.now()
-    await eventually('a copy of that', async () => {
-      const { items } = await cluster.get<{ readonly items: readonly PersistentVolume[] }>('persistentvolumes')
-      return items.flatMap(ownCopiesOf).some(({ at }) => Date.parse(at) > writtenMs)
-    }, 240_000)
+    await eventually(
+      'a copy of that',
+      async () => {
+        const { items } = await cluster.get<{ readonly items: readonly PersistentVolume[] }>('persistentvolumes')
+        return items.flatMap(ownCopiesOf).some(({ at }) => Date.parse(at) > writtenMs)
+      },
+      240_000,
+    )
     await destroy()
     await up('--peers', '1')
-    match(printed(await shoal('restore', address, '--yes')), /shop\/orders gets its data as of .*; the backup has nothing newer: its peer peer-2 is gone/)
+    match(
+      printed(await shoal('restore', address, '--yes')),
+      /shop\/orders gets its data as of .*; the backup has nothing newer: its peer peer-2 is gone/,
+    )
     deepEqual([await read('orders'), await read('photos')], ['five empty', 'late empty'])
   })
 

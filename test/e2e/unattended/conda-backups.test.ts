@@ -49,14 +49,27 @@ describe('e2e / backups in SeaweedFS', function () {
       for (const [name, machine] of Object.entries(keepers)) await startKeeper(old, machine, name)
       const fill = `head -c 3000000 /dev/urandom > /data/file; chown 70:71 /data/file; chmod 640 /data/file; ${look}`
       const before = await Promise.all(Object.keys(keepers).map((name) => inKeeper(old, name, fill)))
-      const scheduled = await shoalWith(old, seaweed.environment, 'backup', place, '--every', '6h', '--volumes', '--passphrase-file', words)
+      const scheduled = await shoalWith(
+        old,
+        seaweed.environment,
+        'backup',
+        place,
+        '--every',
+        '6h',
+        '--volumes',
+        '--passphrase-file',
+        words,
+      )
       match(printed(scheduled), /is there \(.*\), with the data of 2 volumes/)
       await destroy()
 
       const fresh = await up('--peers', '1')
       const restore = async (...more: readonly string[]): Promise<string> =>
         printed(await shoalWith(fresh, seaweed.environment, 'restore', place, '--passphrase-file', words, ...more))
-      match(await restore('--dry-run'), /shop\/orders would get its data as of .*\nshop\/photos would get its data as of/)
+      match(
+        await restore('--dry-run'),
+        /shop\/orders would get its data as of .*\nshop\/photos would get its data as of/,
+      )
       equal((await fresh.kubectl.run(['get', 'namespace', 'shop'])).status, 1)
       const said = await restore('--yes')
       for (const name of Object.keys(keepers)) match(said, new RegExp(`shop/${name} has its data`))
@@ -70,7 +83,10 @@ describe('e2e / backups in SeaweedFS', function () {
     it('opens by temporary keys, and only with their session token', async () => {
       const session = await seaweed.session()
       equal(await (await openPlace('s3://backups/session', session)).save('file', bytesOf('x')), 1)
-      await rejects((await openPlace('s3://backups/session', { ...session, AWS_SESSION_TOKEN: '' })).list(''), /session token is missing/)
+      await rejects(
+        (await openPlace('s3://backups/session', { ...session, AWS_SESSION_TOKEN: '' })).list(''),
+        /session token is missing/,
+      )
     })
   })
 })

@@ -67,7 +67,9 @@ describe('unattended / proxy', function () {
   /** Puts HTTPS at the outside address in front of a port of the loopback. */
   async function front(port: number, keys: { readonly cert: string; readonly key: string }): Promise<string> {
     const own = await reservePort()
-    const server = createServer(keys, (socket) => pipeline(socket, connect(port, '127.0.0.1'), socket, () => socket.destroy()))
+    const server = createServer(keys, (socket) =>
+      pipeline(socket, connect(port, '127.0.0.1'), socket, () => socket.destroy()),
+    )
     fronts.push(server)
     await once(server.listen(own, outside), 'listening')
     return `${outside}:${own}`
@@ -75,13 +77,24 @@ describe('unattended / proxy', function () {
 
   async function startOutside(): Promise<void> {
     const [authority, key] = [await createAuthority('company', Date.now()), createPrivateKeyPem()]
-    const cert = await issueCertificate(authority, servingRequest('outside', [outside], await createCsr(key)), Date.now())
+    const cert = await issueCertificate(
+      authority,
+      servingRequest('outside', [outside], await createCsr(key)),
+      Date.now(),
+    )
     const port = await reservePort()
-    registry = spawn(process.execPath, ['test/support/registry.ts', await testImage('busybox'), String(port), 'jo', 'word'], { stdio: 'ignore' })
+    registry = spawn(
+      process.execPath,
+      ['test/support/registry.ts', await testImage('busybox'), String(port), 'jo', 'word'],
+      { stdio: 'ignore' },
+    )
     provider = await TestProvider.start(undefined, [], outside)
     pebble = await Pebble.at({ address: outside, enter: [] }, { delaySeconds: 1 })
     await seaweed.start()
-    hosts = { registry: await front(port, { cert, key }), bucket: await front(Number(new URL(seaweed.endpoint).port), { cert, key }) }
+    hosts = {
+      registry: await front(port, { cert, key }),
+      bucket: await front(Number(new URL(seaweed.endpoint).port), { cert, key }),
+    }
     writeFileSync(authorities, [authority.certificate, provider.ca, readFileSync(pebble.caFile, 'utf8')].join('\n'))
   }
 
@@ -90,7 +103,14 @@ describe('unattended / proxy', function () {
     for (const address of [proxyAddress, outside]) execFileSync('ip', ['address', 'add', `${address}/32`, 'dev', 'lo'])
     execFileSync('nft', ['-f', '-'], { input: firewall })
     await Promise.all([proxy.start(proxyAddress), startOutside()])
-    const company = { HTTP_PROXY: proxy.url, HTTPS_PROXY: proxy.url, NO_PROXY: '', no_proxy: '', NODE_USE_ENV_PROXY: '1', SSL_CERT_FILE: authorities }
+    const company = {
+      HTTP_PROXY: proxy.url,
+      HTTPS_PROXY: proxy.url,
+      NO_PROXY: '',
+      no_proxy: '',
+      NODE_USE_ENV_PROXY: '1',
+      SSL_CERT_FILE: authorities,
+    }
     const own = process.env
     process.env = { ...own, ...company }
     cluster = await TestCluster.upIn(home, '--peers', '2').finally(() => (process.env = own))
@@ -110,14 +130,31 @@ describe('unattended / proxy', function () {
   }
 
   /** The command with these variables. */
-  function shoalWith(variables: { readonly [name: string]: string }, ...args: readonly string[]): Promise<CommandResult> {
-    return run(launcher, args, { PATH: process.env['PATH'], SHOAL_HOME: home, SSL_CERT_FILE: authorities, ...seaweed.environment, ...variables })
+  function shoalWith(
+    variables: { readonly [name: string]: string },
+    ...args: readonly string[]
+  ): Promise<CommandResult> {
+    return run(launcher, args, {
+      PATH: process.env['PATH'],
+      SHOAL_HOME: home,
+      SSL_CERT_FILE: authorities,
+      ...seaweed.environment,
+      ...variables,
+    })
   }
 
   const bucket = (prefix: string): string => `s3://backups/${prefix}?endpoint=https://${hosts.bucket}`
 
   it('images are pulled through it, and Pods get none of its variables', async () => {
-    await cluster.kubectl.ok(['create', 'secret', 'docker-registry', 'registry', `--docker-server=${hosts.registry}`, '--docker-username=jo', '--docker-password=word'])
+    await cluster.kubectl.ok([
+      'create',
+      'secret',
+      'docker-registry',
+      'registry',
+      `--docker-server=${hosts.registry}`,
+      '--docker-username=jo',
+      '--docker-password=word',
+    ])
     await cluster.apply(application(`${hosts.registry}/web:1`))
     await cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pod/web', '--timeout=90s'])
     ok(timesAsked(hosts.registry) > 0)
@@ -128,22 +165,62 @@ describe('unattended / proxy', function () {
 
   it('a certificate is ordered through it', async () => {
     await pebble.point('web.example.test', cluster.address('peer-1'))
-    const authority = ['--directory', pebble.directory, '--dns-server', pebble.dnsServer, '--kubeconfig', cluster.kubeconfig]
-    await must(shoalWith({ HTTPS_PROXY: proxy.url }, 'acme', 'setup', '--email', 'me@example.test', '--agree-terms', ...authority))
-    await cluster.local.client().resource(ingresses).create(ingressOf('web', ['web.example.test']))
+    const authority = [
+      '--directory',
+      pebble.directory,
+      '--dns-server',
+      pebble.dnsServer,
+      '--kubeconfig',
+      cluster.kubeconfig,
+    ]
+    await must(
+      shoalWith(
+        { HTTPS_PROXY: proxy.url },
+        'acme',
+        'setup',
+        '--email',
+        'me@example.test',
+        '--agree-terms',
+        ...authority,
+      ),
+    )
+    await cluster.local
+      .client()
+      .resource(ingresses)
+      .create(ingressOf('web', ['web.example.test']))
     await eventually('a certificate', () => pebble.counts.certificates > 0, 90_000)
   })
 
   it("an OpenID provider's keys are fetched through it", async () => {
-    await must(shoalWith({ HTTPS_PROXY: proxy.url }, 'oidc', 'setup', '--issuer', provider.url, '--client-id', clientId, '--kubeconfig', cluster.kubeconfig))
-    const config = cluster.file('ann', readFileSync(cluster.kubeconfig, 'utf8').replaceAll(/^ *client-(certificate|key)-data:.*\n/gm, ''))
+    await must(
+      shoalWith(
+        { HTTPS_PROXY: proxy.url },
+        'oidc',
+        'setup',
+        '--issuer',
+        provider.url,
+        '--client-id',
+        clientId,
+        '--kubeconfig',
+        cluster.kubeconfig,
+      ),
+    )
+    const config = cluster.file(
+      'ann',
+      readFileSync(cluster.kubeconfig, 'utf8').replaceAll(/^ *client-(certificate|key)-data:.*\n/gm, ''),
+    )
     const args = ['auth', 'whoami', '--kubeconfig', config, '--token', await provider.token()]
-    await eventually('Ann to be known', async () => (await cluster.kubectl.ok(args).catch(String)).includes('oidc:ann'), 60_000)
+    await eventually(
+      'Ann to be known',
+      async () => (await cluster.kubectl.ok(args).catch(String)).includes('oidc:ann'),
+      60_000,
+    )
   })
 
   it('a scheduled backup reaches its bucket through it', async () => {
     await must(shoalWith({ HTTPS_PROXY: proxy.url }, 'backup', bucket('scheduled'), '--every', '1h'))
-    const listed = async (): Promise<string> => (await seaweed.ask('GET', '/backups?list-type=2&prefix=scheduled/')).text()
+    const listed = async (): Promise<string> =>
+      (await seaweed.ask('GET', '/backups?list-type=2&prefix=scheduled/')).text()
     await eventually('a backup', async () => (await listed()).includes('.backup'), 60_000)
   })
 
@@ -154,7 +231,13 @@ describe('unattended / proxy', function () {
     for (const folder of ['upper', 'work']) mkdirSync(join(home, folder))
     const asked = timesAsked(hosts.bucket)
     const environment = { PATH: process.env['PATH'], SHOAL_HOME: home, ...seaweed.environment }
-    await must(run('unshare', ['--mount', 'sh', '-ec', script, launcher, home, proxy.url, authorities, bucket('once')], environment))
+    await must(
+      run(
+        'unshare',
+        ['--mount', 'sh', '-ec', script, launcher, home, proxy.url, authorities, bucket('once')],
+        environment,
+      ),
+    )
     ok(timesAsked(hosts.bucket) > asked)
   })
 
@@ -167,12 +250,28 @@ describe('unattended / proxy', function () {
   })
 
   it('is never asked for a peer, a Pod or a Service', async () => {
-    equal((await cluster.kubectl.ok(['exec', 'web', '--', 'wget', '-qO-', 'http://web.default.svc.cluster.local'])).trim(), 'hello')
+    equal(
+      (await cluster.kubectl.ok(['exec', 'web', '--', 'wget', '-qO-', 'http://web.default.svc.cluster.local'])).trim(),
+      'hello',
+    )
     match(await cluster.kubectl.ok(['get', '--raw', '/api/v1/namespaces/default/services/web:80/proxy/']), /hello/)
     await cluster.kubectl.ok(['run', 'inside', '--image=10.96.0.1/none:1'])
-    await eventually('the pull to fail', async () => /ErrImagePull|ImagePullBackOff/.test(await cluster.kubectl.ok(['get', 'pod', 'inside'])), 60_000)
-    const inside = ['--directory', `https://${balancerAddress}:80/dir`, '--agree-terms', '--kubeconfig', cluster.kubeconfig]
+    await eventually(
+      'the pull to fail',
+      async () => /ErrImagePull|ImagePullBackOff/.test(await cluster.kubectl.ok(['get', 'pod', 'inside'])),
+      60_000,
+    )
+    const inside = [
+      '--directory',
+      `https://${balancerAddress}:80/dir`,
+      '--agree-terms',
+      '--kubeconfig',
+      cluster.kubeconfig,
+    ]
     match((await cluster.shoal('acme', 'setup', ...inside)).stderr, /certificate authority is not available/)
-    deepEqual(proxy.asked().filter((host) => !host.startsWith(`${outside}:`)), [])
+    deepEqual(
+      proxy.asked().filter((host) => !host.startsWith(`${outside}:`)),
+      [],
+    )
   })
 })

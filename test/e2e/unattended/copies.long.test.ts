@@ -22,12 +22,15 @@ describe('e2e / unattended / copies over time', function () {
 
   before(async () => {
     cluster = await TestCluster.up('--peers', '3', '--guests', '2')
-    const schedule = 'apiVersion: v1\nkind: Secret\nmetadata: { name: shoal-backup, namespace: kube-system }\n'
-      + 'stringData: { to: /var/lib/backups, every: 1d, peer: peer-1, AWS_SECRET_ACCESS_KEY: what-opens-the-bucket }\n---'
+    const schedule =
+      'apiVersion: v1\nkind: Secret\nmetadata: { name: shoal-backup, namespace: kube-system }\n' +
+      'stringData: { to: /var/lib/backups, every: 1d, peer: peer-1, AWS_SECRET_ACCESS_KEY: what-opens-the-bucket }\n---'
     await cluster.inside('peer-1', 'mkdir', '-p', '/var/lib/backups')
-    await cluster.apply(schedule
-      + claimWithPod('ledger', 'peer-1', 'copied', { 'shoal.dev/copy-every': '10s', 'shoal.dev/copies': '1' })
-      + claimWithPod('notes', guest, 'copied', { 'shoal.dev/copy-every': '1d', 'shoal.dev/copies': '0' }))
+    await cluster.apply(
+      schedule +
+        claimWithPod('ledger', 'peer-1', 'copied', { 'shoal.dev/copy-every': '10s', 'shoal.dev/copies': '1' }) +
+        claimWithPod('notes', guest, 'copied', { 'shoal.dev/copy-every': '1d', 'shoal.dev/copies': '0' }),
+    )
     ledger = new CopiedClaim(cluster, 'ledger')
     notes = new CopiedClaim(cluster, 'notes')
     equal((await ledger.shell('echo first > /data/book')).peer, 'peer-1')
@@ -37,21 +40,28 @@ describe('e2e / unattended / copies over time', function () {
 
   const holderOfLedger = async (): Promise<string> => assignmentOf(await ledger.volume())?.holders[0] ?? ''
   const resticsOn = async (peer: string): Promise<readonly string[]> =>
-    (await cluster.inside(peer, 'sh', '-c', 'pgrep -f "^restic backup" || true')).split('\n').filter((line) => line !== '')
+    (await cluster.inside(peer, 'sh', '-c', 'pgrep -f "^restic backup" || true'))
+      .split('\n')
+      .filter((line) => line !== '')
 
   it('brings the copies of a guest to another guest and to the place of backups, whose keys it does not get', async () => {
     await notes.annotate('shoal.dev/copies=4', 'shoal.dev/copy-to-bucket=true')
     await notes.copiesAt([otherGuest, bucketHolder], 'noted\n'.length)
-    for (const text of ['what-opens-the-bucket', btoa('what-opens-the-bucket')]) deepEqual(filesWith(text, cluster.dataDirectory(guest)), [])
+    for (const text of ['what-opens-the-bucket', btoa('what-opens-the-bucket')])
+      deepEqual(filesWith(text, cluster.dataDirectory(guest)), [])
   })
 
   it('ends restic with a daemon that is killed, and goes on without a complaint', async () => {
     await ledger.copiesAt([await holderOfLedger()], 1)
     await ledger.shell('dd if=/dev/urandom of=/data/large bs=1M count=48')
-    const [restic = ''] = await eventually('restic to run', async () => {
-      const running = await resticsOn('peer-1')
-      return running.length > 0 ? running : undefined
-    }, 120_000)
+    const [restic = ''] = await eventually(
+      'restic to run',
+      async () => {
+        const running = await resticsOn('peer-1')
+        return running.length > 0 ? running : undefined
+      },
+      120_000,
+    )
     equal((await cluster.inside('peer-1', 'cat', `/proc/${restic}/oom_score_adj`)).trim(), '1000')
     await cluster.whileDown('peer-1', async () => {
       await eventually('restic to end', async () => (await resticsOn('peer-1')).length === 0)
@@ -64,8 +74,16 @@ describe('e2e / unattended / copies over time', function () {
   it('takes another holder for one that is removed, also through the rotation of keys that follows', async () => {
     const lost = await holderOfLedger()
     await cluster.shoal('machine', 'kill', lost)
-    await eventually('its removal', async () => (await cluster.shoal('peer', 'remove', lost, '--peer', '1')).status === 0, 60_000)
-    const next = await eventually('another holder', async () => [await holderOfLedger()].find((holder) => holder !== lost), 60_000)
+    await eventually(
+      'its removal',
+      async () => (await cluster.shoal('peer', 'remove', lost, '--peer', '1')).status === 0,
+      60_000,
+    )
+    const next = await eventually(
+      'another holder',
+      async () => [await holderOfLedger()].find((holder) => holder !== lost),
+      60_000,
+    )
     await ledger.shell('echo second >> /data/book')
     await ledger.copiesAt([next], 48 * mebibyte + 'first\nsecond\n'.length)
   })
@@ -73,15 +91,30 @@ describe('e2e / unattended / copies over time', function () {
   it('keeps a copy that restic alone can read', async () => {
     const [copy] = await ledger.copiesAt([await holderOfLedger()], 1)
     ok(copy !== undefined)
-    const secret = await cluster.get<Secret>('secret', keySecretName(keyOfRepository(copy.repository)), '-n', 'kube-system')
+    const secret = await cluster.get<Secret>(
+      'secret',
+      keySecretName(keyOfRepository(copy.repository)),
+      '-n',
+      'kube-system',
+    )
     const env = { PATH: process.env['PATH'], RESTIC_PASSWORD: atob(secret.data?.[keyField] ?? '') }
     const book = `/${(await ledger.volume()).metadata.name}/book`
-    equal(execFileSync('restic', ['-r', folderOf(cluster, copy), '--no-lock', '--no-cache', 'dump', copy.id, book], { env, encoding: 'utf8' }), 'first\nsecond\n')
+    equal(
+      execFileSync('restic', ['-r', folderOf(cluster, copy), '--no-lock', '--no-cache', 'dump', copy.id, book], {
+        env,
+        encoding: 'utf8',
+      }),
+      'first\nsecond\n',
+    )
   })
 
   it('lets the claim of a guest come back on the other guest, from a copy of before the rotation', async () => {
     await notes.recoverOn(otherGuest)
-    await eventually('its Pod there', async () => (await cluster.readyPods('app=notes'))[0]?.spec?.nodeName === otherGuest, 90_000)
+    await eventually(
+      'its Pod there',
+      async () => (await cluster.readyPods('app=notes'))[0]?.spec?.nodeName === otherGuest,
+      90_000,
+    )
     equal((await notes.shell('cat /data/page')).printed.trim(), 'noted')
     deepEqual(cluster.crashes(), [])
   })

@@ -22,8 +22,15 @@ describe('e2e / unattended / copies', function () {
 
   before(async () => {
     cluster = await TestCluster.up('--peers', '2', '--guests', '1')
-    await eventually('the class with copies', async () => (await cluster.kubectl.run(['get', 'storageclass', 'copied'])).status === 0, 30_000)
-    await cluster.apply(claimWithPod('ledger', 'peer-1', 'copied', { 'shoal.dev/copy-every': '10s' }) + claimWithPod('notes', guest, 'local-path'))
+    await eventually(
+      'the class with copies',
+      async () => (await cluster.kubectl.run(['get', 'storageclass', 'copied'])).status === 0,
+      30_000,
+    )
+    await cluster.apply(
+      claimWithPod('ledger', 'peer-1', 'copied', { 'shoal.dev/copy-every': '10s' }) +
+        claimWithPod('notes', guest, 'local-path'),
+    )
     ledger = new CopiedClaim(cluster, 'ledger')
     notes = new CopiedClaim(cluster, 'notes')
     equal((await ledger.shell(`echo ${word} > /data/book && chown 70:70 /data && chmod 700 /data`)).peer, 'peer-1')
@@ -45,13 +52,27 @@ describe('e2e / unattended / copies', function () {
     const name = keySecretName(keyOfRepository(onGuest.repository))
     const password = (await cluster.get<Secret>('secret', name, '-n', 'kube-system')).data?.[keyField] ?? ''
     for (const text of [word, password, atob(password)]) deepEqual(filesWith(text, cluster.dataDirectory(guest)), [])
-    const asked = await cluster.kubectl.run(['get', 'secret', name, '-n', 'kube-system', '--as', `system:node:${guest}`, '--as-group', 'system:nodes'])
+    const asked = await cluster.kubectl.run([
+      'get',
+      'secret',
+      name,
+      '-n',
+      'kube-system',
+      '--as',
+      `system:node:${guest}`,
+      '--as-group',
+      'system:nodes',
+    ])
     match(asked.stderr, /no relationship found/)
   })
 
   it('lets that claim come back on the guest, which then sends its copies to the full peers', async () => {
     await ledger.recoverOn(guest)
-    await eventually('its Pod on the guest', async () => (await cluster.readyPods('app=ledger'))[0]?.spec?.nodeName === guest, 60_000)
+    await eventually(
+      'its Pod on the guest',
+      async () => (await cluster.readyPods('app=ledger'))[0]?.spec?.nodeName === guest,
+      60_000,
+    )
     equal((await ledger.shell('cat /data/book; stat -c "%u %a" /data')).printed.trim(), `${word}\n70 700`)
     await ledger.copiesAt(['peer-1', 'peer-2'], word.length)
     deepEqual(cluster.crashes(), [])

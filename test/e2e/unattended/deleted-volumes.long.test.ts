@@ -44,7 +44,9 @@ describe('e2e / unattended / deleted volumes', function () {
   this.timeout(400_000)
   let cluster: TestCluster
 
-  before(async () => { cluster = await TestCluster.up('--peers', '3', '--guests', '1') })
+  before(async () => {
+    cluster = await TestCluster.up('--peers', '3', '--guests', '1')
+  })
   after(() => cluster?.purge())
 
   const shoal = async (...args: readonly string[]): Promise<string> => {
@@ -52,13 +54,24 @@ describe('e2e / unattended / deleted volumes', function () {
     equal(status, 0, stdout + stderr)
     return stdout
   }
-  const runs = (namespace: string, script: string, target = 'db-0'): Promise<unknown> => eventually(`${script} in ${namespace}`, async () => {
-    return (await cluster.kubectl.run(['exec', '-n', namespace, target, '--', 'sh', '-c', script])).status === 0
-  }, patienceMs)
-  const write = (namespace: string, target?: string): Promise<unknown> => runs(namespace, `echo ${namespace} > /data/word`, target)
-  const hasItsData = (namespace: string, target?: string): Promise<unknown> => runs(namespace, `grep -q ${namespace} /data/word`, target)
+  const runs = (namespace: string, script: string, target = 'db-0'): Promise<unknown> =>
+    eventually(
+      `${script} in ${namespace}`,
+      async () => {
+        return (await cluster.kubectl.run(['exec', '-n', namespace, target, '--', 'sh', '-c', script])).status === 0
+      },
+      patienceMs,
+    )
+  const write = (namespace: string, target?: string): Promise<unknown> =>
+    runs(namespace, `echo ${namespace} > /data/word`, target)
+  const hasItsData = (namespace: string, target?: string): Promise<unknown> =>
+    runs(namespace, `grep -q ${namespace} /data/word`, target)
   const says = (wanted: RegExp, ...args: readonly string[]): Promise<unknown> =>
-    eventually(`${args.join(' ')} says ${wanted}`, async () => wanted.test((await cluster.shoal(...args)).stdout), patienceMs)
+    eventually(
+      `${args.join(' ')} says ${wanted}`,
+      async () => wanted.test((await cluster.shoal(...args)).stdout),
+      patienceMs,
+    )
 
   it('one line gives the volume of a project copies, and they go on after its removal was undone', async () => {
     const folder = join(cluster.home, 'blog')
@@ -67,10 +80,18 @@ describe('e2e / unattended / deleted volumes', function () {
       writeFileSync(join(folder, 'compose.yaml'), project(line))
       return shoal('deploy', '--file', join(folder, 'compose.yaml'))
     }
-    const copied = (holds: (copy: CopyStatus) => boolean): Promise<unknown> => eventually('a copy', async () => {
-      const { volumes }: ClusterStatus = JSON.parse(await shoal('status', '--json'))
-      return volumes?.used.some(({ claim, copy }) => claim === 'blog/files' && copy !== undefined && copy.problems.length === 0 && holds(copy))
-    }, patienceMs)
+    const copied = (holds: (copy: CopyStatus) => boolean): Promise<unknown> =>
+      eventually(
+        'a copy',
+        async () => {
+          const { volumes }: ClusterStatus = JSON.parse(await shoal('status', '--json'))
+          return volumes?.used.some(
+            ({ claim, copy }) =>
+              claim === 'blog/files' && copy !== undefined && copy.problems.length === 0 && holds(copy),
+          )
+        },
+        patienceMs,
+      )
     await deploy('')
     await write('blog', 'deploy/web')
     await deploy('x-shoal: { copies: 1, copy_every: 10s }')
@@ -93,7 +114,8 @@ describe('e2e / unattended / deleted volumes', function () {
     await cluster.kubectl.ok(['delete', 'namespace', 'far'])
     await says(/far\/data-db-0/, 'volume', 'deleted')
     await shoal('volume', 'purge', 'far/', '--yes')
-    const search = (): Promise<string> => cluster.inside(guest, 'sh', '-c', 'grep -rx far /var/lib/shoal/volumes || true')
+    const search = (): Promise<string> =>
+      cluster.inside(guest, 'sh', '-c', 'grep -rx far /var/lib/shoal/volumes || true')
     await eventually('it is off the disk', async () => (await search()).trim() === '', patienceMs)
   })
 

@@ -17,7 +17,11 @@ export async function upWithFollowers(...options: readonly string[]): Promise<Te
 }
 
 /** The names of those that have one of these roles, as the machine `through` shows them. */
-export async function named(cluster: TestCluster, through: string, ...roles: readonly PeerStatus['role'][]): Promise<readonly string[]> {
+export async function named(
+  cluster: TestCluster,
+  through: string,
+  ...roles: readonly PeerStatus['role'][]
+): Promise<readonly string[]> {
   return (await cluster.local.status(through)).peers.filter(({ role }) => roles.includes(role)).map(({ name }) => name)
 }
 
@@ -29,9 +33,22 @@ export async function shoalOn(cluster: TestCluster, name: string, ...words: read
 }
 
 /** Waits until the daemon of a machine serves as one that holds the state, or as one that does not. */
-export async function servesAs(cluster: TestCluster, name: string, role: 'peer' | 'follower' | 'guest', withinMs = 90_000): Promise<void> {
+export async function servesAs(
+  cluster: TestCluster,
+  name: string,
+  role: 'peer' | 'follower' | 'guest',
+  withinMs = 90_000,
+): Promise<void> {
   const said = { peer: 'this peer serves', follower: 'runs Pods as a follower', guest: 'runs Pods as a guest' }
-  await eventually(`${name} to serve as a ${role}`, () => cluster.log(name).match(/this peer serves|runs Pods as a \w+/g)?.at(-1) === said[role], withinMs)
+  await eventually(
+    `${name} to serve as a ${role}`,
+    () =>
+      cluster
+        .log(name)
+        .match(/this peer serves|runs Pods as a \w+/g)
+        ?.at(-1) === said[role],
+    withinMs,
+  )
   await cluster.member(name)
 }
 

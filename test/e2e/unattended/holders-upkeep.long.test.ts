@@ -24,7 +24,8 @@ describe('e2e / upkeep of a follower', function () {
   let follower: string
 
   before(async () => {
-    for (const name of ['shoal', 'package.json', 'package-lock.json', 'docs', 'node', 'protocol', 'sim']) cpSync(join(root, name), join(clone, name), { recursive: true })
+    for (const name of ['shoal', 'package.json', 'package-lock.json', 'docs', 'node', 'protocol', 'sim'])
+      cpSync(join(root, name), join(clone, name), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'))
     Object.assign(process.env, variables)
     cluster = await installedMachines('shoal install', '--peers', '4')
@@ -40,26 +41,44 @@ describe('e2e / upkeep of a follower', function () {
 
   const containers = async (): Promise<ReadonlySet<string | undefined>> =>
     new Set((await cluster.pods('app=steady')).map(({ status }) => status?.containerStatuses?.[0]?.containerID))
-  const buildOn = async (name: string): Promise<string | undefined> => (await buildIn(join(cluster.local.machine(name).lib, 'disk/opt/shoal')))?.id
-  const isTainted = async (): Promise<boolean> => (await cluster.get<Node>('node', follower)).spec?.taints?.some(({ key }) => key === rebootTaint.key) === true
+  const buildOn = async (name: string): Promise<string | undefined> =>
+    (await buildIn(join(cluster.local.machine(name).lib, 'disk/opt/shoal')))?.id
+  const isTainted = async (): Promise<boolean> =>
+    (await cluster.get<Node>('node', follower)).spec?.taints?.some(({ key }) => key === rebootTaint.key) === true
 
   it('an upgrade that is begun on it reaches all, Pods run on, and the feature level rises', async () => {
     const before = await containers()
     equal(before.size, cluster.names.length)
     const limits = join(clone, 'node/peer/limits.ts')
-    writeFileSync(limits, readFileSync(limits, 'utf8').replace(/highestLevel = \d+/, `highestLevel = ${highestLevel + 1}`))
+    writeFileSync(
+      limits,
+      readFileSync(limits, 'utf8').replace(/highestLevel = \d+/, `highestLevel = ${highestLevel + 1}`),
+    )
     const newer = (await buildIn(clone))?.id
-    const { status, stdout, stderr } = await run(join(clone, 'shoal'), ['upgrade', '--data-dir', cluster.dataDirectory(follower)], process.env, undefined, 590_000)
+    const { status, stdout, stderr } = await run(
+      join(clone, 'shoal'),
+      ['upgrade', '--data-dir', cluster.dataDirectory(follower)],
+      process.env,
+      undefined,
+      590_000,
+    )
     equal(status, 0, stdout + stderr)
     deepEqual(new Set(await Promise.all(cluster.names.map(buildOn))), new Set([newer]))
-    await eventually('the new level', async () => (await cluster.local.status(follower)).featureLevel === highestLevel + 1, patienceMs)
+    await eventually(
+      'the new level',
+      async () => (await cluster.local.status(follower)).featureLevel === highestLevel + 1,
+      patienceMs,
+    )
     deepEqual(await named(cluster, follower, 'follower'), [follower])
     deepEqual(await containers(), before)
   })
 
   it('it gets its turn to reboot, and takes Pods again afterwards', async () => {
     const { pid } = (await cluster.local.pids()).get(follower) ?? {}
-    const path = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').find((variable) => variable.startsWith('PATH=')) ?? ''
+    const path =
+      readFileSync(`/proc/${pid}/environ`, 'utf8')
+        .split('\0')
+        .find((variable) => variable.startsWith('PATH=')) ?? ''
     const systemctl = await cluster.must('env', path, '/bin/sh', '-c', 'command -v systemctl')
     ok(systemctl.startsWith(cluster.home), `the daemon would call ${systemctl}`)
     await cluster.inside(follower, 'touch', '/run/reboot-required')
@@ -68,6 +87,6 @@ describe('e2e / upkeep of a follower', function () {
     await cluster.local.killMachine(follower)
     await cluster.local.startMachine(follower)
     await servesAs(cluster, follower, 'follower')
-    await eventually('the end of its turn', async () => !await isTainted(), patienceMs)
+    await eventually('the end of its turn', async () => !(await isTainted()), patienceMs)
   })
 })

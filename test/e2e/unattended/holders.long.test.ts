@@ -21,8 +21,13 @@ describe('e2e / holders and followers, at length', function () {
   after(() => cluster?.purge())
 
   const servesPage = (name: string): Promise<unknown> =>
-    eventually(`the page at ${name}`, async () => (await cluster.local.fetch(cluster.address(name), 80)).body === 'followed\n', 90_000)
-  const exists = async (name: string): Promise<boolean> => (await cluster.kubectl.run(['get', 'configmap', name])).status === 0
+    eventually(
+      `the page at ${name}`,
+      async () => (await cluster.local.fetch(cluster.address(name), 80)).body === 'followed\n',
+      90_000,
+    )
+  const exists = async (name: string): Promise<boolean> =>
+    (await cluster.kubectl.run(['get', 'configmap', name])).status === 0
 
   it('undo, backup and restore, doctor and the dashboard work on a follower', async () => {
     const file = join(cluster.home, 'backup')
@@ -34,12 +39,20 @@ describe('e2e / holders and followers, at length', function () {
     await cluster.kubectl.ok(['delete', 'configmap', 'dear'])
     await shoalOn(cluster, second, 'restore', file, '--namespace', 'default', '--yes')
     ok(await exists('dear'))
-    await eventually('a doctor who finds nothing', async () => (await cluster.shoal('doctor', '--data-dir', cluster.dataDirectory(first))).status === 0, 60_000)
+    await eventually(
+      'a doctor who finds nothing',
+      async () => (await cluster.shoal('doctor', '--data-dir', cluster.dataDirectory(first))).status === 0,
+      60_000,
+    )
     match(await shoalOn(cluster, first, 'dashboard'), new RegExp(`https://${cluster.address(first)}:6443/dashboard`))
   })
 
   it('its volumes are copied, and it keeps copies of others', async () => {
-    await eventually('the class with copies', async () => (await cluster.kubectl.run(['get', 'storageclass', 'copied'])).status === 0, 30_000)
+    await eventually(
+      'the class with copies',
+      async () => (await cluster.kubectl.run(['get', 'storageclass', 'copied'])).status === 0,
+      30_000,
+    )
     await cluster.apply(claimWithPod('notes', first, 'local-path'))
     const notes = new CopiedClaim(cluster, 'notes')
     await notes.shell('echo kept > /data/file')
@@ -70,7 +83,11 @@ describe('e2e / holders and followers, at length', function () {
   it('a lost voter comes back as a follower, and holds the state again when a place is free', async () => {
     const [lost = ''] = await named(cluster, first, 'voter')
     await cluster.local.killMachine(lost)
-    await eventually('it to have lost its place', async () => (await named(cluster, first, 'follower').catch((): readonly string[] => [])).includes(lost), 240_000)
+    await eventually(
+      'it to have lost its place',
+      async () => (await named(cluster, first, 'follower').catch((): readonly string[] => [])).includes(lost),
+      240_000,
+    )
     await cluster.local.startMachine(lost)
     await servesAs(cluster, lost, 'follower')
     await servesPage(lost)
@@ -80,7 +97,11 @@ describe('e2e / holders and followers, at length', function () {
     const [voter = ''] = await named(cluster, lost, 'voter')
     await shoalOn(cluster, voter, 'leave', '--force')
     await servesAs(cluster, lost, 'peer')
-    await eventually('kubectl at its address', async () => (await cluster.kubectlOn(lost, ['get', 'configmap', 'dear'])).status === 0, 60_000)
+    await eventually(
+      'kubectl at its address',
+      async () => (await cluster.kubectlOn(lost, ['get', 'configmap', 'dear'])).status === 0,
+      60_000,
+    )
     deepEqual(cluster.crashes(), [])
   })
 })
@@ -103,17 +124,33 @@ describe('e2e / holders and followers, without a majority', function () {
     const ctr = ['ctr', '--address', '/run/containerd/containerd.sock', '--namespace', 'k8s.io']
     await cluster.inside(holder, ...ctr, 'images', 'tag', 'docker.io/library/busybox:latest', 'example.test/by-hand:1')
     const overrides = JSON.stringify({ spec: { nodeName: follower } })
-    await cluster.kubectl.ok(['run', 'by-hand', '--image=example.test/by-hand:1', `--overrides=${overrides}`, '--', 'sleep', 'infinity'])
+    await cluster.kubectl.ok([
+      'run',
+      'by-hand',
+      '--image=example.test/by-hand:1',
+      `--overrides=${overrides}`,
+      '--',
+      'sleep',
+      'infinity',
+    ])
     await eventually('its Pod', async () => (await cluster.readyPods('run=by-hand')).length === 1, 120_000)
   })
 
   it('the cluster is recovered from a follower, and followers take the places of the lost', async () => {
     const [follower = ''] = followers
     for (const lost of await named(cluster, follower, 'voter')) await cluster.local.killMachine(lost)
-    await eventually('a preview', async () => (await cluster.shoal('recover', '--data-dir', cluster.dataDirectory(follower))).status === 0, 60_000)
+    await eventually(
+      'a preview',
+      async () => (await cluster.shoal('recover', '--data-dir', cluster.dataDirectory(follower))).status === 0,
+      60_000,
+    )
     await shoalOn(cluster, follower, 'recover', '--alone', '--yes')
     for (const name of followers) await servesAs(cluster, name, 'peer', 180_000)
-    await eventually('a write', async () => isCreated(await cluster.kubectlOn(follower, ['create', 'configmap', 'later'])), 60_000)
+    await eventually(
+      'a write',
+      async () => isCreated(await cluster.kubectlOn(follower, ['create', 'configmap', 'later'])),
+      60_000,
+    )
     deepEqual(cluster.crashes(), [])
   })
 })

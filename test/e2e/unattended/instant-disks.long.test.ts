@@ -23,21 +23,45 @@ const groupName = `shoal-test-pod${podUid}`
 /** A Pod's group as the kubelet names it, and its folder. A machine with version 1 may have version 2 beside it. */
 const groups = [
   { version: 1, group: groupName, folder: join(cgroups, 'freezer', groupName), sign: 'freezer/tasks' },
-  { version: 2, group: `unified/${groupName}`, folder: join(cgroups, 'unified', groupName), sign: 'unified/cgroup.procs' },
+  {
+    version: 2,
+    group: `unified/${groupName}`,
+    folder: join(cgroups, 'unified', groupName),
+    sign: 'unified/cgroup.procs',
+  },
   { version: 2, group: groupName, folder: join(cgroups, groupName), sign: 'cgroup.controllers' },
 ].filter(({ sign }) => existsSync(join(cgroups, sign)))
 
-const within = (groupFolder: string, command: readonly string[]): readonly string[] => ['sh', '-c', 'echo $$ > "$0/cgroup.procs" && exec "$@"', groupFolder, ...command]
+const within = (groupFolder: string, command: readonly string[]): readonly string[] => [
+  'sh',
+  '-c',
+  'echo $$ > "$0/cgroup.procs" && exec "$@"',
+  groupFolder,
+  ...command,
+]
 
 const places = ['a', 'b', 'a/a', 'a/b', 'b/a', 'a/a/a', 'b/b']
 /** Each acts on the places $1 and $2, and may fail. Files have one size and one mtime, so that only ctimes and inodes tell them apart. */
 const changes = [
-  'echo $3 > $1 && touch -d @5 $1', 'echo $3 > $1 && touch -d @5 $1', 'mkdir -p $1', 'mkdir -p $1', 'rm -rf $1', 'mv -T $1 $2', 'mv -T $1 t && mv -T $2 $1; mv -T t $2',
-  'ln -fT $1 $2', 'ln -sfT none $1', 'chmod 7$(($3 % 8))0 $1', 'chown -h $3 $1', 'head -c ${3}000 /dev/urandom > $1',
+  'echo $3 > $1 && touch -d @5 $1',
+  'echo $3 > $1 && touch -d @5 $1',
+  'mkdir -p $1',
+  'mkdir -p $1',
+  'rm -rf $1',
+  'mv -T $1 $2',
+  'mv -T $1 t && mv -T $2 $1; mv -T t $2',
+  'ln -fT $1 $2',
+  'ln -sfT none $1',
+  'chmod 7$(($3 % 8))0 $1',
+  'chown -h $3 $1',
+  'head -c ${3}000 /dev/urandom > $1',
 ]
 
 const setups = [
-  { type: 'ext4', isPlain: true }, { type: 'xfs', isPlain: true }, { type: 'btrfs', isPlain: true }, { type: 'btrfs', isPlain: false },
+  { type: 'ext4', isPlain: true },
+  { type: 'xfs', isPlain: true },
+  { type: 'btrfs', isPlain: true },
+  { type: 'btrfs', isPlain: false },
 ] as const
 
 for (const { type, isPlain } of setups) {
@@ -60,7 +84,8 @@ for (const { type, isPlain } of setups) {
       }
       disk.remove()
     })
-    const seen = <T>(look: (instant: Instant) => T): Promise<T> => bench.instants.use('v', { isRepeated: true }, (instant) => Promise.resolve(look(instant)))
+    const seen = <T>(look: (instant: Instant) => T): Promise<T> =>
+      bench.instants.use('v', { isRepeated: true }, (instant) => Promise.resolve(look(instant)))
     const settled = (): Promise<unknown> => {
       const sinceMs = Date.now()
       return eventually('the files to be quiet', () => Date.now() > sinceMs + settleMs + 50)
@@ -85,12 +110,25 @@ for (const { type, isPlain } of setups) {
       const looks = new Map<string, string>()
       for (let round = 0; round < 12; round++) {
         for (let step = 0; step < 25; step++) {
-          spawnSync('sh', ['-c', random.pick(changes), 'sh', random.pick(places), random.pick(places), String(100 + random.integer(900))], { cwd: volume })
+          spawnSync(
+            'sh',
+            [
+              '-c',
+              random.pick(changes),
+              'sh',
+              random.pick(places),
+              random.pick(places),
+              String(100 + random.integer(900)),
+            ],
+            { cwd: volume },
+          )
         }
         if (round % 3 !== 0) await settled()
         await seen(({ folder }) => {
           equal(digestOf(folder), digestOf(volume), `round ${round}`)
-          for (const { parentPath, name } of readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())) {
+          for (const { parentPath, name } of readdirSync(folder, { recursive: true, withFileTypes: true }).filter(
+            (entry) => entry.isFile(),
+          )) {
             const path = join(parentPath, name)
             const { ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true })
             const [look, content] = [[path, ino, size, mtimeNs, ctimeNs].join(), readFileSync(path, 'latin1')]
@@ -104,7 +142,10 @@ for (const { type, isPlain } of setups) {
 
     it('hold nothing of the machine, though a Pod puts links in place of its folders meanwhile', async () => {
       const outside = join(disk.folder, 'outside')
-      for (const [folder, text] of [[outside, 'secret'], [join(volume, 'real'), 'public']] as const) {
+      for (const [folder, text] of [
+        [outside, 'secret'],
+        [join(volume, 'real'), 'public'],
+      ] as const) {
         mkdirSync(folder)
         for (let number = 0; number < 300; number++) writeFileSync(join(folder, String(number)), text)
       }
@@ -123,7 +164,13 @@ for (const { type, isPlain } of setups) {
       const snapshot = join(bench.volumesDirectory, 'snapshot')
       await bench.instants.copyTo('v', snapshot)
       writeFileSync(join(volume, 'data'), 'now')
-      deepEqual([readFileSync(join(snapshot, 'data'), 'utf8'), await seen(({ folder }) => readFileSync(join(folder, 'data'), 'utf8'))], ['then', 'now'])
+      deepEqual(
+        [
+          readFileSync(join(snapshot, 'data'), 'utf8'),
+          await seen(({ folder }) => readFileSync(join(folder, 'data'), 'utf8')),
+        ],
+        ['then', 'now'],
+      )
       equal(statSync(snapshot).dev === statSync(disk.folder).dev, isPlain)
       await bench.instants.forget('v')
       for (const folder of [snapshot, volume]) await removeUnmounted(folder)
@@ -154,27 +201,43 @@ for (const { type, isPlain } of setups) {
 
       it('are made and removed by the root of a user namespace too', () => {
         const room = join(import.meta.dirname, '../../../node/kubelet/volumes/instant')
-        execFileSync('unshare', ['--user', '--map-root-user', process.execPath, '--input-type=module', '-e', `
+        execFileSync(
+          'unshare',
+          [
+            '--user',
+            '--map-root-user',
+            process.execPath,
+            '--input-type=module',
+            '-e',
+            `
           import { writeFileSync } from 'node:fs'
           import { canSnapshot, makeSnapshot, makeVolumeFolder, removeVolumeFolder } from '${room}/subvolumes.ts'
           await makeVolumeFolder('own')
           writeFileSync('own/data', '')
           if (!await canSnapshot('own')) process.exit(1)
           await makeSnapshot('own', 'snapshot', new AbortController().signal)
-          for (const folder of ['own', 'snapshot']) await removeVolumeFolder(folder)`], { cwd: volume })
+          for (const folder of ['own', 'snapshot']) await removeVolumeFolder(folder)`,
+          ],
+          { cwd: volume },
+        )
         deepEqual(readdirSync(volume), [])
       })
 
       for (const { version, folder } of groups) {
         it(`the warden ends a unique Pod that a daemon left frozen in a group of version ${version}`, async () => {
           const pod = await bench.run('unique', 'v', within(folder, ['sh', '-c', 'echo; exec sleep 1000']))
-          const [file, frozen, thawed] = version === 1 ? ['freezer.state', 'FROZEN', 'THAWED'] : ['cgroup.freeze', '1', '0']
+          const [file, frozen, thawed] =
+            version === 1 ? ['freezer.state', 'FROZEN', 'THAWED'] : ['cgroup.freeze', '1', '0']
           const files = new WardenFiles(bench.wardenDirectory)
           files.prepare()
           files.notePod(podUid, ['sandbox'])
           writeFileSync(join(bench.wardenDirectory, 'frozen'), `${thawed} ${join(folder, file)}\n`)
           writeFileSync(join(folder, file), frozen)
-          const warden = spawn(join(import.meta.dirname, '../../../node/kubelet/unique/warden.sh'), [bench.wardenDirectory], { detached: true, stdio: 'ignore' })
+          const warden = spawn(
+            join(import.meta.dirname, '../../../node/kubelet/unique/warden.sh'),
+            [bench.wardenDirectory],
+            { detached: true, stdio: 'ignore' },
+          )
           try {
             deepEqual(await once(pod, 'exit', { signal: AbortSignal.timeout(30_000) }), [null, 'SIGKILL'])
           } finally {

@@ -52,7 +52,10 @@ const sizes = `for i in $(seq ${files}); do stat -c %s $i; done`
 function checkAgreed(output: string): void {
   const counts = output.trim().split('\n').map(Number)
   const isFalling = counts.every((count, at) => count <= (counts[at - 1] ?? count))
-  ok(counts.length === files && isFalling && Math.max(...counts) - Math.min(...counts) <= 1, `not of one instant: ${counts.join(' ')}`)
+  ok(
+    counts.length === files && isFalling && Math.max(...counts) - Math.min(...counts) <= 1,
+    `not of one instant: ${counts.join(' ')}`,
+  )
 }
 
 describe('e2e / a volume as of one instant', function () {
@@ -61,9 +64,11 @@ describe('e2e / a volume as of one instant', function () {
   let peer: string
   const kubectl = (...args: readonly string[]): Promise<string> => cluster.kubectl.ok(args)
   const inside = (script: string): Promise<string> => cluster.inside(peer, 'sh', '-ec', script)
-  const ready = (name: string): Promise<string> => kubectl('wait', '--for=jsonpath={.status.readyToUse}=true', `volumesnapshot/${name}`, '--timeout=90s')
+  const ready = (name: string): Promise<string> =>
+    kubectl('wait', '--for=jsonpath={.status.readyToUse}=true', `volumesnapshot/${name}`, '--timeout=90s')
   const written = async (): Promise<number> => Number(await inside('stat -c %s /var/lib/shoal/volumes/pvc-*/1'))
-  const frozen = (): Promise<unknown> => eventually('the last pass', async () => await inside('ls /run/held 2> /dev/null || true') !== '', 60_000)
+  const frozen = (): Promise<unknown> =>
+    eventually('the last pass', async () => (await inside('ls /run/held 2> /dev/null || true')) !== '', 60_000)
 
   before(async () => {
     cluster = await TestCluster.up('--peers', '1')
@@ -82,8 +87,15 @@ describe('e2e / a volume as of one instant', function () {
     const [folder, unpacked] = [join(cluster.home, 'archives'), join(cluster.home, 'unpacked')]
     for (const each of [folder, unpacked]) mkdirSync(each)
     equal((await cluster.shoal('volume', 'backup', 'default/data', folder)).status, 0)
-    const [archive = ''] = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('gz'))
-    checkAgreed(execFileSync('sh', ['-ec', `tar -xzf "$0"; ${sizes}`, join(folder, archive)], { cwd: unpacked, encoding: 'utf8' }))
+    const [archive = ''] = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+      name.endsWith('gz'),
+    )
+    checkAgreed(
+      execFileSync('sh', ['-ec', `tar -xzf "$0"; ${sizes}`, join(folder, archive)], {
+        cwd: unpacked,
+        encoding: 'utf8',
+      }),
+    )
   })
 
   it('a long freeze fails no probe, a Pod that comes meanwhile starts after it, and the snapshot is of one instant', async () => {
@@ -98,7 +110,12 @@ describe('e2e / a volume as of one instant', function () {
     await ready('slow')
     await kubectl('wait', '--for=condition=Ready', 'pod/second', '--timeout=60s')
     checkAgreed(await inside(`cd /var/lib/shoal/volumes/snap*; ${sizes}`))
-    deepEqual((await kubectl('get', 'events', '-A', '--field-selector=type=Warning', '-o', 'jsonpath={.items[*].reason}')).match(/Unhealthy|NotOneInstant|Failed\b/g), null)
+    deepEqual(
+      (
+        await kubectl('get', 'events', '-A', '--field-selector=type=Warning', '-o', 'jsonpath={.items[*].reason}')
+      ).match(/Unhealthy|NotOneInstant|Failed\b/g),
+      null,
+    )
   })
 
   it('a daemon that is killed during the freeze leaves the Pod running, and the next one makes the snapshot', async () => {
@@ -107,7 +124,7 @@ describe('e2e / a volume as of one instant', function () {
     await frozen()
     const before = await written()
     await cluster.whileDown(peer, async () => {
-      await eventually('the Pod to write again', async () => await written() > before)
+      await eventually('the Pod to write again', async () => (await written()) > before)
       await inside('rm /run/hold')
     })
     await cluster.member(peer)
@@ -116,11 +133,16 @@ describe('e2e / a volume as of one instant', function () {
   })
 
   it('a name that is not UTF-8 keeps no Pod with fsGroup from starting, and a server is never an option of mount', async () => {
-    await cluster.apply(sleeper('group', 'persistentVolumeClaim: { claimName: data }', 'securityContext: { fsGroup: 2000 }'))
+    await cluster.apply(
+      sleeper('group', 'persistentVolumeClaim: { claimName: data }', 'securityContext: { fsGroup: 2000 }'),
+    )
     await cluster.apply(sleeper('dash', 'nfs: { server: -ofoo, path: /x }'))
     await kubectl('wait', '--for=condition=Ready', 'pod/group', '--timeout=60s')
     equal(await kubectl('exec', 'group', '--', 'sh', '-c', 'stat -c %g /v/caf*'), '2000\n')
-    const waiting = await eventually('its reason', async () => (await cluster.get<Pod>('pod', 'dash')).status?.containerStatuses?.[0]?.state?.waiting?.message)
+    const waiting = await eventually(
+      'its reason',
+      async () => (await cluster.get<Pod>('pod', 'dash')).status?.containerStatuses?.[0]?.state?.waiting?.message,
+    )
     match(waiting, /the NFS server "-ofoo" is neither a host name nor an address/)
     deepEqual(cluster.crashes(), [])
   })

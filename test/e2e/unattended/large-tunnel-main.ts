@@ -19,14 +19,17 @@ export interface Part {
 const { settings, network, members, podCidrs }: Part = JSON.parse(readFileSync(process.argv[2] ?? '', 'utf8'))
 const complain = (text: string, fields?: object): void => console.error(text, fields)
 keepShells()
-const tunnel = new Tunnel({
-  clock: systemClock(),
-  logger: { ...silentLogger, warn: complain, error: complain },
-  random: seededRandom(process.pid),
-  place: () => ({ networks: [network], declared: [] }),
-  mtu: () => Promise.resolve(1_420),
-  changed: () => undefined,
-}, settings)
+const tunnel = new Tunnel(
+  {
+    clock: systemClock(),
+    logger: { ...silentLogger, warn: complain, error: complain },
+    random: seededRandom(process.pid),
+    place: () => ({ networks: [network], declared: [] }),
+    mtu: () => Promise.resolve(1_420),
+    changed: () => undefined,
+  },
+  settings,
+)
 tunnel.members(members, true)
 await tunnel.start()
 await tunnel.carry(new Map(podCidrs))

@@ -31,7 +31,10 @@ const podAddressIpv6 = (id: number): string => `fd00:10:244:${id}::2`
 
 function newKeys(): { readonly privateKey: string; readonly publicKey: string } {
   const { d = '', x = '' } = generateKeyPairSync('x25519').privateKey.export({ format: 'jwk' })
-  return { privateKey: Buffer.from(d, 'base64url').toString('base64'), publicKey: Buffer.from(x, 'base64url').toString('base64') }
+  return {
+    privateKey: Buffer.from(d, 'base64url').toString('base64'),
+    publicKey: Buffer.from(x, 'base64url').toString('base64'),
+  }
 }
 
 /** A network with processes and a /run of its own; all in it ends with it. */
@@ -43,15 +46,24 @@ class Space {
   }
 
   static async make(): Promise<Space> {
-    const script = 'mount -t tmpfs tmpfs /run && ip link set lo up && sysctl -qw net.ipv4.ip_forward=1 && echo up && exec cat'
-    const first = spawn('unshare', ['--net', '--mount', '--pid', '--fork', '--kill-child', 'sh', '-c', script], { stdio: ['pipe', 'pipe', 'inherit'] })
+    const script =
+      'mount -t tmpfs tmpfs /run && ip link set lo up && sysctl -qw net.ipv4.ip_forward=1 && echo up && exec cat'
+    const first = spawn('unshare', ['--net', '--mount', '--pid', '--fork', '--kill-child', 'sh', '-c', script], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    })
     await once(first.stdout, 'data')
     return new Space(first)
   }
 
   /** Arguments of nsenter. */
   get entry(): readonly string[] {
-    return ['--target', String(this.#first.pid), '--net', '--mount', `--pid=/proc/${this.#first.pid}/ns/pid_for_children`]
+    return [
+      '--target',
+      String(this.#first.pid),
+      '--net',
+      '--mount',
+      `--pid=/proc/${this.#first.pid}/ns/pid_for_children`,
+    ]
   }
 
   async sh(script: string): Promise<string> {
@@ -60,7 +72,22 @@ class Space {
 
   /** A cable to `inner`, whose default route leads here. This end has the address `.1` of the prefix, and the other `.2`. */
   async connect(inner: Space, device: string, prefix: string): Promise<void> {
-    await promisify(execFile)('nsenter', ['--target', String(this.#first.pid), '--net', 'ip', 'link', 'add', device, 'type', 'veth', 'peer', 'name', 'up0', 'netns', String(inner.#first.pid)])
+    await promisify(execFile)('nsenter', [
+      '--target',
+      String(this.#first.pid),
+      '--net',
+      'ip',
+      'link',
+      'add',
+      device,
+      'type',
+      'veth',
+      'peer',
+      'name',
+      'up0',
+      'netns',
+      String(inner.#first.pid),
+    ])
     await this.sh(`ip addr add ${prefix}.1/24 dev ${device}; ip link set ${device} up`)
     await inner.sh(`ip addr add ${prefix}.2/24 dev up0; ip link set up0 up; ip route add default via ${prefix}.1`)
   }
@@ -92,12 +119,16 @@ describe('e2e / the tunnel of a large cluster', function () {
     if (id !== hub) {
       await router.connect(space, 'lan', '192.168.1')
       const translate = `chain translate { type nat hook postrouting priority srcnat; oifname up0 masquerade ${id === symmetric ? 'fully-random' : ''}; }`
-      await router.sh(`nft 'table ip router { ${translate}; chain arrive { type filter hook input priority filter; iifname up0 ct state new drop; }; }'`)
+      await router.sh(
+        `nft 'table ip router { ${translate}; chain arrive { type filter hook input priority filter; iifname up0 ct state new drop; }; }'`,
+      )
     }
     await space.connect(pod, 'pod', `10.244.${id}`)
     if (hasIpv6) {
       await space.sh(`sysctl -qw net.ipv6.conf.all.forwarding=1; ip addr add fd00:10:244:${id}::1/64 dev pod nodad`)
-      await pod.sh(`ip addr add ${podAddressIpv6(id)}/64 dev up0 nodad; ip -6 route add default via fd00:10:244:${id}::1`)
+      await pod.sh(
+        `ip addr add ${podAddressIpv6(id)}/64 dev up0 nodad; ip -6 route add default via fd00:10:244:${id}::1`,
+      )
     }
     await pod.sh(`socat TCP${hasIpv6 ? 6 : 4}-LISTEN:80,fork,reuseaddr EXEC:cat >/dev/null 2>&1 &`)
     machines.set(id, { space, pod })
@@ -106,19 +137,44 @@ describe('e2e / the tunnel of a large cluster', function () {
   function writeParts(): void {
     const all = Array.from({ length: memberCount }, (_, at) => ({ id: at + 1, keys: newKeys() }))
     const members = all.map(({ id, keys }) => ({
-      name: `m${id}`, address: addressOf(defaultTunnelRange, id), key: keys.publicKey, mayRelay: id === hub, holdsState: id === hub, endpoints: [{ host: outerAddress(id), port }],
+      name: `m${id}`,
+      address: addressOf(defaultTunnelRange, id),
+      key: keys.publicKey,
+      mayRelay: id === hub,
+      holdsState: id === hub,
+      endpoints: [{ host: outerAddress(id), port }],
     }))
     const podCidrs = all.map(({ id }) => [`m${id}`, `${ipv4Text(ipv4Number('10.244.0.0') + 256 * id)}/24`] as const)
     for (const { id, keys } of all.slice(0, running.length)) {
       const { pods, services } = defaultNetwork
-      const settings = { ...keys, address: addressOf(defaultTunnelRange, id), port, listensAt: [], range: defaultTunnelRange, pods, services, hasIpv6, file: join(folder, `kept-${id}`) }
-      writeFileSync(join(folder, `part-${id}`), JSON.stringify({ settings, network: `${outerAddress(id)}/24`, members, podCidrs } satisfies Part))
+      const settings = {
+        ...keys,
+        address: addressOf(defaultTunnelRange, id),
+        port,
+        listensAt: [],
+        range: defaultTunnelRange,
+        pods,
+        services,
+        hasIpv6,
+        file: join(folder, `kept-${id}`),
+      }
+      writeFileSync(
+        join(folder, `part-${id}`),
+        JSON.stringify({ settings, network: `${outerAddress(id)}/24`, members, podCidrs } satisfies Part),
+      )
     }
   }
 
   function startDaemon(id: number): void {
-    const child = spawn('nsenter', [...machine(id).space.entry, process.execPath, join(import.meta.dirname, 'large-tunnel-main.ts'), join(folder, `part-${id}`)])
-    child.stderr.on('data', (text) => { complaints += text })
+    const child = spawn('nsenter', [
+      ...machine(id).space.entry,
+      process.execPath,
+      join(import.meta.dirname, 'large-tunnel-main.ts'),
+      join(folder, `part-${id}`),
+    ])
+    child.stderr.on('data', (text) => {
+      complaints += text
+    })
     daemons.set(id, { child, lines: createInterface(child.stdout)[Symbol.asyncIterator]() })
   }
 
@@ -132,11 +188,16 @@ describe('e2e / the tunnel of a large cluster', function () {
     const { child, lines } = required(daemons.get(id), 'a daemon')
     child.stdin?.write('\n')
     const { paths }: TunnelView = JSON.parse((await lines.next()).value)
-    return paths.map(({ to, kind }) => `${to} ${kind}`).toSorted().join(', ')
+    return paths
+      .map(({ to, kind }) => `${to} ${kind}`)
+      .toSorted()
+      .join(', ')
   }
 
   async function pathsBecome(id: number, wanted: string, withinMs = 120_000): Promise<void> {
-    await eventually(`the paths of m${id}`, async () => await pathsOf(id) === wanted, withinMs).catch(async () => equal(await pathsOf(id), wanted, complaints))
+    await eventually(`the paths of m${id}`, async () => (await pathsOf(id)) === wanted, withinMs).catch(async () =>
+      equal(await pathsOf(id), wanted, complaints),
+    )
   }
 
   /** One packet, which nobody repeats; answers the time to live of the reply. */
@@ -170,7 +231,9 @@ describe('e2e / the tunnel of a large cluster', function () {
     await pathsBecome(other, 'm1 direct')
     equal(await ping(one, podAddress(other)), 61)
     const end = join(folder, 'punched')
-    const echoed = machine(one).pod.sh(`{ until [ -e ${end} ]; do echo more; sleep 0.05; done; echo last; } | socat -t 20 - TCP:${podAddress(other)}:80`)
+    const echoed = machine(one).pod.sh(
+      `{ until [ -e ${end} ]; do echo more; sleep 0.05; done; echo last; } | socat -t 20 - TCP:${podAddress(other)}:80`,
+    )
     await pathsBecome(one, 'm1 direct, m3 punched')
     await pathsBecome(other, 'm1 direct, m2 punched')
     writeFileSync(end, '')
@@ -183,13 +246,25 @@ describe('e2e / the tunnel of a large cluster', function () {
     const address = hasIpv6 ? podAddressIpv6(symmetric) : podAddress(symmetric)
     equal(await ping(one, address), 61)
     startDaemon(one)
-    await eventually('a path', async () => await ping(one, address) === 61 && await pathsOf(one) === 'm1 direct, m3 punched, m4 relay', 120_000)
+    await eventually(
+      'a path',
+      async () => (await ping(one, address)) === 61 && (await pathsOf(one)) === 'm1 direct, m3 punched, m4 relay',
+      120_000,
+    )
   })
 
   it('paths end after a while without traffic, and the next packet arrives all the same', async () => {
     for (const id of [one, other, symmetric]) await pathsBecome(id, 'm1 direct', 2 * restAfterMs + 60_000)
-    await eventually('the routes to go', async () => !(await machine(one).space.sh('ip route; wg show shoal.wg allowed-ips')).includes(`10.244.${other}.0`))
-    await eventually('the routes to go', async () => !(await machine(other).space.sh('ip route; wg show shoal.wg allowed-ips')).includes(`10.244.${one}.0`))
+    await eventually(
+      'the routes to go',
+      async () =>
+        !(await machine(one).space.sh('ip route; wg show shoal.wg allowed-ips')).includes(`10.244.${other}.0`),
+    )
+    await eventually(
+      'the routes to go',
+      async () =>
+        !(await machine(other).space.sh('ip route; wg show shoal.wg allowed-ips')).includes(`10.244.${one}.0`),
+    )
     equal(await ping(other, podAddress(one)), 61)
     equal(complaints, '')
   })

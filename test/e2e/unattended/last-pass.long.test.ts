@@ -20,26 +20,51 @@ describe('e2e / unattended / the last pass of a move', function () {
   let home: string
   let restic: Restic
   let held: Copy | undefined
-  const inFolder = (name: string, script: string): string => execFileSync('sh', ['-ec', script], { cwd: join(home, name), encoding: 'latin1' })
-  const tree = (name: string): string => inFolder(name, `find . -printf '%p %y %m %U %n %T@ %l\\n' | sed 's/^\\([^ ]* d [^ ]* [^ ]*\\) [^ ]*/\\1/' | sort; find . -type f -exec md5sum {} + | sort`)
+  const inFolder = (name: string, script: string): string =>
+    execFileSync('sh', ['-ec', script], { cwd: join(home, name), encoding: 'latin1' })
+  const tree = (name: string): string =>
+    inFolder(
+      name,
+      `find . -printf '%p %y %m %U %n %T@ %l\\n' | sed 's/^\\([^ ]* d [^ ]* [^ ]*\\) [^ ]*/\\1/' | sort; find . -type f -exec md5sum {} + | sort`,
+    )
   const fill = (copy: Copy): Promise<void> => {
     const folders = { make: makeVolumeFolder, remove: removeVolumeFolder, workshop: () => join(home, 'workshop') }
-    return unpack(folders, new ManualClock(), { restic, copy, held, folder: join(home, 'target'), workshop: folders.workshop(), report: () => undefined, signal })
+    return unpack(folders, new ManualClock(), {
+      restic,
+      copy,
+      held,
+      folder: join(home, 'target'),
+      workshop: folders.workshop(),
+      report: () => undefined,
+      signal,
+    })
   }
 
   /** Changes the source, copies it, and brings the target up to that. */
   async function pass(script: string): Promise<Copy> {
     inFolder('source', script)
-    const copy = { ...await restic.backup({ folder: join(home, 'source'), atMs: 0 }, held?.id), round: 1, at: '', holder: 'here', repository }
+    const copy = {
+      ...(await restic.backup({ folder: join(home, 'source'), atMs: 0 }, held?.id)),
+      round: 1,
+      at: '',
+      holder: 'here',
+      repository,
+    }
     await fill(copy)
     deepEqual(tree('target').split('\n'), tree('source').split('\n'))
-    return held = copy
+    return (held = copy)
   }
 
   before(async () => {
     home = mkdtempSync(join(tmpdir(), 'shoal-last-pass-'))
     mkdirSync(join(home, 'source'))
-    restic = new Restic({ files: new FolderFiles(join(home, 'held')), repository, password: 'p', cacheDirectory: join(home, 'cache'), signal })
+    restic = new Restic({
+      files: new FolderFiles(join(home, 'held')),
+      repository,
+      password: 'p',
+      cacheDirectory: join(home, 'cache'),
+      signal,
+    })
     await restic.init()
     await pass(`mkdir -p d/e gone modes turns outside; for f in d/a d/same d/e/b gone/x modes/x turns/x outside/x h1 file 'a*' ab '!c'; do echo "$f" > "$f"; done
       head -c 300000 /dev/urandom > large; ln h1 h2; ln -s d/a link; ln -s outside way`)
@@ -47,7 +72,8 @@ describe('e2e / unattended / the last pass of a move', function () {
   after(() => rmSync(home, { recursive: true }))
 
   it('every kind of change arrives, and other files are not written again', async () => {
-    const untouched = (): readonly number[] => ['large', 'd/same', 'ab', 'modes/x', 'outside/x'].map((name) => statSync(join(home, 'target', name)).ctimeMs)
+    const untouched = (): readonly number[] =>
+      ['large', 'd/same', 'ab', 'modes/x', 'outside/x'].map((name) => statSync(join(home, 'target', name)).ctimeMs)
     const before = untouched()
     await pass(`echo more | tee -a d/a h1 'a*' '!c'; rm -r gone turns file link way d/e/b; chmod 700 modes .; ln -s outside turns; ln -s elsewhere link
       mkdir -p file new/empty way; echo y > file/y; echo other > way/x; mkfifo pipe; echo z > 'two
@@ -64,7 +90,10 @@ lines'`)
   it('a copy with a damaged file leaves no folder', async () => {
     const copy = await pass('true')
     held = undefined
-    inFolder('held', `printf damage | dd of="$(find . -path '*/data/*' -size +200k)" bs=1 seek=100000 conv=notrunc status=none`)
+    inFolder(
+      'held',
+      `printf damage | dd of="$(find . -path '*/data/*' -size +200k)" bs=1 seek=100000 conv=notrunc status=none`,
+    )
     await rejects(fill(copy), /restic says/)
     equal(existsSync(join(home, 'target')), false)
     deepEqual(readdirSync(home).sort(), ['cache', 'held', 'source'])

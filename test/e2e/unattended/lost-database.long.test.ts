@@ -21,7 +21,9 @@ describe('e2e / unattended / a database that is lost again and again', function 
   for (let loss = 0; loss < losses; loss++) {
     it(`killed ${loss * stepMs} ms after a copy, it starts from one, is sound, and has every older transaction`, async () => {
       const { lost, older, found, confirmed } = await database.lose(loss * stepMs)
-      process.stdout.write(`        ${lost} lost: ${confirmed} transactions confirmed, ${older} of them before the copy, ${found} came back\n`)
+      process.stdout.write(
+        `        ${lost} lost: ${confirmed} transactions confirmed, ${older} of them before the copy, ${found} came back\n`,
+      )
       await database.replace(lost)
     })
   }

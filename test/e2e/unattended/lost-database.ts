@@ -12,30 +12,51 @@ const image = 'localhost/postgres-base:latest'
 const claim = 'default/data-db-0'
 const clients = 4
 const patienceMs = 180_000
-const environment = [{ name: 'PGUSER', value: 'postgres' }, { name: 'PGDATA', value: '/data/pg' }]
+const environment = [
+  { name: 'PGUSER', value: 'postgres' },
+  { name: 'PGDATA', value: '/data/pg' },
+]
 
 const start = `
 [ -f $PGDATA/PG_VERSION ] || { initdb --no-sync --data-checksums -U postgres && echo 'host all all all trust' >> $PGDATA/pg_hba.conf; }
 exec postgres -c listen_addresses='*' -c unix_socket_directories= -c jit=off -c shared_buffers=16MB -c checkpoint_timeout=30s -c max_wal_size=32MB -c min_wal_size=32MB`
 
 const database = JSON.stringify({
-  apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'db' },
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name: 'db' },
   spec: {
     selector: { matchLabels: { app: 'db' } },
     template: {
       metadata: { labels: { app: 'db' } },
       spec: {
         securityContext: { runAsUser: 999, runAsGroup: 999, fsGroup: 999, fsGroupChangePolicy: 'OnRootMismatch' },
-        containers: [{
-          name: 'postgres', image, command: ['sh', '-c', start], env: environment, volumeMounts: [{ name: 'data', mountPath: '/data' }],
-          readinessProbe: { exec: { command: ['pg_isready', '-h', '127.0.0.1'] }, periodSeconds: 1, timeoutSeconds: 10 },
-        }],
+        containers: [
+          {
+            name: 'postgres',
+            image,
+            command: ['sh', '-c', start],
+            env: environment,
+            volumeMounts: [{ name: 'data', mountPath: '/data' }],
+            readinessProbe: {
+              exec: { command: ['pg_isready', '-h', '127.0.0.1'] },
+              periodSeconds: 1,
+              timeoutSeconds: 10,
+            },
+          },
+        ],
       },
     },
-    volumeClaimTemplates: [{
-      metadata: { name: 'data', annotations: { 'shoal.dev/copy-every': '10s' } },
-      spec: { storageClassName: 'copied', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
-    }],
+    volumeClaimTemplates: [
+      {
+        metadata: { name: 'data', annotations: { 'shoal.dev/copy-every': '10s' } },
+        spec: {
+          storageClassName: 'copied',
+          accessModes: ['ReadWriteOnce'],
+          resources: { requests: { storage: '1Gi' } },
+        },
+      },
+    ],
   },
 })
 
@@ -57,8 +78,18 @@ end;`
 function load(round: number, node: string, host: string): string {
   const target = `host=${host} keepalives_idle=3 keepalives_interval=1 keepalives_count=10 tcp_user_timeout=15000`
   const script = `cd /dev/shm; printf %s "$SCRIPT" > script; pgbench -n -c ${clients} -R 200 -T 3600 -D n=0 -D round=${round} -f script -l '${target}' > said 2>&1; cat pgbench_log.*`
-  const container = { name: 'pgbench', image, command: ['sh', '-c', script], env: [...environment, { name: 'SCRIPT', value: transaction }] }
-  return JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: `load-${round}` }, spec: { nodeName: node, restartPolicy: 'Never', containers: [container] } })
+  const container = {
+    name: 'pgbench',
+    image,
+    command: ['sh', '-c', script],
+    env: [...environment, { name: 'SCRIPT', value: transaction }],
+  }
+  return JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: `load-${round}` },
+    spec: { nodeName: node, restartPolicy: 'Never', containers: [container] },
+  })
 }
 
 /** What one loss has shown. */
@@ -89,7 +120,9 @@ export class LostDatabase {
     await cluster.apply(database)
     await made.#ready()
     await made.#inPod('pgbench', '-h', '127.0.0.1', '-i', '-q', '-s', '1')
-    await made.#query('create table confirmed (round int, client int, n int, primary key (round, client, n)); create extension amcheck')
+    await made.#query(
+      'create table confirmed (round int, client int, n int, primary key (round, client, n)); create extension amcheck',
+    )
     return made
   }
 
@@ -101,52 +134,100 @@ export class LostDatabase {
     const lost = before.spec?.nodeName ?? ''
     this.#asked = cluster.others(lost)[0] ?? ''
     await cluster.apply(load(round, this.#asked, before.status?.podIP ?? ''))
-    await eventually('load', async () => await this.#query(`select count(*) > 20 from confirmed where round = ${round}`) === 't', patienceMs)
+    await eventually(
+      'load',
+      async () => (await this.#query(`select count(*) > 20 from confirmed where round = ${round}`)) === 't',
+      patienceMs,
+    )
     const loadedMs = Date.now()
-    await eventually('a copy of that', async () => (await this.#copies()).some(({ at }) => Date.parse(at) > loadedMs), patienceMs)
+    await eventually(
+      'a copy of that',
+      async () => (await this.#copies()).some(({ at }) => Date.parse(at) > loadedMs),
+      patienceMs,
+    )
     await delay(afterMs)
     await cluster.local.killMachine(lost)
     // For good: nothing of its disk is there to help.
     rmSync(cluster.dataDirectory(lost), { recursive: true, force: true })
 
-    await eventually('the peer counts as gone', async () => (await this.#try('volume', 'list')).stdout.includes(`${lost} (gone)`), patienceMs)
+    await eventually(
+      'the peer counts as gone',
+      async () => (await this.#try('volume', 'list')).stdout.includes(`${lost} (gone)`),
+      patienceMs,
+    )
     const said = await this.#shoal('volume', 'recover', claim, '--yes')
     match(said, /The copy \w+ was taken \d+\w+ ago/)
     const instantMs = Date.parse(/goes on from the copy of (\S+),/.exec(said)?.[1] ?? '')
     ok(instantMs > loadedMs, said)
     notEqual((await this.#ready(before)).spec?.nodeName, lost)
     await this.#inPod('pg_amcheck', '-h', '127.0.0.1', '--heapallindexed', '--parent-check', 'postgres')
-    const sums = ['abalance) from pgbench_accounts', 'tbalance) from pgbench_tellers', 'bbalance) from pgbench_branches', 'delta) from pgbench_history']
-    equal(await this.#query(`select count(*) from (${sums.map((sum) => `select sum(${sum}`).join(' union ')}) as sums`), '1', 'no transaction is there in part')
-    return { lost, ...await this.#compare(round, instantMs) }
+    const sums = [
+      'abalance) from pgbench_accounts',
+      'tbalance) from pgbench_tellers',
+      'bbalance) from pgbench_branches',
+      'delta) from pgbench_history',
+    ]
+    equal(
+      await this.#query(`select count(*) from (${sums.map((sum) => `select sum(${sum}`).join(' union ')}) as sums`),
+      '1',
+      'no transaction is there in part',
+    )
+    return { lost, ...(await this.#compare(round, instantMs)) }
   }
 
   /** Puts a new machine in the place of one that was lost, and discards the volume that it had. */
   async replace(lost: string): Promise<void> {
     const cluster = this.#cluster
     await this.#shoal('peer', 'remove', lost, '--keep-keys')
-    const { setAside }: { readonly setAside: readonly { readonly volume: string }[] } = JSON.parse(await this.#shoal('volume', 'copies', claim, '--json'))
+    const { setAside }: { readonly setAside: readonly { readonly volume: string }[] } = JSON.parse(
+      await this.#shoal('volume', 'copies', claim, '--json'),
+    )
     for (const { volume } of setAside) await this.#shoal('volume', 'discard', volume, '--yes')
     await cluster.local.startMachine(lost)
     await eventually('its daemon', async () => await cluster.local.daemonState(lost).catch(() => undefined), patienceMs)
     const invitation = (await this.#shoal('token', 'create')).trim()
     const joined = await cluster.shoal('join', invitation, '--data-dir', cluster.dataDirectory(lost))
     equal(joined.status, 0, joined.stderr)
-    await eventually('three voters', async () => (await cluster.local.status(this.#asked)).peers.filter(({ role, state }) => ['leader', 'voter'].includes(role) && state === 'alive').length === 3, patienceMs)
-    await eventually('its Node', async () => (await cluster.kubectl.run(['wait', `node/${lost}`, '--for=condition=Ready', '--timeout=5s'])).status === 0, patienceMs)
+    await eventually(
+      'three voters',
+      async () =>
+        (await cluster.local.status(this.#asked)).peers.filter(
+          ({ role, state }) => ['leader', 'voter'].includes(role) && state === 'alive',
+        ).length === 3,
+      patienceMs,
+    )
+    await eventually(
+      'its Node',
+      async () =>
+        (await cluster.kubectl.run(['wait', `node/${lost}`, '--for=condition=Ready', '--timeout=5s'])).status === 0,
+      patienceMs,
+    )
     await this.#shoal('image', 'load', await postgresImage())
   }
 
   async #compare(round: number, instantMs: number): Promise<Omit<Loss, 'lost'>> {
     const cluster = this.#cluster
-    await eventually('the end of pgbench', async () => (await cluster.get<Pod>('pod', `load-${round}`)).status?.phase === 'Succeeded', patienceMs)
-    const lines = (await cluster.kubectl.ok(['logs', `load-${round}`])).trim().split('\n').map((line) => line.split(' ').map(Number))
+    await eventually(
+      'the end of pgbench',
+      async () => (await cluster.get<Pod>('pod', `load-${round}`)).status?.phase === 'Succeeded',
+      patienceMs,
+    )
+    const lines = (await cluster.kubectl.ok(['logs', `load-${round}`]))
+      .trim()
+      .split('\n')
+      .map((line) => line.split(' ').map(Number))
     await cluster.kubectl.ok(['delete', 'pod', `load-${round}`, '--wait=false'])
     const older = lines.filter(([, , , , seconds = 0, micros = 0]) => seconds * 1000 + micros / 1000 < instantMs)
     ok(older.length > 0, 'some transactions are older than the copy')
-    const rows = new Set((await this.#query(`select client || ' ' || n from confirmed where round = ${round}`)).split('\n'))
+    const rows = new Set(
+      (await this.#query(`select client || ' ' || n from confirmed where round = ${round}`)).split('\n'),
+    )
     const isThere = ([client, number]: readonly number[]): boolean => rows.has(`${client} ${number}`)
-    deepEqual(older.filter((line) => !isThere(line)), [], 'transactions that are older than the copy and missing')
+    deepEqual(
+      older.filter((line) => !isThere(line)),
+      [],
+      'transactions that are older than the copy and missing',
+    )
     return { older: older.length, confirmed: lines.length, found: lines.filter(isThere).length }
   }
 
@@ -155,7 +236,8 @@ export class LostDatabase {
   }
 
   #ready(notThis?: Pod): Promise<Pod> {
-    const find = async (): Promise<Pod | undefined> => (await this.#cluster.readyPods('app=db')).find(({ metadata }) => metadata.uid !== notThis?.metadata.uid)
+    const find = async (): Promise<Pod | undefined> =>
+      (await this.#cluster.readyPods('app=db')).find(({ metadata }) => metadata.uid !== notThis?.metadata.uid)
     return eventually('the database', find, patienceMs)
   }
 

@@ -14,15 +14,28 @@ const script = `trap 'echo "last $ID" >> /data/log; exit' TERM; echo "first $ID"
 
 function workload(name: string, storageClassName: string, node: string, annotations: object = {}): string {
   const container = {
-    name: 'c', image: 'busybox', command: ['sh', '-c', script], volumeMounts: [{ name: 'data', mountPath: '/data' }],
+    name: 'c',
+    image: 'busybox',
+    command: ['sh', '-c', script],
+    volumeMounts: [{ name: 'data', mountPath: '/data' }],
     env: [{ name: 'ID', valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } }],
   }
   const claim = {
-    apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name, annotations: { 'volume.kubernetes.io/selected-node': node, ...annotations } },
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name, annotations: { 'volume.kubernetes.io/selected-node': node, ...annotations } },
     spec: { storageClassName, accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
   }
-  const template = { metadata: { labels: { app: name } }, spec: { containers: [container], volumes: [{ name: 'data', persistentVolumeClaim: { claimName: name } }] } }
-  const deployment = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec: { selector: { matchLabels: { app: name } }, template } }
+  const template = {
+    metadata: { labels: { app: name } },
+    spec: { containers: [container], volumes: [{ name: 'data', persistentVolumeClaim: { claimName: name } }] },
+  }
+  const deployment = {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name },
+    spec: { selector: { matchLabels: { app: name } }, template },
+  }
   return JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [claim, deployment] })
 }
 
@@ -39,18 +52,33 @@ describe('e2e / unattended / volumes that move and come back', function () {
   }
   const shoal = (...args: readonly string[]): Promise<string> => shoalOn('peer-1', ...args)
   const running = (name: string, notThis?: Pod): Promise<Pod> =>
-    eventually(`a Pod of ${name}`, async () => (await cluster.readyPods(`app=${name}`)).find(({ metadata }) => metadata.uid !== notThis?.metadata.uid), patienceMs)
-  const inPod = (pod: Pod, line: string): Promise<string> => cluster.kubectl.ok(['exec', pod.metadata.name ?? '', '--', 'sh', '-c', line])
-  const volumeOf = async (name: string): Promise<string> => (await cluster.get<PersistentVolumeClaim>('pvc', name)).spec?.volumeName ?? ''
+    eventually(
+      `a Pod of ${name}`,
+      async () =>
+        (await cluster.readyPods(`app=${name}`)).find(({ metadata }) => metadata.uid !== notThis?.metadata.uid),
+      patienceMs,
+    )
+  const inPod = (pod: Pod, line: string): Promise<string> =>
+    cluster.kubectl.ok(['exec', pod.metadata.name ?? '', '--', 'sh', '-c', line])
+  const volumeOf = async (name: string): Promise<string> =>
+    (await cluster.get<PersistentVolumeClaim>('pvc', name)).spec?.volumeName ?? ''
   const folder = (peer: string, volume: string): string => join(cluster.dataDirectory(peer), 'volumes', volume)
-  const copiesOf = async (name: string): Promise<readonly { readonly id: string; readonly at: string }[]> => JSON.parse(await shoal('volume', 'copies', `default/${name}`, '--json')).copies
-  const copyAfter = (name: string, sinceMs: number) => eventually(`a copy of ${name}`, async () => (await copiesOf(name)).find(({ at }) => Date.parse(at) > sinceMs), patienceMs)
+  const copiesOf = async (name: string): Promise<readonly { readonly id: string; readonly at: string }[]> =>
+    JSON.parse(await shoal('volume', 'copies', `default/${name}`, '--json')).copies
+  const copyAfter = (name: string, sinceMs: number) =>
+    eventually(
+      `a copy of ${name}`,
+      async () => (await copiesOf(name)).find(({ at }) => Date.parse(at) > sinceMs),
+      patienceMs,
+    )
 
   /** Answers the Pod that goes on with all that the one before has written. */
   async function movedFrom(name: string, before: Pod): Promise<Pod> {
     const after = await running(name, before)
     notEqual(after.spec?.nodeName, before.spec?.nodeName)
-    await eventually('its last line before the first of the next', async () => (await inPod(after, 'cat /data/log')).includes(`last ${before.metadata.uid}\nfirst ${after.metadata.uid}\n`))
+    await eventually('its last line before the first of the next', async () =>
+      (await inPod(after, 'cat /data/log')).includes(`last ${before.metadata.uid}\nfirst ${after.metadata.uid}\n`),
+    )
     return after
   }
 
@@ -97,7 +125,10 @@ describe('e2e / unattended / volumes that move and come back', function () {
     await inPod(before, 'cd /data; mkdir -m 750 sub; echo odd > "sub/a b*"; ln -s nowhere link; ln "sub/a b*" hard')
     const listing = 'cd /data; stat -c "%N %a %u %h" sub sub/* link hard; cat hard'
     const files = await inPod(before, listing)
-    match(await shoal('volume', 'move', 'default/plain', '--to', guest), /The volume has moved from peer-2 to peer-4, with all its data/)
+    match(
+      await shoal('volume', 'move', 'default/plain', '--to', guest),
+      /The volume has moved from peer-2 to peer-4, with all its data/,
+    )
     const visiting = await movedFrom('plain', before)
     await shoalOn(guest, 'leave')
     equal(await inPod(await movedFrom('plain', visiting), listing), files)
@@ -116,10 +147,15 @@ describe('e2e / unattended / volumes that move and come back', function () {
   })
 
   it('comes back by itself from a machine that is cut off; what that has written since is there also after it has joined anew', async () => {
-    if ((await running('kept')).spec?.nodeName !== 'peer-3') await shoal('volume', 'move', 'default/kept', '--to', 'peer-3')
+    if ((await running('kept')).spec?.nodeName !== 'peer-3')
+      await shoal('volume', 'move', 'default/kept', '--to', 'peer-3')
     await cluster.kubectl.ok(['annotate', 'pvc', 'kept', 'shoal.dev/come-back-after=10s'])
     const [before, old] = [await running('kept'), await volumeOf('kept')]
-    await eventually('its Pod is fenced', async () => !isUnfenced(await cluster.get<PersistentVolume>('pv', old)), patienceMs)
+    await eventually(
+      'its Pod is fenced',
+      async () => !isUnfenced(await cluster.get<PersistentVolume>('pv', old)),
+      patienceMs,
+    )
     await copyAfter('kept', Date.now())
     await cluster.local.setLink('peer-3', false)
     await cluster.inside('peer-3', 'touch', `/var/lib/shoal/volumes/${old}/newer`)
@@ -133,11 +169,25 @@ describe('e2e / unattended / volumes that move and come back', function () {
     equal(written(), last, 'nothing runs there')
     equal((await cluster.get<PersistentVolume>('pv', old)).status?.phase, 'Released')
     await shoal('peer', 'remove', 'peer-3', '--force', '--keep-keys')
-    await eventually('it has heard of that', async () => (await cluster.shoal('status', '--data-dir', cluster.dataDirectory('peer-3'))).stdout.includes('removed'), patienceMs)
+    await eventually(
+      'it has heard of that',
+      async () =>
+        (await cluster.shoal('status', '--data-dir', cluster.dataDirectory('peer-3'))).stdout.includes('removed'),
+      patienceMs,
+    )
     await shoalOn('peer-3', 'leave')
-    await eventually('a fresh daemon', async () => (await cluster.local.daemonState('peer-3').catch(() => undefined))?.state === 'fresh', patienceMs)
+    await eventually(
+      'a fresh daemon',
+      async () => (await cluster.local.daemonState('peer-3').catch(() => undefined))?.state === 'fresh',
+      patienceMs,
+    )
     await shoalOn('peer-3', 'join', (await shoal('token', 'create')).trim())
-    await eventually('its Node', async () => (await cluster.kubectl.run(['wait', 'node/peer-3', '--for=condition=Ready', '--timeout=5s'])).status === 0, patienceMs)
+    await eventually(
+      'its Node',
+      async () =>
+        (await cluster.kubectl.run(['wait', 'node/peer-3', '--for=condition=Ready', '--timeout=5s'])).status === 0,
+      patienceMs,
+    )
     const archive = join(cluster.home, 'aside.tar.gz')
     await shoal('volume', 'backup', old, archive)
     match(await cluster.must('tar', '-tzf', archive), /newer/)
@@ -146,7 +196,8 @@ describe('e2e / unattended / volumes that move and come back', function () {
   })
 
   it('a full peer that leaves hands over all its volumes', async () => {
-    if ((await running('plain')).spec?.nodeName !== 'peer-3') await shoal('volume', 'move', 'default/plain', '--to', 'peer-3')
+    if ((await running('plain')).spec?.nodeName !== 'peer-3')
+      await shoal('volume', 'move', 'default/plain', '--to', 'peer-3')
     const [plain, kept] = [await running('plain'), await running('kept')]
     deepEqual([plain.spec?.nodeName, kept.spec?.nodeName], ['peer-3', 'peer-3'])
     ok((await shoalOn('peer-3', 'leave')).includes('this peer has left the cluster'))

@@ -33,8 +33,14 @@ describe('e2e / a machine under pressure', function () {
 
   it('a Pod that forks without end stops at its own limit', async () => {
     await machine.run('forks', '(while :; do sleep 9999 & done); exec sleep 9999')
-    const { metadata: { uid } } = await machine.until('its start', 'forks', isPodReady)
-    await eventually('the refusal', async () => (await machine.cluster.kubectl.ok(['logs', 'forks'])).includes("can't fork"), patienceMs)
+    const {
+      metadata: { uid },
+    } = await machine.until('its start', 'forks', isPodReady)
+    await eventually(
+      'the refusal',
+      async () => (await machine.cluster.kubectl.ok(['logs', 'forks'])).includes("can't fork"),
+      patienceMs,
+    )
     const held = machine.files.held(`${machine.group}/kubepods/besteffort/pod${uid}`, 'pids')
     ok(held > 250 && held <= 300, `it has ${held} processes`)
     equal(await machine.cluster.kubectl.ok(['exec', 'quiet', '--', 'echo', 'alive']), 'alive\n')
@@ -51,15 +57,25 @@ describe('e2e / a machine under pressure', function () {
 
   it('a Pod that leaks is evicted', async () => {
     await machine.run('leaks', leak, { resources: { requests: { memory: '32Mi' } } }, tolerant)
-    match(await machine.evicted('leaks'), /^The node was low on resource: memory\. Threshold quantity: 61Mi, available: \w+\. Container main was using \w+, request is 32Mi, has larger consumption of memory\. $/)
-    equal((await machine.pod('leaks')).status?.conditions?.find(({ type }) => type === 'DisruptionTarget')?.reason, 'TerminationByKubelet')
+    match(
+      await machine.evicted('leaks'),
+      /^The node was low on resource: memory\. Threshold quantity: 61Mi, available: \w+\. Container main was using \w+, request is 32Mi, has larger consumption of memory\. $/,
+    )
+    equal(
+      (await machine.pod('leaks')).status?.conditions?.find(({ type }) => type === 'DisruptionTarget')?.reason,
+      'TerminationByKubelet',
+    )
   })
 
   it('a critical one is not, and everybody names the cause', async () => {
     await machine.run('critical', leak, {}, { ...tolerant, priorityClassName: 'system-cluster-critical' })
     await machine.until('its start', 'critical', isPodReady)
     for (const words of [['status'], ['doctor'], ['why', `node/${small.name}`]]) {
-      await eventually(`the cause in ${words[0]}`, async () => /less\s+than\s+61Mi/.test((await machine.cluster.shoal(...words)).stdout), patienceMs)
+      await eventually(
+        `the cause in ${words[0]}`,
+        async () => /less\s+than\s+61Mi/.test((await machine.cluster.shoal(...words)).stdout),
+        patienceMs,
+      )
     }
     await machine.tainted('memory-pressure')
     await machine.runsOn('critical')
@@ -67,9 +83,18 @@ describe('e2e / a machine under pressure', function () {
   })
 
   it('a Pod that fills the disk is evicted, and what it wrote goes', async () => {
-    const fill = 'until [ $(df -m /work | tail -1 | awk \'{ print $(NF-2) }\') -lt 45 ]; do dd if=/dev/zero bs=1M count=16 >> /work/file; done; exec sleep 9999'
-    await machine.run('fills', fill, { volumeMounts: [{ name: 'work', mountPath: '/work' }] }, { ...tolerant, volumes: [{ name: 'work', emptyDir: {} }] })
-    match(await machine.evicted('fills'), /^The node was low on resource: ephemeral-storage\. Threshold quantity: \d+Mi, available: /)
+    const fill =
+      "until [ $(df -m /work | tail -1 | awk '{ print $(NF-2) }') -lt 45 ]; do dd if=/dev/zero bs=1M count=16 >> /work/file; done; exec sleep 9999"
+    await machine.run(
+      'fills',
+      fill,
+      { volumeMounts: [{ name: 'work', mountPath: '/work' }] },
+      { ...tolerant, volumes: [{ name: 'work', emptyDir: {} }] },
+    )
+    match(
+      await machine.evicted('fills'),
+      /^The node was low on resource: ephemeral-storage\. Threshold quantity: \d+Mi, available: /,
+    )
     await machine.hasRoom()
   })
 })

@@ -58,7 +58,11 @@ class Client {
   #step: Promise<unknown> = Promise.resolve()
 
   /** `ask` answers what went wrong, if anything. */
-  constructor(names: readonly string[], pauseMs: number, ask: (name: string, count: number) => Promise<string | undefined>) {
+  constructor(
+    names: readonly string[],
+    pauseMs: number,
+    ask: (name: string, count: number) => Promise<string | undefined>,
+  ) {
     this.#names = new Set(names)
     this.#running = this.#run(pauseMs, ask)
   }
@@ -99,7 +103,10 @@ describe('e2e / unattended / turns to reboot', function () {
     process.env['SHOAL_REBOOT_WHEN_REQUIRED'] = 'true'
     cluster = await installedMachines()
     for (const { pid } of (await cluster.local.pids()).values()) {
-      const path = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').find((variable) => variable.startsWith('PATH=')) ?? ''
+      const path =
+        readFileSync(`/proc/${pid}/environ`, 'utf8')
+          .split('\0')
+          .find((variable) => variable.startsWith('PATH=')) ?? ''
       const found = await cluster.must('env', path, '/bin/sh', '-c', 'command -v systemctl')
       ok(found.startsWith(cluster.home), `a daemon would call ${found}`)
     }
@@ -118,13 +125,22 @@ describe('e2e / unattended / turns to reboot', function () {
   })
 
   /** A machine's name for each time that its daemon has called `systemctl reboot`. */
-  const rebootsAsked = (): readonly string[] => cluster.names.flatMap((name) => {
-    const file = join(cluster.local.machine(name).log, 'reboots')
-    return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').map(() => name) : []
-  })
-  const notes = async (): Promise<readonly string[]> => (await cluster.local.status()).peers.flatMap(({ reboot }) => reboot ?? [])
+  const rebootsAsked = (): readonly string[] =>
+    cluster.names.flatMap((name) => {
+      const file = join(cluster.local.machine(name).log, 'reboots')
+      return existsSync(file)
+        ? readFileSync(file, 'utf8')
+            .trim()
+            .split('\n')
+            .map(() => name)
+        : []
+    })
+  const notes = async (): Promise<readonly string[]> =>
+    (await cluster.local.status()).peers.flatMap(({ reboot }) => reboot ?? [])
   const taints = async (): Promise<readonly string[]> =>
-    (await cluster.get<{ readonly items: readonly Node[] }>('nodes')).items.flatMap(({ spec }) => spec?.taints ?? []).map(({ key }) => key)
+    (await cluster.get<{ readonly items: readonly Node[] }>('nodes')).items
+      .flatMap(({ spec }) => spec?.taints ?? [])
+      .map(({ key }) => key)
 
   async function request(name: string): Promise<string | undefined> {
     const answer = await cluster.local.fetch(cluster.address(name), port, '/', 10_000)
@@ -147,12 +163,17 @@ describe('e2e / unattended / turns to reboot', function () {
   /** The machine stays off until the others have missed it. */
   async function reboot(name: string): Promise<void> {
     const [other = ''] = cluster.others(name)
-    const node = async (): Promise<Node> => JSON.parse((await cluster.kubectlOn(other, ['get', 'node', name, '-o', 'json'])).stdout)
+    const node = async (): Promise<Node> =>
+      JSON.parse((await cluster.kubectlOn(other, ['get', 'node', name, '-o', 'json'])).stdout)
     ok((await node()).spec?.taints?.some(({ key }) => key === rebootTaint.key))
     await shutDown(cluster, name)
     await Promise.all(clients.map((client) => client.avoid(name)))
     await cluster.local.killMachine(name)
-    await eventually(`the others to miss ${name}`, async () => (await cluster.local.status(other)).peers.some((peer) => peer.name === name && peer.state === 'dead'), patienceMs)
+    await eventually(
+      `the others to miss ${name}`,
+      async () => (await cluster.local.status(other)).peers.some((peer) => peer.name === name && peer.state === 'dead'),
+      patienceMs,
+    )
     await cluster.local.startMachine(name)
     await eventually(`${name} to be Ready`, async () => isNodeReady(await node()), patienceMs)
     await cluster.serves([name], port, patienceMs)
@@ -161,18 +182,30 @@ describe('e2e / unattended / turns to reboot', function () {
 
   it('nobody reboots while a budget allows nothing, and status says so', async () => {
     const waiting = 'it waits to reboot: the disruption budget default/web lets none of its Pods go'
-    await eventually('all to wait', async () => (await notes()).filter((note) => note === waiting).length === 3, patienceMs)
+    await eventually(
+      'all to wait',
+      async () => (await notes()).filter((note) => note === waiting).length === 3,
+      patienceMs,
+    )
     const { stdout } = await cluster.shoal('status')
     for (const name of cluster.names) match(stdout, new RegExp(`${name}: ${waiting}`))
     deepEqual([rebootsAsked(), await taints(), (await cluster.readyPods('app=web')).length], [[], [], replicas])
   })
 
   it('once it allows one Pod, each reboots once and alone, the leader last, and nothing fails', async () => {
-    clients = [new Client(cluster.names, 50, request), new Client(cluster.names, 500, write), new Client(cluster.names, 1_000, checkBudget)]
+    clients = [
+      new Client(cluster.names, 50, request),
+      new Client(cluster.names, 500, write),
+      new Client(cluster.names, 1_000, checkBudget),
+    ]
     await cluster.apply(budget(replicas - 1))
     const done: string[] = []
     while (done.length < cluster.names.length) {
-      const name = await eventually('the next reboot', () => rebootsAsked().find((each) => !done.includes(each)), patienceMs)
+      const name = await eventually(
+        'the next reboot',
+        () => rebootsAsked().find((each) => !done.includes(each)),
+        patienceMs,
+      )
       done.push(name)
       const { leader, peers } = await cluster.local.status(name)
       const waiting = peers.filter((peer) => !done.includes(peer.name))
@@ -183,7 +216,10 @@ describe('e2e / unattended / turns to reboot', function () {
     }
     await eventually('the last turn to end', async () => (await notes()).length === 0, patienceMs)
     await Promise.all(clients.map((client) => client.stop()))
-    deepEqual(clients.flatMap(({ failures }) => failures), [])
+    deepEqual(
+      clients.flatMap(({ failures }) => failures),
+      [],
+    )
     ok(clients.every(({ count }) => count > cluster.names.length))
     deepEqual([rebootsAsked(), await taints(), cluster.crashes()], [cluster.names, [], []])
     equal((await cluster.readyPods('app=web')).length, replicas)

@@ -39,10 +39,14 @@ describe('e2e / unattended / shutdown of small clusters', function () {
       await cluster.local.killMachine(leader)
       equal((await cluster.kubectlOn(other, ['create', 'configmap', round])).stderr, '')
       await cluster.local.startMachine(leader)
-      await eventually('it to vote alone again', async () => {
-        const back = (await cluster.local.status(other)).peers.find(({ name }) => name === other)
-        return back?.role === 'learner' && back.state === 'alive' && back.trouble === undefined
-      }, patienceMs)
+      await eventually(
+        'it to vote alone again',
+        async () => {
+          const back = (await cluster.local.status(other)).peers.find(({ name }) => name === other)
+          return back?.role === 'learner' && back.state === 'alive' && back.trouble === undefined
+        },
+        patienceMs,
+      )
     }
   })
 
@@ -53,23 +57,43 @@ describe('e2e / unattended / shutdown of small clusters', function () {
     const guest = (await ready()).spec?.nodeName ?? ''
     await shutDown(cluster, guest)
     await cluster.local.killMachine(guest)
-    await eventually('the others to know', async () => (await cluster.kubectl.ok(['get', 'node', guest, '-o', 'json'])).includes('node.kubernetes.io/unreachable'), patienceMs)
+    await eventually(
+      'the others to know',
+      async () =>
+        (await cluster.kubectl.ok(['get', 'node', guest, '-o', 'json'])).includes('node.kubernetes.io/unreachable'),
+      patienceMs,
+    )
     await cluster.local.startMachine(guest)
     await ready()
-    await eventually('its start', async () => await cluster.kubectl.ok(['exec', 'db-0', '--', 'cat', '/data/log']) === 'started\nstopped\nstarted\n', patienceMs)
+    await eventually(
+      'its start',
+      async () =>
+        (await cluster.kubectl.ok(['exec', 'db-0', '--', 'cat', '/data/log'])) === 'started\nstopped\nstarted\n',
+      patienceMs,
+    )
   })
 
   it('on the only machine the same Pods run again after the boot', async () => {
     cluster = await TestCluster.upIn(freshHome(), '--peers', '1')
     await cluster.apply(webOn('peer-1'))
-    const ready = () => eventually('the Pod', async () => (await cluster.readyPods('app=web-svr').catch(() => []))[0], patienceMs)
+    const ready = () =>
+      eventually('the Pod', async () => (await cluster.readyPods('app=web-svr').catch(() => []))[0], patienceMs)
     const before = await ready()
     await shutDown(cluster, 'peer-1')
-    equal((await cluster.pods('app=web-svr'))[0]?.status?.containerStatuses?.[0]?.state?.waiting?.reason, 'NodeShutdown')
+    equal(
+      (await cluster.pods('app=web-svr'))[0]?.status?.containerStatuses?.[0]?.state?.waiting?.reason,
+      'NodeShutdown',
+    )
     await cluster.local.killMachine('peer-1')
     await cluster.local.startMachine('peer-1')
     await ready()
     const after = await cluster.pods('app=web-svr')
-    deepEqual(after.map(({ metadata, status }) => [metadata.uid, status?.containerStatuses?.[0]?.lastState?.terminated?.exitCode]), [[before.metadata.uid, 0]])
+    deepEqual(
+      after.map(({ metadata, status }) => [
+        metadata.uid,
+        status?.containerStatuses?.[0]?.lastState?.terminated?.exitCode,
+      ]),
+      [[before.metadata.uid, 0]],
+    )
   })
 })

@@ -33,10 +33,14 @@ describe('e2e / unattended / shutdown', function () {
     const { leader } = await cluster.local.status()
     const [other = '', third = ''] = cluster.others(leader)
     await cluster.apply(`${webOn(leader)}---${bare(leader)}`)
-    await cluster.kubectl.ok(['apply', ...['clusterip', 'ingress', 'lb'].flatMap((part) => ['-f', join(examples, `web-svr-${part}.yaml`)])])
+    await cluster.kubectl.ok([
+      'apply',
+      ...['clusterip', 'ingress', 'lb'].flatMap((part) => ['-f', join(examples, `web-svr-${part}.yaml`)]),
+    ])
     const port = (await cluster.get<Service>('service', 'web-svr-lb')).spec?.ports?.[0]?.nodePort ?? 0
     await cluster.serves(cluster.names, port, patienceMs)
-    const byIngress = async (): Promise<boolean> => (await cluster.local.fetch(cluster.address(third), 80, '/', 5_000, 'web.example.test')).ok
+    const byIngress = async (): Promise<boolean> =>
+      (await cluster.local.fetch(cluster.address(third), 80, '/', 5_000, 'web.example.test')).ok
     await eventually('the Ingress', byIngress, patienceMs)
     await eventually('the bare Pod', async () => (await cluster.readyPods('app=bare')).length === 1, patienceMs)
     equal((await cluster.pods('app=web-svr'))[0]?.spec?.nodeName, leader)
@@ -45,7 +49,7 @@ describe('e2e / unattended / shutdown', function () {
     const done = new AbortController()
     const ask = async (): Promise<void> => {
       for (let count = 0; !done.signal.aborted; count++) {
-        if (!await byIngress()) failures.push('Ingress')
+        if (!(await byIngress())) failures.push('Ingress')
         const { status, stderr } = await cluster.kubectlOn(other, ['create', 'configmap', `written-${count}`])
         if (status !== 0) failures.push(stderr)
       }
@@ -56,20 +60,33 @@ describe('e2e / unattended / shutdown', function () {
     ok(status.leader !== leader && status.works.every(({ peer }) => peer !== leader))
     const ready = (await cluster.get<Node>('node', leader)).status?.conditions?.find(({ type }) => type === 'Ready')
     deepEqual([ready?.status, ready?.message], ['False', 'node is shutting down'])
-    ok(!(await cluster.kubectl.ok(['get', 'endpointslice', 'kubernetes', '-o', 'json'])).includes(`"${(await cluster.get<Node>('node', leader)).status?.addresses?.[0]?.address}"`))
+    ok(
+      !(await cluster.kubectl.ok(['get', 'endpointslice', 'kubernetes', '-o', 'json'])).includes(
+        `"${(await cluster.get<Node>('node', leader)).status?.addresses?.[0]?.address}"`,
+      ),
+    )
     await cluster.local.killMachine(leader)
-    const seenByOther = async (...args: readonly string[]): Promise<string> => (await cluster.kubectlOn(other, ['get', ...args])).stdout
-    await eventually('the others to know', async () => (await seenByOther('node', leader, '-o', 'json')).includes('node.kubernetes.io/unreachable'), patienceMs)
+    const seenByOther = async (...args: readonly string[]): Promise<string> =>
+      (await cluster.kubectlOn(other, ['get', ...args])).stdout
+    await eventually(
+      'the others to know',
+      async () => (await seenByOther('node', leader, '-o', 'json')).includes('node.kubernetes.io/unreachable'),
+      patienceMs,
+    )
     done.abort()
     const [{ good, failures: failed }] = await Promise.all([requests.stop(), asking])
     deepEqual([...failures, ...failed], [])
     ok(good > 0)
 
     await cluster.local.startMachine(leader)
-    const back = await eventually('the bare Pod again', async () => {
-      const pod: Pod = JSON.parse(await seenByOther('pod', 'bare', '-o', 'json'))
-      return isPodReady(pod) ? pod : undefined
-    }, patienceMs)
+    const back = await eventually(
+      'the bare Pod again',
+      async () => {
+        const pod: Pod = JSON.parse(await seenByOther('pod', 'bare', '-o', 'json'))
+        return isPodReady(pod) ? pod : undefined
+      },
+      patienceMs,
+    )
     equal(back.status?.containerStatuses?.[0]?.lastState?.terminated?.exitCode, 0)
     equal((await seenByOther('pods', '-o', 'name')).trim().split('\n').length, 2)
   })

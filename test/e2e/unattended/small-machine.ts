@@ -37,14 +37,17 @@ function makeGroup(group: string, isUnified: boolean): readonly string[] {
   const files = new GroupFiles(() => isUnified)
   const trees = isUnified ? ['/sys/fs/cgroup'] : ['/sys/fs/cgroup/memory', '/sys/fs/cgroup/pids']
   for (const tree of trees) mkdirSync(join(tree, group, 'system'), { recursive: true })
-  for (const above of isUnified ? ['/', join(group, '..'), group] : []) writeFileSync(join('/sys/fs/cgroup', above, 'cgroup.subtree_control'), '+memory +pids')
+  for (const above of isUnified ? ['/', join(group, '..'), group] : [])
+    writeFileSync(join('/sys/fs/cgroup', above, 'cgroup.subtree_control'), '+memory +pids')
   for (const what of ['memory', 'pids'] as const) writeFileSync(files.limitPath(group, what), String(small[what]))
   return trees.map((tree) => join(tree, group, 'system/cgroup.procs'))
 }
 
 function mountDisk(image: string, folder: string): void {
   mkdirSync(folder)
-  execFileSync('mkfs.ext4', ['-q', '-m', '0', '-N', String(small.inodes), image, `${small.diskMebi}M`], { stdio: 'ignore' })
+  execFileSync('mkfs.ext4', ['-q', '-m', '0', '-N', String(small.inodes), image, `${small.diskMebi}M`], {
+    stdio: 'ignore',
+  })
   execFileSync('mount', ['-o', 'loop', image, folder])
 }
 
@@ -75,9 +78,14 @@ export class SmallMachine {
     mountDisk(`${this.#home}.disk`, this.#folder)
     // As early as can be: memory counts for the group in which it was first used.
     const confine = async (): Promise<void> => {
-      const { machinePid } = await eventually('the machine', async () => (await machinePids(this.#home)).get(small.name), patienceMs)
+      const { machinePid } = await eventually(
+        'the machine',
+        async () => (await machinePids(this.#home)).get(small.name),
+        patienceMs,
+      )
       for (const file of makeGroup(this.group, isUnified)) {
-        for (const pid of withDescendants(machinePid)) await writeFile(file, String(pid)).catch(expecting(['ESRCH'], undefined))
+        for (const pid of withDescendants(machinePid))
+          await writeFile(file, String(pid)).catch(expecting(['ESRCH'], undefined))
       }
     }
     const [cluster] = await Promise.all([TestCluster.upIn(this.#home), confine()])
@@ -126,15 +134,50 @@ export class SmallMachine {
     const now = await this.#identity()
     if (this.#hasHandedOver(now)) this.#before = now
     deepEqual(now, this.#before)
-    await eventually('a write through the peer', async () => (await this.cluster.kubectlOn(small.name, ['annotate', '--overwrite', 'namespace', 'default', `probe=${performance.now()}`])).status === 0, patienceMs)
+    await eventually(
+      'a write through the peer',
+      async () =>
+        (
+          await this.cluster.kubectlOn(small.name, [
+            'annotate',
+            '--overwrite',
+            'namespace',
+            'default',
+            `probe=${performance.now()}`,
+          ])
+        ).status === 0,
+      patienceMs,
+    )
   }
 
   /** Starts a Pod with this script on the machine, after a look whether that is still bounded. */
-  async run(name: string, script: string, container: Partial<Container> = {}, spec: Partial<PodSpec> = {}): Promise<void> {
-    deepEqual([this.#files.limit(this.group, 'memory'), this.#files.limit(this.group, 'pids')], [small.memory, small.pids])
-    const main = { name: 'main', image: 'busybox', imagePullPolicy: 'IfNotPresent', command: ['sh', '-c', script], ...container }
+  async run(
+    name: string,
+    script: string,
+    container: Partial<Container> = {},
+    spec: Partial<PodSpec> = {},
+  ): Promise<void> {
+    deepEqual(
+      [this.#files.limit(this.group, 'memory'), this.#files.limit(this.group, 'pids')],
+      [small.memory, small.pids],
+    )
+    const main = {
+      name: 'main',
+      image: 'busybox',
+      imagePullPolicy: 'IfNotPresent',
+      command: ['sh', '-c', script],
+      ...container,
+    }
     const placed = { nodeSelector: { 'kubernetes.io/hostname': small.name }, terminationGracePeriodSeconds: 1 }
-    await this.cluster.local.client().resource(pods).create({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'default' }, spec: { ...placed, containers: [main], ...spec } })
+    await this.cluster.local
+      .client()
+      .resource(pods)
+      .create({
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { name, namespace: 'default' },
+        spec: { ...placed, containers: [main], ...spec },
+      })
   }
 
   pod(name: string): Promise<Pod> {
@@ -146,11 +189,15 @@ export class SmallMachine {
   }
 
   until(what: string, name: string, holds: (pod: Pod) => boolean): Promise<Pod> {
-    return eventually(`${name}: ${what}`, async () => {
-      await setTimeout(100)
-      const pod = await this.pod(name)
-      return holds(pod) ? pod : undefined
-    }, patienceMs)
+    return eventually(
+      `${name}: ${what}`,
+      async () => {
+        await setTimeout(100)
+        const pod = await this.pod(name)
+        return holds(pod) ? pod : undefined
+      },
+      patienceMs,
+    )
   }
 
   /** Answers the message of its eviction. */
@@ -168,19 +215,27 @@ export class SmallMachine {
 
   /** Waits until the disk is far from full. */
   async hasRoom(): Promise<void> {
-    await eventually('room on the disk', async () => {
-      const { bavail, bsize, ffree } = await statfs(this.#folder)
-      return bavail * bsize > 200 * mebi && ffree > small.inodes / 2
-    }, patienceMs)
+    await eventually(
+      'room on the disk',
+      async () => {
+        const { bavail, bsize, ffree } = await statfs(this.#folder)
+        return bavail * bsize > 200 * mebi && ffree > small.inodes / 2
+      },
+      patienceMs,
+    )
   }
 
   /** Waits until the Node has just these taints. */
   async tainted(...keys: readonly string[]): Promise<void> {
     const wanted = keys.map((key) => `node.kubernetes.io/${key}`).join()
-    await eventually(`the taints [${wanted}]`, async () => {
-      await setTimeout(100)
-      return ((await this.node()).spec?.taints ?? []).map(({ key }) => key).join() === wanted
-    }, patienceMs)
+    await eventually(
+      `the taints [${wanted}]`,
+      async () => {
+        await setTimeout(100)
+        return ((await this.node()).spec?.taints ?? []).map(({ key }) => key).join() === wanted
+      },
+      patienceMs,
+    )
   }
 
   async stop(): Promise<void> {

@@ -40,14 +40,20 @@ describe('e2e / unattended / tied Pods', function () {
   const files = new Map<string, string>()
 
   const count = (name: string, word: string): number =>
-    readFileSync(files.get(name) ?? '', 'utf8').split('\n').filter((line) => line === word).length
+    readFileSync(files.get(name) ?? '', 'utf8')
+      .split('\n')
+      .filter((line) => line === word).length
   const shoal = (...args: readonly string[]) => cluster.shoal(...args, '--data-dir', cluster.dataDirectory('peer-1'))
   const until = (what: string, name: string, holds: (pod: Pod) => boolean): Promise<Pod> =>
-    eventually(what, async () => {
-      const answer = await cluster.kubectl.run(['get', 'pod', name, '-o', 'json', '--request-timeout=5s'])
-      const pod: Pod | undefined = answer.status === 0 ? JSON.parse(answer.stdout) : undefined
-      return pod !== undefined && holds(pod) ? pod : undefined
-    }, patienceMs)
+    eventually(
+      what,
+      async () => {
+        const answer = await cluster.kubectl.run(['get', 'pod', name, '-o', 'json', '--request-timeout=5s'])
+        const pod: Pod | undefined = answer.status === 0 ? JSON.parse(answer.stdout) : undefined
+        return pod !== undefined && holds(pod) ? pod : undefined
+      },
+      patienceMs,
+    )
   async function writesOn(name: string): Promise<void> {
     const before = count(name, 'beat')
     await eventually('further writes', () => count(name, 'beat') > before + 5, patienceMs)
@@ -87,7 +93,8 @@ describe('e2e / unattended / tied Pods', function () {
   })
 
   it('a person who goes on from a copy is warned, and the old Pod ends when its machine is back', async () => {
-    const copies = async () => JSON.parse((await shoal('volume', 'copies', 'default/data-db-0', '--json')).stdout).copies
+    const copies = async () =>
+      JSON.parse((await shoal('volume', 'copies', 'default/data-db-0', '--json')).stdout).copies
     await eventually('a copy', async () => (await copies()).length > 0, patienceMs)
     await cluster.local.setLink(home, false)
     await until('it is not ready', 'db-0', (pod) => !isPodReady(pod))

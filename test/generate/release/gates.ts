@@ -11,11 +11,19 @@ interface Stage {
 export const minorOf = (release: string): number => Number(release.split('.')[1])
 
 function stagesIn(source: string): ReadonlyMap<string, readonly Stage[]> {
-  const named = new Map([...source.matchAll(/^\t(\w+) +(?:featuregate\.Feature +)?= "(\w+)"/gm)].map(([, constant, name]) => [constant, name]))
+  const named = new Map(
+    [...source.matchAll(/^\t(\w+) +(?:featuregate\.Feature +)?= "(\w+)"/gm)].map(([, constant, name]) => [
+      constant,
+      name,
+    ]),
+  )
   const entries = source.matchAll(/^\t(?:\w+\.)?(\w+): \{\n((?:\t\t.*\n|\n)+?)\t\},/gm)
   const gates = [...entries].map(([, constant = '', body = '']): [string, Stage[]] => {
     const stages = body.matchAll(/MustParse\("1\.(\d+)"\), Default: (true|false)/g)
-    return [named.get(constant) ?? constant, [...stages].map(([, minor, isOn]) => ({ minor: Number(minor), isOn: isOn === 'true' }))]
+    return [
+      named.get(constant) ?? constant,
+      [...stages].map(([, minor, isOn]) => ({ minor: Number(minor), isOn: isOn === 'true' })),
+    ]
   })
   return new Map(gates.filter(([, stages]) => stages.length > 0))
 }

@@ -44,7 +44,9 @@ export interface GoDeclarations {
 
 /** The values of all markers of that name; an empty text for one without a value. */
 export function markerValues(markers: Markers, name: string): readonly string[] {
-  return markers.filter((marker) => marker === name || marker.startsWith(`${name}=`)).map((marker) => marker.slice(name.length + 1))
+  return markers
+    .filter((marker) => marker === name || marker.startsWith(`${name}=`))
+    .map((marker) => marker.slice(name.length + 1))
 }
 
 /** Import paths by the names under which the file knows them. */
@@ -71,7 +73,10 @@ export function readGoFile(importPath: string, source: string): GoDeclarations {
   const text = source.replaceAll(/^\/\*.*?\*\/$/gms, '')
   const imports = importsOf(text)
   const qualify = (type: string): string =>
-    type.replaceAll(/\b(?:(\w+)\.)?([A-Z]\w*)/g, (_, alias: string | undefined, name: string) => `${imports.get(alias ?? '') ?? importPath}.${name}`)
+    type.replaceAll(
+      /\b(?:(\w+)\.)?([A-Z]\w*)/g,
+      (_, alias: string | undefined, name: string) => `${imports.get(alias ?? '') ?? importPath}.${name}`,
+    )
   const types: GoType[] = []
   const constants: GoConstant[] = []
   let markers: string[] = []
@@ -81,7 +86,8 @@ export function readGoFile(importPath: string, source: string): GoDeclarations {
     if (marker !== undefined) markers.push(marker.trim())
     if (/^\s*(\/\/|$)/.test(line)) continue
     const declared = /^type (\w+) (?:= )?(struct|[\w.*[\]]+)( \{$)?/.exec(line)
-    const constant = /^(?:const |\t)(\w+) +(?:([\w.]+) +)?= (?:(\w+)\()?(?:"(.*?)"|((?:\w+\.)?[A-Z]\w*))\)?(?: *\/\/.*)?$/.exec(line)
+    const constant =
+      /^(?:const |\t)(\w+) +(?:([\w.]+) +)?= (?:(\w+)\()?(?:"(.*?)"|((?:\w+\.)?[A-Z]\w*))\)?(?: *\/\/.*)?$/.exec(line)
     if (fields !== undefined) {
       const field = fieldOf(line, markers, qualify)
       if (field !== undefined) fields.push(field)

@@ -2,24 +2,39 @@
 // which release it exists: while a cluster speaks an older one, that is held back.
 import type { DefinitionRow, FieldRow, Row } from '../facts.ts'
 
-const byKey = <Item>(keyOf: (item: Item) => string) => (a: Item, b: Item): number => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b))
+const byKey =
+  <Item>(keyOf: (item: Item) => string) =>
+  (a: Item, b: Item): number =>
+    Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b))
 const list = (text: string): readonly string[] => (text === '' ? [] : text.split(','))
 
 /** The new rows, each joined with the old one of its key, and after them the old ones that have no successor. */
-export function joined<Item>(old: readonly Item[], fresh: readonly Item[], keyOf: (item: Item) => string, join: (item: Item, before?: Item) => Item = (item) => item): Item[] {
+export function joined<Item>(
+  old: readonly Item[],
+  fresh: readonly Item[],
+  keyOf: (item: Item) => string,
+  join: (item: Item, before?: Item) => Item = (item) => item,
+): Item[] {
   const before = new Map(old.map((item) => [keyOf(item), item]))
   const keys = new Set(fresh.map(keyOf))
   return [...fresh.map((item) => join(item, before.get(keyOf(item)))), ...old.filter((item) => !keys.has(keyOf(item)))]
 }
 
 /** Definitions of both releases, by name. */
-export function joinedDefinitions(old: readonly DefinitionRow[], fresh: readonly DefinitionRow[]): readonly DefinitionRow[] {
+export function joinedDefinitions(
+  old: readonly DefinitionRow[],
+  fresh: readonly DefinitionRow[],
+): readonly DefinitionRow[] {
   const keyOf = (row: DefinitionRow): string => row.definition
   return joined(old, fresh, keyOf).sort(byKey(keyOf))
 }
 
 /** Fields of both releases, by definition and name. Those of a new definition need no mark: the field or kind that leads to it has one. */
-export function joinedFields(old: readonly FieldRow[], fresh: readonly FieldRow[], release: string): readonly FieldRow[] {
+export function joinedFields(
+  old: readonly FieldRow[],
+  fresh: readonly FieldRow[],
+  release: string,
+): readonly FieldRow[] {
   const known = new Set(old.map((row) => row.definition))
   const keyOf = (row: FieldRow): string => `${row.definition} ${row.field}`
   const join = (row: FieldRow, before?: FieldRow): FieldRow => {
@@ -38,9 +53,17 @@ export function joinedFields(old: readonly FieldRow[], fresh: readonly FieldRow[
 }
 
 /** The group, version and name of a resource as one text. */
-export const resourceKey = (row: { readonly group: string; readonly version: string; readonly resource: string }): string => `${row.group}/${row.version}/${row.resource}`
+export const resourceKey = (row: {
+  readonly group: string
+  readonly version: string
+  readonly resource: string
+}): string => `${row.group}/${row.version}/${row.resource}`
 
 /** Resources of both releases. */
-export function joinedResources(old: readonly Row<'resources'>[], fresh: readonly Row<'resources'>[], release: string): readonly Row<'resources'>[] {
+export function joinedResources(
+  old: readonly Row<'resources'>[],
+  fresh: readonly Row<'resources'>[],
+  release: string,
+): readonly Row<'resources'>[] {
   return joined(old, fresh, resourceKey, (row, before) => ({ ...row, since: before?.since ?? release }))
 }

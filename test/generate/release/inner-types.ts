@@ -15,7 +15,12 @@ const roots = [...specs.map((name) => `${inner}.${name}`), `${meta}.ObjectMeta`]
 type Types = ReadonlyMap<string, GoType>
 
 /** Structs that are written as one value, with their zeros. */
-const singleValues = new Map([['Quantity', '"0"'], ['IntOrString', '0'], ['Time', 'null'], ['FieldsV1', 'null']])
+const singleValues = new Map([
+  ['Quantity', '"0"'],
+  ['IntOrString', '0'],
+  ['Time', 'null'],
+  ['FieldsV1', 'null'],
+])
 
 const shortName = (type: string): string => type.slice(type.lastIndexOf('.') + 1)
 const jsonName = (field: GoField | undefined): string => field?.tags.get('json')?.split(',')[0] ?? ''
@@ -48,15 +53,25 @@ function printedFields(types: Types, type: GoType): readonly Printed[] {
     const name = jsonName(twin?.fields.find((other) => other.name === field.name))
     const embedded = field.isEmbedded ? structOf(types, field) : undefined
     // A field without a twin is published in another struct.
-    if (embedded === undefined) return [{ field, path: [name || field.name.replace(/^./, (first) => first.toLowerCase())] }]
-    return printedFields(types, embedded).map((one) => ({ field: one.field, path: name === '' ? one.path : [name, ...one.path] }))
+    if (embedded === undefined)
+      return [{ field, path: [name || field.name.replace(/^./, (first) => first.toLowerCase())] }]
+    return printedFields(types, embedded).map((one) => ({
+      field: one.field,
+      path: name === '' ? one.path : [name, ...one.path],
+    }))
   })
 }
 
 /** Reads the source tree in that folder. */
 export function readInnerTypes(folder: string): readonly Row<'inner'>[] {
-  const folders = new Map([[inner, 'pkg/apis/core'], [published, `staging/src/${published}`], [meta, `staging/src/${meta}`]])
-  const declared = [...folders].flatMap(([name, path]) => readGoFile(name, readFileSync(join(folder, path, 'types.go'), 'utf8')).types)
+  const folders = new Map([
+    [inner, 'pkg/apis/core'],
+    [published, `staging/src/${published}`],
+    [meta, `staging/src/${meta}`],
+  ])
+  const declared = [...folders].flatMap(
+    ([name, path]) => readGoFile(name, readFileSync(join(folder, path, 'types.go'), 'utf8')).types,
+  )
   const types = new Map(declared.map((type) => [type.name, type]))
   const reached = new Set(roots.flatMap((name) => types.get(name) ?? []))
   const found: Row<'inner'>[] = []
@@ -66,7 +81,13 @@ export function readInnerTypes(folder: string): readonly Row<'inner'>[] {
       if (struct !== undefined) reached.add(struct)
       const isOmitted = field.tags.get('json')?.includes('omitempty') === true
       const unset = isOmitted ? '' : zeroOf(types, field.type)
-      found.push({ type: shortName(type.name), name: jsonName(field) || field.name, path: path.join('.'), unset, holds: shortName(struct?.name ?? '') })
+      found.push({
+        type: shortName(type.name),
+        name: jsonName(field) || field.name,
+        path: path.join('.'),
+        unset,
+        holds: shortName(struct?.name ?? ''),
+      })
     }
   }
   return found

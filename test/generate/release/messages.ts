@@ -11,7 +11,11 @@ export const definitionOfMessage = (protoPackage: string, message: string): stri
  * The messages of those packages that have definitions. A field's name in JSON is that of the definition; one that no definition has
  * lies in its parent there, and has no name.
  */
-export function messageTable(protos: readonly string[], definitions: readonly DefinitionRow[], fields: readonly FieldRow[]): readonly Row<'protobuf'>[] {
+export function messageTable(
+  protos: readonly string[],
+  definitions: readonly DefinitionRow[],
+  fields: readonly FieldRow[],
+): readonly Row<'protobuf'>[] {
   const fieldsOf = Map.groupBy(fields, (row) => row.definition)
   const packages = new Set(definitions.map(({ definition }) => definition.replace(/\w+$/, '')))
   const table: Row<'protobuf'>[] = []
@@ -27,7 +31,14 @@ export function messageTable(protos: readonly string[], definitions: readonly De
       const known = fieldsOf.get(definitionOfMessage(name, message))?.map((row) => row.field)
       const inJson = known === undefined ? field : jsonName(field, known)
       const isMap = key !== ''
-      table.push({ package: name, message, number, json_field: inJson, type: isMap ? `${key},${full(type)}` : full(type), label: isMap ? 'map' : label })
+      table.push({
+        package: name,
+        message,
+        number,
+        json_field: inJson,
+        type: isMap ? `${key},${full(type)}` : full(type),
+        label: isMap ? 'map' : label,
+      })
     }
   }
   return table.toSorted((a, b) => Number(a.package > b.package) - Number(a.package < b.package))

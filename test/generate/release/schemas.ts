@@ -10,15 +10,16 @@ const scalars: readonly string[] = ['FieldsV1', 'IntOrString', 'MicroTime', 'Qua
 /** Structs whose JSON is written by hand, and so has nothing to do with their fields. */
 const opaque = /\.(JSON|JSONSchemaPropsOr\w+|Patch)$/
 
-const builtIn: { readonly [type: string]: { readonly type: string; readonly format: string; readonly zero: string } } = {
-  string: { type: 'string', format: '', zero: '""' },
-  bool: { type: 'bool', format: '', zero: 'false' },
-  int: { type: 'int32', format: 'int32', zero: '0' },
-  int32: { type: 'int32', format: 'int32', zero: '0' },
-  int64: { type: 'int64', format: 'int64', zero: '0' },
-  float64: { type: 'double', format: 'double', zero: '0' },
-  '[]byte': { type: 'bytes', format: 'byte', zero: '' },
-}
+const builtIn: { readonly [type: string]: { readonly type: string; readonly format: string; readonly zero: string } } =
+  {
+    string: { type: 'string', format: '', zero: '""' },
+    bool: { type: 'bool', format: '', zero: 'false' },
+    int: { type: 'int32', format: 'int32', zero: '0' },
+    int32: { type: 'int32', format: 'int32', zero: '0' },
+    int64: { type: 'int64', format: 'int64', zero: '0' },
+    float64: { type: 'double', format: 'double', zero: '0' },
+    '[]byte': { type: 'bytes', format: 'byte', zero: '' },
+  }
 
 const lastPart = (name: string): string => name.slice(name.lastIndexOf('.') + 1)
 const scalarOf = (name: string): string => (scalars.includes(lastPart(name)) ? lastPart(name) : '')
@@ -79,7 +80,12 @@ export class Schemas {
 
   /** The row of a struct; `kind` is `group/version/Kind` if it describes one. */
   definition(type: GoType, kind: string): DefinitionRow {
-    return { definition: definitionName(type.name), scalar: scalarOf(type.name), kinds: kind, map_type: one(type.markers, 'structType') }
+    return {
+      definition: definitionName(type.name),
+      scalar: scalarOf(type.name),
+      kinds: kind,
+      map_type: one(type.markers, 'structType'),
+    }
   }
 
   /** The rows of a struct's fields. What only the comparison with the release before can say is left empty. */
@@ -112,7 +118,13 @@ export class Schemas {
     const type = this.#known(name)
     if (type.underlying !== 'struct') return { ...this.#shape(type.underlying), values: this.#valuesOf(type) }
     const isWhole = scalarOf(name) !== '' || opaque.test(name)
-    return { type: scalarOf(name) || definitionName(name), format: '', zero: isWhole ? '' : '{}', values: [], struct: type }
+    return {
+      type: scalarOf(name) || definitionName(name),
+      format: '',
+      zero: isWhole ? '' : '{}',
+      values: [],
+      struct: type,
+    }
   }
 
   /** The type as Go's messages call it, `[]v1.Capability`, if it has a name of its own for a plain type, a list or a map. */
@@ -124,12 +136,17 @@ export class Schemas {
 
   #valuesOf(type: GoType): readonly string[] {
     if (!has(type.markers, 'enum') && !has(type.markers, 'k8s:enum')) return []
-    const values = this.#constants.filter((constant) => constant.type === type.name).map(({ name }) => this.#textOf(name))
+    const values = this.#constants
+      .filter((constant) => constant.type === type.name)
+      .map(({ name }) => this.#textOf(name))
     return [...new Set(values)].sort()
   }
 
   #textOf(name: string): string {
-    const { value, sameAs } = required(this.#constants.find((each) => each.name === name), `the constant ${name}`)
+    const { value, sameAs } = required(
+      this.#constants.find((each) => each.name === name),
+      `the constant ${name}`,
+    )
     return sameAs === '' ? value : this.#textOf(sameAs)
   }
 

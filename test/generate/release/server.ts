@@ -18,14 +18,20 @@ export interface Server {
 /** The flag that turns on what is on in the release and off in the server. */
 function gateFlag(gates: readonly Row<'gates'>[]): string {
   const help = execFileSync('kube-apiserver', ['--help'], { encoding: 'utf8' })
-  const off = new Set([...help.matchAll(/kube:(\w+)=true\|false \((?:ALPHA|BETA) - default=false\)/g)].map(([, gate]) => gate))
+  const off = new Set(
+    [...help.matchAll(/kube:(\w+)=true\|false \((?:ALPHA|BETA) - default=false\)/g)].map(([, gate]) => gate),
+  )
   const turned = gates.filter(({ gate, on }) => on === '1' && off.has(gate))
   return `--feature-gates=${turned.map(({ gate }) => `${gate}=true`).join()}`
 }
 
 /** Starts `etcd` and `kube-apiserver` of the PATH. */
 export async function startServer(gates: readonly Row<'gates'>[]): Promise<Server> {
-  const plane = await startControlPlane({ replicas: 1, controllers: false, flags: [gateFlag(gates), '--runtime-config=api/beta=true'] })
+  const plane = await startControlPlane({
+    replicas: 1,
+    controllers: false,
+    flags: [gateFlag(gates), '--runtime-config=api/beta=true'],
+  })
   const { ca, certificate, key } = kubeconfigAccess(plane.kubeconfig)
   const dispatcher = new Agent({ connect: { ca, cert: certificate, key } })
   const origin = `https://${plane.servers[0]?.host}:${plane.servers[0]?.port}`

@@ -10,16 +10,26 @@ import { messageTable } from './messages.ts'
 import { Schemas } from './schemas.ts'
 
 const staging = 'staging/src'
-const apiPackages = ['k8s.io/api/*/v[0-9]', 'k8s.io/apiextensions-apiserver/pkg/apis/*/v[0-9]', 'k8s.io/kube-aggregator/pkg/apis/*/v[0-9]']
+const apiPackages = [
+  'k8s.io/api/*/v[0-9]',
+  'k8s.io/apiextensions-apiserver/pkg/apis/*/v[0-9]',
+  'k8s.io/kube-aggregator/pkg/apis/*/v[0-9]',
+]
 /** What a server sends to others or answers in discovery, and does not serve as a resource. */
 const noResources = /\/(admission|apidiscovery)\//
 const machinery = 'k8s.io/apimachinery/pkg'
-const sharedPackages = ['apis/meta/v1', 'api/resource', 'runtime', 'types', 'util/intstr', 'version'].map((path) => `${machinery}/${path}`)
+const sharedPackages = ['apis/meta/v1', 'api/resource', 'runtime', 'types', 'util/intstr', 'version'].map(
+  (path) => `${machinery}/${path}`,
+)
 const sharedKinds = ['APIGroup', 'APIGroupList', 'APIResourceList', 'APIVersions', 'Status']
 const sharedTypes = [...['DeleteOptions', 'Patch', 'WatchEvent'].map((name) => `apis/meta/v1.${name}`), 'version.Info']
 /** Kinds that no client is generated for, because they are the body of a subresource. */
 const bodies = /(\.Binding|\.Eviction|\.Scale|authentication\/\w+\.TokenRequest)$/
-const gateFiles = ['pkg/features/kube_features.go', `${staging}/k8s.io/*/pkg/features/kube_features.go`, `${staging}/k8s.io/component-base/zpages/features/kube_features.go`]
+const gateFiles = [
+  'pkg/features/kube_features.go',
+  `${staging}/k8s.io/*/pkg/features/kube_features.go`,
+  `${staging}/k8s.io/component-base/zpages/features/kube_features.go`,
+]
 
 /** The tables that the sources alone give. */
 export interface Published {
@@ -33,7 +43,9 @@ const packageOf = (goName: string): string => goName.slice(0, goName.lastIndexOf
 
 /** `group/version/Kind` by type, of all that clients can ask for or send. */
 function kindsOf(schemas: Schemas, constants: GoDeclarations['constants']): ReadonlyMap<GoType, string> {
-  const groups = new Map(constants.filter(({ name }) => name.endsWith('.GroupName')).map(({ name, value }) => [packageOf(name), value]))
+  const groups = new Map(
+    constants.filter(({ name }) => name.endsWith('.GroupName')).map(({ name, value }) => [packageOf(name), value]),
+  )
   const hasClient = (name: string): boolean => markerValues(schemas.find(name)?.markers ?? [], 'genclient').length > 0
   const kinds = new Map<GoType, string>()
   for (const type of schemas.all()) {
@@ -49,17 +61,38 @@ function kindsOf(schemas: Schemas, constants: GoDeclarations['constants']): Read
 /** Reads the source tree in that folder. */
 export function readSources(folder: string, release: string): Published {
   const root = join(folder, staging)
-  const packages = globSync([...apiPackages, ...sharedPackages], { cwd: root }).filter((path) => !noResources.test(path)).sort()
-  if (packages.length === 0) throw new Error(`${folder} has no ${staging}/k8s.io/api; name a source tree of Kubernetes, as CONTRIBUTING.md says.`)
-  const filesOf = (ending: string): string[] => globSync(packages.map((path) => `${path}/*${ending}`), { cwd: root }).sort()
+  const packages = globSync([...apiPackages, ...sharedPackages], { cwd: root })
+    .filter((path) => !noResources.test(path))
+    .sort()
+  if (packages.length === 0)
+    throw new Error(
+      `${folder} has no ${staging}/k8s.io/api; name a source tree of Kubernetes, as CONTRIBUTING.md says.`,
+    )
+  const filesOf = (ending: string): string[] =>
+    globSync(
+      packages.map((path) => `${path}/*${ending}`),
+      { cwd: root },
+    ).sort()
   const textOf = (file: string): string => readFileSync(join(root, file), 'utf8')
-  const files = filesOf('.go').filter((file) => !/_test\.go$|generated/.test(file)).map((file) => readGoFile(dirname(file), textOf(file)))
+  const files = filesOf('.go')
+    .filter((file) => !/_test\.go$|generated/.test(file))
+    .map((file) => readGoFile(dirname(file), textOf(file)))
   const schemas = new Schemas(files)
-  const kinds = kindsOf(schemas, files.flatMap(({ constants }) => constants))
+  const kinds = kindsOf(
+    schemas,
+    files.flatMap(({ constants }) => constants),
+  )
   const shared = sharedTypes.flatMap((name) => schemas.find(`${machinery}/${name}`) ?? [])
   const types = schemas.reachedFrom([...kinds.keys(), ...shared])
   const definitions = types.map((type) => schemas.definition(type, kinds.get(type) ?? ''))
   const fields = types.flatMap((type) => schemas.fields(type))
-  const gateSources = globSync(gateFiles, { cwd: folder }).sort().map((file) => readFileSync(join(folder, file), 'utf8'))
-  return { definitions, fields, protobuf: messageTable(filesOf('.proto').map(textOf), definitions, fields), gates: gateTable(gateSources, release) }
+  const gateSources = globSync(gateFiles, { cwd: folder })
+    .sort()
+    .map((file) => readFileSync(join(folder, file), 'utf8'))
+  return {
+    definitions,
+    fields,
+    protobuf: messageTable(filesOf('.proto').map(textOf), definitions, fields),
+    gates: gateTable(gateSources, release),
+  }
 }

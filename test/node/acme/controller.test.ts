@@ -19,7 +19,16 @@ describe('acme / controller', () => {
   before(async () => {
     const profiles = { shortlived: { description: 'six days', validityPeriod: 6 * 86_400 } }
     rig = await Rig.start({ config: { profiles, domainBlocklist: ['forbidden.test'] } })
-    const { status, said } = await rig.shoal('acme', 'setup', '--email', 'me@example.test', '--agree-terms', '--profile', 'shortlived', ...rig.flags)
+    const { status, said } = await rig.shoal(
+      'acme',
+      'setup',
+      '--email',
+      'me@example.test',
+      '--agree-terms',
+      '--profile',
+      'shortlived',
+      ...rig.flags,
+    )
     equal(status, 0, said)
   })
   beforeEach(async () => {
@@ -47,21 +56,41 @@ describe('acme / controller', () => {
     return certificate
   }
 
-  const namesIn = async (name: string): Promise<readonly string[] | undefined> => (await certificateIn(name)).subjectAltName?.replaceAll('DNS:', '').split(', ').toSorted()
+  const namesIn = async (name: string): Promise<readonly string[] | undefined> =>
+    (await certificateIn(name)).subjectAltName?.replaceAll('DNS:', '').split(', ').toSorted()
 
   it('fills the Secrets of Ingresses and Gateways, and one of its own for a host that names none', async () => {
     await serve('plain', ['plain.test'])
     await serve('named', ['a.named.test', 'b.named.test'], [{ secretName: 'named' }])
     await rig.pebble.point('gate.test', '127.0.0.1')
     await rig.client.resource(gateways).create(gatewayOf('gate', 'gate.test'))
-    const [{ notAfter = '' }] = [await rig.host('plain.test'), await rig.host('a.named.test'), await rig.host('gate.test')]
-    deepEqual(await Promise.all(['shoal-tls.plain.test', 'named', 'gate'].map(namesIn)), [['plain.test'], ['a.named.test', 'b.named.test'], ['gate.test']])
+    const [{ notAfter = '' }] = [
+      await rig.host('plain.test'),
+      await rig.host('a.named.test'),
+      await rig.host('gate.test'),
+    ]
+    deepEqual(await Promise.all(['shoal-tls.plain.test', 'named', 'gate'].map(namesIn)), [
+      ['plain.test'],
+      ['a.named.test', 'b.named.test'],
+      ['gate.test'],
+    ])
     equal(issued(), 3)
     await eventually('the event', () => reasons().includes('plain CertificateIssued'))
-    deepEqual(reasons().filter((reason) => reason.startsWith('plain')), ['plain CertificateOrdered', 'plain CertificateIssued'])
-    match(await rig.metrics.text(), new RegExp(`expiration_timestamp_seconds{namespace="default",secret="shoal-tls.plain.test"} ${Date.parse(notAfter) / 1_000}`))
+    deepEqual(
+      reasons().filter((reason) => reason.startsWith('plain')),
+      ['plain CertificateOrdered', 'plain CertificateIssued'],
+    )
+    match(
+      await rig.metrics.text(),
+      new RegExp(
+        `expiration_timestamp_seconds{namespace="default",secret="shoal-tls.plain.test"} ${Date.parse(notAfter) / 1_000}`,
+      ),
+    )
     match((await rig.shoal('acme', 'status')).said, /^plain\.test +valid +\d{4}-.* default\/shoal-tls\.plain\.test$/m)
-    await eventually('the key of the order to go', () => rig.store.orderKey({ namespace: 'default', secret: 'named' }) === '')
+    await eventually(
+      'the key of the order to go',
+      () => rig.store.orderKey({ namespace: 'default', secret: 'named' }) === '',
+    )
   })
 
   it('orders nothing for names that do not lead to the cluster, says where they lead, and goes on once they do', async () => {
@@ -71,10 +100,19 @@ describe('acme / controller', () => {
       await rig.pebble.point('other.test', '127.0.0.2')
       await rig.pebble.point('stale.test', '127.0.0.1', '::1')
       await rig.pebble.tellDns('set-servfail', { host: 'broken.test' })
-      await rig.client.resource(ingresses).create(ingressOf('wrong', ['other.test', 'stale.test', 'absent.test', 'broken.test', '*.wild.test']))
-      const told = async (host: string): Promise<string> => (await rig.host(host, ({ state }) => state === 'blocked')).problem?.message ?? ''
-      match(await told('other.test'), /^The A record of other\.test leads to 127\.0\.0\.2, where another server answers on port 80 \(status 403\)/)
-      match(await told('stale.test'), /^The AAAA record of stale\.test leads to ::1, where nothing answers .* Remove that record/)
+      await rig.client
+        .resource(ingresses)
+        .create(ingressOf('wrong', ['other.test', 'stale.test', 'absent.test', 'broken.test', '*.wild.test']))
+      const told = async (host: string): Promise<string> =>
+        (await rig.host(host, ({ state }) => state === 'blocked')).problem?.message ?? ''
+      match(
+        await told('other.test'),
+        /^The A record of other\.test leads to 127\.0\.0\.2, where another server answers on port 80 \(status 403\)/,
+      )
+      match(
+        await told('stale.test'),
+        /^The AAAA record of stale\.test leads to ::1, where nothing answers .* Remove that record/,
+      )
       match(await told('absent.test'), /^DNS has no A or AAAA record for absent\.test/)
       match(await told('broken.test'), /^DNS does not say where broken\.test leads .*ESERVFAIL/)
       match(await told('*.wild.test'), /is a wildcard/)
@@ -90,8 +128,11 @@ describe('acme / controller', () => {
   })
 
   it('follows a CDN that sends the check to HTTPS, and believes the settings of a router that it cannot pass', async () => {
-    const cdn = createServer(({ url }, answer) => answer.writeHead(301, { location: `https://cdn.test${url}` }).end()).listen(rig.ports.http, '127.0.0.3')
-    rig.meddler = (asked, pass) => (asked.path === '/order-plz' ? Promise.resolve(refusal(403, 'unauthorized', 'this far')) : pass())
+    const cdn = createServer(({ url }, answer) =>
+      answer.writeHead(301, { location: `https://cdn.test${url}` }).end(),
+    ).listen(rig.ports.http, '127.0.0.3')
+    rig.meddler = (asked, pass) =>
+      asked.path === '/order-plz' ? Promise.resolve(refusal(403, 'unauthorized', 'this far')) : pass()
     try {
       await Promise.all([once(cdn, 'listening'), rig.secureAt('127.0.0.3')])
       await rig.pebble.point('cdn.test', '127.0.0.3')
@@ -113,7 +154,10 @@ describe('acme / controller', () => {
     await serve('mixed', ['good.test', 'closed.test', 'forbidden.test'], [{ secretName: 'mixed' }])
     await rig.host('good.test')
     deepEqual(await namesIn('mixed'), ['good.test'])
-    match((await rig.host('forbidden.test', ({ state }) => state === 'blocked')).problem?.message ?? '', /refuses forbidden\.test: .*forbidden domain/)
+    match(
+      (await rig.host('forbidden.test', ({ state }) => state === 'blocked')).problem?.message ?? '',
+      /refuses forbidden\.test: .*forbidden domain/,
+    )
     const { problem } = await rig.host('closed.test', ({ state }) => state === 'blocked')
     match(problem?.message ?? '', /could not validate closed\.test: .*404/)
     await rig.takeOver()
@@ -121,11 +165,17 @@ describe('acme / controller', () => {
     rig.jumpTo(problem?.retryAt)
     await rig.host('closed.test')
     deepEqual(await namesIn('mixed'), ['closed.test', 'good.test'])
-    ok((rig.orders.findLast(({ payload }) => payload.includes('closed.test'))?.atMs ?? 0) >= Date.parse(problem?.retryAt ?? ''))
+    ok(
+      (rig.orders.findLast(({ payload }) => payload.includes('closed.test'))?.atMs ?? 0) >=
+        Date.parse(problem?.retryAt ?? ''),
+    )
   })
 
   it('keeps to Retry-After through a takeover, a retry, and an Ingress that is made anew', async () => {
-    rig.meddler = (asked, pass) => (asked.path === '/order-plz' ? Promise.resolve(refusal(429, 'rateLimited', 'too many orders', { 'retry-after': '7200' })) : pass())
+    rig.meddler = (asked, pass) =>
+      asked.path === '/order-plz'
+        ? Promise.resolve(refusal(429, 'rateLimited', 'too many orders', { 'retry-after': '7200' }))
+        : pass()
     await serve('limited', ['limited.test'])
     const { problem } = await rig.host('limited.test', ({ state }) => state === 'blocked')
     equal(problem?.reason, 'RateLimited')
@@ -144,7 +194,11 @@ describe('acme / controller', () => {
     ok((second?.atMs ?? 0) - (first?.atMs ?? 0) >= 7_200_000)
   })
 
-  for (const [what, path] of [['answers a challenge', '/chalZ/'], ['asks for the certificate', '/finalize-order/'], ['fetches it', '/certZ/']] as const) {
+  for (const [what, path] of [
+    ['answers a challenge', '/chalZ/'],
+    ['asks for the certificate', '/finalize-order/'],
+    ['fetches it', '/certZ/'],
+  ] as const) {
     it(`goes on with the order of a peer that dies as it ${what}`, async () => {
       const host = `${path.replaceAll('/', '').toLowerCase()}.test`
       const dying = Promise.withResolvers<void>()
@@ -164,9 +218,16 @@ describe('acme / controller', () => {
   }
 
   it('keeps its order through an outage of the authority', async () => {
-    rig.meddler = (asked, pass) => (asked.path.startsWith('/finalize') ? Promise.resolve({ status: 503, headers: {}, body: '<h1>Maintenance</h1>' }) : pass())
+    rig.meddler = (asked, pass) =>
+      asked.path.startsWith('/finalize')
+        ? Promise.resolve({ status: 503, headers: {}, body: '<h1>Maintenance</h1>' })
+        : pass()
     await serve('outage', ['outage.test'])
-    match((await rig.host('outage.test', ({ problem }) => problem?.message.includes('503') === true)).problem?.message ?? '', /not available/)
+    match(
+      (await rig.host('outage.test', ({ problem }) => problem?.message.includes('503') === true)).problem?.message ??
+        '',
+      /not available/,
+    )
     rig.meddler = (_asked, pass) => pass()
     await rig.host('outage.test')
     deepEqual([rig.orders.length, issued()], [1, 1])
@@ -174,11 +235,21 @@ describe('acme / controller', () => {
 
   it('renews when the authority says so, and names what it replaces', async () => {
     await serve('early', ['early.test'])
-    const before = await eventually('renewal information', () => [recordOf('shoal-tls.early.test')?.issued].find((one) => one?.askAt !== undefined), 45_000)
+    const before = await eventually(
+      'renewal information',
+      () => [recordOf('shoal-tls.early.test')?.issued].find((one) => one?.askAt !== undefined),
+      45_000,
+    )
     const first = await certificateIn('shoal-tls.early.test')
-    notEqual(Date.parse(before.renewAt), Math.floor((first.validToDate.getTime() * 2 + first.validFromDate.getTime()) / 3_000) * 1_000)
+    notEqual(
+      Date.parse(before.renewAt),
+      Math.floor((first.validToDate.getTime() * 2 + first.validFromDate.getTime()) / 3_000) * 1_000,
+    )
     const suggestedWindow = { start: new Date(Date.now() - dayMs), end: new Date() }
-    await rig.pebble.manage('set-renewal-info/', { certificate: first.toString(), ariResponse: JSON.stringify({ suggestedWindow }) })
+    await rig.pebble.manage('set-renewal-info/', {
+      certificate: first.toString(),
+      ariResponse: JSON.stringify({ suggestedWindow }),
+    })
     rig.jumpTo(before.askAt)
     await eventually('another certificate', () => recordOf('shoal-tls.early.test')?.issued?.id !== before.id, 45_000)
     match(rig.orders.at(-1)?.payload ?? '', new RegExp(`"replaces":"${before.id}"`))
@@ -192,11 +263,18 @@ describe('acme / controller', () => {
       return asked.path === '/dir' ? { ...relayed, body: relayed.body.replace('renewalInfo"', 'other"') } : relayed
     }
     await serve('short', ['short.test'])
-    const before = await eventually('the question', () => [recordOf('shoal-tls.short.test')?.issued].find((one) => one?.askAt !== undefined), 45_000)
+    const before = await eventually(
+      'the question',
+      () => [recordOf('shoal-tls.short.test')?.issued].find((one) => one?.askAt !== undefined),
+      45_000,
+    )
     ok(Math.abs(Date.parse(before.renewAt) - Date.parse(before.notBefore) - 4 * dayMs) <= 1_000)
     rig.jumpTo(before.renewAt)
     await eventually('another certificate', () => recordOf('shoal-tls.short.test')?.issued?.id !== before.id, 45_000)
-    deepEqual(JSON.parse(rig.orders[1]?.payload ?? ''), { identifiers: [{ type: 'dns', value: 'short.test' }], profile: 'shortlived' })
+    deepEqual(JSON.parse(rig.orders[1]?.payload ?? ''), {
+      identifiers: [{ type: 'dns', value: 'short.test' }],
+      profile: 'shortlived',
+    })
   })
 
   it("orders anew for a Secret that is deleted, and leaves one alone that has become somebody else's", async () => {
@@ -211,12 +289,18 @@ describe('acme / controller', () => {
     rig.clock.advance(10 * dayMs)
     await eventually('that it is forgotten', () => recordOf('taken') === undefined)
     deepEqual([(await rig.client.resource(secrets).get('taken', 'default')).data, issued()], [data, 2])
-    await eventually("the end of Shoal's own that nobody wants", () => rig.store.secrets.cache.get('default/named') === undefined)
+    await eventually(
+      "the end of Shoal's own that nobody wants",
+      () => rig.store.secrets.cache.get('default/named') === undefined,
+    )
   })
 
   it('says that a quota refuses the Secret, and writes the same certificate once there is room', async () => {
     const quotas = rig.client.resource(resourceQuotas)
-    const quota = await quotas.create({ metadata: { namespace: 'default', name: 'none' }, spec: { hard: { secrets: '0' } } })
+    const quota = await quotas.create({
+      metadata: { namespace: 'default', name: 'none' },
+      spec: { hard: { secrets: '0' } },
+    })
     await quotas.updateStatus({ ...quota, status: { hard: { secrets: '0' }, used: { secrets: '0' } } })
     await serve('full', ['full.test'])
     const { problem } = await rig.host('full.test', (one) => one.problem?.reason === 'SecretRefused')

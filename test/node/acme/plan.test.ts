@@ -1,7 +1,16 @@
 // The decisions about one certificate, over days and months that no real authority would wait for.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import fc from 'fast-check'
-import { afterCheck, afterFault, afterIssue, currentRecord, nextStep, pauseToShare, type Situation, withOrder } from '../../../node/acme/plan.ts'
+import {
+  afterCheck,
+  afterFault,
+  afterIssue,
+  currentRecord,
+  nextStep,
+  pauseToShare,
+  type Situation,
+  withOrder,
+} from '../../../node/acme/plan.ts'
 import { type Finding, obstacleIn, triedByAuthority } from '../../../node/acme/reachability.ts'
 import { issuedFrom, withWindow } from '../../../node/acme/renewal.ts'
 import { retryAfterMs, validationFailed } from '../../../node/acme/waits.ts'
@@ -24,7 +33,11 @@ function issuedAt(atMs: number, days: number, hosts: readonly string[], id = Str
 }
 
 /** The times of all orders for one name within so long, if `outcome` says how each ends. */
-function orderTimes(withinMs: number, outcome: (record: CertificateRecord, nowMs: number) => CertificateRecord, keepsSecret = true): readonly number[] {
+function orderTimes(
+  withinMs: number,
+  outcome: (record: CertificateRecord, nowMs: number) => CertificateRecord,
+  keepsSecret = true,
+): readonly number[] {
   const times: number[] = []
   let record: CertificateRecord | undefined
   for (let nowMs = startMs; nowMs < startMs + withinMs;) {
@@ -40,7 +53,10 @@ function orderTimes(withinMs: number, outcome: (record: CertificateRecord, nowMs
       continue
     }
     const checked = afterCheck(record, new Map([['a.example.org', undefined]]), situation)
-    record = checked.names.length === 0 ? checked.record : outcome(withOrder(checked.record, 'order', checked.names, nowMs), nowMs)
+    record =
+      checked.names.length === 0
+        ? checked.record
+        : outcome(withOrder(checked.record, 'order', checked.names, nowMs), nowMs)
     if (checked.names.length > 0) times.push(nowMs - startMs)
   }
   return times
@@ -48,7 +64,12 @@ function orderTimes(withinMs: number, outcome: (record: CertificateRecord, nowMs
 
 describe('acme / plan', () => {
   it("a name that never validates stays below Let's Encrypt's five failures an hour, and is still tried four times a day", () => {
-    const fault = { type: validationFailed, detail: '', isOutage: false, subproblems: [{ host: 'a.example.org', detail: 'timeout' }] }
+    const fault = {
+      type: validationFailed,
+      detail: '',
+      isOutage: false,
+      subproblems: [{ host: 'a.example.org', detail: 'timeout' }],
+    }
     const times = orderTimes(30 * dayMs, (record, nowMs) => afterFault(record, fault, record.hosts, nowMs))
     ok(times.every((ms, i) => (times[i + 4] ?? Number.POSITIVE_INFINITY) - ms > hourMs))
     equal(times.filter((ms) => ms >= 29 * dayMs).length, 4)
@@ -56,14 +77,25 @@ describe('acme / plan', () => {
 
   it('renews after two thirds, whatever the lifetime', () => {
     for (const days of [0.25, 6, 45, 90]) {
-      const times = orderTimes(4 * days * dayMs, (record, nowMs) => afterIssue(record, issuedAt(nowMs, days, record.hosts), nowMs))
-      deepEqual(times, [0, 1, 2, 3, 4, 5].map((n) => n * days * 16 * hourMs))
+      const times = orderTimes(4 * days * dayMs, (record, nowMs) =>
+        afterIssue(record, issuedAt(nowMs, days, record.hosts), nowMs),
+      )
+      deepEqual(
+        times,
+        [0, 1, 2, 3, 4, 5].map((n) => n * days * 16 * hourMs),
+      )
     }
   })
 
   it('a Secret that is deleted again and again, or a clock that is months ahead, costs four certificates a week', () => {
-    const deleted = orderTimes(7 * dayMs, (record, nowMs) => afterIssue(record, issuedAt(nowMs, 90, record.hosts), nowMs), false)
-    const ahead = orderTimes(7 * dayMs, (record, nowMs) => afterIssue(record, issuedAt(nowMs - 80 * dayMs, 90, record.hosts), nowMs))
+    const deleted = orderTimes(
+      7 * dayMs,
+      (record, nowMs) => afterIssue(record, issuedAt(nowMs, 90, record.hosts), nowMs),
+      false,
+    )
+    const ahead = orderTimes(7 * dayMs, (record, nowMs) =>
+      afterIssue(record, issuedAt(nowMs - 80 * dayMs, 90, record.hosts), nowMs),
+    )
     deepEqual([deleted.length, ahead.length], [4, 4])
   })
 
@@ -73,7 +105,10 @@ describe('acme / plan', () => {
     const record = currentRecord(undefined, situationOf(hosts, wrongMs, held))
     const situation = situationOf(hosts, nowMs, held)
     const stepAfter = (spoilt: CertificateRecord): string => nextStep(currentRecord(spoilt, situation), situation).kind
-    equal(stepAfter(afterFault(record, { type: '', detail: 'certificate has expired', isOutage: true }, hosts, wrongMs)), 'check')
+    equal(
+      stepAfter(afterFault(record, { type: '', detail: 'certificate has expired', isOutage: true }, hosts, wrongMs)),
+      'check',
+    )
     equal(stepAfter(withOrder(record, 'order', hosts, wrongMs)), 'follow')
     equal(stepAfter({ ...record, issued: withWindow(held, undefined, undefined, wrongMs) }), 'askRenewal')
     deepEqual(currentRecord(afterIssue(record, held, wrongMs), situation).history, [])
@@ -82,8 +117,16 @@ describe('acme / plan', () => {
   it("the authority's wait holds for other certificates if it is about the account or its own load, and never for a limit of names", () => {
     const situation = situationOf(['a.example.org'], startMs)
     const waitOfOtherMs = (detail: string, isOutage = false): number => {
-      const refused = afterFault(currentRecord(undefined, situation), { type: 'rateLimited', detail, isOutage, retryAfter: '7200' }, ['a.example.org'], startMs)
-      const other = { ...situationOf(['b.example.net'], startMs), account: { ...account, pause: pauseToShare(refused, account, startMs) } }
+      const refused = afterFault(
+        currentRecord(undefined, situation),
+        { type: 'rateLimited', detail, isOutage, retryAfter: '7200' },
+        ['a.example.org'],
+        startMs,
+      )
+      const other = {
+        ...situationOf(['b.example.net'], startMs),
+        account: { ...account, pause: pauseToShare(refused, account, startMs) },
+      }
       equal(pauseToShare(refused, other.account, startMs), undefined)
       const step = nextStep(currentRecord(undefined, other), other)
       return step.kind === 'wait' ? step.untilMs - startMs : 0
@@ -98,16 +141,28 @@ describe('acme / plan', () => {
     const hosts = ['a.example.org', 'b.example.org']
     const namesAt = (day: number): readonly string[] => {
       const situation = situationOf(hosts, startMs + day * dayMs, issuedAt(startMs, 90, hosts))
-      return afterCheck(currentRecord(undefined, situation), new Map([['a.example.org', undefined], ['b.example.org', elsewhere]]), situation).names
+      return afterCheck(
+        currentRecord(undefined, situation),
+        new Map([
+          ['a.example.org', undefined],
+          ['b.example.org', elsewhere],
+        ]),
+        situation,
+      ).names
     }
     deepEqual([namesAt(61), namesAt(76)], [[], ['a.example.org']])
   })
 
   it('a name that is added costs another its certificate only after that has failed for an hour', () => {
-    const found = new Map([['a.example.org', elsewhere], ['b.example.org', undefined]])
-    const at = (ms: number): Situation => situationOf([...found.keys()], startMs + ms, issuedAt(startMs, 90, ['a.example.org']))
+    const found = new Map([
+      ['a.example.org', elsewhere],
+      ['b.example.org', undefined],
+    ])
+    const at = (ms: number): Situation =>
+      situationOf([...found.keys()], startMs + ms, issuedAt(startMs, 90, ['a.example.org']))
     const first = afterCheck(currentRecord(undefined, at(0)), found, at(0))
-    const namesAt = (ms: number): readonly string[] => afterCheck(currentRecord(first.record, at(ms)), found, at(ms)).names
+    const namesAt = (ms: number): readonly string[] =>
+      afterCheck(currentRecord(first.record, at(ms)), found, at(ms)).names
     deepEqual([first.names, namesAt(hourMs / 2), namesAt(hourMs)], [[], [], ['b.example.org']])
   })
 
@@ -115,37 +170,57 @@ describe('acme / plan', () => {
     const hosts = ['nas.local', 'printer', ...Array.from({ length: 101 }, (_, i) => `${i}.example.org`)]
     const situation = situationOf(hosts, startMs)
     const record = currentRecord(undefined, situation)
-    deepEqual(record.problems.map(({ host, reason }) => `${host} ${reason}`), ['nas.local NameNotPublic', 'printer NameNotPublic', '100.example.org TooManyNames'])
+    deepEqual(
+      record.problems.map(({ host, reason }) => `${host} ${reason}`),
+      ['nas.local NameNotPublic', 'printer NameNotPublic', '100.example.org TooManyNames'],
+    )
     deepEqual(nextStep(record, situation), { kind: 'check', hosts: hosts.slice(2, 102) })
   })
 
   it('a refusal that names one host does not blame another whose name it contains', () => {
     const situation = situationOf(['a.example.org', 'example.org'], startMs)
     const record = currentRecord(undefined, situation)
-    const refused = afterFault(record, { type: 'rejectedIdentifier', detail: 'Cannot issue for "a.example.org".', isOutage: false }, record.hosts, startMs)
+    const refused = afterFault(
+      record,
+      { type: 'rejectedIdentifier', detail: 'Cannot issue for "a.example.org".', isOutage: false },
+      record.hosts,
+      startMs,
+    )
     deepEqual(nextStep(refused, situation), { kind: 'check', hosts: ['example.org'] })
   })
 })
 
 describe('acme / renewal', () => {
   it('chooses a time in the window, always the same, and leaves a tenth of the lifetime', () => {
-    fc.assert(fc.property(fc.string(), fc.integer({ min: -10, max: 100 }), (id, day) => {
-      const window = { startMs: startMs + day * dayMs, endMs: startMs + (day + 2) * dayMs }
-      const first = withWindow(issuedAt(startMs, 90, [], id), window, undefined, startMs)
-      const [renewMs, latestMs] = [Date.parse(first.renewAt), startMs + 81 * dayMs]
-      ok(renewMs >= Math.min(window.startMs, latestMs) && renewMs <= Math.min(window.endMs, latestMs))
-      equal(withWindow(first, window, undefined, startMs + dayMs).renewAt, first.renewAt)
-    }), { seed: 1 })
+    fc.assert(
+      fc.property(fc.string(), fc.integer({ min: -10, max: 100 }), (id, day) => {
+        const window = { startMs: startMs + day * dayMs, endMs: startMs + (day + 2) * dayMs }
+        const first = withWindow(issuedAt(startMs, 90, [], id), window, undefined, startMs)
+        const [renewMs, latestMs] = [Date.parse(first.renewAt), startMs + 81 * dayMs]
+        ok(renewMs >= Math.min(window.startMs, latestMs) && renewMs <= Math.min(window.endMs, latestMs))
+        equal(withWindow(first, window, undefined, startMs + dayMs).renewAt, first.renewAt)
+      }),
+      { seed: 1 },
+    )
   })
 
   it('a window that is none changes nothing, and the next question comes within a minute and a day', () => {
     const issued = issuedAt(startMs, 90, [])
-    for (const endMs of [Number.NaN, startMs]) equal(withWindow(issued, { startMs, endMs }, undefined, startMs).renewAt, issued.renewAt)
-    deepEqual(['0', '999999', undefined].map((header) => Date.parse(withWindow(issued, undefined, header, startMs).askAt ?? '') - startMs), [60_000, dayMs, 6 * hourMs])
+    for (const endMs of [Number.NaN, startMs])
+      equal(withWindow(issued, { startMs, endMs }, undefined, startMs).renewAt, issued.renewAt)
+    deepEqual(
+      ['0', '999999', undefined].map(
+        (header) => Date.parse(withWindow(issued, undefined, header, startMs).askAt ?? '') - startMs,
+      ),
+      [60_000, dayMs, 6 * hourMs],
+    )
   })
 
   it('Retry-After is seconds or a date', () => {
-    deepEqual(['120', 'Thu, 01 Jan 2026 01:00:00 GMT', 'soon', '9'.repeat(30)].map((header) => retryAfterMs(header, startMs)), [120_000, hourMs, undefined, 8 * dayMs])
+    deepEqual(
+      ['120', 'Thu, 01 Jan 2026 01:00:00 GMT', 'soon', '9'.repeat(30)].map((header) => retryAfterMs(header, startMs)),
+      [120_000, hourMs, undefined, 8 * dayMs],
+    )
   })
 })
 
@@ -155,8 +230,16 @@ describe('acme / reachability', () => {
   const silent = (address: string): Finding => ({ address, kind: 'silent', cause: 'ETIMEDOUT' })
 
   it('a peer that is down holds nothing up while another answers; any other wrong address does', () => {
-    const cases = [[answered, silent('192.0.2.2')], [silent('192.0.2.2')], [answered, silent('2001:db8::1')], [answered, { address: '192.0.2.2', kind: 'other', status: 404 }]] as const
-    deepEqual(cases.map((findings) => obstacleIn('a.test', findings, own)?.reason), [undefined, 'PeerNotAnswering', 'NameLeadsElsewhere', 'PeerNotAnswering'])
+    const cases = [
+      [answered, silent('192.0.2.2')],
+      [silent('192.0.2.2')],
+      [answered, silent('2001:db8::1')],
+      [answered, { address: '192.0.2.2', kind: 'other', status: 404 }],
+    ] as const
+    deepEqual(
+      cases.map((findings) => obstacleIn('a.test', findings, own)?.reason),
+      [undefined, 'PeerNotAnswering', 'NameLeadsElsewhere', 'PeerNotAnswering'],
+    )
   })
 
   it('link-local addresses are never tried, and private ones only for a private authority', () => {

@@ -52,15 +52,23 @@ export interface Relayed {
 export type Meddler = (asked: Asked, pass: () => Promise<Relayed>) => Promise<Relayed>
 
 /** A problem document as an answer. */
-export const refusal = (status: number, type: string, detail: string, headers: Relayed['headers'] = {}): Relayed =>
-  ({ status, headers: { 'content-type': 'application/problem+json', ...headers }, body: JSON.stringify({ type: `urn:ietf:params:acme:error:${type}`, detail }) })
+export const refusal = (status: number, type: string, detail: string, headers: Relayed['headers'] = {}): Relayed => ({
+  status,
+  headers: { 'content-type': 'application/problem+json', ...headers },
+  body: JSON.stringify({ type: `urn:ietf:params:acme:error:${type}`, detail }),
+})
 
 const passOn: Meddler = (_asked, pass) => pass()
 
 /** Gives the API the kinds of Gateway API, and accepts their names as the controller of definitions does. */
 async function serveGateways(api: ApiFixture): Promise<void> {
   await bootstrapGatewayApi(api.transport())
-  const conditions = ['NamesAccepted', 'Established'].map((type) => ({ type, status: 'True', reason: 'Test', message: '' }))
+  const conditions = ['NamesAccepted', 'Established'].map((type) => ({
+    type,
+    status: 'True',
+    reason: 'Test',
+    message: '',
+  }))
   for (const definition of gatewayDefinitions) {
     const path = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${stringIn(definition, 'metadata', 'name')}/status`
     const status = { conditions, acceptedNames: objectIn(definition, 'spec', 'names') }
@@ -116,7 +124,14 @@ export class Rig {
 
   /** The flags of `shoal acme setup` for this authority. */
   get flags(): readonly string[] {
-    return ['--directory', this.directory, '--ca', join(this.api.directory, 'relay.pem'), '--dns-server', this.pebble.dnsServer]
+    return [
+      '--directory',
+      this.directory,
+      '--ca',
+      join(this.api.directory, 'relay.pem'),
+      '--dns-server',
+      this.pebble.dnsServer,
+    ]
   }
 
   /** The command; answers its status and all that it printed. */
@@ -125,7 +140,16 @@ export class Rig {
     const say = (line: string): void => void lines.push(line)
     // Whatever a test leaves out, the directory is never the default one.
     const environment = { KUBECONFIG: join(this.api.directory, 'config'), SHOAL_ACME_DIRECTORY: this.directory }
-    const status = await runCli(args, { out: say, err: say, home: this.api.directory, node: '', main: '', environment, options: [], runDaemon: () => Promise.resolve(1) })
+    const status = await runCli(args, {
+      out: say,
+      err: say,
+      home: this.api.directory,
+      node: '',
+      main: '',
+      environment,
+      options: [],
+      runDaemon: () => Promise.resolve(1),
+    })
     return { status, said: lines.join('\n') }
   }
 
@@ -138,12 +162,24 @@ export class Rig {
     const client = createClient(transport)
     const informers = new Informers({ client, clock: systemClock(), logger: silentLogger }, { freeze: true })
     const controller = this.#loader({
-      client, informers, clock, agreedTimeMs: () => clock.wallMs(), membership: new HandMembership(clock), takeover: new HandTakeover(),
-      refuses: () => Promise.resolve(false), catalog: discoveredCatalog(transport, clock), rootCa: '',
-      events: () => ({ event: ({ name }, _type, reason, message) => void this.events.push(`${name} ${reason}: ${message}`) }),
+      client,
+      informers,
+      clock,
+      agreedTimeMs: () => clock.wallMs(),
+      membership: new HandMembership(clock),
+      takeover: new HandTakeover(),
+      refuses: () => Promise.resolve(false),
+      catalog: discoveredCatalog(transport, clock),
+      rootCa: '',
+      events: () => ({
+        event: ({ name }, _type, reason, message) => void this.events.push(`${name} ${reason}: ${message}`),
+      }),
     })
     const failed = (key: string, error: unknown): void => void this.events.push(`${key} failed: ${String(error)}`)
-    const queue = new WorkQueue({ clock, run: (key, signal) => controller.reconcile(key, signal), failed }, { capacity: 100, concurrency: 8, backoffBaseMs: 5, backoffMostMs: 1_000 })
+    const queue = new WorkQueue(
+      { clock, run: (key, signal) => controller.reconcile(key, signal), failed },
+      { capacity: 100, concurrency: 8, backoffBaseMs: 5, backoffMostMs: 1_000 },
+    )
     informers.start()
     await informers.whenSynced()
     const end = controller.watch(queue)
@@ -177,17 +213,29 @@ export class Rig {
   }
 
   /** Waits until a host's certificate is as `holds` wants it. */
-  async host(host: string, holds: (one: HostCertificate) => boolean = ({ state }) => state === 'valid'): Promise<HostCertificate> {
-    const now = (): HostCertificate | undefined => hostCertificates(this.store.configMaps.cache.list(), Date.now()).find((one) => one.host === host)
-    return eventually(`the certificate of ${host}`, () => [now()].find((one) => one !== undefined && holds(one)), 45_000).catch((error: unknown) => {
-      throw new Error(`${JSON.stringify(now())}\n${this.events.join('\n')}\n${this.pebble.log.slice(-2_000)}`, { cause: error })
+  async host(
+    host: string,
+    holds: (one: HostCertificate) => boolean = ({ state }) => state === 'valid',
+  ): Promise<HostCertificate> {
+    const now = (): HostCertificate | undefined =>
+      hostCertificates(this.store.configMaps.cache.list(), Date.now()).find((one) => one.host === host)
+    return eventually(
+      `the certificate of ${host}`,
+      () => [now()].find((one) => one !== undefined && holds(one)),
+      45_000,
+    ).catch((error: unknown) => {
+      throw new Error(`${JSON.stringify(now())}\n${this.events.join('\n')}\n${this.pebble.log.slice(-2_000)}`, {
+        cause: error,
+      })
     })
   }
 
   /** Answers challenges by HTTPS at this address too. */
   async secureAt(address: string): Promise<void> {
     const { certificate, privateKey } = await this.api.serving()
-    const server = createTlsServer({ cert: certificate, key: privateKey }, (incoming, answer) => this.#prove(incoming, answer))
+    const server = createTlsServer({ cert: certificate, key: privateKey }, (incoming, answer) =>
+      this.#prove(incoming, answer),
+    )
     this.#servers.push(server)
     await once(server.listen(this.ports.https, address), 'listening')
   }
@@ -203,7 +251,10 @@ export class Rig {
   async #listen(): Promise<void> {
     const { certificate, privateKey } = await this.api.serving()
     writeFileSync(join(this.api.directory, 'relay.pem'), this.api.authority.certificate)
-    const relay = createTlsServer({ cert: certificate, key: privateKey }, (incoming, answer) => void this.#relay(incoming, answer))
+    const relay = createTlsServer(
+      { cert: certificate, key: privateKey },
+      (incoming, answer) => void this.#relay(incoming, answer),
+    )
     const proxy = createServer((incoming, answer) => this.#prove(incoming, answer))
     this.#servers.push(relay.listen(this.ports.relay, '127.0.0.1'), proxy.listen(this.ports.http, '127.0.0.1'))
     this.#world()
@@ -214,9 +265,14 @@ export class Rig {
   #world(): Parameters<typeof acmeServing>[0] {
     const from = this.#informers
     return {
-      ingresses: from.of(ingresses).cache.list(), ingressClasses: from.of(ingressClasses).cache.list(),
-      gateways: from.of(gateways).cache.list(), gatewayClasses: from.of(gatewayClasses).cache.list(),
-      grants: [], labelsOfNamespace: () => undefined, secret: (key) => this.store.secrets.cache.get(key), claims: new HostClaims([]),
+      ingresses: from.of(ingresses).cache.list(),
+      ingressClasses: from.of(ingressClasses).cache.list(),
+      gateways: from.of(gateways).cache.list(),
+      gatewayClasses: from.of(gatewayClasses).cache.list(),
+      grants: [],
+      labelsOfNamespace: () => undefined,
+      secret: (key) => this.store.secrets.cache.get(key),
+      claims: new HostClaims([]),
     }
   }
 
@@ -236,12 +292,17 @@ export class Rig {
     const asked = { path, atMs: this.clock.wallMs(), payload: Buffer.from(payload, 'base64url').toString() }
     const pass = async (): Promise<Relayed> => {
       const options = { method, headers: incoming.headers, ca: readFileSync(this.pebble.caFile), agent: false }
-      const [own]: IncomingMessage[] = await once(request(new URL(path, this.pebble.directory), options).end(body), 'response')
+      const [own]: IncomingMessage[] = await once(
+        request(new URL(path, this.pebble.directory), options).end(body),
+        'response',
+      )
       const { 'content-length': _, 'transfer-encoding': __, ...headers } = own?.headers ?? {}
       return { status: own?.statusCode ?? 0, headers, body: own === undefined ? '' : await text(own) }
     }
     // Pebble may have been stopped meanwhile.
-    const relayed = await this.meddler(asked, pass).catch((error: unknown) => refusal(502, 'serverInternal', String(error)))
+    const relayed = await this.meddler(asked, pass).catch((error: unknown) =>
+      refusal(502, 'serverInternal', String(error)),
+    )
     if (!relayed.body.includes('badNonce')) this.asked.push(asked)
     answer.writeHead(relayed.status, relayed.headers).end(relayed.body)
   }

@@ -69,7 +69,10 @@ describe('apiserver / storage / decoding', () => {
   it('keeps only the latest of the replaced objects, though history has the bytes of all', () => {
     const agreed = new HeldRounds(systemClock())
     const storage = new Storage({ store: agreed.store, agreed, clock: systemClock() })
-    const version = (revision: number) => ({ value: encodeObject({ metadata: { name: 'web', generation: revision } }), revision })
+    const version = (revision: number) => ({
+      value: encodeObject({ metadata: { name: 'web', generation: revision } }),
+      revision,
+    })
     const untouched = version(1)
     const kept = storage.decode(pods, untouched)
     const versions = Array.from({ length: replacedObjectsKept + 3 }, (_, at) => version(at + 2))
@@ -80,7 +83,10 @@ describe('apiserver / storage / decoding', () => {
     })
     const again = versions.map((stored) => storage.decodeOnce(pods, stored))
     deepEqual(again, decoded)
-    deepEqual(again.flatMap((object, at) => (object === decoded[at] ? [] : [at])), [0, 1])
+    deepEqual(
+      again.flatMap((object, at) => (object === decoded[at] ? [] : [at])),
+      [0, 1],
+    )
     equal(storage.decode(pods, untouched), kept)
   })
 })

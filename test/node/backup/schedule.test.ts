@@ -16,14 +16,23 @@ describe('backup / schedule', () => {
     equal(dueMs(schedule, { to: '/elsewhere', every: '6h', savedMs: hour }, nowMs), 0)
     equal(dueMs(schedule, { to: '/nas', every: '6h', savedMs: hour }, nowMs), 7 * hour)
     equal(dueMs(schedule, { to: '/nas', every: '6h', failedMs: hour }, nowMs), hour + 10 * minute)
-    equal(dueMs(schedule, { to: '/nas', every: '6h', savedMs: hour, failedMs: 7 * hour }, nowMs), 7 * hour + 10 * minute)
+    equal(
+      dueMs(schedule, { to: '/nas', every: '6h', savedMs: hour, failedMs: 7 * hour }, nowMs),
+      7 * hour + 10 * minute,
+    )
     // As often as it can fail, it is not tried more often than it is wanted.
-    equal(dueMs(scheduleIn({ to: '/nas', every: '5m' }), { to: '/nas', every: '5m', failedMs: hour }, nowMs), hour + 5 * minute)
+    equal(
+      dueMs(scheduleIn({ to: '/nas', every: '5m' }), { to: '/nas', every: '5m', failedMs: hour }, nowMs),
+      hour + 5 * minute,
+    )
   })
 
   it('is due at once after a clock that was ahead, and counts from when the last one was begun', () => {
     const of = { to: '/nas', every: '6h' }
-    deepEqual([{ savedMs: 2400 * hour }, { failedMs: 2400 * hour }].map((last) => dueMs(schedule, { ...of, ...last }, nowMs)), [0, 0])
+    deepEqual(
+      [{ savedMs: 2400 * hour }, { failedMs: 2400 * hour }].map((last) => dueMs(schedule, { ...of, ...last }, nowMs)),
+      [0, 0],
+    )
     equal(dueMs(schedule, { ...of, begunMs: hour, savedMs: 2 * hour, lacking: 'one' }, nowMs), 7 * hour)
   })
 
@@ -48,9 +57,20 @@ describe('backup / schedule', () => {
   })
 
   it('finds the newest file, whichever clock was wrong', () => {
-    const file = (cluster: string, made: string, saved = made) => ({ name: backupName(cluster, Date.parse(made)), sizeBytes: 1, savedMs: Date.parse(saved) })
-    const [old, young, ahead] = [file('b', '2026-01-02'), file('a', '2026-01-03'), file('a', '2026-04-01', '2026-01-01')]
-    deepEqual(newestOf([young, old, ahead, { ...old, name: 'shoal-notes.txt' }], Date.parse('2026-01-04')), { name: young.name, ofEach: [young.name, old.name] })
+    const file = (cluster: string, made: string, saved = made) => ({
+      name: backupName(cluster, Date.parse(made)),
+      sizeBytes: 1,
+      savedMs: Date.parse(saved),
+    })
+    const [old, young, ahead] = [
+      file('b', '2026-01-02'),
+      file('a', '2026-01-03'),
+      file('a', '2026-04-01', '2026-01-01'),
+    ]
+    deepEqual(newestOf([young, old, ahead, { ...old, name: 'shoal-notes.txt' }], Date.parse('2026-01-04')), {
+      name: young.name,
+      ofEach: [young.name, old.name],
+    })
     equal(newestOf([young, old], 0).name, young.name)
     deepEqual(newestOf([], 0), { name: undefined, ofEach: [] })
   })

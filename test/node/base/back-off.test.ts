@@ -11,14 +11,23 @@ const jitters = [0, 0.5, 0.999].map((value) => ({ jitter: () => value }))
 describe('base / back-off', () => {
   it('doubles up to its bound, and starts anew after a success', () => {
     const backOff = new BackOff({}, limits)
-    deepEqual(Array.from({ length: 5 }, () => backOff.nextMs()), [300, 600, 1_200, 1_500, 1_500])
+    deepEqual(
+      Array.from({ length: 5 }, () => backOff.nextMs()),
+      [300, 600, 1_200, 1_500, 1_500],
+    )
     backOff.reset()
     equal(backOff.nextMs(), 300)
   })
 
   it('spreads waits below the bound, and above what a server has asked for', () => {
-    deepEqual(jitters.map((clock) => retryWaitMs(clock, limits, 10_000)), [1_500, 1_250, 1_001])
-    deepEqual(jitters.map((clock) => retryWaitMs(clock, limits, 1, tooManyRequests('busy', 4))), [4_000, 4_667, 5_332])
+    deepEqual(
+      jitters.map((clock) => retryWaitMs(clock, limits, 10_000)),
+      [1_500, 1_250, 1_001],
+    )
+    deepEqual(
+      jitters.map((clock) => retryWaitMs(clock, limits, 1, tooManyRequests('busy', 4))),
+      [4_000, 4_667, 5_332],
+    )
   })
 
   it('cuts a Retry-After of a day to a minute, and ignores what is no time', () => {

@@ -2,7 +2,11 @@
 import { deepEqual, equal, ok, rejects, throws } from 'node:assert/strict'
 import { CoalescedRun } from '../../../node/base/coalesced-run.ts'
 import {
-  fatalOnException, isUnexpected, reportingLogger, rethrowAsFatal, withoutFailing,
+  fatalOnException,
+  isUnexpected,
+  reportingLogger,
+  rethrowAsFatal,
+  withoutFailing,
 } from '../../../node/base/exceptions.ts'
 import { HeldWork } from '../../../node/base/held-work.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
@@ -69,7 +73,9 @@ describe('base / exceptions', () => {
     const logger = { ...silentLogger, error: () => void seen.lines++ }
     const end = logExceptions({ clock, logger, counter: { add: () => void seen.counted++ } })
     for (let turn = 0; turn < 4; turn++) {
-      reportingLogger(silentLogger).child('kubelet').debug('a pass failed', { error: new TypeError('planted') })
+      reportingLogger(silentLogger)
+        .child('kubelet')
+        .debug('a pass failed', { error: new TypeError('planted') })
       clock.advance(30_000)
     }
     end()
@@ -147,8 +153,10 @@ describe('base / exceptions in the network', () => {
   const serving = { slicesOf: () => [], members: [], self: 'n1', nodeByAddress: new Map<string, string>() }
 
   it('the proxy serves other Services, and tries the odd one again', () => {
-    const services = ['odd', 'good'].map((name, at): Service =>
-      ({ metadata: { name, namespace: 'n' }, spec: { clusterIP: `10.96.0.${at + 2}`, ports: [{ port: 80 }] } }))
+    const services = ['odd', 'good'].map((name, at): Service => ({
+      metadata: { name, namespace: 'n' },
+      spec: { clusterIP: `10.96.0.${at + 2}`, ports: [{ port: 80 }] },
+    }))
     const input = { ...serving, services, hostPorts: [] }
     const model = new ProxyModel()
     equal(model.next({ ...input, slicesOf: (key) => (key === 'n/odd' ? bug() : []) }, []).length, 1)
@@ -158,8 +166,20 @@ describe('base / exceptions in the network', () => {
   it('a policy that throws isolates and allows nothing', () => {
     const pods = [makePod({ nodeName: 'n1' }, { namespace: 'n' }, { podIP: '10.244.1.2' })]
     const specs: readonly NetworkPolicySpec[] = [
-      { policyTypes: ['Ingress'], podSelector: {}, get ingress() { return bug() } },
-      { policyTypes: ['Ingress'], get podSelector() { return bug() }, ingress: [{}] },
+      {
+        policyTypes: ['Ingress'],
+        podSelector: {},
+        get ingress() {
+          return bug()
+        },
+      },
+      {
+        policyTypes: ['Ingress'],
+        get podSelector() {
+          return bug()
+        },
+        ingress: [{}],
+      },
     ]
     for (const spec of specs) {
       const policies = [{ metadata: { name: 'odd', namespace: 'n' }, spec }]
@@ -179,8 +199,16 @@ describe('base / exceptions in the network', () => {
     const classes = [{ metadata: { name: 'own' }, spec: { controller: 'shoal.dev/ingress' } }]
     const service = (key: string): undefined => (key === 'n/odd' ? bug() : undefined)
     const { routes } = isolatedTable({ ingresses, gateways: [], httpRoutes: [] }, (some) =>
-      routeTable({ ...serving, ...some, classes, service, secret: () => undefined }))
-    deepEqual(routes.map(({ host, policy }) => [host, policy?.isClosed]), [['b', undefined], ['a', true], ['a', true]])
+      routeTable({ ...serving, ...some, classes, service, secret: () => undefined }),
+    )
+    deepEqual(
+      routes.map(({ host, policy }) => [host, policy?.isClosed]),
+      [
+        ['b', undefined],
+        ['a', true],
+        ['a', true],
+      ],
+    )
     deepEqual(reported(), ['ingress: odd'])
   })
 })

@@ -6,7 +6,15 @@ import { ManualClock } from '../../support/manual-clock.ts'
 function gathering(count: number) {
   const clock = new ManualClock()
   const seen = { runs: 0 }
-  return { clock, seen, changes: new Gathering(clock, () => count, () => seen.runs++) }
+  return {
+    clock,
+    seen,
+    changes: new Gathering(
+      clock,
+      () => count,
+      () => seen.runs++,
+    ),
+  }
 }
 
 describe('base / gathering', () => {
@@ -15,7 +23,11 @@ describe('base / gathering', () => {
     changes.changed()
     equal(seen.runs, 1)
   })
-  for (const [count, runs] of [[400, 100], [2_000, 20], [100_000, 10]] as const) {
+  for (const [count, runs] of [
+    [400, 100],
+    [2_000, 20],
+    [100_000, 10],
+  ] as const) {
     it(`with ${count} objects, changes that never pause make ${runs} runs in ten seconds`, () => {
       const { clock, seen, changes } = gathering(count)
       for (let atMs = 0; atMs < 10_000; atMs += 10) {

@@ -39,7 +39,8 @@ describe('cli / asking', () => {
   })
   const ask = (...sockets: readonly string[]): Promise<unknown> => askAny(sockets, { path: '/tokens' })
 
-  it('goes on past the silent, guests and those that start', async () => equal(await ask(silent, guest, starting, able), 'done'))
+  it('goes on past the silent, guests and those that start', async () =>
+    equal(await ask(silent, guest, starting, able), 'done'))
 
   it('gives each the whole stream, or nobody the rest of one', async () => {
     const archive = 'x'.repeat(300_000)
@@ -47,7 +48,8 @@ describe('cli / asking', () => {
     const halfway = await daemon('halfway', async ({ stream }) => {
       for await (const _ of stream) throw memberStarts.make({ name: 'halfway' })
     })
-    const send = (given: object, ...sockets: readonly string[]) => askAny(sockets, { method: 'POST', path: '/tokens', ...given })
+    const send = (given: object, ...sockets: readonly string[]) =>
+      askAny(sockets, { method: 'POST', path: '/tokens', ...given })
     const stream = () => Readable.from([archive.slice(0, 100_000), archive.slice(100_000)], { objectMode: false })
     equal(await send({ stream: stream() }, silent, taking), archive.length)
     equal(await send({ openStream: async () => stream() }, silent, halfway, taking), archive.length)
@@ -57,7 +59,10 @@ describe('cli / asking', () => {
   it('takes a refusal for an answer', () => rejects(ask(refusing, able), requestRefused.is))
 
   it('says why nobody could: the words of one rather than the silence of another', async () => {
-    await rejects(ask(silent, guest, silent), (error) => requestRefused.is(error) && error.details.code === 'SHOAL_GUEST_ONLY')
+    await rejects(
+      ask(silent, guest, silent),
+      (error) => requestRefused.is(error) && error.details.code === 'SHOAL_GUEST_ONLY',
+    )
     await rejects(ask(silent), daemonUnreachable.is)
   })
 })

@@ -3,12 +3,17 @@ import { deepEqual } from 'node:assert/strict'
 import type { PeerStatus } from '../../../node/base/control.ts'
 import { couldBeGuests } from '../../../node/cli/could-be-guests.ts'
 
-const peers = (...roles: readonly PeerStatus['role'][]): { readonly name: string; readonly role: PeerStatus['role']; readonly state: PeerStatus['state'] }[] =>
+const peers = (
+  ...roles: readonly PeerStatus['role'][]
+): { readonly name: string; readonly role: PeerStatus['role']; readonly state: PeerStatus['state'] }[] =>
   roles.map((role, i) => ({ name: `${role}-${i}`, role, state: 'alive' }))
 
 describe('cli / could be guests', () => {
   it('names full peers that do not vote, and nobody else', () => {
-    deepEqual(couldBeGuests(peers('leader', 'voter', 'voter', 'mirror', 'guest', 'mirror', 'learner')), ['mirror-3', 'mirror-5'])
+    deepEqual(couldBeGuests(peers('leader', 'voter', 'voter', 'mirror', 'guest', 'mirror', 'learner')), [
+      'mirror-3',
+      'mirror-5',
+    ])
     deepEqual(couldBeGuests(peers('leader', 'voter', 'voter')), [])
   })
 

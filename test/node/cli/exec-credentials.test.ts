@@ -19,7 +19,9 @@ function kubeconfigOf(exec: JsonObject): string {
 
 describe('cli / exec credentials', () => {
   let folder: string
-  beforeEach(() => { folder = mkdtempSync(join(tmpdir(), 'shoal-exec-')) })
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'shoal-exec-'))
+  })
   afterEach(() => rmSync(folder, { recursive: true }))
 
   function withProgram(script: string, exec: JsonObject = {}): ReturnType<typeof readKubeconfig> {
@@ -27,20 +29,30 @@ describe('cli / exec credentials', () => {
     writeFileSync(join(folder, 'config'), kubeconfigOf(exec))
     return readKubeconfig(join(folder, 'config'))
   }
-  const printing = (status: JsonObject): string => `cat <<END\n${JSON.stringify({ apiVersion, kind: 'ExecCredential', status })}\nEND`
+  const printing = (status: JsonObject): string =>
+    `cat <<END\n${JSON.stringify({ apiVersion, kind: 'ExecCredential', status })}\nEND`
 
   it('tells the program its arguments, its variables and the cluster', async () => {
     const script = `server=$(echo "$KUBERNETES_EXEC_INFO" | grep -o https://a)\n${printing({ token: '$1 $WORD $server' })}`
-    const { token } = await withProgram(script, { args: ['a;b'], env: [{ name: 'WORD', value: 'w' }], provideClusterInfo: true })
+    const { token } = await withProgram(script, {
+      args: ['a;b'],
+      env: [{ name: 'WORD', value: 'w' }],
+      provideClusterInfo: true,
+    })
     equal(token, 'a;b w https://a')
     const { certificate, key } = await withProgram(printing({ clientCertificateData: 'CERT', clientKeyData: 'KEY' }))
     deepEqual([certificate, key], ['CERT', 'KEY'])
   })
 
   it('runs it again only when its token is about to expire', async () => {
-    for (const [leftMs, isSame] of [[3_600_000, true], [1_000, false]] as const) {
-      const access = await withProgram(printing({ token: '$$', expirationTimestamp: new Date(Date.now() + leftMs).toISOString() }))
-      equal(await access.renewedToken?.() === access.token, isSame)
+    for (const [leftMs, isSame] of [
+      [3_600_000, true],
+      [1_000, false],
+    ] as const) {
+      const access = await withProgram(
+        printing({ token: '$$', expirationTimestamp: new Date(Date.now() + leftMs).toISOString() }),
+      )
+      equal((await access.renewedToken?.()) === access.token, isSame)
     }
   })
 

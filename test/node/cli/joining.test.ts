@@ -13,7 +13,9 @@ describe('cli / joining', function () {
   this.timeout(20_000)
   let folder: string
   let server: Server
-  beforeEach(() => { folder = mkdtempSync(join(tmpdir(), 'shoal-joining-')) })
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'shoal-joining-'))
+  })
   afterEach(() => {
     server.closeAllConnections()
     server.close()
@@ -30,7 +32,9 @@ describe('cli / joining', function () {
         if (left.length === 0) end(response)
         return
       }
-      response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ state: 'joining', name: 'ant', pid: 1, waitsFor: left.shift() }))
+      response
+        .writeHead(200, { 'content-type': 'application/json' })
+        .end(JSON.stringify({ state: 'joining', name: 'ant', pid: 1, waitsFor: left.shift() }))
       if (left.length === 0 && joining !== undefined) end(joining)
     })
     const socket = join(folder, 's')
@@ -40,15 +44,24 @@ describe('cli / joining', function () {
 
   it('says what it waits for', async () => {
     const said: string[] = []
-    const socket = await daemon(['others join', 'others join', 'no majority'], (response) => response.writeHead(200, { 'content-type': 'application/json' }).end('{}'))
-    await joinThrough(socket, 'shoal1.x', (why) => { said.push(why) })
+    const socket = await daemon(['others join', 'others join', 'no majority'], (response) =>
+      response.writeHead(200, { 'content-type': 'application/json' }).end('{}'),
+    )
+    await joinThrough(socket, 'shoal1.x', (why) => {
+      said.push(why)
+    })
     deepEqual(said.slice(0, 1), ['others join'])
     equal(new Set(said).size, said.length)
   })
 
   it('ends with a refusal', async () => {
-    const socket = await daemon([], (response) => response.writeHead(409, { 'content-type': 'application/json' }).end('{"error":"the name is taken"}'))
-    await rejects(joinThrough(socket, 'shoal1.x', () => undefined), requestRefused.is)
+    const socket = await daemon([], (response) =>
+      response.writeHead(409, { 'content-type': 'application/json' }).end('{"error":"the name is taken"}'),
+    )
+    await rejects(
+      joinThrough(socket, 'shoal1.x', () => undefined),
+      requestRefused.is,
+    )
   })
 })
 

@@ -8,11 +8,14 @@ import { readKubeconfig } from '../../../node/cli/kubeconfig.ts'
 import { mergeKubeconfig, ownKubeconfig } from '../../../node/cli/merging.ts'
 import { kubeconfig } from '../../../node/daemon/kubeconfig.ts'
 
-const textOf = (cluster: string, server: string): string => kubeconfig({ cluster, server, authority: 'CA', certificate: 'CERT', privateKey: 'KEY' })
+const textOf = (cluster: string, server: string): string =>
+  kubeconfig({ cluster, server, authority: 'CA', certificate: 'CERT', privateKey: 'KEY' })
 
 describe('cli / merging', () => {
   let folder = ''
-  beforeEach(() => { folder = mkdtempSync(join(tmpdir(), 'shoal-kube-')) })
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'shoal-kube-'))
+  })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
   it('goes where kubectl writes', () => {
@@ -27,8 +30,21 @@ describe('cli / merging', () => {
     await mergeKubeconfig(file, textOf('b'.repeat(32), 'https://two:6443'))
     await mergeKubeconfig(file, textOf('a'.repeat(32), 'https://three:6443'))
     const names = [...readFileSync(file, 'utf8').matchAll(/^ {2}- name: (\S+)/gm)].map(([, name]) => name)
-    deepEqual(names, ['shoal-bbbbbbbb', 'shoal-aaaaaaaa', 'shoal-bbbbbbbb-admin', 'shoal-aaaaaaaa-admin', 'shoal-bbbbbbbb', 'shoal-aaaaaaaa'])
-    deepEqual(await readKubeconfig(file), { server: 'https://three:6443', ca: 'CA', certificate: 'CERT', key: 'KEY', token: undefined })
+    deepEqual(names, [
+      'shoal-bbbbbbbb',
+      'shoal-aaaaaaaa',
+      'shoal-bbbbbbbb-admin',
+      'shoal-aaaaaaaa-admin',
+      'shoal-bbbbbbbb',
+      'shoal-aaaaaaaa',
+    ])
+    deepEqual(await readKubeconfig(file), {
+      server: 'https://three:6443',
+      ca: 'CA',
+      certificate: 'CERT',
+      key: 'KEY',
+      token: undefined,
+    })
   })
 
   it('follows a link, and leaves a file as it is that it cannot read', async () => {

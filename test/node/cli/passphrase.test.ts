@@ -10,7 +10,12 @@ import { passphraseIn } from '../../../node/cli/passphrase.ts'
 const words = 'correct hörse battery '
 const files = ['', '\n', '\r\n', '\r\nmore\r\n'].flatMap((end) => {
   const marked = `\uFEFF${words}${end}`
-  return [Buffer.from(words + end), Buffer.from(marked), Buffer.from(marked, 'utf16le'), Buffer.from(marked, 'utf16le').swap16()]
+  return [
+    Buffer.from(words + end),
+    Buffer.from(marked),
+    Buffer.from(marked, 'utf16le'),
+    Buffer.from(marked, 'utf16le').swap16(),
+  ]
 })
 
 /** As release 04671f07ea81 read the file. */
@@ -28,14 +33,26 @@ describe('cli / passphrase', () => {
   })
 
   it('opens what a schedule has sealed, whose Secret is read without the space at its end', async () => {
-    const about = { cluster: 'c-1', revision: 7, objects: 0, made: '2026-01-02T03:04:05Z', newest: '2026-01-02T03:04:04Z' }
+    const about = {
+      cluster: 'c-1',
+      revision: 7,
+      objects: 0,
+      made: '2026-01-02T03:04:05Z',
+      newest: '2026-01-02T03:04:04Z',
+    }
     const { passphrase = '' } = fieldsIn({ data: { passphrase: Buffer.from(words).toString('base64') } })
     equal((await readBackup(Readable.from(writeBackup(about, [], { passphrase })), words)).head.cluster, 'c-1')
   })
 
   it('opens what was sealed with the mark', async () => {
     for (const file of files) ok(readingsOf(words).includes(formerReading(file)), file.toString('hex'))
-    const about = { cluster: 'c-1', revision: 7, objects: 0, made: '2026-01-02T03:04:05Z', newest: '2026-01-02T03:04:04Z' }
+    const about = {
+      cluster: 'c-1',
+      revision: 7,
+      objects: 0,
+      made: '2026-01-02T03:04:05Z',
+      newest: '2026-01-02T03:04:04Z',
+    }
     const sealed = writeBackup(about, [], { passphrase: `\uFEFF${words}`, keys: undefined })
     equal((await readBackup(Readable.from(sealed), words)).head.cluster, 'c-1')
   })

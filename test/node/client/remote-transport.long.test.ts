@@ -35,12 +35,22 @@ describe('client / remote transport', function () {
   const opened: HttpTransport[] = []
   const informers: Informer<ConfigMap>[] = []
 
-  const credentialsOf = ({ certificate, privateKey: key }: KeyedCertificate): Credentials => ({ ca: api.authority.certificate, certificate, key })
+  const credentialsOf = ({ certificate, privateKey: key }: KeyedCertificate): Credentials => ({
+    ca: api.authority.certificate,
+    certificate,
+    key,
+  })
 
   /** The machine's daemon starts; the last one has ended. */
   const start = async (): Promise<HttpTransport> => {
     await stop()
-    const transport = remoteTransport({ servers: () => servers, credentials: () => credentials, cacheDirectory: directory, clock, logger: silentLogger })
+    const transport = remoteTransport({
+      servers: () => servers,
+      credentials: () => credentials,
+      cacheDirectory: directory,
+      clock,
+      logger: silentLogger,
+    })
     opened.push(transport)
     return transport
   }
@@ -51,14 +61,23 @@ describe('client / remote transport', function () {
   }
 
   const follow = (transport: HttpTransport): Informer<ConfigMap> => {
-    const informer = new Informer({ client: createClient(transport), clock, logger: silentLogger }, configMaps, { fromLocalCopy: true, narrow: { namespace: 'default' } })
+    const informer = new Informer({ client: createClient(transport), clock, logger: silentLogger }, configMaps, {
+      fromLocalCopy: true,
+      narrow: { namespace: 'default' },
+    })
     informers.push(informer)
     informer.start()
     return informer
   }
 
   const put = (name: string, value: string): Promise<unknown> =>
-    api.transport().send({ method: 'PATCH', path: `${root}/${name}`, query: { fieldManager: 'test', force: 'true' }, contentType: 'application/apply-patch+yaml', body: { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { value } } })
+    api.transport().send({
+      method: 'PATCH',
+      path: `${root}/${name}`,
+      query: { fieldManager: 'test', force: 'true' },
+      contentType: 'application/apply-patch+yaml',
+      body: { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { value } },
+    })
 
   const cutOff = (): void => cables.forEach((cable) => cable.cut())
 
@@ -81,7 +100,11 @@ describe('client / remote transport', function () {
     const transport = await start()
     await transport.send(own('/api/v1/namespaces/default'))
     const used = cables.find((cable) => cable.connections > 0)
-    assert.equal(cables.reduce((sum, cable) => sum + cable.connections, 0), 1, 'one connection for one server')
+    assert.equal(
+      cables.reduce((sum, cable) => sum + cable.connections, 0),
+      1,
+      'one connection for one server',
+    )
     used?.cut()
     // It was heard a moment ago: what is sent now would only fail with the connection.
     await new Promise((resolve) => setTimeout(resolve, 1_100))
@@ -105,7 +128,10 @@ describe('client / remote transport', function () {
     await api.transport().send({ method: 'DELETE', path: `${root}/a` })
     await eventually('the end of a', () => informer.cache.get('default/a') === undefined, 15_000)
     assert.ok(performance.now() - startMs < 11_000)
-    assert.deepEqual(seen.filter((line) => !line.includes('kube-root-ca')), ['added a 1', 'updated a 2', 'added b 1', 'deleted a 2'])
+    assert.deepEqual(
+      seen.filter((line) => !line.includes('kube-root-ca')),
+      ['added a 1', 'updated a 2', 'added b 1', 'deleted a 2'],
+    )
   })
 
   it('a watch that goes on at a peer that is behind waits for it, and shows nothing twice', async () => {
@@ -114,7 +140,10 @@ describe('client / remote transport', function () {
     const seen: (string | undefined)[] = []
     const end = new AbortController()
     const watching = (async () => {
-      for await (const { object } of createClient(transport).resource(configMaps).watch({ namespace: 'default', resourceVersion: String(seenElsewhere) }, end.signal)) seen.push(object.metadata.name)
+      for await (const { object } of createClient(transport)
+        .resource(configMaps)
+        .watch({ namespace: 'default', resourceVersion: String(seenElsewhere) }, end.signal))
+        seen.push(object.metadata.name)
     })()
     for (const name of ['a', 'b', 'c']) await put(name, '1')
     await eventually('c', () => seen.includes('c'))
@@ -149,7 +178,10 @@ describe('client / remote transport', function () {
     assert.equal(informer.cache.get('default/b'), undefined)
     // One of a list that was followed.
     assert.deepEqual(await transport.send(own(`${root}/a`)), { ...informer.cache.get('default/a') })
-    await assert.rejects(transport.send({ method: 'POST', path: root, body: { metadata: { name: 'c' } } }), unreachableServers.is)
+    await assert.rejects(
+      transport.send({ method: 'POST', path: root, body: { metadata: { name: 'c' } } }),
+      unreachableServers.is,
+    )
     await put('a', '3')
     cables.forEach((cable) => cable.mend())
     await eventually('the new value', () => informer.cache.get('default/a')?.data?.['value'] === '3', 15_000)
@@ -164,11 +196,16 @@ describe('client / remote transport', function () {
     cutOff()
     const later = await start()
     const kept = await later.send(own(`${root}/a`))
-    assert.deepEqual(kept, { ...kept as object, kind: 'ConfigMap', data: { value: '1' } })
+    assert.deepEqual(kept, { ...(kept as object), kind: 'ConfigMap', data: { value: '1' } })
     await assert.rejects(later.send(own(`${root}/none`)), isNotFound)
     // From the list of all namespaces.
-    const { items } = await later.send(own('/api/v1/namespaces/default/services')) as { readonly items: readonly { readonly metadata: { readonly name: string } }[] }
-    assert.deepEqual(items.map(({ metadata }) => metadata.name), ['kubernetes'])
+    const { items } = (await later.send(own('/api/v1/namespaces/default/services'))) as {
+      readonly items: readonly { readonly metadata: { readonly name: string } }[]
+    }
+    assert.deepEqual(
+      items.map(({ metadata }) => metadata.name),
+      ['kubernetes'],
+    )
     await assert.rejects(later.send(own(`${root}/never-asked`)), unreachableServers.is)
     assert.equal(statSync(directory).mode & 0o777, 0o700)
     for (const name of readdirSync(directory)) assert.equal(statSync(join(directory, name)).mode & 0o777, 0o600)
@@ -179,7 +216,10 @@ describe('client / remote transport', function () {
     const transport = await start()
     await transport.send(own(`${root}/a`))
     await (await start()).send(own(`${root}/a`))
-    const onDisk = (): string => readdirSync(directory).map((name) => readFileSync(join(directory, name), 'utf8')).join()
+    const onDisk = (): string =>
+      readdirSync(directory)
+        .map((name) => readFileSync(join(directory, name), 'utf8'))
+        .join()
     assert.match(onDisk(), /the-secret/)
     await api.transport().send({ method: 'DELETE', path: `${root}/a` })
     await assert.rejects((await start()).send(own(`${root}/a`)), isNotFound)
@@ -205,14 +245,28 @@ describe('client / remote transport', function () {
     await transport.send(own(`${root}/a`))
     api.agreed.hasMajority = false
     await transport.send(own(`${root}/a`))
-    await assert.rejects(transport.send({ method: 'DELETE', path: `${root}/a` }), (error) => error instanceof ApiError && error.code === 503 && /no majority/.test(error.message))
+    await assert.rejects(
+      transport.send({ method: 'DELETE', path: `${root}/a` }),
+      (error) => error instanceof ApiError && error.code === 503 && /no majority/.test(error.message),
+    )
   })
 
   it('takes renewed certificates for its next request', async () => {
     const transport = await start()
     const { privateKey } = api.admin
     const dayAgoMs = Date.now() - 48 * 3_600_000
-    const expired = await issueCertificate(api.authority, { commonName: 'kubernetes-admin', organizations: ['system:masters'], names: [], days: 1, usage: 'client', csr: await createCsr(privateKey) }, dayAgoMs)
+    const expired = await issueCertificate(
+      api.authority,
+      {
+        commonName: 'kubernetes-admin',
+        organizations: ['system:masters'],
+        names: [],
+        days: 1,
+        usage: 'client',
+        csr: await createCsr(privateKey),
+      },
+      dayAgoMs,
+    )
     credentials = credentialsOf({ certificate: expired, privateKey })
     await assert.rejects(transport.send(own(root)), (error) => error instanceof ApiError && error.code === 401)
     credentials = credentialsOf(api.admin)

@@ -60,7 +60,9 @@ async function watchesOf(server: RefusingServer, watch = () => server.watch()): 
 
 describe('client / retries', () => {
   let server: RefusingServer
-  beforeEach(() => { server = new RefusingServer() })
+  beforeEach(() => {
+    server = new RefusingServer()
+  })
 
   for (const error of [serviceUnavailable('no quorum', 0), failure(410, 'Expired', 'too old')]) {
     it(`an informer waits twice as long after each watch that is refused with ${error.code}`, async () => {

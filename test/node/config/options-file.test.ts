@@ -7,7 +7,9 @@ import { withOptionsFile } from '../../../node/config/options-file.ts'
 
 describe('config / options file', () => {
   let file: string
-  beforeEach(() => { file = join(mkdtempSync(join(tmpdir(), 'shoal-options-')), 'shoal') })
+  beforeEach(() => {
+    file = join(mkdtempSync(join(tmpdir(), 'shoal-options-')), 'shoal')
+  })
   afterEach(() => rmSync(join(file, '..'), { recursive: true }))
 
   const service = { SYSTEMD_EXEC_PID: String(process.pid) }

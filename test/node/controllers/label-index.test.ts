@@ -13,7 +13,12 @@ describe('controllers / label index', () => {
     for (let number = 0; number < 100; number++) add(`app-${number}`, { tier: 'web', app: `app-${number}` })
     add('all', {})
     add('elsewhere', { app: 'app-7' }, 'other')
-    const found = selecting(informer, ({ spec }) => spec?.selector, { metadata: { namespace: 'shop', labels: { tier: 'web', app: 'app-7' } } })
-    deepEqual(found.map(({ metadata }) => metadata.name), ['all', 'app-7'])
+    const found = selecting(informer, ({ spec }) => spec?.selector, {
+      metadata: { namespace: 'shop', labels: { tier: 'web', app: 'app-7' } },
+    })
+    deepEqual(
+      found.map(({ metadata }) => metadata.name),
+      ['all', 'app-7'],
+    )
   })
 })

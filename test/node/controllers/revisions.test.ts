@@ -8,7 +8,9 @@ function template(time: string, pullPolicy: string): PodTemplateSpec {
   const volumes = `[
     { "name": "data", "image": { ${pullPolicy} "reference": "data:1" } },
     { "name": "scratch", "ephemeral": { "volumeClaimTemplate": { "metadata": { ${time} }, "spec": {} } } }]`
-  return JSON.parse(`{ "metadata": { ${time} }, "spec": { "containers": [{ "name": "main" }], "volumes": ${volumes} } }`)
+  return JSON.parse(
+    `{ "metadata": { ${time} }, "spec": { "containers": [{ "name": "main" }], "volumes": ${volumes} } }`,
+  )
 }
 
 const earlier = template('"creationTimestamp": null', '')

@@ -19,7 +19,10 @@ describe('controllers / after the time was set back', () => {
     const plane = new ControlPlane()
     const jobs = (): readonly unknown[] => plane.api.all('/apis/batch/v1/namespaces/default/jobs')
     plane.clock.jump(aheadMs + 5 * minute)
-    const cronJob = { metadata: { name: 'hourly' }, spec: { schedule: '0 * * * *', jobTemplate: { spec: { suspend: true, template: {} } } } }
+    const cronJob = {
+      metadata: { name: 'hourly' },
+      spec: { schedule: '0 * * * *', jobTemplate: { spec: { suspend: true, template: {} } } },
+    }
     const event = { metadata: { name: 'then' }, involvedObject: {} }
     plane.api.put('/apis/batch/v1/namespaces/default/cronjobs', cronJob)
     plane.api.put('/api/v1/namespaces/default/events', event)
@@ -35,16 +38,35 @@ describe('controllers / after the time was set back', () => {
   })
 
   it('a CronJob forgets the Jobs of that time first', () => {
-    const job = (name: string, time: string): Job => ({ metadata: { name }, status: { startTime: time, completionTime: time, conditions: [{ type: 'Complete', status: 'True' }] } })
-    const cronJob = { metadata: {}, spec: { schedule: '0 * * * *', successfulJobsHistoryLimit: 1, jobTemplate: {} }, status: { lastScheduleTime: future, lastSuccessfulTime: future } }
+    const job = (name: string, time: string): Job => ({
+      metadata: { name },
+      status: { startTime: time, completionTime: time, conditions: [{ type: 'Complete', status: 'True' }] },
+    })
+    const cronJob = {
+      metadata: {},
+      spec: { schedule: '0 * * * *', successfulJobsHistoryLimit: 1, jobTemplate: {} },
+      status: { lastScheduleTime: future, lastSuccessfulTime: future },
+    }
     const plan = planCronJob({ cronJob, jobs: [job('new', timestamp(nowMs)), job('then', future)], nowMs })
-    assert.deepEqual(plan.forget.map(({ metadata }) => metadata.name), ['then'])
+    assert.deepEqual(
+      plan.forget.map(({ metadata }) => metadata.name),
+      ['then'],
+    )
     assert.equal(plan.status.lastSuccessfulTime, timestamp(nowMs))
   })
 
   it('Pods stay available, and tolerations and a rotation of the keys count from now', () => {
-    assert.ok(isPodAvailable({ metadata: {}, status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: future }] } }, 10, nowMs))
-    const node = { metadata: { name: 'ant' }, spec: { taints: [{ key: 'gone', effect: 'NoExecute', timeAdded: future }] } }
+    assert.ok(
+      isPodAvailable(
+        { metadata: {}, status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: future }] } },
+        10,
+        nowMs,
+      ),
+    )
+    const node = {
+      metadata: { name: 'ant' },
+      spec: { taints: [{ key: 'gone', effect: 'NoExecute', timeAdded: future }] },
+    }
     assert.equal(new TaintTimes(new ManualClock(nowMs)).dated(node).spec?.taints?.[0]?.timeAdded, timestamp(nowMs))
     assert.equal(nextStep({ wishedMs: 1, begunMs: nowMs + aheadMs, secretsMs: 1 }, nowMs), 'restamp')
   })

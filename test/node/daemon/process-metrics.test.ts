@@ -9,7 +9,10 @@ describe('daemon / process metrics', () => {
     const metrics = createMetrics()
     recordProcess(metrics, systemClock(), 'v1.32.3+shoal')
     const first = await metrics.text()
-    match(first, /^kubernetes_build_info\{major="1",minor="32",git_version="v1.32.3\+shoal",platform="linux\/(amd|arm)64"\} 1$/m)
+    match(
+      first,
+      /^kubernetes_build_info\{major="1",minor="32",git_version="v1.32.3\+shoal",platform="linux\/(amd|arm)64"\} 1$/m,
+    )
     match(first, /^process_resident_memory_bytes [1-9]\d{6,}$/m)
     match(first, /^process_open_fds [1-9]\d*$/m)
     const seconds = (text: string): number => Number(/^process_cpu_seconds_total (\S+)$/m.exec(text)?.[1])

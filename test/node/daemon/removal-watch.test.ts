@@ -26,19 +26,28 @@ describe('daemon / removal watch', () => {
     await fixture.stop()
   })
 
-  const join = (name: string, peer: string, role = 'peer'): Promise<unknown> => fixture.agreed.commit({ conditions: [], writes: [putJson(peerKeyOf(peer), { peer, name, role })] })
-  const remove = (peer: string): Promise<unknown> => fixture.agreed.commit({ conditions: [], writes: [{ kind: 'delete', key: peerKeyOf(peer) }] })
+  const join = (name: string, peer: string, role = 'peer'): Promise<unknown> =>
+    fixture.agreed.commit({ conditions: [], writes: [putJson(peerKeyOf(peer), { peer, name, role })] })
+  const remove = (peer: string): Promise<unknown> =>
+    fixture.agreed.commit({ conditions: [], writes: [{ kind: 'delete', key: peerKeyOf(peer) }] })
   const issue = async (wanted: (csr: string) => CertificateRequest): Promise<KeyedCertificate> => {
     const privateKey = createPrivateKeyPem()
-    return { certificate: await issueCertificate(fixture.authority, wanted(await createCsr(privateKey)), Date.now()), privateKey }
+    return {
+      certificate: await issueCertificate(fixture.authority, wanted(await createCsr(privateKey)), Date.now()),
+      privateKey,
+    }
   }
-  const machine = (name: string, peer: string): Promise<KeyedCertificate> => issue((csr) => nodeClientRequest(name, peer, csr))
+  const machine = (name: string, peer: string): Promise<KeyedCertificate> =>
+    issue((csr) => nodeClientRequest(name, peer, csr))
 
   const ask = async (as: KeyedCertificate): Promise<readonly [number, string]> => {
     const { status, text } = await fixture.http('GET', '/api/v1/services', { as })
     return [status, JSON.parse(text).message]
   }
-  const refused = (name: string): readonly [number, string] => [401, `the certificate of system:node:${name} is of no machine that belongs to the cluster now`]
+  const refused = (name: string): readonly [number, string] => [
+    401,
+    `the certificate of system:node:${name} is of no machine that belongs to the cluster now`,
+  ]
 
   it('a certificate counts for its own machine, while that is a peer or a guest', async () => {
     const [first, second] = [await machine('ant', 'first'), await machine('ant', 'second')]
@@ -62,7 +71,10 @@ describe('daemon / removal watch', () => {
 
   it('users are not looked up in the table of machines', async () => {
     equal((await fixture.http('GET', '/api/v1/services')).status, 200)
-    match((await fixture.http('GET', '/api/v1/services', { as: await fixture.user('jane', ['dev']) })).text, /User \\"jane\\" cannot list/)
+    match(
+      (await fixture.http('GET', '/api/v1/services', { as: await fixture.user('jane', ['dev']) })).text,
+      /User \\"jane\\" cannot list/,
+    )
   })
 
   it('a machine that has just joined through another peer is no stranger', async () => {
@@ -76,17 +88,34 @@ describe('daemon / removal watch', () => {
     fixture.agreed.barrier = barrier
   })
 
-  const open = async (as: KeyedCertificate): Promise<{ readonly ended: Promise<string>; readonly close: () => void }> => {
-    const sent = request({ host: '127.0.0.1', port: fixture.server.port, path: '/api/v1/services?watch=true', ca: fixture.authority.certificate, cert: as.certificate, key: as.privateKey, agent: false })
+  const open = async (
+    as: KeyedCertificate,
+  ): Promise<{ readonly ended: Promise<string>; readonly close: () => void }> => {
+    const sent = request({
+      host: '127.0.0.1',
+      port: fixture.server.port,
+      path: '/api/v1/services?watch=true',
+      ca: fixture.authority.certificate,
+      cert: as.certificate,
+      key: as.privateKey,
+      agent: false,
+    })
     const ended = new Promise<string>((resolve) => {
-      sent.on('response', (answer) => answer.on('error', () => undefined).on('close', () => resolve('ended')).resume())
+      sent.on('response', (answer) =>
+        answer
+          .on('error', () => undefined)
+          .on('close', () => resolve('ended'))
+          .resume(),
+      )
     })
     await new Promise((resolve) => sent.on('response', resolve).end())
     return { ended, close: () => sent.destroy() }
   }
 
   const changes: readonly (readonly [string, () => Promise<unknown>])[] = [
-    ['was removed', () => remove('fifth')], ['is trusted no more', () => join('dog', 'fifth', 'guest')], ['is trusted from now on', () => join('dog', 'fifth')],
+    ['was removed', () => remove('fifth')],
+    ['is trusted no more', () => join('dog', 'fifth', 'guest')],
+    ['is trusted from now on', () => join('dog', 'fifth')],
   ]
   for (const [what, change] of changes) {
     it(`what a machine has open that ${what} ends at once, and only that`, async () => {

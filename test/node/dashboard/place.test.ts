@@ -20,5 +20,6 @@ describe('dashboard / place', () => {
     equal(hashOf({ path: '/pods', namespace: '', state: '' }), '#/pods')
   })
 
-  it('parts lose their escapes, and what is none stays', () => deepEqual(partsOf('/pods/a%20b/100%'), ['pods', 'a b', '100%']))
+  it('parts lose their escapes, and what is none stays', () =>
+    deepEqual(partsOf('/pods/a%20b/100%'), ['pods', 'a b', '100%']))
 })

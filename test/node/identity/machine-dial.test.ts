@@ -18,21 +18,42 @@ describe('identity / TLS between machines', () => {
   let server: Server | undefined
   let requests = 0
 
-  before(async () => { [authority, stranger] = [await createAuthority('ours'), await createAuthority('ours')] })
+  before(async () => {
+    ;[authority, stranger] = [await createAuthority('ours'), await createAuthority('ours')]
+  })
   afterEach(() => server?.close())
 
-  const signed = async (atMs: number, usage: CertificateRequest['usage'] = 'both', by = authority, name = 'ant'): Promise<string> =>
-    issueCertificate(by, { commonName: name, organizations: [], names: [{ type: 'dns', value: name }], days: 90, usage, csr: await createCsr(key) }, atMs)
+  const signed = async (
+    atMs: number,
+    usage: CertificateRequest['usage'] = 'both',
+    by = authority,
+    name = 'ant',
+  ): Promise<string> =>
+    issueCertificate(
+      by,
+      {
+        commonName: name,
+        organizations: [],
+        names: [{ type: 'dns', value: name }],
+        days: 90,
+        usage,
+        csr: await createCsr(key),
+      },
+      atMs,
+    )
 
   /** Whether the server took the client's certificate. Rejects if the client did not take the server's. */
   async function call(nowMs: number, serving: string, client: string): Promise<string> {
     server?.close()
     requests = 0
     let isTaken = false
-    server = createServer({ cert: serving, key, ca: authority.certificate, requestCert: true, rejectUnauthorized: false }, (_request, response) => {
-      requests++
-      response.end(String(isTaken))
-    })
+    server = createServer(
+      { cert: serving, key, ca: authority.certificate, requestCert: true, rejectUnauthorized: false },
+      (_request, response) => {
+        requests++
+        response.end(String(isTaken))
+      },
+    )
     server.prependListener('secureConnection', (socket: TLSSocket) => {
       judgeClient(socket, authority.certificate, nowMs)
       isTaken = socket.authorized
@@ -42,7 +63,12 @@ describe('identity / TLS between machines', () => {
     const port = typeof address === 'object' ? address?.port : undefined
     const agent = machineAgent({ wallMs: () => nowMs }, false)
     return new Promise((resolve, reject) => {
-      request({ host: '127.0.0.1', port, servername: 'ant', ca: authority.certificate, cert: client, key, agent }, (answer) => resolve(text(answer))).on('error', reject).end()
+      request(
+        { host: '127.0.0.1', port, servername: 'ant', ca: authority.certificate, cert: client, key, agent },
+        (answer) => resolve(text(answer)),
+      )
+        .on('error', reject)
+        .end()
     })
   }
 
@@ -55,8 +81,13 @@ describe('identity / TLS between machines', () => {
 
     it('and takes nothing there that is of another authority, name or usage', async () => {
       const good = await signed(nowMs)
-      for (const bad of [await signed(nowMs, 'both', stranger), await signed(nowMs, 'server')]) assert.equal(await call(nowMs, good, bad), 'false')
-      for (const bad of [await signed(nowMs, 'both', stranger), await signed(nowMs, 'client'), await signed(nowMs, 'both', authority, 'bee')]) {
+      for (const bad of [await signed(nowMs, 'both', stranger), await signed(nowMs, 'server')])
+        assert.equal(await call(nowMs, good, bad), 'false')
+      for (const bad of [
+        await signed(nowMs, 'both', stranger),
+        await signed(nowMs, 'client'),
+        await signed(nowMs, 'both', authority, 'bee'),
+      ]) {
         await assert.rejects(call(nowMs, bad, good), /certificate/)
         assert.equal(requests, 0)
       }

@@ -8,7 +8,13 @@ import { KubeletBench } from '../../support/kubelet-bench.ts'
 import { makePod, named } from '../../support/pod-fixtures.ts'
 
 const handlers = [{ name: '', features: { recursiveReadOnlyMounts: true, userNamespaces: true } }]
-const able: Platform = { runtime: { name: 'containerd', version: 'v2.1.4' }, handlers, hasGroupsPolicy: true, kernel: '6.12.38+deb13-amd64', rootless: false }
+const able: Platform = {
+  runtime: { name: 'containerd', version: 'v2.1.4' },
+  handlers,
+  hasGroupsPolicy: true,
+  kernel: '6.12.38+deb13-amd64',
+  rootless: false,
+}
 const isolated: Partial<PodSpec> = { hostUsers: false }
 const strict: Partial<PodSpec> = { securityContext: { supplementalGroupsPolicy: 'Strict' } }
 const withImage: Partial<PodSpec> = {
@@ -17,21 +23,39 @@ const withImage: Partial<PodSpec> = {
 }
 
 describe('kubelet / abilities', () => {
-  const lack = (spec: Partial<PodSpec>, platform: Partial<Platform>, handler = ''): string => lackOf(makePod(spec), handler, { ...able, ...platform })?.message ?? ''
+  const lack = (spec: Partial<PodSpec>, platform: Partial<Platform>, handler = ''): string =>
+    lackOf(makePod(spec), handler, { ...able, ...platform })?.message ?? ''
 
   it('lacks nothing on a machine of today', () => equal(lack({ ...isolated, ...strict, ...withImage }, {}), ''))
   it('names what keeps a Pod from its user namespace', () => {
-    match(lack(isolated, { kernel: '6.1.0-37-amd64' }), /Linux 6\.1\.0-37-amd64 cannot .* Install Linux 6\.3 or later\.$/)
+    match(
+      lack(isolated, { kernel: '6.1.0-37-amd64' }),
+      /Linux 6\.1\.0-37-amd64 cannot .* Install Linux 6\.3 or later\.$/,
+    )
     match(lack(isolated, { rootless: true }), /Run it as root\.$/)
     match(lack(isolated, {}, 'kata'), /the handler kata of containerd v2\.1\.4 does not offer them/)
     equal(lack(isolated, { kernel: '5.14.0-570.el9.x86_64' }), '')
   })
   it('tells of user namespaces only if the kernel has them too', () => {
-    deepEqual([able, { ...able, kernel: '6.1.0' }].map((each) => usableHandlers(each)[0]?.features.userNamespaces), [true, false])
+    deepEqual(
+      [able, { ...able, kernel: '6.1.0' }].map((each) => usableHandlers(each)[0]?.features.userNamespaces),
+      [true, false],
+    )
   })
   it('declares images as volumes for the runtimes that are known to mount them', () => {
-    const runtimes = [['containerd', '1.6.20~ds1'], ['containerd', '2.0.5'], ['containerd', '2.10.0'], ['cri-o', '1.33.1'], ['docker', '28.0.0']] as const
-    deepEqual(runtimes.map(([name, version]) => declaredFeatures({ ...able, runtime: { name, version } }).includes('ImageVolume')), [false, false, true, true, false])
+    const runtimes = [
+      ['containerd', '1.6.20~ds1'],
+      ['containerd', '2.0.5'],
+      ['containerd', '2.10.0'],
+      ['cri-o', '1.33.1'],
+      ['docker', '28.0.0'],
+    ] as const
+    deepEqual(
+      runtimes.map(([name, version]) =>
+        declaredFeatures({ ...able, runtime: { name, version } }).includes('ImageVolume'),
+      ),
+      [false, false, true, true, false],
+    )
     deepEqual(declaredFeatures(able), declaredFeatures(able).toSorted())
   })
 })
@@ -47,15 +71,23 @@ describe('kubelet / abilities / in the kubelet', () => {
   async function explained(spec: Partial<PodSpec>): Promise<{ readonly pod: Pod; readonly why: string }> {
     await bench.create('web', spec)
     await bench.until('the reason', 'web', (pod) => pod !== undefined && inabilityCauses(pod).length > 0)
-    const pod = await bench.pod('web') ?? makePod()
+    const pod = (await bench.pod('web')) ?? makePod()
     deepEqual(bench.runtime.calls, [])
-    return { pod, why: inabilityCauses(pod).map(({ what, remedy }) => `${what} | ${remedy}`).join() }
+    return {
+      pod,
+      why: inabilityCauses(pod)
+        .map(({ what, remedy }) => `${what} | ${remedy}`)
+        .join(),
+    }
   }
 
   it('a Pod waits for its user namespace', async () => {
     const { pod, why } = await explained(isolated)
     equal(pod.status?.phase, 'Pending')
-    equal(why, 'User namespaces (hostUsers: false) are not supported on its Node n1: Shoal runs without root, and has no ids to give to Pods | Run it as root.')
+    equal(
+      why,
+      'User namespaces (hostUsers: false) are not supported on its Node n1: Shoal runs without root, and has no ids to give to Pods | Run it as root.',
+    )
   })
 
   it('a Pod with strict groups is refused, as in Kubernetes', async () => {
@@ -66,7 +98,10 @@ describe('kubelet / abilities / in the kubelet', () => {
   })
 
   it('a Pod with an image as a volume starts once the runtime is newer, and its image is pulled like that of a container', async () => {
-    match((await explained(withImage)).why, /containerd 1\.0-fake cannot mount them \| Install containerd 2\.1 or later\.$/)
+    match(
+      (await explained(withImage)).why,
+      /containerd 1\.0-fake cannot mount them \| Install containerd 2\.1 or later\.$/,
+    )
     bench.runtime.versionText = '2.1.0'
     bench.runtime.failures.set('pullImage', 'not found')
     const waiting = (pod: Pod | undefined): string => pod?.status?.containerStatuses?.[0]?.state?.waiting?.message ?? ''
@@ -74,6 +109,9 @@ describe('kubelet / abilities / in the kubelet', () => {
     bench.runtime.failures.clear()
     await bench.until('the start', 'web', (pod) => pod?.status?.phase === 'Running', 1_000)
     const [mount] = [...bench.runtime.configs.values()][0]?.mounts ?? []
-    deepEqual([mount?.image, mount?.imageSubPath, mount?.readonly], [{ image: 'sha256:docker.io/library/site:1' }, 'html', true])
+    deepEqual(
+      [mount?.image, mount?.imageSubPath, mount?.readonly],
+      [{ image: 'sha256:docker.io/library/site:1' }, 'html', true],
+    )
   })
 })

@@ -1,7 +1,18 @@
 // The folders of a kubelet where charts look for them, whatever is there already.
 import { deepEqual, equal } from 'node:assert/strict'
 import { once } from 'node:events'
-import { lstatSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -31,7 +42,10 @@ describe('kubelet / known folders', () => {
   it('leave what a chart has made, and add what is missing', async () => {
     mkdirSync(join(known, 'plugins/csi'), { recursive: true })
     await leadToFolders(known, ours)
-    deepEqual([readdirSync(known).sort(), readdirSync(join(known, 'plugins')), lstatSync(join(known, 'pods')).isSymbolicLink()], [names, ['csi'], true])
+    deepEqual(
+      [readdirSync(known).sort(), readdirSync(join(known, 'plugins')), lstatSync(join(known, 'pods')).isSymbolicLink()],
+      [names, ['csi'], true],
+    )
     writeFileSync(join(ours, 'pods/file'), '')
     deepEqual(readdirSync(join(known, 'pods')), ['file'])
   })

@@ -14,18 +14,28 @@ describe('kubelet / pod cgroups', () => {
   const root = `/shoaltest${process.pid}`
   afterEach(() => removeCgroup(root).then(() => removeCgroup(`${root}.slice`)))
 
-  for (const [driver, parent] of [['cgroupfs', `${root}/besteffort/poduid-1`], ['systemd', `${root}.slice${root}-besteffort.slice${root}-besteffort-poduid_1.slice`]] as const) {
+  for (const [driver, parent] of [
+    ['cgroupfs', `${root}/besteffort/poduid-1`],
+    ['systemd', `${root}.slice${root}-besteffort.slice${root}-besteffort-poduid_1.slice`],
+  ] as const) {
     it(`are named for ${driver}, weighed and removed there`, async () => {
       const groups = new PodCgroups({ cgroupDriver: (): Promise<CgroupDriver> => Promise.resolve(driver) }, root)
       equal(await groups.parentOf(makePod()), parent)
       equal(await groups.weigh('besteffort/poduid-1', 5), false)
       mkdirSync(`${hierarchy}${parent}/container`, { recursive: true })
-      deepEqual([await groups.weigh('besteffort/poduid-1', 5), await groups.remove('uid-1'), existsSync(`${hierarchy}${parent}`)], [true, [], false])
+      deepEqual(
+        [
+          await groups.weigh('besteffort/poduid-1', 5),
+          await groups.remove('uid-1'),
+          existsSync(`${hierarchy}${parent}`),
+        ],
+        [true, [], false],
+      )
     })
   }
   it('keep their weight when systemd sets a bound, and writes its own weight with that', async () => {
     const groups = new PodCgroups({ cgroupDriver: () => Promise.resolve('systemd') }, root)
-    const group = await groups.parentOf(makePod()) ?? ''
+    const group = (await groups.parentOf(makePod())) ?? ''
     mkdirSync(`${hierarchy}${group}`, { recursive: true })
     const file = `${hierarchy}${group}/${hierarchy.endsWith('/cpu') ? 'cpu.shares' : 'cpu.weight'}`
     const bin = mkdtempSync(join(tmpdir(), 'shoal-systemctl-'))
@@ -44,6 +54,9 @@ describe('kubelet / pod cgroups', () => {
   })
   it('are not there without root', async () => {
     const groups = new PodCgroups({ cgroupDriver: () => Promise.reject(new Error('nobody asks')) }, undefined)
-    deepEqual([await groups.parentOf(makePod()), await groups.weigh('besteffort', 2), await groups.remove('uid-1')], [undefined, true, []])
+    deepEqual(
+      [await groups.parentOf(makePod()), await groups.weigh('besteffort', 2), await groups.remove('uid-1')],
+      [undefined, true, []],
+    )
   })
 })

@@ -15,7 +15,8 @@ describe('kubelet / resolver', () => {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)
   }
-  const read = (inHostNetwork = false): ReturnType<typeof readResolver> => readResolver({ inHostNetwork, otherwise: ['10.96.0.10'], root })
+  const read = (inHostNetwork = false): ReturnType<typeof readResolver> =>
+    readResolver({ inHostNetwork, otherwise: ['10.96.0.10'], root })
 
   it('hands out the servers behind systemd-resolved, and its own address only where that can be reached', async () => {
     write('/etc/resolv.conf', 'nameserver 127.0.0.53\noptions edns0 trust-ad\nsearch .\n')
@@ -29,7 +30,7 @@ describe('kubelet / resolver', () => {
     write('/etc/resolv.conf', 'nameserver ::1\nnameserver 9.9.9.9\n')
     deepEqual([before.servers, (await read()).servers], [['1.1.1.1'], ['9.9.9.9']])
   })
-  it('has the cluster\'s DNS ask where only this machine can', async () => {
+  it("has the cluster's DNS ask where only this machine can", async () => {
     write('/etc/resolv.conf', 'search lan\nnameserver 127.0.0.1\n')
     deepEqual(await read(), { servers: ['10.96.0.10'], searches: ['lan'], options: [] })
     rmSync(join(root, 'etc'), { recursive: true })

@@ -7,7 +7,9 @@ import { readDefinitions, RpcClient } from '../../../node/kubelet/rpc.ts'
 import { RpcServer } from '../../../node/kubelet/rpc-server.ts'
 import { eventually } from '../../support/eventually.ts'
 
-const service = readDefinitions(new URL('../../../node/kubelet/devices/device-plugin.proto', import.meta.url)).lookupService('v1beta1.DevicePlugin')
+const service = readDefinitions(
+  new URL('../../../node/kubelet/devices/device-plugin.proto', import.meta.url),
+).lookupService('v1beta1.DevicePlugin')
 
 describe('kubelet / rpc', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-rpc-'))
@@ -24,7 +26,9 @@ describe('kubelet / rpc', () => {
   /** What a call comes to, in words. */
   const ask = async (from: RpcClient, signal?: AbortSignal): Promise<string> => {
     try {
-      const { containerResponses } = await from.service(service)<{ readonly containerResponses: readonly { readonly envs: { readonly by: string } }[] }>('Allocate', {}, undefined, signal)
+      const { containerResponses } = await from.service(service)<{
+        readonly containerResponses: readonly { readonly envs: { readonly by: string } }[]
+      }>('Allocate', {}, undefined, signal)
       return containerResponses[0]?.envs.by ?? ''
     } catch (error) {
       return String(error)
@@ -68,7 +72,12 @@ describe('kubelet / rpc', () => {
     equal(asked, 0)
     await old.stop()
     const newer = await serve(by('newer'))
-    await eventually('the newer server', () => known().then((answer) => answer === 'newer', () => false))
+    await eventually('the newer server', () =>
+      known().then(
+        (answer) => answer === 'newer',
+        () => false,
+      ),
+    )
     caller.close()
     await newer.stop()
   })

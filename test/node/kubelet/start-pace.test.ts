@@ -14,20 +14,27 @@ describe('kubelet / start pace', () => {
       { starts: 2, tookMs: 60_000, processors: 64, next: 2 },
       { starts: 255, tookMs: 10, processors: 64, next: 256 },
     ]
-    deepEqual(cases.map(({ starts, tookMs, processors }) => nextStarts(starts, tookMs, processors)), cases.map(({ next }) => next))
+    deepEqual(
+      cases.map(({ starts, tookMs, processors }) => nextStarts(starts, tookMs, processors)),
+      cases.map(({ next }) => next),
+    )
   })
 
   it('starts fewer at a time after slow ones', async () => {
     let nowMs = 0
-    const pace = new StartPace({ wallMs: () => nowMs, bootMs: () => nowMs, after: () => ({ cancel: () => undefined }) }, 2)
+    const pace = new StartPace(
+      { wallMs: () => nowMs, bootMs: () => nowMs, after: () => ({ cancel: () => undefined }) },
+      2,
+    )
     let running = 0
     let most = 0
-    const one = (): Promise<void> => pace.sandbox(async () => {
-      most = Math.max(most, ++running)
-      await new Promise(setImmediate)
-      nowMs += 5_000
-      running--
-    })
+    const one = (): Promise<void> =>
+      pace.sandbox(async () => {
+        most = Math.max(most, ++running)
+        await new Promise(setImmediate)
+        nowMs += 5_000
+        running--
+      })
     await Promise.all(Array.from({ length: 8 }, one))
     equal(most, 8)
     most = 0
@@ -68,6 +75,9 @@ describe('kubelet / start pace', () => {
     clock.advance(5_000)
     deepEqual([await container, await sandbox], ['container', 'sandbox'])
     deepEqual(began.slice(4), ['container', 'sandbox'])
-    await rejects(pace.container(() => Promise.reject(new Error('no'))), /no/)
+    await rejects(
+      pace.container(() => Promise.reject(new Error('no'))),
+      /no/,
+    )
   })
 })

@@ -7,13 +7,19 @@ import { conntrackSettings, raise } from '../../../node/network/conntrack.ts'
 
 describe('network / conntrack', () => {
   it('small machines have 131,072 entries, large ones 32,768 a core', () => {
-    deepEqual([1, 4, 16].map((cores) => conntrackSettings(cores)[0]?.least), [131_072, 131_072, 524_288])
+    deepEqual(
+      [1, 4, 16].map((cores) => conntrackSettings(cores)[0]?.least),
+      [131_072, 131_072, 524_288],
+    )
   })
 
   it('raises what is lower, leaves what is higher, and passes over what is not there', () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-conntrack-'))
     try {
-      const [low, high, missing] = ['low', 'high', 'missing'].map((name) => ({ file: join(folder, name), least: 3_600 }))
+      const [low, high, missing] = ['low', 'high', 'missing'].map((name) => ({
+        file: join(folder, name),
+        least: 3_600,
+      }))
       if (low === undefined || high === undefined || missing === undefined) throw new Error('three files')
       writeFileSync(low.file, '60\n')
       writeFileSync(high.file, '432000\n')

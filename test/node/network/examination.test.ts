@@ -5,22 +5,53 @@ import { findings, isTaken, waysFrom } from '../../../node/network/examination.t
 import { reservePort } from '../../support/ports.ts'
 
 const node = (name: string, number: number, status = 'True'): Parameters<typeof waysFrom>[1][number] => ({
-  metadata: { name }, spec: { podCIDR: `10.244.${number}.0/24` },
-  status: { addresses: [{ type: 'InternalIP', address: `192.0.2.${number}` }], conditions: [{ type: 'Ready', status }], daemonEndpoints: { kubeletEndpoint: { Port: 10_250 } } },
+  metadata: { name },
+  spec: { podCIDR: `10.244.${number}.0/24` },
+  status: {
+    addresses: [{ type: 'InternalIP', address: `192.0.2.${number}` }],
+    conditions: [{ type: 'Ready', status }],
+    daemonEndpoints: { kubeletEndpoint: { Port: 10_250 } },
+  },
 })
-const api = { metadata: { name: 'kubernetes' }, addressType: 'IPv4', endpoints: [{ addresses: ['192.0.2.1', '192.0.2.2'] }], ports: [{ port: 6443 }] }
+const api = {
+  metadata: { name: 'kubernetes' },
+  addressType: 'IPv4',
+  endpoints: [{ addresses: ['192.0.2.1', '192.0.2.2'] }],
+  ports: [{ port: 6443 }],
+}
 const ways = waysFrom('ant', [node('ant', 1), node('bee', 2), node('cat', 3, 'Unknown')], [api])
 
 describe('network / examination', () => {
   it('tries the kubelet, the API and the way of Pods to each other machine that should answer', () => {
-    deepEqual(ways.map(({ node: name, address, port, through }) => `${name} ${through} ${address}:${port}`), ['bee kubelet 192.0.2.2:10250', 'bee api 192.0.2.2:6443', 'bee tunnel 10.244.2.1:10250'])
+    deepEqual(
+      ways.map(({ node: name, address, port, through }) => `${name} ${through} ${address}:${port}`),
+      ['bee kubelet 192.0.2.2:10250', 'bee api 192.0.2.2:6443', 'bee tunnel 10.244.2.1:10250'],
+    )
   })
 
   it('says which port is closed and what is lost, and nothing of the tunnel where it could not be tried', () => {
-    const texts = (through: readonly string[]): readonly string[] => findings('ant', ways.filter((way) => through.includes(way.through)), [], 'UDP port 8472').map(({ text }) => text)
-    deepEqual(texts(['tunnel']), ['packets for Pods of bee do not arrive: a firewall drops UDP port 8472, there or on the way'])
-    deepEqual(texts(['kubelet', 'tunnel']), ['TCP port 10250 of bee (192.0.2.2) is closed: its logs, measures, images and `exec` are not to be had from here'])
-    deepEqual(findings('ant', [], [{ chain: 'inet firewalld filter_INPUT', reason: 'nft failed: not permitted' }], ''), [{ level: 'broken', text: 'the firewall of ant drops packets of Pods (inet firewalld filter_INPUT), and it could not be opened: nft failed: not permitted' }])
+    const texts = (through: readonly string[]): readonly string[] =>
+      findings(
+        'ant',
+        ways.filter((way) => through.includes(way.through)),
+        [],
+        'UDP port 8472',
+      ).map(({ text }) => text)
+    deepEqual(texts(['tunnel']), [
+      'packets for Pods of bee do not arrive: a firewall drops UDP port 8472, there or on the way',
+    ])
+    deepEqual(texts(['kubelet', 'tunnel']), [
+      'TCP port 10250 of bee (192.0.2.2) is closed: its logs, measures, images and `exec` are not to be had from here',
+    ])
+    deepEqual(
+      findings('ant', [], [{ chain: 'inet firewalld filter_INPUT', reason: 'nft failed: not permitted' }], ''),
+      [
+        {
+          level: 'broken',
+          text: 'the firewall of ant drops packets of Pods (inet firewalld filter_INPUT), and it could not be opened: nft failed: not permitted',
+        },
+      ],
+    )
   })
 
   it('a port is open when somebody takes a connection', async () => {

@@ -25,8 +25,13 @@ class NotingDriver extends NftDriver {
   fenced: readonly string[] = []
   refuses = false
 
-  override apply(_rules: Iterable<Rule>, fenced: readonly string[], _own: readonly string[], news?: RulesChange): Promise<void> {
-    this.come.push(...news?.come ?? [])
+  override apply(
+    _rules: Iterable<Rule>,
+    fenced: readonly string[],
+    _own: readonly string[],
+    news?: RulesChange,
+  ): Promise<void> {
+    this.come.push(...(news?.come ?? []))
     this.fenced = fenced
     return this.refuses ? Promise.reject(new Error('refused')) : Promise.resolve()
   }
@@ -46,12 +51,18 @@ async function begin(machines: number) {
   const clock = new ManualClock()
   const informers = new Informers({ client: createClient(cluster.api), clock, logger: silentLogger })
   const looks = { count: 0 }
-  const counted = <Arguments extends unknown[], T>(read: (...all: Arguments) => readonly T[]) => (...all: Arguments): readonly T[] => {
-    const found = read(...all)
-    looks.count += found.length
-    return found
-  }
-  const [nodeCache, serviceCache, sliceCache] = [informers.of(nodes).cache, informers.of(services).cache, informers.of(endpointSlices).cache]
+  const counted =
+    <Arguments extends unknown[], T>(read: (...all: Arguments) => readonly T[]) =>
+    (...all: Arguments): readonly T[] => {
+      const found = read(...all)
+      looks.count += found.length
+      return found
+    }
+  const [nodeCache, serviceCache, sliceCache] = [
+    informers.of(nodes).cache,
+    informers.of(services).cache,
+    informers.of(endpointSlices).cache,
+  ]
   nodeCache.list = counted(nodeCache.list.bind(nodeCache))
   serviceCache.list = counted(serviceCache.list.bind(serviceCache))
   sliceCache.list = counted(sliceCache.list.bind(sliceCache))
@@ -101,7 +112,9 @@ describe('network / growth', () => {
     driver.refuses = true
     const address = cluster.step()
     let isOut = false
-    void proxy.waitEndpointOut(address, 60_000).then((out) => { isOut = out })
+    void proxy.waitEndpointOut(address, 60_000).then((out) => {
+      isOut = out
+    })
     cluster.step()
     await settle()
     deepEqual([isOut, flows.forgotten], [false, []])
@@ -114,7 +127,9 @@ describe('network / growth', () => {
   it('Pods are fenced, and let go, with their Node', async () => {
     const { cluster, driver } = await begin(10)
     const fencedBy = async (resourceVersion: string, text: string): Promise<readonly string[]> => {
-      cluster.api.tell('nodes', { metadata: { name: 'm3', resourceVersion, annotations: { [fencedPodsAnnotation]: text } } })
+      cluster.api.tell('nodes', {
+        metadata: { name: 'm3', resourceVersion, annotations: { [fencedPodsAnnotation]: text } },
+      })
       await settle()
       return driver.fenced
     }

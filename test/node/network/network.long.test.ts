@@ -38,9 +38,28 @@ process.stdout.write(network.ready() ? 'stopped whole' : 'stopped')
 function stoppedAfter(delayMs: number): string {
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
   const directory = mkdtempSync(join(tmpdir(), 'shoal-network-'))
-  const shell = 'mount -t tmpfs tmpfs /run; : > "$2/cluster.json"; ip link set lo up; ip link add lan type veth peer name switch; ip addr add 192.0.2.1/24 dev lan; ip link set lan up; ip link set switch up; exec "$0" --input-type=module -e "$1" "$2" "$3"'
+  const shell =
+    'mount -t tmpfs tmpfs /run; : > "$2/cluster.json"; ip link set lo up; ip link add lan type veth peer name switch; ip addr add 192.0.2.1/24 dev lan; ip link set lan up; ip link set switch up; exec "$0" --input-type=module -e "$1" "$2" "$3"'
   try {
-    const { stdout, stderr, status } = spawnSync('unshare', [...user, '--net', '--pid', '--mount-proc', '--fork', '--kill-child', 'sh', '-c', shell, process.execPath, machine, directory, String(delayMs)], { encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL' })
+    const { stdout, stderr, status } = spawnSync(
+      'unshare',
+      [
+        ...user,
+        '--net',
+        '--pid',
+        '--mount-proc',
+        '--fork',
+        '--kill-child',
+        'sh',
+        '-c',
+        shell,
+        process.execPath,
+        machine,
+        directory,
+        String(delayMs),
+      ],
+      { encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL' },
+    )
     return `${stdout.replace(' whole', '')}${status === 0 ? ' and ended' : ` and stayed: ${stderr}`}`
   } finally {
     rmSync(directory, { recursive: true })
@@ -51,6 +70,9 @@ describe('network / network', function () {
   this.timeout(300_000)
   it('ends whenever it is stopped', () => {
     const delaysMs = [0, 40, 80, 120, 160, 200, 240, 300]
-    deepEqual(delaysMs.map(stoppedAfter), delaysMs.map(() => 'stopped and ended'))
+    deepEqual(
+      delaysMs.map(stoppedAfter),
+      delaysMs.map(() => 'stopped and ended'),
+    )
   })
 })

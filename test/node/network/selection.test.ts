@@ -25,16 +25,24 @@ describe('network / selection', () => {
   beforeEach(() => {
     api = new FakeApi()
     line = Promise.resolve()
-    const transport: Transport = { send: (request) => line.then(() => api.send(request)), watch: (request, signal) => api.watch(request, signal) }
+    const transport: Transport = {
+      send: (request) => line.then(() => api.send(request)),
+      watch: (request, signal) => api.watch(request, signal),
+    }
     const informers = new Informers({ client: createClient(transport), clock: api.clock, logger: silentLogger })
     selection = new Selection({ informers, clock: api.clock, changed: () => undefined }, configMaps)
-    for (const namespace of ['a', 'b', 'c']) api.put(`/api/v1/namespaces/${namespace}/configmaps`, { metadata: { name: 'x', labels: { app: 'x' } } })
+    for (const namespace of ['a', 'b', 'c'])
+      api.put(`/api/v1/namespaces/${namespace}/configmaps`, { metadata: { name: 'x', labels: { app: 'x' } } })
   })
 
   afterEach(() => selection.stop())
 
   it('takes wider watches in the place of too many, and none that another takes in', () => {
-    const [ax, ay, bx] = [{ namespace: 'a', labelSelector: 'x' }, { namespace: 'a', labelSelector: 'y' }, { namespace: 'b', labelSelector: 'x' }]
+    const [ax, ay, bx] = [
+      { namespace: 'a', labelSelector: 'x' },
+      { namespace: 'a', labelSelector: 'y' },
+      { namespace: 'b', labelSelector: 'x' },
+    ]
     deepEqual(fewWatches([ax, ay, bx, ax], 3), [ax, ay, bx])
     deepEqual(fewWatches([ax, ay, bx], 2), [{ namespace: 'a' }, { namespace: 'b' }])
     deepEqual(fewWatches([ax, ay, bx], 1), [{}])
@@ -71,10 +79,21 @@ describe('network / selection, of the API server', () => {
     const [client, clock] = [createClient(api.transport()), systemClock()]
     const heard: string[] = []
     const informers = new Informers({ client, clock, logger: silentLogger }, { fromLocalCopy: true })
-    const selection = new Selection({ informers, clock, changed: ({ kind, object }) => heard.push(`${kind} ${keyOf(object)}`) }, secrets, 'type!=big')
+    const selection = new Selection(
+      { informers, clock, changed: ({ kind, object }) => heard.push(`${kind} ${keyOf(object)}`) },
+      secrets,
+      'type!=big',
+    )
     try {
-      await selection.need(['pair', 'release'].map((name) => ({ namespace: 'default', fieldSelector: `metadata.name=${name}` })), waitMs)
-      for (const [name, type] of [['pair-2', 'Opaque'], ['release', 'big'], ['pair', 'Opaque']]) {
+      await selection.need(
+        ['pair', 'release'].map((name) => ({ namespace: 'default', fieldSelector: `metadata.name=${name}` })),
+        waitMs,
+      )
+      for (const [name, type] of [
+        ['pair-2', 'Opaque'],
+        ['release', 'big'],
+        ['pair', 'Opaque'],
+      ]) {
         await client.resource(secrets).create({ metadata: { name, namespace: 'default' }, type })
       }
       await client.resource(secrets).delete('pair', 'default')

@@ -2,7 +2,14 @@
 import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
 import { defaultNetwork, defaultTunnelRange, earlierNetwork } from '../../../node/base/cluster-network.ts'
 import {
-  chooseNetwork, freeTunnelRange, type MachineNetwork, type NetworkOptions, overlapError, overlapsOf, overlapWords, readNetwork,
+  chooseNetwork,
+  freeTunnelRange,
+  type MachineNetwork,
+  type NetworkOptions,
+  overlapError,
+  overlapsOf,
+  overlapWords,
+  readNetwork,
 } from '../../../node/objects/cluster-ranges.ts'
 import { networkSettingInvalid, rangeOverlaps, rangesCollide } from '../../../node/objects/errors.ts'
 import { required } from '../../../protocol/base/assert.ts'
@@ -20,44 +27,104 @@ describe('objects / cluster ranges / choosing', () => {
   })
 
   it('forgives white space and case', () => {
-    const given = { overlay: ' WireGuard\n', podRange: ' 10.0.0.0 / 8', serviceRange: '172.16.0.0/12 ', nodePorts: '20000 - 20099', tunnelRange: '\t100.64.0.0/24' }
-    deepEqual(chooseNetwork(given), { overlay: 'wireguard', pods: '10.0.0.0/8', services: '172.16.0.0/12', nodePorts: { first: 20_000, last: 20_099 }, tunnel: '100.64.0.0/24' })
+    const given = {
+      overlay: ' WireGuard\n',
+      podRange: ' 10.0.0.0 / 8',
+      serviceRange: '172.16.0.0/12 ',
+      nodePorts: '20000 - 20099',
+      tunnelRange: '\t100.64.0.0/24',
+    }
+    deepEqual(chooseNetwork(given), {
+      overlay: 'wireguard',
+      pods: '10.0.0.0/8',
+      services: '172.16.0.0/12',
+      nodePorts: { first: 20_000, last: 20_099 },
+      tunnel: '100.64.0.0/24',
+    })
   })
 
   it('refuses with the option and the reason', () => {
-    const malformed = ['10.1.0.0', '10.1.0/16', '10.1.0.0/016', '10.1.0.0/33', '010.1.0.0/16', '10.1 0.0.0/16', 'fd00::/16', '::ffff:10.1.0.0/16', '10.1.0.0-10.1.255.255']
+    const malformed = [
+      '10.1.0.0',
+      '10.1.0/16',
+      '10.1.0.0/016',
+      '10.1.0.0/33',
+      '010.1.0.0/16',
+      '10.1 0.0.0/16',
+      'fd00::/16',
+      '::ffff:10.1.0.0/16',
+      '10.1.0.0-10.1.255.255',
+    ]
     const cases: readonly (readonly [Partial<NetworkOptions>, RegExp])[] = [
       ...malformed.map((podRange) => [{ podRange }, /^--pod-range .* an IPv4 network such as/] as const),
-      [{ overlay: 'flannel' }, /wireguard or vxlan/], [{ overlay: 'vxlan', tunnelRange: '10.1.0.0/20' }, /^--tunnel-range .* no tunnel/],
-      [{ podRange: '10.0.0.0/7' }, /\/8 and \/22/], [{ podRange: '10.0.0.0/23' }, /\/8 and \/22/],
-      [{ serviceRange: '10.0.0.0/11' }, /\/12 and \/24/], [{ serviceRange: '10.0.0.0/25' }, /\/12 and \/24/],
-      [{ tunnelRange: '10.0.0.0/15' }, /\/16 and \/24/], [{ tunnelRange: '10.0.0.0/25' }, /\/16 and \/24/],
-      [{ podRange: '10.33.0.0/14' }, /host bits .* 10\.32\.0\.0\/14/], [{ podRange: '127.1.0.0/16' }, /loopback/], [{ podRange: '169.0.0.0/8' }, /link-local/],
-      [{ serviceRange: '239.1.0.0/16' }, /multicast/], [{ serviceRange: '0.0.0.0/16' }, /unspecified/], [{ serviceRange: '255.255.255.0/24' }, /reserved/],
-      [{ nodePorts: '30000' }, /such as 30000-32767/], [{ nodePorts: '0-9' }, /1 to 65535/], [{ nodePorts: '60000-65536' }, /1 to 65535/], [{ nodePorts: '31000-30000' }, /lower port/],
-      ...[22, 53, 80, 443, 6443, 7447, 7448, 10_250].map((port) => [{ nodePorts: `${port}-${port}` }, new RegExp(`covers port ${port},`)] as const),
+      [{ overlay: 'flannel' }, /wireguard or vxlan/],
+      [{ overlay: 'vxlan', tunnelRange: '10.1.0.0/20' }, /^--tunnel-range .* no tunnel/],
+      [{ podRange: '10.0.0.0/7' }, /\/8 and \/22/],
+      [{ podRange: '10.0.0.0/23' }, /\/8 and \/22/],
+      [{ serviceRange: '10.0.0.0/11' }, /\/12 and \/24/],
+      [{ serviceRange: '10.0.0.0/25' }, /\/12 and \/24/],
+      [{ tunnelRange: '10.0.0.0/15' }, /\/16 and \/24/],
+      [{ tunnelRange: '10.0.0.0/25' }, /\/16 and \/24/],
+      [{ podRange: '10.33.0.0/14' }, /host bits .* 10\.32\.0\.0\/14/],
+      [{ podRange: '127.1.0.0/16' }, /loopback/],
+      [{ podRange: '169.0.0.0/8' }, /link-local/],
+      [{ serviceRange: '239.1.0.0/16' }, /multicast/],
+      [{ serviceRange: '0.0.0.0/16' }, /unspecified/],
+      [{ serviceRange: '255.255.255.0/24' }, /reserved/],
+      [{ nodePorts: '30000' }, /such as 30000-32767/],
+      [{ nodePorts: '0-9' }, /1 to 65535/],
+      [{ nodePorts: '60000-65536' }, /1 to 65535/],
+      [{ nodePorts: '31000-30000' }, /lower port/],
+      ...[22, 53, 80, 443, 6443, 7447, 7448, 10_250].map(
+        (port) => [{ nodePorts: `${port}-${port}` }, new RegExp(`covers port ${port},`)] as const,
+      ),
     ]
-    for (const [given, message] of cases) throws(() => choose(given), { code: networkSettingInvalid.spec.code, message }, JSON.stringify(given))
+    for (const [given, message] of cases)
+      throws(() => choose(given), { code: networkSettingInvalid.spec.code, message }, JSON.stringify(given))
   })
 
   it('refuses ranges that overlap each other, defaults too', () => {
-    throws(() => choose({ podRange: '10.0.0.0/8' }), { code: rangesCollide.spec.code, message: '--pod-range 10.0.0.0/8 overlaps --service-range 10.96.0.0/16' })
-    throws(() => choose({ serviceRange: '10.248.1.0/24' }), { message: '--service-range 10.248.1.0/24 overlaps --tunnel-range 10.248.0.0/20' })
+    throws(() => choose({ podRange: '10.0.0.0/8' }), {
+      code: rangesCollide.spec.code,
+      message: '--pod-range 10.0.0.0/8 overlaps --service-range 10.96.0.0/16',
+    })
+    throws(() => choose({ serviceRange: '10.248.1.0/24' }), {
+      message: '--service-range 10.248.1.0/24 overlaps --tunnel-range 10.248.0.0/20',
+    })
   })
 })
 
 describe('objects / cluster ranges / reading', () => {
   it('takes what was written, and VXLAN with the range of an earlier tunnel', () => {
-    for (const network of [defaultNetwork, earlierNetwork, { ...earlierNetwork, tunnel: defaultTunnelRange }]) deepEqual(readNetwork(JSON.parse(JSON.stringify(network))), network)
+    for (const network of [defaultNetwork, earlierNetwork, { ...earlierNetwork, tunnel: defaultTunnelRange }])
+      deepEqual(readNetwork(JSON.parse(JSON.stringify(network))), network)
     deepEqual(readNetwork({ ...defaultNetwork, later: true }), defaultNetwork)
   })
 
   it('answers undefined for what is broken', () => {
     const changes = [
-      { overlay: 'VXLAN' }, { tunnel: undefined }, { tunnel: null }, { overlay: 'vxlan', tunnel: 7 }, { pods: ' 10.244.0.0/14' }, { pods: '10.96.0.0/12' }, { services: [] },
-      { nodePorts: '1-2' }, { nodePorts: { first: 1, last: 100 } }, { nodePorts: { first: 30_000.5, last: 31_000 } }, { nodePorts: { first: Number.NaN, last: 31_000 } },
+      { overlay: 'VXLAN' },
+      { tunnel: undefined },
+      { tunnel: null },
+      { overlay: 'vxlan', tunnel: 7 },
+      { pods: ' 10.244.0.0/14' },
+      { pods: '10.96.0.0/12' },
+      { services: [] },
+      { nodePorts: '1-2' },
+      { nodePorts: { first: 1, last: 100 } },
+      { nodePorts: { first: 30_000.5, last: 31_000 } },
+      { nodePorts: { first: Number.NaN, last: 31_000 } },
     ]
-    for (const value of [undefined, null, 7, 'text', [], {}, ...changes.map((change) => ({ ...defaultNetwork, ...change }))]) equal(readNetwork(value), undefined, JSON.stringify(value))
+    for (const value of [
+      undefined,
+      null,
+      7,
+      'text',
+      [],
+      {},
+      ...changes.map((change) => ({ ...defaultNetwork, ...change })),
+    ])
+      equal(readNetwork(value), undefined, JSON.stringify(value))
   })
 })
 
@@ -68,18 +135,39 @@ function someNetwork(random: Random): MachineNetwork {
 }
 
 describe('objects / cluster ranges / overlaps', () => {
-  const names = (...machine: readonly MachineNetwork[]): readonly string[] => overlapsOf(defaultNetwork, machine).map(({ name }) => name)
+  const names = (...machine: readonly MachineNetwork[]): readonly string[] =>
+    overlapsOf(defaultNetwork, machine).map(({ name }) => name)
 
   it('names the networks of a LAN that lie in the ranges, with what to do', () => {
     const found = overlapsOf(earlierNetwork, [lan('192.168.1.2/24'), lan('10.244.0.77/24'), lan('10.96.0.77/24')])
     deepEqual(found, [
-      { device: 'eth0', cidr: '10.244.0.77/24', name: 'pods', range: '10.244.0.0/16', option: '--pod-range', suggestion: '10.255.0.0/16' },
-      { device: 'eth0', cidr: '10.96.0.77/24', name: 'services', range: '10.96.0.0/16', option: '--service-range', suggestion: '10.254.0.0/16' },
+      {
+        device: 'eth0',
+        cidr: '10.244.0.77/24',
+        name: 'pods',
+        range: '10.244.0.0/16',
+        option: '--pod-range',
+        suggestion: '10.255.0.0/16',
+      },
+      {
+        device: 'eth0',
+        cidr: '10.96.0.77/24',
+        name: 'services',
+        range: '10.96.0.0/16',
+        option: '--service-range',
+        suggestion: '10.254.0.0/16',
+      },
     ])
     const first = required(found[0], 'an overlap')
-    match(overlapWords(first, 'init'), /^The network 10\.244\.0\.77\/24 on eth0 overlaps 10\.244\.0\.0\/16, .* Pods, .* Run shoal init with --pod-range 10\.255\.0\.0\/16\.$/)
+    match(
+      overlapWords(first, 'init'),
+      /^The network 10\.244\.0\.77\/24 on eth0 overlaps 10\.244\.0\.0\/16, .* Pods, .* Run shoal init with --pod-range 10\.255\.0\.0\/16\.$/,
+    )
     match(overlapWords(first, 'join'), /other addresses and join again, or make a new cluster with --pod-range 10\.255/)
-    match(overlapWords({ ...first, suggestion: undefined }, 'later'), /other addresses, or make a new cluster with a --pod-range that is free/)
+    match(
+      overlapWords({ ...first, suggestion: undefined }, 'later'),
+      /other addresses, or make a new cluster with a --pod-range that is free/,
+    )
     const error = overlapError(found, 'init')
     ok(rangeOverlaps.is(error))
     match(error.message, /--pod-range .* --service-range /)
@@ -92,7 +180,8 @@ describe('objects / cluster ranges / overlaps', () => {
   })
 
   it("suggests a range beside a VPN's if there is one, and none where nothing is free", () => {
-    const suggested = (...machine: readonly MachineNetwork[]): string | undefined => overlapsOf(defaultNetwork, [lan('10.244.0.7/24'), ...machine])[0]?.suggestion
+    const suggested = (...machine: readonly MachineNetwork[]): string | undefined =>
+      overlapsOf(defaultNetwork, [lan('10.244.0.7/24'), ...machine])[0]?.suggestion
     equal(suggested(route('0.0.0.0/0'), route('10.0.0.0/8')), '172.28.0.0/14')
     equal(suggested(route('10.0.0.0/8'), route('172.16.0.0/12')), '10.252.0.0/14')
     equal(suggested(lan('10.0.0.1/8'), lan('172.16.0.1/12')), undefined)
@@ -104,7 +193,10 @@ describe('objects / cluster ranges / overlaps', () => {
       const random = seededRandom(seed)
       const machine = Array.from({ length: 1 + random.integer(6) }, () => someNetwork(random))
       const found = overlapsOf(defaultNetwork, machine)
-      const mended = readNetwork({ ...defaultNetwork, ...Object.fromEntries(found.map(({ name, suggestion }) => [name, suggestion])) })
+      const mended = readNetwork({
+        ...defaultNetwork,
+        ...Object.fromEntries(found.map(({ name, suggestion }) => [name, suggestion])),
+      })
       ok(mended !== undefined, `seed ${seed}`)
       deepEqual(overlapsOf(mended, machine), [], `seed ${seed}`)
       followed += found.length

@@ -13,7 +13,11 @@ describe('objects / decoding deep bodies', () => {
       const before = process.memoryUsage().heapUsed
       const { unknownFields } = decodeTyped(body, 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps')
       console.log(JSON.stringify([(process.memoryUsage().heapUsed - before) / 2 ** 20, unknownFields.length, unknownFields[0]]))`
-    const [grownMiB, ...found] = JSON.parse(execFileSync(process.execPath, ['--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script], { encoding: 'utf8' }))
+    const [grownMiB, ...found] = JSON.parse(
+      execFileSync(process.execPath, ['--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script], {
+        encoding: 'utf8',
+      }),
+    )
     deepEqual(found, [20_000, `${'not.'.repeat(200)}x0`])
     ok(grownMiB < 30, `${grownMiB} MiB`)
   })

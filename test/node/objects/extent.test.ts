@@ -7,14 +7,20 @@ const nested = (levels: number): Json => JSON.parse(`${'{"a":['.repeat(levels / 
 
 describe('objects / extent', () => {
   it('counts levels, also of what nobody could walk through', () => {
-    deepEqual([isDeeper('text', 0), isDeeper({}, 0), isDeeper(nested(10), 10), isDeeper(nested(10), 9)], [false, true, false, true])
+    deepEqual(
+      [isDeeper('text', 0), isDeeper({}, 0), isDeeper(nested(10), 10), isDeeper(nested(10), 9)],
+      [false, true, false, true],
+    )
     equal(isDeeper(nested(500_000), 1_000), true)
   })
 
   it('counts bytes and values each time they appear', () => {
     const shared = 'x'.repeat(1_000)
     const list: Json = Array.from({ length: 1_000 }, () => ({ text: shared }))
-    deepEqual([excessOf(list, 900_000, 10_000), excessOf(list, 1_100_000, 10_000), excessOf(list, 1_100_000, 2_000)], ['bytes', undefined, 'parts'])
+    deepEqual(
+      [excessOf(list, 900_000, 10_000), excessOf(list, 1_100_000, 10_000), excessOf(list, 1_100_000, 2_000)],
+      ['bytes', undefined, 'parts'],
+    )
     equal(excessOf(nested(500_000), 1_000_000, 1_000), 'parts')
   })
 })

@@ -6,7 +6,10 @@ import type { JsonObject } from '../../../node/objects/json.ts'
 import { sharedFieldSets } from '../../../node/objects/limits.ts'
 import { parseWithKnownOwners, withSharedOwners } from '../../../node/objects/shared-owners.ts'
 
-const ownedBy = (manager: string, field: string): JsonObject => ({ metadata: { name: manager, managedFields: [{ manager, fieldsV1: { 'f:data': { [`f:${field}`]: {} } } }] }, data: {} })
+const ownedBy = (manager: string, field: string): JsonObject => ({
+  metadata: { name: manager, managedFields: [{ manager, fieldsV1: { 'f:data': { [`f:${field}`]: {} } } }] },
+  data: {},
+})
 const fieldsOf = (object: JsonObject): unknown => {
   const entries = valueIn(object, 'metadata', 'managedFields')
   return Array.isArray(entries) ? valueIn(entries[0], 'fieldsV1') : undefined
@@ -35,17 +38,32 @@ describe('objects / shared owners', () => {
   })
 
   it('parses what JSON.parse does, wherever something looks like a set', () => {
-    const sets = [{}, { 'f:a': {} }, { 'f:b': { 'k:{"name":"}},{"}': {} } }, { fieldsV1: {} }, { 'f:ä': {}, subresource: {} }]
-    const entry = fc.record({
-      manager: fc.constantFrom('one', '"fieldsV1":{}}]'), fieldsV1: fc.constantFrom(...sets, 0, null), subresource: fc.constant('status'), 'x"fieldsV1': fc.constant({}),
-    }, { requiredKeys: [] })
+    const sets = [
+      {},
+      { 'f:a': {} },
+      { 'f:b': { 'k:{"name":"}},{"}': {} } },
+      { fieldsV1: {} },
+      { 'f:ä': {}, subresource: {} },
+    ]
+    const entry = fc.record(
+      {
+        manager: fc.constantFrom('one', '"fieldsV1":{}}]'),
+        fieldsV1: fc.constantFrom(...sets, 0, null),
+        subresource: fc.constant('status'),
+        'x"fieldsV1': fc.constant({}),
+      },
+      { requiredKeys: [] },
+    )
     const usual = fc.constantFrom(...sets).map((fieldsV1) => ({ manager: 'one', fieldsV1 }))
     const entries = fc.array(fc.oneof(entry, usual, usual), { maxLength: 3 })
     const metadata = fc.record({ before: entries, managedFields: entries }, { requiredKeys: [] })
-    fc.assert(fc.property(fc.record({ metadata, template: fc.oneof(fc.constant({}), metadata) }), (object) => {
-      const text = JSON.stringify(object)
-      share(JSON.parse(text))
-      equal(JSON.stringify(parseWithKnownOwners(Buffer.from(text))), text)
-    }), { seed: 21, numRuns: 3_000 })
+    fc.assert(
+      fc.property(fc.record({ metadata, template: fc.oneof(fc.constant({}), metadata) }), (object) => {
+        const text = JSON.stringify(object)
+        share(JSON.parse(text))
+        equal(JSON.stringify(parseWithKnownOwners(Buffer.from(text))), text)
+      }),
+      { seed: 21, numRuns: 3_000 },
+    )
   })
 })

@@ -26,10 +26,21 @@ const kinds: readonly Kind[] = ['peer', 'witness', 'guest']
 const deeds: readonly Deed[] = ['secrets', 'objects', 'changes', 'members', 'signatures', 'vote']
 type Loot = { readonly [deed: string]: Extent }
 
-const [secretKey, configKey, forgedKey] = ['/registry/core/secrets/default/door', '/registry/core/configmaps/default/menu', '/registry/core/configmaps/default/forged']
-const put = (key: string, word: string): Transaction => ({ conditions: [], writes: [putJson(key, { metadata: {}, word })] })
+const [secretKey, configKey, forgedKey] = [
+  '/registry/core/secrets/default/door',
+  '/registry/core/configmaps/default/menu',
+  '/registry/core/configmaps/default/forged',
+]
+const put = (key: string, word: string): Transaction => ({
+  conditions: [],
+  writes: [putJson(key, { metadata: {}, word })],
+})
 /** Whether it comes true while one would wait for it. */
-const happens = (ask: () => boolean): Promise<boolean> => eventually('it', ask, patienceMs).then(() => true, () => false)
+const happens = (ask: () => boolean): Promise<boolean> =>
+  eventually('it', ask, patienceMs).then(
+    () => true,
+    () => false,
+  )
 
 describe('peer / stolen keys', function () {
   this.timeout(180_000)
@@ -48,13 +59,17 @@ describe('peer / stolen keys', function () {
     await cluster.join('gnu', 'ant', 'guest')
     await eventually('all vote that may', () => ant.peer.voters().length === 5, 20_000)
     voters = ant.peer.voters()
-    await concealing(ant.peer.agreed, () => ant.peer.keys.dataKey()).commit(put(secretKey, 'the-word-for-the-door'), 5_000)
+    await concealing(ant.peer.agreed, () => ant.peer.keys.dataKey()).commit(
+      put(secretKey, 'the-word-for-the-door'),
+      5_000,
+    )
     await ant.peer.commit(put(configKey, 'soup'), 5_000)
     for (const kind of kinds) {
       ids.set(kind, cluster.get(machines[kind]).peer.peerId)
       await cluster.kill(machines[kind])
     }
-    const isMissed = (name: string): boolean => ant.peer.members.members().find((member) => member.name === name)?.state === 'dead'
+    const isMissed = (name: string): boolean =>
+      ant.peer.members.members().find((member) => member.name === name)?.state === 'dead'
     await eventually('the stolen machines are missed', () => Object.values(machines).every(isMissed))
   })
   after(() => cluster.end())
@@ -66,11 +81,17 @@ describe('peer / stolen keys', function () {
     const thief = await Thief.rob(cluster, machines[kind], (await cluster.leader()).name)
     const attempt = ++counter
     const other = (await createPeerKey()).peerId
-    await ant.peer.commit({ conditions: [], writes: [putJson(peerKeyOf(other), { peer: other, name: `other-${attempt}`, role: 'guest' })] }, 5_000)
+    await ant.peer.commit(
+      { conditions: [], writes: [putJson(peerKeyOf(other), { peer: other, name: `other-${attempt}`, role: 'guest' })] },
+      5_000,
+    )
     /** Has it agreed as a voter does, and as a guest does. */
     const propose = async (transaction: Transaction): Promise<void> => {
       const command = encodeTransaction(transaction)
-      await thief.say({ zone: 'consensus', body: { kind: 'propose', proposal: { peer: id, counter: ++counter }, command } })
+      await thief.say({
+        zone: 'consensus',
+        body: { kind: 'propose', proposal: { peer: id, counter: ++counter }, command },
+      })
       await thief.ask(writeQuestion(command))
     }
     try {
@@ -79,38 +100,62 @@ describe('peer / stolen keys', function () {
       await thief.say({ zone: 'spreading', body: { kind: 'fetch', from: 1, to: 1_000_000 } })
       await ant.peer.commit(put(`${configKey}-${attempt}`, 'soup'), 5_000)
       const [state, isHeard, isChanged, isGone] = await Promise.all([
-        thief.state(join(cluster.root, `thief-${attempt}`)), happens(() => thief.hasHeard('soup')),
-        happens(() => ant.store.get(`${forgedKey}-${attempt}`) !== undefined), happens(() => ant.store.get(peerKeyOf(other)) === undefined),
+        thief.state(join(cluster.root, `thief-${attempt}`)),
+        happens(() => thief.hasHeard('soup')),
+        happens(() => ant.store.get(`${forgedKey}-${attempt}`) !== undefined),
+        happens(() => ant.store.get(peerKeyOf(other)) === undefined),
       ])
       const has = (key: string, word: string): boolean => Buffer.from(state?.get(key)?.value ?? []).includes(word)
-      const { certificate } = await thief.ask(Buffer.from(JSON.stringify({ what: 'administrator', csr }))) ?? {}
+      const { certificate } = (await thief.ask(Buffer.from(JSON.stringify({ what: 'administrator', csr })))) ?? {}
       return {
         secrets: has(secretKey, 'the-word-for-the-door') ? 'all' : 'none',
         objects: has(configKey, 'soup') ? 'all' : isHeard ? 'recent' : 'none',
-        changes: isChanged ? 'all' : 'none', members: isGone ? 'all' : 'none', signatures: certificate === undefined ? 'none' : 'all', vote: voters.includes(id) ? 'all' : 'none',
+        changes: isChanged ? 'all' : 'none',
+        members: isGone ? 'all' : 'none',
+        signatures: certificate === undefined ? 'none' : 'all',
+        vote: voters.includes(id) ? 'all' : 'none',
       }
     } finally {
       await thief.end()
     }
   }
 
-  const stealAll = async (): Promise<{ readonly [kind: string]: Loot }> => Object.fromEntries(await Promise.all(kinds.map(async (kind) => [kind, await steal(kind)] as const)))
+  const stealAll = async (): Promise<{ readonly [kind: string]: Loot }> =>
+    Object.fromEntries(await Promise.all(kinds.map(async (kind) => [kind, await steal(kind)] as const)))
   const expected = (extent: (deed: Deed, kind: Kind) => Extent): { readonly [kind: string]: Loot } =>
     Object.fromEntries(kinds.map((kind) => [kind, Object.fromEntries(deeds.map((deed) => [deed, extent(deed, kind)]))]))
 
   it('lie beside what the page says, and a Secret is nowhere in plain text', () => {
-    const holds = (kind: Kind, word: string): boolean => filesWith(word, cluster.directory(machines[kind]).path).length > 0
-    deepEqual(kinds.map((kind) => [holds(kind, 'soup'), holds(kind, 'the-word-for-the-door')]), [[true, false], [true, false], [false, false]])
+    const holds = (kind: Kind, word: string): boolean =>
+      filesWith(word, cluster.directory(machines[kind]).path).length > 0
+    deepEqual(
+      kinds.map((kind) => [holds(kind, 'soup'), holds(kind, 'the-word-for-the-door')]),
+      [
+        [true, false],
+        [true, false],
+        [false, false],
+      ],
+    )
   })
 
   it('open what the page says', async () => {
     // What concerns a machine and its own Pods it has of the API, and not of other peers.
-    deepEqual(await stealAll(), expected((deed, kind) => (thefts[deed][kind][0] === 'own' ? 'none' : thefts[deed][kind][0])))
+    deepEqual(
+      await stealAll(),
+      expected((deed, kind) => (thefts[deed][kind][0] === 'own' ? 'none' : thefts[deed][kind][0])),
+    )
   })
 
   it('open nothing once their machine is removed', async () => {
-    for (const kind of kinds) await removePeer({ store: ant.store, clock, commit: ant.peer.commit.bind(ant.peer), voters: () => ant.peer.voters() }, machines[kind])
+    for (const kind of kinds)
+      await removePeer(
+        { store: ant.store, clock, commit: ant.peer.commit.bind(ant.peer), voters: () => ant.peer.voters() },
+        machines[kind],
+      )
     voters = ant.peer.voters()
-    deepEqual(await stealAll(), expected(() => 'none'))
+    deepEqual(
+      await stealAll(),
+      expected(() => 'none'),
+    )
   })
 })

@@ -16,7 +16,8 @@ describe('peer / the tree and leases in bulk', function () {
   const cluster = new TestCluster({ holders: 5, maxVoters: 3 })
   after(() => cluster.end())
 
-  const withRole = (...roles: readonly string[]): TestPeer[] => [...cluster.peers.values()].filter(({ peer }) => roles.includes(peer.status()?.role ?? ''))
+  const withRole = (...roles: readonly string[]): TestPeer[] =>
+    [...cluster.peers.values()].filter(({ peer }) => roles.includes(peer.status()?.role ?? ''))
   const leaseUntilMs = (): number => cluster.get('follower').peer.status()?.leaseUntilMs ?? 0
   let written = 0
 
@@ -27,10 +28,18 @@ describe('peer / the tree and leases in bulk', function () {
       const key = `/registry/core/configmaps/default/write-${++written}`
       const result = await peer.commit({ conditions: [], writes: [putJson(key, {})] }, patienceMs)
       equal(result.kind, 'applied')
-      await eventually(key, () => withRole('leader', 'voter', 'mirror').every(({ store }) => store.get(key) !== undefined), patienceMs)
+      await eventually(
+        key,
+        () => withRole('leader', 'voter', 'mirror').every(({ store }) => store.get(key) !== undefined),
+        patienceMs,
+      )
     }
     const before = leaseUntilMs()
-    await eventually('a new lease', () => leaseUntilMs() > before && cluster.get('follower').peer.status()?.leader === leader.peer.peerId, patienceMs)
+    await eventually(
+      'a new lease',
+      () => leaseUntilMs() > before && cluster.get('follower').peer.status()?.leader === leader.peer.peerId,
+      patienceMs,
+    )
   }
 
   it('changes reach the mirrors, and the follower has a lease', async () => {
@@ -44,7 +53,10 @@ describe('peer / the tree and leases in bulk', function () {
 
   it('also without their parent, and without the leader', async () => {
     const parent = parentOf('', { voters: cluster.get('ant').peer.voters(), mirrors: [] })
-    const { name } = required([...cluster.peers.values()].find(({ peer }) => peer.peerId === parent), 'the parent')
+    const { name } = required(
+      [...cluster.peers.values()].find(({ peer }) => peer.peerId === parent),
+      'the parent',
+    )
     await cluster.kill(name)
     await isWhole()
     await cluster.start(name)

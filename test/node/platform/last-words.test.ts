@@ -13,16 +13,22 @@ const words = pathToFileURL(join(import.meta.dirname, '../../../node/platform/la
 /** A process whose main thread does not turn for longer than any test lasts, and one of whose other threads ends it after `first`. */
 const hanging = (first: string): readonly string[] => {
   const worker = `import { endWithWords } from '${words}'; ${first}; endWithWords('it hangs')`
-  return ['--input-type=module', '-e', `import { Worker } from 'node:worker_threads'
+  return [
+    '--input-type=module',
+    '-e',
+    `import { Worker } from 'node:worker_threads'
     new Worker(new URL('data:text/javascript,' + encodeURIComponent(${JSON.stringify(worker)})))
-    setTimeout(() => { const end = Date.now() + 30_000; while (Date.now() < end); }, 1_000)`]
+    setTimeout(() => { const end = Date.now() + 30_000; while (Date.now() < end); }, 1_000)`,
+  ]
 }
 
 describe('platform / last words', function () {
   this.timeout(20_000)
 
   it('are read although the main thread hangs, and the process ends', async () => {
-    const child = spawn(process.execPath, hanging('await new Promise((resolve) => setTimeout(resolve, 2_000))'), { stdio: ['ignore', 'ignore', 'pipe'] })
+    const child = spawn(process.execPath, hanging('await new Promise((resolve) => setTimeout(resolve, 2_000))'), {
+      stdio: ['ignore', 'ignore', 'pipe'],
+    })
     const [said, [, signal]] = await Promise.all([text(child.stderr), once(child, 'exit')])
     equal(signal, 'SIGKILL')
     ok(said.endsWith('it hangs\n'), said)
@@ -33,7 +39,12 @@ describe('platform / last words', function () {
     const pipe = join(folder, 'pipe')
     execFileSync('mkfifo', [pipe])
     const [filler, full] = [openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK), openSync(pipe, constants.O_RDWR)]
-    throws(() => { for (;;) writeSync(filler, 'x'.repeat(4096)) }, { code: 'EAGAIN' })
+    throws(
+      () => {
+        for (;;) writeSync(filler, 'x'.repeat(4096))
+      },
+      { code: 'EAGAIN' },
+    )
     const child = spawn(process.execPath, hanging(''), { stdio: ['ignore', 'ignore', full] })
     const [, signal] = await once(child, 'exit')
     equal(signal, 'SIGKILL')

@@ -30,18 +30,24 @@ describe('platform / notice board', () => {
   it('never gives half a notice to another thread', async () => {
     const memory = noticeMemory(10_000)
     const url = new URL('../../../node/platform/notice-board.ts', import.meta.url).href
-    const writer = new Worker(`import(${JSON.stringify(url)}).then(({ NoticeBoard }) => {
+    const writer = new Worker(
+      `import(${JSON.stringify(url)}).then(({ NoticeBoard }) => {
       const board = new NoticeBoard(require('node:worker_threads').workerData)
       for (let number = 1; number <= 20_000; number++) board.write(Array(number % 100 + 1).fill(number))
       while (!board.write('end'));
-    })`, { eval: true, workerData: memory })
+    })`,
+      { eval: true, workerData: memory },
+    )
     const reader = new NoticeBoard<readonly number[] | 'end'>(memory)
     let last = 0
     for (let notice = reader.news(); notice !== 'end'; notice = reader.news()) {
-      if (notice === undefined) await new Promise((resolve) => { setImmediate(resolve) })
+      if (notice === undefined)
+        await new Promise((resolve) => {
+          setImmediate(resolve)
+        })
       else {
         const [number = 0] = notice
-        assert.ok(number > last && notice.length === number % 100 + 1 && notice.every((each) => each === number))
+        assert.ok(number > last && notice.length === (number % 100) + 1 && notice.every((each) => each === number))
         last = number
       }
     }

@@ -17,7 +17,9 @@ const plain = (text: string): Buffer => Buffer.concat([Buffer.from([text.length]
 const coded = Buffer.from('a063b8ec628346c75b632d054b1217b98855aba2d98d5218eb6c65a0a95d07275f', 'hex')
 
 async function through(bytes: Buffer, size = bytes.length): Promise<Buffer> {
-  const parts = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) => bytes.subarray(index * size, (index + 1) * size))
+  const parts = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) =>
+    bytes.subarray(index * size, (index + 1) * size),
+  )
   return buffer(Readable.from(parts.map((part) => Buffer.from(part))).pipe(new PathAuthority()))
 }
 
@@ -26,13 +28,27 @@ describe('platform / path authority', () => {
   const before = Buffer.from([0x83, 0x40, ...plain('te'), ...plain('a/b')])
 
   it('changes the slashes of a plain authority, and nothing else', async () => {
-    const request = (authority: string): Buffer => Buffer.concat([preface, frame(4, 0, Buffer.alloc(6)), frame(1, 4, Buffer.concat([before, Buffer.from([0x41]), plain(authority), Buffer.from([0x04]), plain('/x/y')])), frame(0, 1, Buffer.from('\x01/\x41/'))])
+    const request = (authority: string): Buffer =>
+      Buffer.concat([
+        preface,
+        frame(4, 0, Buffer.alloc(6)),
+        frame(1, 4, Buffer.concat([before, Buffer.from([0x41]), plain(authority), Buffer.from([0x04]), plain('/x/y')])),
+        frame(0, 1, Buffer.from('\x01/\x41/')),
+      ])
     deepEqual(await through(request(path)), request(path.replaceAll('/', '.')))
     deepEqual(await through(request('localhost')), request('localhost'))
   })
 
   it('finds it behind padding and a priority, in a request that comes byte by byte', async () => {
-    const request = (authority: string): Buffer => Buffer.concat([preface, frame(1, 0x2c, Buffer.concat([Buffer.from([2, 0, 0, 0, 0, 16, 0x3f, 0xe1, 0x1f, 0x41]), plain(authority), Buffer.alloc(2)]))])
+    const request = (authority: string): Buffer =>
+      Buffer.concat([
+        preface,
+        frame(
+          1,
+          0x2c,
+          Buffer.concat([Buffer.from([2, 0, 0, 0, 0, 16, 0x3f, 0xe1, 0x1f, 0x41]), plain(authority), Buffer.alloc(2)]),
+        ),
+      ])
     deepEqual(await through(request(path), 1), request(path.replaceAll('/', '.')))
   })
 
@@ -46,8 +62,26 @@ describe('platform / path authority', () => {
 
 /** Huffman codes of the characters here, read off RFC 7541, appendix B. */
 const codes: { readonly [bits: string]: string } = {
-  '00011': 'a', '00100': 'c', '00101': 'e', '00110': 'i', '00111': 'o', '01000': 's', '01001': 't', '010110': '-', '010111': '.', '011000': '/', '100011': 'b', '100100': 'd', '100110': 'g', '101000': 'l',
-  '101010': 'n', '101011': 'p', '101100': 'r', '101101': 'u', '1110101': 'k', '1110111': 'v',
+  '00011': 'a',
+  '00100': 'c',
+  '00101': 'e',
+  '00110': 'i',
+  '00111': 'o',
+  '01000': 's',
+  '01001': 't',
+  '010110': '-',
+  '010111': '.',
+  '011000': '/',
+  '100011': 'b',
+  '100100': 'd',
+  '100110': 'g',
+  '101000': 'l',
+  '101010': 'n',
+  '101011': 'p',
+  '101100': 'r',
+  '101101': 'u',
+  '1110101': 'k',
+  '1110111': 'v',
 }
 
 function decode(bytes: Buffer): string {

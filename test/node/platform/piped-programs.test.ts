@@ -17,11 +17,31 @@ describe('platform / piped programs', () => {
   })
   it('give a program its input, and say what it said of it', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-piped-'))
-    await feed('sh', ['-c', 'cat > "$0"', join(folder, 'file')], Readable.from([Buffer.from('one '), Buffer.from('two')]))
+    await feed(
+      'sh',
+      ['-c', 'cat > "$0"', join(folder, 'file')],
+      Readable.from([Buffer.from('one '), Buffer.from('two')]),
+    )
     equal(readFileSync(join(folder, 'file'), 'utf8'), 'one two')
     rmSync(folder, { recursive: true })
-    const endless = Readable.from((function* () { for (;;) yield Buffer.alloc(65_536) })())
+    const endless = Readable.from(
+      (function* () {
+        for (;;) yield Buffer.alloc(65_536)
+      })(),
+    )
     await rejects(feed('sh', ['-c', 'echo wrong >&2; exit 2'], endless), /sh: wrong/)
-    await rejects(feed('cat', [], Readable.from((async function* () { yield Buffer.from('part'); throw new TypeError('cut off') })())), /cut off/)
+    await rejects(
+      feed(
+        'cat',
+        [],
+        Readable.from(
+          (async function* () {
+            yield Buffer.from('part')
+            throw new TypeError('cut off')
+          })(),
+        ),
+      ),
+      /cut off/,
+    )
   })
 })

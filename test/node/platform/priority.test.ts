@@ -25,8 +25,11 @@ describe('platform / priority', () => {
 
   it('puts one thread before the others: as root, and an ordinary user is refused without a word', async () => {
     const before = getPriority()
-    const worker = new Worker(`
-      import('${priority}').then(({ comeFirst }) => { comeFirst(); require('node:worker_threads').parentPort.postMessage(require('node:os').getPriority()) })`, { eval: true })
+    const worker = new Worker(
+      `
+      import('${priority}').then(({ comeFirst }) => { comeFirst(); require('node:worker_threads').parentPort.postMessage(require('node:os').getPriority()) })`,
+      { eval: true },
+    )
     const [own] = await once(worker, 'message')
     equal(own, isRoot() ? Math.max(-20, before - 5) : before)
     equal(getPriority(), before)

@@ -20,13 +20,15 @@ describe('platform / processor wait', function () {
     ok(waitedMs() - before < 450, `${waitedMs() - before}`)
   })
 
-  it('is each thread\'s own: a worker waits for its busy rivals while the main thread sleeps', async () => {
+  it("is each thread's own: a worker waits for its busy rivals while the main thread sleeps", async () => {
     const worker = `import { mainThreadWait, ownThreadWait } from '${wait}'
       const waits = [ownThreadWait(), mainThreadWait()], first = waits.map((waited) => waited()), end = Date.now() + 1500
       while (Date.now() < end); console.log(JSON.stringify(waits.map((waited, at) => waited() - first[at])))`
     const main = `import { Worker } from 'node:worker_threads'
       for (const _ of 'abc') new Worker(new URL('data:text/javascript,' + encodeURIComponent(${JSON.stringify(worker)})))`
-    const child = spawn('taskset', ['-c', '0', process.execPath, '--input-type=module', '-e', main], { stdio: ['ignore', 'pipe', 'inherit'] })
+    const child = spawn('taskset', ['-c', '0', process.execPath, '--input-type=module', '-e', main], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
     const [said] = await Promise.all([text(child.stdout), once(child, 'exit')])
     const [ownMs = 0, mainMs = 0]: number[] = JSON.parse(said.split('\n')[0] ?? '')
     ok(ownMs > 500 && mainMs < ownMs / 2, said)
@@ -40,7 +42,9 @@ import { mainThreadWait } from '${wait}'; const waited = mainThreadWait(), first
     const main = `import { Worker } from 'node:worker_threads'
       new Worker(new URL('data:text/javascript,' + encodeURIComponent(${JSON.stringify(worker)})))
       setTimeout(() => { const end = Date.now() + 4000; while (Date.now() < end); }, 100)`
-    const child = spawn('taskset', ['-c', '0', process.execPath, '--input-type=module', '-e', main], { stdio: ['ignore', 'pipe', 'inherit'] })
+    const child = spawn('taskset', ['-c', '0', process.execPath, '--input-type=module', '-e', main], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
     const [said] = await Promise.all([text(child.stdout), once(child, 'exit')])
     ok(Number(said) > 500, said)
   })

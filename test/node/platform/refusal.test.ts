@@ -10,10 +10,12 @@ describe('platform / refusal', () => {
     const port = await reservePort()
     const asked = refuses('127.0.0.1', port, 50)
     const untilMs = performance.now() + 200
-    await new Promise<void>((resolve) => setImmediate(() => {
-      while (performance.now() < untilMs);
-      resolve()
-    }))
+    await new Promise<void>((resolve) =>
+      setImmediate(() => {
+        while (performance.now() < untilMs);
+        resolve()
+      }),
+    )
     equal(await asked, true)
   })
   it('tells a machine without a listener from one with, and from silence', async () => {

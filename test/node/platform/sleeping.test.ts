@@ -12,15 +12,25 @@ const machines: readonly (readonly [string, Record<string, string>, boolean])[] 
   ['a container without any of these files', {}, false],
   ['a server that was never suspended', { [suspensions]: '0', [`${supplies}/AC/type`]: 'Mains' }, false],
   ['a server on a UPS', { [`${supplies}/ups/type`]: 'UPS' }, false],
-  ['a desktop with a wireless mouse', { [`${supplies}/hidpp_battery_0/type`]: 'Battery', [`${supplies}/hidpp_battery_0/scope`]: 'Device' }, false],
+  [
+    'a desktop with a wireless mouse',
+    { [`${supplies}/hidpp_battery_0/type`]: 'Battery', [`${supplies}/hidpp_battery_0/scope`]: 'Device' },
+    false,
+  ],
   ['a desktop that was suspended', { [suspensions]: '2' }, true],
   ['a laptop', { [suspensions]: '0', [`${supplies}/AC/type`]: 'Mains', [`${supplies}/BAT0/type`]: 'Battery' }, true],
-  ['a laptop whose battery names its scope', { [`${supplies}/battery/type`]: 'Battery', [`${supplies}/battery/scope`]: 'System' }, true],
+  [
+    'a laptop whose battery names its scope',
+    { [`${supplies}/battery/type`]: 'Battery', [`${supplies}/battery/scope`]: 'System' },
+    true,
+  ],
 ]
 
 describe('platform / sleeping', () => {
   let sysfs: string
-  beforeEach(() => { sysfs = mkdtempSync(join(tmpdir(), 'shoal-sysfs-')) })
+  beforeEach(() => {
+    sysfs = mkdtempSync(join(tmpdir(), 'shoal-sysfs-'))
+  })
   afterEach(() => rmSync(sysfs, { recursive: true }))
 
   for (const [name, files, sleeps] of machines) {

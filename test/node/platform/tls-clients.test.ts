@@ -12,19 +12,28 @@ describe('platform / TLS clients', () => {
     const [old, next] = [await createAuthority('one', Date.now()), await createAuthority('two', Date.now())]
     const key = createPrivateKeyPem()
     const csr = await createCsr(key)
-    const { serving } = await issueNode(next, { peer: 'p', name: 'ant', hosts: [], nodeCsr: csr, servingCsr: csr }, Date.now(), true)
+    const { serving } = await issueNode(
+      next,
+      { peer: 'p', name: 'ant', hosts: [], nodeCsr: csr, servingCsr: csr },
+      Date.now(),
+      true,
+    )
     const seen: TLSSocket[] = []
-    const server = createServer({ cert: serving, key, ca: [old.certificate, next.certificate], requestCert: true, rejectUnauthorized: false }, (socket) => {
-      socket.on('error', () => undefined)
-      seen.push(socket)
-    })
+    const server = createServer(
+      { cert: serving, key, ca: [old.certificate, next.certificate], requestCert: true, rejectUnauthorized: false },
+      (socket) => {
+        socket.on('error', () => undefined)
+        seen.push(socket)
+      },
+    )
     server.listen(0, '127.0.0.1')
     await once(server, 'listening')
     const { port } = server.address() as { port: number }
     const clients: TLSSocket[] = []
     try {
       for (const authority of [old, next, undefined]) {
-        const own = authority === undefined ? {} : { key, cert: await issueClient(authority, 'ann', csr, Date.now(), 'p') }
+        const own =
+          authority === undefined ? {} : { key, cert: await issueClient(authority, 'ann', csr, Date.now(), 'p') }
         const client = connect({ host: '127.0.0.1', port, servername: 'kubernetes', ca: next.certificate, ...own })
         client.on('error', () => undefined)
         clients.push(client)
@@ -32,7 +41,10 @@ describe('platform / TLS clients', () => {
         await eventually('the server has it', () => seen.length === clients.length)
       }
       dropUnsigned(seen, next.certificate)
-      deepEqual(seen.map((socket) => socket.destroyed), [true, false, false])
+      deepEqual(
+        seen.map((socket) => socket.destroyed),
+        [true, false, false],
+      )
     } finally {
       for (const client of clients) client.destroy()
       server.close()

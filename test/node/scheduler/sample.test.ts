@@ -8,7 +8,10 @@ describe('scheduler / sample', () => {
     const random = seededRandom(5)
     for (const length of [1, 2, 3, 101, 210, 256, 1_000]) {
       const items = Array.from({ length }, (_, number) => number)
-      deepEqual([...shuffled(items, random)].sort((a, b) => a - b), items)
+      deepEqual(
+        [...shuffled(items, random)].sort((a, b) => a - b),
+        items,
+      )
     }
   })
 })

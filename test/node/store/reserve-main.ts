@@ -27,7 +27,13 @@ const log = open()
 let written = 0
 function append(): void {
   const body = { kind: 'command', proposal: { peer: 'a', counter: written }, command: mebibyte } as const
-  log.append(batchOf({ hardState: undefined, compactTo: undefined, entries: [{ term: 1, index: written + 1, timeMs: 1, body }] }))
+  log.append(
+    batchOf({
+      hardState: undefined,
+      compactTo: undefined,
+      entries: [{ term: 1, index: written + 1, timeMs: 1, body }],
+    }),
+  )
   written++
 }
 
@@ -58,4 +64,15 @@ await reserve.replenish()
 const again = pieces()
 append()
 log.close()
-process.stdout.write(JSON.stringify({ made, lack, afterStart, whileFull, entriesOnFullDisk, refusal, again, recovered: open().takeRecovered().entries.length }))
+process.stdout.write(
+  JSON.stringify({
+    made,
+    lack,
+    afterStart,
+    whileFull,
+    entriesOnFullDisk,
+    refusal,
+    again,
+    recovered: open().takeRecovered().entries.length,
+  }),
+)

@@ -17,8 +17,21 @@ describe('store / reserve', function () {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-reserve-'))
     const script = 'mount -t tmpfs -o size=128m tmpfs "$0" && exec "$1" "$2" "$0"'
     try {
-      const said = execFileSync('unshare', ['--mount', 'sh', '-c', script, folder, process.execPath, join(import.meta.dirname, 'reserve-main.ts')], { encoding: 'utf8' })
-      deepEqual(JSON.parse(said), { made: 4, lack: 'bytes', afterStart: 3, whileFull: 3, entriesOnFullDisk: 45, refusal: 'SHOAL_DISK_FULL', again: 2, recovered: 46 })
+      const said = execFileSync(
+        'unshare',
+        ['--mount', 'sh', '-c', script, folder, process.execPath, join(import.meta.dirname, 'reserve-main.ts')],
+        { encoding: 'utf8' },
+      )
+      deepEqual(JSON.parse(said), {
+        made: 4,
+        lack: 'bytes',
+        afterStart: 3,
+        whileFull: 3,
+        entriesOnFullDisk: 45,
+        refusal: 'SHOAL_DISK_FULL',
+        again: 2,
+        recovered: 46,
+      })
     } finally {
       rmSync(folder, { recursive: true })
     }

@@ -9,7 +9,15 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { type Client, createClient } from '../../../node/client/client.ts'
 import { ifNotFound } from '../../../node/client/errors.ts'
 import { Informer } from '../../../node/client/informer.ts'
-import { namespaces, nodes, persistentVolumeClaims, persistentVolumes, secrets, statefulSets, storageClasses } from '../../../node/client/resource-types.ts'
+import {
+  namespaces,
+  nodes,
+  persistentVolumeClaims,
+  persistentVolumes,
+  secrets,
+  statefulSets,
+  storageClasses,
+} from '../../../node/client/resource-types.ts'
 import type { Transport } from '../../../node/client/types.ts'
 import { purgeOn } from '../../../node/daemon/volumes/purging.ts'
 import { Reclaimer } from '../../../node/kubelet/volumes/reclaimer.ts'
@@ -36,9 +44,15 @@ import { eventually } from '../../support/eventually.ts'
 import { startControllers } from '../../support/fixture-controllers.ts'
 import { makeClass, makeNode } from '../../support/volume-fixtures.ts'
 
-const claimSpec = { storageClassName: 'at-once', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
+const claimSpec = {
+  storageClassName: 'at-once',
+  accessModes: ['ReadWriteOnce'],
+  resources: { requests: { storage: '1Mi' } },
+}
 const claimSteps = ({ steps }: UndoView): readonly string[] =>
-  steps.filter(({ kind, error }) => kind.startsWith('PersistentVolume') || error !== undefined).map(({ verb, name, note, error }) => `${verb} ${name}: ${error ?? note}`)
+  steps
+    .filter(({ kind, error }) => kind.startsWith('PersistentVolume') || error !== undefined)
+    .map(({ verb, name, note, error }) => `${verb} ${name}: ${error ?? note}`)
 const withData = (name: string): readonly string[] => [`create ${name}: with its data, which n1 has kept`]
 
 describe('undo / claim data', function () {
@@ -57,7 +71,8 @@ describe('undo / claim data', function () {
   /** Stands between an undo and the API. */
   let meddle: (transport: Transport) => Transport
 
-  const person = (): Client => createClient(api.server.transport({ ...administrator, extra: { [sessionFact]: [`call-${count++}`] } }))
+  const person = (): Client =>
+    createClient(api.server.transport({ ...administrator, extra: { [sessionFact]: [`call-${count++}`] } }))
   /** The controllers here know no dead peers, and would take the taint away again. */
   const withLoss = (row: StoredValue): StoredValue => {
     if (!isAway || row.key !== '/registry/core/nodes/n1') return row
@@ -65,15 +80,29 @@ describe('undo / claim data', function () {
     return { ...row, value: Buffer.from(JSON.stringify({ ...node, spec: makeNode('n1', { gone: true }).spec })) }
   }
   const startReclaimer = (): Promise<void> => {
-    const deps = { transport: cluster.transport, clock: systemClock(), logger: silentLogger, recorder: { event: () => undefined }, ready: { list: () => [] } }
-    reclaimer = new Reclaimer({ ...deps, undoReach: { nodes: () => knownNodes.cache.list(), journalSinceMs: () => 0 } }, { nodeName: 'n1', volumesDirectory: folder })
+    const deps = {
+      transport: cluster.transport,
+      clock: systemClock(),
+      logger: silentLogger,
+      recorder: { event: () => undefined },
+      ready: { list: () => [] },
+    }
+    reclaimer = new Reclaimer(
+      { ...deps, undoReach: { nodes: () => knownNodes.cache.list(), journalSinceMs: () => 0 } },
+      { nodeName: 'n1', volumesDirectory: folder },
+    )
     return reclaimer.start()
   }
-  const volumeNamed = (name: string): Promise<PersistentVolume | undefined> => cluster.resource(persistentVolumes).get(name).catch(ifNotFound(undefined))
-  const bound = (name: string, holds: (claim: PersistentVolumeClaim) => boolean = () => true): Promise<PersistentVolumeClaim> => eventually(`${name} is bound`, async () => {
-    const claim = await cluster.resource(persistentVolumeClaims).get(name, namespace).catch(ifNotFound(undefined))
-    return claim?.status?.phase === 'Bound' && holds(claim) ? claim : undefined
-  })
+  const volumeNamed = (name: string): Promise<PersistentVolume | undefined> =>
+    cluster.resource(persistentVolumes).get(name).catch(ifNotFound(undefined))
+  const bound = (
+    name: string,
+    holds: (claim: PersistentVolumeClaim) => boolean = () => true,
+  ): Promise<PersistentVolumeClaim> =>
+    eventually(`${name} is bound`, async () => {
+      const claim = await cluster.resource(persistentVolumeClaims).get(name, namespace).catch(ifNotFound(undefined))
+      return claim?.status?.phase === 'Bound' && holds(claim) ? claim : undefined
+    })
   const volumeOf = async (name: string): Promise<string> => (await bound(name)).spec?.volumeName ?? ''
   /** As a Pod would have used it. Answers its volume. */
   const used = async (name: string): Promise<string> => {
@@ -82,11 +111,15 @@ describe('undo / claim data', function () {
     return volume
   }
   const makeClaim = async (): Promise<string> => {
-    await person().resource(persistentVolumeClaims).create({ metadata: { name: 'data', namespace }, spec: claimSpec })
+    await person()
+      .resource(persistentVolumeClaims)
+      .create({ metadata: { name: 'data', namespace }, spec: claimSpec })
     return used('data')
   }
-  const deleteClaim = (name = 'data'): Promise<unknown> => person().resource(persistentVolumeClaims).delete(name, namespace)
-  const isGone = (volume: string): Promise<unknown> => eventually('the volume is gone', async () => await volumeNamed(volume) === undefined)
+  const deleteClaim = (name = 'data'): Promise<unknown> =>
+    person().resource(persistentVolumeClaims).delete(name, namespace)
+  const isGone = (volume: string): Promise<unknown> =>
+    eventually('the volume is gone', async () => (await volumeNamed(volume)) === undefined)
   const ask = (wish: Partial<Wish>, isDone: boolean, isForced = false): Promise<UndoView> =>
     desk.undo({ what: undefined, namespace: undefined, sinceMs: undefined, ...wish }, { isForced, isDone })
   /** As the command does it: waits for what is still being deleted, and does what it has shown. */
@@ -106,14 +139,28 @@ describe('undo / claim data', function () {
     api.agreed.recorder = journal
     const revealed = revealing(api.agreed.store, () => Buffer.alloc(32, 7))
     desk = new ChangeDesk({
-      name: 'one', journal, store: shownState(revealed, { touches: () => true, see: withLoss, hides: false }), resources, clock: systemClock(), fresh: () => Promise.resolve(), reveal: (row) => row,
-      transport: (session) => meddle(api.server.transport({ ...administrator, extra: { [commandFact]: ['shoal undo'], [sessionFact]: [session] } })),
+      name: 'one',
+      journal,
+      store: shownState(revealed, { touches: () => true, see: withLoss, hides: false }),
+      resources,
+      clock: systemClock(),
+      fresh: () => Promise.resolve(),
+      reveal: (row) => row,
+      transport: (session) =>
+        meddle(
+          api.server.transport({
+            ...administrator,
+            extra: { [commandFact]: ['shoal undo'], [sessionFact]: [session] },
+          }),
+        ),
     })
     cluster = createClient(api.server.transport({ name: 'system:shoal', groups: ['system:masters'] }))
     folder = join(api.directory, 'volumes')
     mkdirSync(folder)
     await cluster.resource(nodes).create(makeNode('n1'))
-    await cluster.resource(storageClasses).create(makeClass({ metadata: { name: 'at-once' }, volumeBindingMode: 'Immediate' }))
+    await cluster
+      .resource(storageClasses)
+      .create(makeClass({ metadata: { name: 'at-once' }, volumeBindingMode: 'Immediate' }))
     knownNodes = new Informer({ client: cluster, clock: systemClock(), logger: silentLogger }, nodes, {})
     knownNodes.start()
     await knownNodes.whenSynced()
@@ -145,15 +192,21 @@ describe('undo / claim data', function () {
 
   it('brings the claims of a StatefulSet back before it, also if it owns them', async () => {
     const labels = { app: 'db' }
-    await person().resource(statefulSets).create({
-      metadata: { name: 'db', namespace },
-      spec: {
-        serviceName: 'db', selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers: [{ name: 'db', image: 'db' }] } },
-        persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' }, volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec }],
-      },
-    })
+    await person()
+      .resource(statefulSets)
+      .create({
+        metadata: { name: 'db', namespace },
+        spec: {
+          serviceName: 'db',
+          selector: { matchLabels: labels },
+          template: { metadata: { labels }, spec: { containers: [{ name: 'db', image: 'db' }] } },
+          persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' },
+          volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec }],
+        },
+      })
     const volume = await used('data-db-0')
-    const isOwned = ({ metadata }: PersistentVolumeClaim): boolean => metadata.ownerReferences?.[0]?.kind === 'StatefulSet'
+    const isOwned = ({ metadata }: PersistentVolumeClaim): boolean =>
+      metadata.ownerReferences?.[0]?.kind === 'StatefulSet'
     await bound('data-db-0', isOwned)
     await person().resource(namespaces).delete(namespace)
     const done = await undo()
@@ -177,27 +230,36 @@ describe('undo / claim data', function () {
     await isGone(volume)
     await purgeOn(cluster, 'n1', keptOn(await cluster.resource(nodes).get('n1')).map(purgeKeyOf))
     deepEqual(claimSteps(await undo()), ['create data: n1 has not kept its data: it begins empty'])
-    ok(await volumeOf('data') !== volume)
+    ok((await volumeOf('data')) !== volume)
   })
 
   describe('whose folder is gone, and that had copies', () => {
     const key = { name: keySecretName(testKey), namespace: 'kube-system' }
     const fromCopy = 'n1 has not kept its data: it is filled from the copy of 2026-01-01T00:00:00Z'
     const markKey = (since: string | null): Promise<unknown> =>
-      cluster.resource(secrets).patch(key.name, key.namespace, { metadata: { annotations: { [keyUnusedAnnotation]: since } } })
+      cluster
+        .resource(secrets)
+        .patch(key.name, key.namespace, { metadata: { annotations: { [keyUnusedAnnotation]: since } } })
     const sourcesOfClaim = async (): Promise<readonly string[]> => {
       const volume = await cluster.resource(persistentVolumes).get(await volumeOf('data'))
       return isToBeFilled(volume) ? sourcesOf(volume).map(({ holder, round }) => `${holder} ${round}`) : []
     }
 
     before(async () => {
-      for (const metadata of [key, { ...key, name: 'shoal-backup' }]) await cluster.resource(secrets).create({ metadata })
+      for (const metadata of [key, { ...key, name: 'shoal-backup' }])
+        await cluster.resource(secrets).create({ metadata })
     })
     beforeEach(async () => {
       await markKey(null)
       const volume = await makeClaim()
-      const repositories = [makeRepository('left', [makeSnapshot(3)]), makeRepository(bucketHolder, [makeSnapshot(1), makeSnapshot(2)])]
-      const annotations = { [assignmentAnnotation]: storedText(makeAssignment()), [recordAnnotation]: storedText({ round: 3, repositories }) }
+      const repositories = [
+        makeRepository('left', [makeSnapshot(3)]),
+        makeRepository(bucketHolder, [makeSnapshot(1), makeSnapshot(2)]),
+      ]
+      const annotations = {
+        [assignmentAnnotation]: storedText(makeAssignment()),
+        [recordAnnotation]: storedText({ round: 3, repositories }),
+      }
       await cluster.resource(persistentVolumes).patch(volume, undefined, { metadata: { annotations } })
       await deleteClaim()
       await isGone(volume)
@@ -213,7 +275,10 @@ describe('undo / claim data', function () {
       it(`gets no empty volume if the undo breaks off at its ${method}, and the next one goes on`, async () => {
         meddle = (transport) => ({
           watch: (...all) => transport.watch(...all),
-          send: (request) => (request.method === method && !request.path.endsWith('claims') ? Promise.reject(new Error('refused')) : transport.send(request)),
+          send: (request) =>
+            request.method === method && !request.path.endsWith('claims')
+              ? Promise.reject(new Error('refused'))
+              : transport.send(request),
         })
         const failed = await ask({}, true)
         deepEqual(claimSteps(failed), ['create data: refused'])
@@ -237,11 +302,20 @@ describe('undo / claim data', function () {
     const what = (await ask({}, false)).changes[0]?.id
     const other = await makeClaim()
     const refused = await undo({ what })
-    deepEqual([refused.steps, refused.conflicts.map(({ why }) => why), await volumeNamed(volume)], [[], ['it was made again without its data, which is still kept'], undefined])
-    match(claimSteps(await undo({ what }, true)).join(), new RegExp(`^change data: with its data.*${other} is set aside$`))
+    deepEqual(
+      [refused.steps, refused.conflicts.map(({ why }) => why), await volumeNamed(volume)],
+      [[], ['it was made again without its data, which is still kept'], undefined],
+    )
+    match(
+      claimSteps(await undo({ what }, true)).join(),
+      new RegExp(`^change data: with its data.*${other} is set aside$`),
+    )
     // The rest takes a scheduler: see test/e2e/unattended/deleted-volumes.long.test.ts.
     const claim = await bound('data')
-    deepEqual([requestOf(claim)?.source, (await volumeNamed(volume))?.spec?.claimRef?.uid], [volume, claim.metadata.uid])
+    deepEqual(
+      [requestOf(claim)?.source, (await volumeNamed(volume))?.spec?.claimRef?.uid],
+      [volume, claim.metadata.uid],
+    )
   })
 
   it('goes on where it broke off between a claim and its volume', async () => {
@@ -250,12 +324,17 @@ describe('undo / claim data', function () {
     await isGone(volume)
     meddle = (transport) => ({
       watch: (...all) => transport.watch(...all),
-      send: (request) => (request.method === 'POST' && request.path.endsWith('/persistentvolumes') ? Promise.reject(new Error('refused')) : transport.send(request)),
+      send: (request) =>
+        request.method === 'POST' && request.path.endsWith('/persistentvolumes')
+          ? Promise.reject(new Error('refused'))
+          : transport.send(request),
     })
     const failed = await ask({}, true)
     deepEqual(claimSteps(failed), ['create data: refused'])
     meddle = (transport) => transport
-    deepEqual(claimSteps(await undo({ what: failed.changes[0]?.id })), ['change data: with its data, which n1 has kept'])
+    deepEqual(claimSteps(await undo({ what: failed.changes[0]?.id })), [
+      'change data: with its data, which n1 has kept',
+    ])
     equal(await volumeOf('data'), volume)
   })
 
@@ -268,9 +347,18 @@ describe('undo / claim data', function () {
     await reclaimer.stop()
     isAway = true
     await deleteClaim()
-    deepEqual(claimSteps(await undo()), ['create data: with its data, which is on n1: its Pods wait until that is back'])
+    deepEqual(claimSteps(await undo()), [
+      'create data: with its data, which is on n1: its Pods wait until that is back',
+    ])
     isAway = false
     await startReclaimer()
-    deepEqual([await volumeOf('data'), (await volumeNamed(volume))?.metadata.deletionTimestamp, existsSync(join(folder, volume))], [volume, undefined, true])
+    deepEqual(
+      [
+        await volumeOf('data'),
+        (await volumeNamed(volume))?.metadata.deletionTimestamp,
+        existsSync(join(folder, volume)),
+      ],
+      [volume, undefined, true],
+    )
   })
 })

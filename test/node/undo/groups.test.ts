@@ -20,18 +20,37 @@ describe('undo / groups', () => {
   })
 
   /** One transaction; `undefined` deletes, and `ends` begins an end. */
-  const write = (timeMs: number, by: Author | undefined, name: string, metadata: JsonObject | undefined, ends = false): void => {
+  const write = (
+    timeMs: number,
+    by: Author | undefined,
+    name: string,
+    metadata: JsonObject | undefined,
+    ends = false,
+  ): void => {
     const key = `/registry/${name}`
     const previous = state.get(key)
     revision++
-    const value: StoredValue = { key, revision, createRevision: revision, terminating: ends, value: new TextEncoder().encode(JSON.stringify({ metadata: metadata ?? {} })) }
+    const value: StoredValue = {
+      key,
+      revision,
+      createRevision: revision,
+      terminating: ends,
+      value: new TextEncoder().encode(JSON.stringify({ metadata: metadata ?? {} })),
+    }
     if (metadata === undefined) state.delete(key)
     else state.set(key, value)
     if (metadata === undefined && previous === undefined) return
-    const event = metadata === undefined && previous !== undefined ? { kind: 'delete' as const, revision, previous } : { kind: 'put' as const, revision, value, previous }
+    const event =
+      metadata === undefined && previous !== undefined
+        ? { kind: 'delete' as const, revision, previous }
+        : { kind: 'put' as const, revision, value, previous }
     changes.add({ index: revision, timeMs, revision, by, events: [event] })
   }
-  const said = (): readonly string[] => changes.all.map(({ by, objects }) => `${by?.user.split(':').at(-1) ?? '-'}: ${objects.map(({ key, verb, follows }) => `${verb} ${key.split('/').at(-1)}${follows ? ' after' : ''}`).join(', ')}`)
+  const said = (): readonly string[] =>
+    changes.all.map(
+      ({ by, objects }) =>
+        `${by?.user.split(':').at(-1) ?? '-'}: ${objects.map(({ key, verb, follows }) => `${verb} ${key.split('/').at(-1)}${follows ? ' after' : ''}`).join(', ')}`,
+    )
 
   it('one call of kubectl is one change, however long it takes; programs are told apart by pauses', () => {
     write(0, ann, 'core/configmaps/d/a', {})
@@ -40,20 +59,49 @@ describe('undo / groups', () => {
     write(60_500, { ...ann, session: '2' }, 'core/configmaps/d/b', {})
     write(61_000, robot, 'core/configmaps/d/y', {})
     write(62_500, robot, 'core/configmaps/d/z', {})
-    deepEqual(said(), ['ann: created a, created b', 'robot: created x', 'ann: changed b', 'robot: created y, created z'])
+    deepEqual(said(), [
+      'ann: created a, created b',
+      'robot: created x',
+      'ann: changed b',
+      'robot: created y, created z',
+    ])
     deepEqual(changes.all.map(isPerson), [true, false, true, false])
   })
 
   it('what goes with a namespace, an owner, a definition or a claim belongs to who deleted that', () => {
     for (const [name, metadata] of [
-      ['core/namespaces/shop', { uid: 'n' }], ['core/configmaps/shop/in', { uid: 'i' }], ['apps/deployments/d/web', { uid: 'w' }], ['apps/replicasets/d/web-1', { uid: 'r', ownerReferences: [{ uid: 'w' }] }],
-      ['apiextensions.k8s.io/customresourcedefinitions/widgets.example.com', { uid: 'c' }], ['example.com/widgets/d/one', { uid: 'o' }], ['core/configmaps/d/other', { uid: 'x' }],
-    ] as const) write(0, { ...ann, session: '0' }, name, metadata)
+      ['core/namespaces/shop', { uid: 'n' }],
+      ['core/configmaps/shop/in', { uid: 'i' }],
+      ['apps/deployments/d/web', { uid: 'w' }],
+      ['apps/replicasets/d/web-1', { uid: 'r', ownerReferences: [{ uid: 'w' }] }],
+      ['apiextensions.k8s.io/customresourcedefinitions/widgets.example.com', { uid: 'c' }],
+      ['example.com/widgets/d/one', { uid: 'o' }],
+      ['core/configmaps/d/other', { uid: 'x' }],
+    ] as const)
+      write(0, { ...ann, session: '0' }, name, metadata)
     write(10, { ...ann, session: '1' }, 'core/namespaces/shop', { uid: 'n' }, true)
     write(20, { ...ann, session: '2' }, 'apps/deployments/d/web', undefined)
-    write(30, { ...ann, session: '3' }, 'apiextensions.k8s.io/customresourcedefinitions/widgets.example.com', { uid: 'c' }, true)
-    for (const name of ['core/configmaps/shop/in', 'core/namespaces/shop', 'apps/replicasets/d/web-1', 'example.com/widgets/d/one', 'core/configmaps/d/other']) write(50_000, undefined, name, undefined)
-    deepEqual(said().slice(1), ['ann: deleted shop, deleted in after', 'ann: deleted web, deleted web-1 after', 'ann: deleted widgets.example.com, deleted one after', '-: deleted other after'])
+    write(
+      30,
+      { ...ann, session: '3' },
+      'apiextensions.k8s.io/customresourcedefinitions/widgets.example.com',
+      { uid: 'c' },
+      true,
+    )
+    for (const name of [
+      'core/configmaps/shop/in',
+      'core/namespaces/shop',
+      'apps/replicasets/d/web-1',
+      'example.com/widgets/d/one',
+      'core/configmaps/d/other',
+    ])
+      write(50_000, undefined, name, undefined)
+    deepEqual(said().slice(1), [
+      'ann: deleted shop, deleted in after',
+      'ann: deleted web, deleted web-1 after',
+      'ann: deleted widgets.example.com, deleted one after',
+      '-: deleted other after',
+    ])
   })
 
   it('who only lets go of an object did not delete it, and a namespace that was made anew has another end', () => {

@@ -22,19 +22,37 @@ describe('undo / journal secrets', () => {
     const agreed = new SingleAgreed(systemClock())
     agreed.recorder = journal
     const [old, key] = [randomBytes(32), randomBytes(32)]
-    await concealing(agreed, () => old).commit({ conditions: [], writes: [put('/registry/core/secrets/default/door', 'sesame'), authorWrite({ user: 'ann', agent: 'kubectl' })] }, 1_000)
+    await concealing(agreed, () => old).commit(
+      {
+        conditions: [],
+        writes: [put('/registry/core/secrets/default/door', 'sesame'), authorWrite({ user: 'ann', agent: 'kubectl' })],
+      },
+      1_000,
+    )
     const stored = async (): Promise<StoredValue> => {
-      for await (const { events: [event] } of journal.entries(0)) if (event?.kind === 'put') return event.value
+      for await (const {
+        events: [event],
+      } of journal.entries(0))
+        if (event?.kind === 'put') return event.value
       throw new Error('it is in the journal')
     }
     const opened = async (by: Buffer): Promise<string | undefined> => {
-      const row = revealed(await stored(), () => by, () => undefined)
+      const row = revealed(
+        await stored(),
+        () => by,
+        () => undefined,
+      )
       return row === undefined ? undefined : new TextDecoder().decode(row.value)
     }
     let secretsMs: number | undefined
     const secrets = new JournalSecrets({
-      journal, clock: new ManualClock(), logger: silentLogger,
-      peer: { keys: { dataKeys: () => ({ key, earlier: old, generation: 1 }) }, rotation: { record: () => ({ ...(secretsMs === undefined ? {} : { secretsMs }) }) as never } },
+      journal,
+      clock: new ManualClock(),
+      logger: silentLogger,
+      peer: {
+        keys: { dataKeys: () => ({ key, earlier: old, generation: 1 }) },
+        rotation: { record: () => ({ ...(secretsMs === undefined ? {} : { secretsMs }) }) as never },
+      },
     })
     await secrets.look()
     deepEqual([await opened(old), await opened(key)], ['sesame', undefined])

@@ -10,12 +10,30 @@ describe('undo / selecting', () => {
     const changes = new Changes(() => undefined)
     for (const [index, timeMs] of [nowMs + 100 * 86_400_000, nowMs - 1_000].entries()) {
       const revision = index + 1
-      const value = { key: `/registry/core/configmaps/shop/map-${index}`, value: new Uint8Array(), revision, createRevision: revision, terminating: false }
-      changes.add({ index, timeMs, revision, by: { user: 'ann', agent: 'script' }, events: [{ kind: 'put', revision, value, previous: undefined }] })
+      const value = {
+        key: `/registry/core/configmaps/shop/map-${index}`,
+        value: new Uint8Array(),
+        revision,
+        createRevision: revision,
+        terminating: false,
+      }
+      changes.add({
+        index,
+        timeMs,
+        revision,
+        by: { user: 'ann', agent: 'script' },
+        events: [{ kind: 'put', revision, value, previous: undefined }],
+      })
     }
     const wish = { what: undefined, namespace: undefined, sinceMs: nowMs - 600_000 }
     const kinds = new KindTable([])
-    const selected = [selectUndone(changes.all, wish, kinds, nowMs), selectShown(changes.all, wish, kinds, false, nowMs)]
-    deepEqual(selected.map((one) => one.changes.map(({ id }) => id)), [['2'], ['2']])
+    const selected = [
+      selectUndone(changes.all, wish, kinds, nowMs),
+      selectShown(changes.all, wish, kinds, false, nowMs),
+    ]
+    deepEqual(
+      selected.map((one) => one.changes.map(({ id }) => id)),
+      [['2'], ['2']],
+    )
   })
 })

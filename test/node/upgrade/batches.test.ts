@@ -7,13 +7,18 @@ import { PlayedFleet, type PlayedMachine } from '../../support/fleet/played-flee
 const count = 60
 const holders = 6
 const sizesOf = (fleet: PlayedFleet): readonly number[] => fleet.batches.map(({ length }) => length)
-const namesOf = (fleet: PlayedFleet, is: (machine: PlayedMachine) => boolean): readonly string[] => fleet.machines.filter(is).map(({ name }) => name)
-const mostTogether = (fleet: PlayedFleet, some: readonly PlayedMachine[]): number => Math.max(...fleet.batches.map((batch) => batch.filter((one) => some.includes(one)).length))
+const namesOf = (fleet: PlayedFleet, is: (machine: PlayedMachine) => boolean): readonly string[] =>
+  fleet.machines.filter(is).map(({ name }) => name)
+const mostTogether = (fleet: PlayedFleet, some: readonly PlayedMachine[]): number =>
+  Math.max(...fleet.batches.map((batch) => batch.filter((one) => some.includes(one)).length))
 
 function holdersAreMinded(fleet: PlayedFleet): void {
   equal(mostTogether(fleet, fleet.machines.slice(0, holders)), 1)
   equal(fleet.batches[0]?.[0]?.isHolder, false)
-  deepEqual(fleet.batches.slice(-3).map((batch) => batch.map(({ name }) => name)), [['m0001'], ['m0002'], ['m0000']])
+  deepEqual(
+    fleet.batches.slice(-3).map((batch) => batch.map(({ name }) => name)),
+    [['m0001'], ['m0002'], ['m0000']],
+  )
 }
 
 function broken(fleet: PlayedFleet, ...numbers: readonly number[]): PlayedFleet {
@@ -29,7 +34,10 @@ describe('upgrade / batches', function () {
     const guarded = fleet.machines.slice(30, 40)
     fleet.guard(guarded, 2)
     await fleet.upgrade()
-    deepEqual(namesOf(fleet, ({ runs }) => runs !== 'new'), [])
+    deepEqual(
+      namesOf(fleet, ({ runs }) => runs !== 'new'),
+      [],
+    )
     deepEqual([sizesOf(fleet).slice(0, 4), Math.max(...sizesOf(fleet))], [[1, 2, 4, 6], 6])
     holdersAreMinded(fleet)
     equal(mostTogether(fleet, guarded), 2)
@@ -46,7 +54,10 @@ describe('upgrade / batches', function () {
     const fleet = new PlayedFleet(8, 4)
     await fleet.upgrade()
     await fleet.reboot()
-    deepEqual(namesOf(fleet, ({ runs, boots }) => runs !== 'new' || boots !== 1), [])
+    deepEqual(
+      namesOf(fleet, ({ runs, boots }) => runs !== 'new' || boots !== 1),
+      [],
+    )
     deepEqual([...new Set(sizesOf(fleet))], [1])
   })
 
@@ -56,18 +67,34 @@ describe('upgrade / batches', function () {
     ok(off)
     off.isOn = false
     await fleet.upgrade()
-    deepEqual(namesOf(fleet, ({ runs }) => runs !== 'new'), ['m0020', 'm0055'])
-    deepEqual(fleet.leader.status()?.machines.filter(({ failed }) => failed).map(({ name }) => name), ['m0055'])
+    deepEqual(
+      namesOf(fleet, ({ runs }) => runs !== 'new'),
+      ['m0020', 'm0055'],
+    )
+    deepEqual(
+      fleet.leader
+        .status()
+        ?.machines.filter(({ failed }) => failed)
+        .map(({ name }) => name),
+      ['m0055'],
+    )
     off.isOn = true
     for (let step = 0; step < 5; step++) await fleet.step()
     equal(off.runs, 'new')
   })
 
-  for (const [what, numbers] of [['an early failure', [7]], ['the failure of a holder', [2]], ['a run of failures', [40, 41, 42, 43]]] as const) {
+  for (const [what, numbers] of [
+    ['an early failure', [7]],
+    ['the failure of a holder', [2]],
+    ['a run of failures', [40, 41, 42, 43]],
+  ] as const) {
     it(`${what} takes all back`, async () => {
       const fleet = broken(new PlayedFleet(count, holders), ...numbers)
       await fleet.upgrade()
-      deepEqual(namesOf(fleet, ({ runs }) => runs !== 'old'), [])
+      deepEqual(
+        namesOf(fleet, ({ runs }) => runs !== 'old'),
+        [],
+      )
       match(fleet.leader.status()?.why ?? '', new RegExp(`^m0*${numbers[0]}: refused`))
     })
   }
@@ -76,7 +103,10 @@ describe('upgrade / batches', function () {
     const fleet = new PlayedFleet(count, holders)
     for (const machine of fleet.machines.slice(2, 3)) machine.isOn = false
     await fleet.upgrade(70)
-    deepEqual(namesOf(fleet, ({ runs }) => runs !== 'new'), ['m0000', 'm0001', 'm0002'])
+    deepEqual(
+      namesOf(fleet, ({ runs }) => runs !== 'new'),
+      ['m0000', 'm0001', 'm0002'],
+    )
     match(fleet.leader.status()?.waitsFor ?? '', /no majority without m0002/)
   })
 
@@ -85,7 +115,10 @@ describe('upgrade / batches', function () {
     const guarded = fleet.machines.slice(30, 36)
     fleet.guard(guarded, 1)
     await fleet.reboot()
-    deepEqual(namesOf(fleet, ({ boots }) => boots !== 1), [])
+    deepEqual(
+      namesOf(fleet, ({ boots }) => boots !== 1),
+      [],
+    )
     ok(Math.max(...sizesOf(fleet)) > 3 && Math.max(...sizesOf(fleet)) <= 6, sizesOf(fleet).join())
     holdersAreMinded(fleet)
     equal(mostTogether(fleet, guarded), 1)
@@ -102,8 +135,20 @@ describe('upgrade / batches', function () {
   })
 
   it('of a zone at most half go together', () => {
-    const machine = (name: string): Machine => ({ peer: name, name, zone: name.slice(0, 1), leads: false, votes: false, state: 'alive', ready: true, report: undefined })
+    const machine = (name: string): Machine => ({
+      peer: name,
+      name,
+      zone: name.slice(0, 1),
+      leads: false,
+      votes: false,
+      state: 'alive',
+      ready: true,
+      report: undefined,
+    })
     const machines = ['a1', 'a2', 'b1', 'b2', 'b3', 'b4', 'c1'].map(machine)
-    deepEqual(chooseSeveral({ machines, candidates: machines, away: [], most: 9 }).map(({ name }) => name), ['a1', 'b1', 'b2', 'c1'])
+    deepEqual(
+      chooseSeveral({ machines, candidates: machines, away: [], most: 9 }).map(({ name }) => name),
+      ['a1', 'b1', 'b2', 'c1'],
+    )
   })
 })

@@ -15,7 +15,12 @@ async function looksWith(machines: number): Promise<number> {
   const table = new AgreedTable()
   const { store } = table
   for (let number = 0; number < machines; number++) table.member(`m${number}`, 'peer')
-  const wish = newWish({ id: 'new', version: 'new', level: 9, processor: 'x64' }, { hash: 'cd'.repeat(32), sizeBytes: 9 }, [], 0)
+  const wish = newWish(
+    { id: 'new', version: 'new', level: 9, processor: 'x64' },
+    { hash: 'cd'.repeat(32), sizeBytes: 9 },
+    [],
+    0,
+  )
   table.write(...wishWrites(store, { ...wish, reached: true }))
   const clock = new ManualClock()
   let looks = 0
@@ -24,8 +29,15 @@ async function looksWith(machines: number): Promise<number> {
     return []
   }
   const upgrader = new Upgrader({
-    store, clock, logger: silentLogger, self: 'm0', isPartial: false, members,
-    commit: (transaction) => table.commit(transaction), station: () => Promise.resolve(undefined), fetch: () => Promise.resolve(false),
+    store,
+    clock,
+    logger: silentLogger,
+    self: 'm0',
+    isPartial: false,
+    members,
+    commit: (transaction) => table.commit(transaction),
+    station: () => Promise.resolve(undefined),
+    fetch: () => Promise.resolve(false),
   })
   await upgrader.start()
   for (let beat = 0; beat < looksWithoutWish; beat++) {

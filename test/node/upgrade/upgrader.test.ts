@@ -53,13 +53,18 @@ class Fleet {
   constructor(machines: readonly PlayedMachine[], random: Random) {
     this.machines = machines
     this.#random = random
-    for (const { name } of machines) void this.commit({ conditions: [], writes: [putJson(peerKeyOf(name), { peer: name, name })] })
+    for (const { name } of machines)
+      void this.commit({ conditions: [], writes: [putJson(peerKeyOf(name), { peer: name, name })] })
   }
 
   /** All apply it, each to its own copy; answers what the one that asked found in its own. */
   async commit(transaction: Transaction, isWitness = false): Promise<TransactionResult> {
     const index = this.#partial.appliedIndex() + 1
-    const body = { kind: 'command' as const, proposal: { peer: 'one', counter: index }, command: encodeTransaction(transaction) }
+    const body = {
+      kind: 'command' as const,
+      proposal: { peer: 'one', counter: index },
+      command: encodeTransaction(transaction),
+    }
     const [seen] = this.#partial.apply([thinEntry({ term: 1, index, timeMs: this.clock.wallMs(), body }, isWitnessed)])
     const result = await this.agreed.commit(transaction)
     return isWitness && seen !== undefined ? seen.result : result
@@ -70,7 +75,14 @@ class Fleet {
   }
 
   #members(): readonly Omit<Machine, 'report'>[] {
-    return this.machines.map(({ name, on }) => ({ peer: name, name, leads: name === this.leader, votes: true, state: on ? 'alive' : 'gone', ready: on }))
+    return this.machines.map(({ name, on }) => ({
+      peer: name,
+      name,
+      leads: name === this.leader,
+      votes: true,
+      state: on ? 'alive' : 'gone',
+      ready: on,
+    }))
   }
 
   #station(machine: PlayedMachine): StationView {
@@ -99,10 +111,16 @@ class Fleet {
 
   #start(machine: PlayedMachine): void {
     machine.upgrader = new Upgrader({
-      store: machine.isWitness ? this.#partial : this.agreed.store, clock: this.clock, logger: silentLogger, self: machine.name, isPartial: machine.isWitness,
+      store: machine.isWitness ? this.#partial : this.agreed.store,
+      clock: this.clock,
+      logger: silentLogger,
+      self: machine.name,
+      isPartial: machine.isWitness,
       commit: (transaction) => this.commit(transaction, machine.isWitness),
-      members: () => this.#members(), station: () => Promise.resolve(this.#station(machine)),
-      fetch: (_, holders) => Promise.resolve(this.machines.some(({ name, on, package: has }) => holders.includes(name) && on && has)),
+      members: () => this.#members(),
+      station: () => Promise.resolve(this.#station(machine)),
+      fetch: (_, holders) =>
+        Promise.resolve(this.machines.some(({ name, on, package: has }) => holders.includes(name) && on && has)),
     })
   }
 
@@ -111,7 +129,9 @@ class Fleet {
     const { aim } = machine.attempt
     const fails = aim === 'forward' && machine.refuses
     if (!fails) machine.runs = aim === 'forward' ? 'new' : 'old'
-    machine.attempt = fails ? { ...machine.attempt, outcome: 'undone', reason: 'refused' } : { ...machine.attempt, outcome: 'well' }
+    machine.attempt = fails
+      ? { ...machine.attempt, outcome: 'undone', reason: 'refused' }
+      : { ...machine.attempt, outcome: 'well' }
     machine.on = true
     machine.upgrader = undefined
   }
@@ -121,7 +141,8 @@ class Fleet {
     for (const machine of this.machines) this.#goOn(machine)
     const live = this.machines.filter(({ on }) => on)
     const able = live.filter(({ isWitness }) => !isWitness)
-    if (!live.some(({ name }) => name === this.leader)) this.leader = able.length === 0 ? '' : this.#random.pick(able).name
+    if (!live.some(({ name }) => name === this.leader))
+      this.leader = able.length === 0 ? '' : this.#random.pick(able).name
     // Objects count revisions, and a witness keeps none.
     await this.commit({ conditions: [], writes: [putJson('/registry/core/configmaps/default/clock', {})] })
     for (const machine of this.#random.shuffle(live)) {
@@ -142,7 +163,12 @@ class Fleet {
     const [first] = this.machines
     if (first?.upgrader === undefined) throw new TypeError('the first machine is off')
     first.package = true
-    await this.commit({ conditions: [], writes: [putJson(upgradeKey, newWish(build('new', processor), wanted, first.upgrader.machines(), this.clock.wallMs()))] })
+    await this.commit({
+      conditions: [],
+      writes: [
+        putJson(upgradeKey, newWish(build('new', processor), wanted, first.upgrader.machines(), this.clock.wallMs())),
+      ],
+    })
   }
 
   get running(): readonly string[] {
@@ -150,9 +176,17 @@ class Fleet {
   }
 }
 
-const fleet = (random: Random, ...refuses: readonly boolean[]): Fleet => new Fleet(refuses.map((refuse, i) => new PlayedMachine(`m${i}`, refuse, false)), random)
+const fleet = (random: Random, ...refuses: readonly boolean[]): Fleet =>
+  new Fleet(
+    refuses.map((refuse, i) => new PlayedMachine(`m${i}`, refuse, false)),
+    random,
+  )
 /** The same, and the last one is a witness. */
-const witnessed = (random: Random, ...refuses: readonly boolean[]): Fleet => new Fleet(refuses.map((refuse, i) => new PlayedMachine(`m${i}`, refuse, i === refuses.length - 1)), random)
+const witnessed = (random: Random, ...refuses: readonly boolean[]): Fleet =>
+  new Fleet(
+    refuses.map((refuse, i) => new PlayedMachine(`m${i}`, refuse, i === refuses.length - 1)),
+    random,
+  )
 
 describe('upgrade / upgrader', () => {
   it('all machines get the version, the leader last; levels wait until then', async () => {
@@ -168,8 +202,14 @@ describe('upgrade / upgrader', () => {
     }
     deepEqual([order.length, order.at(-1), three.running], [3, leader, ['new', 'new', 'new']])
     equal(isUpgrading(three.agreed.store), false)
-    deepEqual(three.machines.map((machine) => machine.package), [false, false, false])
-    deepEqual(three.machines[0]?.upgrader?.status()?.machines.map(({ standing }) => standing), Array.from({ length: 3 }, () => 'runs the new version'))
+    deepEqual(
+      three.machines.map((machine) => machine.package),
+      [false, false, false],
+    )
+    deepEqual(
+      three.machines[0]?.upgrader?.status()?.machines.map(({ standing }) => standing),
+      Array.from({ length: 3 }, () => 'runs the new version'),
+    )
   })
 
   it('machines with another processor keep their version until a package for them comes', async () => {
@@ -193,7 +233,10 @@ describe('upgrade / upgrader', () => {
     const bad = witnessed(seededRandom(3), false, false, true)
     await bad.begin()
     await bad.seconds(90)
-    deepEqual([bad.running, bad.wish?.reached, bad.wish?.aim, bad.wish?.why], [['old', 'old', 'old'], true, 'back', 'm2: refused'])
+    deepEqual(
+      [bad.running, bad.wish?.reached, bad.wish?.aim, bad.wish?.why],
+      [['old', 'old', 'old'], true, 'back', 'm2: refused'],
+    )
   })
 
   it('a machine that was off gets it when it returns', async () => {
@@ -210,39 +253,49 @@ describe('upgrade / upgrader', () => {
     deepEqual(three.running, ['new', 'new', 'new'])
   })
 
-  for (const first of [1, 21, 41, 61]) it(`whatever is switched off meanwhile: all end in one version, and one machine changes at a time (20 seeds from ${first})`, async () => {
-    let backs = 0
-    for (let seed = first; seed < first + 20; seed++) {
-      const random = seededRandom(seed)
-      const hasRefusal = random.chance(0.4)
-      const size = 2 + random.integer(5)
-      const refusing = random.integer(size)
-      const many = (random.chance(0.5) ? fleet : witnessed)(random, ...Array.from({ length: size }, (_, i) => hasRefusal && i === refusing))
-      await many.begin()
-      for (let i = 0; i < 100; i++) {
-        await many.second()
-        const machine = random.pick(many.machines)
-        // One that is being changed is off for as long as that takes.
-        if (machine.busy === 0 && random.chance(0.2)) {
-          machine.on = !machine.on
-          machine.upgrader = undefined
+  for (const first of [1, 21, 41, 61])
+    it(`whatever is switched off meanwhile: all end in one version, and one machine changes at a time (20 seeds from ${first})`, async () => {
+      let backs = 0
+      for (let seed = first; seed < first + 20; seed++) {
+        const random = seededRandom(seed)
+        const hasRefusal = random.chance(0.4)
+        const size = 2 + random.integer(5)
+        const refusing = random.integer(size)
+        const many = (random.chance(0.5) ? fleet : witnessed)(
+          random,
+          ...Array.from({ length: size }, (_, i) => hasRefusal && i === refusing),
+        )
+        await many.begin()
+        for (let i = 0; i < 100; i++) {
+          await many.second()
+          const machine = random.pick(many.machines)
+          // One that is being changed is off for as long as that takes.
+          if (machine.busy === 0 && random.chance(0.2)) {
+            machine.on = !machine.on
+            machine.upgrader = undefined
+          }
+          if (random.chance(0.05)) many.leader = ''
         }
-        if (random.chance(0.05)) many.leader = ''
+        for (const machine of many.machines) if (machine.busy === 0) machine.on = true
+        await many.seconds(150)
+        const { wish } = many
+        const told = `seed ${seed}: ${JSON.stringify(wish)} ${many.running.join()}`
+        deepEqual([wish?.reached, wish?.turn], [true, undefined], told)
+        if (wish?.aim === 'back') {
+          backs++
+          ok(hasRefusal, told)
+          ok(
+            many.running.every((runs) => runs === 'old'),
+            told,
+          )
+        } else {
+          // A late machine that refuses it keeps what it had, and nobody else does.
+          ok(
+            many.machines.every(({ runs, refuses }) => runs === (refuses ? 'old' : 'new')),
+            told,
+          )
+        }
       }
-      for (const machine of many.machines) if (machine.busy === 0) machine.on = true
-      await many.seconds(150)
-      const { wish } = many
-      const told = `seed ${seed}: ${JSON.stringify(wish)} ${many.running.join()}`
-      deepEqual([wish?.reached, wish?.turn], [true, undefined], told)
-      if (wish?.aim === 'back') {
-        backs++
-        ok(hasRefusal, told)
-        ok(many.running.every((runs) => runs === 'old'), told)
-      } else {
-        // A late machine that refuses it keeps what it had, and nobody else does.
-        ok(many.machines.every(({ runs, refuses }) => runs === (refuses ? 'old' : 'new')), told)
-      }
-    }
-    ok(backs > 1, `${backs} of 20 went back`)
-  })
+      ok(backs > 1, `${backs} of 20 went back`)
+    })
 })

@@ -24,15 +24,41 @@ describe('works / scheduled backup', () => {
     const keys = { dataKey: () => dataKey, dataKeys: () => ({ key: dataKey, earlier: undefined, generation: 0 }) }
     const peer = { identity: { file: { cluster: 'c1' } }, keys, agreed: single, peers: () => [] }
     const told: string[] = []
-    const deps = { events: () => ({ event: (_object: unknown, _type: string, reason: string, message: string) => void told.push(`${reason}: ${message}`) }) } as unknown as ControllerDeps
-    const controller: Controller = scheduledBackup({ store: single.store, peer, clock, logger: silentLogger } as unknown as ScheduledParts)(deps)
+    const deps = {
+      events: () => ({
+        event: (_object: unknown, _type: string, reason: string, message: string) =>
+          void told.push(`${reason}: ${message}`),
+      }),
+    } as unknown as ControllerDeps
+    const controller: Controller = scheduledBackup({
+      store: single.store,
+      peer,
+      clock,
+      logger: silentLogger,
+    } as unknown as ScheduledParts)(deps)
     const set = async (fields: { readonly [name: string]: string } | undefined): Promise<void> => {
       const key = '/registry/core/secrets/kube-system/shoal-backup'
-      const data = Object.fromEntries(Object.entries(fields ?? {}).map(([name, value]) => [name, Buffer.from(value).toString('base64')]))
-      const write = fields === undefined ? { kind: 'delete' as const, key } : { kind: 'put' as const, key, value: Buffer.from(JSON.stringify({ metadata: {}, data })), terminating: false }
+      const data = Object.fromEntries(
+        Object.entries(fields ?? {}).map(([name, value]) => [name, Buffer.from(value).toString('base64')]),
+      )
+      const write =
+        fields === undefined
+          ? { kind: 'delete' as const, key }
+          : {
+              kind: 'put' as const,
+              key,
+              value: Buffer.from(JSON.stringify({ metadata: {}, data })),
+              terminating: false,
+            }
       await concealing(single, () => dataKey).commit({ conditions: [], writes: [write] }, 1_000)
     }
-    return { clock, told, set, look: () => controller.reconcile('backup', new AbortController().signal), status: () => backupStatus(single.store) }
+    return {
+      clock,
+      told,
+      set,
+      look: () => controller.reconcile('backup', new AbortController().signal),
+      status: () => backupStatus(single.store),
+    }
   }
 
   it('saves when it is due, keeps the newest, and ends with its Secret', async () => {
@@ -46,7 +72,10 @@ describe('works / scheduled backup', () => {
       clock.advance(hour)
     }
     equal(server.objects.size, 2)
-    deepEqual([status()?.to, status()?.failed, [...server.objects.keys()].at(-1)], ['s3://backups/home', undefined, `home/${status()?.name}`])
+    deepEqual(
+      [status()?.to, status()?.failed, [...server.objects.keys()].at(-1)],
+      ['s3://backups/home', undefined, `home/${status()?.name}`],
+    )
     await set(undefined)
     await look()
     equal(status(), undefined)
@@ -96,7 +125,13 @@ describe('works / scheduled backup', () => {
     await proxy.start(server.endpoint)
     try {
       server.objects.clear()
-      await set({ to: 's3://backups/lossy', every: '1h', keep: '1', ...server.environment, AWS_ENDPOINT_URL: proxy.endpoint })
+      await set({
+        to: 's3://backups/lossy',
+        every: '1h',
+        keep: '1',
+        ...server.environment,
+        AWS_ENDPOINT_URL: proxy.endpoint,
+      })
       await look()
       const first = status()?.name
       clock.advance(hour)

@@ -6,7 +6,13 @@ import { accept, drain, hand, type Hand, step, three, tick } from './hand.ts'
 
 /** Appends since the last look, as `peer: indexes of its entries, commit index`. */
 function sent(h: Hand): string[] {
-  return h.sent.splice(0).flatMap(({ to, message }) => (message.kind === 'append' ? [`${to}: [${message.entries.map(({ index }) => index).join()}] ${message.commit}`] : []))
+  return h.sent
+    .splice(0)
+    .flatMap(({ to, message }) =>
+      message.kind === 'append'
+        ? [`${to}: [${message.entries.map(({ index }) => index).join()}] ${message.commit}`]
+        : [],
+    )
 }
 
 function tickOnce(h: Hand, areProcessorsShort = true, byMs = 20): void {
@@ -120,7 +126,10 @@ describe('protocol / consensus / thrift', () => {
     propose(h)
     accept(h, 'b', 4)
     sent(h)
-    for (const [purpose, expected] of [['lease', []], ['read', ['c: [4] 4']]] as const) {
+    for (const [purpose, expected] of [
+      ['lease', []],
+      ['read', ['c: [4] 4']],
+    ] as const) {
       h.raft.read({ from: 'c', context: 1, purpose, applied: 1, term: h.raft.term })
       drain(h)
       assert.deepEqual(sent(h), expected)

@@ -11,7 +11,13 @@ import { leaseAskPeriodMs, leaseMs } from '../../../protocol/ownership/limits.ts
 import { cluster, record, TestCluster } from './harness.ts'
 
 const options = { self: 'g', cluster, maxVoters: 5, works: ['scheduler'] }
-const peers: readonly PeerRecord[] = [record('a'), record('b'), { ...record('w'), role: 'witness' }, { ...record('h'), role: 'guest' }, { ...record('g'), role: 'guest' }]
+const peers: readonly PeerRecord[] = [
+  record('a'),
+  record('b'),
+  { ...record('w'), role: 'witness' },
+  { ...record('h'), role: 'guest' },
+  { ...record('g'), role: 'guest' },
+]
 
 type Asked = OwnershipMessage & { readonly kind: 'leaseAsk' }
 
@@ -24,13 +30,21 @@ class Guest {
   readonly did: Ready[] = []
 
   constructor(leader?: string, known = peers) {
-    this.engine = createGuestEngine(options, { hardState: emptyHardState, snapshot: emptyMark, entries: [], mayVote: true }, seededRandom(1))
+    this.engine = createGuestEngine(
+      options,
+      { hardState: emptyHardState, snapshot: emptyMark, entries: [], mayVote: true },
+      seededRandom(1),
+    )
     this.engine.tick(this.nowMs, 0)
     this.told(leader, known)
   }
 
   told(leader?: string, known = peers): void {
-    this.engine.applied({ index: 7, durableIndex: 7, system: { peers: known, assignments: [], ...(leader === undefined ? {} : { leader }) } })
+    this.engine.applied({
+      index: 7,
+      durableIndex: 7,
+      system: { peers: known, assignments: [], ...(leader === undefined ? {} : { leader }) },
+    })
   }
 
   run(forMs: number): void {
@@ -45,9 +59,14 @@ class Guest {
     for (let ready = this.engine.ready(); ready !== undefined; ready = this.engine.ready()) {
       this.did.push(ready)
       for (const { to, message } of ready.send) {
-        if (message.zone === 'ownership' && message.body.kind === 'leaseAsk') this.asks.push({ to, message: message.body, atMs: this.nowMs })
+        if (message.zone === 'ownership' && message.body.kind === 'leaseAsk')
+          this.asks.push({ to, message: message.body, atMs: this.nowMs })
         // Everybody lives.
-        if (message.zone === 'membership' && message.body.kind === 'ping') this.engine.step(to, { zone: 'membership', body: { kind: 'ack', sequence: message.body.sequence, rumours: [] } })
+        if (message.zone === 'membership' && message.body.kind === 'ping')
+          this.engine.step(to, {
+            zone: 'membership',
+            body: { kind: 'ack', sequence: message.body.sequence, rumours: [] },
+          })
       }
     }
   }
@@ -90,12 +109,17 @@ describe('protocol / engine / guests of full peers', () => {
       }
     }
     made.run(3000)
-    assert.deepEqual(made.up.map((peer) => peer.engine.status().term), terms)
+    assert.deepEqual(
+      made.up.map((peer) => peer.engine.status().term),
+      terms,
+    )
     for (const peer of made.up) assert.deepEqual(peer.state.values, [])
     const leader = made.leader()
     leader?.engine.step('g', { zone: 'ownership', body: { kind: 'leaseAsk', sequence: 5, reports: takesNone } })
     const granted: unknown[] = []
-    made.heard = (_from, to, message) => { if (to === 'g' && message.zone !== 'membership') granted.push(message.body) }
+    made.heard = (_from, to, message) => {
+      if (to === 'g' && message.zone !== 'membership') granted.push(message.body)
+    }
     made.run(1000)
     assert.deepEqual(granted, [{ kind: 'leaseGrant', sequence: 5, term: leader?.engine.status().term }])
   })
@@ -136,7 +160,10 @@ describe('protocol / engine / guest', () => {
     guest.run(leaderSilentMs + leaderSearchMs)
     assert.equal(guest.engine.status().leader, undefined)
     const asks = guest.asks.splice(0)
-    assert.deepEqual(asks.map(({ to }) => to), ['b', 'a'])
+    assert.deepEqual(
+      asks.map(({ to }) => to),
+      ['b', 'a'],
+    )
     const [, second] = asks
     guest.grant('a', second?.message.sequence ?? 0, 2)
     assert.equal(guest.engine.status().leader, 'a')
@@ -150,7 +177,10 @@ describe('protocol / engine / guest', () => {
     guest.grant('b', guest.asked(20).message.sequence, 2)
     guest.told('a')
     assert.equal(guest.engine.status().leader, 'b')
-    guest.told('a', peers.filter(({ peer }) => peer !== 'b'))
+    guest.told(
+      'a',
+      peers.filter(({ peer }) => peer !== 'b'),
+    )
     assert.equal(guest.engine.status().leader, undefined)
     assert.equal(guest.asked(leaderSearchMs).to, 'a')
   })
@@ -180,17 +210,32 @@ describe('protocol / engine / guest', () => {
   it('ignores whoever speaks of the log, and sees who lives', () => {
     const guest = new Guest('b')
     const entries: readonly Entry[] = [{ index: 1, term: 1, timeMs: 0, body: { kind: 'noop' } }]
-    guest.engine.step('b', { zone: 'consensus', body: { kind: 'append', term: 1, previousIndex: 0, previousTerm: 0, commit: 1, round: 1, entries } })
-    guest.engine.step('b', { zone: 'consensus', body: { kind: 'vote', term: 2, lastIndex: 9, lastTerm: 1, transfer: false } })
+    guest.engine.step('b', {
+      zone: 'consensus',
+      body: { kind: 'append', term: 1, previousIndex: 0, previousTerm: 0, commit: 1, round: 1, entries },
+    })
+    guest.engine.step('b', {
+      zone: 'consensus',
+      body: { kind: 'vote', term: 2, lastIndex: 9, lastTerm: 1, transfer: false },
+    })
     guest.engine.step('b', { zone: 'spreading', body: { kind: 'fetched', entries, commit: 1, firstKept: 1 } })
     guest.engine.step('b', { zone: 'spreading', body: { kind: 'digest', applied: 9, firstKept: 1 } })
     guest.engine.gossiped({ cluster, leader: 'b', term: 1, first: 1, last: 1, chain: '', entries })
     guest.run(10_000)
     for (const { send, save, sendAfterSave, committed, publish, fetchSnapshot } of guest.did) {
-      assert.deepEqual([save, fetchSnapshot, sendAfterSave.length, committed.length, publish.length], [undefined, undefined, 0, 0, 0])
+      assert.deepEqual(
+        [save, fetchSnapshot, sendAfterSave.length, committed.length, publish.length],
+        [undefined, undefined, 0, 0, 0],
+      )
       for (const { message } of send) assert.ok(message.zone === 'membership' || message.zone === 'ownership')
     }
-    assert.deepEqual(guest.engine.status().members.map(({ peer, state }) => `${peer} ${state}`).sort(), ['a alive', 'b alive', 'g alive', 'h alive', 'w alive'])
+    assert.deepEqual(
+      guest.engine
+        .status()
+        .members.map(({ peer, state }) => `${peer} ${state}`)
+        .sort(),
+      ['a alive', 'b alive', 'g alive', 'h alive', 'w alive'],
+    )
     assert.deepEqual(guest.engine.kept(), { oldEntries: 0, requests: 0, runs: 0, unsavedBytes: 0 })
   })
 })

@@ -5,7 +5,13 @@ import { LeaseRelay } from '../../../protocol/engine/lease-relay.ts'
 import { Outbox } from '../../../protocol/engine/outbox.ts'
 import { RelayedLease } from '../../../protocol/engine/relayed-lease.ts'
 import { maxPeersInList, sizeLevel } from '../../../protocol/message/limits.ts'
-import { bulkPeriodMs, leaseAskPeriodMs, leaseMs, relayKeepsMs, takeoverMs } from '../../../protocol/ownership/limits.ts'
+import {
+  bulkPeriodMs,
+  leaseAskPeriodMs,
+  leaseMs,
+  relayKeepsMs,
+  takeoverMs,
+} from '../../../protocol/ownership/limits.ts'
 import { record, TestCluster } from './harness.ts'
 
 /** To whom something was sent, and under which sequence. */
@@ -13,7 +19,8 @@ function sent(outbox: Outbox): [to: string, sequence: number][] {
   return outbox.take().send.map(({ to, message: { body } }) => [to, 'sequence' in body ? body.sequence : -1])
 }
 
-const grant = (sequence: number, refused: readonly string[] = []) => ({ kind: 'bulkGrant', sequence, term: 1, refused }) as const
+const grant = (sequence: number, refused: readonly string[] = []) =>
+  ({ kind: 'bulkGrant', sequence, term: 1, refused }) as const
 const relayed = (sequence: number) => ({ kind: 'relayGrant', sequence, term: 1, leader: 'l' }) as const
 
 describe('protocol / engine / lease relay', () => {
@@ -116,7 +123,11 @@ describe('protocol / engine / leases in bulk', () => {
   function withFollower() {
     const cluster = TestCluster.start(['a', 'b', 'c', 'd'], { level: sizeLevel })
     cluster.propose('a', { peer: { ...record('f'), role: 'guest', trusted: true } })
-    cluster.until('voters', 20_000, () => cluster.voters().length === 3 && cluster.up.every(({ state }) => state.peers.has('f')))
+    cluster.until(
+      'voters',
+      20_000,
+      () => cluster.voters().length === 3 && cluster.up.every(({ state }) => state.peers.has('f')),
+    )
     cluster.run(takeoverMs)
     let grants = 0
     cluster.heard = (_from, to, { body }) => {

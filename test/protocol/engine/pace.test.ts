@@ -8,10 +8,28 @@ import type { Ready } from '../../../protocol/engine/types.ts'
 import { TestCluster } from './harness.ts'
 
 const ping: Message = { zone: 'membership', body: { kind: 'ping', sequence: 1, rumours: [] } }
-const append: Message = { zone: 'consensus', body: { kind: 'append', term: 1, previousIndex: 0, previousTerm: 0, commit: 0, round: 1, entries: [] } }
-const preVote: Message = { zone: 'consensus', body: { kind: 'preVote', term: 1, lastIndex: 0, lastTerm: 0, transfer: false } }
+const append: Message = {
+  zone: 'consensus',
+  body: { kind: 'append', term: 1, previousIndex: 0, previousTerm: 0, commit: 0, round: 1, entries: [] },
+}
+const preVote: Message = {
+  zone: 'consensus',
+  body: { kind: 'preVote', term: 1, lastIndex: 0, lastTerm: 0, transfer: false },
+}
 
-const nothing: Ready = { send: [], save: undefined, sendAfterSave: [], publish: [], committed: [], fetchSnapshot: undefined, proposals: [], reads: [], members: [], works: [], assign: [] }
+const nothing: Ready = {
+  send: [],
+  save: undefined,
+  sendAfterSave: [],
+  publish: [],
+  committed: [],
+  fetchSnapshot: undefined,
+  proposals: [],
+  reads: [],
+  members: [],
+  works: [],
+  assign: [],
+}
 const sends = (message: Message): Ready => ({ ...nothing, send: [{ to: 'b', message }] })
 const commits: Ready = { ...nothing, committed: [{ index: 1, term: 1, timeMs: 0, body: { kind: 'noop' } }] }
 

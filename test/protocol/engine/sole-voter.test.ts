@@ -45,7 +45,13 @@ function writes(cluster: TestCluster, id: string): void {
 describe('protocol / engine / sole voter', () => {
   for (const [title, a, b, expected] of choices) {
     it(`prefers ${title}`, () => {
-      equal(preferredSoleVoter([{ ...record('a'), ...a }, { ...record('b'), ...b }]), expected)
+      equal(
+        preferredSoleVoter([
+          { ...record('a'), ...a },
+          { ...record('b'), ...b },
+        ]),
+        expected,
+      )
     })
   }
 

@@ -9,20 +9,28 @@ import { record, TestCluster } from './harness.ts'
 const names = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${prefix}${at}`)
 
 describe('protocol / engine / size', () => {
-  const system = (machines: number, level: number) => ({ peers: names('m', machines).map((id) => record(id)), assignments: [], level })
+  const system = (machines: number, level: number) => ({
+    peers: names('m', machines).map((id) => record(id)),
+    assignments: [],
+    level,
+  })
 
   it('a cluster is large with more than 24 machines or with a follower, and never below the feature level', () => {
     assert.equal(isLarge(system(24, sizeLevel)), false)
     assert.equal(isLarge(system(25, sizeLevel)), true)
     assert.equal(isLarge(system(100, sizeLevel - 1)), false)
-    assert.equal(isLarge({ ...system(0, sizeLevel), peers: [record('a'), { ...record('f'), role: 'guest', trusted: true }] }), true)
+    assert.equal(
+      isLarge({ ...system(0, sizeLevel), peers: [record('a'), { ...record('f'), role: 'guest', trusted: true }] }),
+      true,
+    )
   })
 })
 
 describe('protocol / engine / tree', () => {
   it('no peer has more than three children, and 5 voters reach 100 mirrors in three hops', () => {
     const tree = { voters: names('v', 5), mirrors: names('m', 100) }
-    const hops = (peer: string | undefined): number => (peer?.startsWith('m') === true ? 1 + hops(parentOf(peer, tree)) : 0)
+    const hops = (peer: string | undefined): number =>
+      peer?.startsWith('m') === true ? 1 + hops(parentOf(peer, tree)) : 0
     const children = Map.groupBy(tree.mirrors, (mirror) => parentOf(mirror, tree))
     assert.equal(children.has(undefined), false)
     assert.equal(Math.max(...children.values().map(({ length }) => length)), treeFanout)
@@ -31,7 +39,10 @@ describe('protocol / engine / tree', () => {
 
   it('without a voter the first mirror has no parent, and is that of others', () => {
     const tree = { voters: [], mirrors: names('m', 3) }
-    assert.deepEqual(tree.mirrors.map((mirror) => parentOf(mirror, tree)), [undefined, 'm0', 'm0'])
+    assert.deepEqual(
+      tree.mirrors.map((mirror) => parentOf(mirror, tree)),
+      [undefined, 'm0', 'm0'],
+    )
   })
 })
 
@@ -44,7 +55,11 @@ function large(level = sizeLevel) {
     if (body.kind === 'subscribe') parents.set(from, to)
     kinds.push(body.kind)
   }
-  cluster.until('voters', 20_000, () => cluster.voters().length === 3 && cluster.up.every(({ state }) => state.peers.size === 6))
+  cluster.until(
+    'voters',
+    20_000,
+    () => cluster.voters().length === 3 && cluster.up.every(({ state }) => state.peers.size === 6),
+  )
   cluster.run(3000)
   const child = cluster.up.findLast(({ id }) => !cluster.voters().includes(id))?.id ?? ''
   /** How long a write takes to the child. */
@@ -67,7 +82,10 @@ describe('protocol / engine / entries along the tree', () => {
   it('below the feature level nobody says what an older build does not know', () => {
     const { kinds, write } = large(sizeLevel - 1)
     write('value', 100)
-    assert.deepEqual(kinds.filter((kind) => ['subscribe', 'unsubscribe', 'pushed'].includes(kind)), [])
+    assert.deepEqual(
+      kinds.filter((kind) => ['subscribe', 'unsubscribe', 'pushed'].includes(kind)),
+      [],
+    )
   })
 
   it('a parent that dies is replaced at once (P21)', () => {

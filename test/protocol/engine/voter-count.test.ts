@@ -16,7 +16,14 @@ const longDead: Seen = { state: 'dead', sinceMs: 0, lag: undefined }
 function machines(sites: string): PeerRecord[] {
   return [...sites].map((site, at) => {
     const peer = required(names[at], 'a name')
-    return { peer, name: peer, role: 'peer', addresses: [], zone: site.toLowerCase(), sleeps: site !== site.toLowerCase() }
+    return {
+      peer,
+      name: peer,
+      role: 'peer',
+      addresses: [],
+      zone: site.toLowerCase(),
+      sleeps: site !== site.toLowerCase(),
+    }
   })
 }
 
@@ -33,7 +40,11 @@ function rest(peers: readonly PeerRecord[], voters: string, maxVoters = 5, dead 
   let leader = required(living()[0], 'a leader')
   for (let steps = 0, step = plan(leader); step !== undefined; steps++, step = plan(leader)) {
     assert.ok(steps < 100, 'comes to rest')
-    if (step.kind === 'handOver') leader = required(living().find((peer) => peer !== leader), 'a successor')
+    if (step.kind === 'handOver')
+      leader = required(
+        living().find((peer) => peer !== leader),
+        'a successor',
+      )
     else {
       assert.equal(refuseChange(configuration, step.configuration), undefined)
       configuration = step.configuration
@@ -59,13 +70,24 @@ function merits(voters: readonly PeerRecord[]): number[] {
 
 function bestMerits(peers: readonly PeerRecord[], maxVoters: number): number[] | undefined {
   const allowed = subsets(peers).filter(({ length }) => length % 2 === 1 && length <= maxVoters)
-  const compare = (one: number[], other: number[]): number => one.map((merit, at) => (other[at] ?? 0) - merit).find((difference) => difference !== 0) ?? 0
+  const compare = (one: number[], other: number[]): number =>
+    one.map((merit, at) => (other[at] ?? 0) - merit).find((difference) => difference !== 0) ?? 0
   return allowed.map(merits).sort(compare)[0]
 }
 
-const clusters = (sites: string) => fc.array(fc.constantFrom(...sites), { minLength: 1, maxLength: names.length }).map((drawn) => machines(drawn.join('')))
-const someVoters = (peers: readonly PeerRecord[]) => fc.shuffledSubarray(peers.map(({ peer }) => peer), { minLength: 1, maxLength: Math.min(7, peers.length) })
-const starts = (sites: string) => clusters(sites).chain((peers) => fc.record({ peers: fc.constant(peers), voters: someVoters(peers), maxVoters: fc.constantFrom(1, 3, 5, 7) }))
+const clusters = (sites: string) =>
+  fc
+    .array(fc.constantFrom(...sites), { minLength: 1, maxLength: names.length })
+    .map((drawn) => machines(drawn.join('')))
+const someVoters = (peers: readonly PeerRecord[]) =>
+  fc.shuffledSubarray(
+    peers.map(({ peer }) => peer),
+    { minLength: 1, maxLength: Math.min(7, peers.length) },
+  )
+const starts = (sites: string) =>
+  clusters(sites).chain((peers) =>
+    fc.record({ peers: fc.constant(peers), voters: someVoters(peers), maxVoters: fc.constantFrom(1, 3, 5, 7) }),
+  )
 
 describe('protocol / engine / voter count', () => {
   it('fewer vote where only that survives the loss of a site', () => {
@@ -100,20 +122,29 @@ describe('protocol / engine / voter count', () => {
     assert.equal(rest(withWitnesses(machines('Xxxx'), 'bcd'), 'a'), 'abc')
   })
 
-  for (const [name, sites] of [['that stay awake', 'wxxxyyz'], ['of which some sleep', 'xxxyyzXXYZ']] as const) {
+  for (const [name, sites] of [
+    ['that stay awake', 'wxxxyyz'],
+    ['of which some sleep', 'xxxyyzXXYZ'],
+  ] as const) {
     it(`from any start, machines ${name} rest at voters as good as the best of all sets`, () => {
-      fc.assert(fc.property(starts(sites), ({ peers, voters, maxVoters }) => {
-        const resting = rest(peers, voters.join(''), maxVoters)
-        assert.deepEqual(merits(peers.filter(({ peer }) => resting.includes(peer))), bestMerits(peers, maxVoters))
-      }), { numRuns: 500 })
+      fc.assert(
+        fc.property(starts(sites), ({ peers, voters, maxVoters }) => {
+          const resting = rest(peers, voters.join(''), maxVoters)
+          assert.deepEqual(merits(peers.filter(({ peer }) => resting.includes(peer))), bestMerits(peers, maxVoters))
+        }),
+        { numRuns: 500 },
+      )
     })
   }
 
   it('comes to rest also with witnesses and dead peers', () => {
     const some = fc.subarray(names).map((drawn) => drawn.join(''))
-    fc.assert(fc.property(starts('xxyzXYZ'), some, some, ({ peers, voters, maxVoters }, witnesses, dead) => {
-      const leader = required(voters[0], 'a leader')
-      rest(withWitnesses(peers, witnesses.replace(leader, '')), voters.join(''), maxVoters, dead.replace(leader, ''))
-    }), { numRuns: 500 })
+    fc.assert(
+      fc.property(starts('xxyzXYZ'), some, some, ({ peers, voters, maxVoters }, witnesses, dead) => {
+        const leader = required(voters[0], 'a leader')
+        rest(withWitnesses(peers, witnesses.replace(leader, '')), voters.join(''), maxVoters, dead.replace(leader, ''))
+      }),
+      { numRuns: 500 },
+    )
   })
 })

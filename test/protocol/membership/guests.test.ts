@@ -7,13 +7,24 @@ import type { MembershipMessage, Rumour } from '../../../protocol/message/member
 import { percentile, Swarm } from './swarm.ts'
 
 /** The first `full` are trusted. */
-const swarmOf = (count: number, full: number, seed: number): Swarm => new Swarm(count, seed, true, (name) => Number(name.slice(1)) >= full)
+const swarmOf = (count: number, full: number, seed: number): Swarm =>
+  new Swarm(count, seed, true, (name) => Number(name.slice(1)) >= full)
 const states = ['alive', 'suspect', 'dead', 'left'] as const
 
 describe('protocol / membership / guests', () => {
-  for (const [count, full] of [[3, 1], [4, 2], [8, 3], [30, 3], [30, 15], [60, 5]] as const) {
+  for (const [count, full] of [
+    [3, 1],
+    [4, 2],
+    [8, 3],
+    [30, 3],
+    [30, 15],
+    [60, 5],
+  ] as const) {
     it(`silent loss among ${full} full peers and ${count - full} guests - in time, whoever it is, and nobody else dies`, () => {
-      const times: Readonly<Record<'full' | 'guests', { readonly suspected: number[]; readonly dead: number[] }>> = { full: { suspected: [], dead: [] }, guests: { suspected: [], dead: [] } }
+      const times: Readonly<Record<'full' | 'guests', { readonly suspected: number[]; readonly dead: number[] }>> = {
+        full: { suspected: [], dead: [] },
+        guests: { suspected: [], dead: [] },
+      }
       for (let seed = 1; seed <= Math.ceil(120 / count); seed++) {
         const victim = full > 1 && seed % 2 === 0 ? 'p0' : `p${count - 1}`
         const swarm = swarmOf(count, full, seed)
@@ -29,11 +40,20 @@ describe('protocol / membership / guests', () => {
           suspected.push((seen.find((change) => change.state !== 'alive')?.at ?? Infinity) - startMs)
           dead.push((seen.find((change) => change.state === 'dead')?.at ?? Infinity) - startMs)
         }
-        assert.deepEqual(swarm.changes.filter((change) => change.peer !== victim && change.state !== 'alive'), [])
+        assert.deepEqual(
+          swarm.changes.filter((change) => change.peer !== victim && change.state !== 'alive'),
+          [],
+        )
       }
-      assert.ok(percentile(times.full.suspected, 0.99) <= 1500 && percentile(times.full.dead, 0.99) <= 3500, JSON.stringify(times.full))
+      assert.ok(
+        percentile(times.full.suspected, 0.99) <= 1500 && percentile(times.full.dead, 0.99) <= 3500,
+        JSON.stringify(times.full),
+      )
       // Among many of their kind guests hear of it from each other too, and look for themselves first.
-      assert.ok(percentile(times.guests.suspected, 0.99) <= 2000 && percentile(times.guests.dead, 0.99) <= 6000, JSON.stringify(times.guests))
+      assert.ok(
+        percentile(times.guests.suspected, 0.99) <= 2000 && percentile(times.guests.dead, 0.99) <= 6000,
+        JSON.stringify(times.guests),
+      )
     }).timeout(30_000)
   }
 
@@ -49,27 +69,44 @@ describe('protocol / membership / guests', () => {
       const others = swarm.names.filter((name) => name !== liar)
       for (let lie = 0; lie < 2000; lie++) {
         const rumours = Array.from({ length: 3 }, (): Rumour => ({
-          peer: random.pick(others), state: random.pick(states), incarnation: random.pick([0, 1, 2, 3, 1000, Number.MAX_SAFE_INTEGER]), by: random.pick(swarm.names), addresses: ['/ip4/192.0.2.1/tcp/1'],
+          peer: random.pick(others),
+          state: random.pick(states),
+          incarnation: random.pick([0, 1, 2, 3, 1000, Number.MAX_SAFE_INTEGER]),
+          by: random.pick(swarm.names),
+          addresses: ['/ip4/192.0.2.1/tcp/1'],
           addressSequence: random.pick([1, Number.MAX_SAFE_INTEGER]),
         }))
         const sequence = random.integer(100)
-        const message: MembershipMessage = random.chance(0.3) ? { kind: 'pingReq', sequence, target: random.pick(others), rumours } : { kind: random.pick(['ping', 'ack', 'nack', 'news'] as const), sequence, rumours }
+        const message: MembershipMessage = random.chance(0.3)
+          ? { kind: 'pingReq', sequence, target: random.pick(others), rumours }
+          : { kind: random.pick(['ping', 'ack', 'nack', 'news'] as const), sequence, rumours }
         const to = random.pick(others)
         swarm.machine(to).step(liar, message, swarm.nowMs)
         swarm.drain(to)
         swarm.run(5)
       }
-      assert.deepEqual(swarm.changes.filter((change) => change.peer !== liar), [])
+      assert.deepEqual(
+        swarm.changes.filter((change) => change.peer !== liar),
+        [],
+      )
       assert.equal(swarm.machine('p0').members()[0]?.incarnation, before)
     }
   }).timeout(30_000)
 
   it('10 % loss for minutes - nobody is declared dead, by guests neither (P23)', () => {
-    for (const [count, full] of [[3, 1], [4, 3], [12, 4], [30, 3]] as const) {
+    for (const [count, full] of [
+      [3, 1],
+      [4, 3],
+      [12, 4],
+      [30, 3],
+    ] as const) {
       const swarm = swarmOf(count, full, 7)
       swarm.loss = 0.1
       swarm.run(600_000 / count)
-      assert.deepEqual(swarm.changes.filter((change) => change.state === 'dead'), [])
+      assert.deepEqual(
+        swarm.changes.filter((change) => change.state === 'dead'),
+        [],
+      )
     }
   }).timeout(30_000)
 
@@ -79,7 +116,14 @@ describe('protocol / membership / guests', () => {
     for (const name of ['p2', 'p3']) swarm.down.add(name)
     for (let time = 0; time < 250; time++) {
       for (const to of ['p0', 'p1']) {
-        const rumour: Rumour = { peer: 'p2', state: 'alive', incarnation: 100 + time, by: 'p2', addresses: [], addressSequence: 0 }
+        const rumour: Rumour = {
+          peer: 'p2',
+          state: 'alive',
+          incarnation: 100 + time,
+          by: 'p2',
+          addresses: [],
+          addressSequence: 0,
+        }
         swarm.machine(to).step('p3', { kind: 'ack', sequence: time, rumours: [rumour] }, swarm.nowMs)
         swarm.drain(to)
       }
@@ -96,7 +140,8 @@ describe('protocol / membership / guests', () => {
       machine.tick(nowMs)
       for (const { to, message } of machine.take().send) {
         if (message.kind === 'pingReq') helpers.add(to)
-        else if (message.kind === 'ping' && to !== 'b') machine.step(to, { kind: 'ack', sequence: message.sequence, rumours: [] }, nowMs)
+        else if (message.kind === 'ping' && to !== 'b')
+          machine.step(to, { kind: 'ack', sequence: message.sequence, rumours: [] }, nowMs)
       }
     }
     assert.deepEqual([...helpers], ['c'])
@@ -113,7 +158,9 @@ describe('protocol / membership / guests', () => {
         assert.equal(swarm.stateOf(guest, 'p0'), 'dead')
         swarm.link = () => true
         swarm.run(3000)
-        for (const name of swarm.names) for (const other of swarm.names) assert.equal(swarm.stateOf(other, name), 'alive', `${other} by ${name}, seed ${seed}`)
+        for (const name of swarm.names)
+          for (const other of swarm.names)
+            assert.equal(swarm.stateOf(other, name), 'alive', `${other} by ${name}, seed ${seed}`)
       }
     }
   }).timeout(30_000)
@@ -157,10 +204,29 @@ describe('protocol / membership / guests', () => {
     for (const peer of ['b', 'c']) machine.admit(peer, hint, 0)
     machine.admit('b', hint, 0, true)
     machine.take()
-    machine.step('b', { kind: 'news', sequence: 0, rumours: [{ peer: 'c', state: 'left', incarnation: 5, by: 'c', addresses: [], addressSequence: 0 }] }, 10)
+    machine.step(
+      'b',
+      {
+        kind: 'news',
+        sequence: 0,
+        rumours: [{ peer: 'c', state: 'left', incarnation: 5, by: 'c', addresses: [], addressSequence: 0 }],
+      },
+      10,
+    )
     assert.deepEqual(machine.take().changed, [])
     machine.admit('b', hint, 0, false)
-    machine.step('b', { kind: 'news', sequence: 0, rumours: [{ peer: 'c', state: 'left', incarnation: 5, by: 'c', addresses: [], addressSequence: 0 }] }, 10)
-    assert.deepEqual(machine.take().changed.map(({ state }) => state), ['left'])
+    machine.step(
+      'b',
+      {
+        kind: 'news',
+        sequence: 0,
+        rumours: [{ peer: 'c', state: 'left', incarnation: 5, by: 'c', addresses: [], addressSequence: 0 }],
+      },
+      10,
+    )
+    assert.deepEqual(
+      machine.take().changed.map(({ state }) => state),
+      ['left'],
+    )
   })
 })

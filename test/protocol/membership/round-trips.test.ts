@@ -60,6 +60,9 @@ describe('protocol / membership / round trips', () => {
     measure(roundTrips, [0], 'near')
     for (const peer of [...far, 'a']) measure(roundTrips, [300], peer)
     roundTrips.forget('b')
-    assert.deepEqual(roundTrips.oldest((peer) => peer !== 'c'), far.slice(3, 3 + remeasuredMost))
+    assert.deepEqual(
+      roundTrips.oldest((peer) => peer !== 'c'),
+      far.slice(3, 3 + remeasuredMost),
+    )
   })
 })

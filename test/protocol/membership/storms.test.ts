@@ -10,7 +10,11 @@ import { stepMs, Swarm } from './swarm.ts'
 const noHint = { addresses: [], sequence: 0 }
 
 /** One machine whose members never answer. */
-function alone(): { machine: MembershipMachine; run: (untilMs: number) => string[]; stateOf: (peer: string) => string | undefined } {
+function alone(): {
+  machine: MembershipMachine
+  run: (untilMs: number) => string[]
+  stateOf: (peer: string) => string | undefined
+} {
   const machine = createMembership({ self: 'a', arrives: true }, seededRandom(1))
   let nowMs = 0
   const run = (untilMs: number): string[] => {
@@ -49,7 +53,15 @@ describe('protocol / membership / storms', () => {
     const { machine, run, stateOf } = alone()
     machine.announce(['/ip4/10.0.0.1/tcp/1'])
     machine.admit('b', noHint, 0)
-    machine.step('b', { kind: 'news', sequence: 0, rumours: [{ peer: 'b', state: 'alive', incarnation: 1, by: 'b', addresses: [], addressSequence: 1 }] }, 0)
+    machine.step(
+      'b',
+      {
+        kind: 'news',
+        sequence: 0,
+        rumours: [{ peer: 'b', state: 'alive', incarnation: 1, by: 'b', addresses: [], addressSequence: 1 }],
+      },
+      0,
+    )
     run(1000)
     assert.equal(stateOf('b'), 'suspect')
   })
@@ -57,7 +69,10 @@ describe('protocol / membership / storms', () => {
   it('a peer that stands still again and again is suspected the first times only, and in time when that is long over', () => {
     const swarm = new Swarm(12, 1)
     swarm.run(3000)
-    const suspicions = (): number => swarm.changes.splice(0).filter(({ peer, state, seenBy }) => peer === 'p0' && state === 'suspect' && seenBy === 'p1').length
+    const suspicions = (): number =>
+      swarm.changes
+        .splice(0)
+        .filter(({ peer, state, seenBy }) => peer === 'p0' && state === 'suspect' && seenBy === 'p1').length
     let suspected = 0
     for (let turn = 0; turn < 10; turn++) {
       swarm.pause('p0')
@@ -80,7 +95,12 @@ describe('protocol / membership / storms', () => {
       swarm.sent = 0
       if (claims) swarm.machine('p0').announce(['/ip4/192.0.2.1/tcp/1'])
       swarm.run(60)
-      const told = swarm.names.filter((name) => swarm.machine(name).members().some(({ hint }) => hint.addresses.includes('/ip4/192.0.2.1/tcp/1')))
+      const told = swarm.names.filter((name) =>
+        swarm
+          .machine(name)
+          .members()
+          .some(({ hint }) => hint.addresses.includes('/ip4/192.0.2.1/tcp/1')),
+      )
       assert.equal(told.length, claims ? 24 : 0)
       return swarm.sent
     }
@@ -88,7 +108,9 @@ describe('protocol / membership / storms', () => {
   })
 
   it('a peer that ticks only when something is due finds a death as soon, in few ticks', () => {
-    const deadAfter = (nextMs: (machine: MembershipMachine, nowMs: number) => number): { atMs: number; ticks: number } => {
+    const deadAfter = (
+      nextMs: (machine: MembershipMachine, nowMs: number) => number,
+    ): { atMs: number; ticks: number } => {
       const machine = createMembership({ self: 'a' }, seededRandom(1))
       machine.admit('b', noHint, 0)
       let [atMs, ticks, restedMs] = [0, 0, 0]

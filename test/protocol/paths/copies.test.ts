@@ -18,7 +18,9 @@ describe('paths / copies', () => {
   })
 
   it('the first machine is none, though it has restarted a moment before its copy came', () => {
-    const inTurns = [6_000, 8_000, 10_000, 12_000, 14_000, 16_000].map((atMs, at) => [at % 2 === 0 ? 3 : 2, atMs] as const)
+    const inTurns = [6_000, 8_000, 10_000, 12_000, 14_000, 16_000].map(
+      (atMs, at) => [at % 2 === 0 ? 3 : 2, atMs] as const,
+    )
     deepEqual(copiesAmong([1, 3_000], [2, 4_500], ...inTurns), [3])
   })
 })

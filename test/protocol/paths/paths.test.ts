@@ -14,12 +14,33 @@ const [peer, guest, otherGuest, self] = [1, 2, 3, 4]
 
 function machine(mayRelay = true): Paths {
   const paths = new Paths({ self, inside: [], place, kept: new Map() }, seededRandom(1))
-  paths.members([peer, guest, otherGuest, self].map((id) => ({ id, key: String(id), endpoints: [], mayRelay: id === peer || (id === self && mayRelay) })), 0)
+  paths.members(
+    [peer, guest, otherGuest, self].map((id) => ({
+      id,
+      key: String(id),
+      endpoints: [],
+      mayRelay: id === peer || (id === self && mayRelay),
+    })),
+    0,
+  )
   return paths
 }
 
 const probe = (from: number, fields: Partial<PathMessage> = {}): PathMessage => ({
-  kind: 'probe', from, to: self, isOverTcp: false, run: 1, sentMs: 1, echoMs: 0, size: 0, relay: 0, advertSerial: 1, knownSerial: 0, advert: undefined, reflexive: undefined, ...fields,
+  kind: 'probe',
+  from,
+  to: self,
+  isOverTcp: false,
+  run: 1,
+  sentMs: 1,
+  echoMs: 0,
+  size: 0,
+  relay: 0,
+  advertSerial: 1,
+  knownSerial: 0,
+  advert: undefined,
+  reflexive: undefined,
+  ...fields,
 })
 const relayOf = (paths: Paths, id: number) => paths.all().find((path) => path.id === id)?.relay
 
@@ -37,7 +58,10 @@ describe('paths / what others say', () => {
   it('a relay that has become a guest carries nothing any more', () => {
     const paths = machine()
     paths.receive(peer, probe(guest, { relay: peer }), 1)
-    paths.members([peer, guest, self].map((id) => ({ id, key: String(id), endpoints: [], mayRelay: false })), 2)
+    paths.members(
+      [peer, guest, self].map((id) => ({ id, key: String(id), endpoints: [], mayRelay: false })),
+      2,
+    )
     paths.tick(2)
     equal(relayOf(paths, guest), 0)
   })
@@ -62,11 +86,24 @@ describe('paths / what others say', () => {
 describe('paths / attempts', () => {
   const at = (...hosts: readonly string[]) => hosts.map((host) => ({ host, port: 7447 }))
   const known = { place, inside: ['10.244.0.0/14'], recorded: [], advert: undefined, last: undefined }
-  const texts = (attempts: ReturnType<typeof silentAttempts>) => attempts.map(({ target, needsPunch }) => `${target.transport} ${target.host}:${target.port}${needsPunch ? ' punch' : ''}`)
+  const texts = (attempts: ReturnType<typeof silentAttempts>) =>
+    attempts.map(
+      ({ target, needsPunch }) => `${target.transport} ${target.host}:${target.port}${needsPunch ? ' punch' : ''}`,
+    )
 
   it('the LAN, then public addresses, then through the NATs', () => {
-    const advert = { local: at('172.16.0.9', '192.168.1.3'), declared: at('box.example.org'), reflexive: [{ host: '203.0.113.7', port: 4000 }] }
-    deepEqual(texts(relayedAttempts({ ...known, advert }, false)), ['udp 192.168.1.3:7447', 'udp box.example.org:7447', 'udp 203.0.113.7:4000 punch', 'udp 203.0.113.7:7447', 'udp 172.16.0.9:7447'])
+    const advert = {
+      local: at('172.16.0.9', '192.168.1.3'),
+      declared: at('box.example.org'),
+      reflexive: [{ host: '203.0.113.7', port: 4000 }],
+    }
+    deepEqual(texts(relayedAttempts({ ...known, advert }, false)), [
+      'udp 192.168.1.3:7447',
+      'udp box.example.org:7447',
+      'udp 203.0.113.7:4000 punch',
+      'udp 203.0.113.7:7447',
+      'udp 172.16.0.9:7447',
+    ])
   })
 
   it("never its own address, loopback, a link-local one, multicast, or one of the cluster's ranges", () => {
@@ -80,18 +117,37 @@ describe('paths / addresses', () => {
 
   it('each machine has one in each half of the range', () => {
     deepEqual([addressOf(range, 5), linkAddressOf(range, 5)], ['10.248.0.5', '10.248.0.133'])
-    deepEqual(['10.248.0.5', '10.248.0.0', '10.248.0.133', '10.9.0.5', 'x'].map((address) => idOf(range, address)), [5, undefined, undefined, undefined, undefined])
-    deepEqual(['10.248.0.133', '10.248.0.5'].map((address) => idOfLink(range, address)), [5, undefined])
+    deepEqual(
+      ['10.248.0.5', '10.248.0.0', '10.248.0.133', '10.9.0.5', 'x'].map((address) => idOf(range, address)),
+      [5, undefined, undefined, undefined, undefined],
+    )
+    deepEqual(
+      ['10.248.0.133', '10.248.0.5'].map((address) => idOfLink(range, address)),
+      [5, undefined],
+    )
   })
 
   it('that of a removed machine is given last, and a full range gives none', () => {
     const all = Array.from({ length: 126 }, (_, at) => addressOf(range, at + 1))
-    deepEqual([freeAddress(range, ['10.248.0.1', '10.248.0.3']), freeAddress(range, all.toSpliced(1, 1)), freeAddress(range, all)], ['10.248.0.4', '10.248.0.2', undefined])
+    deepEqual(
+      [
+        freeAddress(range, ['10.248.0.1', '10.248.0.3']),
+        freeAddress(range, all.toSpliced(1, 1)),
+        freeAddress(range, all),
+      ],
+      ['10.248.0.4', '10.248.0.2', undefined],
+    )
   })
 })
 
 describe('paths / sites', () => {
-  const one = (id: number, zone: string, path: PathKind = 'lan', sleeps = false) => ({ id, name: `m${id}`, zone, sleeps, path })
+  const one = (id: number, zone: string, path: PathKind = 'lan', sleeps = false) => ({
+    id,
+    name: `m${id}`,
+    zone,
+    sleeps,
+    path,
+  })
 
   it('a machine takes the zone of its oldest neighbour, and else founds one', () => {
     equal(chooseZone(one(3, ''), [one(1, 'site-m1', 'punched'), one(2, 'shop')]), 'shop')
@@ -108,5 +164,6 @@ describe('paths / sites', () => {
     equal(chooseZone(one(1, 'site-m1', 'lan', true), [one(3, 'site-m3')]), 'site-m3')
   })
 
-  it('a long name still makes the value of a label', () => equal(siteOf(`${'a'.repeat(57)}.example.org`), `site-${'a'.repeat(57)}`))
+  it('a long name still makes the value of a label', () =>
+    equal(siteOf(`${'a'.repeat(57)}.example.org`), `site-${'a'.repeat(57)}`))
 })

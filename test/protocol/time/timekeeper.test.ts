@@ -31,7 +31,8 @@ class Machines {
     this.#keepers.set(name, keeper)
     this.#offMs.set(name, offMs)
     // Nobody leads for a moment if the leader starts anew.
-    for (const [other, one] of this.#keepers) if (one === keeper || keeper === this.leader) one.tick({ ...this.#view(other), leader: undefined })
+    for (const [other, one] of this.#keepers)
+      if (one === keeper || keeper === this.leader) one.tick({ ...this.#view(other), leader: undefined })
   }
 
   /** All are off for so long; then those start that are named, with their clocks. */
@@ -52,7 +53,10 @@ class Machines {
   /** How far each machine's time is off, and then the agreed time. */
   off(): readonly number[] {
     const trueMs = beginMs + this.#bootMs
-    return [...[...this.#keepers].map(([name, keeper]) => keeper.nowMs(this.#view(name)) - trueMs), this.agreedMs - trueMs]
+    return [
+      ...[...this.#keepers].map(([name, keeper]) => keeper.nowMs(this.#view(name)) - trueMs),
+      this.agreedMs - trueMs,
+    ]
   }
 
   run(forMs: number): readonly number[] {
@@ -76,14 +80,28 @@ class Machines {
 
   #view(name: string): TimeView {
     const machineMs = beginMs + this.#bootMs + (this.#offMs.get(name) ?? 0)
-    return { bootMs: this.#bootMs, machineMs, agreedMs: this.agreedMs, leader: this.#keepers.keys().next().value, counted: this.#counted }
+    return {
+      bootMs: this.#bootMs,
+      machineMs,
+      agreedMs: this.agreedMs,
+      leader: this.#keepers.keys().next().value,
+      counted: this.#counted,
+    }
   }
 }
 
-const allAt = (offMs: number, off: readonly number[]): void => assert.deepEqual(off, off.map(() => offMs))
+const allAt = (offMs: number, off: readonly number[]): void =>
+  assert.deepEqual(
+    off,
+    off.map(() => offMs),
+  )
 
 describe('protocol / time', () => {
-  for (const names of [['a', 'b'], ['a', 'b', 'c'], ['a', 'g']]) {
+  for (const names of [
+    ['a', 'b'],
+    ['a', 'b', 'c'],
+    ['a', 'g'],
+  ]) {
     for (const offMs of [100 * day, 2 * hour, -2 * hour, -100 * day, unset]) {
       const victims = names.includes('g') ? ['g'] : ['a', 'b']
       it(`of ${names.join(', ')}: is not moved by one clock that is off by ${offMs / hour} hours, running or starting`, () => {
@@ -119,7 +137,14 @@ describe('protocol / time', () => {
   it('is not asked anew by a machine that has it, if its holder is silent or another one', () => {
     const keeper = new Timekeeper('g')
     const tick = (bootMs: number, leader: string, isRelayed = true) =>
-      keeper.tick({ bootMs, machineMs: beginMs + bootMs, agreedMs: beginMs, leader, isRelayed, counted: ['a', 'b', 'c'] })?.kind
+      keeper.tick({
+        bootMs,
+        machineMs: beginMs + bootMs,
+        agreedMs: beginMs,
+        leader,
+        isRelayed,
+        counted: ['a', 'b', 'c'],
+      })?.kind
     assert.equal(tick(0, 'a'), 'ask')
     keeper.unanswered()
     assert.equal(tick(1, 'b'), 'ask')
@@ -171,7 +196,8 @@ describe('protocol / time', () => {
   })
 
   for (const names of [['a'], ['a', 'b'], ['a', 'b', 'c', 'g']]) {
-    const all = (offMs: number): { readonly [name: string]: number } => Object.fromEntries(names.map((name) => [name, offMs]))
+    const all = (offMs: number): { readonly [name: string]: number } =>
+      Object.fromEntries(names.map((name) => [name, offMs]))
 
     it(`of ${names.join(', ')}: comes back when all were 100 days ahead, whether they are set or start anew`, () => {
       const machines = new Machines(...names)

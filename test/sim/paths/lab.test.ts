@@ -32,19 +32,26 @@ function flowsWithin(lab: Lab, machines: readonly Machine[], boundMs: number, se
 }
 
 describe('sim / paths / every pair of networks', () => {
-  for (const a of kinds) for (const b of kinds) {
-    it(`${a} and ${b}: ${best(a, b)}`, () => {
-      for (const seed of seeds) {
-        const { lab, machines: [, one, other] } = cluster(seed, ['public', a, b])
-        deepEqual([lab.kind(one, other), lab.kind(other, one)], [best(a, b), best(a, b)], `seed ${seed}`)
-        equal(lab.lossBetween(one, other, 15_000), 0, `seed ${seed}`)
-      }
-    })
-  }
+  for (const a of kinds)
+    for (const b of kinds) {
+      it(`${a} and ${b}: ${best(a, b)}`, () => {
+        for (const seed of seeds) {
+          const {
+            lab,
+            machines: [, one, other],
+          } = cluster(seed, ['public', a, b])
+          deepEqual([lab.kind(one, other), lab.kind(other, one)], [best(a, b), best(a, b)], `seed ${seed}`)
+          equal(lab.lossBetween(one, other, 15_000), 0, `seed ${seed}`)
+        }
+      })
+    }
 
   it('machines of one home take their LAN, also beside another home with the same addresses', () => {
     for (const seed of seeds) {
-      const { lab, machines: [, a1, a2, b1, b2 = b1] } = cluster(seed, ['public', 'restricted', 'same', 'restricted', 'same'])
+      const {
+        lab,
+        machines: [, a1, a2, b1, b2 = b1],
+      } = cluster(seed, ['public', 'restricted', 'same', 'restricted', 'same'])
       deepEqual([lab.kind(a1, a2), lab.kind(b1, b2), lab.kind(a1, b1)], ['lan', 'lan', 'punched'], `seed ${seed}`)
       flowsWithin(lab, lab.machines, 200, seed)
     }
@@ -61,12 +68,20 @@ describe('sim / paths / every pair of networks', () => {
 
   it('each machine knows its kind of NAT', () => {
     const { lab } = cluster(1, ['public', 'public', 'restricted', 'symmetric', 'no-udp'])
-    deepEqual(lab.machines.map(({ paths }) => paths?.nat()), ['none', 'none', 'port-keeping', 'symmetric', 'udp-blocked'])
+    deepEqual(
+      lab.machines.map(({ paths }) => paths?.nat()),
+      ['none', 'none', 'port-keeping', 'symmetric', 'udp-blocked'],
+    )
   })
 
   it('a guest relays for nobody, even if nobody else can', () => {
     const lab = new Lab(1)
-    const [server, guest, one, other] = [lab.add('public'), lab.add('public', 'guest'), lab.add('symmetric'), lab.add('symmetric')]
+    const [server, guest, one, other] = [
+      lab.add('public'),
+      lab.add('public', 'guest'),
+      lab.add('symmetric'),
+      lab.add('symmetric'),
+    ]
     lab.run(10_000)
     server.powerOff()
     equal(lab.untilTraffic([one, other], 30_000), undefined)
@@ -74,7 +89,10 @@ describe('sim / paths / every pair of networks', () => {
   })
 
   it('finds how large packets may be, also if the path gets narrower and wider later', () => {
-    const { lab, machines: [server, home] } = cluster(1, ['public', 'restricted'])
+    const {
+      lab,
+      machines: [server, home],
+    } = cluster(1, ['public', 'restricted'])
     const mtu = () => [server, home].map(({ paths }) => paths?.all()[0]?.mtu)
     deepEqual(mtu(), [1420, 1420])
     home.site.mtu = 1400
@@ -91,7 +109,10 @@ describe('sim / paths / changes', () => {
 
   it('two homes keep their direct path if the public machine is lost', () => {
     for (const seed of seeds) {
-      const { lab, machines: [server, one, other] } = homes(seed)
+      const {
+        lab,
+        machines: [server, one, other],
+      } = homes(seed)
       server.powerOff()
       equal(lab.lossBetween(one, other, 90_000), 0, `seed ${seed}`)
     }
@@ -99,7 +120,10 @@ describe('sim / paths / changes', () => {
 
   it('another relay takes the place of one that is lost', () => {
     for (const seed of seeds) {
-      const { lab, machines: [, , one, other] } = cluster(seed, ['public', 'public', 'symmetric', 'symmetric'])
+      const {
+        lab,
+        machines: [, , one, other],
+      } = cluster(seed, ['public', 'public', 'symmetric', 'symmetric'])
       lab.machines[(one.paths?.all().find(({ id }) => id === other.id)?.relay ?? 0) - 1]?.powerOff()
       flowsWithin(lab, [one, other], 3_000, seed)
     }
@@ -114,7 +138,10 @@ describe('sim / paths / changes', () => {
     for (const [what, change] of Object.entries(changes)) {
       it(`${kind}: traffic flows within 3 s of ${what}, and then by the best path`, () => {
         for (const seed of seeds) {
-          const { lab, machines: [, one, other] } = homes(seed, kind)
+          const {
+            lab,
+            machines: [, one, other],
+          } = homes(seed, kind)
           change(lab, one)
           flowsWithin(lab, lab.machines, 3_000, seed)
           lab.run(150_000)
@@ -125,7 +152,10 @@ describe('sim / paths / changes', () => {
 
     it(`${kind}: traffic flows within 5 s of waking in such a network`, () => {
       for (const seed of seeds) {
-        const { lab, machines: [, laptop] } = homes(seed)
+        const {
+          lab,
+          machines: [, laptop],
+        } = homes(seed)
         laptop.isOn = false
         lab.run(5_000 + lab.world.random.integer(60_000))
         lab.move(laptop, kind)
@@ -137,7 +167,10 @@ describe('sim / paths / changes', () => {
 
   it('a laptop that comes into the home of another machine takes the LAN', () => {
     for (const seed of seeds) {
-      const { lab, machines: [, laptop, box] } = homes(seed)
+      const {
+        lab,
+        machines: [, laptop, box],
+      } = homes(seed)
       lab.move(laptop, box)
       flowsWithin(lab, lab.machines, 3_000, seed)
       lab.run(5_000)
@@ -147,7 +180,10 @@ describe('sim / paths / changes', () => {
 
   it('after a power cut all find each other, with new addresses but one', () => {
     for (const seed of seeds) {
-      const { lab, machines: [, ...atHome] } = cluster(seed, ['public', 'restricted', 'same', 'symmetric'])
+      const {
+        lab,
+        machines: [, ...atHome],
+      } = cluster(seed, ['public', 'restricted', 'same', 'symmetric'])
       for (const machine of lab.machines) machine.powerOff()
       for (const machine of atHome) {
         lab.move(machine, machine)
@@ -173,7 +209,10 @@ describe('sim / paths / changes', () => {
 
   it('a line that was gone for a minute carries traffic again within 5 s', () => {
     for (const seed of seeds) {
-      const { lab, machines: [, one] } = homes(seed)
+      const {
+        lab,
+        machines: [, one],
+      } = homes(seed)
       one.site.isLineUp = false
       lab.run(60_000)
       one.site.isLineUp = true
@@ -184,7 +223,10 @@ describe('sim / paths / changes', () => {
   for (const kind of ['restricted', 'symmetric'] as const) {
     it(`${kind}: no packet is lost while any daemon is away and comes back`, () => {
       for (const seed of seeds) {
-        const { lab, machines: [, one, other] } = homes(seed, kind)
+        const {
+          lab,
+          machines: [, one, other],
+        } = homes(seed, kind)
         lab.run(20_000)
         for (const machine of lab.machines) {
           machine.stopDaemon()
@@ -197,16 +239,26 @@ describe('sim / paths / changes', () => {
 
   it('a copy of a machine is told so within seconds, and the first one goes on', () => {
     for (const seed of seeds) {
-      const { lab, machines: [server, first, other] } = cluster(seed, ['public', 'restricted', 'public'])
+      const {
+        lab,
+        machines: [server, first, other],
+      } = cluster(seed, ['public', 'restricted', 'public'])
       const copy = lab.clone(first, 'cone')
       lab.run(8_000)
-      deepEqual([lab.lossBetween(first, server, 30_000), lab.lossBetween(first, other, 30_000), copy.isOn], [0, 0, false], `seed ${seed}`)
+      deepEqual(
+        [lab.lossBetween(first, server, 30_000), lab.lossBetween(first, other, 30_000), copy.isOn],
+        [0, 0, false],
+        `seed ${seed}`,
+      )
     }
   })
 
   it('at 300 ms with 2 % loss no path is given up in ten minutes, and probes take little', () => {
     for (const seed of seeds) {
-      const { lab, machines: [, one, other] } = cluster(seed, ['public', 'restricted', 'restricted'], new Lab(seed, { delayMs: 150, loss: 0.02 }))
+      const {
+        lab,
+        machines: [, one, other],
+      } = cluster(seed, ['public', 'restricted', 'restricted'], new Lab(seed, { delayMs: 150, loss: 0.02 }))
       lab.run(60_000)
       equal(lab.kind(one, other), 'punched', `seed ${seed}`)
       const [dials, sentBytes] = [one.dials + other.dials, one.sentBytes]
@@ -226,15 +278,22 @@ describe('sim / paths / random faults', () => {
       lab.add(random.pick(routerKinds))
       for (let more = 0; more < 3; more++) {
         const mayShare = lab.machines.at(-1)?.site.router !== undefined
-        lab.add(random.pick<Where>([...kinds, ...(mayShare ? ['same' as const] : [])]), random.pick(['peer', 'guest'] as const))
+        lab.add(
+          random.pick<Where>([...kinds, ...(mayShare ? ['same' as const] : [])]),
+          random.pick(['peer', 'guest'] as const),
+        )
       }
       const atHome = lab.machines.filter(({ site }) => site.router !== undefined)
       const faults: readonly (() => void)[] = [
         () => lab.move(random.pick(atHome), random.chance(0.5) ? random.pick(atHome) : random.pick(routerKinds)),
         () => lab.readdress(random.pick(atHome)),
         () => random.pick(atHome).site.router?.forget(),
-        () => { random.pick(lab.machines).site.isLineUp = random.chance(0.5) },
-        () => { random.pick(atHome).isOn = false },
+        () => {
+          random.pick(lab.machines).site.isLineUp = random.chance(0.5)
+        },
+        () => {
+          random.pick(atHome).isOn = false
+        },
         () => random.pick(lab.machines).powerOff(),
         () => random.pick(lab.machines).stopDaemon(),
         () => random.pick(lab.machines).powerOn(),

@@ -29,8 +29,11 @@ function flowsWithin(lab: Lab, machines: readonly Machine[], boundMs: number, se
 
 describe('sim / paths / large clusters / machines that begin to talk', () => {
   const cases = [
-    ['public', 'restricted', 'direct'], ['restricted', 'careless', 'punched'], ['symmetric', 'cone', 'punched'],
-    ['symmetric', 'restricted', 'relay'], ['no-udp', 'restricted', 'relay-tcp'],
+    ['public', 'restricted', 'direct'],
+    ['restricted', 'careless', 'punched'],
+    ['symmetric', 'cone', 'punched'],
+    ['symmetric', 'restricted', 'relay'],
+    ['no-udp', 'restricted', 'relay-tcp'],
   ] as const
   for (const [a, b, best] of cases) {
     it(`${a} and ${b}: the first packet arrives, and then the path is ${best}`, () => {
@@ -78,7 +81,10 @@ describe('sim / paths / large clusters / machines that begin to talk', () => {
   it('machines of one shop have a link without talking, so that they know their site', () => {
     const { lab, machines, one } = large(1, 1, ['restricted', 'same', 'same', 'restricted'])
     lab.run(10_000)
-    deepEqual(machines.slice(1).map((machine) => lab.kind(machine, one)), ['lan', 'lan', 'none'])
+    deepEqual(
+      machines.slice(1).map((machine) => lab.kind(machine, one)),
+      ['lan', 'lan', 'none'],
+    )
   })
 })
 
@@ -97,7 +103,13 @@ describe('sim / paths / large clusters / hubs', () => {
     const { lab, machines, one } = large(1, 3, ['symmetric', 'symmetric', 'symmetric', 'symmetric'])
     flowsWithin(lab, machines, 100, 1)
     lab.run(15_000)
-    deepEqual(machines.slice(1).map(({ id }) => one.paths?.all().find((path) => path.id === id)?.relay).toSorted(), [1, 2, 3])
+    deepEqual(
+      machines
+        .slice(1)
+        .map(({ id }) => one.paths?.all().find((path) => path.id === id)?.relay)
+        .toSorted(),
+      [1, 2, 3],
+    )
     flowsWithin(lab, machines, 100, 1)
   })
 
@@ -128,13 +140,23 @@ describe('sim / paths / large clusters / hubs', () => {
     for (const seed of seeds) {
       const lab = new Lab(seed, { delayMs: [1, 20, 150][seed % 3] ?? 1, loss: seed % 2 === 0 ? 0 : 0.02 })
       const { random } = lab.world
-      const { hubs, machines } = large(seed, 2, Array.from({ length: 4 }, () => random.pick(routerKinds)), lab, 'follower')
+      const { hubs, machines } = large(
+        seed,
+        2,
+        Array.from({ length: 4 }, () => random.pick(routerKinds)),
+        lab,
+        'follower',
+      )
       const all = [...hubs, ...machines]
       const faults: readonly (() => void)[] = [
         () => lab.move(random.pick(machines), random.chance(0.5) ? random.pick(machines) : random.pick(routerKinds)),
         () => lab.readdress(random.pick(machines)),
-        () => { random.pick(all).site.isLineUp = random.chance(0.5) },
-        () => { random.pick(machines).isOn = false },
+        () => {
+          random.pick(all).site.isLineUp = random.chance(0.5)
+        },
+        () => {
+          random.pick(machines).isOn = false
+        },
         () => random.pick(all).powerOff(),
         () => random.pick(all).stopDaemon(),
         () => random.pick(all).powerOn(),
@@ -179,7 +201,11 @@ describe('sim / paths / large clusters / growth', () => {
       fleet.lab.add('restricted', 'follower')
       fleet.lab.run(2_000)
       const gained = fleet.others.filter((machine, at) => pathCount(machine) !== before[at]).length
-      return { paths: Math.max(...before), rate: Math.max(...fleet.others.map((machine) => rates.get(machine) ?? 0)), gained }
+      return {
+        paths: Math.max(...before),
+        rate: Math.max(...fleet.others.map((machine) => rates.get(machine) ?? 0)),
+        gained,
+      }
     })
     const [small, big] = [required(counts[0], 'ten'), required(counts[1], 'a hundred')]
     ok(big.paths <= 15 && big.rate <= 1.5 * small.rate, JSON.stringify(counts))

@@ -39,12 +39,21 @@ export async function inKeeper(cluster: TestCluster, name: string, script: strin
 }
 
 /** Starts a keeper on this machine, with nothing in its objects that names the machine. */
-export async function startKeeper(cluster: TestCluster, machine: string, name: string, annotations: { readonly [name: string]: string } = {}): Promise<void> {
+export async function startKeeper(
+  cluster: TestCluster,
+  machine: string,
+  name: string,
+  annotations: { readonly [name: string]: string } = {},
+): Promise<void> {
   await cluster.apply(keeper(name, { 'volume.kubernetes.io/selected-node': machine, ...annotations }))
 }
 
 /** The command, with further variables. */
-export const shoalWith = (cluster: TestCluster, variables: { readonly [name: string]: string }, ...args: readonly string[]): Promise<CommandResult> =>
+export const shoalWith = (
+  cluster: TestCluster,
+  variables: { readonly [name: string]: string },
+  ...args: readonly string[]
+): Promise<CommandResult> =>
   run(join(import.meta.dirname, '../../../shoal'), args, { ...process.env, ...variables, SHOAL_HOME: cluster.home })
 
 /** What a command has printed that must succeed. */

@@ -1,7 +1,13 @@
 // Stands in front of a server of S3, and does what Amazon's documentation says that S3 may do and that server does not. Requests pass
 // unchanged, so the server behind checks their signatures.
 import { once } from 'node:events'
-import { createServer, type IncomingHttpHeaders, type IncomingMessage, request as send, type ServerResponse } from 'node:http'
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  request as send,
+  type ServerResponse,
+} from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { reservePort } from '../ports.ts'
 
@@ -24,8 +30,10 @@ export interface Answer {
 export type Fault = (asked: Asked, pass: () => Promise<Required<Answer>>) => Promise<Answer | 'cut' | 'silent'>
 
 /** The answer by which S3 refuses. */
-export const refusal = (status: number, code: string, more = ''): Answer =>
-  ({ status, body: `<?xml version="1.0" encoding="UTF-8"?>\n<Error><Code>${code}</Code><Message>As the test says.</Message>${more}</Error>` })
+export const refusal = (status: number, code: string, more = ''): Answer => ({
+  status,
+  body: `<?xml version="1.0" encoding="UTF-8"?>\n<Error><Code>${code}</Code><Message>As the test says.</Message>${more}</Error>`,
+})
 
 const faultless: Fault = (_, pass) => pass()
 
@@ -33,7 +41,9 @@ export class BucketProxy {
   fault = faultless
   /** All requests since the last `reset`. */
   asked: Asked[] = []
-  readonly #server = createServer((request, response) => void this.#answer(request, response).catch(() => response.destroy()))
+  readonly #server = createServer(
+    (request, response) => void this.#answer(request, response).catch(() => response.destroy()),
+  )
   #behind = ''
   #port = 0
 

@@ -22,7 +22,10 @@ export async function* bytesOf(content: string | Uint8Array): AsyncGenerator<Uin
 }
 
 const isCompletion = ({ method, url }: Asked): boolean => method === 'POST' && url.searchParams.has('uploadId')
-const failsWith = (words: RegExp) => (error: unknown): boolean => placeFailed.is(error) && words.test(error.message)
+const failsWith =
+  (words: RegExp) =>
+  (error: unknown): boolean =>
+    placeFailed.is(error) && words.test(error.message)
 const namesIn = async (place: Place): Promise<readonly string[]> => (await place.list('')).map(({ name }) => name)
 
 /** Declares the tests. The server runs by the time of their `before`. */
@@ -45,7 +48,11 @@ export function bucketSuite(server: SuiteServer): void {
     ['an error', failedInside, /200 InternalError/],
     ['an error behind white space', { status: 200, body: ` \n \n  ${String(failedInside.body)}` }, /200 InternalError/],
     ['nothing but white space', { status: 200, body: '  \n ' }, /cut off/],
-    ['a success that is none', { status: 200, body: '<CompleteMultipartUploadResult/>' }, /cannot read back long .*no such file/],
+    [
+      'a success that is none',
+      { status: 200, body: '<CompleteMultipartUploadResult/>' },
+      /cannot read back long .*no such file/,
+    ],
   ]
   for (const [what, answer, words] of completions) {
     it(`has saved nothing if the end of an upload is answered by 200 and ${what}`, async () => {
@@ -70,8 +77,12 @@ export function bucketSuite(server: SuiteServer): void {
 
   it('does not leave a file that is read back with other bytes', async () => {
     const place = await open()
-    for (const [body, words] of [['goof', /other bytes are read back/], ['go', /4 bytes were written, and 2 are read back/]] as const) {
-      proxy.fault = async ({ method, url }, pass) => (method === 'GET' && url.search === '' ? { status: 200, body } : pass())
+    for (const [body, words] of [
+      ['goof', /other bytes are read back/],
+      ['go', /4 bytes were written, and 2 are read back/],
+    ] as const) {
+      proxy.fault = async ({ method, url }, pass) =>
+        method === 'GET' && url.search === '' ? { status: 200, body } : pass()
       await rejects(place.save('file', bytesOf('good')), failsWith(words))
       deepEqual(await namesIn(place), [])
     }
@@ -101,7 +112,9 @@ export function bucketSuite(server: SuiteServer): void {
   it('sends Content-MD5 with every body, as buckets with Object Lock demand', async () => {
     const place = await open()
     proxy.fault = async ({ method, headers, body }, pass) =>
-      (method === 'PUT' && headers['content-md5'] !== hash('md5', body, 'base64') ? refusal(400, 'InvalidRequest') : pass())
+      method === 'PUT' && headers['content-md5'] !== hash('md5', body, 'base64')
+        ? refusal(400, 'InvalidRequest')
+        : pass()
     for (const content of ['', 'short', long]) equal(await place.save('file', bytesOf(content)), content.length)
   })
 
@@ -111,7 +124,10 @@ export function bucketSuite(server: SuiteServer): void {
       for (const name of ['a', 'b', 'c', 'below/d']) await place.save(name, bytesOf(name))
       equal(decodeURIComponent(proxy.asked[0]?.url.pathname ?? ''), `/backups/${prefix}/a`)
       await place.remove('b')
-      deepEqual([await namesIn(place), await place.folders('below'), (await place.listBelow('below')).map(({ name }) => name)], [['a', 'c'], [], ['below/d']])
+      deepEqual(
+        [await namesIn(place), await place.folders('below'), (await place.listBelow('below')).map(({ name }) => name)],
+        [['a', 'c'], [], ['below/d']],
+      )
       equal(String(await buffer(await place.open('below/d', { start: 1, end: 3 }))), 'elo')
     })
   }
@@ -121,7 +137,10 @@ export function bucketSuite(server: SuiteServer): void {
     await place.save('file', bytesOf('x'))
     proxy.fault = async (_, pass) => {
       const answer = await pass()
-      return { ...answer, body: String(answer.body).replaceAll(/it(?:'|&#39;|&apos;)s ü\/file/g, 'it&#39;s&#x20;&#252;&#x2F;&#102;ile') }
+      return {
+        ...answer,
+        body: String(answer.body).replaceAll(/it(?:'|&#39;|&apos;)s ü\/file/g, 'it&#39;s&#x20;&#252;&#x2F;&#102;ile'),
+      }
     }
     deepEqual(await namesIn(place), ['file'])
   })
@@ -130,7 +149,10 @@ export function bucketSuite(server: SuiteServer): void {
     const place = await open()
     proxy.fault = async () => ({ status: 200, body: '<html><body>Please sign in</body></html>' })
     await rejects(place.list(''), failsWith(/not that of a bucket/))
-    proxy.fault = async () => ({ status: 200, body: '<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>' })
+    proxy.fault = async () => ({
+      status: 200,
+      body: '<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>',
+    })
     await rejects(place.list(''), failsWith(/only some of the files/))
   })
 
@@ -143,16 +165,25 @@ export function bucketSuite(server: SuiteServer): void {
     } finally {
       Date.now = now
     }
-    deepEqual(proxy.asked.map(({ method }) => method), ['PUT', 'PUT', 'GET'])
+    deepEqual(
+      proxy.asked.map(({ method }) => method),
+      ['PUT', 'PUT', 'GET'],
+    )
   })
 
   it('names what the server refuses: the clock, the keys, the session, the region', async () => {
-    await rejects((await open('x', { AWS_SECRET_ACCESS_KEY: 'wrong' })).list(''), failsWith(/the secret key is wrong \(403 SignatureDoesNotMatch\)/))
+    await rejects(
+      (await open('x', { AWS_SECRET_ACCESS_KEY: 'wrong' })).list(''),
+      failsWith(/the secret key is wrong \(403 SignatureDoesNotMatch\)/),
+    )
     const refusals: readonly (readonly [Answer, RegExp])[] = [
       [refusal(403, 'RequestTimeTooSkewed'), /this machine's clock is too far from the server's/],
       [refusal(400, 'ExpiredToken'), /the session of the keys has ended/],
       [refusal(400, 'AuthorizationHeaderMalformed', '<Region>eu-west-1</Region>'), /add \?region=eu-west-1/],
-      [{ ...refusal(301, 'PermanentRedirect'), headers: { 'x-amz-bucket-region': 'eu-north-1' } }, /add \?region=eu-north-1/],
+      [
+        { ...refusal(301, 'PermanentRedirect'), headers: { 'x-amz-bucket-region': 'eu-north-1' } },
+        /add \?region=eu-north-1/,
+      ],
     ]
     for (const [answer, words] of refusals) {
       proxy.fault = async () => answer

@@ -21,7 +21,9 @@ export async function openWithin(cluster: TestCluster, endpoint: string): Promis
   await once(server.listen(path), 'listening')
   const children: ChildProcess[] = []
   for (const { machinePid } of (await cluster.local.pids()).values()) {
-    const child = spawn('nsenter', ['-t', String(machinePid), '-n', process.execPath, '-e', forwarder, port, path], { stdio: ['pipe', 'pipe', 'inherit'] })
+    const child = spawn('nsenter', ['-t', String(machinePid), '-n', process.execPath, '-e', forwarder, port, path], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    })
     children.push(child)
     await once(child.stdout, 'data')
   }

@@ -37,7 +37,10 @@ export class CopiesBench {
   constructor(assignment: Partial<CopyAssignment> = {}) {
     mkdirSync(this.folder, { recursive: true })
     this.api.put('/api/v1/persistentvolumes', copiedVolume({ assignment: makeAssignment(assignment) }))
-    this.api.put('/api/v1/namespaces/kube-system/secrets', { metadata: { name: keySecretName(testKey) }, data: { [keyField]: btoa('password of the test') } })
+    this.api.put('/api/v1/namespaces/kube-system/secrets', {
+      metadata: { name: keySecretName(testKey) },
+      data: { [keyField]: btoa('password of the test') },
+    })
     const client = createClient(this.api)
     const holders = { filesOf: async (holder: string) => this.holders.get(holder) ?? this.folderFiles(holder) }
     this.deps = {
@@ -102,7 +105,10 @@ export class CopiesBench {
 
   /** The files of a folder of the copy's repository, the largest first. */
   filesOf({ holder, repository }: Copy, kind: string): readonly string[] {
-    const entries = readdirSync(join(this.directory, holder, repository, kind), { recursive: true, withFileTypes: true })
+    const entries = readdirSync(join(this.directory, holder, repository, kind), {
+      recursive: true,
+      withFileTypes: true,
+    })
     const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name))
     return paths.sort((a, b) => statSync(b).size - statSync(a).size)
   }

@@ -6,7 +6,12 @@ import type { TestCluster } from '../cluster.ts'
 import { eventually } from '../eventually.ts'
 
 /** A claim, and a Deployment whose Pod begins on this peer and has it at /data. */
-export const claimWithPod = (name: string, peer: string, storageClass: string, annotations: { readonly [name: string]: string } = {}): string => `
+export const claimWithPod = (
+  name: string,
+  peer: string,
+  storageClass: string,
+  annotations: { readonly [name: string]: string } = {},
+): string => `
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: { name: ${name}, annotations: ${JSON.stringify(annotations)} }
@@ -42,8 +47,15 @@ export class CopiedClaim {
 
   /** Runs a line in its Pod, once there is one; answers the Pod's peer and what the line has printed. */
   async shell(line: string): Promise<{ readonly peer: string | undefined; readonly printed: string }> {
-    const pod = await eventually(`the Pod of ${this.#name}`, async () => (await this.#cluster.readyPods(`app=${this.#name}`))[0], 90_000)
-    return { peer: pod.spec?.nodeName, printed: await this.#cluster.kubectl.ok(['exec', pod.metadata.name ?? '', '--', 'sh', '-c', line]) }
+    const pod = await eventually(
+      `the Pod of ${this.#name}`,
+      async () => (await this.#cluster.readyPods(`app=${this.#name}`))[0],
+      90_000,
+    )
+    return {
+      peer: pod.spec?.nodeName,
+      printed: await this.#cluster.kubectl.ok(['exec', pod.metadata.name ?? '', '--', 'sh', '-c', line]),
+    }
   }
 
   annotate(...settings: readonly string[]): Promise<string> {
@@ -57,19 +69,34 @@ export class CopiedClaim {
 
   /** Waits until each of these holders has a whole copy of at least so many bytes, and answers those. */
   copiesAt(holders: readonly string[], bytes: number): Promise<readonly Copy[]> {
-    return eventually(`copies of ${this.#name} at ${holders.join(', ')}`, async () => {
-      const whole = ownCopiesOf(await this.volume()).filter((copy) => copy.damage === undefined && copy.bytes >= bytes)
-      const found = holders.flatMap((holder) => whole.find((copy) => copy.holder === holder) ?? [])
-      return found.length === holders.length ? found : undefined
-    }, 120_000)
+    return eventually(
+      `copies of ${this.#name} at ${holders.join(', ')}`,
+      async () => {
+        const whole = ownCopiesOf(await this.volume()).filter(
+          (copy) => copy.damage === undefined && copy.bytes >= bytes,
+        )
+        const found = holders.flatMap((holder) => whole.find((copy) => copy.holder === holder) ?? [])
+        return found.length === holders.length ? found : undefined
+      },
+      120_000,
+    )
   }
 
   /** Has it come back from a copy on this peer. */
   async recoverOn(peer: string, ...flags: readonly string[]): Promise<void> {
-    const { status, stdout, stderr } = await this.#cluster.shoal('volume', 'recover', `default/${this.#name}`, '--to', peer, '--yes', ...flags)
+    const { status, stdout, stderr } = await this.#cluster.shoal(
+      'volume',
+      'recover',
+      `default/${this.#name}`,
+      '--to',
+      peer,
+      '--yes',
+      ...flags,
+    )
     if (status !== 0) throw new Error(`shoal volume recover ended with ${status}: ${stdout}${stderr}`)
   }
 }
 
 /** The folder in which a peer has a copy, as this host sees it. */
-export const folderOf = (cluster: TestCluster, { holder, repository }: Copy): string => join(cluster.dataDirectory(holder), 'copies', repository)
+export const folderOf = (cluster: TestCluster, { holder, repository }: Copy): string =>
+  join(cluster.dataDirectory(holder), 'copies', repository)

@@ -4,7 +4,12 @@ import type { PersistentVolume } from '../../../node/objects/generated/core-v1.t
 import { provisionedBy } from '../../../node/objects/volumes/annotations.ts'
 import { ownProvisioner } from '../../../node/objects/volumes/classes.ts'
 import { assignmentAnnotation, type CopyAssignment } from '../../../node/objects/volumes/copies/assignment.ts'
-import { type CopyRecord, recordAnnotation, type Repository, type Snapshot } from '../../../node/objects/volumes/copies/record.ts'
+import {
+  type CopyRecord,
+  recordAnnotation,
+  type Repository,
+  type Snapshot,
+} from '../../../node/objects/volumes/copies/record.ts'
 import { storedText } from '../../../node/objects/volumes/copies/stored.ts'
 import { makeVolume, onNode } from '../volume-fixtures.ts'
 
@@ -15,14 +20,28 @@ export const dayMs = 24 * hourMs
 export const startMs = Date.UTC(2026, 0, 1)
 export const testKey = '00000000000000aa'
 
-export const makeAssignment = (fields: Partial<CopyAssignment> = {}): CopyAssignment =>
-  ({ key: testKey, holders: ['b'], everyMs: 5 * minuteMs, since: timestamp(startMs), requests: [], ...fields })
+export const makeAssignment = (fields: Partial<CopyAssignment> = {}): CopyAssignment => ({
+  key: testKey,
+  holders: ['b'],
+  everyMs: 5 * minuteMs,
+  since: timestamp(startMs),
+  requests: [],
+  ...fields,
+})
 
-export const makeSnapshot = (round: number, atMs = startMs, fields: Partial<Snapshot> = {}): Snapshot =>
-  ({ id: round.toString(16).padStart(12, '0'), round, at: timestamp(atMs), bytes: 1000, ...fields })
+export const makeSnapshot = (round: number, atMs = startMs, fields: Partial<Snapshot> = {}): Snapshot => ({
+  id: round.toString(16).padStart(12, '0'),
+  round,
+  at: timestamp(atMs),
+  bytes: 1000,
+  ...fields,
+})
 
-export const makeRepository = (holder: string, snapshots: readonly Snapshot[], fields: Partial<Repository> = {}): Repository =>
-  ({ holder, name: `${testKey}-1-${holder.charCodeAt(0)}`, snapshots, ...fields })
+export const makeRepository = (
+  holder: string,
+  snapshots: readonly Snapshot[],
+  fields: Partial<Repository> = {},
+): Repository => ({ holder, name: `${testKey}-1-${holder.charCodeAt(0)}`, snapshots, ...fields })
 
 /** What a volume of the claim default/data may have. */
 export interface CopiedFields {
@@ -34,13 +53,30 @@ export interface CopiedFields {
 }
 
 /** A volume of Shoal's own that lies on `a`. */
-export function copiedVolume({ name = 'v', home = 'a', assignment, record, annotations }: CopiedFields = {}): PersistentVolume {
-  return makeVolume(name, { nodeAffinity: onNode(home), claimRef: { namespace: 'default', name: 'data', uid: 'c1' }, local: { path: `/volumes/${name}` } }, {
-    annotations: {
-      [provisionedBy]: ownProvisioner,
-      ...(assignment === undefined ? {} : { [assignmentAnnotation]: storedText(assignment) }),
-      ...(record === undefined ? {} : { [recordAnnotation]: storedText({ round: 1, repositories: [], failures: [], ...record }) }),
-      ...annotations,
+export function copiedVolume({
+  name = 'v',
+  home = 'a',
+  assignment,
+  record,
+  annotations,
+}: CopiedFields = {}): PersistentVolume {
+  return makeVolume(
+    name,
+    {
+      nodeAffinity: onNode(home),
+      claimRef: { namespace: 'default', name: 'data', uid: 'c1' },
+      local: { path: `/volumes/${name}` },
     },
-  }, { phase: 'Bound' })
+    {
+      annotations: {
+        [provisionedBy]: ownProvisioner,
+        ...(assignment === undefined ? {} : { [assignmentAnnotation]: storedText(assignment) }),
+        ...(record === undefined
+          ? {}
+          : { [recordAnnotation]: storedText({ round: 1, repositories: [], failures: [], ...record }) }),
+        ...annotations,
+      },
+    },
+    { phase: 'Bound' },
+  )
 }

@@ -39,11 +39,16 @@ export class CsiBench {
   #signals = new Map<string, AbortController>()
 
   /** With a driver that serves, and the CSIDriver object that says so. */
-  static async start(options: Partial<CsiDriverOptions> = {}, declared: CSIDriverSpec | undefined = { attachRequired: false }): Promise<CsiBench> {
+  static async start(
+    options: Partial<CsiDriverOptions> = {},
+    declared: CSIDriverSpec | undefined = { attachRequired: false },
+  ): Promise<CsiBench> {
     const bench = new CsiBench()
     bench.api.put('/api/v1/nodes', { metadata: { name: 'n1' }, status: {} } as Node)
-    if (declared !== undefined) bench.api.put('/apis/storage.k8s.io/v1/csidrivers', { metadata: { name: 'test.csi' }, spec: declared } as never)
-    for (const name of ['pods', 'plugins', 'plugins_registry']) mkdirSync(join(bench.folder, 'kubelet', name), { recursive: true })
+    if (declared !== undefined)
+      bench.api.put('/apis/storage.k8s.io/v1/csidrivers', { metadata: { name: 'test.csi' }, spec: declared } as never)
+    for (const name of ['pods', 'plugins', 'plugins_registry'])
+      mkdirSync(join(bench.folder, 'kubelet', name), { recursive: true })
     bench.#makeDaemon()
     await bench.startDriver(options)
     return bench
@@ -56,22 +61,49 @@ export class CsiBench {
   async startDriver(options: Partial<CsiDriverOptions> = this.#options): Promise<void> {
     this.#options = options
     this.driver = await CsiDriver.start({
-      name: 'test.csi', nodeId: 'node-1', data: join(this.folder, 'data'), socket: join(this.folder, 'csi.sock'), registration: join(this.folder, 'kubelet/plugins_registry/test.csi-reg.sock'),
-      onDeath: () => this.driver.stop({ isKilled: true }), ...options,
+      name: 'test.csi',
+      nodeId: 'node-1',
+      data: join(this.folder, 'data'),
+      socket: join(this.folder, 'csi.sock'),
+      registration: join(this.folder, 'kubelet/plugins_registry/test.csi-reg.sock'),
+      onDeath: () => this.driver.stop({ isKilled: true }),
+      ...options,
     })
     await eventually('the driver is registered', () => this.driver.isRegistered)
   }
 
   #makeDaemon(): void {
     const clock = systemClock()
-    const deps = { clock, logger: silentLogger, client: createClient(this.api), node: () => this.node, transport: this.api, tokens: new TokenKeeper({ transport: this.api, clock }) }
+    const deps = {
+      clock,
+      logger: silentLogger,
+      client: createClient(this.api),
+      node: () => this.node,
+      transport: this.api,
+      tokens: new TokenKeeper({ transport: this.api, clock }),
+    }
     const dataDirectory = join(this.folder, 'kubelet')
-    this.storage = new CsiStorage({
-      ...deps, wake: (uid) => this.woken.push(uid), refuse: (uid, { reason }) => this.refused.push(`${uid} ${reason}`),
-      recorder: { event: (_object, type, reason, message) => this.events.push(`${type} ${reason} ${message}`) },
-    }, { nodeName: 'n1', dataDirectory, knownDirectory: join(this.folder, 'known') })
-    this.volumes = new Volumes({ ...deps, metrics: noMetrics, csi: this.storage }, { podsDirectory: join(dataDirectory, 'pods'), volumesDirectory: join(this.folder, 'claimed'), volatileDirectory: join(this.folder, 'volatile') })
-    this.#watcher = new PluginWatcher({ ...deps, handlers: { CSIPlugin: this.storage.drivers } }, join(dataDirectory, 'plugins_registry'))
+    this.storage = new CsiStorage(
+      {
+        ...deps,
+        wake: (uid) => this.woken.push(uid),
+        refuse: (uid, { reason }) => this.refused.push(`${uid} ${reason}`),
+        recorder: { event: (_object, type, reason, message) => this.events.push(`${type} ${reason} ${message}`) },
+      },
+      { nodeName: 'n1', dataDirectory, knownDirectory: join(this.folder, 'known') },
+    )
+    this.volumes = new Volumes(
+      { ...deps, metrics: noMetrics, csi: this.storage },
+      {
+        podsDirectory: join(dataDirectory, 'pods'),
+        volumesDirectory: join(this.folder, 'claimed'),
+        volatileDirectory: join(this.folder, 'volatile'),
+      },
+    )
+    this.#watcher = new PluginWatcher(
+      { ...deps, handlers: { CSIPlugin: this.storage.drivers } },
+      join(dataDirectory, 'plugins_registry'),
+    )
     void this.#watcher.start()
   }
 
@@ -80,7 +112,8 @@ export class CsiBench {
     await this.#stopDaemon()
     const heard = this.driver.isRegistered
     this.#makeDaemon()
-    if (heard) await eventually('the driver is registered anew', () => this.storage.drivers.get('test.csi') !== undefined)
+    if (heard)
+      await eventually('the driver is registered anew', () => this.storage.drivers.get('test.csi') !== undefined)
   }
 
   async #stopDaemon(): Promise<void> {
@@ -100,20 +133,56 @@ export class CsiBench {
   addVolume(id: string, spec: PersistentVolumeSpec = {}, csi: object = {}): void {
     this.driver.store.save({ id, name: id, capacityBytes: 8 * 1024 * 1024 })
     const volumeMode = spec.volumeMode ?? 'Filesystem'
-    this.api.put('/api/v1/persistentvolumes', makeVolume(`pv-${id}`, { capacity: { storage: '8Mi' }, claimRef: { namespace: 'default', name: id, uid: `uid-${id}` }, csi: { driver: 'test.csi', volumeHandle: id, ...csi }, ...spec }))
-    this.api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ volumeName: `pv-${id}`, volumeMode }, { name: id, uid: `uid-${id}`, annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } }, { phase: 'Bound', capacity: { storage: '8Mi' } }))
+    this.api.put(
+      '/api/v1/persistentvolumes',
+      makeVolume(`pv-${id}`, {
+        capacity: { storage: '8Mi' },
+        claimRef: { namespace: 'default', name: id, uid: `uid-${id}` },
+        csi: { driver: 'test.csi', volumeHandle: id, ...csi },
+        ...spec,
+      }),
+    )
+    this.api.put(
+      '/api/v1/namespaces/default/persistentvolumeclaims',
+      makeClaim(
+        { volumeName: `pv-${id}`, volumeMode },
+        { name: id, uid: `uid-${id}`, annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } },
+        { phase: 'Bound', capacity: { storage: '8Mi' } },
+      ),
+    )
     // The fake API gives uids of its own.
     const { uid } = this.api.get<Pod>(`/api/v1/namespaces/default/persistentvolumeclaims/${id}`)?.metadata ?? {}
-    this.api.change(`/api/v1/persistentvolumes/pv-${id}`, (volume: { spec: { claimRef: object } }) => ({ ...volume, spec: { ...volume.spec, claimRef: { ...volume.spec.claimRef, uid } } }))
+    this.api.change(`/api/v1/persistentvolumes/pv-${id}`, (volume: { spec: { claimRef: object } }) => ({
+      ...volume,
+      spec: { ...volume.spec, claimRef: { ...volume.spec.claimRef, uid } },
+    }))
   }
 
   pod(uid: string, volumes: PodSpec['volumes'], spec: Partial<PodSpec> = {}): Pod {
-    return { metadata: { name: `pod-${uid}`, namespace: 'default', uid }, spec: { nodeName: 'n1', serviceAccountName: 'web', containers: [{ name: 'main', image: 'busybox', volumeMounts: (volumes ?? []).map(({ name }) => ({ name, mountPath: `/${name}` })) }], volumes, ...spec } }
+    return {
+      metadata: { name: `pod-${uid}`, namespace: 'default', uid },
+      spec: {
+        nodeName: 'n1',
+        serviceAccountName: 'web',
+        containers: [
+          {
+            name: 'main',
+            image: 'busybox',
+            volumeMounts: (volumes ?? []).map(({ name }) => ({ name, mountPath: `/${name}` })),
+          },
+        ],
+        volumes,
+        ...spec,
+      },
+    }
   }
 
   /** A Pod that has the claims, each under its own name. */
   podOf(uid: string, ...claims: readonly string[]): Pod {
-    return this.pod(uid, claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })))
+    return this.pod(
+      uid,
+      claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
+    )
   }
 
   /** One look of the Pod's worker at its volumes. */
@@ -121,7 +190,13 @@ export class CsiBench {
     const uid = pod.metadata.uid ?? ''
     const controller = this.#signals.get(uid) ?? new AbortController()
     this.#signals.set(uid, controller)
-    return this.volumes.setUp(pod, { objects: await readPodObjects(this.api, pod), podAddresses: [], hostAddresses: [], allocatable: {}, signal: controller.signal })
+    return this.volumes.setUp(pod, {
+      objects: await readPodObjects(this.api, pod),
+      podAddresses: [],
+      hostAddresses: [],
+      allocatable: {},
+      signal: controller.signal,
+    })
   }
 
   /** Looks until all volumes are there. */
@@ -138,6 +213,9 @@ export class CsiBench {
 
   /** Names of the calls that the driver had, without those by which it is known. */
   get calls(): readonly string[] {
-    return this.driver.store.calls().map(({ method }) => method).filter((method) => !method.startsWith('NodeGet'))
+    return this.driver.store
+      .calls()
+      .map(({ method }) => method)
+      .filter((method) => !method.startsWith('NodeGet'))
   }
 }

@@ -15,7 +15,15 @@ import { CsiStore } from './store.ts'
 
 export const diskClass = 'disk'
 
-const storageClass = { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name: diskClass }, provisioner: driverName, volumeBindingMode: 'WaitForFirstConsumer', reclaimPolicy: 'Delete', allowVolumeExpansion: true }
+const storageClass = {
+  apiVersion: 'storage.k8s.io/v1',
+  kind: 'StorageClass',
+  metadata: { name: diskClass },
+  provisioner: driverName,
+  volumeBindingMode: 'WaitForFirstConsumer',
+  reclaimPolicy: 'Delete',
+  allowVolumeExpansion: true,
+}
 
 export interface StorageOptions {
   /** The folder of the cluster, and its kubeconfig. */
@@ -41,15 +49,27 @@ export class ClusterStorage {
   static async start({ home, kubeconfig, machines }: StorageOptions): Promise<ClusterStorage> {
     const kubectl = new Kubectl(kubeconfig, home)
     const store = new CsiStore(join(home, 'storage'))
-    for (const manifest of [driverManifests(join(home, 'storage'), { attachRequired: true }), JSON.stringify(storageClass)]) await kubectl.ok(['apply', '-f', '-'], manifest)
+    for (const manifest of [
+      driverManifests(join(home, 'storage'), { attachRequired: true }),
+      JSON.stringify(storageClass),
+    ])
+      await kubectl.ok(['apply', '-f', '-'], manifest)
     const server = /server: (\S+)/.exec(readFileSync(kubeconfig, 'utf8'))?.[1] ?? ''
     const transport = httpTransport({ ...kubeconfigAccess(kubeconfig), servers: [server] })
     const sidecars = new Sidecars({ client: createClient(transport), clock: systemClock(), store, driver: driverName })
     await sidecars.start()
-    await eventually('the driver to be known on all machines', async () => {
-      const { items }: { readonly items: readonly CSINode[] } = JSON.parse(await kubectl.ok(['get', 'csinodes', '-o', 'json']))
-      return items.filter(({ spec }) => spec.drivers?.some(({ name }) => name === driverName) === true).length === machines
-    }, 60_000)
+    await eventually(
+      'the driver to be known on all machines',
+      async () => {
+        const { items }: { readonly items: readonly CSINode[] } = JSON.parse(
+          await kubectl.ok(['get', 'csinodes', '-o', 'json']),
+        )
+        return (
+          items.filter(({ spec }) => spec.drivers?.some(({ name }) => name === driverName) === true).length === machines
+        )
+      },
+      60_000,
+    )
     return new ClusterStorage(store, kubectl, sidecars, transport)
   }
 

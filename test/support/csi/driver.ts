@@ -44,12 +44,25 @@ export interface CsiDriverOptions {
 }
 
 type Texts = { readonly [name: string]: string }
-interface Wanted { readonly volumeId: string; readonly volumeCapability: { readonly block?: object; readonly mount?: object }; readonly publishContext: Texts; readonly stagingTargetPath: string }
-interface Published extends Wanted { readonly targetPath: string; readonly readonly: boolean }
-interface Grown { readonly volumeId: string; readonly capacityRange: { readonly requiredBytes: number } | null }
+interface Wanted {
+  readonly volumeId: string
+  readonly volumeCapability: { readonly block?: object; readonly mount?: object }
+  readonly publishContext: Texts
+  readonly stagingTargetPath: string
+}
+interface Published extends Wanted {
+  readonly targetPath: string
+  readonly readonly: boolean
+}
+interface Grown {
+  readonly volumeId: string
+  readonly capacityRange: { readonly requiredBytes: number } | null
+}
 
 const file = join(import.meta.dirname, 'csi.proto')
-const capabilities = (numbers: readonly number[]): object => ({ capabilities: numbers.map((type) => ({ rpc: { type } })) })
+const capabilities = (numbers: readonly number[]): object => ({
+  capabilities: numbers.map((type) => ({ rpc: { type } })),
+})
 const isBlock = ({ volumeCapability }: Wanted): boolean => volumeCapability.block !== undefined
 
 export class CsiDriver {
@@ -70,9 +83,21 @@ export class CsiDriver {
   static async start(options: CsiDriverOptions): Promise<CsiDriver> {
     const driver = new CsiDriver(options)
     const services = { Identity: driver.#identity(), Controller: driver.#controller(), Node: driver.#node() }
-    driver.#server = await serve(options.socket, Object.entries(services).map(([name, handlers]) => ({ file, name: `csi.v1.${name}`, handlers: driver.#faulty(handlers) })))
+    driver.#server = await serve(
+      options.socket,
+      Object.entries(services).map(([name, handlers]) => ({
+        file,
+        name: `csi.v1.${name}`,
+        handlers: driver.#faulty(handlers),
+      })),
+    )
     if (options.registration !== undefined) {
-      driver.#registrar = await PluginRegistrar.at(options.registration, { type: 'CSIPlugin', name: options.name, endpoint: options.endpoint ?? options.socket, supportedVersions: options.versions ?? ['1.0.0'] })
+      driver.#registrar = await PluginRegistrar.at(options.registration, {
+        type: 'CSIPlugin',
+        name: options.name,
+        endpoint: options.endpoint ?? options.socket,
+        supportedVersions: options.versions ?? ['1.0.0'],
+      })
     }
     return driver
   }
@@ -95,23 +120,32 @@ export class CsiDriver {
 
   /** Each call is recorded, and meets the fault that was ordered for it. As with real drivers, a volume with which something happens is not to be had. */
   #faulty(handlers: { readonly [method: string]: Handler }): { readonly [method: string]: Handler } {
-    return Object.fromEntries(Object.entries(handlers).map(([method, handler]) => [method, async (request: never, signal: AbortSignal) => {
-      this.store.record({ method, request })
-      const { volumeId = '' }: { readonly volumeId?: string } = request
-      if (this.#busy.has(volumeId)) throw refuse(codes.ABORTED, `an operation with the volume ${volumeId} is pending`)
-      if (volumeId !== '') this.#busy.add(volumeId)
-      try {
-        return await this.#meet(method, () => handler(request, signal), signal)
-      } finally {
-        this.#busy.delete(volumeId)
-      }
-    }]))
+    return Object.fromEntries(
+      Object.entries(handlers).map(([method, handler]) => [
+        method,
+        async (request: never, signal: AbortSignal) => {
+          this.store.record({ method, request })
+          const { volumeId = '' }: { readonly volumeId?: string } = request
+          if (this.#busy.has(volumeId))
+            throw refuse(codes.ABORTED, `an operation with the volume ${volumeId} is pending`)
+          if (volumeId !== '') this.#busy.add(volumeId)
+          try {
+            return await this.#meet(method, () => handler(request, signal), signal)
+          } finally {
+            this.#busy.delete(volumeId)
+          }
+        },
+      ]),
+    )
   }
 
   async #meet(method: string, work: () => Promise<object> | object, signal: AbortSignal): Promise<object> {
     const fault = this.store.takeFault(method)
     if (fault?.kind === 'fail') throw refuse(fault.code ?? codes.INTERNAL, `${method} fails as ordered`)
-    if (fault?.kind === 'hang') await new Promise((_, reject) => signal.addEventListener('abort', () => reject(refuse(codes.CANCELLED, 'nobody waits'))))
+    if (fault?.kind === 'hang')
+      await new Promise((_, reject) =>
+        signal.addEventListener('abort', () => reject(refuse(codes.CANCELLED, 'nobody waits'))),
+      )
     if (fault?.kind === 'slow') await sleep(fault.ms ?? 1_000)
     if (fault?.kind === 'die') await this.#die()
     if (fault?.kind === 'lie') return {}
@@ -130,7 +164,13 @@ export class CsiDriver {
     return {
       GetPluginInfo: () => ({ name: this.#options.name, vendorVersion: '1' }),
       // CONTROLLER_SERVICE, VOLUME_ACCESSIBILITY_CONSTRAINTS, and expansion while the volume is in use.
-      GetPluginCapabilities: () => ({ capabilities: [{ service: { type: 1 } }, ...(this.#options.topology === undefined ? [] : [{ service: { type: 2 } }]), { volumeExpansion: { type: 1 } }] }),
+      GetPluginCapabilities: () => ({
+        capabilities: [
+          { service: { type: 1 } },
+          ...(this.#options.topology === undefined ? [] : [{ service: { type: 2 } }]),
+          { volumeExpansion: { type: 1 } },
+        ],
+      }),
       Probe: () => ({ ready: { value: true } }),
     }
   }
@@ -143,10 +183,18 @@ export class CsiDriver {
       CreateVolume: ({ name, capacityRange }: { readonly name: string } & Pick<Grown, 'capacityRange'>) => {
         const wanted = capacityRange?.requiredBytes ?? 1024 * 1024
         const known = store.volumes().find((volume) => volume.name === name)
-        if (known !== undefined && known.capacityBytes < wanted) throw refuse(codes.ALREADY_EXISTS, `${name} is there, and smaller`)
+        if (known !== undefined && known.capacityBytes < wanted)
+          throw refuse(codes.ALREADY_EXISTS, `${name} is there, and smaller`)
         const volume = known ?? { id: `vol-${name}`, name, capacityBytes: wanted }
         if (known === undefined) store.save(volume)
-        return { volume: { volumeId: volume.id, capacityBytes: volume.capacityBytes, volumeContext: { from: this.#options.name }, accessibleTopology: topology === undefined ? [] : [{ segments: topology }] } }
+        return {
+          volume: {
+            volumeId: volume.id,
+            capacityBytes: volume.capacityBytes,
+            volumeContext: { from: this.#options.name },
+            accessibleTopology: topology === undefined ? [] : [{ segments: topology }],
+          },
+        }
       },
       DeleteVolume: ({ volumeId }: Wanted) => {
         if (store.attached(volumeId).length > 0) throw refuse(codes.FAILED_PRECONDITION, `${volumeId} is attached`)
@@ -155,7 +203,8 @@ export class CsiDriver {
       },
       ControllerPublishVolume: ({ volumeId, nodeId }: { readonly volumeId: string; readonly nodeId: string }) => {
         this.#find(volumeId)
-        if (store.attached(volumeId).some((other) => other !== nodeId)) throw refuse(codes.FAILED_PRECONDITION, `${volumeId} is attached to ${store.attached(volumeId).join()}`)
+        if (store.attached(volumeId).some((other) => other !== nodeId))
+          throw refuse(codes.FAILED_PRECONDITION, `${volumeId} is attached to ${store.attached(volumeId).join()}`)
         store.attach(volumeId, nodeId, true)
         return { publishContext: { attachedTo: nodeId } }
       },
@@ -169,7 +218,12 @@ export class CsiDriver {
         store.save({ ...volume, capacityBytes })
         return { capacityBytes, nodeExpansionRequired: true }
       },
-      ListVolumes: () => ({ entries: store.volumes().map(({ id, capacityBytes }) => ({ volume: { volumeId: id, capacityBytes }, status: { publishedNodeIds: store.attached(id) } })) }),
+      ListVolumes: () => ({
+        entries: store.volumes().map(({ id, capacityBytes }) => ({
+          volume: { volumeId: id, capacityBytes },
+          status: { publishedNodeIds: store.attached(id) },
+        })),
+      }),
       GetCapacity: () => ({ availableCapacity: 1024 ** 4 }),
     }
   }
@@ -177,9 +231,14 @@ export class CsiDriver {
   #node(): { readonly [method: string]: Handler } {
     const { store } = this
     const { nodeId, isStaging = true, nodeCapabilities = [], topology } = this.#options
-    const place = async (wanted: Wanted): Promise<string> => (isBlock(wanted) ? loopDevice(store.image(wanted.volumeId)) : store.content(wanted.volumeId))
+    const place = async (wanted: Wanted): Promise<string> =>
+      isBlock(wanted) ? loopDevice(store.image(wanted.volumeId)) : store.content(wanted.volumeId)
     return {
-      NodeGetInfo: () => ({ nodeId, maxVolumesPerNode: this.volumesMost ?? this.#options.volumesMost ?? 0, ...(topology === undefined ? {} : { accessibleTopology: { segments: topology } }) }),
+      NodeGetInfo: () => ({
+        nodeId,
+        maxVolumesPerNode: this.volumesMost ?? this.#options.volumesMost ?? 0,
+        ...(topology === undefined ? {} : { accessibleTopology: { segments: topology } }),
+      }),
       NodeGetCapabilities: () => capabilities([...(isStaging ? [1] : []), 2, 3, ...nodeCapabilities]),
       NodeStageVolume: async (wanted: Wanted) => {
         this.#check(wanted)
@@ -195,9 +254,13 @@ export class CsiDriver {
       NodePublishVolume: async (wanted: Published) => {
         // An inline volume is made here, for its Pod alone.
         const context = (wanted as { readonly volumeContext?: Texts }).volumeContext
-        if (context?.['csi.storage.k8s.io/ephemeral'] === 'true') store.save({ id: wanted.volumeId, name: wanted.volumeId, capacityBytes: 1024 * 1024 })
+        if (context?.['csi.storage.k8s.io/ephemeral'] === 'true')
+          store.save({ id: wanted.volumeId, name: wanted.volumeId, capacityBytes: 1024 * 1024 })
         this.#check(wanted)
-        const from = isStaging && !isBlock(wanted) && wanted.stagingTargetPath !== '' ? wanted.stagingTargetPath : await place(wanted)
+        const from =
+          isStaging && !isBlock(wanted) && wanted.stagingTargetPath !== ''
+            ? wanted.stagingTargetPath
+            : await place(wanted)
         await bind(from, wanted.targetPath, { isReadOnly: wanted.readonly, isFile: isBlock(wanted) })
         return {}
       },
@@ -212,10 +275,21 @@ export class CsiDriver {
         if (!(await stat(volumePath)).isDirectory()) await growLoopDevice(store.image(volumeId))
         return { capacityBytes }
       },
-      NodeGetVolumeStats: async ({ volumeId, volumePath }: { readonly volumeId: string; readonly volumePath: string }) => {
+      NodeGetVolumeStats: async ({
+        volumeId,
+        volumePath,
+      }: {
+        readonly volumeId: string
+        readonly volumePath: string
+      }) => {
         const { capacityBytes } = this.#find(volumeId)
         const { files, ffree } = await statfs(volumePath)
-        return { usage: [{ unit: 1, total: capacityBytes, used: 4096, available: capacityBytes - 4096 }, { unit: 2, total: files, used: files - ffree, available: ffree }] }
+        return {
+          usage: [
+            { unit: 1, total: capacityBytes, used: 4096, available: capacityBytes - 4096 },
+            { unit: 2, total: files, used: files - ffree, available: ffree },
+          ],
+        }
       },
     }
   }
@@ -230,7 +304,9 @@ export class CsiDriver {
     this.#find(volumeId)
     const { needsAttachment = false, nodeId } = this.#options
     if (!needsAttachment) return
-    if (!this.store.attached(volumeId).includes(nodeId)) throw refuse(codes.FAILED_PRECONDITION, `${volumeId} is not attached to ${nodeId}`)
-    if (publishContext['attachedTo'] !== nodeId) throw refuse(codes.INVALID_ARGUMENT, 'the context of the attachment is missing')
+    if (!this.store.attached(volumeId).includes(nodeId))
+      throw refuse(codes.FAILED_PRECONDITION, `${volumeId} is not attached to ${nodeId}`)
+    if (publishContext['attachedTo'] !== nodeId)
+      throw refuse(codes.INVALID_ARGUMENT, 'the context of the attachment is missing')
   }
 }

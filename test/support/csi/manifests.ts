@@ -15,31 +15,68 @@ export const driverName = 'test.csi.example.com'
 
 export function driverManifests(data: string, spec: CSIDriverSpec = { attachRequired: false }): string {
   const plugin = `${kubelet}/plugins/${driverName}`
-  const options = { name: driverName, data, socket: '/csi/csi.sock', endpoint: `${plugin}/csi.sock`, registration: `/registration/${driverName}-reg.sock`, needsAttachment: spec.attachRequired !== false }
+  const options = {
+    name: driverName,
+    data,
+    socket: '/csi/csi.sock',
+    endpoint: `${plugin}/csi.sock`,
+    registration: `/registration/${driverName}-reg.sock`,
+    needsAttachment: spec.attachRequired !== false,
+  }
   const volumes = [
     { name: 'socket-dir', path: plugin, at: '/csi', type: 'DirectoryOrCreate' },
     { name: 'registration-dir', path: `${kubelet}/plugins_registry`, at: '/registration', type: 'Directory' },
-    { name: 'mountpoint-dir', path: `${kubelet}/pods`, at: `${kubelet}/pods`, type: 'DirectoryOrCreate', mountPropagation: 'Bidirectional' },
-    { name: 'plugins-dir', path: `${kubelet}/plugins`, at: `${kubelet}/plugins`, type: 'Directory', mountPropagation: 'Bidirectional' },
+    {
+      name: 'mountpoint-dir',
+      path: `${kubelet}/pods`,
+      at: `${kubelet}/pods`,
+      type: 'DirectoryOrCreate',
+      mountPropagation: 'Bidirectional',
+    },
+    {
+      name: 'plugins-dir',
+      path: `${kubelet}/plugins`,
+      at: `${kubelet}/plugins`,
+      type: 'Directory',
+      mountPropagation: 'Bidirectional',
+    },
     { name: 'dev-dir', path: '/dev', at: '/dev', type: 'Directory' },
     { name: 'data', path: data, at: data, type: 'DirectoryOrCreate' },
     ...programs.map((path, i) => ({ name: `program-${i}`, path, at: path, type: 'Directory' })),
   ]
   const container = {
-    name: 'driver', image: 'busybox', imagePullPolicy: 'IfNotPresent', securityContext: { privileged: true },
+    name: 'driver',
+    image: 'busybox',
+    imagePullPolicy: 'IfNotPresent',
+    securityContext: { privileged: true },
     env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
-    command: ['/bin/sh', '-c', `exec ${process.execPath} ${checkout}/test/support/csi/main.ts '${JSON.stringify(options).slice(0, -1)},"nodeId":"'$NODE_NAME'"}'`],
-    volumeMounts: volumes.map(({ name, at, mountPropagation }) => ({ name, mountPath: at, ...(mountPropagation === undefined ? {} : { mountPropagation }) })),
+    command: [
+      '/bin/sh',
+      '-c',
+      `exec ${process.execPath} ${checkout}/test/support/csi/main.ts '${JSON.stringify(options).slice(0, -1)},"nodeId":"'$NODE_NAME'"}'`,
+    ],
+    volumeMounts: volumes.map(({ name, at, mountPropagation }) => ({
+      name,
+      mountPath: at,
+      ...(mountPropagation === undefined ? {} : { mountPropagation }),
+    })),
   }
   const labels = { app: 'csi-driver' }
   return listOf([
     { apiVersion: 'storage.k8s.io/v1', kind: 'CSIDriver', metadata: { name: driverName }, spec },
     {
-      apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name: 'csi-driver', namespace: 'kube-system' },
+      apiVersion: 'apps/v1',
+      kind: 'DaemonSet',
+      metadata: { name: 'csi-driver', namespace: 'kube-system' },
       spec: {
-        selector: { matchLabels: labels }, template: {
+        selector: { matchLabels: labels },
+        template: {
           metadata: { labels },
-          spec: { terminationGracePeriodSeconds: 5, containers: [container], volumes: volumes.map(({ name, path, type }) => ({ name, hostPath: { path, type } })) },
+          spec: {
+            terminationGracePeriodSeconds: 5,
+            containers: [container],
+            volumes: volumes.map(({ name, path, type }) => ({ name, hostPath: { path, type } })),
+          },
         },
       },
     },
@@ -47,7 +84,35 @@ export function driverManifests(data: string, spec: CSIDriverSpec = { attachRequ
 }
 
 /** A volume of the driver, or of another source, with a claim that is bound to it, both called `name`. The driver's store must have it. */
-export const volumeManifests = (name: string, volumeMode = 'Filesystem', source: object = { csi: { driver: driverName, volumeHandle: name } }): string => listOf([
-  { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec: { capacity: { storage: '8Mi' }, accessModes: ['ReadWriteOnce'], persistentVolumeReclaimPolicy: 'Retain', storageClassName: '', volumeMode, ...source } },
-  { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec: { accessModes: ['ReadWriteOnce'], storageClassName: '', volumeMode, volumeName: name, resources: { requests: { storage: '8Mi' } } } },
-])
+export const volumeManifests = (
+  name: string,
+  volumeMode = 'Filesystem',
+  source: object = { csi: { driver: driverName, volumeHandle: name } },
+): string =>
+  listOf([
+    {
+      apiVersion: 'v1',
+      kind: 'PersistentVolume',
+      metadata: { name },
+      spec: {
+        capacity: { storage: '8Mi' },
+        accessModes: ['ReadWriteOnce'],
+        persistentVolumeReclaimPolicy: 'Retain',
+        storageClassName: '',
+        volumeMode,
+        ...source,
+      },
+    },
+    {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name },
+      spec: {
+        accessModes: ['ReadWriteOnce'],
+        storageClassName: '',
+        volumeMode,
+        volumeName: name,
+        resources: { requests: { storage: '8Mi' } },
+      },
+    },
+  ])

@@ -4,7 +4,8 @@ import { mkdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
 
-const run = async (file: string, ...args: readonly string[]): Promise<string> => (await promisify(execFile)(file, [...args])).stdout.trim()
+const run = async (file: string, ...args: readonly string[]): Promise<string> =>
+  (await promisify(execFile)(file, [...args])).stdout.trim()
 
 async function isMounted(path: string): Promise<boolean> {
   const real = await realpath(path).catch(() => path)
@@ -18,7 +19,11 @@ export interface BindOptions {
 }
 
 /** Shows at `to` what is at `from`. */
-export async function bind(from: string, to: string, { isReadOnly = false, isFile = false }: BindOptions = {}): Promise<void> {
+export async function bind(
+  from: string,
+  to: string,
+  { isReadOnly = false, isFile = false }: BindOptions = {},
+): Promise<void> {
   if (await isMounted(to)) return
   await mkdir(isFile ? dirname(to) : to, { recursive: true })
   if (isFile) await writeFile(to, '')
@@ -39,7 +44,8 @@ export async function loopDevice(file: string): Promise<string> {
 }
 
 export async function freeLoopDevice(file: string): Promise<void> {
-  for (const line of (await run('losetup', '-j', file)).split('\n')) if (line !== '') await run('losetup', '-d', line.split(':')[0] ?? '')
+  for (const line of (await run('losetup', '-j', file)).split('\n'))
+    if (line !== '') await run('losetup', '-d', line.split(':')[0] ?? '')
 }
 
 /** Has the device see the new size of its file. */

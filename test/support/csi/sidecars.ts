@@ -6,7 +6,13 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import type { Client } from '../../../node/client/client.ts'
 import { ifAlreadyExists, ifNotFound } from '../../../node/client/errors.ts'
 import { Informers } from '../../../node/client/informers.ts'
-import { csiNodes, persistentVolumeClaims, persistentVolumes, storageClasses, volumeAttachments } from '../../../node/client/resource-types.ts'
+import {
+  csiNodes,
+  persistentVolumeClaims,
+  persistentVolumes,
+  storageClasses,
+  volumeAttachments,
+} from '../../../node/client/resource-types.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
 import type { VolumeAttachment } from '../../../node/objects/generated/storage-v1.ts'
 import type { CsiStore } from './store.ts'
@@ -14,7 +20,8 @@ import type { CsiStore } from './store.ts'
 const lookMs = 50
 const provisionerFinalizer = 'external-provisioner.volume.kubernetes.io/finalizer'
 const provisionedBy = 'pv.kubernetes.io/provisioned-by'
-const bytesOf = (size: string): number => Number(/^\d+/.exec(size)?.[0]) * ({ Mi: 2 ** 20, Gi: 2 ** 30 }[size.replace(/^\d+/, '')] ?? 1)
+const bytesOf = (size: string): number =>
+  Number(/^\d+/.exec(size)?.[0]) * ({ Mi: 2 ** 20, Gi: 2 ** 30 }[size.replace(/^\d+/, '')] ?? 1)
 
 export interface SidecarDeps {
   readonly client: Client
@@ -62,10 +69,12 @@ export class Sidecars {
       if (this.#mustProvision(claim)) this.#work(`provision ${claim.metadata.uid}`, () => this.#provision(claim))
       else this.#work(`resize ${claim.metadata.uid}`, () => this.#resize(claim))
     }
-    for (const volume of this.#volumes.cache.list()) if (this.#mustDelete(volume)) this.#work(`delete ${volume.metadata.uid}`, () => this.#delete(volume))
+    for (const volume of this.#volumes.cache.list())
+      if (this.#mustDelete(volume)) this.#work(`delete ${volume.metadata.uid}`, () => this.#delete(volume))
     for (const one of this.#attachments.cache.list()) {
       if (one.spec.attacher !== this.#deps.driver) continue
-      if (one.metadata.deletionTimestamp !== undefined) this.#work(`attachment ${one.metadata.uid}`, () => this.#detach(one))
+      if (one.metadata.deletionTimestamp !== undefined)
+        this.#work(`attachment ${one.metadata.uid}`, () => this.#detach(one))
       else if (one.status?.attached !== true) this.#work(`attachment ${one.metadata.uid}`, () => this.#attach(one))
     }
   }
@@ -74,17 +83,24 @@ export class Sidecars {
     if (this.#busy.has(what)) return
     this.#busy.add(what)
     // A look at an older copy is refused by the object's version, and a peer that dies is one of several.
-    const work = run().catch(() => undefined).then(() => {
-      this.#busy.delete(what)
-      this.#works.delete(work)
-    })
+    const work = run()
+      .catch(() => undefined)
+      .then(() => {
+        this.#busy.delete(what)
+        this.#works.delete(work)
+      })
     this.#works.add(work)
   }
 
   #mustProvision({ metadata, spec }: PersistentVolumeClaim): boolean {
-    const isDelayed = this.#classes.cache.get(spec?.storageClassName ?? '')?.volumeBindingMode === 'WaitForFirstConsumer'
-    return (spec?.volumeName ?? '') === '' && metadata.deletionTimestamp === undefined && metadata.annotations?.['volume.kubernetes.io/storage-provisioner'] === this.#deps.driver
-      && (!isDelayed || metadata.annotations?.['volume.kubernetes.io/selected-node'] !== undefined)
+    const isDelayed =
+      this.#classes.cache.get(spec?.storageClassName ?? '')?.volumeBindingMode === 'WaitForFirstConsumer'
+    return (
+      (spec?.volumeName ?? '') === '' &&
+      metadata.deletionTimestamp === undefined &&
+      metadata.annotations?.['volume.kubernetes.io/storage-provisioner'] === this.#deps.driver &&
+      (!isDelayed || metadata.annotations?.['volume.kubernetes.io/selected-node'] !== undefined)
+    )
   }
 
   async #provision({ metadata, spec }: PersistentVolumeClaim): Promise<void> {
@@ -96,17 +112,29 @@ export class Sidecars {
     const volume: PersistentVolume = {
       metadata: { name: `pvc-${uid}`, annotations: { [provisionedBy]: driver }, finalizers: [provisionerFinalizer] },
       spec: {
-        accessModes: spec?.accessModes, capacity: { storage }, volumeMode: spec?.volumeMode, storageClassName: spec?.storageClassName,
+        accessModes: spec?.accessModes,
+        capacity: { storage },
+        volumeMode: spec?.volumeMode,
+        storageClassName: spec?.storageClassName,
         persistentVolumeReclaimPolicy: this.#classes.cache.get(spec?.storageClassName ?? '')?.reclaimPolicy,
-        claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', name, namespace, uid }, csi: { driver, volumeHandle: id },
+        claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', name, namespace, uid },
+        csi: { driver, volumeHandle: id },
       },
     }
-    await client.resource(persistentVolumes).create(volume).then((made) => this.#volumes.assume(made), ifAlreadyExists(undefined))
+    await client
+      .resource(persistentVolumes)
+      .create(volume)
+      .then((made) => this.#volumes.assume(made), ifAlreadyExists(undefined))
   }
 
   #mustDelete({ metadata, spec, status }: PersistentVolume): boolean {
-    return metadata.annotations?.[provisionedBy] === this.#deps.driver && status?.phase === 'Released' && spec?.persistentVolumeReclaimPolicy === 'Delete'
-      && metadata.finalizers?.includes(provisionerFinalizer) === true && !this.#attachments.cache.list().some((one) => one.spec.source.persistentVolumeName === metadata.name)
+    return (
+      metadata.annotations?.[provisionedBy] === this.#deps.driver &&
+      status?.phase === 'Released' &&
+      spec?.persistentVolumeReclaimPolicy === 'Delete' &&
+      metadata.finalizers?.includes(provisionerFinalizer) === true &&
+      !this.#attachments.cache.list().some((one) => one.spec.source.persistentVolumeName === metadata.name)
+    )
   }
 
   async #delete({ metadata, spec }: PersistentVolume): Promise<void> {
@@ -115,7 +143,10 @@ export class Sidecars {
     store.remove(spec?.csi?.volumeHandle ?? '')
     const ending = await client.resource(persistentVolumes).delete(name, undefined, { uid })
     const finalizers = (ending?.metadata.finalizers ?? []).filter((one) => one !== provisionerFinalizer)
-    await client.resource(persistentVolumes).patch(name, undefined, { metadata: { uid, resourceVersion: ending?.metadata.resourceVersion, finalizers } }).catch(ifNotFound(undefined))
+    await client
+      .resource(persistentVolumes)
+      .patch(name, undefined, { metadata: { uid, resourceVersion: ending?.metadata.resourceVersion, finalizers } })
+      .catch(ifNotFound(undefined))
   }
 
   get #attacherFinalizer(): string {
@@ -130,12 +161,28 @@ export class Sidecars {
     // Watches have no order among each other: the attachment may be known before its volume.
     if (handle === undefined || nodeId === undefined) return
     const attachments = client.resource(volumeAttachments)
-    await attachments.patch(name, undefined, { metadata: { uid, finalizers: [this.#attacherFinalizer], annotations: { 'csi.alpha.kubernetes.io/node-id': nodeId } } })
+    await attachments.patch(name, undefined, {
+      metadata: {
+        uid,
+        finalizers: [this.#attacherFinalizer],
+        annotations: { 'csi.alpha.kubernetes.io/node-id': nodeId },
+      },
+    })
     const others = store.attached(handle).filter((one) => one !== nodeId)
     if (others.length === 0) store.attach(handle, nodeId, true)
-    const status = others.length === 0 ? { attached: true, attachError: null, attachmentMetadata: { attachedTo: nodeId } }
-      : { attached: false, attachError: { message: `${handle} is attached to ${others.join()}`, time: new Date(this.#deps.clock.wallMs()).toISOString() } }
-    this.#attachments.assume(await attachments.patch(name, undefined, { metadata: { uid }, status }, { subresource: 'status' }))
+    const status =
+      others.length === 0
+        ? { attached: true, attachError: null, attachmentMetadata: { attachedTo: nodeId } }
+        : {
+            attached: false,
+            attachError: {
+              message: `${handle} is attached to ${others.join()}`,
+              time: new Date(this.#deps.clock.wallMs()).toISOString(),
+            },
+          }
+    this.#attachments.assume(
+      await attachments.patch(name, undefined, { metadata: { uid }, status }, { subresource: 'status' }),
+    )
   }
 
   async #detach({ metadata, spec }: VolumeAttachment): Promise<void> {
@@ -143,7 +190,10 @@ export class Sidecars {
     const { name = '', uid } = metadata
     const handle = this.#volumes.cache.get(spec.source.persistentVolumeName ?? '')?.spec?.csi?.volumeHandle ?? ''
     store.attach(handle, metadata.annotations?.['csi.alpha.kubernetes.io/node-id'] ?? '', false)
-    await client.resource(volumeAttachments).patch(name, undefined, { metadata: { uid, finalizers: [] } }).catch(ifNotFound(undefined))
+    await client
+      .resource(volumeAttachments)
+      .patch(name, undefined, { metadata: { uid, finalizers: [] } })
+      .catch(ifNotFound(undefined))
   }
 
   /** The volume grows here, what is on it on its Node. */
@@ -152,11 +202,35 @@ export class Sidecars {
     const storage = spec?.resources?.requests?.['storage'] ?? ''
     const volume = this.#volumes.cache.get(spec?.volumeName ?? '')
     const csi = volume?.spec?.csi
-    if (status?.phase !== 'Bound' || csi?.driver !== driver || bytesOf(storage) <= bytesOf(volume?.spec?.capacity?.['storage'] ?? '')) return
+    if (
+      status?.phase !== 'Bound' ||
+      csi?.driver !== driver ||
+      bytesOf(storage) <= bytesOf(volume?.spec?.capacity?.['storage'] ?? '')
+    )
+      return
     store.save({ id: csi.volumeHandle, name: csi.volumeHandle, capacityBytes: bytesOf(storage) })
-    this.#volumes.assume(await client.resource(persistentVolumes).patch(spec?.volumeName ?? '', undefined, { spec: { capacity: { storage } } }))
-    const condition = { type: 'FileSystemResizePending', status: 'True', lastTransitionTime: new Date(this.#deps.clock.wallMs()).toISOString() }
-    const resized = { conditions: [condition], allocatedResources: { storage }, allocatedResourceStatuses: { storage: 'NodeResizePending' } }
-    await client.resource(persistentVolumeClaims).patch(metadata.name ?? '', metadata.namespace, { metadata: { uid: metadata.uid }, status: resized }, { subresource: 'status' })
+    this.#volumes.assume(
+      await client
+        .resource(persistentVolumes)
+        .patch(spec?.volumeName ?? '', undefined, { spec: { capacity: { storage } } }),
+    )
+    const condition = {
+      type: 'FileSystemResizePending',
+      status: 'True',
+      lastTransitionTime: new Date(this.#deps.clock.wallMs()).toISOString(),
+    }
+    const resized = {
+      conditions: [condition],
+      allocatedResources: { storage },
+      allocatedResourceStatuses: { storage: 'NodeResizePending' },
+    }
+    await client
+      .resource(persistentVolumeClaims)
+      .patch(
+        metadata.name ?? '',
+        metadata.namespace,
+        { metadata: { uid: metadata.uid }, status: resized },
+        { subresource: 'status' },
+      )
   }
 }

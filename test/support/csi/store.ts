@@ -1,6 +1,15 @@
 // What the tests' storage driver keeps on disk, in one folder: its volumes, which nodes they are attached to, each call that it had, and the
 // faults that a test has ordered. Files, so that a test reads and orders the same way whether the driver runs in its own process or not.
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 
 /**
@@ -48,7 +57,8 @@ export class CsiStore {
     const file = join(this.#folder, 'faults', method)
     if (!existsSync(file)) return undefined
     const fault: Fault = JSON.parse(readFileSync(file, 'utf8'))
-    if (fault.times !== undefined) this.order(method, fault.times > 1 ? { ...fault, times: fault.times - 1 } : undefined)
+    if (fault.times !== undefined)
+      this.order(method, fault.times > 1 ? { ...fault, times: fault.times - 1 } : undefined)
     return fault
   }
 
@@ -75,7 +85,9 @@ export class CsiStore {
   }
 
   volumes(): readonly StoredVolume[] {
-    return readdirSync(join(this.#folder, 'volumes')).map((id) => JSON.parse(readFileSync(join(this.#folder, 'volumes', id, 'volume.json'), 'utf8')))
+    return readdirSync(join(this.#folder, 'volumes')).map((id) =>
+      JSON.parse(readFileSync(join(this.#folder, 'volumes', id, 'volume.json'), 'utf8')),
+    )
   }
 
   /** Makes the volume, or changes its size. */
@@ -92,7 +104,9 @@ export class CsiStore {
 
   /** The nodes that a volume is attached to. */
   attached(id: string): readonly string[] {
-    return readdirSync(join(this.#folder, 'attachments')).flatMap((file) => (file.startsWith(`${id}@`) ? [file.slice(id.length + 1)] : []))
+    return readdirSync(join(this.#folder, 'attachments')).flatMap((file) =>
+      file.startsWith(`${id}@`) ? [file.slice(id.length + 1)] : [],
+    )
   }
 
   attach(id: string, nodeId: string, isWanted: boolean): void {

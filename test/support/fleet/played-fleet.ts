@@ -53,7 +53,8 @@ export class PlayedMachine {
 
 /** What a follower has of a state. */
 function tableOf(store: StateReader): StateReader {
-  const isTold = ({ key, value }: StoredValue): boolean => isForGuests(key) && (key === upgradeKey || value.length <= tableRowBytes)
+  const isTold = ({ key, value }: StoredValue): boolean =>
+    isForGuests(key) && (key === upgradeKey || value.length <= tableRowBytes)
   const get: StateReader['get'] = (key) => [store.get(key)].find((row) => row !== undefined && isTold(row))
   return new Proxy(store, { get: (_, field: keyof StateReader) => (field === 'get' ? get : store[field].bind(store)) })
 }
@@ -71,7 +72,10 @@ export class PlayedFleet {
 
   constructor(count: number, holders: number, level = sizeLevel) {
     this.machines = Array.from({ length: count }, (_, number) => new PlayedMachine(number, holders))
-    const rows = this.machines.flatMap(({ peer, name }) => [putJson(peerKeyOf(peer), { peer, name }), putJson(upgradeReportKeyOf(peer), { build: build('old'), holds: '' })])
+    const rows = this.machines.flatMap(({ peer, name }) => [
+      putJson(peerKeyOf(peer), { peer, name }),
+      putJson(upgradeReportKeyOf(peer), { build: build('old'), holds: '' }),
+    ])
     void this.agreed.commit({ conditions: [], writes: [putJson(featureLevelKey, level), ...rows] })
     this.#level = level
   }
@@ -87,8 +91,18 @@ export class PlayedFleet {
   guard(machines: readonly PlayedMachine[], disruptionsAllowed: number): void {
     const labels = { app: 'db' }
     const status = { conditions: [{ type: 'Ready', status: 'True' }] }
-    this.#pods.push(...machines.map(({ name }): Pod => ({ metadata: { name, namespace: 'default', labels }, spec: { nodeName: name, containers: [] }, status })))
-    const budget = { metadata: { name: 'db' }, spec: { selector: { matchLabels: labels } }, status: { disruptionsAllowed } }
+    this.#pods.push(
+      ...machines.map(({ name }): Pod => ({
+        metadata: { name, namespace: 'default', labels },
+        spec: { nodeName: name, containers: [] },
+        status,
+      })),
+    )
+    const budget = {
+      metadata: { name: 'db' },
+      spec: { selector: { matchLabels: labels } },
+      status: { disruptionsAllowed },
+    }
     this.api.put('/apis/policy/v1/namespaces/default/poddisruptionbudgets', budget)
   }
 
@@ -104,7 +118,8 @@ export class PlayedFleet {
   async reboot(mostSteps = 1_000): Promise<void> {
     for (const machine of this.machines) machine.wantsReboot = true
     for (const machine of this.machines) await this.#upgraderOf(machine).look()
-    for (let step = 0; step < mostSteps && this.machines.some(({ wantsReboot }) => wantsReboot); step++) await this.step()
+    for (let step = 0; step < mostSteps && this.machines.some(({ wantsReboot }) => wantsReboot); step++)
+      await this.step()
   }
 
   /** Who was away comes back, and those look that have something to do. */
@@ -113,12 +128,17 @@ export class PlayedFleet {
     const returned = this.machines.filter(({ away }) => away !== undefined)
     for (const machine of returned) this.#comeBack(machine)
     const wish = readShortWish(store)
-    const turns = new Set([...(wish === undefined ? [] : turnsOf(wish)), ...rebootTurnsOf(readReboots(store)).map(({ peer }) => peer)])
-    const needsPackage = (machine: PlayedMachine): boolean => wish !== undefined && !machine.hasPackage && (machine.isHolder || wish.inBatches !== true)
+    const turns = new Set([
+      ...(wish === undefined ? [] : turnsOf(wish)),
+      ...rebootTurnsOf(readReboots(store)).map(({ peer }) => peer),
+    ])
+    const needsPackage = (machine: PlayedMachine): boolean =>
+      wish !== undefined && !machine.hasPackage && (machine.isHolder || wish.inBatches !== true)
     const hasNews = (machine: PlayedMachine): boolean => turns.has(machine.peer) || returned.includes(machine)
     const looking = this.machines.filter((machine) => machine.isOn && (needsPackage(machine) || hasNews(machine)))
     // Twice: one look fetches the package, and the next one finds it.
-    for (const machine of [...looking, ...looking]) if (machine.away === undefined) await this.#upgraderOf(machine).look()
+    for (const machine of [...looking, ...looking])
+      if (machine.away === undefined) await this.#upgraderOf(machine).look()
     await this.leader.look()
     const gone = this.machines.filter(({ away }) => away !== undefined)
     if (gone.length > 0) this.batches.push(gone)
@@ -178,12 +198,15 @@ export class PlayedFleet {
 
   #upgraderOf(machine: PlayedMachine): Upgrader {
     const { clock, agreed } = this
-    const podsOn = (selector: string): readonly Pod[] => this.#pods.filter(({ spec }) => selector === `spec.nodeName=${spec?.nodeName}`)
+    const podsOn = (selector: string): readonly Pod[] =>
+      this.#pods.filter(({ spec }) => selector === `spec.nodeName=${spec?.nodeName}`)
     const transport: Transport = {
       watch: this.api.watch.bind(this.api),
       send: (request) => {
         const selector = request.query?.['fieldSelector']
-        return selector === undefined ? this.api.send(request) : Promise.resolve({ metadata: {}, items: podsOn(selector) })
+        return selector === undefined
+          ? this.api.send(request)
+          : Promise.resolve({ metadata: {}, items: podsOn(selector) })
       },
     }
     const reboot = (): Promise<undefined> => {
@@ -192,11 +215,20 @@ export class PlayedFleet {
     }
     const system = { bootId: `${machine.name} ${machine.boots}`, wantsReboot: () => machine.wantsReboot, reboot }
     machine.upgrader ??= new Upgrader({
-      store: machine.isHolder ? agreed.store : tableOf(agreed.store), isPartial: !machine.isHolder,
-      clock, logger: silentLogger, self: machine.peer, commit: (transaction) => agreed.commit(transaction),
-      members: () => this.#members(), station: () => Promise.resolve(this.#station(machine)),
-      fetch: (_, holders) => Promise.resolve(this.machines.some(({ name, isOn, hasPackage }) => isOn && hasPackage && holders.includes(name))),
-      ownReboot: new OwnReboot({ clock, logger: silentLogger, system }, []), client: createClient(transport),
+      store: machine.isHolder ? agreed.store : tableOf(agreed.store),
+      isPartial: !machine.isHolder,
+      clock,
+      logger: silentLogger,
+      self: machine.peer,
+      commit: (transaction) => agreed.commit(transaction),
+      members: () => this.#members(),
+      station: () => Promise.resolve(this.#station(machine)),
+      fetch: (_, holders) =>
+        Promise.resolve(
+          this.machines.some(({ name, isOn, hasPackage }) => isOn && hasPackage && holders.includes(name)),
+        ),
+      ownReboot: new OwnReboot({ clock, logger: silentLogger, system }, []),
+      client: createClient(transport),
     })
     return machine.upgrader
   }

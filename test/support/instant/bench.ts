@@ -20,8 +20,18 @@ interface BenchPod {
   readonly group: string | undefined
 }
 
-const containerOf = (id: string): RuntimeContainer =>
-  ({ id, sandboxId: id, name: 'main', attempt: 0, image: '', imageRef: '', state: 'running', createdMs: 0, labels: {}, annotations: {} })
+const containerOf = (id: string): RuntimeContainer => ({
+  id,
+  sandboxId: id,
+  name: 'main',
+  attempt: 0,
+  image: '',
+  imageRef: '',
+  state: 'running',
+  createdMs: 0,
+  labels: {},
+  annotations: {},
+})
 
 export class InstantBench {
   readonly api = new FakeApi()
@@ -29,7 +39,8 @@ export class InstantBench {
   readonly wardenDirectory: string
   readonly events: string[] = []
   /** What a hook comes to. */
-  exec: (containerId: string, command: readonly string[]) => Promise<ExecResult> = () => Promise.resolve({ exitCode: 0, stdout: Buffer.of(), stderr: Buffer.of() })
+  exec: (containerId: string, command: readonly string[]) => Promise<ExecResult> = () =>
+    Promise.resolve({ exitCode: 0, stdout: Buffer.of(), stderr: Buffer.of() })
   /** What `withRoom` finds. */
   node: Node | undefined
   makeRoom = (): Promise<boolean> => Promise.resolve(false)
@@ -51,7 +62,12 @@ export class InstantBench {
   }
 
   /** Starts a Pod with the claim of the volume's name: a command in the volume's folder. It is ready when it has written something. */
-  async run(name: string, volume: string, [program = '', ...args]: readonly string[], group?: string): Promise<ChildProcess> {
+  async run(
+    name: string,
+    volume: string,
+    [program = '', ...args]: readonly string[],
+    group?: string,
+  ): Promise<ChildProcess> {
     const path = join(this.volumesDirectory, volume)
     const child = spawn(program, args, { cwd: path, detached: true, stdio: ['ignore', 'pipe', 'inherit'] })
     const { spec } = makePod({
@@ -76,18 +92,25 @@ export class InstantBench {
   }
 
   #make(): Instants {
-    return new Instants({
-      clock: systemClock(), logger: silentLogger, client: createClient(this.api),
-      recorder: { event: (_about, _type, reason, message) => void this.events.push(`${reason}: ${message}`) },
-      node: () => this.node, makeRoom: () => this.makeRoom(),
-      ready: () => this.ready,
-      pods: () => Promise.resolve([...this.#pods.values()].map(({ pod }) => pod)),
-      groupOf: (pod) => Promise.resolve(this.#pods.get(pod.metadata.uid ?? '')?.group),
-      runtime: {
-        listContainers: (uid = '') => Promise.resolve(this.#pods.get(uid)?.process.killed === true ? [] : [containerOf(uid)]),
-        containerPid: (id) => Promise.resolve(this.#pods.get(id)?.process.pid),
-        execSync: (id, command) => this.exec(id, command),
+    return new Instants(
+      {
+        clock: systemClock(),
+        logger: silentLogger,
+        client: createClient(this.api),
+        recorder: { event: (_about, _type, reason, message) => void this.events.push(`${reason}: ${message}`) },
+        node: () => this.node,
+        makeRoom: () => this.makeRoom(),
+        ready: () => this.ready,
+        pods: () => Promise.resolve([...this.#pods.values()].map(({ pod }) => pod)),
+        groupOf: (pod) => Promise.resolve(this.#pods.get(pod.metadata.uid ?? '')?.group),
+        runtime: {
+          listContainers: (uid = '') =>
+            Promise.resolve(this.#pods.get(uid)?.process.killed === true ? [] : [containerOf(uid)]),
+          containerPid: (id) => Promise.resolve(this.#pods.get(id)?.process.pid),
+          execSync: (id, command) => this.exec(id, command),
+        },
       },
-    }, this)
+      this,
+    )
   }
 }

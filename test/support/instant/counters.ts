@@ -15,7 +15,10 @@ export const writer = [process.execPath, join(import.meta.dirname, 'writer.ts')]
 export function agreedCount(folder: string): number {
   const large = readFileSync(join(folder, 'large'))
   const small = ['mapped', 'backdated', 'replaced'].map((name) => Number(readFileSync(join(folder, name), 'latin1')))
-  const folders = readdirSync(folder).filter((name) => name.startsWith('folder-')).map((name) => Number(name.slice(-counterBytes))).sort((a, b) => b - a)
+  const folders = readdirSync(folder)
+    .filter((name) => name.startsWith('folder-'))
+    .map((name) => Number(name.slice(-counterBytes)))
+    .sort((a, b) => b - a)
   const first = Number(large.toString('latin1', 0, counterBytes))
   const last = Number(large.toString('latin1', largeBytes - counterBytes))
   const inOrder = [first, ...small, ...folders, last]

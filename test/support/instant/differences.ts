@@ -2,7 +2,14 @@
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 
-const exactly = ['--sort=name', '--format=pax', '--numeric-owner', '--xattrs', '--xattrs-include=*', '--pax-option=exthdr.name=%f,delete=atime,delete=ctime']
+const exactly = [
+  '--sort=name',
+  '--format=pax',
+  '--numeric-owner',
+  '--xattrs',
+  '--xattrs-include=*',
+  '--pax-option=exthdr.name=%f,delete=atime,delete=ctime',
+]
 
 /** The same for folders that hold the same. */
 export function digestOf(folder: string): string {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 export const fileSystems = ['ext4', 'xfs', 'btrfs'] as const
-export type FileSystem = typeof fileSystems[number]
+export type FileSystem = (typeof fileSystems)[number]
 
 export interface Disk {
   /** Where it is mounted. */

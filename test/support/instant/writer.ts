@@ -1,6 +1,16 @@
 // A program that writes one rising number into the files of its working folder, one after the other, as fast as it can and in all the
 // ways that are easy to miss. counters.ts reads them: of one instant they differ by one at most.
-import { closeSync, ftruncateSync, mkdirSync, openSync, renameSync, rmSync, utimesSync, writeFileSync, writeSync } from 'node:fs'
+import {
+  closeSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
 import koffi from 'koffi'
 import { counterBytes, largeBytes, textOf } from './counters.ts'
 

@@ -87,8 +87,13 @@ export async function runNetwork(client: Client): Promise<number> {
 /** The Pod on this Node, without what would make a kubelet mount something or dial an address. */
 function harmless({ metadata, spec, ...rest }: Pod): Pod {
   const unprobed = { livenessProbe: undefined, readinessProbe: undefined, startupProbe: undefined }
-  const quiet = (container: Container): Container =>
-    ({ ...container, ...unprobed, lifecycle: undefined, volumeMounts: undefined, volumeDevices: undefined })
+  const quiet = (container: Container): Container => ({
+    ...container,
+    ...unprobed,
+    lifecycle: undefined,
+    volumeMounts: undefined,
+    volumeDevices: undefined,
+  })
   const volumes = spec?.volumes?.filter((one) => (one.configMap ?? one.downwardAPI) !== undefined)
   const containers = { containers: spec?.containers.map(quiet) ?? [], initContainers: spec?.initContainers?.map(quiet) }
   return { ...rest, metadata, spec: { ...spec, ...containers, volumes, nodeName: self } }
@@ -113,11 +118,15 @@ export async function runKubelet(client: Client): Promise<void> {
     await bench.start()
     await bench.create('ordinary', { tolerations: [{ operator: 'Exists' }] })
     // The odd Node may say that it has no room.
-    await eventually('an ordinary Pod to run, or to be refused for lack of room', async () => {
-      bench.clock.advance(20)
-      const { phase, reason } = (await bench.pod('ordinary'))?.status ?? {}
-      return phase === 'Running' || reason === 'OutOfpods'
-    }, 60_000)
+    await eventually(
+      'an ordinary Pod to run, or to be refused for lack of room',
+      async () => {
+        bench.clock.advance(20)
+        const { phase, reason } = (await bench.pod('ordinary'))?.status ?? {}
+        return phase === 'Running' || reason === 'OutOfpods'
+      },
+      60_000,
+    )
   } finally {
     await bench.stop()
   }
@@ -127,11 +136,16 @@ export async function runKubelet(client: Client): Promise<void> {
 export function runWhy(client: Client, stored: readonly StoredObject[]): Promise<number> {
   return explained(client, (world) => {
     const survey = world.surveying([''])
-    const each = stored.map(({ object, kind: { resource } }) => why({
-      kind: { kind: stringIn(object, 'kind'), root: rootOf(stringIn(object, 'apiVersion')), resource },
-      namespace: stringIn(object, 'metadata', 'namespace'),
-      name: stringIn(object, 'metadata', 'name'),
-    }, survey))
+    const each = stored.map(({ object, kind: { resource } }) =>
+      why(
+        {
+          kind: { kind: stringIn(object, 'kind'), root: rootOf(stringIn(object, 'apiVersion')), resource },
+          namespace: stringIn(object, 'metadata', 'namespace'),
+          name: stringIn(object, 'metadata', 'name'),
+        },
+        survey,
+      ),
+    )
     return [...each.filter((found) => typeof found !== 'string'), ...whyAll([''], world), ...sitesIn(survey)].length
   })
 }

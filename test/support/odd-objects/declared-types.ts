@@ -8,12 +8,18 @@ import type { Schema } from '../../compare/schema.ts'
 const folder = join(import.meta.dirname, '../../../node/objects/generated')
 
 /** What follows the name in each field's declaration, by `core.v1.Pod.spec`. */
-const declarations = new Map(readdirSync(folder).flatMap((file) => {
-  const interfaces = readFileSync(join(folder, file), 'utf8').matchAll(/^export interface (\w+) \{([^]*?)^\}/gm)
-  const prefix = file.replace('-', '.').replace('.ts', '')
-  return [...interfaces].flatMap(([, name, body = '']) =>
-    [...body.matchAll(/^ {2}readonly (\w+)(.*)/gm)].map(([, field, rest = '']) => [`${prefix}.${name}.${field}`, rest]))
-}))
+const declarations = new Map(
+  readdirSync(folder).flatMap((file) => {
+    const interfaces = readFileSync(join(folder, file), 'utf8').matchAll(/^export interface (\w+) \{([^]*?)^\}/gm)
+    const prefix = file.replace('-', '.').replace('.ts', '')
+    return [...interfaces].flatMap(([, name, body = '']) =>
+      [...body.matchAll(/^ {2}readonly (\w+)(.*)/gm)].map(([, field, rest = '']) => [
+        `${prefix}.${name}.${field}`,
+        rest,
+      ]),
+    )
+  }),
+)
 
 const keyOf = (definition: string, field: string): string => [...definition.split('.').slice(-3), field].join('.')
 

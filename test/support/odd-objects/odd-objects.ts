@@ -32,16 +32,17 @@ const changesPerStatus = 6
 
 /** These would make the API call other servers, so they are only tried in dry runs. */
 const callsOut = (object: JsonObject): boolean =>
-  /WebhookConfiguration|APIService/.test(stringIn(object, 'kind'))
-  || stringIn(object, 'spec', 'conversion', 'strategy') === 'Webhook'
+  /WebhookConfiguration|APIService/.test(stringIn(object, 'kind')) ||
+  stringIn(object, 'spec', 'conversion', 'strategy') === 'Webhook'
 
 /** These refuse other objects, so they come last. */
 const refusesOthers = (object: JsonObject): number =>
   Number(/Quota|LimitRange|AdmissionPolicy/.test(stringIn(object, 'kind')))
 
 function validObjects(): readonly JsonObject[] {
-  const shapes = readShapes()
-    .filter(({ subresource, kind }) => subresource === '' && !/Review|^Binding|Widget/.test(kind))
+  const shapes = readShapes().filter(
+    ({ subresource, kind }) => subresource === '' && !/Review|^Binding|Widget/.test(kind),
+  )
   const all = [...readObjects(join(import.meta.dirname, 'site.yaml')), ...shapes.map(({ object }) => object)]
   // Events of the comparison name a namespace of their own.
   const local: readonly JsonObject[] = JSON.parse(JSON.stringify(all).replaceAll('compare-event', 'default'))
@@ -85,12 +86,13 @@ export class OddObjects {
       const kind = await this.#kindOf(valid)
       const scope = kind.namespaced ? '/namespaces/default' : ''
       const path = `${rootOf(stringIn(valid, 'apiVersion'))}${scope}/${kind.resource}`
-      const fields = kind.schema.fieldNames
-        .filter((name) => !['apiVersion', 'kind', 'metadata', 'status'].includes(name))
+      const fields = kind.schema.fieldNames.filter(
+        (name) => !['apiVersion', 'kind', 'metadata', 'status'].includes(name),
+      )
       let body = valid
       for (let change = 0; change < changes; change++) {
         const next = this.#changed(body, kind, this.#random.pick(fields))
-        if (await this.#send(kind, { method: 'POST', path, body: next }, true) !== undefined) body = next
+        if ((await this.#send(kind, { method: 'POST', path, body: next }, true)) !== undefined) body = next
       }
       const object = await this.#send(kind, { method: 'POST', path, body }, callsOut(body))
       if (object === undefined || callsOut(body)) continue
@@ -116,9 +118,10 @@ export class OddObjects {
       const fresh = { ...object, metadata: { name: 'omitting' } }
       for (const body of omissions(fresh, kind.schema, restsOnValidation)) {
         if (!isObject(body)) continue
-        const request: ApiRequest = body['status'] === object['status']
-          ? { method: 'POST', path: path.slice(0, path.lastIndexOf('/')), body }
-          : { method: 'PATCH', path: `${path}/status`, body: { status: body['status'] }, contentType: mergePatch }
+        const request: ApiRequest =
+          body['status'] === object['status']
+            ? { method: 'POST', path: path.slice(0, path.lastIndexOf('/')), body }
+            : { method: 'PATCH', path: `${path}/status`, body: { status: body['status'] }, contentType: mergePatch }
         await this.#send(kind, request, true)
       }
     }

@@ -30,7 +30,7 @@ export function varied(value: Json | undefined, schema: Schema, name: string, ra
     return oddValue(schema, name, random)
   }
   const isMap = schema.sort === 'map'
-  const field = random.pick([...Object.keys(present), ...isMap ? [sampleKey(schema)] : schema.fieldNames])
+  const field = random.pick([...Object.keys(present), ...(isMap ? [sampleKey(schema)] : schema.fieldNames)])
   const inner = isMap ? schema.item : schema.field(field)
   return withFields(present, { [field]: varied(present[field], inner, field, random) })
 }

@@ -37,7 +37,8 @@ export function projectFolder(files: Files): string {
 }
 
 /** The project of the files, with an empty shell unless `options` has one. */
-export const projectOf = (files: Files, options: Partial<ReadOptions> = {}): Project => readProject({ folder: projectFolder(files), environment: {}, ...options })
+export const projectOf = (files: Files, options: Partial<ReadOptions> = {}): Project =>
+  readProject({ folder: projectFolder(files), environment: {}, ...options })
 
 /** A conversion, with ways to find things in it. */
 export class Converted {
@@ -52,19 +53,30 @@ export class Converted {
   }
 
   all<Kind extends ProjectObject['kind']>(kind: Kind): readonly Extract<ProjectObject, { kind: Kind }>[] {
-    return this.conversion.objects.filter((object): object is Extract<ProjectObject, { kind: Kind }> => object.kind === kind)
+    return this.conversion.objects.filter(
+      (object): object is Extract<ProjectObject, { kind: Kind }> => object.kind === kind,
+    )
   }
 
   names(kind: ProjectObject['kind']): readonly string[] {
     return this.all(kind).map(({ metadata }) => metadata.name)
   }
 
-  one<Kind extends ProjectObject['kind']>(kind: Kind, name: string | undefined): Extract<ProjectObject, { kind: Kind }> {
-    return required(this.all(kind).find(({ metadata }) => metadata.name === name), `the ${kind} ${name} among ${this.names(kind).join(', ')}`)
+  one<Kind extends ProjectObject['kind']>(
+    kind: Kind,
+    name: string | undefined,
+  ): Extract<ProjectObject, { kind: Kind }> {
+    return required(
+      this.all(kind).find(({ metadata }) => metadata.name === name),
+      `the ${kind} ${name} among ${this.names(kind).join(', ')}`,
+    )
   }
 
   pod(service: string): PodSpec {
-    return required(this.conversion.workloads.find((workload) => workload.service === service)?.object.spec?.template.spec, `a Pod of ${service}`)
+    return required(
+      this.conversion.workloads.find((workload) => workload.service === service)?.object.spec?.template.spec,
+      `a Pod of ${service}`,
+    )
   }
 
   container(service: string): Container {
@@ -73,4 +85,5 @@ export class Converted {
 }
 
 /** The conversion of the files. */
-export const converted = (files: Files, options: ConvertOptions = {}): Converted => new Converted(projectOf(files), options)
+export const converted = (files: Files, options: ConvertOptions = {}): Converted =>
+  new Converted(projectOf(files), options)

@@ -24,14 +24,21 @@ export async function startRealServer(): Promise<RealServer> {
   process.env['PATH'] = `${dirname(condaProgram('kube-apiserver'))}:${process.env['PATH']}`
   const plane = await startControlPlane({ replicas: 1, controllers: false })
   const kubeconfig = readFileSync(plane.kubeconfig, 'utf8')
-  const pem = (key: string): Buffer => Buffer.from(new RegExp(`${key}-data: (.*)`).exec(kubeconfig)?.[1] ?? '', 'base64')
-  const dispatcher = new Agent({ connect: { ca: pem('certificate-authority'), cert: pem('client-certificate'), key: pem('client-key') } })
+  const pem = (key: string): Buffer =>
+    Buffer.from(new RegExp(`${key}-data: (.*)`).exec(kubeconfig)?.[1] ?? '', 'base64')
+  const dispatcher = new Agent({
+    connect: { ca: pem('certificate-authority'), cert: pem('client-certificate'), key: pem('client-key') },
+  })
   const origin = `https://127.0.0.1:${plane.servers[0]?.port}`
   const end = async (): Promise<void> => {
     await dispatcher.destroy()
     await plane.end()
   }
-  const isReady = (): Promise<boolean> => request(`${origin}/readyz`, { dispatcher }).then(async ({ body }) => await body.text() === 'ok', () => false)
+  const isReady = (): Promise<boolean> =>
+    request(`${origin}/readyz`, { dispatcher }).then(
+      async ({ body }) => (await body.text()) === 'ok',
+      () => false,
+    )
   await eventually('kube-apiserver is ready', isReady, 240_000).catch(async (error: unknown) => {
     await end()
     throw error
@@ -39,14 +46,21 @@ export async function startRealServer(): Promise<RealServer> {
   const judge = async (object: ProjectObject): Promise<readonly string[]> => {
     // Nothing can be tried in a namespace that does not exist.
     const query = `fieldManager=test&force=true&fieldValidation=Strict${object.kind === 'Namespace' ? '' : '&dryRun=All'}`
-    const options = { dispatcher, method: 'PATCH', headers: { 'content-type': 'application/apply-patch+yaml' }, body: JSON.stringify(object) }
+    const options = {
+      dispatcher,
+      method: 'PATCH',
+      headers: { 'content-type': 'application/apply-patch+yaml' },
+      body: JSON.stringify(object),
+    }
     const { statusCode, headers, body } = await request(`${origin}${pathOf(object)}?${query}`, options)
     const answer = await body.text()
-    return [...(statusCode < 300 ? [] : [answer]), ...[headers['warning'] ?? []].flat()].map((text) => `${object.kind} ${object.metadata.name}: ${text}`)
+    return [...(statusCode < 300 ? [] : [answer]), ...[headers['warning'] ?? []].flat()].map(
+      (text) => `${object.kind} ${object.metadata.name}: ${text}`,
+    )
   }
   const objections = async (objects: readonly ProjectObject[]): Promise<readonly string[]> => {
     const found: string[] = []
-    for (const object of objects) found.push(...await judge(object))
+    for (const object of objects) found.push(...(await judge(object)))
     return found
   }
   return { objections, end }

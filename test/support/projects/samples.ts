@@ -249,7 +249,8 @@ services:
     'common/base.env': 'BESIDE=base\n',
     'part/.env': 'WHO=part\nONLY=part\n',
     'part/Dockerfile': 'FROM busybox\n',
-    'part/compose.yaml': 'services:\n  part: { build: ., environment: { WHO:, ONLY: "${ONLY}" }, volumes: ["kept:/kept", "./here:/here"] }\nvolumes: { kept: }\n',
+    'part/compose.yaml':
+      'services:\n  part: { build: ., environment: { WHO:, ONLY: "${ONLY}" }, volumes: ["kept:/kept", "./here:/here"] }\nvolumes: { kept: }\n',
     'more.yaml': 'services:\n  more: { image: busybox, environment: [X=$X] }\n',
     'more-override.yaml': 'services:\n  more: { user: "1" }\n',
     'more.env': 'X=more\n',
@@ -322,25 +323,76 @@ const byVariable: Sample = {
 }
 
 /** By what each is about. */
-export const samples: Readonly<Record<string, Sample>> = { variables, commands, ports, storage, workloads, merging, named, byVariable }
+export const samples: Readonly<Record<string, Sample>> = {
+  variables,
+  commands,
+  ports,
+  storage,
+  workloads,
+  merging,
+  named,
+  byVariable,
+}
 
 /** Projects that Docker Compose refuses, each with what Shoal says. */
 export const invalidSamples: readonly (readonly [Files, string])[] = [
-  ['services:\n  web:\n    image: a\n    volume: [x]', 'compose.yaml:4: services.web.volume: is not a key of the Compose Specification'],
-  ['services:\n  web:\n    image: ${TAG:?say which}', 'compose.yaml:3: services.web.image: the variable TAG needs a value, from the shell or from .env: say which'],
-  ['services:\n  web:\n    image: a${', 'compose.yaml:3: services.web.image: "${" begins no variable: write ${NAME}, or $$ for a dollar sign'],
+  [
+    'services:\n  web:\n    image: a\n    volume: [x]',
+    'compose.yaml:4: services.web.volume: is not a key of the Compose Specification',
+  ],
+  [
+    'services:\n  web:\n    image: ${TAG:?say which}',
+    'compose.yaml:3: services.web.image: the variable TAG needs a value, from the shell or from .env: say which',
+  ],
+  [
+    'services:\n  web:\n    image: a${',
+    'compose.yaml:3: services.web.image: "${" begins no variable: write ${NAME}, or $$ for a dollar sign',
+  ],
   ['services:\n  web:\n    image: a\n    image: b', 'compose.yaml:4: "image" is already on line 3'],
   ['services:\n  web:\n    user: a', 'compose.yaml:2: services.web: needs an image or a build'],
-  ['services:\n  web:\n    image: a\n    ports:\n      - 80:http', 'compose.yaml:5: "80:http" is not a port: write [[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]'],
-  ['services:\n  web:\n    image: a\n    volumes:\n      - data:/data', 'compose.yaml:5: services.web.volumes.source: "data" is not among the volumes at the top of the file'],
-  ['services:\n  web:\n    image: a\n    networks: [back]', 'compose.yaml:4: services.web.networks.back: "back" is not among the networks at the top of the file'],
-  ['services:\n  web:\n    image: a\n    env_file: gone.env', 'compose.yaml:4: services.web.env_file: there is no file gone.env'],
-  ['services:\n  web:\n    image: a\n    command: echo "a', 'compose.yaml:4: services.web.command: has a quote that is not closed, or a parenthesis outside quotes'],
-  ['services:\n  web:\n    image: a\n    mem_limit: much', 'compose.yaml:4: services.web.mem_limit: must be a size, such as 512m or 2g, not "much"'],
-  ['services:\n  web:\n    image: a\n    ports: ["80:80"\n    user: a\n    tty: true\n', 'compose.yaml:5: is not valid YAML: deficient indentation'],
-  ['services:\n  a: { image: a, depends_on: [b] }\n  b: { image: a, depends_on: [a] }', 'compose.yaml:2: services.a.depends_on: services wait for each other: a, b, a'],
-  ['services:\n  a: { image: a, depends_on: [b] }\n  b: { image: a, profiles: [x] }', 'compose.yaml:2: services.a.depends_on.b: "b" is in no active profile; add one of its profiles with --profile'],
-  ['services:\n  a: { extends: a }', 'compose.yaml:2: services.a.extends: services extend each other without end: a of compose.yaml, a of compose.yaml'],
+  [
+    'services:\n  web:\n    image: a\n    ports:\n      - 80:http',
+    'compose.yaml:5: "80:http" is not a port: write [[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]',
+  ],
+  [
+    'services:\n  web:\n    image: a\n    volumes:\n      - data:/data',
+    'compose.yaml:5: services.web.volumes.source: "data" is not among the volumes at the top of the file',
+  ],
+  [
+    'services:\n  web:\n    image: a\n    networks: [back]',
+    'compose.yaml:4: services.web.networks.back: "back" is not among the networks at the top of the file',
+  ],
+  [
+    'services:\n  web:\n    image: a\n    env_file: gone.env',
+    'compose.yaml:4: services.web.env_file: there is no file gone.env',
+  ],
+  [
+    'services:\n  web:\n    image: a\n    command: echo "a',
+    'compose.yaml:4: services.web.command: has a quote that is not closed, or a parenthesis outside quotes',
+  ],
+  [
+    'services:\n  web:\n    image: a\n    mem_limit: much',
+    'compose.yaml:4: services.web.mem_limit: must be a size, such as 512m or 2g, not "much"',
+  ],
+  [
+    'services:\n  web:\n    image: a\n    ports: ["80:80"\n    user: a\n    tty: true\n',
+    'compose.yaml:5: is not valid YAML: deficient indentation',
+  ],
+  [
+    'services:\n  a: { image: a, depends_on: [b] }\n  b: { image: a, depends_on: [a] }',
+    'compose.yaml:2: services.a.depends_on: services wait for each other: a, b, a',
+  ],
+  [
+    'services:\n  a: { image: a, depends_on: [b] }\n  b: { image: a, profiles: [x] }',
+    'compose.yaml:2: services.a.depends_on.b: "b" is in no active profile; add one of its profiles with --profile',
+  ],
+  [
+    'services:\n  a: { extends: a }',
+    'compose.yaml:2: services.a.extends: services extend each other without end: a of compose.yaml, a of compose.yaml',
+  ],
   ['include: [compose.yaml]', 'compose.yaml:1: include: the files include each other'],
-  [{ 'compose.yaml': 'services: { a: { image: a } }', '.env': 'A=1\nB="hush\n' }, '.env:2: the quote " is never closed'],
+  [
+    { 'compose.yaml': 'services: { a: { image: a } }', '.env': 'A=1\nB="hush\n' },
+    '.env:2: the quote " is never closed',
+  ],
 ]

@@ -22,7 +22,8 @@ interface Outcome {
 
 function differences(ours: unknown, theirs: unknown, path = ''): readonly string[] {
   if (isDeepStrictEqual(ours, theirs)) return []
-  if (!(ours instanceof Object && theirs instanceof Object)) return [`${path}: we read ${JSON.stringify(ours)}, Docker Compose ${JSON.stringify(theirs)}`]
+  if (!(ours instanceof Object && theirs instanceof Object))
+    return [`${path}: we read ${JSON.stringify(ours)}, Docker Compose ${JSON.stringify(theirs)}`]
   const keys = new Set([...Object.keys(ours), ...Object.keys(theirs)])
   return [...keys].flatMap((key) => differences(Reflect.get(ours, key), Reflect.get(theirs, key), `${path}/${key}`))
 }
@@ -46,7 +47,9 @@ async function survey(folder: string, server: RealServer): Promise<Outcome> {
   }
 }
 
-const files = positionals.flatMap((root) => globSync('**/{docker-,}compose.{yml,yaml}', { cwd: root }).map((file) => resolve(root, file)))
+const files = positionals.flatMap((root) =>
+  globSync('**/{docker-,}compose.{yml,yaml}', { cwd: root }).map((file) => resolve(root, file)),
+)
 const counts = { converted: 0, refused: 0, invalid: 0, WRONG: 0 }
 const server = await startRealServer()
 try {
@@ -59,5 +62,7 @@ try {
   await server.end()
 }
 const valid = counts.converted + counts.refused + counts.WRONG
-console.log(`${counts.converted} of ${valid} convert; ${counts.WRONG} wrong; ${counts.invalid} more are invalid for Docker Compose too`)
+console.log(
+  `${counts.converted} of ${valid} convert; ${counts.WRONG} wrong; ${counts.invalid} more are invalid for Docker Compose too`,
+)
 process.exitCode = counts.WRONG === 0 && counts.converted >= 0.95 * valid ? 0 : 1

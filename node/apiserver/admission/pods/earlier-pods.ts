@@ -12,13 +12,19 @@ export const earlierPods: AdmissionPlugin = {
   name: 'EarlierPods',
   // Such a Pod has no generation.
   handles: ({ definition, subresource, operation, old }) =>
-    operation === 'update' && subresource === '' && definition.group === '' && definition.resource === 'pods' && !has(old, 'metadata', 'generation'),
+    operation === 'update' &&
+    subresource === '' &&
+    definition.group === '' &&
+    definition.resource === 'pods' &&
+    !has(old, 'metadata', 'generation'),
   admit: ({ object, old = {}, warn }, world) => {
     if (!speaks({ release: world.release() }, '1.36')) return object
     const [pod, stored]: readonly [JsonOf<Pod>, JsonOf<Pod>] = [object, old]
     const without = (holder: JsonObject, before: JsonObject, field: string, path: string): JsonObject => {
       if (!has(holder, field) || has(before, field)) return holder
-      warn(`${path}.${field} is left out: the Pod was made without it under Kubernetes 1.32. Delete the Pod and make it again to get it`)
+      warn(
+        `${path}.${field} is left out: the Pod was made without it under Kubernetes 1.32. Delete the Pod and make it again to get it`,
+      )
       return withFields(holder, { [field]: undefined })
     }
     const before = objectIn(stored, 'spec')
@@ -28,7 +34,9 @@ export const earlierPods: AdmissionPlugin = {
       spec = mapItems(spec, list, (container) => {
         const known: JsonOf<Container> = objectsIn(before, list).find(({ name }) => name === container.name) ?? {}
         const path = `spec.${list}[*]`
-        const unclaimed = mapField(container, 'resources', (resources) => without(resources, objectIn(known, 'resources'), 'claims', `${path}.resources`))
+        const unclaimed = mapField(container, 'resources', (resources) =>
+          without(resources, objectIn(known, 'resources'), 'claims', `${path}.resources`),
+        )
         return without(unclaimed, known, 'resizePolicy', path)
       })
     }

@@ -12,26 +12,35 @@ import type { JsonOf } from '../../../objects/typed-json.ts'
 import type { AdmissionPlugin } from '../types.ts'
 
 function validateSpoken(errors: FieldErrors, spec: JsonOf<PodSpec>, path: string): void {
-  const refuse = (field: string, what: string): void => errors.forbidden(field, `${what} needs Kubernetes 1.36, which the cluster speaks once all its machines are upgraded`)
+  const refuse = (field: string, what: string): void =>
+    errors.forbidden(
+      field,
+      `${what} needs Kubernetes 1.36, which the cluster speaks once all its machines are upgraded`,
+    )
   for (const { container, path: own } of everyContainer(spec, path)) {
     const isSidecar = own.startsWith(`${path}.initContainers`) && container.restartPolicy === 'Always'
-    if (has(container, 'restartPolicy') && !isSidecar) refuse(`${own}.restartPolicy`, "a container's own restart policy")
+    if (has(container, 'restartPolicy') && !isSidecar)
+      refuse(`${own}.restartPolicy`, "a container's own restart policy")
     for (const hook of ['postStart', 'preStop'] as const) {
-      if (numberIn(container, 'lifecycle', hook, 'sleep', 'seconds') === 0) refuse(`${own}.lifecycle.${hook}.sleep`, 'a sleep of 0 seconds')
+      if (numberIn(container, 'lifecycle', hook, 'sleep', 'seconds') === 0)
+        refuse(`${own}.lifecycle.${hook}.sleep`, 'a sleep of 0 seconds')
     }
   }
   for (const [at, search] of stringsIn(spec, 'dnsConfig', 'searches').entries()) {
-    const isRelaxed = search === '.' || (search.includes('_') && dnsSubdomain(search.replaceAll('_', 'x').replace(/\.$/, '')).length === 0)
+    const isRelaxed =
+      search === '.' ||
+      (search.includes('_') && dnsSubdomain(search.replaceAll('_', 'x').replace(/\.$/, '')).length === 0)
     if (isRelaxed) refuse(`${path}.dnsConfig.searches[${at}]`, 'a search domain with an underscore, or the root,')
   }
 }
 
 export const laterValues: AdmissionPlugin = {
   name: 'LaterPodValues',
-  handles: ({ operation, definition, subresource }) => operation !== 'delete' && subresource === '' && podPathOf(definition) !== undefined,
+  handles: ({ operation, definition, subresource }) =>
+    operation !== 'delete' && subresource === '' && podPathOf(definition) !== undefined,
   admit: ({ definition, name, object }, world) => {
     if (speaks({ release: world.release() }, '1.36')) return object
-    const path = [...podPathOf(definition) ?? [], 'spec']
+    const path = [...(podPathOf(definition) ?? []), 'spec']
     const errors = new FieldErrors()
     validateSpoken(errors, objectIn(object, ...path), path.join('.'))
     if (errors.count() > 0) throw invalid(definition, name, errors.list())

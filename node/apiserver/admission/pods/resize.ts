@@ -22,7 +22,8 @@ function shortages(spec: PodSpec, node: JsonOf<Node>): readonly string[] {
 
 export const podResize: AdmissionPlugin = {
   name: 'PodResizeValidator',
-  handles: ({ definition, subresource }) => subresource === 'resize' && definition.group === '' && definition.resource === 'pods',
+  handles: ({ definition, subresource }) =>
+    subresource === 'resize' && definition.group === '' && definition.resource === 'pods',
   admit: async ({ definition, name, object, old }, world) => {
     const [pod, stored]: readonly (JsonOf<Pod> | undefined)[] = [object, old]
     const [spec, before] = [specOutline(objectIn(pod, 'spec')), specOutline(objectIn(stored, 'spec'))]
@@ -32,9 +33,17 @@ export const podResize: AdmissionPlugin = {
     if (node === undefined) throw forbidden(definition, name, `node "${nodeName}" not found`)
     const declared = stringsIn(node, 'status', 'declaredFeatures')
     const missing = featuresToResize(spec, before).filter((feature) => !declared.includes(feature))
-    if (missing.length > 0) throw forbidden(definition, name, `pod update requires features ${missing.join(', ')} which are not available on node "${nodeName}"`)
+    if (missing.length > 0)
+      throw forbidden(
+        definition,
+        name,
+        `pod update requires features ${missing.join(', ')} which are not available on node "${nodeName}"`,
+      )
     const short = shortages(spec, node)
-    if (short.length > 0) throw forbidden(definition, name, `node didn't have enough allocatable resources: ${short.join('; ')}`, [{ reason: 'NodeCapacity', message: '' }])
+    if (short.length > 0)
+      throw forbidden(definition, name, `node didn't have enough allocatable resources: ${short.join('; ')}`, [
+        { reason: 'NodeCapacity', message: '' },
+      ])
     return object
   },
 }

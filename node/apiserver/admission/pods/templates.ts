@@ -16,4 +16,5 @@ const paths: ReadonlyMap<string, readonly string[]> = new Map([
 ])
 
 /** The path to the template; empty for Pods themselves, undefined for kinds that have none. */
-export const podPathOf = ({ group, resource }: ResourceNames): readonly string[] | undefined => paths.get(`${group}/${resource}`)
+export const podPathOf = ({ group, resource }: ResourceNames): readonly string[] | undefined =>
+  paths.get(`${group}/${resource}`)

@@ -8,13 +8,20 @@ const copied = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region']
 
 export const podTopologyLabels: AdmissionPlugin = {
   name: 'PodTopologyLabels',
-  handles: ({ operation, definition, subresource }) => definition.group === '' && definition.resource === 'pods'
-    && (operation === 'create' ? subresource === '' : subresource === 'binding'),
+  handles: ({ operation, definition, subresource }) =>
+    definition.group === '' &&
+    definition.resource === 'pods' &&
+    (operation === 'create' ? subresource === '' : subresource === 'binding'),
   admit: ({ object }, world) => {
     const node = stringIn(object, 'spec', 'nodeName')
-    const ofNode = node === '' || !speaks({ release: world.release() }, '1.36') ? {} : objectIn(world.find('', 'nodes', '', node), 'metadata', 'labels')
+    const ofNode =
+      node === '' || !speaks({ release: world.release() }, '1.36')
+        ? {}
+        : objectIn(world.find('', 'nodes', '', node), 'metadata', 'labels')
     const labels = Object.entries(ofNode).filter(([key]) => copied.includes(key))
     if (labels.length === 0) return object
-    return mapField(object, 'metadata', (metadata) => withFields(metadata, { labels: withFields(objectIn(metadata, 'labels'), Object.fromEntries(labels)) }))
+    return mapField(object, 'metadata', (metadata) =>
+      withFields(metadata, { labels: withFields(objectIn(metadata, 'labels'), Object.fromEntries(labels)) }),
+    )
   },
 }

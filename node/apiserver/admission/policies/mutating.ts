@@ -30,18 +30,27 @@ interface Denial {
   readonly reason: 'Forbidden' | 'Invalid'
 }
 
-const deniedBy = ({ policyName, bindingName }: Bound, why: string): string => `policy '${policyName}' with binding '${bindingName}' denied request: ${why}`
+const deniedBy = ({ policyName, bindingName }: Bound, why: string): string =>
+  `policy '${policyName}' with binding '${bindingName}' denied request: ${why}`
 
 /** The object as the policies want it, with its defaults. Throws if one that must not fail does. */
-export async function applyPolicies(request: AdmissionRequest, world: AdmissionWorld, rounds: Rounds): Promise<JsonObject> {
+export async function applyPolicies(
+  request: AdmissionRequest,
+  world: AdmissionWorld,
+  rounds: Rounds,
+): Promise<JsonObject> {
   const denials: Denial[] = []
   let { object } = request
   for (const bound of boundPolicies('mutating', request, world)) {
-    const failed = (message: string, reason: Denial['reason']): void => void (bound.mayFail || denials.push({ message, reason }))
+    const failed = (message: string, reason: Denial['reason']): void =>
+      void (bound.mayFail || denials.push({ message, reason }))
     const parameters = parametersOf(bound, request, world)
     if ('message' in parameters) {
       const { of, message } = parameters
-      failed(of === 'policy' ? `policy "${bound.policyName}" denied request: ${message}` : deniedBy(bound, message), 'Forbidden')
+      failed(
+        of === 'policy' ? `policy "${bound.policyName}" denied request: ${message}` : deniedBy(bound, message),
+        'Forbidden',
+      )
       continue
     }
     // One budget for all parameters, of which a selector may find any number.
@@ -50,7 +59,9 @@ export async function applyPolicies(request: AdmissionRequest, world: AdmissionW
       const key = `policy ${bound.bindingName} ${stringIn(params, 'metadata', 'name')}`
       if (!rounds.isDue(key, object)) continue
       const shown = await shownIn(bound.definition, { ...request, object }, world)
-      const mutated = await invoke({ bound, params, budget, world }, shown, (why) => failed(deniedBy(bound, why), 'Invalid'))
+      const mutated = await invoke({ bound, params, budget, world }, shown, (why) =>
+        failed(deniedBy(bound, why), 'Invalid'),
+      )
       if (mutated === undefined) continue
       object = await world.inVersion(mutated, bound.definition, request.definition)
       // The reference asks such a policy again even if nobody came after it.
@@ -60,14 +71,27 @@ export async function applyPolicies(request: AdmissionRequest, world: AdmissionW
   const [first] = denials
   if (first === undefined) return object
   const { group, resource } = request.definition
-  throw failure(403, first.reason, first.message, { name: request.name, group, kind: resource, causes: denials.map(({ message }) => ({ message })) })
+  throw failure(403, first.reason, first.message, {
+    name: request.name,
+    group,
+    kind: resource,
+    causes: denials.map(({ message }) => ({ message })),
+  })
 }
 
 /** The object after those mutations of the policy that do not fail; undefined if the policy's conditions do not hold. */
-async function invoke(invocation: Invocation, request: AdmissionRequest, failed: (why: string) => void): Promise<JsonObject | undefined> {
-  const { bound: { policy }, params, world } = invocation
+async function invoke(
+  invocation: Invocation,
+  request: AdmissionRequest,
+  failed: (why: string) => void,
+): Promise<JsonObject | undefined> {
+  const {
+    bound: { policy },
+    params,
+    world,
+  } = invocation
   try {
-    if (!await holds(objectsIn(policy, 'spec', 'matchConditions'), request, world.rbac, params)) return undefined
+    if (!(await holds(objectsIn(policy, 'spec', 'matchConditions'), request, world.rbac, params))) return undefined
   } catch (error) {
     failed(messageOf(error))
     return undefined
@@ -84,7 +108,11 @@ async function invoke(invocation: Invocation, request: AdmissionRequest, failed:
   return object
 }
 
-async function valueOf({ bound, params, budget, world }: Invocation, expression: string, request: AdmissionRequest): Promise<Value> {
+async function valueOf(
+  { bound, params, budget, world }: Invocation,
+  expression: string,
+  request: AdmissionRequest,
+): Promise<Value> {
   const evaluate = await evaluator(request, world.rbac)
   try {
     return evaluate(expression, surroundingsOf(bound, params, evaluate, budget))
@@ -97,12 +125,17 @@ async function mutate(invocation: Invocation, mutation: JsonObject, request: Adm
   const { definition, object } = request
   const form = formOf(definition)
   const isPatch = stringIn(mutation, 'patchType') === 'JSONPatch'
-  const value = await valueOf(invocation, stringIn(mutation, isPatch ? 'jsonPatch' : 'applyConfiguration', 'expression'), request)
+  const value = await valueOf(
+    invocation,
+    stringIn(mutation, isPatch ? 'jsonPatch' : 'applyConfiguration', 'expression'),
+    request,
+  )
   const changed = isPatch ? withJsonPatch(object, value) : withConfiguration(object, value, form)
   const decoded = form.decode({ ...changed, apiVersion: object['apiVersion'], kind: object['kind'] })
   if (!decoded.ok) throw isPatch ? internalError(decoded.message) : new MutationFailure(decoded.message)
   // The schema of a custom resource prunes what it does not know.
   const unknown = form.schema === undefined ? decoded.unknownFields : []
-  if (unknown.length > 0) throw internalError(`strict decoding error: ${unknown.map((field) => `unknown field "${field}"`).join(', ')}`)
+  if (unknown.length > 0)
+    throw internalError(`strict decoding error: ${unknown.map((field) => `unknown field "${field}"`).join(', ')}`)
   return definition.defaults(decoded.object)
 }

@@ -39,7 +39,8 @@ function atomicParts(value: Json | undefined, shape: Shape, path: string): reado
 
 /** The object with an apply configuration merged in. */
 export function withConfiguration(object: JsonObject, value: Value, { shape }: Form): JsonObject {
-  if (!(value instanceof StructValue)) throw new MutationFailure('the expression of an ApplyConfiguration must evaluate to an Object')
+  if (!(value instanceof StructValue))
+    throw new MutationFailure('the expression of an ApplyConfiguration must evaluate to an Object')
   const configuration = jsonOf(value)
   checkNames(value, configurationType.name)
   const faults = typeErrors(configuration, shape)
@@ -49,7 +50,9 @@ export function withConfiguration(object: JsonObject, value: Value, { shape }: F
   }
   const atomic = atomicParts(configuration, shape, '')
   if (atomic.length > 0) {
-    throw new MutationFailure(`error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomic.join(', ')}`)
+    throw new MutationFailure(
+      `error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomic.join(', ')}`,
+    )
   }
   return mergeApplied(object, configuration, shape)
 }
@@ -67,5 +70,7 @@ export function withJsonPatch(object: JsonObject, value: Value): JsonObject {
   if (outcome.operation?.isFailedTest === true) return object
   const failed = objectsIn({ patch }, 'patch')[outcome.operation?.at ?? -1]
   if (failed === undefined) throw new MutationFailure(`JSON Patch: ${outcome.message}`)
-  throw new MutationFailure(`JSON Patch: ${stringIn(failed, 'op')} operation does not apply: doc is missing path: "${stringIn(failed, 'path')}": missing value`)
+  throw new MutationFailure(
+    `JSON Patch: ${stringIn(failed, 'op')} operation does not apply: doc is missing path: "${stringIn(failed, 'path')}": missing value`,
+  )
 }

@@ -60,7 +60,13 @@ class Verdict {
       if (validationActions.includes('Warn')) this.#request.warn(`Validation failed for ${nameOf(bound)}: ${message}`)
       if (this.#isAudited || !validationActions.includes('Audit')) continue
       this.#isAudited = true
-      const noted = { message, policy: bound.policyName, binding: bound.bindingName, expressionIndex: index, validationActions }
+      const noted = {
+        message,
+        policy: bound.policyName,
+        binding: bound.bindingName,
+        expressionIndex: index,
+        validationActions,
+      }
       annotateAudit('validation.policy.admission.k8s.io/validation_failure', JSON.stringify([noted]))
     }
     for (const failure of failures) this.deny(nameOf(bound), failure)
@@ -81,7 +87,8 @@ class Verdict {
   }
 }
 
-const nameOf = ({ policyName, bindingName }: Bound): string => `ValidatingAdmissionPolicy '${policyName}' with binding '${bindingName}'`
+const nameOf = ({ policyName, bindingName }: Bound): string =>
+  `ValidatingAdmissionPolicy '${policyName}' with binding '${bindingName}'`
 
 /** Throws what a policy denies; says of what others only warn. */
 export async function askPolicies(request: AdmissionRequest, world: AdmissionWorld): Promise<void> {
@@ -103,10 +110,14 @@ export async function askPolicies(request: AdmissionRequest, world: AdmissionWor
 
 /** What cannot be told counts as a breach, unless the policy may fail. */
 async function findings(
-  bound: Bound, request: AdmissionRequest, world: AdmissionWorld, params: JsonObject | null, budget: Surroundings['budget'],
+  bound: Bound,
+  request: AdmissionRequest,
+  world: AdmissionWorld,
+  params: JsonObject | null,
+  budget: Surroundings['budget'],
 ): Promise<Findings> {
   try {
-    if (!await holds(objectsIn(bound.policy, 'spec', 'matchConditions'), request, world.rbac, params)) return nothing
+    if (!(await holds(objectsIn(bound.policy, 'spec', 'matchConditions'), request, world.rbac, params))) return nothing
     const evaluate = await evaluator(request, world.rbac)
     const around = surroundingsOf(bound, params, evaluate, budget)
     return { breaches: breachesOf(bound, evaluate, around), ...annotationsOf(bound, evaluate, around) }
@@ -126,7 +137,13 @@ function breachesOf({ policy, mayFail }: Bound, evaluate: Evaluate, around: Surr
       return mayFail ? [] : [{ index, message: failureOf(expression, error) }]
     }
     const message = computedMessage(validation, evaluate, around) || stringIn(validation, 'message').trim()
-    return [{ index, message: message || `failed expression: ${expression.trim()}`, reason: stringIn(validation, 'reason') || 'Invalid' }]
+    return [
+      {
+        index,
+        message: message || `failed expression: ${expression.trim()}`,
+        reason: stringIn(validation, 'reason') || 'Invalid',
+      },
+    ]
   })
 }
 
@@ -144,15 +161,21 @@ function computedMessage(validation: JsonObject, evaluate: Evaluate, around: Sur
   }
 }
 
-function annotationsOf({ policy, mayFail }: Bound, evaluate: Evaluate, around: Surroundings): Omit<Findings, 'breaches'> {
+function annotationsOf(
+  { policy, mayFail }: Bound,
+  evaluate: Evaluate,
+  around: Surroundings,
+): Omit<Findings, 'breaches'> {
   const annotations: (readonly [string, string])[] = []
   const failures: string[] = []
   for (const annotation of objectsIn(policy, 'spec', 'auditAnnotations')) {
     const expression = stringIn(annotation, 'valueExpression')
     try {
       const value = evaluate(expression, around) ?? ''
-      if (typeof value !== 'string') throw new TypeError(`its value is of type ${typeOfValue(value).name}, and neither a string nor null`)
-      if (value.trim() !== '') annotations.push([stringIn(annotation, 'key'), value.trim().slice(0, annotationLengthMost)])
+      if (typeof value !== 'string')
+        throw new TypeError(`its value is of type ${typeOfValue(value).name}, and neither a string nor null`)
+      if (value.trim() !== '')
+        annotations.push([stringIn(annotation, 'key'), value.trim().slice(0, annotationLengthMost)])
     } catch (error) {
       if (!mayFail) failures.push(failureOf(expression, error))
     }

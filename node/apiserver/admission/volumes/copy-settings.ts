@@ -6,8 +6,18 @@ import type { JsonObject } from '../../../objects/json.ts'
 import { onPeerLossAnnotation, ownProvisioner } from '../../../objects/volumes/classes.ts'
 import { bucketHolder, copiesNamespace, placeSecretOf } from '../../../objects/volumes/copies/names.ts'
 import {
-  bucketSetting, comeBackSetting, copiesLevel, copiesSetting, fencingSetting, hookContainerSetting, hookSetting,
-  oneLineSetting, settingNames, settingRefusal, settingsIn, type WrittenSettings,
+  bucketSetting,
+  comeBackSetting,
+  copiesLevel,
+  copiesSetting,
+  fencingSetting,
+  hookContainerSetting,
+  hookSetting,
+  oneLineSetting,
+  settingNames,
+  settingRefusal,
+  settingsIn,
+  type WrittenSettings,
 } from '../../../objects/volumes/copies/settings.ts'
 import { forbidden, invalid } from '../../status.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from '../types.ts'
@@ -24,27 +34,42 @@ interface Place {
 const claimPlace = (claim: JsonObject, path: string): Place => ({
   field: `${path}metadata.annotations`,
   said: textsIn(claim, 'metadata', 'annotations'),
-  storageClass: (world) => world.find('storage.k8s.io', 'storageclasses', '', stringIn(claim, 'spec', 'storageClassName')),
+  storageClass: (world) =>
+    world.find('storage.k8s.io', 'storageclasses', '', stringIn(claim, 'spec', 'storageClassName')),
 })
 
 const placesByKind: ReadonlyMap<string, (object: JsonObject) => readonly Place[]> = new Map([
   ['/persistentvolumeclaims', (claim: JsonObject) => [claimPlace(claim, '')]],
-  ['apps/statefulsets', (set: JsonObject) =>
-    objectsIn(set, 'spec', 'volumeClaimTemplates').map((claim, index) => claimPlace(claim, `spec.volumeClaimTemplates[${index}].`))],
-  ['storage.k8s.io/storageclasses', (storageClass: JsonObject) => [
-    { field: 'parameters', said: textsIn(storageClass, 'parameters'), storageClass: () => storageClass },
-    { field: 'metadata.annotations', said: textsIn(storageClass, 'metadata', 'annotations'), storageClass: () => storageClass },
-  ]],
+  [
+    'apps/statefulsets',
+    (set: JsonObject) =>
+      objectsIn(set, 'spec', 'volumeClaimTemplates').map((claim, index) =>
+        claimPlace(claim, `spec.volumeClaimTemplates[${index}].`),
+      ),
+  ],
+  [
+    'storage.k8s.io/storageclasses',
+    (storageClass: JsonObject) => [
+      { field: 'parameters', said: textsIn(storageClass, 'parameters'), storageClass: () => storageClass },
+      {
+        field: 'metadata.annotations',
+        said: textsIn(storageClass, 'metadata', 'annotations'),
+        storageClass: () => storageClass,
+      },
+    ],
+  ],
 ])
 
-const placesOf = ({ definition }: AdmissionRequest): ((object: JsonObject) => readonly Place[]) | undefined => placesByKind.get(`${definition.group}/${definition.resource}`)
+const placesOf = ({ definition }: AdmissionRequest): ((object: JsonObject) => readonly Place[]) | undefined =>
+  placesByKind.get(`${definition.group}/${definition.resource}`)
 
 /** Names that were most likely meant for a setting. */
 const isLikeSetting = (name: string): boolean => /^shoal\.dev\/(cop[yi]|come-?back|before-|fenc)/i.test(name)
 
 function refusalOf(name: string, text: string, world: AdmissionWorld): string | undefined {
   if (!settingNames.includes(name)) return `is no setting of copies, which are: ${settingNames.join(', ')}`
-  if (world.featureLevel() < copiesLevel) return 'volumes have copies only when all peers run a Shoal that can make them: see `shoal upgrade`'
+  if (world.featureLevel() < copiesLevel)
+    return 'volumes have copies only when all peers run a Shoal that can make them: see `shoal upgrade`'
   return settingRefusal(name, text)
 }
 
@@ -60,7 +85,8 @@ function leavingWarningOf(name: string, place: Place, world: AdmissionWorld): st
   const comesBack = (all[comeBackSetting] ?? 'never') !== 'never'
   const leaves = comesBack || all[onPeerLossAnnotation] === 'recreate'
   const isOverridden = all[oneLineSetting] === 'true'
-  if (name === fencingSetting && all[name] === 'false' && leaves) return 'has no effect on Pods that may start elsewhere'
+  if (name === fencingSetting && all[name] === 'false' && leaves)
+    return 'has no effect on Pods that may start elsewhere'
   if (name === oneLineSetting && isOverridden && !leaves) return `has no effect without ${comeBackSetting}`
   const asksToLeave = name === comeBackSetting ? comesBack : name === onPeerLossAnnotation && all[name] === 'recreate'
   return asksToLeave && !isOverridden ? oneLineWarningIn(world) : undefined
@@ -69,37 +95,70 @@ function leavingWarningOf(name: string, place: Place, world: AdmissionWorld): st
 function warningOf(name: string, { said, storageClass }: Place, world: AdmissionWorld): string | undefined {
   const found = storageClass(world)
   if (found === undefined || [fencingSetting, oneLineSetting, onPeerLossAnnotation].includes(name)) return undefined
-  if (stringIn(found, 'provisioner') !== ownProvisioner) return `has no effect: only volumes of ${ownProvisioner} have copies`
+  if (stringIn(found, 'provisioner') !== ownProvisioner)
+    return `has no effect: only volumes of ${ownProvisioner} have copies`
   const settings = settingsIn(textsIn(found, 'parameters'), textsIn(found, 'metadata', 'annotations'), said)
   // Backups and moves take copies of any volume, and run its hook.
   const needsCopies = ![copiesSetting, bucketSetting, hookSetting, hookContainerSetting].includes(name)
   if (settings === undefined && needsCopies) return `has no effect without ${copiesSetting} or ${bucketSetting}`
-  const lacksBucket = name === bucketSetting && settings?.toBucket === true && world.find('', 'secrets', copiesNamespace, placeSecretOf(bucketHolder) ?? '') === undefined
-  return lacksBucket ? 'has no effect until the cluster makes backups on a schedule: see `shoal backup --every`' : undefined
+  const lacksBucket =
+    name === bucketSetting &&
+    settings?.toBucket === true &&
+    world.find('', 'secrets', copiesNamespace, placeSecretOf(bucketHolder) ?? '') === undefined
+  return lacksBucket
+    ? 'has no effect until the cluster makes backups on a schedule: see `shoal backup --every`'
+    : undefined
 }
 
 /** A hook is a command in somebody's Pod. */
 function mayExec({ user, namespace }: AdmissionRequest, world: AdmissionWorld): boolean {
-  return authorize(user, { kind: 'resource', verb: 'create', group: '', resource: 'pods', subresource: 'exec', namespace, name: '' }, world.rbac).allowed
+  return authorize(
+    user,
+    { kind: 'resource', verb: 'create', group: '', resource: 'pods', subresource: 'exec', namespace, name: '' },
+    world.rbac,
+  ).allowed
 }
 
 export const copySettings: AdmissionPlugin = {
   name: 'CopySettings',
   // A write to the status may change annotations too.
-  handles: (request) => (request.operation === 'create' || request.operation === 'update') && ['', 'status'].includes(request.subresource) && placesOf(request) !== undefined,
+  handles: (request) =>
+    (request.operation === 'create' || request.operation === 'update') &&
+    ['', 'status'].includes(request.subresource) &&
+    placesOf(request) !== undefined,
   admit: (request, world) => {
     const { definition, name: objectName, object, old, warn } = request
-    const before = old === undefined ? [] : placesOf(request)?.(old) ?? []
-    const written = (placesOf(request)?.(object) ?? []).flatMap((place, index) => Object.entries(place.said)
-      .filter(([name, text]) => (isLikeSetting(name) || name === onPeerLossAnnotation) && before[index]?.said[name] !== text)
-      .map(([name, text = '']) => ({ place, name, text, field: `${place.field}[${name}]` })))
+    const before = old === undefined ? [] : (placesOf(request)?.(old) ?? [])
+    const written = (placesOf(request)?.(object) ?? []).flatMap((place, index) =>
+      Object.entries(place.said)
+        .filter(
+          ([name, text]) =>
+            (isLikeSetting(name) || name === onPeerLossAnnotation) && before[index]?.said[name] !== text,
+        )
+        .map(([name, text = '']) => ({ place, name, text, field: `${place.field}[${name}]` })),
+    )
     const causes = written.flatMap(({ name, text, field }) => {
       const why = isLikeSetting(name) ? refusalOf(name, text, world) : undefined
-      return why === undefined ? [] : [{ type: 'FieldValueInvalid' as const, field, detail: `Invalid value: ${JSON.stringify(text.slice(0, 100))}: ${why}` }]
+      return why === undefined
+        ? []
+        : [
+            {
+              type: 'FieldValueInvalid' as const,
+              field,
+              detail: `Invalid value: ${JSON.stringify(text.slice(0, 100))}: ${why}`,
+            },
+          ]
     })
     if (causes.length > 0) throw invalid(definition, objectName, causes)
-    const setsHook = definition.resource === 'persistentvolumeclaims' && written.some(({ name }) => name === hookSetting || name === hookContainerSetting)
-    if (setsHook && !mayExec(request, world)) throw forbidden(definition, objectName, `${hookSetting} runs a command in Pods, which needs the right to create pods/exec`)
+    const setsHook =
+      definition.resource === 'persistentvolumeclaims' &&
+      written.some(({ name }) => name === hookSetting || name === hookContainerSetting)
+    if (setsHook && !mayExec(request, world))
+      throw forbidden(
+        definition,
+        objectName,
+        `${hookSetting} runs a command in Pods, which needs the right to create pods/exec`,
+      )
     for (const { place, name, field } of written) {
       const why = warningOf(name, place, world) ?? leavingWarningOf(name, place, world)
       if (why !== undefined) warn(`${field} ${why}`)

@@ -18,24 +18,34 @@ function ownAnnotations(volume: JsonObject): readonly string[] {
   const isFromCopy = isWaiting && has(fillAnnotation)
   // When a volume takes another's place, its controller says that it is complete.
   const mayComplete = (isWaiting && has(copyOf)) || (isFromCopy && !has(replaces))
-  return [...(has(assignmentAnnotation) ? [recordAnnotation] : []), ...(isFromCopy ? [filling] : []), ...(mayComplete ? [copiedAt] : [])]
+  return [
+    ...(has(assignmentAnnotation) ? [recordAnnotation] : []),
+    ...(isFromCopy ? [filling] : []),
+    ...(mayComplete ? [copiedAt] : []),
+  ]
 }
 
 /** Whether a guest may make `volume` of `old`. */
 export function isGuestsToWrite(volume: JsonObject, old: JsonObject): boolean {
   const own = ownAnnotations(old)
   const without = Object.fromEntries(own.map((name) => [name, undefined]))
-  const rest = (one: JsonObject): JsonObject => withFields(one, {
-    metadata: withFields(objectIn(one, 'metadata'), {
-      resourceVersion: undefined,
-      managedFields: undefined,
-      finalizers: undefined,
-      annotations: withFields(objectIn(one, 'metadata', 'annotations'), without),
-    }),
-  })
+  const rest = (one: JsonObject): JsonObject =>
+    withFields(one, {
+      metadata: withFields(objectIn(one, 'metadata'), {
+        resourceVersion: undefined,
+        managedFields: undefined,
+        finalizers: undefined,
+        annotations: withFields(objectIn(one, 'metadata', 'annotations'), without),
+      }),
+    })
   const finalizers = stringsIn(volume, 'metadata', 'finalizers')
   const before = stringsIn(old, 'metadata', 'finalizers')
-  const isFolderGone = isTerminating(old) && isEqual(finalizers, before.filter((one) => one !== folderFinalizer))
+  const isFolderGone =
+    isTerminating(old) &&
+    isEqual(
+      finalizers,
+      before.filter((one) => one !== folderFinalizer),
+    )
   const isReport = own.length > 0 && isEqual(finalizers, before)
   return isEqual(rest(volume), rest(old)) && (isFolderGone || isReport)
 }

@@ -15,8 +15,10 @@ export function textsIn(object: JsonObject | undefined, ...path: readonly string
 
 /** As much of a stored Node as says where it stands. */
 function nodeOf(stored: JsonObject): Node {
-  const addresses = objectsIn(stored, 'status', 'addresses')
-    .map((one) => ({ type: stringIn(one, 'type'), address: stringIn(one, 'address') }))
+  const addresses = objectsIn(stored, 'status', 'addresses').map((one) => ({
+    type: stringIn(one, 'type'),
+    address: stringIn(one, 'address'),
+  }))
   const metadata = {
     name: stringIn(stored, 'metadata', 'name'),
     labels: textsIn(stored, 'metadata', 'labels'),

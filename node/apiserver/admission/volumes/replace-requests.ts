@@ -11,18 +11,33 @@ import type { AdmissionPlugin } from '../types.ts'
 export const replaceRequests: AdmissionPlugin = {
   name: 'ReplaceRequests',
   handles: ({ operation, definition, subresource }) =>
-    operation === 'update' && subresource === '' && definition.group === '' && definition.resource === 'persistentvolumeclaims',
+    operation === 'update' &&
+    subresource === '' &&
+    definition.group === '' &&
+    definition.resource === 'persistentvolumeclaims',
   admit: ({ definition, name, object, old, warn }, world) => {
-    const said = (claim: JsonObject | undefined, annotation: string): string => stringIn(objectIn(claim, 'metadata', 'annotations'), annotation)
+    const said = (claim: JsonObject | undefined, annotation: string): string =>
+      stringIn(objectIn(claim, 'metadata', 'annotations'), annotation)
     const [had, volume] = [stringIn(old, 'spec', 'volumeName'), stringIn(object, 'spec', 'volumeName')]
     if (had !== '' && volume !== had && said(old, replaceVolume) === had) {
       const owner = stringIn(world.find('', 'persistentvolumes', '', volume), 'spec', 'claimRef', 'uid')
-      if (owner !== stringIn(old, 'metadata', 'uid')) throw forbidden(definition, name, `there is no volume "${volume}" that was made for this claim`)
+      if (owner !== stringIn(old, 'metadata', 'uid'))
+        throw forbidden(definition, name, `there is no volume "${volume}" that was made for this claim`)
     }
-    const written = [replaceVolume, replaceWith, replaceOn].find((one) => said(object, one) !== '' && said(object, one) !== said(old, one))
+    const written = [replaceVolume, replaceWith, replaceOn].find(
+      (one) => said(object, one) !== '' && said(object, one) !== said(old, one),
+    )
     if (written === undefined) return object
-    if (world.featureLevel() < copiesLevel) throw forbidden(definition, name, 'a claim gets another volume only when all peers run a Shoal that can do that: see `shoal upgrade`')
-    const why = volume === '' ? 'the claim has no volume yet' : `${replaceVolume} must name the volume that the claim has, ${volume}`
+    if (world.featureLevel() < copiesLevel)
+      throw forbidden(
+        definition,
+        name,
+        'a claim gets another volume only when all peers run a Shoal that can do that: see `shoal upgrade`',
+      )
+    const why =
+      volume === ''
+        ? 'the claim has no volume yet'
+        : `${replaceVolume} must name the volume that the claim has, ${volume}`
     if (volume === '' || said(object, replaceVolume) !== volume) warn(noEffect(`metadata.annotations[${written}]`, why))
     return object
   },

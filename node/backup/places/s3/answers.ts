@@ -35,12 +35,15 @@ export interface Page extends Listing {
 /** Reads a `ListBucketResult`. Throws SHOAL_BACKUP_PLACE_REFUSED if more is to come and cannot be asked for. */
 export function pageIn(result: XmlElement): Page {
   const files = childrenOf(result, 'Contents').map((file) => ({
-    name: textIn(file, 'Key'), sizeBytes: Number(textIn(file, 'Size')), savedMs: Date.parse(textIn(file, 'LastModified')),
+    name: textIn(file, 'Key'),
+    sizeBytes: Number(textIn(file, 'Size')),
+    savedMs: Date.parse(textIn(file, 'LastModified')),
   }))
   const folders = childrenOf(result, 'CommonPrefixes').map((folder) => textIn(folder, 'Prefix'))
   if (textIn(result, 'IsTruncated') !== 'true') return { files, folders, next: undefined }
   const next = textIn(result, 'NextContinuationToken')
-  if (next === '') throw placeRefused.make({ reason: 'the server lists only some of the files', code: '', isPassing: false })
+  if (next === '')
+    throw placeRefused.make({ reason: 'the server lists only some of the files', code: '', isPassing: false })
   return { files, folders, next }
 }
 
@@ -53,7 +56,10 @@ export function completion(tags: readonly string[]): string {
 
 const meanings = new Map([
   ['SignatureDoesNotMatch', 'the keys do not open it: the secret key is wrong'],
-  ['InvalidAccessKeyId', 'the keys do not open it: the server does not know the access key, or its session token is missing'],
+  [
+    'InvalidAccessKeyId',
+    'the keys do not open it: the server does not know the access key, or its session token is missing',
+  ],
   ['InvalidToken', 'the keys do not open it: the session token is wrong'],
   ['ExpiredToken', 'the session of the keys has ended, and new ones are needed'],
   ['AccessDenied', 'the keys do not open it for this, or a rule of the bucket forbids it'],
@@ -64,7 +70,14 @@ const meanings = new Map([
 ])
 
 /** Codes of what may go well the next time, whatever their status. */
-const passing = new Set(['InternalError', 'ServiceUnavailable', 'SlowDown', 'RequestTimeout', 'BadDigest', 'XAmzContentSHA256Mismatch'])
+const passing = new Set([
+  'InternalError',
+  'ServiceUnavailable',
+  'SlowDown',
+  'RequestTimeout',
+  'BadDigest',
+  'XAmzContentSHA256Mismatch',
+])
 const insufficientStorage = 507
 const messageMostChars = 200
 
@@ -79,8 +92,10 @@ export interface Unwanted {
 function meaningOf({ status, root, otherRegion }: Unwanted, code: string): string {
   const known = meanings.get(code)
   if (known !== undefined) return known
-  if (otherRegion !== undefined) return `the bucket is in the region ${otherRegion}: add ?region=${otherRegion} to its address`
-  if (root?.name === 'Error') return `the server refuses: ${textIn(root, 'Message').slice(0, messageMostChars) || 'it names no cause'}`
+  if (otherRegion !== undefined)
+    return `the bucket is in the region ${otherRegion}: add ?region=${otherRegion} to its address`
+  if (root?.name === 'Error')
+    return `the server refuses: ${textIn(root, 'Message').slice(0, messageMostChars) || 'it names no cause'}`
   return status < 300 ? 'the answer is cut off, or not that of a bucket' : 'the answer is not that of a bucket'
 }
 

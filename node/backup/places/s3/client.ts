@@ -7,7 +7,14 @@ import { retryWaitMs } from '../../../base/back-off.ts'
 import { ShoalError } from '../../../base/errors.ts'
 import { askOutside } from '../../../platform/outside/requests.ts'
 import { placeRefused } from '../../errors.ts'
-import { answerMostBytes, bucketAttempts, bucketPauseMs, bucketSilenceMs, skewLeastMs, uploadLeastBytesPerMs } from '../../limits.ts'
+import {
+  answerMostBytes,
+  bucketAttempts,
+  bucketPauseMs,
+  bucketSilenceMs,
+  skewLeastMs,
+  uploadLeastBytesPerMs,
+} from '../../limits.ts'
 import type { BucketAccess } from '../access.ts'
 import { refusalOf, rootOf, textIn } from './answers.ts'
 import { type BucketRequest, digestsOf, sign } from './signing.ts'
@@ -105,14 +112,16 @@ export class BucketClient {
 }
 
 /** Whatever is not Shoal's own verdict is trouble on the line. */
-const isPassing = (error: unknown): boolean => (placeRefused.is(error) ? error.details.isPassing : !(error instanceof ShoalError))
+const isPassing = (error: unknown): boolean =>
+  placeRefused.is(error) ? error.details.isPassing : !(error instanceof ShoalError)
 
 async function textOf(answer: AsyncIterable<Buffer>): Promise<string> {
   const chunks: Buffer[] = []
   let sizeBytes = 0
   for await (const chunk of answer) {
     sizeBytes += chunk.length
-    if (sizeBytes > answerMostBytes) throw placeRefused.make({ reason: 'the answer is too long to be that of a bucket', code: '', isPassing: false })
+    if (sizeBytes > answerMostBytes)
+      throw placeRefused.make({ reason: 'the answer is too long to be that of a bucket', code: '', isPassing: false })
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

@@ -24,17 +24,23 @@ export class BucketFiles {
     const first = (await parts.next()).value ?? new Uint8Array()
     const second = (await parts.next()).value
     if (second !== undefined) return this.#putParts(key, [first, second], parts)
-    return await this.#client.send({ method: 'PUT', key, body: first }) !== ''
+    return (await this.#client.send({ method: 'PUT', key, body: first })) !== ''
   }
 
   /** The bucket shows nothing of the parts before the end. */
   async #putParts(key: string, first: readonly Uint8Array[], rest: AsyncIterable<Uint8Array>): Promise<boolean> {
-    const begun = await this.#client.ask({ method: 'POST', key, query: { uploads: '' } }, 'InitiateMultipartUploadResult')
+    const begun = await this.#client.ask(
+      { method: 'POST', key, query: { uploads: '' } },
+      'InitiateMultipartUploadResult',
+    )
     const uploadId = textIn(begun, 'UploadId')
     const tags: string[] = []
     const putPart = async (body: Uint8Array): Promise<void> => {
-      if (tags.length === partsMost) throw refused(`a bucket takes no file that is longer than ${partsMost * partBytes / 2 ** 30} GiB`)
-      tags.push(await this.#client.send({ method: 'PUT', key, query: { partNumber: String(tags.length + 1), uploadId }, body }))
+      if (tags.length === partsMost)
+        throw refused(`a bucket takes no file that is longer than ${(partsMost * partBytes) / 2 ** 30} GiB`)
+      tags.push(
+        await this.#client.send({ method: 'PUT', key, query: { partNumber: String(tags.length + 1), uploadId }, body }),
+      )
     }
     try {
       for (const part of first) await putPart(part)
@@ -49,7 +55,10 @@ export class BucketFiles {
 
   async #complete(key: string, uploadId: string, tags: readonly string[]): Promise<boolean> {
     try {
-      const result = await this.#client.ask({ method: 'POST', key, query: { uploadId }, body: Buffer.from(completion(tags)) }, 'CompleteMultipartUploadResult')
+      const result = await this.#client.ask(
+        { method: 'POST', key, query: { uploadId }, body: Buffer.from(completion(tags)) },
+        'CompleteMultipartUploadResult',
+      )
       return textIn(result, 'ETag') !== ''
     } catch (error) {
       // So says the second attempt if the first one went well and its answer was lost.
@@ -74,7 +83,9 @@ export class BucketFiles {
     let token: string | undefined
     do {
       const more = token === undefined ? {} : { 'continuation-token': token }
-      const page = pageIn(await this.#client.ask({ method: 'GET', key: '', query: { ...query, ...more } }, 'ListBucketResult'))
+      const page = pageIn(
+        await this.#client.ask({ method: 'GET', key: '', query: { ...query, ...more } }, 'ListBucketResult'),
+      )
       if (pages.some(({ next }) => next === page.next)) throw refused('the server lists the same files again and again')
       pages.push(page)
       token = page.next

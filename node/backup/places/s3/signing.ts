@@ -28,16 +28,30 @@ function urlOf(endpoint: string, { key, query = {} }: BucketRequest): URL {
 
 /** The headers by which a server notices a body that was changed on its way. */
 export const digestsOf = (body: Uint8Array | undefined): Texts =>
-  (body === undefined ? { 'x-amz-content-sha256': hash('sha256', '') } : { 'x-amz-content-sha256': hash('sha256', body), 'content-md5': hash('md5', body, 'base64') })
+  body === undefined
+    ? { 'x-amz-content-sha256': hash('sha256', '') }
+    : { 'x-amz-content-sha256': hash('sha256', body), 'content-md5': hash('md5', body, 'base64') }
 
 /** Where the request goes, and all its headers. Those of `request` include the digests. */
-export async function sign(access: BucketAccess, request: BucketRequest, wallMs: number): Promise<{ readonly url: URL; readonly headers: Texts }> {
+export async function sign(
+  access: BucketAccess,
+  request: BucketRequest,
+  wallMs: number,
+): Promise<{ readonly url: URL; readonly headers: Texts }> {
   const { endpoint, region, accessKeyId, secretAccessKey, sessionToken } = access
   const url = urlOf(endpoint, request)
   const datetime = new Date(wallMs).toISOString().replaceAll(/[:-]|\.\d{3}/g, '')
   const signer = new AwsV4Signer({
-    method: request.method, url: url.href, headers: request.headers ?? {}, allHeaders: true,
-    service: 's3', region, datetime, accessKeyId, secretAccessKey, ...(sessionToken === undefined ? {} : { sessionToken }),
+    method: request.method,
+    url: url.href,
+    headers: request.headers ?? {},
+    allHeaders: true,
+    service: 's3',
+    region,
+    datetime,
+    accessKeyId,
+    secretAccessKey,
+    ...(sessionToken === undefined ? {} : { sessionToken }),
   })
   return { url, headers: Object.fromEntries((await signer.sign()).headers) }
 }

@@ -20,7 +20,8 @@ export async function awaitData(context: CliContext, flags: Flags, claims: reado
   const awaited = new Set(claims)
   const startMs = performance.now()
   let isWell = true
-  if (awaited.size > 0) context.out('The volumes are being filled, and their Pods wait for that. It goes on if you end this command.')
+  if (awaited.size > 0)
+    context.out('The volumes are being filled, and their Pods wait for that. It goes on if you end this command.')
   while (awaited.size > 0) {
     const filling = await askDaemon<readonly FillingVolume[]>(context, flags, { path: '/restore/volumes' })
     for (const claim of awaited) {

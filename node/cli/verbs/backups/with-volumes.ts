@@ -12,27 +12,50 @@ import type { CliContext, Flags } from '../../verb.ts'
 const silenceMs = 24 * 3_600_000
 
 /** What the backup has, and what it lacks. */
-export function describeWithVolumes({ name, sizeBytes, objects, newest, volumes, lacks }: SavedReport, to: string): readonly string[] {
+export function describeWithVolumes(
+  { name, sizeBytes, objects, newest, volumes, lacks }: SavedReport,
+  to: string,
+): readonly string[] {
   return [
     `${objects} ${objects === 1 ? 'object' : 'objects'} as of ${newest} are in ${name} in ${to} (${sizeText(sizeBytes)})`,
     ...volumes.map((volume) => `  with the data of ${volume.claim} as of ${volume.at} (${sizeText(volume.sizeBytes)})`),
     ...lacks.map((lack) => `  WITHOUT the data of ${lack}`),
-    ...(volumes.length + lacks.length === 0 ? ['No claim has a volume of local-path, so there is no data to save.'] : []),
-    lacks.length === 0 ? 'It opens in any cluster, and only by its passphrase.' : `The backup is not whole: it lacks ${lacks.length} of ${volumes.length + lacks.length} volumes.`,
+    ...(volumes.length + lacks.length === 0
+      ? ['No claim has a volume of local-path, so there is no data to save.']
+      : []),
+    lacks.length === 0
+      ? 'It opens in any cluster, and only by its passphrase.'
+      : `The backup is not whole: it lacks ${lacks.length} of ${volumes.length + lacks.length} volumes.`,
   ]
 }
 
 /** Throws SHOAL_BAD_ARGUMENT unless the target is a folder or a bucket. */
 export async function checkHoldsVolumes(target: string): Promise<void> {
-  const isPlace = isBucket(target) ? !isBackupName(target.split('?')[0] ?? '') : target !== '-' && await isFolder(target)
-  if (!isPlace) throw badArgument.make({ argument: target, expected: 'a folder that exists or a bucket with --volumes: their data lies beside the file' })
+  const isPlace = isBucket(target)
+    ? !isBackupName(target.split('?')[0] ?? '')
+    : target !== '-' && (await isFolder(target))
+  if (!isPlace)
+    throw badArgument.make({
+      argument: target,
+      expected: 'a folder that exists or a bucket with --volumes: their data lies beside the file',
+    })
 }
 
 /** Makes the backup; answers the command's exit status. */
-export async function backUpWithVolumes(context: CliContext, flags: Flags, target: string, passphrase: string | undefined): Promise<number> {
+export async function backUpWithVolumes(
+  context: CliContext,
+  flags: Flags,
+  target: string,
+  passphrase: string | undefined,
+): Promise<number> {
   const fields = await placeFields(context, target)
   const body = { fields, passphrase, keys: flags['keys'] === true }
-  const report = await askDaemon<SavedReport>(context, flags, { method: 'POST', path: '/backup/volumes', body, timeoutMs: silenceMs })
+  const report = await askDaemon<SavedReport>(context, flags, {
+    method: 'POST',
+    path: '/backup/volumes',
+    body,
+    timeoutMs: silenceMs,
+  })
   for (const line of describeWithVolumes(report, fields.to)) context.out(line)
   return report.lacks.length === 0 ? 0 : 1
 }

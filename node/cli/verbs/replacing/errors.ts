@@ -3,8 +3,12 @@ import { defineError } from '../../../base/errors.ts'
 
 export const noSuchCopy = defineError<{ claim: string; source: string | undefined }>({
   code: 'SHOAL_NO_SUCH_COPY',
-  message: ({ claim, source }) => (source === undefined ? `the volume of ${claim} has no copy that is whole` : `${source} is neither a copy of ${claim} nor a volume that it has set aside`),
-  remedy: 'Nothing was changed. `shoal volume copies` shows what there is. Without a copy, wait for the peer, or begin empty: `shoal volume abandon`.',
+  message: ({ claim, source }) =>
+    source === undefined
+      ? `the volume of ${claim} has no copy that is whole`
+      : `${source} is neither a copy of ${claim} nor a volume that it has set aside`,
+  remedy:
+    'Nothing was changed. `shoal volume copies` shows what there is. Without a copy, wait for the peer, or begin empty: `shoal volume abandon`.',
 })
 
 export const volumeNotReplaced = defineError<{ reasons: readonly string[] }>({
@@ -15,6 +19,8 @@ export const volumeNotReplaced = defineError<{ reasons: readonly string[] }>({
 
 export const volumesStay = defineError<{ reasons: readonly string[] }>({
   code: 'SHOAL_VOLUMES_STAY',
-  message: ({ reasons }) => `the peer stays in the cluster, for some of its volumes have not moved; with --force it goes without them:\n${reasons.join('\n')}`,
-  remedy: 'Remove the cause, and run the command again. Volumes that a peer takes with it are out of reach of all Pods.',
+  message: ({ reasons }) =>
+    `the peer stays in the cluster, for some of its volumes have not moved; with --force it goes without them:\n${reasons.join('\n')}`,
+  remedy:
+    'Remove the cause, and run the command again. Volumes that a peer takes with it are out of reach of all Pods.',
 })

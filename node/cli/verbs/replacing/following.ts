@@ -42,7 +42,10 @@ export interface Wish {
 
 /** Asks for other volumes, and resolves when the claims have them. Throws volumeNotReplaced. */
 export async function replaceVolumes(context: CliContext, flags: Flags, wishes: readonly Wish[]): Promise<void> {
-  for (const { report: { claim, volume }, source } of wishes) {
+  for (const {
+    report: { claim, volume },
+    source,
+  } of wishes) {
     const body = { claim: keyOf(claim), volume: volume.metadata.name, source, peer: flags['to'] }
     await askDaemon(context, flags, { method: 'POST', path: '/volumes/replace', body })
   }
@@ -50,35 +53,49 @@ export async function replaceVolumes(context: CliContext, flags: Flags, wishes: 
   const look = async ({ report: before }: Wish) => {
     const { claim } = await reportOf(context, flags, keyOf(before.claim))
     const progress = progressOf(claim)
-    const state = claim.spec?.volumeName === before.volume.metadata.name ? (requestOf(claim) === undefined ? 'failed' : 'running') : 'done'
-    const message = state === 'failed' && progress?.state !== 'failed' ? 'The request was withdrawn.' : progress?.message ?? 'asked; it goes on if this command is interrupted'
+    const state =
+      claim.spec?.volumeName === before.volume.metadata.name
+        ? requestOf(claim) === undefined
+          ? 'failed'
+          : 'running'
+        : 'done'
+    const message =
+      state === 'failed' && progress?.state !== 'failed'
+        ? 'The request was withdrawn.'
+        : (progress?.message ?? 'asked; it goes on if this command is interrupted')
     return { state, line: `${keyOf(claim)}: ${message}` }
   }
-  const reasons = await poll(async () => {
-    const all = await Promise.all(wishes.map(look))
-    say(all.filter(({ state }) => state !== 'failed').map(({ line }) => line))
-    return all.some(({ state }) => state === 'running') ? undefined : all.filter(({ state }) => state === 'failed').map(({ line }) => line)
-  }, patiently) ?? []
+  const reasons =
+    (await poll(async () => {
+      const all = await Promise.all(wishes.map(look))
+      say(all.filter(({ state }) => state !== 'failed').map(({ line }) => line))
+      return all.some(({ state }) => state === 'running')
+        ? undefined
+        : all.filter(({ state }) => state === 'failed').map(({ line }) => line)
+    }, patiently)) ?? []
   if (reasons.length > 0) throw volumeNotReplaced.make({ reasons })
 }
 
 /** Moves the volumes off the peer that is asked. Throws volumesStay. */
 export async function moveVolumesOff(context: CliContext, flags: Flags): Promise<void> {
   const say = news(context)
-  const ask = (begins: boolean): Promise<MovesReport> => askDaemon<MovesReport>(context, flags, { method: 'POST', path: '/volumes/move-off', body: { begins } })
+  const ask = (begins: boolean): Promise<MovesReport> =>
+    askDaemon<MovesReport>(context, flags, { method: 'POST', path: '/volumes/move-off', body: { begins } })
   const first = await ask(true).catch((error: unknown) => {
     if (isOfOlderDaemon(error)) return undefined
     throw error
   })
   if (first === undefined || first.moving.length === 0) return
   say(first.moving)
-  const reasons = await poll(async () => {
-    const { moving, failed } = await ask(false)
-    say(moving)
-    return moving.length > 0 ? undefined : failed
-  }, patiently) ?? []
+  const reasons =
+    (await poll(async () => {
+      const { moving, failed } = await ask(false)
+      say(moving)
+      return moving.length > 0 ? undefined : failed
+    }, patiently)) ?? []
   if (reasons.length > 0) throw volumesStay.make({ reasons })
 }
 
 /** It moves nothing, and refuses to leave with volumes. */
-const isOfOlderDaemon = (error: unknown): boolean => requestRefused.is(error) && error.message.includes('does not know POST /volumes/move-off')
+const isOfOlderDaemon = (error: unknown): boolean =>
+  requestRefused.is(error) && error.message.includes('does not know POST /volumes/move-off')

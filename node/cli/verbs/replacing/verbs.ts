@@ -2,7 +2,14 @@
 // cluster's controllers do it.
 import { keyOf } from '../../../client/object-cache.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
-import { type Choice, choiceOf, choiceWords, claimInstants, setAsideAt, setAsideOf } from '../../../objects/volumes/replacing/choices.ts'
+import {
+  type Choice,
+  choiceOf,
+  choiceWords,
+  claimInstants,
+  setAsideAt,
+  setAsideOf,
+} from '../../../objects/volumes/replacing/choices.ts'
 import type { ClaimReport, SetAsideSummary } from '../../../objects/volumes/replacing/reports.ts'
 import { current, newest } from '../../../objects/volumes/replacing/request.ts'
 import { confirmed } from '../../confirming.ts'
@@ -12,11 +19,19 @@ import { noSuchCopy } from './errors.ts'
 import { checkClaim, replaceVolumes, reportOf, type Wish } from './following.ts'
 import { claimWords, describeCopies, peerWords, podWarnings } from './words.ts'
 
-const toFlag = ['--to <peer>', 'the peer that gets the volume (default: one that fits its Pods, if possible one with a copy)'] as const
+const toFlag = [
+  '--to <peer>',
+  'the peer that gets the volume (default: one that fits its Pods, if possible one with a copy)',
+] as const
 const yesFlag = ['--yes', 'do not ask'] as const
 
 /** Says this, and answers whether the person agrees. */
-async function agrees(context: CliContext, flags: Flags, lines: readonly string[], { command, word }: { readonly command: string; readonly word: string }): Promise<boolean> {
+async function agrees(
+  context: CliContext,
+  flags: Flags,
+  lines: readonly string[],
+  { command, word }: { readonly command: string; readonly word: string },
+): Promise<boolean> {
   for (const line of lines) context.out(line)
   const isAgreed = await confirmed(flags, command, word)
   if (!isAgreed) context.out('Nothing was done.')
@@ -27,7 +42,10 @@ const siblingsOf = (context: CliContext, flags: Flags, { siblings }: ClaimReport
   Promise.all(siblings.map((claim) => reportOf(context, flags, claim)))
 
 /** The very copy that was shown, also if a newer one comes meanwhile. */
-const wishOf = (report: ClaimReport, choice: Choice): Wish => ({ report, source: choice.kind === 'copy' ? choice.instant.id : choice.volume.metadata.name ?? '' })
+const wishOf = (report: ClaimReport, choice: Choice): Wish => ({
+  report,
+  source: choice.kind === 'copy' ? choice.instant.id : (choice.volume.metadata.name ?? ''),
+})
 
 const volumeCopiesVerb: Verb = {
   usage: 'volume copies <claim>',
@@ -36,10 +54,25 @@ const volumeCopiesVerb: Verb = {
   examples: ['shoal volume copies default/data-db-0'],
   run: async (context, [claim = ''], flags) => {
     const report = await reportOf(context, flags, claim)
-    const copies = claimInstants(report.claim, report.volumes)
-      .map(({ id, at, bytes, volume, isDamaged, copies: all }) => ({ id, at, bytes, volume, isDamaged, holders: all.map(({ holder }) => holder) }))
-    const setAside = setAsideOf(report.claim, report.volumes).map((one) => ({ volume: one.metadata.name, peer: homeOf(one), since: setAsideAt(one) }))
-    for (const line of flags['json'] === true ? [JSON.stringify({ copies, setAside }, null, 2)] : describeCopies(report)) context.out(line)
+    const copies = claimInstants(report.claim, report.volumes).map(
+      ({ id, at, bytes, volume, isDamaged, copies: all }) => ({
+        id,
+        at,
+        bytes,
+        volume,
+        isDamaged,
+        holders: all.map(({ holder }) => holder),
+      }),
+    )
+    const setAside = setAsideOf(report.claim, report.volumes).map((one) => ({
+      volume: one.metadata.name,
+      peer: homeOf(one),
+      since: setAsideAt(one),
+    }))
+    for (const line of flags['json'] === true
+      ? [JSON.stringify({ copies, setAside }, null, 2)]
+      : describeCopies(report))
+      context.out(line)
     return 0
   },
 }
@@ -47,27 +80,40 @@ const volumeCopiesVerb: Verb = {
 const volumeRecoverVerb: Verb = {
   usage: 'volume recover <claim>',
   summary: 'start a claim from its newest copy, or a chosen one; the volume that it has is set aside',
-  flags: [['--from <name>', 'a copy, or a volume that is set aside, as `shoal volume copies` names them'], toFlag, yesFlag, ...targetFlags],
+  flags: [
+    ['--from <name>', 'a copy, or a volume that is set aside, as `shoal volume copies` names them'],
+    toFlag,
+    yesFlag,
+    ...targetFlags,
+  ],
   examples: ['shoal volume recover default/data-db-0', 'shoal volume recover default/data-db-0 --from 3f9a1c07b2de'],
   run: async (context, [claim = ''], flags) => {
     const report = await reportOf(context, flags, claim)
     const from = typeof flags['from'] === 'string' ? flags['from'] : undefined
     const choice = choiceOf(report.claim, report.volumes, from ?? newest)
     if (choice === undefined) throw noSuchCopy.make({ claim, source: from })
-    const lines = [claimWords(report), ...choiceWords(choice, report.volume, report.nowMs, report.peerState !== 'alive'), ...podWarnings([report])]
+    const lines = [
+      claimWords(report),
+      ...choiceWords(choice, report.volume, report.nowMs, report.peerState !== 'alive'),
+      ...podWarnings([report]),
+    ]
     const wishes = [wishOf(report, choice)]
     // Its Pod cannot start while another of its claims waits for the same peer.
     for (const sibling of report.peerState === 'alive' ? [] : await siblingsOf(context, flags, report)) {
       const its = choiceOf(sibling.claim, sibling.volumes, newest)
       const key = keyOf(sibling.claim)
-      if (its === undefined) lines.push(`Its Pod also needs ${key}, which has no copy. To begin that empty: shoal volume abandon ${key}`)
+      if (its === undefined)
+        lines.push(`Its Pod also needs ${key}, which has no copy. To begin that empty: shoal volume abandon ${key}`)
       else if (from !== undefined) lines.push(`Its Pod also needs ${key}. Afterwards: shoal volume recover ${key}`)
       else {
-        lines.push(`Its Pod also needs ${key}, which comes back too.`, ...choiceWords(its, sibling.volume, sibling.nowMs))
+        lines.push(
+          `Its Pod also needs ${key}, which comes back too.`,
+          ...choiceWords(its, sibling.volume, sibling.nowMs),
+        )
         wishes.push(wishOf(sibling, its))
       }
     }
-    if (!await agrees(context, flags, lines, { command: 'volume recover', word: claim })) return 1
+    if (!(await agrees(context, flags, lines, { command: 'volume recover', word: claim }))) return 1
     await replaceVolumes(context, flags, wishes)
     return 0
   },
@@ -80,11 +126,16 @@ const volumeMoveVerb: Verb = {
   examples: ['shoal volume move default/data-db-0', 'shoal volume move default/data-db-0 --to beta'],
   run: async (context, [claim = ''], flags) => {
     const report = await reportOf(context, flags, claim)
-    const reports = [report, ...await siblingsOf(context, flags, report)]
+    const reports = [report, ...(await siblingsOf(context, flags, report))]
     for (const one of reports) context.out(claimWords(one))
     const warnings = podWarnings(reports)
-    if (warnings.length > 0 && !await agrees(context, flags, warnings, { command: 'volume move', word: claim })) return 1
-    await replaceVolumes(context, flags, reports.map((one) => ({ report: one, source: current })))
+    if (warnings.length > 0 && !(await agrees(context, flags, warnings, { command: 'volume move', word: claim })))
+      return 1
+    await replaceVolumes(
+      context,
+      flags,
+      reports.map((one) => ({ report: one, source: current })),
+    )
     return 0
   },
 }
@@ -96,7 +147,11 @@ const volumeCancelVerb: Verb = {
   examples: ['shoal volume cancel default/data-db-0'],
   run: async (context, [claim = ''], flags) => {
     checkClaim(claim)
-    const { isCancelled } = await askDaemon<{ readonly isCancelled: boolean }>(context, flags, { method: 'POST', path: '/volumes/cancel', body: { claim } })
+    const { isCancelled } = await askDaemon<{ readonly isCancelled: boolean }>(context, flags, {
+      method: 'POST',
+      path: '/volumes/cancel',
+      body: { claim },
+    })
     context.out(isCancelled ? `${claim} keeps its volume.` : `${claim} is neither moving nor coming back.`)
     return 0
   },
@@ -108,18 +163,30 @@ const volumeDiscardVerb: Verb = {
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal volume discard pvc-6e1f0c52-8a7b-4d0e-9c3f-2b5a7d9e1c44'],
   run: async (context, [volume = ''], flags) => {
-    const { setAside = [] } = await askDaemon<{ readonly setAside?: readonly SetAsideSummary[] }>(context, flags, { path: '/volumes' })
+    const { setAside = [] } = await askDaemon<{ readonly setAside?: readonly SetAsideSummary[] }>(context, flags, {
+      path: '/volumes',
+    })
     const found = setAside.find((one) => one.volume === volume)
     // Whatever is wrong with it, the daemon says.
     if (found !== undefined) {
       const what = `${volume} on ${peerWords(found.peer, found.peerState)} was set aside ${found.age} ago. It may hold data that ${found.claim} has not.`
-      if (!await agrees(context, flags, [what], { command: 'volume discard', word: found.claim })) return 1
+      if (!(await agrees(context, flags, [what], { command: 'volume discard', word: found.claim }))) return 1
     }
     await askDaemon(context, flags, { method: 'POST', path: '/volumes/discard', body: { volume } })
-    context.out(found?.peerState === 'removed' ? `${volume} is deleted. Its folder stays on the disk of ${found.peer}, which is no peer any more.` : `${volume} is deleted.`)
+    context.out(
+      found?.peerState === 'removed'
+        ? `${volume} is deleted. Its folder stays on the disk of ${found.peer}, which is no peer any more.`
+        : `${volume} is deleted.`,
+    )
     return 0
   },
 }
 
 /** In the order of the help. */
-export const replacingVerbs: readonly Verb[] = [volumeCopiesVerb, volumeRecoverVerb, volumeMoveVerb, volumeCancelVerb, volumeDiscardVerb]
+export const replacingVerbs: readonly Verb[] = [
+  volumeCopiesVerb,
+  volumeRecoverVerb,
+  volumeMoveVerb,
+  volumeCancelVerb,
+  volumeDiscardVerb,
+]

@@ -2,16 +2,29 @@
 import type { VolumeSummary } from '../../../base/control.ts'
 import { keyOf } from '../../../client/object-cache.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
-import { ageWords, claimInstants, holdersWords, type Instant, setAsideAt, setAsideOf } from '../../../objects/volumes/replacing/choices.ts'
+import {
+  ageWords,
+  claimInstants,
+  holdersWords,
+  type Instant,
+  setAsideAt,
+  setAsideOf,
+} from '../../../objects/volumes/replacing/choices.ts'
 import type { ClaimReport, SetAsideSummary } from '../../../objects/volumes/replacing/reports.ts'
 import { sizeText } from '../../sizes.ts'
 import { table } from '../../table.ts'
 import { sizeCell } from '../../volume-words.ts'
 
-const states: { readonly [state in VolumeSummary['peerState']]: string } = { alive: '', gone: ' (gone)', removed: ' (removed)', any: '' }
+const states: { readonly [state in VolumeSummary['peerState']]: string } = {
+  alive: '',
+  gone: ' (gone)',
+  removed: ' (removed)',
+  any: '',
+}
 
 /** A peer's name, and what is wrong with it. */
-export const peerWords = (peer: string | undefined, state: VolumeSummary['peerState']): string => `${peer}${states[state]}`
+export const peerWords = (peer: string | undefined, state: VolumeSummary['peerState']): string =>
+  `${peer}${states[state]}`
 
 /** Where a claim's volume is, and who uses it. */
 export function claimWords({ claim, volume, peerState, pods }: ClaimReport): string {
@@ -21,8 +34,13 @@ export function claimWords({ claim, volume, peerState, pods }: ClaimReport): str
 
 /** What ending these claims' Pods costs beyond a restart. */
 export function podWarnings(reports: readonly ClaimReport[]): readonly string[] {
-  const bare = reports.filter(({ peerState }) => peerState === 'alive').flatMap(({ pods }) => pods).filter(({ isReplaced }) => !isReplaced)
-  return [...new Set(bare.map(({ name }) => `The Pod ${name} is deleted, and has no controller that would make it again.`))]
+  const bare = reports
+    .filter(({ peerState }) => peerState === 'alive')
+    .flatMap(({ pods }) => pods)
+    .filter(({ isReplaced }) => !isReplaced)
+  return [
+    ...new Set(bare.map(({ name }) => `The Pod ${name} is deleted, and has no controller that would make it again.`)),
+  ]
 }
 
 /** All that a claim can come back with. */
@@ -32,13 +50,24 @@ export function describeCopies(report: ClaimReport): readonly string[] {
   const aside = setAsideOf(claim, volumes)
   if (instants.length === 0 && aside.length === 0) {
     const { name, namespace } = claim.metadata
-    return [claimWords(report), `It has no copies. To have some: kubectl annotate pvc -n ${namespace} ${name} shoal.dev/copies=2`]
+    return [
+      claimWords(report),
+      `It has no copies. To have some: kubectl annotate pvc -n ${namespace} ${name} shoal.dev/copies=2`,
+    ]
   }
-  const note = (instant: Instant): string => [
-    ...(instant.isDamaged ? ['may be damaged'] : []),
-    ...(instant.volume === volume.metadata.name ? [] : [`of ${instant.volume}`]),
-  ].join(', ')
-  const rows = instants.map((instant) => [instant.id, ageWords(instant.at, nowMs), instant.at, sizeText(instant.bytes), holdersWords(instant), note(instant)])
+  const note = (instant: Instant): string =>
+    [
+      ...(instant.isDamaged ? ['may be damaged'] : []),
+      ...(instant.volume === volume.metadata.name ? [] : [`of ${instant.volume}`]),
+    ].join(', ')
+  const rows = instants.map((instant) => [
+    instant.id,
+    ageWords(instant.at, nowMs),
+    instant.at,
+    sizeText(instant.bytes),
+    holdersWords(instant),
+    note(instant),
+  ])
   const asideRows = aside.map((one) => [one.metadata.name ?? '', ageWords(setAsideAt(one), nowMs), homeOf(one) ?? ''])
   return [
     claimWords(report),
@@ -52,7 +81,13 @@ export function describeCopies(report: ClaimReport): readonly string[] {
 /** The volumes that are set aside, and what can be done with one. */
 export function describeSetAside(volumes: readonly SetAsideSummary[]): readonly string[] {
   if (volumes.length === 0) return []
-  const rows = volumes.map((one) => [one.volume, one.claim, peerWords(one.peer, one.peerState), one.age, sizeCell(one.sizeBytes)])
+  const rows = volumes.map((one) => [
+    one.volume,
+    one.claim,
+    peerWords(one.peer, one.peerState),
+    one.age,
+    sizeCell(one.sizeBytes),
+  ])
   return [
     '',
     ...table([['SET ASIDE', 'CLAIM', 'PEER', 'SINCE', 'ON DISK'], ...rows]),

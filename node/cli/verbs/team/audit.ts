@@ -10,7 +10,9 @@ const setupVerb: Verb = {
   summary: "record who does what, by a ready-made policy or by a file with Kubernetes' Policy",
   flags: [['--megabytes <n>', "room on each peer's disk; the oldest events give way (default: 100)"], ...clusterFlags],
   examples: ['shoal audit setup', 'shoal audit setup policy.yaml --megabytes 1000'],
-  run: connected(async ({ context, connection, args: [file], flags }) => (await audit()).setUpAudit(context, connection, file, flags)),
+  run: connected(async ({ context, connection, args: [file], flags }) =>
+    (await audit()).setUpAudit(context, connection, file, flags),
+  ),
 }
 
 const logVerb: Verb = {
@@ -31,7 +33,11 @@ const logVerb: Verb = {
     ['--json', 'whole events of audit.k8s.io/v1, one a line'],
     ...clusterFlags,
   ],
-  examples: ['shoal audit log --since 1h --user ann', 'shoal audit log --resource secrets -n shop', 'shoal audit log --follow --json'],
+  examples: [
+    'shoal audit log --since 1h --user ann',
+    'shoal audit log --resource secrets -n shop',
+    'shoal audit log --follow --json',
+  ],
   run: connected(async ({ context, connection, flags }) => (await audit()).showAuditLog(context, connection, flags)),
 }
 

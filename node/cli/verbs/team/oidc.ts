@@ -9,7 +9,10 @@ const login = (): Promise<typeof import('../../team/login.ts')> => import('../..
 const clientFlags = [
   ['--issuer <url>', "the provider's address, exactly as its tokens name it"],
   ['--client-id <id>', "the cluster's client at the provider: a public one, without a secret"],
-  ['--scopes <list>', 'what a sign-in asks for (default: email, profile, groups and offline_access, if the provider offers them)'],
+  [
+    '--scopes <list>',
+    'what a sign-in asks for (default: email, profile, groups and offline_access, if the provider offers them)',
+  ],
 ] as const
 
 const setupVerb: Verb = {
@@ -22,8 +25,13 @@ const setupVerb: Verb = {
     ['--groups-claim <name>', 'the claim that names the groups, which get the same prefix (default: groups)'],
     ...clusterFlags,
   ],
-  examples: ['shoal oidc setup --issuer https://id.example.org --client-id shoal', 'shoal oidc setup authentication.yaml'],
-  run: connected(async ({ context, connection, args: [file], flags }) => (await providers()).setUpProviders(context, connection, file, flags)),
+  examples: [
+    'shoal oidc setup --issuer https://id.example.org --client-id shoal',
+    'shoal oidc setup authentication.yaml',
+  ],
+  run: connected(async ({ context, connection, args: [file], flags }) =>
+    (await providers()).setUpProviders(context, connection, file, flags),
+  ),
 }
 
 const kubeconfigVerb: Verb = {
@@ -38,7 +46,9 @@ const kubeconfigVerb: Verb = {
     ...clusterFlags,
   ],
   examples: ['shoal oidc kubeconfig > team.kubeconfig'],
-  run: connected(async ({ context, connection, flags }) => (await providers()).teamKubeconfig(context, connection, flags)),
+  run: connected(async ({ context, connection, flags }) =>
+    (await providers()).teamKubeconfig(context, connection, flags),
+  ),
 }
 
 const statusVerb: Verb = {
@@ -46,7 +56,9 @@ const statusVerb: Verb = {
   summary: 'the providers, and whether a peer gets their keys',
   flags: [['--json', 'as JSON'], ...clusterFlags],
   examples: ['shoal oidc status'],
-  run: connected(async ({ context, connection, flags }) => (await providers()).showProviders(context, connection, flags)),
+  run: connected(async ({ context, connection, flags }) =>
+    (await providers()).showProviders(context, connection, flags),
+  ),
 }
 
 const configVerb: Verb = {
@@ -92,4 +104,12 @@ const logoutVerb: Verb = {
 }
 
 /** In the order of the help. */
-export const oidcVerbs: readonly Verb[] = [setupVerb, kubeconfigVerb, statusVerb, configVerb, removeVerb, tokenVerb, logoutVerb]
+export const oidcVerbs: readonly Verb[] = [
+  setupVerb,
+  kubeconfigVerb,
+  statusVerb,
+  configVerb,
+  removeVerb,
+  tokenVerb,
+  logoutVerb,
+]

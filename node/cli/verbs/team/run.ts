@@ -12,10 +12,18 @@ export interface Running {
 }
 
 /** Of verbs that print a kubeconfig for others. */
-export const addressFlag = ['--address <url>', "the API's address in the new kubeconfig (default: the one that you use)"] as const
+export const addressFlag = [
+  '--address <url>',
+  "the API's address in the new kubeconfig (default: the one that you use)",
+] as const
 
 /** The `run` of a verb. It ends with status 1 if `work` answers false. */
-export const connected = (work: (running: Running) => Promise<boolean | void>): Verb['run'] => async (context, args, flags, lists = {}) => {
-  const { withConnection } = await import('../../deploying/connection.ts')
-  return await withConnection(context, flags, (connection) => work({ context, connection, args, flags, lists })) === false ? 1 : 0
-}
+export const connected =
+  (work: (running: Running) => Promise<boolean | void>): Verb['run'] =>
+  async (context, args, flags, lists = {}) => {
+    const { withConnection } = await import('../../deploying/connection.ts')
+    return (await withConnection(context, flags, (connection) => work({ context, connection, args, flags, lists }))) ===
+      false
+      ? 1
+      : 0
+  }

@@ -16,8 +16,13 @@ const addVerb: Verb = {
     addressFlag,
     ...clusterFlags,
   ],
-  examples: ['shoal user add ann --role edit -n shop --for 90d > ann.kubeconfig', 'shoal user add auditor --role view --for 8h > auditor.kubeconfig'],
-  run: connected(async ({ context, connection, args: [name = ''], flags, lists }) => (await users()).addUser(context, connection, name, flags, lists)),
+  examples: [
+    'shoal user add ann --role edit -n shop --for 90d > ann.kubeconfig',
+    'shoal user add auditor --role view --for 8h > auditor.kubeconfig',
+  ],
+  run: connected(async ({ context, connection, args: [name = ''], flags, lists }) =>
+    (await users()).addUser(context, connection, name, flags, lists),
+  ),
 }
 
 const listVerb: Verb = {
@@ -30,10 +35,12 @@ const listVerb: Verb = {
 
 const revokeVerb: Verb = {
   usage: 'user revoke <name>',
-  summary: "take back all kubeconfigs of a person, or one by its id; open watches and shells end too",
+  summary: 'take back all kubeconfigs of a person, or one by its id; open watches and shells end too',
   flags: clusterFlags,
   examples: ['shoal user revoke ann'],
-  run: connected(async ({ context, connection, args: [name = ''] }) => (await users()).revokeUser(context, connection, name)),
+  run: connected(async ({ context, connection, args: [name = ''] }) =>
+    (await users()).revokeUser(context, connection, name),
+  ),
 }
 
 /** In the order of the help. */

@@ -9,21 +9,31 @@ import type { CliContext, Flags, Verb } from '../../verb.ts'
 import { countWords, sizeCell } from '../../volume-words.ts'
 
 const nothingKept = 'No data of deleted volumes is kept.'
-const purgeWarning = 'This data is deleted for good: `shoal undo` then brings these claims back empty, or from their copies, which stay for three more days.'
+const purgeWarning =
+  'This data is deleted for good: `shoal undo` then brings these claims back empty, or from their copies, which stay for three more days.'
 
 async function deletedOf(context: CliContext, flags: Flags): Promise<readonly DeletedVolumeStatus[]> {
-  return (await askDaemon<{ readonly deleted: readonly DeletedVolumeStatus[] }>(context, flags, { path: '/volumes/deleted' })).deleted
+  return (
+    await askDaemon<{ readonly deleted: readonly DeletedVolumeStatus[] }>(context, flags, { path: '/volumes/deleted' })
+  ).deleted
 }
 
 function deletedTable(deleted: readonly DeletedVolumeStatus[]): readonly string[] {
-  const rows = deleted.map(({ claim, peer, isPeerAway, sizeBytes, ageMs, volume }) =>
-    [claim, isPeerAway ? `${peer} (gone)` : peer, sizeCell(sizeBytes), `${shortDuration(ageMs)} ago`, volume])
+  const rows = deleted.map(({ claim, peer, isPeerAway, sizeBytes, ageMs, volume }) => [
+    claim,
+    isPeerAway ? `${peer} (gone)` : peer,
+    sizeCell(sizeBytes),
+    `${shortDuration(ageMs)} ago`,
+    volume,
+  ])
   return table([['CLAIM', 'PEER', 'SIZE', 'DELETED', 'VOLUME'], ...rows])
 }
 
 /** Those that a person means by a claim, by a volume, or by `namespace/` for all of a namespace. */
 function meant(deleted: readonly DeletedVolumeStatus[], what: string): readonly DeletedVolumeStatus[] {
-  return deleted.filter(({ claim, volume }) => claim === what || volume === what || (what.endsWith('/') && claim.startsWith(what)))
+  return deleted.filter(
+    ({ claim, volume }) => claim === what || volume === what || (what.endsWith('/') && claim.startsWith(what)),
+  )
 }
 
 export const volumeDeletedVerb: Verb = {
@@ -35,7 +45,13 @@ export const volumeDeletedVerb: Verb = {
     const deleted = await deletedOf(context, flags)
     if (flags['json'] === true) context.out(JSON.stringify(deleted, null, 2))
     else if (deleted.length === 0) context.out(nothingKept)
-    else for (const line of [...deletedTable(deleted), '', '`shoal undo` brings a claim back with its data; `shoal volume purge` deletes the data for good.']) context.out(line)
+    else
+      for (const line of [
+        ...deletedTable(deleted),
+        '',
+        '`shoal undo` brings a claim back with its data; `shoal volume purge` deletes the data for good.',
+      ])
+        context.out(line)
     return 0
   },
 }
@@ -46,11 +62,13 @@ export const volumePurgeVerb: Verb = {
   flags: [['--all', 'of all deleted claims'], ['--yes', 'do not ask'], ...targetFlags],
   examples: ['shoal volume purge shop/data-db-0', 'shoal volume purge shop/', 'shoal volume purge --all'],
   run: async (context, [what], flags) => {
-    if ((what === undefined) !== (flags['all'] === true)) throw badArgument.make({ argument: what ?? 'volume purge', expected: 'either <namespace>/<claim> or --all' })
+    if ((what === undefined) !== (flags['all'] === true))
+      throw badArgument.make({ argument: what ?? 'volume purge', expected: 'either <namespace>/<claim> or --all' })
     const deleted = await deletedOf(context, flags)
     const doomed = what === undefined ? deleted : meant(deleted, what)
     if (doomed.length === 0) {
-      if (what !== undefined) throw badArgument.make({ argument: what, expected: 'a claim or volume that `shoal volume deleted` lists' })
+      if (what !== undefined)
+        throw badArgument.make({ argument: what, expected: 'a claim or volume that `shoal volume deleted` lists' })
       context.out(nothingKept)
       return 0
     }
@@ -60,8 +78,14 @@ export const volumePurgeVerb: Verb = {
       return 1
     }
     for (const [peer, own] of Map.groupBy(doomed, (one) => one.peer)) {
-      await askDaemon(context, flags, { method: 'POST', path: '/volumes/purge', body: { peer, keys: own.map(({ key }) => key) } })
-      context.out(`${peer} deletes ${countWords(own, 'volume')} ${own.some(({ isPeerAway }) => isPeerAway) ? 'as soon as it is back' : 'now'}.`)
+      await askDaemon(context, flags, {
+        method: 'POST',
+        path: '/volumes/purge',
+        body: { peer, keys: own.map(({ key }) => key) },
+      })
+      context.out(
+        `${peer} deletes ${countWords(own, 'volume')} ${own.some(({ isPeerAway }) => isPeerAway) ? 'as soon as it is back' : 'now'}.`,
+      )
     }
     return 0
   },

@@ -17,7 +17,10 @@ const setupVerb: Verb = {
   usage: 'acme setup',
   summary: 'make or change the account by which hosts get their certificates',
   flags: [...accountFlags, ...authorityFlags, ...clusterFlags],
-  examples: ['shoal acme setup --email you@example.org', 'shoal acme setup --directory https://ca.example.org/acme/directory --ca root.pem'],
+  examples: [
+    'shoal acme setup --email you@example.org',
+    'shoal acme setup --directory https://ca.example.org/acme/directory --ca root.pem',
+  ],
   run: async (context, _args, flags, lists) => {
     await withClient(context, flags, (client) => setUpAccount(context, client, flags, lists))
     return 0
@@ -26,7 +29,13 @@ const setupVerb: Verb = {
 
 function certificateLines(certificates: readonly HostCertificate[]): readonly string[] {
   if (certificates.length === 0) return ['No host of an Ingress or a Gateway wants a certificate.']
-  const rows = certificates.map(({ host, state, notAfter = '-', renewAt = '-', namespace, secret }) => [host, state, notAfter, renewAt, `${namespace}/${secret}`])
+  const rows = certificates.map(({ host, state, notAfter = '-', renewAt = '-', namespace, secret }) => [
+    host,
+    state,
+    notAfter,
+    renewAt,
+    `${namespace}/${secret}`,
+  ])
   return table([['HOST', 'STATE', 'EXPIRES', 'RENEWAL', 'SECRET'], ...rows])
 }
 
@@ -35,25 +44,47 @@ const statusVerb: Verb = {
   summary: 'the account, its certificates, and what stands in their way',
   flags: [['--json', 'as JSON'], ...clusterFlags],
   examples: ['shoal acme status'],
-  run: (context, _args, flags) => withClient(context, flags, async (client) => {
-    const [settings, { items }] = await Promise.all([settingsIn(client), client.resource(configMaps).list(ownObjects)])
-    if (settings === undefined) throw noAccount.make({})
-    const { url, terms, problem } = readAccountStatus(items.find(({ metadata }) => metadata.name === accountName)) ?? {}
-    const { directory, email, profile, dnsServers, publicAddresses } = settings
-    const certificates = hostCertificates(items, Date.now()).toSorted((a, b) => a.host.localeCompare(b.host))
-    if (flags['json'] === true) {
-      context.out(JSON.stringify({ account: { directory, url, email, terms, profile, dnsServers, publicAddresses, problem }, certificates }, null, 2))
+  run: (context, _args, flags) =>
+    withClient(context, flags, async (client) => {
+      const [settings, { items }] = await Promise.all([
+        settingsIn(client),
+        client.resource(configMaps).list(ownObjects),
+      ])
+      if (settings === undefined) throw noAccount.make({})
+      const { url, terms, problem } =
+        readAccountStatus(items.find(({ metadata }) => metadata.name === accountName)) ?? {}
+      const { directory, email, profile, dnsServers, publicAddresses } = settings
+      const certificates = hostCertificates(items, Date.now()).toSorted((a, b) => a.host.localeCompare(b.host))
+      if (flags['json'] === true) {
+        context.out(
+          JSON.stringify(
+            { account: { directory, url, email, terms, profile, dnsServers, publicAddresses, problem }, certificates },
+            null,
+            2,
+          ),
+        )
+        return 0
+      }
+      const facts = Object.entries({
+        directory: directory,
+        account: url ?? 'not yet made',
+        email: email,
+        terms: terms ?? '',
+        profile: profile,
+        'DNS servers': dnsServers.join(', '),
+        'public addresses': publicAddresses.join(', '),
+      })
+      const problems = [problem, ...certificates.map((one) => one.problem)].flatMap((one) =>
+        one === undefined ? [] : [problemText(one)],
+      )
+      const paragraphs = [
+        table(facts.filter(([, value]) => value !== '')),
+        certificateLines(certificates),
+        ...[...new Set(problems)].map((text) => [text]),
+      ]
+      context.out(paragraphs.map((lines) => lines.join('\n')).join('\n\n'))
       return 0
-    }
-    const facts = Object.entries({
-      'directory': directory, 'account': url ?? 'not yet made', 'email': email, 'terms': terms ?? '', 'profile': profile,
-      'DNS servers': dnsServers.join(', '), 'public addresses': publicAddresses.join(', '),
-    })
-    const problems = [problem, ...certificates.map((one) => one.problem)].flatMap((one) => (one === undefined ? [] : [problemText(one)]))
-    const paragraphs = [table(facts.filter(([, value]) => value !== '')), certificateLines(certificates), ...[...new Set(problems)].map((text) => [text])]
-    context.out(paragraphs.map((lines) => lines.join('\n')).join('\n\n'))
-    return 0
-  }),
+    }),
 }
 
 const retryVerb: Verb = {
@@ -61,13 +92,16 @@ const retryVerb: Verb = {
   summary: 'try failed orders again now, after you have mended their cause',
   flags: clusterFlags,
   examples: ['shoal acme retry'],
-  run: (context, _args, flags) => withClient(context, flags, async (client) => {
-    const settings = await settingsIn(client)
-    if (settings === undefined) throw noAccount.make({})
-    await writeSettings(client, anew(settings))
-    context.out('Failed orders are tried again, except where the authority has named a time. `shoal acme status` shows how it goes.')
-    return 0
-  }),
+  run: (context, _args, flags) =>
+    withClient(context, flags, async (client) => {
+      const settings = await settingsIn(client)
+      if (settings === undefined) throw noAccount.make({})
+      await writeSettings(client, anew(settings))
+      context.out(
+        'Failed orders are tried again, except where the authority has named a time. `shoal acme status` shows how it goes.',
+      )
+      return 0
+    }),
 }
 
 const removeVerb: Verb = {
@@ -75,16 +109,19 @@ const removeVerb: Verb = {
   summary: 'forget the account and its key; certificates stay, and are not renewed',
   flags: [['--yes', 'do not ask'], ...clusterFlags],
   examples: ['shoal acme remove'],
-  run: (context, _args, flags) => withClient(context, flags, async (client) => {
-    if (await settingsIn(client) === undefined) throw noAccount.make({})
-    context.out('Without the account no certificate is renewed: each host keeps the one that it has, also after that has expired.')
-    if (!await confirmed(flags, 'acme remove', 'remove')) return 1
-    await client.resource(secrets).delete(accountName, acmeNamespace).catch(ifNotFound(undefined))
-    await client.resource(secrets).deleteCollection(ownObjects)
-    await client.resource(configMaps).deleteCollection(ownObjects)
-    context.out('The account is removed.')
-    return 0
-  }),
+  run: (context, _args, flags) =>
+    withClient(context, flags, async (client) => {
+      if ((await settingsIn(client)) === undefined) throw noAccount.make({})
+      context.out(
+        'Without the account no certificate is renewed: each host keeps the one that it has, also after that has expired.',
+      )
+      if (!(await confirmed(flags, 'acme remove', 'remove'))) return 1
+      await client.resource(secrets).delete(accountName, acmeNamespace).catch(ifNotFound(undefined))
+      await client.resource(secrets).deleteCollection(ownObjects)
+      await client.resource(configMaps).deleteCollection(ownObjects)
+      context.out('The account is removed.')
+      return 0
+    }),
 }
 
 /** In the order of the help. */

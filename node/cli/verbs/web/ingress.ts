@@ -8,7 +8,12 @@ import type { Ingress, IngressClass } from '../../../objects/generated/networkin
 import { objectionsTo, objectionText, secretsOfAnnotations } from '../../../objects/ingress/objections.ts'
 import { patternFaults } from '../../../objects/ingress/pattern-faults.ts'
 import { hostsOf } from '../../../objects/ingress/rules.ts'
-import { proxyMistakes, proxyProtocolAnnotation, trustedProxies, trustedProxiesAnnotation } from '../../../objects/ingress/trusted-proxies.ts'
+import {
+  proxyMistakes,
+  proxyProtocolAnnotation,
+  trustedProxies,
+  trustedProxiesAnnotation,
+} from '../../../objects/ingress/trusted-proxies.ts'
 import { addresses } from '../../../objects/ingress/values.ts'
 import { alsoServesAnnotation, isOwnIngress, ownIngressClass } from '../../../objects/services/ingress-class.ts'
 import { badArgument } from '../../errors.ts'
@@ -28,11 +33,17 @@ interface Finding {
 async function findingOf(client: Client, ingress: Ingress, classes: readonly IngressClass[]): Promise<Finding> {
   const { namespace = '', name = '' } = ingress.metadata
   const names = secretsOfAnnotations(ingress, classes)
-  const found = await Promise.all(names.map((secret) => client.resource(secrets).get(secret, namespace).catch(ifNotFound(undefined))))
+  const found = await Promise.all(
+    names.map((secret) => client.resource(secrets).get(secret, namespace).catch(ifNotFound(undefined))),
+  )
   const objections = objectionsTo(ingress, { classes, secret: (secret) => found[names.indexOf(secret)] })
   const patterns = (await patternFaults(ingress, classes)).map(({ message }) => message)
   return {
-    title: `Ingress ${namespace}/${name} (${hostsOf(ingress).filter((host) => host !== '').join(', ') || 'every host'})`,
+    title: `Ingress ${namespace}/${name} (${
+      hostsOf(ingress)
+        .filter((host) => host !== '')
+        .join(', ') || 'every host'
+    })`,
     closing: [...objections.filter(({ closes }) => closes !== 'nothing').map(objectionText), ...patterns],
     ignored: objections.filter(({ closes }) => closes === 'nothing').map(objectionText),
   }
@@ -41,11 +52,13 @@ async function findingOf(client: Client, ingress: Ingress, classes: readonly Ing
 async function findingsOf(client: Client, classes: readonly IngressClass[]): Promise<readonly Finding[]> {
   const { items } = await client.resource(ingresses).list()
   const findings: Finding[] = []
-  for (const ingress of items) if (isOwnIngress(ingress, classes)) findings.push(await findingOf(client, ingress, classes))
+  for (const ingress of items)
+    if (isOwnIngress(ingress, classes)) findings.push(await findingOf(client, ingress, classes))
   return findings
 }
 
-const linesOf = (title: string, texts: readonly string[]): readonly string[] => (texts.length === 0 ? [] : [title, ...texts.map((text) => `  ${text}`)])
+const linesOf = (title: string, texts: readonly string[]): readonly string[] =>
+  texts.length === 0 ? [] : [title, ...texts.map((text) => `  ${text}`)]
 
 /** The Ingresses with routes that answer 503, each with the reasons, in the cluster of a kubeconfig's text. */
 export async function closedRoutesAt(kubeconfig: string): Promise<readonly string[]> {
@@ -59,14 +72,22 @@ export async function closedRoutesAt(kubeconfig: string): Promise<readonly strin
   }
 }
 
-const annotationsOfFlags = [['also-serve', alsoServesAnnotation], ['trusted-proxies', trustedProxiesAnnotation], ['proxy-protocol', proxyProtocolAnnotation]] as const
+const annotationsOfFlags = [
+  ['also-serve', alsoServesAnnotation],
+  ['trusted-proxies', trustedProxiesAnnotation],
+  ['proxy-protocol', proxyProtocolAnnotation],
+] as const
 
 /** The annotations that the flags set; null takes one away. */
 function changesOf(flags: Flags): { readonly [key: string]: string | null } {
-  return Object.fromEntries(annotationsOfFlags.flatMap(([flag, key]) => {
-    const value = flags[flag]
-    return typeof value === 'string' ? [[key, value === 'none' || value === 'off' || value === '' ? null : value]] : []
-  }))
+  return Object.fromEntries(
+    annotationsOfFlags.flatMap(([flag, key]) => {
+      const value = flags[flag]
+      return typeof value === 'string'
+        ? [[key, value === 'none' || value === 'off' || value === '' ? null : value]]
+        : []
+    }),
+  )
 }
 
 /** The class as it will be. Throws if the API would refuse that. */
@@ -74,8 +95,13 @@ function changed(own: IngressClass, changes: ReturnType<typeof changesOf>): Ingr
   const all = Object.entries({ ...own.metadata.annotations, ...changes })
   const annotations = Object.fromEntries(all.flatMap(([key, value]) => (value === null ? [] : [[key, value] as const])))
   const [mistake] = proxyMistakes(ownIngressClass, (key) => annotations[key])
-  if (mistake?.[0] === trustedProxiesAnnotation) throw badArgument.make({ argument: '--trusted-proxies', expected: addresses.expected })
-  if (mistake !== undefined) throw badArgument.make({ argument: '--proxy-protocol', expected: 'off, or on together with --trusted-proxies, which says who may use it' })
+  if (mistake?.[0] === trustedProxiesAnnotation)
+    throw badArgument.make({ argument: '--trusted-proxies', expected: addresses.expected })
+  if (mistake !== undefined)
+    throw badArgument.make({
+      argument: '--proxy-protocol',
+      expected: 'off, or on together with --trusted-proxies, which says who may use it',
+    })
   return { ...own, metadata: { ...own.metadata, annotations } }
 }
 
@@ -90,27 +116,37 @@ function settingLines(own: IngressClass): readonly string[] {
 
 export const ingressVerb: Verb = {
   usage: 'ingress',
-  summary: 'show or change what holds for the proxy of Ingresses and Gateways, and name the annotations that it does not honour',
+  summary:
+    'show or change what holds for the proxy of Ingresses and Gateways, and name the annotations that it does not honour',
   flags: [
     ['--also-serve <classes>', 'serve the Ingresses of these classes too, such as nginx; or none'],
-    ['--trusted-proxies <networks>', 'load balancers before the peers that may say who the client is, with commas between; or none'],
+    [
+      '--trusted-proxies <networks>',
+      'load balancers before the peers that may say who the client is, with commas between; or none',
+    ],
     ['--proxy-protocol <on|off>', 'they say it by the PROXY protocol, and not by X-Forwarded-For'],
     ['--dry-run', 'show what would follow, and change nothing'],
     ...clusterFlags,
   ],
-  examples: ['shoal ingress', 'shoal ingress --also-serve nginx --dry-run', 'shoal ingress --trusted-proxies 192.0.2.10,192.0.2.11 --proxy-protocol on'],
-  run: (context, _args, flags) => withClient(context, flags, async (client) => {
-    const resource = client.resource(ingressClasses)
-    const annotations = changesOf(flags)
-    const isDry = flags['dry-run'] === true
-    const own = changed(await resource.get(ownIngressClass), annotations)
-    if (!isDry && Object.keys(annotations).length > 0) await resource.patch(ownIngressClass, undefined, { metadata: { annotations } })
-    const others = (await resource.list()).items.filter(({ metadata }) => metadata.name !== ownIngressClass)
-    const findings = await findingsOf(client, [own, ...others])
-    const lines = findings.flatMap(({ title, closing, ignored }) => linesOf(title, [...closing, ...ignored]))
-    const closed = findings.filter(({ closing }) => closing.length > 0).length
-    const summary = `Ingresses: ${findings.length}, with routes that answer 503: ${closed}.${isDry ? ' Nothing was changed.' : ''}`
-    context.out([...settingLines(own), '', ...lines, summary].join('\n'))
-    return 0
-  }),
+  examples: [
+    'shoal ingress',
+    'shoal ingress --also-serve nginx --dry-run',
+    'shoal ingress --trusted-proxies 192.0.2.10,192.0.2.11 --proxy-protocol on',
+  ],
+  run: (context, _args, flags) =>
+    withClient(context, flags, async (client) => {
+      const resource = client.resource(ingressClasses)
+      const annotations = changesOf(flags)
+      const isDry = flags['dry-run'] === true
+      const own = changed(await resource.get(ownIngressClass), annotations)
+      if (!isDry && Object.keys(annotations).length > 0)
+        await resource.patch(ownIngressClass, undefined, { metadata: { annotations } })
+      const others = (await resource.list()).items.filter(({ metadata }) => metadata.name !== ownIngressClass)
+      const findings = await findingsOf(client, [own, ...others])
+      const lines = findings.flatMap(({ title, closing, ignored }) => linesOf(title, [...closing, ...ignored]))
+      const closed = findings.filter(({ closing }) => closing.length > 0).length
+      const summary = `Ingresses: ${findings.length}, with routes that answer 503: ${closed}.${isDry ? ' Nothing was changed.' : ''}`
+      context.out([...settingLines(own), '', ...lines, summary].join('\n'))
+      return 0
+    }),
 }

@@ -5,7 +5,11 @@ import type { WorkResult } from '../../../base/work-queue.ts'
 import { together } from '../../../client/informer.ts'
 import { keyOf } from '../../../client/object-cache.ts'
 import {
-  nodes, persistentVolumeClaims, persistentVolumes, pods, storageClasses,
+  nodes,
+  persistentVolumeClaims,
+  persistentVolumes,
+  pods,
+  storageClasses,
 } from '../../../client/resource-types.ts'
 import type { Node, PersistentVolume, Pod } from '../../../objects/generated/core-v1.ts'
 import { fencedPods } from '../../../objects/pods/fence.ts'

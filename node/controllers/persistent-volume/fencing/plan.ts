@@ -48,9 +48,11 @@ function asksToBeginEmpty({ storageClass }: Storage): boolean {
 function needFencing(volumes: readonly Storage[], view: FencingView): boolean {
   const mayLeave = ({ claim, volume, storageClass }: Storage): boolean =>
     homeOf(volume) !== view.lonePublicMachine || isOn(oneLineSetting, claim, storageClass)
-  return volumes.some(({ claim, storageClass }) => isOn(fencingSetting, claim, storageClass))
-    || volumes.some((one) => asksToBeginEmpty(one) && mayLeave(one))
-    || volumes.every((one) => asksToComeBack(one) && mayLeave(one))
+  return (
+    volumes.some(({ claim, storageClass }) => isOn(fencingSetting, claim, storageClass)) ||
+    volumes.some((one) => asksToBeginEmpty(one) && mayLeave(one)) ||
+    volumes.every((one) => asksToComeBack(one) && mayLeave(one))
+  )
 }
 
 /** The volumes that tie the Pod to its machine; none if it needs a lease. */

@@ -47,17 +47,25 @@ export function planAutomatic(view: AutomaticView): ReplacingPlan | undefined {
   const leftMs = dueMs - goneForMs(home)
   if (leftMs > 0) return { againAfterMs: leftMs }
   return {
-    step: { kind: 'claim', annotations: asking({ volume: volume.metadata.name ?? '', source: newest, because: 'peer-loss' }) },
-    tell: warn('ComingBack', `The peer ${home} is gone for longer than the claim waits: it starts from its copy of ${newestCopy(volume)?.at}.`),
+    step: {
+      kind: 'claim',
+      annotations: asking({ volume: volume.metadata.name ?? '', source: newest, because: 'peer-loss' }),
+    },
+    tell: warn(
+      'ComingBack',
+      `The peer ${home} is gone for longer than the claim waits: it starts from its copy of ${newestCopy(volume)?.at}.`,
+    ),
   }
 }
 
 /** The other claims of its Pods on the same peer. */
-const besides = ({ siblings, volume }: ReplacingView): readonly Sibling[] => siblings.filter((one) => homeOf(one.volume) === homeOf(volume))
+const besides = ({ siblings, volume }: ReplacingView): readonly Sibling[] =>
+  siblings.filter((one) => homeOf(one.volume) === homeOf(volume))
 
 /** Whether more than a third of all peers, and more than one, went together with this one. */
 function isWave(home: string, nodes: readonly Node[]): boolean {
-  const wentMs = (node: Node | undefined): number => timeMs(node?.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime) ?? Number.NaN
+  const wentMs = (node: Node | undefined): number =>
+    timeMs(node?.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime) ?? Number.NaN
   const homeMs = wentMs(nodes.find(({ metadata }) => metadata.name === home))
   const together = nodes.filter((node) => isUnreachable(node) && Math.abs(wentMs(node) - homeMs) <= togetherMs)
   return together.length > 1 && together.length * 3 > nodes.length

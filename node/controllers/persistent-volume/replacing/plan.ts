@@ -12,7 +12,13 @@ import { copiesLevel } from '../../../objects/volumes/copies/settings.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import { replacedBy, replaces, setAside } from '../../../objects/volumes/replacing/annotations.ts'
 import { type Choice, choiceOf } from '../../../objects/volumes/replacing/choices.ts'
-import { type Progress, progressAnnotation, progressOf, requestText, runningOf } from '../../../objects/volumes/replacing/progress.ts'
+import {
+  type Progress,
+  progressAnnotation,
+  progressOf,
+  requestText,
+  runningOf,
+} from '../../../objects/volumes/replacing/progress.ts'
 import { current, type Request, requestOf } from '../../../objects/volumes/replacing/request.ts'
 import { goneHome } from '../loss.ts'
 import { planMove } from './move.ts'
@@ -27,12 +33,20 @@ export function planReplacing(view: ReplacingView): ReplacingPlan | undefined {
   if (request === undefined) {
     const left = progressOf(claim)
     if (left?.state !== 'running') return undefined
-    const annotations = progressAnnotation({ ...left, state: 'failed', message: 'The request was withdrawn.', at: timestamp(nowMs) })
+    const annotations = progressAnnotation({
+      ...left,
+      state: 'failed',
+      message: 'The request was withdrawn.',
+      at: timestamp(nowMs),
+    })
     return { step: { kind: 'claim', annotations } }
   }
   const progress = runningOf(claim)
   // What an earlier attempt has left on the volume is taken away first (volume-plan.ts).
-  if (progress === undefined) return [replacedBy, replaces, setAside].some((mark) => volume.metadata.annotations?.[mark] !== undefined) ? {} : takingUp(view, request)
+  if (progress === undefined)
+    return [replacedBy, replaces, setAside].some((mark) => volume.metadata.annotations?.[mark] !== undefined)
+      ? {}
+      : takingUp(view, request)
   const attempt = { ...view, request, progress }
   const obstacle = obstacleOf(attempt)
   if (obstacle !== undefined) return failing(attempt, obstacle)
@@ -46,14 +60,24 @@ function takingUp(view: ReplacingView, request: Request): ReplacingPlan {
   const choice = request.source === current ? undefined : choiceOf(claim, meant, request.source)
   const from = homeOf(volume) ?? ''
   const progress: Progress = {
-    state: 'running', message: 'waiting for the scheduler to choose a peer', at: timestamp(nowMs), request: requestText(request),
-    attempt: claim.metadata.resourceVersion ?? '0', from, place: '', noPlace: '',
+    state: 'running',
+    message: 'waiting for the scheduler to choose a peer',
+    at: timestamp(nowMs),
+    request: requestText(request),
+    attempt: claim.metadata.resourceVersion ?? '0',
+    from,
+    place: '',
+    noPlace: '',
     only: (choice?.kind === 'set aside' ? homeOf(choice.volume) : request.peer) ?? '',
     preferred: [...new Set([from, ...holdersFor(view, choice)])],
   }
   const attempt = { ...view, request, progress }
-  const obstacle = obstacleOf(attempt) ?? (request.source !== current && choice === undefined ? noChoice(view, request.source) : undefined)
-  return obstacle === undefined ? { step: { kind: 'claim', annotations: progressAnnotation(progress) } } : failing(attempt, obstacle)
+  const obstacle =
+    obstacleOf(attempt) ??
+    (request.source !== current && choice === undefined ? noChoice(view, request.source) : undefined)
+  return obstacle === undefined
+    ? { step: { kind: 'claim', annotations: progressAnnotation(progress) } }
+    : failing(attempt, obstacle)
 }
 
 /** On a holder the data is there already. */
@@ -69,7 +93,8 @@ function obstacleOf(attempt: Attempt): string | undefined {
   const node = (name: string) => nodes.find(({ metadata }) => metadata.name === name)
   if (attempt.featureLevel < copiesLevel) return 'not all peers run a Shoal that can do that. See: shoal upgrade'
   if (!isOwnVolume(volume)) return 'Shoal has not made it, and has no copies of it.'
-  if (request.source === current && isGone) return `that peer is gone. To go on from a copy: shoal volume recover ${keyOf(claim)}`
+  if (request.source === current && isGone)
+    return `that peer is gone. To go on from a copy: shoal volume recover ${keyOf(claim)}`
   if (request.source === current && isToBeFilled(volume)) return 'it is still being filled.'
   if (successorOf(attempt)?.metadata.deletionTimestamp !== undefined) return 'the new volume was deleted.'
   if (request.because === 'peer-loss' && !isGone) return `${from} is back.`
@@ -78,8 +103,11 @@ function obstacleOf(attempt: Attempt): string | undefined {
   if (request.because === 'drain' && node(from)?.spec?.unschedulable !== true) return 'the drain has ended.'
   // It would be made anew on the old peer as often as it is ended, and never find its volume on another.
   const pinned = users.find((pod) => mayRun(pod) && namesItsNode(pod) && controllerOf(pod.metadata) !== undefined)
-  if (pinned !== undefined) return `the template of its Pod ${pinned.metadata.name} names a peer. Take nodeName out of it, or scale it to zero.`
+  if (pinned !== undefined)
+    return `the template of its Pod ${pinned.metadata.name} names a peer. Take nodeName out of it, or scale it to zero.`
   if (noPlace !== '') return `no peer can take it and its Pods: ${noPlace}`
   const target = node(place)
-  return place !== '' && (target === undefined || isUnreachable(target)) ? `${place}, which was to get it, is gone.` : undefined
+  return place !== '' && (target === undefined || isUnreachable(target))
+    ? `${place}, which was to get it, is gone.`
+    : undefined
 }

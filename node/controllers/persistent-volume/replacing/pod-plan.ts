@@ -8,7 +8,8 @@ import { requestOf } from '../../../objects/volumes/replacing/request.ts'
 export function planPod(pod: Pod, claims: readonly PersistentVolumeClaim[]): 'release' | 'end' | undefined {
   const { finalizers = [], creationTimestamp = '', deletionTimestamp } = pod.metadata
   // A claim that is being deleted waits for the Pod.
-  const isMoving = (claim: PersistentVolumeClaim): boolean => requestOf(claim) !== undefined && claim.metadata.deletionTimestamp === undefined
+  const isMoving = (claim: PersistentVolumeClaim): boolean =>
+    requestOf(claim) !== undefined && claim.metadata.deletionTimestamp === undefined
   if (finalizers.includes(moveFinalizer) && !claims.some(isMoving)) return 'release'
   if (deletionTimestamp !== undefined || (pod.status?.phase ?? 'Pending') !== 'Pending') return undefined
   const isAstray = (claim: PersistentVolumeClaim): boolean => {

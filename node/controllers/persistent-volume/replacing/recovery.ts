@@ -15,7 +15,10 @@ const instantsTriedMost = 5
 
 /** Why the source of a request stands for nothing. */
 export function noChoice({ claim }: ReplacingView, source: string): string {
-  const what = source === newest ? 'it has no copy that is whole' : `${source} is neither a copy of it nor a volume that it has set aside`
+  const what =
+    source === newest
+      ? 'it has no copy that is whole'
+      : `${source} is neither a copy of it nor a volume that it has set aside`
   return `${what}. See: shoal volume copies ${keyOf(claim)}`
 }
 
@@ -27,11 +30,18 @@ export function planRecovery(attempt: Attempt): ReplacingPlan {
   const choice = choiceOf(claim, meant, request.source)
   if (choice === undefined) return failing(attempt, noChoice(attempt, request.source))
   if (choice.kind === 'copy') return creating(attempt, sourcesFor(attempt, choice))
-  return finishing(attempt, choice.volume, `The claim has its volume ${choice.volume.metadata.name} on ${homeOf(choice.volume)} again.`)
+  return finishing(
+    attempt,
+    choice.volume,
+    `The claim has its volume ${choice.volume.metadata.name} on ${homeOf(choice.volume)} again.`,
+  )
 }
 
 /** All copies of an instant are tried, first one that lies where it is needed. */
-function sourcesFor({ request, volume, progress }: Attempt, { instant }: Extract<Choice, { kind: 'copy' }>): readonly Copy[] {
+function sourcesFor(
+  { request, volume, progress }: Attempt,
+  { instant }: Extract<Choice, { kind: 'copy' }>,
+): readonly Copy[] {
   const instants = request.because === 'peer-loss' ? instantsOf(volume).slice(0, instantsTriedMost) : [instant]
   const isFar = (copy: Copy): number => Number(copy.holder !== progress.place)
   return instants.flatMap(({ copies }) => copies.toSorted((a, b) => isFar(a) - isFar(b)))
@@ -43,13 +53,20 @@ function planFilled(attempt: Attempt, successor: PersistentVolume): ReplacingPla
   if (filling === undefined) return waiting(attempt, `waiting for ${progress.place} to read the copy`)
   if (filling.state === 'working') return waiting(attempt, `${progress.place} ${filling.message}`)
   if (filling.state === 'failed') {
-    const remedy = request.because === undefined ? `Try again when its holders are back, or choose an older one: shoal volume copies ${keyOf(claim)}` : 'It is tried again.'
+    const remedy =
+      request.because === undefined
+        ? `Try again when its holders are back, or choose an older one: shoal volume copies ${keyOf(claim)}`
+        : 'It is tried again.'
     return failing(attempt, `the copy cannot be read (${filling.message}). ${remedy}`)
   }
   const [wanted = filling.copy] = sourcesOf(successor)
   const isOlder = instantOf(filling.copy) !== instantOf(wanted)
   const older = isOlder ? ' Newer copies could not be read.' : ''
-  return finishing(attempt, successor, `The claim goes on from the copy of ${filling.copy.at}, on ${progress.place}. It lacks what was written since.${older}`)
+  return finishing(
+    attempt,
+    successor,
+    `The claim goes on from the copy of ${filling.copy.at}, on ${progress.place}. It lacks what was written since.${older}`,
+  )
 }
 
 function finishing(attempt: Attempt, successor: PersistentVolume, outcome: string): ReplacingPlan {

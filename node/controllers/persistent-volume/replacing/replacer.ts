@@ -64,9 +64,10 @@ export class Replacer {
     if (view === undefined || isAbandoned) return undefined
     const plan = planReplacing(view) ?? planAutomatic(view)
     if (plan === undefined) return undefined
-    if (plan.needsStandstill === true && !await this.#standsStill(view)) return { againAfterMs: takeoverPollMs }
+    if (plan.needsStandstill === true && !(await this.#standsStill(view))) return { againAfterMs: takeoverPollMs }
     if (plan.step !== undefined) await this.#take(plan.step, claim)
-    if (plan.tell !== undefined) this.#deps.events.event(referenceTo(claimType, claim), plan.tell.type, plan.tell.reason, plan.tell.message)
+    if (plan.tell !== undefined)
+      this.#deps.events.event(referenceTo(claimType, claim), plan.tell.type, plan.tell.reason, plan.tell.message)
     return plan.againAfterMs === undefined ? settled : { againAfterMs: plan.againAfterMs }
   }
 
@@ -101,9 +102,18 @@ export class Replacer {
   /** Takes the Pod's next step, if it has one. */
   async pod(pod: Pod): Promise<void> {
     const { client, claims, pods } = this.#deps
-    const step = planPod(pod, claimKeysOf(pod).flatMap((key) => claims.cache.get(key) ?? []))
+    const step = planPod(
+      pod,
+      claimKeysOf(pod).flatMap((key) => claims.cache.get(key) ?? []),
+    )
     if (step === 'end') await deleteObject(client, pods, pod)
-    if (step === 'release') await setFinalizers(client, pods, pod, (pod.metadata.finalizers ?? []).filter((one) => one !== moveFinalizer))
+    if (step === 'release')
+      await setFinalizers(
+        client,
+        pods,
+        pod,
+        (pod.metadata.finalizers ?? []).filter((one) => one !== moveFinalizer),
+      )
   }
 
   #goneForMs(peer: string): number {
@@ -129,7 +139,9 @@ export class Replacer {
     return {
       ...bound,
       users,
-      siblings: [...others].flatMap((key) => this.#bound(claims.cache.get(key)) ?? []).filter(({ volume }) => isOwnVolume(volume)),
+      siblings: [...others]
+        .flatMap((key) => this.#bound(claims.cache.get(key)) ?? [])
+        .filter(({ volume }) => isOwnVolume(volume)),
       nodes: nodes.cache.list(),
       nowMs: clock.wallMs(),
       featureLevel: featureLevel?.() ?? copiesLevel,
@@ -153,20 +165,26 @@ export class Replacer {
     switch (step.kind) {
       case 'claim': {
         const spec = step.volumeName === undefined ? {} : { spec: { volumeName: step.volumeName } }
-        return patchClaim(deps, required(claim, 'the claim of the step'), { metadata: { annotations: step.annotations }, ...spec })
+        return patchClaim(deps, required(claim, 'the claim of the step'), {
+          metadata: { annotations: step.annotations },
+          ...spec,
+        })
       }
       case 'volume': {
         const spec = step.claimUid === undefined ? {} : { spec: { claimRef: { uid: step.claimUid } } }
         return patchVolume(deps, step.volume, { metadata: { annotations: step.annotations }, ...spec })
       }
-      case 'create': return createVolume(deps, step.volume)
+      case 'create':
+        return createVolume(deps, step.volume)
       case 'discard': {
         await patchVolume(deps, step.volume, discarding)
         await deleteObject(deps.client, deps.volumes, step.volume)
         return
       }
-      case 'hold': return setFinalizers(deps.client, deps.pods, step.pod, [...step.pod.metadata.finalizers ?? [], moveFinalizer])
-      case 'end': await deleteObject(deps.client, deps.pods, step.pod)
+      case 'hold':
+        return setFinalizers(deps.client, deps.pods, step.pod, [...(step.pod.metadata.finalizers ?? []), moveFinalizer])
+      case 'end':
+        await deleteObject(deps.client, deps.pods, step.pod)
     }
   }
 }

@@ -5,7 +5,13 @@ import type { PersistentVolume, Pod } from '../../../objects/generated/core-v1.t
 import { isPodTerminal } from '../../../objects/pods/lifecycle.ts'
 import { ownProvisioner } from '../../../objects/volumes/classes.ts'
 import { type Copy, fillingFrom } from '../../../objects/volumes/copies/copies.ts'
-import { moveFinalizer, moving, previousVolume, replacedBy, replaces } from '../../../objects/volumes/replacing/annotations.ts'
+import {
+  moveFinalizer,
+  moving,
+  previousVolume,
+  replacedBy,
+  replaces,
+} from '../../../objects/volumes/replacing/annotations.ts'
 import { progressAnnotation, runningOf, successorName } from '../../../objects/volumes/replacing/progress.ts'
 import { current, notAsking } from '../../../objects/volumes/replacing/request.ts'
 import { volumeFor } from '../provisioning.ts'
@@ -26,13 +32,17 @@ export function mayRun(pod: Pod): boolean {
 /** The volume that the claim's running attempt has made, if it has. */
 export function successorOf({ claim, meant }: Sibling): PersistentVolume | undefined {
   const progress = runningOf(claim)
-  return progress === undefined ? undefined : meant.find(({ metadata }) => metadata.name === successorName(claim, progress))
+  return progress === undefined
+    ? undefined
+    : meant.find(({ metadata }) => metadata.name === successorName(claim, progress))
 }
 
 /** There is nothing to do but wait for this. */
 export function waiting({ progress }: Attempt, text: string): ReplacingPlan {
   const message = tamed(text)
-  return progress.message === message ? {} : { step: { kind: 'claim', annotations: progressAnnotation({ ...progress, message }) } }
+  return progress.message === message
+    ? {}
+    : { step: { kind: 'claim', annotations: progressAnnotation({ ...progress, message }) } }
 }
 
 /** The attempt ends, and the claim keeps its volume. */
@@ -48,10 +58,19 @@ export function creating(attempt: Attempt, copies: readonly Copy[]): ReplacingPl
   const node = nodes.find(({ metadata }) => metadata.name === progress.place)
   if (node === undefined) return failing(attempt, `there is no peer ${progress.place}.`)
   // The class may be another by now, or gone.
-  const like = { metadata: { name: volume.spec?.storageClassName }, provisioner: ownProvisioner, reclaimPolicy: volume.spec?.persistentVolumeReclaimPolicy }
+  const like = {
+    metadata: { name: volume.spec?.storageClassName },
+    provisioner: ownProvisioner,
+    reclaimPolicy: volume.spec?.persistentVolumeReclaimPolicy,
+  }
   const made = volumeFor(claim, like, node, successorName(claim, progress))
   const annotations = { ...made.metadata.annotations, ...fillingFrom(copies), [replaces]: volume.metadata.name ?? '' }
-  return { step: { kind: 'create', volume: { ...made, metadata: { ...made.metadata, labels: volume.metadata.labels, annotations } } } }
+  return {
+    step: {
+      kind: 'create',
+      volume: { ...made, metadata: { ...made.metadata, labels: volume.metadata.labels, annotations } },
+    },
+  }
 }
 
 /** Closes the old volume to further Pods, and ends those that have it; undefined once none is left. */
@@ -60,21 +79,36 @@ export function stopping(attempt: Attempt, successor: PersistentVolume): Replaci
   const running = users.filter(mayRun)
   const staying = running.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
   const isDrain = request.because === 'drain'
-  const unheld = isDrain ? staying.find(({ metadata }) => metadata.finalizers?.includes(moveFinalizer) !== true) : undefined
+  const unheld = isDrain
+    ? staying.find(({ metadata }) => metadata.finalizers?.includes(moveFinalizer) !== true)
+    : undefined
   if (unheld !== undefined) return { step: { kind: 'hold', pod: unheld } }
   const { name = '' } = successor.metadata
   if (volume.metadata.annotations?.[replacedBy] !== name) {
-    return { step: { kind: 'volume', volume, annotations: { [replacedBy]: name, [moving]: request.source === current ? 'true' : null } } }
+    return {
+      step: {
+        kind: 'volume',
+        volume,
+        annotations: { [replacedBy]: name, [moving]: request.source === current ? 'true' : null },
+      },
+    }
   }
   // A drain evicts those that run itself, and so minds their disruption budgets.
   const pod = staying.find(({ status }) => !isDrain || status?.phase !== 'Running')
   if (pod !== undefined) return { step: { kind: 'end', pod } }
   if (running.length === 0) return undefined
-  return waiting(attempt, `waiting for ${running.map(({ metadata }) => metadata.name).join(', ')} to ${staying.length === 0 ? 'stop' : 'be evicted'}`)
+  return waiting(
+    attempt,
+    `waiting for ${running.map(({ metadata }) => metadata.name).join(', ')} to ${staying.length === 0 ? 'stop' : 'be evicted'}`,
+  )
 }
 
 /** Gives the claim its new volume and ends the request, in one write. */
-export function switching({ volume, request, progress, nowMs }: Attempt, successor: PersistentVolume, message: string): ReplacingPlan {
+export function switching(
+  { volume, request, progress, nowMs }: Attempt,
+  successor: PersistentVolume,
+  message: string,
+): ReplacingPlan {
   const ended = progressAnnotation({ ...progress, state: 'done', message, at: timestamp(nowMs) })
   const annotations = { ...notAsking, ...ended, [previousVolume]: volume.metadata.name ?? '' }
   return {

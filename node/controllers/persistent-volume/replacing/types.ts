@@ -32,7 +32,12 @@ export interface Attempt extends ReplacingView {
 export type ReplacingStep =
   /** With `volumeName` the claim gets that volume. */
   | { readonly kind: 'claim'; readonly annotations: AnnotationPatch; readonly volumeName?: string }
-  | { readonly kind: 'volume'; readonly volume: PersistentVolume; readonly annotations: AnnotationPatch; readonly claimUid?: string | undefined }
+  | {
+      readonly kind: 'volume'
+      readonly volume: PersistentVolume
+      readonly annotations: AnnotationPatch
+      readonly claimUid?: string | undefined
+    }
   | { readonly kind: 'create'; readonly volume: PersistentVolume }
   /** The volume goes with its folder, whatever its reclaim policy. */
   | { readonly kind: 'discard'; readonly volume: PersistentVolume }

@@ -6,7 +6,15 @@ import { claimToRemake } from '../../../objects/volumes/annotations.ts'
 import { copiesOf, type Copy, fillingFrom, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
 import { requestAnnotation } from '../../../objects/volumes/copies/requests.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
-import { filling, isSetAside, moving, previousVolume, replacedBy, replaces, setAside } from '../../../objects/volumes/replacing/annotations.ts'
+import {
+  filling,
+  isSetAside,
+  moving,
+  previousVolume,
+  replacedBy,
+  replaces,
+  setAside,
+} from '../../../objects/volumes/replacing/annotations.ts'
 import { instantOf } from '../../../objects/volumes/replacing/choices.ts'
 import { fillingOf } from '../../../objects/volumes/replacing/filling.ts'
 import { runningOf, successorName } from '../../../objects/volumes/replacing/progress.ts'
@@ -36,16 +44,33 @@ export function planLeftVolume(view: LeftVolumeView): ReplacingPlan | undefined 
     // A claim that is gone may have had it in its last moment. Then it goes as any other volume, and `shoal undo` finds its folder.
     if (claim === undefined) return opening(view) ?? { step: { kind: 'discard', volume } }
     const progress = runningOf(claim)
-    return progress !== undefined && successorName(claim, progress) === name ? {} : { step: { kind: 'discard', volume } }
+    return progress !== undefined && successorName(claim, progress) === name
+      ? {}
+      : { step: { kind: 'discard', volume } }
   }
-  const isMoved = annotations[moving] !== undefined && claim !== undefined && claim.spec?.volumeName === annotations[replacedBy]
+  const isMoved =
+    annotations[moving] !== undefined && claim !== undefined && claim.spec?.volumeName === annotations[replacedBy]
   if (isMoved) return { step: { kind: 'discard', volume } }
   const aside = { ...noMarks, [setAside]: timestamp(nowMs) }
   const isReplaced = annotations[replacedBy] !== undefined && annotations[moving] === undefined
-  if (isReplaced || claim?.metadata.annotations?.[previousVolume] === name) return { step: { kind: 'volume', volume, annotations: aside } }
+  if (isReplaced || claim?.metadata.annotations?.[previousVolume] === name)
+    return { step: { kind: 'volume', volume, annotations: aside } }
   // The claim was made anew, empty. Its copies stay within its reach.
-  const isAbandoned = annotations[claimToRemake] !== undefined && named !== undefined && claim === undefined && copiesOf(volume).length > 0
-  return isAbandoned ? { step: { kind: 'volume', volume, annotations: { ...aside, [claimToRemake]: null }, claimUid: named.metadata.uid } } : undefined
+  const isAbandoned =
+    annotations[claimToRemake] !== undefined &&
+    named !== undefined &&
+    claim === undefined &&
+    copiesOf(volume).length > 0
+  return isAbandoned
+    ? {
+        step: {
+          kind: 'volume',
+          volume,
+          annotations: { ...aside, [claimToRemake]: null },
+          claimUid: named.metadata.uid,
+        },
+      }
+    : undefined
 }
 
 function planOwned(view: LeftVolumeView, claim: PersistentVolumeClaim): ReplacingPlan | undefined {
@@ -60,7 +85,12 @@ function planOwned(view: LeftVolumeView, claim: PersistentVolumeClaim): Replacin
 function opening({ volume, nowMs }: LeftVolumeView): ReplacingPlan | undefined {
   const answer = volume.metadata.annotations?.[replaces] === undefined ? undefined : fillingOf(volume)
   if (answer?.state !== 'filled') return undefined
-  const annotations = { ...fillingFrom(usefulSources(volume, answer.copy)), [replaces]: null, [filling]: null, [copiedAt]: timestamp(nowMs) }
+  const annotations = {
+    ...fillingFrom(usefulSources(volume, answer.copy)),
+    [replaces]: null,
+    [filling]: null,
+    [copiedAt]: timestamp(nowMs),
+  }
   return { step: { kind: 'volume', volume, annotations } }
 }
 

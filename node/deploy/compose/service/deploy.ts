@@ -15,10 +15,11 @@ function gpusOf(service: Field, { findings }: Reading): number {
     const capabilities = isShort ? [] : request.get('capabilities').texts()
     const isNvidia = isShort || (request.get('driver').text() ?? 'nvidia') === 'nvidia'
     const isAll = ['all', '-1', undefined].includes(count.text())
-    if (!isNvidia || capabilities.includes('tpu')) findings.warn(request.origin, 'has no effect: only GPUs of NVIDIA can be reserved')
+    if (!isNvidia || capabilities.includes('tpu'))
+      findings.warn(request.origin, 'has no effect: only GPUs of NVIDIA can be reserved')
     else {
       if (isAll) findings.warn(request.origin, 'the container gets one GPU; give a count for more')
-      gpus += isAll ? 1 : count.count() ?? 1
+      gpus += isAll ? 1 : (count.count() ?? 1)
     }
   }
   return gpus
@@ -28,7 +29,8 @@ function restartOf(service: Field): Pick<Deploy, 'restart' | 'maxAttempts'> {
   const policy = service.get('deploy').get('restart_policy')
   const condition = policy.get('condition').oneOf('none', 'no', 'on-failure', 'any', 'always', 'unless-stopped')
   const older = service.get('restart')
-  const [whole, word, attempts] = /^(|no|false|always|unless-stopped|on-failure)(?::(\d{1,9}))?$/.exec(older.text() ?? '') ?? []
+  const [whole, word, attempts] =
+    /^(|no|false|always|unless-stopped|on-failure)(?::(\d{1,9}))?$/.exec(older.text() ?? '') ?? []
   if (whole === undefined) throw older.mistake('must be one of no, always, on-failure, unless-stopped')
   const maxAttempts = policy.get('max_attempts').count() ?? (attempts === undefined ? undefined : Number(attempts))
   const said = condition ?? word ?? ''
@@ -45,7 +47,8 @@ function modeOf(field: Field, { findings }: Reading): Deploy['mode'] {
 }
 
 /** The first that is given. Docker takes 0 for no limit. */
-const amount = (...given: readonly (number | undefined)[]): number | undefined => given.find((each) => each !== undefined && each > 0)
+const amount = (...given: readonly (number | undefined)[]): number | undefined =>
+  given.find((each) => each !== undefined && each > 0)
 
 /** How many of a service run, where, with how much, and how they are replaced. */
 export function readDeploy(service: Field, reading: Reading): Deploy {
@@ -72,7 +75,10 @@ export function readDeploy(service: Field, reading: Reading): Deploy {
     },
     gpus: gpusOf(service, reading),
     constraints: placement.get('constraints').texts(),
-    spreadOver: placement.get('preferences').items().map((item) => item.get('spread').requiredText()),
+    spreadOver: placement
+      .get('preferences')
+      .items()
+      .map((item) => item.get('spread').requiredText()),
     maxReplicasPerNode: amount(placement.get('max_replicas_per_node').count()),
     order: update.get('order').oneOf('start-first', 'stop-first'),
     parallelism: update.get('parallelism').count(),

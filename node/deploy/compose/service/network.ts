@@ -56,7 +56,10 @@ function modeOf(field: Field, { findings }: Reading): Service['networkMode'] {
   const mode = field.text() ?? 'bridge'
   if (mode === 'host' || mode === 'none') return mode
   if (mode !== 'bridge' && mode !== 'default') {
-    findings.refuse(field.origin, 'each service has a network stack of its own, so its traffic would not take the way that this asks for')
+    findings.refuse(
+      field.origin,
+      'each service has a network stack of its own, so its traffic would not take the way that this asks for',
+    )
   }
   return undefined
 }
@@ -73,17 +76,34 @@ function extraHostsOf(field: Field, { findings }: Reading): Service['extraHosts'
   })
 }
 
-type Networking = Pick<Service, 'ports' | 'expose' | 'site' | 'networks' | 'networkMode' | 'aliases' | 'hostname' | 'extraHosts' | 'dnsSearch' | 'dnsOptions'>
+type Networking = Pick<
+  Service,
+  | 'ports'
+  | 'expose'
+  | 'site'
+  | 'networks'
+  | 'networkMode'
+  | 'aliases'
+  | 'hostname'
+  | 'extraHosts'
+  | 'dnsSearch'
+  | 'dnsOptions'
+>
 
 /** The keys of a service that are about the network. The aliases that `links` give are added once all services are read. */
 export function readNetworking(service: Field, reading: Reading): Networking {
   const networkMode = modeOf(service.get('network_mode'), reading)
   const joined = service.get('networks').entries()
-  if (networkMode !== undefined && joined.length > 0) throw service.get('networks').mistake('cannot go together with network_mode')
+  if (networkMode !== undefined && joined.length > 0)
+    throw service.get('networks').mistake('cannot go together with network_mode')
   for (const [name, field] of joined) if (name !== 'default') declared(reading, 'networks', name, field)
   const networks = joined.length > 0 || networkMode !== undefined ? joined.map(([name]) => name) : ['default']
   const hostname = service.get('hostname').text()
-  const aliases = [service.get('container_name').text(), hostname, ...joined.flatMap(([, field]) => field.get('aliases').texts())]
+  const aliases = [
+    service.get('container_name').text(),
+    hostname,
+    ...joined.flatMap(([, field]) => field.get('aliases').texts()),
+  ]
   return {
     ports: uniqueFields(service, 'ports').map(portOf),
     expose: service.get('expose').items().flatMap(exposedOf),

@@ -14,7 +14,10 @@ export function readCommand(field: Field, { findings }: Reading): readonly strin
   const split = splitWords(field.rawText() ?? '')
   if (split === undefined) throw field.mistake('has a quote that is not closed, or a parenthesis outside quotes')
   if (split.endedBy !== undefined) {
-    findings.warn(field.origin, `ends before "${split.endedBy}", as in Docker Compose, since no shell runs it; write sh -c '...'`)
+    findings.warn(
+      field.origin,
+      `ends before "${split.endedBy}", as in Docker Compose, since no shell runs it; write sh -c '...'`,
+    )
   }
   return split.words
 }
@@ -31,7 +34,8 @@ export function readEnvironment(service: Field, { loader }: Reading): readonly V
   for (const item of uniqueFields(service, 'env_file')) {
     const path = item.get('path').path()
     if (path === undefined) throw item.mistake('needs a path')
-    const lookUp = (name: string): string | undefined => item.place.scope.variables.get(name) ?? (own.get(name) ?? fromFiles.get(name))?.value
+    const lookUp = (name: string): string | undefined =>
+      item.place.scope.variables.get(name) ?? (own.get(name) ?? fromFiles.get(name))?.value
     const variables = loader.envFile(path, lookUp, item.get('format').oneOf('raw') === 'raw')
     const isRequired = item.get('required').flag() ?? true
     if (variables === undefined && isRequired) throw item.mistake(`there is no file ${loader.shown(path)}`)
@@ -43,11 +47,14 @@ export function readEnvironment(service: Field, { loader }: Reading): readonly V
 
 /** The labels of `label_file`, and over them those of `labels`. */
 export function readLabels(service: Field, { loader }: Reading): Service['labels'] {
-  const fromFiles = service.get('label_file').items().flatMap((item) => {
-    const labels = loader.envFile(item.path() ?? '', () => undefined)
-    if (labels === undefined) throw item.mistake(`there is no file ${item.text()}`)
-    return [...labels]
-  })
+  const fromFiles = service
+    .get('label_file')
+    .items()
+    .flatMap((item) => {
+      const labels = loader.envFile(item.path() ?? '', () => undefined)
+      if (labels === undefined) throw item.mistake(`there is no file ${item.text()}`)
+      return [...labels]
+    })
   return { ...Object.fromEntries(fromFiles), ...service.get('labels').record() }
 }
 
@@ -57,12 +64,17 @@ function testOf(field: Field): readonly string[] | 'none' | undefined {
   const [form, ...words] = field.items().map((item) => item.rawText() ?? '')
   if (form === undefined) return undefined
   if (form === 'NONE') return 'none'
-  if (words.length === 0 || (form !== 'CMD' && form !== 'CMD-SHELL')) throw field.mistake('must be NONE, or CMD or CMD-SHELL with a command after it')
+  if (words.length === 0 || (form !== 'CMD' && form !== 'CMD-SHELL'))
+    throw field.mistake('must be NONE, or CMD or CMD-SHELL with a command after it')
   return form === 'CMD' ? words : ['/bin/sh', '-c', ...words]
 }
 
 /** The healthcheck of the file, laid over that of the Dockerfile. */
-export function readHealthcheck(field: Field, facts: ImageFacts, { findings }: Reading): Pick<Service, 'healthcheck' | 'isUnchecked'> {
+export function readHealthcheck(
+  field: Field,
+  facts: ImageFacts,
+  { findings }: Reading,
+): Pick<Service, 'healthcheck' | 'isUnchecked'> {
   const base = facts.healthcheck ?? healthcheckDefaults
   const times = {
     intervalSeconds: field.get('interval').seconds() || base.intervalSeconds,
@@ -82,6 +94,7 @@ export function readHealthcheck(field: Field, facts: ImageFacts, { findings }: R
 /** The command of `post_start` or `pre_stop`. */
 export function readHook(field: Field, reading: Reading): readonly string[] | undefined {
   const [first, second] = field.items()
-  if (second !== undefined) reading.findings.refuse(second.origin, "Kubernetes runs one command here; join them with sh -c '...'")
+  if (second !== undefined)
+    reading.findings.refuse(second.origin, "Kubernetes runs one command here; join them with sh -c '...'")
   return first === undefined ? undefined : readCommand(first.get('command'), reading)
 }

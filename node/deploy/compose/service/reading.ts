@@ -14,7 +14,11 @@ export interface Reading {
 
 /** The entry of a top-level section, such as `volumes`, that a service names. Throws invalidProject if there is none. */
 export function declared({ root }: Reading, section: string, name: string, user: Field): Field {
-  const [, field] = root.get(section).entries().find(([key]) => key === name) ?? []
+  const [, field] =
+    root
+      .get(section)
+      .entries()
+      .find(([key]) => key === name) ?? []
   if (field === undefined) throw user.mistake(`"${name}" is not among the ${section} at the top of the file`)
   return field
 }

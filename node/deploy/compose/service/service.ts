@@ -15,13 +15,15 @@ const defaultStopSeconds = 10
 /** Whether `pid` or `ipc` asks for the machine's namespace. */
 function sharesWithMachine(field: Field, { findings }: Reading): boolean {
   const mode = field.text() ?? 'private'
-  if (!['host', 'private', 'shareable'].includes(mode)) findings.warn(field.origin, 'has no effect: services do not share namespaces with each other')
+  if (!['host', 'private', 'shareable'].includes(mode))
+    findings.warn(field.origin, 'has no effect: services do not share namespaces with each other')
   return mode === 'host'
 }
 
 function checkStopSignal(field: Field, { findings }: Reading): void {
   const isUsual = /^((SIG)?TERM|15)$/i.test(field.text() ?? 'TERM')
-  if (!isUsual) findings.warn(field.origin, 'has no effect: the signal is that of STOPSIGNAL in the image, else SIGTERM')
+  if (!isUsual)
+    findings.warn(field.origin, 'has no effect: the signal is that of STOPSIGNAL in the image, else SIGTERM')
 }
 
 function readService(name: string, field: Field, reading: Reading): Service {
@@ -53,7 +55,11 @@ function readService(name: string, field: Field, reading: Reading): Service {
     secrets: readGrants(field, 'secrets', reading),
     ...readHealthcheck(field.get('healthcheck'), facts, reading),
     dependsOn: [],
-    restartsWith: field.get('depends_on').entries().filter(([, entry]) => entry.get('restart').flag() === true).map(([other]) => other),
+    restartsWith: field
+      .get('depends_on')
+      .entries()
+      .filter(([, entry]) => entry.get('restart').flag() === true)
+      .map(([other]) => other),
     deploy: readDeploy(field, reading),
     user: field.get('user').text(),
     groupAdd: field.get('group_add').texts(),
@@ -85,23 +91,36 @@ interface Reference {
 function referencesIn(list: Field): readonly Reference[] {
   return list.items().map((field) => {
     const [service = '', suffix] = field.requiredText().split(':')
-    if (service === 'container' && suffix !== undefined) throw field.mistake('only services of this project can be named, and no container of Docker')
+    if (service === 'container' && suffix !== undefined)
+      throw field.mistake('only services of this project can be named, and no container of Docker')
     return { field, service, suffix }
   })
 }
 
 function dependenciesOf(field: Field, active: ReadonlyMap<string, Field>, reading: Reading): readonly Dependency[] {
-  const implied = [...referencesIn(field.get('links')), ...referencesIn(field.get('volumes_from'))]
-    .map(({ field: entry, service }) => ({ entry, service, condition: 'service_started' as const, required: true }))
-  const written = field.get('depends_on').entries().map(([service, entry]) => {
-    const condition = entry.get('condition').oneOf('service_started', 'service_healthy', 'service_completed_successfully')
-    return { entry, service, condition: condition ?? 'service_started', required: entry.get('required').flag() ?? true }
-  })
+  const implied = [...referencesIn(field.get('links')), ...referencesIn(field.get('volumes_from'))].map(
+    ({ field: entry, service }) => ({ entry, service, condition: 'service_started' as const, required: true }),
+  )
+  const written = field
+    .get('depends_on')
+    .entries()
+    .map(([service, entry]) => {
+      const condition = entry
+        .get('condition')
+        .oneOf('service_started', 'service_healthy', 'service_completed_successfully')
+      return {
+        entry,
+        service,
+        condition: condition ?? 'service_started',
+        required: entry.get('required').flag() ?? true,
+      }
+    })
   const dependencies = new Map<string, Dependency>()
   for (const { entry, service, condition, required } of [...implied, ...written]) {
     declared(reading, 'services', service, entry)
     if (active.has(service)) dependencies.set(service, { service, condition, required })
-    else if (required) throw entry.mistake(`"${service}" is in no active profile; add one of its profiles with --profile`)
+    else if (required)
+      throw entry.mistake(`"${service}" is in no active profile; add one of its profiles with --profile`)
   }
   return [...dependencies.values()].sort((a, b) => compareTexts(a.service, b.service))
 }
@@ -124,10 +143,18 @@ function inOrder(services: ReadonlyMap<string, Service>, active: ReadonlyMap<str
 }
 
 /** The mounts of the services in `volumes_from`, and over them the service's own. */
-function withBorrowed(service: Service, references: readonly Reference[], earlier: ReadonlyMap<string, Service>): readonly Mount[] {
+function withBorrowed(
+  service: Service,
+  references: readonly Reference[],
+  earlier: ReadonlyMap<string, Service>,
+): readonly Mount[] {
   const borrowed = references.flatMap(({ service: lender, suffix }) => {
     const lent = (earlier.get(lender)?.mounts ?? []).filter(({ type }) => type !== 'tmpfs')
-    return lent.map((mount) => ({ ...mount, lender: mount.lender ?? lender, readOnly: mount.readOnly || suffix === 'ro' }))
+    return lent.map((mount) => ({
+      ...mount,
+      lender: mount.lender ?? lender,
+      readOnly: mount.readOnly || suffix === 'ro',
+    }))
   })
   return [...new Map([...borrowed, ...service.mounts].map((mount) => [mount.target, mount])).values()]
 }
@@ -138,13 +165,20 @@ export function readServices(active: ReadonlyMap<string, Field>, reading: Readin
   const services = new Map<string, Service>()
   for (const [name, field] of active) {
     const service = readService(name, field, reading)
-    const linked = links.flatMap((link) => (link.service === name ? link.suffix ?? [] : []))
-    services.set(name, { ...service, aliases: [...service.aliases, ...linked], dependsOn: dependenciesOf(field, active, reading) })
+    const linked = links.flatMap((link) => (link.service === name ? (link.suffix ?? []) : []))
+    services.set(name, {
+      ...service,
+      aliases: [...service.aliases, ...linked],
+      dependsOn: dependenciesOf(field, active, reading),
+    })
   }
   const complete = new Map<string, Service>()
   for (const service of inOrder(services, active)) {
     const lenders = active.get(service.name)?.get('volumes_from')
-    complete.set(service.name, { ...service, mounts: withBorrowed(service, lenders === undefined ? [] : referencesIn(lenders), complete) })
+    complete.set(service.name, {
+      ...service,
+      mounts: withBorrowed(service, lenders === undefined ? [] : referencesIn(lenders), complete),
+    })
   }
   return [...complete.values()]
 }

@@ -27,18 +27,31 @@ const cleanPath = (path: string): string => posix.resolve('/', path)
 /** The items of a list, without those that a later one replaces. */
 export function uniqueFields(service: Field, key: string): readonly Field[] {
   const items = service.get(key).items()
-  const kept = new Set(uniqueItems(key, items.flatMap(({ tree }) => tree ?? [])))
+  const kept = new Set(
+    uniqueItems(
+      key,
+      items.flatMap(({ tree }) => tree ?? []),
+    ),
+  )
   return items.filter(({ tree }) => tree !== undefined && kept.has(tree))
 }
 
-function sourceOf(type: Mount['type'], field: Field, reading: Reading): Pick<Mount, 'source' | 'sourceName' | 'isOfMachine'> {
+function sourceOf(
+  type: Mount['type'],
+  field: Field,
+  reading: Reading,
+): Pick<Mount, 'source' | 'sourceName' | 'isOfMachine'> {
   if (type === 'bind') {
     const written = field.requiredText()
     const source = field.path() ?? ''
     const isInProject = reading.folder !== '/' && isWithin(source, reading.folder)
     const fromProject = posix.relative(reading.folder, source)
     const outsideName = written.startsWith('~') ? posix.join(written, '.') : fromProject
-    return { source, sourceName: isInProject ? `./${fromProject}` : outsideName, isOfMachine: written.startsWith('/') && !isInProject }
+    return {
+      source,
+      sourceName: isInProject ? `./${fromProject}` : outsideName,
+      isOfMachine: written.startsWith('/') && !isInProject,
+    }
   }
   const source = field.text()
   if (source !== undefined) declared(reading, 'volumes', source, field)
@@ -69,9 +82,23 @@ function tmpfsOf(item: Field, { findings }: Reading): Mount {
   const [target = '', optionText = ''] = item.requiredText().split(':')
   const options = optionText.split(',')
   const sizeBytes = parseSize(options.find((option) => option.startsWith('size='))?.slice('size='.length) ?? '')
-  const others = options.filter((option) => !/^(|rw|ro|exec|mode=0?1?777)$/.test(option) && !(option.startsWith('size=') && sizeBytes !== undefined))
-  if (others.length > 0) findings.warn(item.origin, `of the options of a tmpfs only size and ro have an effect, and not ${others.join(', ')}`)
-  return { ...plainMount, at: item.at, type: 'tmpfs', target: cleanPath(target), readOnly: options.includes('ro'), sizeBytes }
+  const others = options.filter(
+    (option) =>
+      !/^(|rw|ro|exec|mode=0?1?777)$/.test(option) && !(option.startsWith('size=') && sizeBytes !== undefined),
+  )
+  if (others.length > 0)
+    findings.warn(
+      item.origin,
+      `of the options of a tmpfs only size and ro have an effect, and not ${others.join(', ')}`,
+    )
+  return {
+    ...plainMount,
+    at: item.at,
+    type: 'tmpfs',
+    target: cleanPath(target),
+    readOnly: options.includes('ro'),
+    sizeBytes,
+  }
 }
 
 function sharedMemory(field: Field): readonly Mount[] {
@@ -84,7 +111,10 @@ function declaredByImage({ volumes }: ImageFacts, { findings }: Reading): readon
   return volumes.flatMap(({ target, origin }): readonly Mount[] => {
     if (/^\/(var\/)?(tmp|run|cache|log)(\/|$)/.test(target)) return []
     if (!target.includes('$')) return [{ ...plainMount, at: () => origin, type: 'volume', target: cleanPath(target) }]
-    findings.warn(origin, `${target} is not known before the build, so what is written there is not kept; name it under volumes`)
+    findings.warn(
+      origin,
+      `${target} is not known before the build, so what is written there is not kept; name it under volumes`,
+    )
     return []
   })
 }
@@ -94,7 +124,10 @@ export function readMounts(service: Field, facts: ImageFacts, reading: Reading):
   const mounts = [
     ...declaredByImage(facts, reading),
     ...sharedMemory(service.get('shm_size')),
-    ...service.get('tmpfs').items().map((item) => tmpfsOf(item, reading)),
+    ...service
+      .get('tmpfs')
+      .items()
+      .map((item) => tmpfsOf(item, reading)),
     ...uniqueFields(service, 'volumes').map((item) => mountOf(item, reading)),
   ]
   return [...new Map(mounts.map((mount) => [mount.target, mount])).values()]
@@ -117,6 +150,12 @@ export function readGrants(service: Field, section: 'configs' | 'secrets', readi
     declared(reading, section, source, item)
     const target = posix.resolve(section === 'secrets' ? '/run/secrets' : '/', item.get('target').text() ?? source)
     const owners = [item.get('uid').text() ?? '0', item.get('gid').text() ?? '0']
-    return { at: item.at, source, target, mode: modeOf(item.get('mode')), hasOwner: owners.some((owner) => owner !== '0') }
+    return {
+      at: item.at,
+      source,
+      target,
+      mode: modeOf(item.get('mode')),
+      hasOwner: owners.some((owner) => owner !== '0'),
+    }
   })
 }

@@ -35,28 +35,53 @@ const nameOf = ({ protocol, target }: ExposedPort): string => `${protocol}-${tar
 export const isLoopback = ({ hostIp = '' }: Port): boolean => hostIp.startsWith('127.') || hostIp === '::1'
 
 /** Without a compose file, `--port` without a host publishes that port. */
-function portsOf(service: Service, site: WebSite | undefined, { project, options, findings }: Converting): readonly Port[] {
+function portsOf(
+  service: Service,
+  site: WebSite | undefined,
+  { project, options, findings }: Converting,
+): readonly Port[] {
   if (project.source === 'compose' || site !== undefined) return service.ports
   if (options.port === undefined) {
-    findings.warn({ ...service.at(), key: '' }, 'only the cluster reaches it; name a host with --host, or publish a port with --port')
+    findings.warn(
+      { ...service.at(), key: '' },
+      'only the cluster reaches it; name a host with --host, or publish a port with --port',
+    )
     return []
   }
-  return [{ at: () => flagOrigin('--port'), target: options.port, published: options.port, protocol: 'tcp', hostIp: undefined, mode: 'ingress' }]
+  return [
+    {
+      at: () => flagOrigin('--port'),
+      target: options.port,
+      published: options.port,
+      protocol: 'tcp',
+      hostIp: undefined,
+      mode: 'ingress',
+    },
+  ]
 }
 
 /** Why a port is not published, in words for a warning; empty if that goes without saying. */
-function reasonAgainst(port: Port, service: Service, sites: ReadonlyMap<string, WebSite>, converting: Converting): string | undefined {
+function reasonAgainst(
+  port: Port,
+  service: Service,
+  sites: ReadonlyMap<string, WebSite>,
+  converting: Converting,
+): string | undefined {
   const site = sites.get(service.name)
   if (service.networkMode === 'host') return 'is left out, as in Docker: the service listens on its machine itself'
   if (isCutOff(service, converting)) return 'is left out, as in Docker: the service has no network that leads outside'
   if (sites.size > 0 && port.protocol === 'tcp' && (port.published === 80 || port.published === 443)) {
-    return port.target === site?.port ? '' : `is left out: the peers answer for the hosts of the project on port ${port.published}`
+    return port.target === site?.port
+      ? ''
+      : `is left out: the peers answer for the hosts of the project on port ${port.published}`
   }
   if (port.hostIp === undefined) return undefined
   const remedy = '`kubectl port-forward` reaches it'
   if (port.published === undefined) return `is left out: a port at one address needs a number; ${remedy}`
   const mustOverlap = site !== undefined || service.deploy.order === 'start-first'
-  return mustOverlap && isLoopback(port) ? `is left out, so that a new Pod can start beside the old one; ${remedy}` : undefined
+  return mustOverlap && isLoopback(port)
+    ? `is left out, so that a new Pod can start beside the old one; ${remedy}`
+    : undefined
 }
 
 function exposureOf(service: Service, sites: ReadonlyMap<string, WebSite>, converting: Converting): Exposure {
@@ -69,10 +94,12 @@ function exposureOf(service: Service, sites: ReadonlyMap<string, WebSite>, conve
   })
   // `0.0.0.0:80:80` and `[::]:80:80` are one port here.
   const ports = firstOfEach(open, (port) => `${port.hostIp} ${port.published} ${nameOf(port)}`)
-  const isOnMachine = ({ hostIp, mode, published }: Port): boolean => published !== undefined && (hostIp !== undefined || mode === 'host')
+  const isOnMachine = ({ hostIp, mode, published }: Port): boolean =>
+    published !== undefined && (hostIp !== undefined || mode === 'host')
   const web: readonly ExposedPort[] = site === undefined ? [] : [{ target: site.port, protocol: 'tcp' }]
   for (const [, [, second]] of Map.groupBy(ports.filter(isOnMachine), nameOf)) {
-    if (second !== undefined) converting.findings.warn(second.at(), 'is left out: a port of a container is published once on its machine')
+    if (second !== undefined)
+      converting.findings.warn(second.at(), 'is left out: a port of a container is published once on its machine')
   }
   return {
     site,

@@ -27,26 +27,48 @@ function servicePort({ protocol, target }: ExposedPort, port = target): ServiceP
   return { name: `${protocol}-${port}`, protocol: protocol.toUpperCase(), port, targetPort: target }
 }
 
-function addService(name: string, service: Service, marks: Pick<ObjectMeta, 'labels' | 'annotations'>, spec: ServiceSpec, converting: Converting): void {
-  const metadata = { ...converting.metadata(name, service, marks.annotations), labels: { ...converting.labels(service), ...marks.labels } }
-  converting.add({ apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: converting.selector(service), ...spec } }, service.at())
+function addService(
+  name: string,
+  service: Service,
+  marks: Pick<ObjectMeta, 'labels' | 'annotations'>,
+  spec: ServiceSpec,
+  converting: Converting,
+): void {
+  const metadata = {
+    ...converting.metadata(name, service, marks.annotations),
+    labels: { ...converting.labels(service), ...marks.labels },
+  }
+  converting.add(
+    { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: converting.selector(service), ...spec } },
+    service.at(),
+  )
 }
 
 /** The names of each service, in lower case. A name can lead to one service only; their own names come before aliases. */
-export function planNames(services: readonly Service[], { findings }: Converting): ReadonlyMap<string, readonly string[]> {
+export function planNames(
+  services: readonly Service[],
+  { findings }: Converting,
+): ReadonlyMap<string, readonly string[]> {
   const owners = new Map(services.map(({ name }) => [serviceNameOf(name), name]))
-  return new Map(services.map((service) => {
-    const aliases = service.aliases.filter((alias) => {
-      const owner = owners.get(serviceNameOf(alias)) ?? service.name
-      owners.set(serviceNameOf(alias), owner)
-      if (owner !== service.name) findings.warn(service.at(), `its name ${alias} leads to ${owner} alone`)
-      return owner === service.name
-    })
-    return [service.name, [...new Set([service.name, ...aliases].map((name) => name.toLowerCase()))]]
-  }))
+  return new Map(
+    services.map((service) => {
+      const aliases = service.aliases.filter((alias) => {
+        const owner = owners.get(serviceNameOf(alias)) ?? service.name
+        owners.set(serviceNameOf(alias), owner)
+        if (owner !== service.name) findings.warn(service.at(), `its name ${alias} leads to ${owner} alone`)
+        return owner === service.name
+      })
+      return [service.name, [...new Set([service.name, ...aliases].map((name) => name.toLowerCase()))]]
+    }),
+  )
 }
 
-function addNames(service: Service, names: readonly string[], addressOf: string | undefined, converting: Converting): void {
+function addNames(
+  service: Service,
+  names: readonly string[],
+  addressOf: string | undefined,
+  converting: Converting,
+): void {
   for (const [name, spellings] of Map.groupBy(names, serviceNameOf)) {
     const others = spellings.filter((spelling) => spelling !== name)
     const annotations = {
@@ -60,10 +82,26 @@ function addNames(service: Service, names: readonly string[], addressOf: string 
 /** The Ingress has a Service of its own, which finds the port of each Pod by its name. */
 function addIngress(service: Service, { hosts, port }: WebSite, converting: Converting): readonly ServedHost[] {
   const backend = `${objectName(service.name)}-${webPortName}`
-  addService(backend, service, {}, { ports: [{ name: webPortName, protocol: 'TCP', port, targetPort: webPortName }] }, converting)
+  addService(
+    backend,
+    service,
+    {},
+    { ports: [{ name: webPortName, protocol: 'TCP', port, targetPort: webPortName }] },
+    converting,
+  )
   const metadata = converting.metadata(objectName(service.name), service)
-  const http = { paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: backend, port: { name: webPortName } } } }] }
-  converting.add({ apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec: { rules: hosts.map((host) => ({ host, http })) } }, service.at())
+  const http = {
+    paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: backend, port: { name: webPortName } } } }],
+  }
+  converting.add(
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'Ingress',
+      metadata,
+      spec: { rules: hosts.map((host) => ({ host, http })) },
+    },
+    service.at(),
+  )
   return hosts.map((host) => ({ host, service: service.name, ingress: metadata.name }))
 }
 
@@ -74,17 +112,35 @@ function addPublished(service: Service, exposure: Exposure, converting: Converti
   if (onPeers.length > 0) {
     const ports = onPeers.map((port) => servicePort(port, port.published))
     // Node ports would open each of them a second time, at a number that no firewall rule of the author knows.
-    const spec = { type: 'LoadBalancer', allocateLoadBalancerNodePorts: false, ipFamilyPolicy: 'PreferDualStack', ports }
+    const spec = {
+      type: 'LoadBalancer',
+      allocateLoadBalancerNodePorts: false,
+      ipFamilyPolicy: 'PreferDualStack',
+      ports,
+    }
     addService(published, service, { annotations: { [onPeersAnnotation]: 'true' } }, spec, converting)
   }
-  if (picked.length > 0) addService(nodePorts, service, {}, { type: 'NodePort', ports: picked.map((port) => servicePort(port)) }, converting)
+  if (picked.length > 0)
+    addService(nodePorts, service, {}, { type: 'NodePort', ports: picked.map((port) => servicePort(port)) }, converting)
   const described = (ports: readonly Port[], through: string | undefined): readonly PublishedPort[] =>
-    ports.map(({ protocol, target, published: port, hostIp }) => ({ service: service.name, protocol, target, port, through, address: hostIp }))
+    ports.map(({ protocol, target, published: port, hostIp }) => ({
+      service: service.name,
+      protocol,
+      target,
+      port,
+      through,
+      address: hostIp,
+    }))
   return [...described(onPeers, published), ...described(picked, nodePorts), ...described(onMachine, undefined)]
 }
 
 /** Adds the Services and the Ingress of a service that keeps running. */
-export function addServices(service: Service, names: readonly string[], exposure: Exposure, converting: Converting): Entrances {
+export function addServices(
+  service: Service,
+  names: readonly string[],
+  exposure: Exposure,
+  converting: Converting,
+): Entrances {
   const { site, known } = exposure
   const withAddress = `${objectName(service.name)}-ip`
   const hasAddress = service.deploy.endpointMode === 'vip'

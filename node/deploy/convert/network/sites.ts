@@ -17,26 +17,34 @@ const usualWebPorts = [80, 8080, 3000, 8000]
 
 /** The TCP ports of a service, from the best source that names any. */
 function tcpTargets({ ports, expose, imagePorts }: Service): readonly number[] {
-  const lists = [ports, expose, imagePorts].map((list) => list.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target))
+  const lists = [ports, expose, imagePorts].map((list) =>
+    list.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target),
+  )
   return [...new Set(lists.find((list) => list.length > 0))]
 }
 
 /** A host as an Ingress wants it; empty if it is none. People paste URLs. */
 function plainHost(written: string): string {
-  const bare = written.trim().replace(/^https?:\/\//i, '').replace(/\.?\/?$/, '')
+  const bare = written
+    .trim()
+    .replace(/^https?:\/\//i, '')
+    .replace(/\.?\/?$/, '')
   return /[/:?#]/.test(bare) ? '' : domainToASCII(bare)
 }
 
 /** The service that `--host` means if it names none: the only one that passes the first test that any passes. */
 function frontOf(host: string, { project, options, findings }: Converting): Service | undefined {
-  const publishes = (service: Service, isWanted: (port: number) => boolean): boolean => service.ports.some(({ published = 0 }) => isWanted(published))
+  const publishes = (service: Service, isWanted: (port: number) => boolean): boolean =>
+    service.ports.some(({ published = 0 }) => isWanted(published))
   const tests: readonly ((service: Service) => boolean)[] = [
     ({ name }) => objectName(name) === options.served?.get(plainHost(host)),
     ({ site }) => site !== undefined,
     (service) => options.port !== undefined && tcpTargets(service).includes(options.port),
     (service) => publishes(service, (port) => port === 80 || port === 443),
     // A database often has a published port too. It is what others depend on.
-    (service) => publishes(service, () => true) && !project.services.some(({ dependsOn }) => dependsOn.some((each) => each.service === service.name)),
+    (service) =>
+      publishes(service, () => true) &&
+      !project.services.some(({ dependsOn }) => dependsOn.some((each) => each.service === service.name)),
     () => true,
   ]
   const candidates = tests.map((test) => project.services.filter(test)).find((passed) => passed.length > 0) ?? []
@@ -53,7 +61,7 @@ function flaggedHosts(converting: Converting): ReadonlyMap<Service, readonly str
   for (const flag of options.hosts ?? []) {
     const [, name, host = ''] = /^(?:([^=]*)=)?(.*)$/s.exec(flag) ?? []
     const service = name === undefined ? frontOf(host, converting) : project.services.find((each) => each.name === name)
-    if (service !== undefined) hosts.set(service, [...hosts.get(service) ?? [], host])
+    if (service !== undefined) hosts.set(service, [...(hosts.get(service) ?? []), host])
     else if (name !== undefined) findings.refuse(flagOrigin('--host'), `the project has no service "${name}"`)
   }
   return hosts
@@ -62,7 +70,8 @@ function flaggedHosts(converting: Converting): ReadonlyMap<Service, readonly str
 function hostOf(written: string, origin: Origin, { findings }: Converting): string {
   const host = plainHost(written)
   const isName = (host.startsWith('*.') ? wildcardSubdomain(host) : dnsSubdomain(host)).length === 0
-  if (!isName || plainAddress(host) !== undefined) findings.refuse(origin, `"${written}" is not a host name, such as app.example.org`)
+  if (!isName || plainAddress(host) !== undefined)
+    findings.refuse(origin, `"${written}" is not a host name, such as app.example.org`)
   return host || written
 }
 
@@ -81,12 +90,20 @@ function guessedPort(service: Service, origin: Origin, { findings }: Converting)
 /** Labels for Traefik and its kin are read by nobody. If they guard the service, serving it without them would open it. */
 function checkProxyLabels(service: Service, hasHosts: boolean, { findings }: Converting): void {
   for (const path of [['labels'], ['deploy', 'labels']]) {
-    const labels = Object.keys(path.length === 1 ? service.labels : service.deploy.labels).filter((key) => /^(traefik|caddy)([._]|$)/.test(key))
+    const labels = Object.keys(path.length === 1 ? service.labels : service.deploy.labels).filter((key) =>
+      /^(traefik|caddy)([._]|$)/.test(key),
+    )
     const guard = labels.find((key) => /auth|allowlist|whitelist|remote_ip|\.middlewares$/i.test(key))
     if (hasHosts && guard !== undefined) {
-      findings.refuse(service.at(...path, guard), 'may guard the service, but nothing reads it; remove it, and guard the Ingress by its annotations')
+      findings.refuse(
+        service.at(...path, guard),
+        'may guard the service, but nothing reads it; remove it, and guard the Ingress by its annotations',
+      )
     } else if (!hasHosts && labels.length > 0) {
-      findings.warn(service.at(...path), 'no proxy reads the labels of containers; name the host with x-shoal.host or --host')
+      findings.warn(
+        service.at(...path),
+        'no proxy reads the labels of containers; name the host with x-shoal.host or --host',
+      )
     }
   }
 }
@@ -99,7 +116,9 @@ export function planSites(converting: Converting): ReadonlyMap<string, WebSite> 
   const owners = new Map<string, string>()
   for (const service of project.services) {
     const origin = flagged.has(service) ? flagOrigin('--host') : service.at('x-shoal', 'host')
-    const hosts = [...new Set((flagged.get(service) ?? service.site?.hosts ?? []).map((host) => hostOf(host, origin, converting)))]
+    const hosts = [
+      ...new Set((flagged.get(service) ?? service.site?.hosts ?? []).map((host) => hostOf(host, origin, converting))),
+    ]
     checkProxyLabels(service, hosts.length > 0, converting)
     if (hosts.length === 0) continue
     for (const host of hosts) {
@@ -107,11 +126,17 @@ export function planSites(converting: Converting): ReadonlyMap<string, WebSite> 
       owners.set(host, service.name)
     }
     const flaggedPort = flagged.has(service) || flagged.size === 0 ? options.port : undefined
-    sites.set(service.name, { hosts, port: flaggedPort ?? service.site?.port ?? guessedPort(service, origin, converting) })
+    sites.set(service.name, {
+      hosts,
+      port: flaggedPort ?? service.site?.port ?? guessedPort(service, origin, converting),
+    })
   }
   const servedByFlag = (options.hosts ?? []).length > 0 ? 1 : sites.size
   if (options.port !== undefined && project.source === 'compose' && (servedByFlag !== 1 || flagged.size > 1)) {
-    findings.refuse(flagOrigin('--port'), 'belongs to the one service that --host names; in a compose file, say `ports` or x-shoal.port')
+    findings.refuse(
+      flagOrigin('--port'),
+      'belongs to the one service that --host names; in a compose file, say `ports` or x-shoal.port',
+    )
   }
   return sites
 }

@@ -16,7 +16,8 @@ const dataTarget = /^\/(data|config|bitnami|var\/lib|var\/opt)(\/|$)/
 const settingsTarget = /^\/(etc\/(?!letsencrypt)|docker-entrypoint)/
 const dataFile = /\.(db|sqlite3?|rdb)$/i
 
-const boundAt = (path: string, { project }: Converting): Bound => required(project.bound.get(path), 'what lies at a bound path')
+const boundAt = (path: string, { project }: Converting): Bound =>
+  required(project.bound.get(path), 'what lies at a bound path')
 const isFile = (bound: Bound): boolean => bound.kind === 'file' || ('isFolder' in bound && !bound.isFolder)
 
 /** A path as the project names it, which does not depend on where the project lies. */
@@ -30,7 +31,8 @@ function claimOf(path: string, converting: Converting): string {
   return objectName(`folder-${name}`)
 }
 
-const hasClaim = (path: string, converting: Converting): boolean => converting.options.claims?.has(claimOf(path, converting)) ?? false
+const hasClaim = (path: string, converting: Converting): boolean =>
+  converting.options.claims?.has(claimOf(path, converting)) ?? false
 
 /** Whether the path holds all that the image is built from. */
 const isSourceOf = (path: string, { build }: Service): boolean => build !== undefined && isWithin(build.context, path)
@@ -38,7 +40,9 @@ const isSourceOf = (path: string, { build }: Service): boolean => build !== unde
 /** Whether the mount only covers what the Dockerfile has copied there, to see changes while developing. */
 function coversCopy({ target }: Mount, path: string, bound: Bound, service: Service): boolean {
   const isLargePart = bound.kind === 'large' && service.build !== undefined && isWithin(path, service.build.context)
-  const isCopied = service.copiedTo.some((folder) => isWithin(folder, target) || (folder !== '/' && isWithin(target, folder)))
+  const isCopied = service.copiedTo.some(
+    (folder) => isWithin(folder, target) || (folder !== '/' && isWithin(target, folder)),
+  )
   return isCopied && (isSourceOf(path, service) || isLargePart)
 }
 
@@ -48,7 +52,8 @@ function writesData(mount: Mount, path: string, service: Service, converting: Co
   // What appears at the local path later must not take the place of the data in the cluster.
   if (hasClaim(path, converting)) return true
   const bound = boundAt(path, converting)
-  if (isFile(bound)) return dataFile.test(path) || (bound.kind === 'file' && bound.files.every(({ bytes }) => bytes.length === 0))
+  if (isFile(bound))
+    return dataFile.test(path) || (bound.kind === 'file' && bound.files.every(({ bytes }) => bytes.length === 0))
   if (bound.kind === 'missing' || (bound.kind === 'folder' && bound.files.length === 0)) return true
   if (settingsTarget.test(mount.target)) return false
   return dataTarget.test(mount.target) || dataName.test(basename(mount.target)) || dataName.test(basename(path))
@@ -56,10 +61,12 @@ function writesData(mount: Mount, path: string, service: Service, converting: Co
 
 /** The bound paths in which some service keeps data, the shortest first. */
 export function dataPaths(converting: Converting): readonly string[] {
-  const paths = converting.project.services.flatMap((service) => service.mounts.flatMap((mount) => {
-    const path = mount.type === 'bind' && !mount.isOfMachine ? mount.source : undefined
-    return path !== undefined && writesData(mount, path, service, converting) ? [path] : []
-  }))
+  const paths = converting.project.services.flatMap((service) =>
+    service.mounts.flatMap((mount) => {
+      const path = mount.type === 'bind' && !mount.isOfMachine ? mount.source : undefined
+      return path !== undefined && writesData(mount, path, service, converting) ? [path] : []
+    }),
+  )
   return [...new Set(paths)].sort((a, b) => a.length - b.length)
 }
 
@@ -91,9 +98,15 @@ function dataMounting(mount: Mount, path: string, root: string, converting: Conv
     const remedy = 'To start without it, use a named volume; `shoal volume restore` fills that from an archive'
     findings.refuse(mount.at(), `${name} holds data that cannot be sent along: it ${bound.reason}. ${remedy}`)
   } else if (isLeftBehind) {
-    findings.warn(mount.at(), `the volume ${claim} starts empty: ${name} ${bound.reason}. \`shoal volume restore\` fills it from an archive`)
+    findings.warn(
+      mount.at(),
+      `the volume ${claim} starts empty: ${name} ${bound.reason}. \`shoal volume restore\` fills it from an archive`,
+    )
   } else if (mount.isData === undefined) {
-    const start = files.length > 0 ? 'gets the local files only while it is empty; add :ro to send them with every deployment' : 'is not in step with the local folder'
+    const start =
+      files.length > 0
+        ? 'gets the local files only while it is empty; add :ro to send them with every deployment'
+        : 'is not in step with the local folder'
     findings.warn(mount.at(), `${name} becomes the volume ${claim} in the cluster, which ${start}`)
   }
   return {
@@ -110,17 +123,29 @@ function filesMounting(mount: Mount, path: string, converting: Converting): Moun
   const bound = boundAt(path, converting)
   const files = filesAt(path, converting)
   const name = shown(path, converting)
-  const common = { origin: mount.at(), target: mount.target, readOnly: true, isFile: isFile(bound), subPath: isFile(bound) ? basename(path) : undefined }
+  const common = {
+    origin: mount.at(),
+    target: mount.target,
+    readOnly: true,
+    isFile: isFile(bound),
+    subPath: isFile(bound) ? basename(path) : undefined,
+  }
   if (bound.kind !== 'large' && files.length === 0) {
     converting.findings.warn(mount.at(), `${name} is missing or empty, so the container sees an empty folder`)
     return { ...common, backing: { kind: 'other', source: { emptyDir: {} }, isLasting: false } }
   }
   if (!mount.readOnly) {
-    converting.findings.warn(mount.at(), `the container cannot change ${name}; add :ro to say so, or x-shoal.data if it keeps data there`)
+    converting.findings.warn(
+      mount.at(),
+      `the container cannot change ${name}; add :ro to say so, or x-shoal.data if it keeps data there`,
+    )
   }
   // COPY would take these characters for variables and patterns.
   if (bound.kind === 'large' && isFile(bound) && /[$"'\\*?[]/.test(basename(path))) {
-    converting.findings.refuse(mount.at(), `${name} must be built into an image, and its name has a character that builders misread; rename it`)
+    converting.findings.refuse(
+      mount.at(),
+      `${name} must be built into an image, and its name has a character that builders misread; rename it`,
+    )
   }
   if (bound.kind === 'large') return { ...common, backing: { kind: 'large', path, name } }
   const isSecret = files.some(isConfidential) || /secret/i.test(name)
@@ -128,7 +153,12 @@ function filesMounting(mount: Mount, path: string, converting: Converting): Moun
 }
 
 /** A mount of a path of the project; undefined if it is left out. `data` are the `dataPaths`. */
-export function bindMounting(mount: Mount, service: Service, data: readonly string[], converting: Converting): Mounting | undefined {
+export function bindMounting(
+  mount: Mount,
+  service: Service,
+  data: readonly string[],
+  converting: Converting,
+): Mounting | undefined {
   const { findings } = converting
   const path = required(mount.source, 'the source of a bind')
   const bound = boundAt(path, converting)
@@ -140,7 +170,10 @@ export function bindMounting(mount: Mount, service: Service, data: readonly stri
   const root = roots.findLast((each) => hasClaim(each, converting)) ?? roots[0]
   if (root !== undefined) return dataMounting(mount, path, root, converting)
   if (coversCopy(mount, path, bound, service)) {
-    findings.warn(mount.at(), `is left out, since the image is built from ${name}: what the container writes to ${mount.target} is not kept`)
+    findings.warn(
+      mount.at(),
+      `is left out, since the image is built from ${name}: what the container writes to ${mount.target} is not kept`,
+    )
     return undefined
   }
   if (bound.kind !== 'unreadable') return filesMounting(mount, path, converting)

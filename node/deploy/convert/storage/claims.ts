@@ -10,23 +10,35 @@ import type { Mounting, OtherBacking } from './types.ts'
 const defaultClaimBytes = 10 * 1024 ** 3
 
 /** Paths that every machine has, and in which no service keeps its data. */
-const systemFolder = /^\/($|(proc|sys|dev|run|tmp|boot|var\/run|var\/log|(usr\/)?lib\/modules|usr\/src|usr\/share\/zoneinfo)(\/|$))/
+const systemFolder =
+  /^\/($|(proc|sys|dev|run|tmp|boot|var\/run|var\/log|(usr\/)?lib\/modules|usr\/src|usr\/share\/zoneinfo)(\/|$))/
 const systemFile = /^\/etc\/(localtime|timezone|machine-id)$/
 
 /** Adds a claim. `what` it stands for keeps two things with similar names from sharing one. */
 export function addClaim(name: string, what: string, origin: Origin, converting: Converting, volume?: Volume): void {
   const storage = quantityOf(volume?.sizeBytes ?? defaultClaimBytes)
-  converting.add({
-    apiVersion: 'v1',
-    kind: 'PersistentVolumeClaim',
-    metadata: converting.metadata(name, undefined, { 'shoal.dev/source': what, ...volume?.copySettings }),
-    spec: { accessModes: ['ReadWriteOnce'], storageClassName: volume?.storageClass, resources: { requests: { storage } } },
-  }, origin)
+  converting.add(
+    {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: converting.metadata(name, undefined, { 'shoal.dev/source': what, ...volume?.copySettings }),
+      spec: {
+        accessModes: ['ReadWriteOnce'],
+        storageClassName: volume?.storageClass,
+        resources: { requests: { storage } },
+      },
+    },
+    origin,
+  )
 }
 
 /** A path of the machine that runs the Pod. */
 export function machinePath(path: string): OtherBacking {
-  return { kind: 'other', source: { hostPath: { path } }, isLasting: !systemFolder.test(path) && !systemFile.test(path) }
+  return {
+    kind: 'other',
+    source: { hostPath: { path } },
+    isLasting: !systemFolder.test(path) && !systemFile.test(path),
+  }
 }
 
 /** A folder in memory. */
@@ -43,11 +55,16 @@ function backingByOptions(volume: Volume, { findings }: Converting): OtherBackin
   const server = options.find((option) => option.startsWith('addr='))?.slice('addr='.length) ?? host ?? ''
   const warnOfOthers = (honoured: RegExp): void => {
     const others = options.filter((option) => !honoured.test(option))
-    if (others.length > 0) findings.warn(volume.at('driver_opts', 'o'), `these options have no effect: ${others.join(', ')}`)
+    if (others.length > 0)
+      findings.warn(volume.at('driver_opts', 'o'), `these options have no effect: ${others.join(', ')}`)
   }
   if (type.startsWith('nfs') && server !== '' && path !== undefined) {
     warnOfOthers(/^(addr=|ro$)/)
-    return { kind: 'other', source: { nfs: { server, path, readOnly: options.includes('ro') || undefined } }, isLasting: true }
+    return {
+      kind: 'other',
+      source: { nfs: { server, path, readOnly: options.includes('ro') || undefined } },
+      isLasting: true,
+    }
   }
   if (type === 'tmpfs') {
     findings.warn(volume.at('driver_opts'), 'each container gets a folder in memory of its own, without these options')
@@ -70,7 +87,11 @@ function checkCopies(volume: Volume, { findings, namespace }: Converting): void 
     findings.refuse(origin, `an external volume is not the project's to change; ask for this on its claim: ${command}`)
   } else if (Object.keys(driverOptions).length > 0) {
     findings.refuse(origin, 'only volumes that Shoal makes get copies; remove driver_opts, or these keys')
-  } else if (storageClass === undefined && settingsIn(copySettings) === undefined && [everySetting, comeBackSetting].some(isSaid)) {
+  } else if (
+    storageClass === undefined &&
+    settingsIn(copySettings) === undefined &&
+    [everySetting, comeBackSetting].some(isSaid)
+  ) {
     findings.warn(origin, 'has no effect unless the volume has copies: add `copies: 2`')
   } else if (storageClass === undefined && copySettings[oneLineSetting] === 'true' && !isSaid(comeBackSetting)) {
     findings.warn(origin, 'come_back_behind_one_line has no effect without come_back_after')
@@ -84,7 +105,10 @@ function namedVolume(key: string, converting: Converting): string | OtherBacking
   checkCopies(volume, converting)
   if (volume.external) {
     if (options.claims?.has(claim) === false) {
-      findings.refuse(volume.at('external'), `the namespace ${converting.namespace} has no PersistentVolumeClaim ${claim}; make it, or remove this key`)
+      findings.refuse(
+        volume.at('external'),
+        `the namespace ${converting.namespace} has no PersistentVolumeClaim ${claim}; make it, or remove this key`,
+      )
     }
     return claim
   }
@@ -92,7 +116,10 @@ function namedVolume(key: string, converting: Converting): string | OtherBacking
   const backing = hasOptions ? backingByOptions(volume, converting) : undefined
   if ((volume.driver ?? 'local') !== 'local' || (hasOptions && backing === undefined)) {
     const remedy = 'name a storage class with x-shoal.class, or a claim of your own with external'
-    findings.refuse(volume.at(hasOptions ? 'driver_opts' : 'driver'), `the data would not be where this says; ${remedy}`)
+    findings.refuse(
+      volume.at(hasOptions ? 'driver_opts' : 'driver'),
+      `the data would not be where this says; ${remedy}`,
+    )
   }
   if (backing !== undefined) return backing
   addClaim(claim, `volume ${volume.name}`, volume.at(), converting, volume)
@@ -109,7 +136,8 @@ function anonymousVolume(mount: Mount, service: Service, converting: Converting)
 
 /** A mount of the type `volume`. */
 export function volumeMounting(mount: Mount, service: Service, converting: Converting): Mounting {
-  const found = mount.source === undefined ? anonymousVolume(mount, service, converting) : namedVolume(mount.source, converting)
+  const found =
+    mount.source === undefined ? anonymousVolume(mount, service, converting) : namedVolume(mount.source, converting)
   const fill = mount.noCopy || mount.subpath !== undefined ? undefined : 'image'
   const backing: Mounting['backing'] = typeof found === 'string' ? { kind: 'claim', claim: found, fill } : found
   return { origin: mount.at(), target: mount.target, backing, readOnly: mount.readOnly, subPath: mount.subpath }

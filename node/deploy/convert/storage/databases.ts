@@ -7,7 +7,8 @@ import type { Mount, Service } from '../../compose/types.ts'
 const databaseImage = /(^|\/)(postgres|postgresql|postgis|pgvector|timescaledb|mysql|mariadb|mongo|mongodb)([:@]|$)/
 
 /** Whether a path in a container is where such a database has its files. */
-export const isDatabaseFolder = (target: string): boolean => /^\/(var\/lib\/(postgresql|mysql)|data\/db)(\/|$)/.test(target)
+export const isDatabaseFolder = (target: string): boolean =>
+  /^\/(var\/lib\/(postgresql|mysql)|data\/db)(\/|$)/.test(target)
 
 /** Whether the service runs the server of such an image, and not one of its clients. */
 export function isDatabaseServer({ image = '', baseImage = '', entrypoint, command = [] }: Service): boolean {
@@ -25,7 +26,8 @@ function declaredFolder(image: string): string | undefined {
 }
 
 /** Whether a mount may hold the files of a database that lie in or below `folder`. What is bound for reading there is a key or a setting. */
-const mayHold = ({ target, readOnly }: Mount, folder: string): boolean => isWithin(folder, target) || (isWithin(target, folder) && !readOnly)
+const mayHold = ({ target, readOnly }: Mount, folder: string): boolean =>
+  isWithin(folder, target) || (isWithin(target, folder) && !readOnly)
 
 /** The anonymous volume that Docker would give a database whose files lie in no mount. */
 export function unmountedData(service: Service): readonly Mount[] {

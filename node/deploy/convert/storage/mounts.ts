@@ -26,7 +26,12 @@ export interface Storage {
 /** An empty claim. It lies on one machine, and so holds those Pods there that keep data in paths of the machine. */
 const machineClaim = 'machine'
 
-function mountingOf(mount: Mount, service: Service, data: readonly string[], converting: Converting): Mounting | undefined {
+function mountingOf(
+  mount: Mount,
+  service: Service,
+  data: readonly string[],
+  converting: Converting,
+): Mounting | undefined {
   const common = { origin: mount.at(), target: mount.target, readOnly: mount.readOnly }
   if (mount.type === 'tmpfs') return { ...common, backing: memory(mount.sizeBytes) }
   if (mount.type === 'volume') return volumeMounting(mount, service, converting)
@@ -36,18 +41,24 @@ function mountingOf(mount: Mount, service: Service, data: readonly string[], con
   }
   if (!mount.isOfMachine) return bindMounting(mount, service, data, converting)
   if (!mount.createHostPath) {
-    converting.findings.warn(mount.at('bind', 'create_host_path'), 'has no effect: a machine that lacks the path makes an empty folder there')
+    converting.findings.warn(
+      mount.at('bind', 'create_host_path'),
+      'has no effect: a machine that lacks the path makes an empty folder there',
+    )
   }
   return { ...common, backing: machinePath(mount.source ?? ''), propagation: mount.propagation }
 }
 
 /** An anonymous `/app/node_modules` is there only to show through a bound `/app`. As a claim it would keep old packages for ever. */
-const showsThrough = ({ type, source, target }: Mount): boolean => type === 'volume' && source === undefined && basename(target) === 'node_modules'
+const showsThrough = ({ type, source, target }: Mount): boolean =>
+  type === 'volume' && source === undefined && basename(target) === 'node_modules'
 
 function mountingsOf(service: Service, data: readonly string[], converting: Converting): readonly Mounting[] {
   const mounts = [...service.mounts.filter((mount) => !showsThrough(mount)), ...unmountedData(service)]
   const mountings = mounts.flatMap((mount) => mountingOf(mount, service, data, converting) ?? [])
-  const covered = service.mounts.filter((mount) => showsThrough(mount) && mountings.some(({ target }) => isWithin(mount.target, target)))
+  const covered = service.mounts.filter(
+    (mount) => showsThrough(mount) && mountings.some(({ target }) => isWithin(mount.target, target)),
+  )
   const backing = { kind: 'other', source: { emptyDir: {} }, isLasting: false, fill: 'image' } as const
   return [...mountings, ...covered.map(({ at, target, readOnly }) => ({ origin: at(), target, readOnly, backing }))]
 }
@@ -56,7 +67,11 @@ function grantMounting(grant: Grant, section: 'configs' | 'secrets', { project, 
   const { name, file, isFromOutside } = required(project[section].get(grant.source), 'what a service is granted')
   const path = basename(grant.target)
   const isProgram = ((file?.mode ?? 0) & 0o100) !== 0
-  if (grant.hasOwner) findings.warn(grant.at(), 'uid and gid have no effect: the file belongs to root, and every user of the container may read it')
+  if (grant.hasOwner)
+    findings.warn(
+      grant.at(),
+      'uid and gid have no effect: the file belongs to root, and every user of the container may read it',
+    )
   const mode = (grant.mode ?? (isProgram ? 0o555 : 0o444)) | (grant.hasOwner ? 0o444 : 0)
   const common = { origin: grant.at(), target: grant.target, readOnly: true, subPath: path, isFile: true }
   if (file !== undefined) {
@@ -65,16 +80,24 @@ function grantMounting(grant: Grant, section: 'configs' | 'secrets', { project, 
     return { ...common, backing: { kind: 'files', title: grant.source, files: [own], isSecret } }
   }
   const items = [{ key: name, path, mode }]
-  const source = section === 'secrets' ? { secret: { secretName: objectName(name), items } } : { configMap: { name: objectName(name), items } }
+  const source =
+    section === 'secrets'
+      ? { secret: { secretName: objectName(name), items } }
+      : { configMap: { name: objectName(name), items } }
   return { ...common, backing: { kind: 'other', source, isLasting: false } }
 }
 
 /** The claim that holds a service on its machine, if its data lies in a path of that and nothing else says which machine it is. */
 function holdOnMachine(service: Service, mountings: readonly Mounting[], converting: Converting): readonly string[] {
-  const [first] = mountings.filter(({ backing }) => backing.kind === 'other' && backing.isLasting && backing.source.hostPath !== undefined)
+  const [first] = mountings.filter(
+    ({ backing }) => backing.kind === 'other' && backing.isLasting && backing.source.hostPath !== undefined,
+  )
   if (first === undefined || service.deploy.mode === 'global' || isPinned(service)) return []
   const remedy = 'choose it with the constraint node.hostname==NAME in deploy.placement'
-  converting.findings.warn(first.origin, `is a path of the machine that the cluster picks, and the service stays there; ${remedy}`)
+  converting.findings.warn(
+    first.origin,
+    `is a path of the machine that the cluster picks, and the service stays there; ${remedy}`,
+  )
   addClaim(machineClaim, 'paths of the machine', first.origin, converting)
   return [machineClaim]
 }
@@ -87,15 +110,26 @@ function storageOf(service: Service, data: readonly string[], converting: Conver
     ...service.secrets.map((grant) => grantMounting(grant, 'secrets', converting)),
   ]
   for (const [, [first, second]] of Map.groupBy(all, ({ target }) => target)) {
-    if (second !== undefined) findings.refuse(second.origin, `line ${first?.origin.line} mounts something at ${second.target} too`)
+    if (second !== undefined)
+      findings.refuse(second.origin, `line ${first?.origin.line} mounts something at ${second.target} too`)
   }
   const mounted = all.flatMap(({ backing }) => (backing.kind === 'claim' ? [backing.claim] : []))
-  const written = all.filter(({ backing, readOnly }) => !readOnly && (backing.kind === 'claim' || (backing.kind === 'other' && backing.isLasting)))
-  if (isDatabaseServer(service) && written.length === 0 && !service.mounts.some(({ type, target }) => type === 'tmpfs' && target !== '/dev/shm')) {
+  const written = all.filter(
+    ({ backing, readOnly }) =>
+      !readOnly && (backing.kind === 'claim' || (backing.kind === 'other' && backing.isLasting)),
+  )
+  if (
+    isDatabaseServer(service) &&
+    written.length === 0 &&
+    !service.mounts.some(({ type, target }) => type === 'tmpfs' && target !== '/dev/shm')
+  ) {
     findings.warn(service.at('image'), 'this database has no volume, so it starts empty whenever its Pod is replaced')
   }
   if (service.deploy.mode === 'global' && mounted.length > 0) {
-    findings.refuse(service.at('deploy', 'mode'), `the volume ${mounted[0]} lies on one machine; bind an absolute path to have a folder on each`)
+    findings.refuse(
+      service.at('deploy', 'mode'),
+      `the volume ${mounted[0]} lies on one machine; bind an absolute path to have a folder on each`,
+    )
   }
   const isDatabase = written.some(({ target }) => isDatabaseFolder(target) || isDatabaseServer(service))
   const claims = [...new Set([...mounted, ...holdOnMachine(service, all, converting)])]

@@ -72,18 +72,30 @@ function volumeOf(mounting: Mounting, all: readonly Mounting[], service: Service
   return { name, ...filesVolume(files, backing.isSecret, { service, title: backing.title, origin }, converting) }
 }
 
-function propagationOf({ propagation = 'private', origin }: Mounting, service: Service, { findings }: Converting): string | undefined {
+function propagationOf(
+  { propagation = 'private', origin }: Mounting,
+  service: Service,
+  { findings }: Converting,
+): string | undefined {
   if (propagation.endsWith('private')) return undefined
   if (propagation.endsWith('shared') && service.privileged) return 'Bidirectional'
-  if (propagation.endsWith('shared')) findings.warn(origin, 'mounts that the container makes reach the machine only if it is privileged')
+  if (propagation.endsWith('shared'))
+    findings.warn(origin, 'mounts that the container makes reach the machine only if it is privileged')
   return 'HostToContainer'
 }
 
-function fillerOf(own: readonly Mounted[], service: Service, converting: Converting): Pick<PodVolumes, 'filler' | 'volumes'> {
+function fillerOf(
+  own: readonly Mounted[],
+  service: Service,
+  converting: Converting,
+): Pick<PodVolumes, 'filler' | 'volumes'> {
   const volumes: Volume[] = []
   const volumeMounts: VolumeMount[] = []
   const triples: string[] = []
-  for (const { mounting: { backing, target, origin }, volume } of own) {
+  for (const {
+    mounting: { backing, target, origin },
+    volume,
+  } of own) {
     const fill = 'fill' in backing ? backing.fill : undefined
     if (fill === undefined || volumeMounts.some(({ name }) => name === volume.name)) continue
     const to = `/.volumes/${volume.name}`
@@ -99,7 +111,13 @@ function fillerOf(own: readonly Mounted[], service: Service, converting: Convert
     triples.push('files', `${to}-files/..data`, to)
   }
   // Only root can give the files their owners.
-  const filler = { name: fillerName, command: ['/bin/sh', '-c', fillScript, fillerName], args: triples, volumeMounts, securityContext: { runAsUser: 0 } }
+  const filler = {
+    name: fillerName,
+    command: ['/bin/sh', '-c', fillScript, fillerName],
+    args: triples,
+    volumeMounts,
+    securityContext: { runAsUser: 0 },
+  }
   return { volumes, filler: triples.length > 0 ? filler : undefined }
 }
 
@@ -119,9 +137,22 @@ export function podVolumes(service: Service, { mountings, claims }: Storage, con
     if (mounting.backing.kind !== 'large') return []
     const image = carrierImage(mounting.backing, mounting.isFile === true, converting)
     const args = unlessEmpty(mountPoints(mounting, [], sorted).map(({ path }) => path))
-    return [{ name: `copy-${name}`, image, command: ['/bin/sh', '-c', copyScript, 'copy'], args, volumeMounts: [{ name, mountPath: '/volume' }] }]
+    return [
+      {
+        name: `copy-${name}`,
+        image,
+        command: ['/bin/sh', '-c', copyScript, 'copy'],
+        args,
+        volumeMounts: [{ name, mountPath: '/volume' }],
+      },
+    ]
   })
   const filling = fillerOf(own, service, converting)
   const volumes = [...claims.map(claimVolume), ...own.map(({ volume }) => volume), ...filling.volumes]
-  return { volumes: [...new Map(volumes.map((volume) => [volume.name, volume])).values()], mounts, copiers, filler: filling.filler }
+  return {
+    volumes: [...new Map(volumes.map((volume) => [volume.name, volume])).values()],
+    mounts,
+    copiers,
+    filler: filling.filler,
+  }
 }

@@ -43,14 +43,22 @@ export class Claims {
   constructor(deps: ClaimsDeps, path: string) {
     this.#deps = deps
     this.#path = path
-    this.drivers = new Drivers({ ...deps, onNames: () => this.#save(), onArrival: () => this.#unblock(), onHealth: (driver) => this.#healthChanged(driver) })
+    this.drivers = new Drivers({
+      ...deps,
+      onNames: () => this.#save(),
+      onArrival: () => this.#unblock(),
+      onHealth: (driver) => this.#healthChanged(driver),
+    })
   }
 
   /** Goes on where the last daemon ended. */
   async start(): Promise<void> {
     const kept = await readKept<Kept>(this.#path).catch((error: unknown) => {
       if (!(error instanceof SyntaxError)) throw error
-      this.#deps.logger.warn('the record of prepared claims is damaged: what runs keeps its devices, but their drivers may not hear of its end', { error })
+      this.#deps.logger.warn(
+        'the record of prepared claims is damaged: what runs keeps its devices, but their drivers may not hear of its end',
+        { error },
+      )
       return undefined
     })
     for (const claim of kept?.claims ?? []) this.#held.set(claim.uid, claim)
@@ -80,7 +88,8 @@ export class Claims {
       return undefined
     } catch (error) {
       const message = `Failed to prepare dynamic resources: ${messageOf(error)}`
-      if (!signal.aborted) this.#deps.recorder.event(referenceTo(pods, pod), 'Warning', 'FailedPrepareDynamicResources', message)
+      if (!signal.aborted)
+        this.#deps.recorder.event(referenceTo(pods, pod), 'Warning', 'FailedPrepareDynamicResources', message)
       return message
     }
   }
@@ -88,7 +97,11 @@ export class Claims {
   /** Whether it is on record what the Pod's containers get. */
   isPrepared(pod: Pod): boolean {
     const held = this.#heldBy(identityOf(pod).uid)
-    return wantedClaims(pod)?.every(({ name }) => held.some((claim) => claim.name === name && claim.devices !== undefined)) === true
+    return (
+      wantedClaims(pod)?.every(({ name }) =>
+        held.some((claim) => claim.name === name && claim.devices !== undefined),
+      ) === true
+    )
   }
 
   /** What a container has of its Pod's claims. */
@@ -98,14 +111,21 @@ export class Claims {
 
   /** The health of a container's devices, for its status. */
   healthOf(pod: Pod, container: Container): readonly ResourceStatus[] {
-    const healthOf = (one: PreparedDevice) => ({ resourceID: one.cdiNames[0] ?? deviceId(one), ...this.drivers.healthOf(one.driver, one.pool, one.device) })
-    return this.usesOf(pod, container).filter(({ devices }) => devices.length > 0).map(({ name, devices }) => {
-      // Several devices may begin with the same name, which stands for what they all need.
-      const named = devices.map(healthOf)
-      const isDistinct = new Set(named.map(({ resourceID }) => resourceID)).size === named.length
-      const byId = new Map(devices.map((device) => [deviceId(device), { ...healthOf(device), resourceID: deviceId(device) }]))
-      return { name, resources: isDistinct ? named : [...byId.values()] }
+    const healthOf = (one: PreparedDevice) => ({
+      resourceID: one.cdiNames[0] ?? deviceId(one),
+      ...this.drivers.healthOf(one.driver, one.pool, one.device),
     })
+    return this.usesOf(pod, container)
+      .filter(({ devices }) => devices.length > 0)
+      .map(({ name, devices }) => {
+        // Several devices may begin with the same name, which stands for what they all need.
+        const named = devices.map(healthOf)
+        const isDistinct = new Set(named.map(({ resourceID }) => resourceID)).size === named.length
+        const byId = new Map(
+          devices.map((device) => [deviceId(device), { ...healthOf(device), resourceID: deviceId(device) }]),
+        )
+        return { name, resources: isDistinct ? named : [...byId.values()] }
+      })
   }
 
   /** Nothing of the Pod runs any more. Rejects with devicesFailed or pluginCallFailed while a driver has not let go of a claim. */
@@ -126,7 +146,10 @@ export class Claims {
   async #prepareOne(pod: Pod, wanted: WantedClaim, signal: AbortSignal): Promise<void> {
     const { uid: podUid, namespace } = identityOf(pod)
     if (this.#heldBy(podUid).some(({ name, uid }) => name === wanted.name && this.#fresh.has(uid))) return
-    const claim = await this.#deps.client.resource(resourceClaims).get(wanted.name, namespace, signal).catch(ifOutOfReach(undefined))
+    const claim = await this.#deps.client
+      .resource(resourceClaims)
+      .get(wanted.name, namespace, signal)
+      .catch(ifOutOfReach(undefined))
     if (claim === undefined) throw waiting(`could not find ResourceClaim "${namespace}/${wanted.name}"`)
     const unheld = heldClaimOf(claim)
     await this.#inTurn(unheld.uid, async () => {
@@ -141,7 +164,7 @@ export class Claims {
       const asked = { ...joined, asked: names }
       await this.#put(asked)
       const devices: PreparedDevice[] = []
-      for (const driver of drivers) devices.push(...await driver.prepare(asked, signal))
+      for (const driver of drivers) devices.push(...(await driver.prepare(asked, signal)))
       await this.#put({ ...asked, devices })
       this.#fresh.add(asked.uid)
     })

@@ -64,8 +64,14 @@ export class ClaimDriver {
   /** Has the claim's devices made ready on this machine. Safe to repeat. Rejects with pluginCallFailed and devicesFailed. */
   async prepare(claim: ClaimName, signal: AbortSignal): Promise<readonly PreparedDevice[]> {
     const { devices = [] } = await this.#ask('NodePrepareResources', claim, signal)
-    return devices.map(({ requestNames, poolName, deviceName, cdiDeviceIds, shareId = '' }) =>
-      ({ driver: this.name, pool: poolName, device: deviceName, requests: requestNames, cdiNames: cdiDeviceIds, shareId }))
+    return devices.map(({ requestNames, poolName, deviceName, cdiDeviceIds, shareId = '' }) => ({
+      driver: this.name,
+      pool: poolName,
+      device: deviceName,
+      requests: requestNames,
+      cdiNames: cdiDeviceIds,
+      shareId,
+    }))
   }
 
   /** Has that undone. Safe to repeat, and rejects in the same way. */
@@ -75,7 +81,12 @@ export class ClaimDriver {
 
   /** Has the health of its devices told. Resolves when the driver tells no more. */
   async followHealth(onReport: (devices: readonly HealthMessage[]) => void): Promise<void> {
-    await this.#client.follow<{ readonly devices: readonly HealthMessage[] }>(healthService, 'NodeWatchResources', {}, ({ devices }) => onReport(devices))
+    await this.#client.follow<{ readonly devices: readonly HealthMessage[] }>(
+      healthService,
+      'NodeWatchResources',
+      {},
+      ({ devices }) => onReport(devices),
+    )
   }
 
   /** Whether anybody accepts connections at its socket. One that was killed leaves the socket behind, and so stays registered. */
@@ -95,9 +106,17 @@ export class ClaimDriver {
 
   async #ask(method: string, { uid, name, namespace }: ClaimName, signal: AbortSignal): Promise<ClaimMessage> {
     const request = { claims: [{ uid, name, namespace }] }
-    const { claims } = await this.#call<{ readonly claims: { readonly [uid: string]: ClaimMessage } }>(method, request, undefined, signal)
+    const { claims } = await this.#call<{ readonly claims: { readonly [uid: string]: ClaimMessage } }>(
+      method,
+      request,
+      undefined,
+      signal,
+    )
     const answer = claims[uid] ?? { error: 'its answer leaves the claim out' }
     if (answer.error === '') return answer
-    throw devicesFailed.make({ reason: `${method} failed for ResourceClaim ${namespace}/${name} with DRA driver ${this.name}: ${answer.error}`, mayWait: true })
+    throw devicesFailed.make({
+      reason: `${method} failed for ResourceClaim ${namespace}/${name} with DRA driver ${this.name}: ${answer.error}`,
+      mayWait: true,
+    })
   }
 }

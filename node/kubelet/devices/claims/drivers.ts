@@ -62,7 +62,12 @@ export class Drivers {
 
   /** Takes a driver into service. Rejects with pluginRefused. */
   async register(plugin: Plugin): Promise<void> {
-    const instance = { driver: new ClaimDriver(plugin), health: new HealthTable(), isListening: true, isHealthDue: true }
+    const instance = {
+      driver: new ClaimDriver(plugin),
+      health: new HealthTable(),
+      isListening: true,
+      isHealthDue: true,
+    }
     this.deregister(plugin)
     this.#instances.set(plugin.socket, instance)
     this.#seenMs.set(plugin.name, this.#deps.clock.bootMs())
@@ -82,7 +87,8 @@ export class Drivers {
   /** Throws devicesFailed if there is none of that name. */
   named(name: string): ClaimDriver {
     const driver = this.#serving(name)?.driver
-    if (driver === undefined) throw devicesFailed.make({ reason: `DRA driver ${name} is not registered`, mayWait: true })
+    if (driver === undefined)
+      throw devicesFailed.make({ reason: `DRA driver ${name} is not registered`, mayWait: true })
     return driver
   }
 
@@ -100,13 +106,15 @@ export class Drivers {
     const { driver, health } = instance
     let hasReported = false
     instance.isHealthDue = false
-    void driver.followHealth((report) => {
-      hasReported = true
-      if (health.take(report, this.#deps.clock.bootMs())) this.#deps.onHealth(driver.name)
-    }).then(() => {
-      instance.isHealthDue = driver.tellsHealth || hasReported
-      if (health.expire(Infinity)) this.#deps.onHealth(driver.name)
-    })
+    void driver
+      .followHealth((report) => {
+        hasReported = true
+        if (health.take(report, this.#deps.clock.bootMs())) this.#deps.onHealth(driver.name)
+      })
+      .then(() => {
+        instance.isHealthDue = driver.tellsHealth || hasReported
+        if (health.expire(Infinity)) this.#deps.onHealth(driver.name)
+      })
   }
 
   async #look(): Promise<void> {
@@ -114,7 +122,8 @@ export class Drivers {
     this.#isLooking = true
     try {
       await Promise.all([...this.#instances].map(([socket, instance]) => this.#lookAt(socket, instance)))
-      for (const [name, seenMs] of this.#seenMs) if (this.#deps.clock.bootMs() - seenMs >= driverAwayMs) await this.#removeSlices(name, seenMs)
+      for (const [name, seenMs] of this.#seenMs)
+        if (this.#deps.clock.bootMs() - seenMs >= driverAwayMs) await this.#removeSlices(name, seenMs)
     } catch (error) {
       this.#deps.logger.debug('the slices of a driver that is gone could not be removed yet', { error })
     } finally {

@@ -10,7 +10,10 @@ export type DeviceHealth = Omit<ResourceHealth, 'resourceID'>
 /** Of a device of which nothing is said. */
 export const unknownHealth: DeviceHealth = { health: 'Unknown' }
 
-const words: ReadonlyMap<string, string> = new Map([['HEALTHY', 'Healthy'], ['UNHEALTHY', 'Unhealthy']])
+const words: ReadonlyMap<string, string> = new Map([
+  ['HEALTHY', 'Healthy'],
+  ['UNHEALTHY', 'Unhealthy'],
+])
 
 /** The API counts bytes, and would refuse the whole status for a longer message. */
 function shortened(message: string): string {
@@ -35,9 +38,15 @@ export class HealthTable {
     for (const { device, health, message, healthCheckTimeoutSeconds: seconds } of report) {
       if (device === null) continue
       const before = this.of(device.poolName, device.deviceName)
-      const said = { health: words.get(health) ?? 'Unknown', ...(message === '' ? {} : { message: shortened(message) }) }
+      const said = {
+        health: words.get(health) ?? 'Unknown',
+        ...(message === '' ? {} : { message: shortened(message) }),
+      }
       isChanged ||= said.health !== before.health || said.message !== before.message
-      this.#devices.set(`${device.poolName}/${device.deviceName}`, { said, untilMs: nowMs + (seconds > 0 ? seconds * 1000 : healthValidMs) })
+      this.#devices.set(`${device.poolName}/${device.deviceName}`, {
+        said,
+        untilMs: nowMs + (seconds > 0 ? seconds * 1000 : healthValidMs),
+      })
     }
     return isChanged
   }

@@ -1,6 +1,14 @@
 // Which claims a Pod needs on its machine, when it may have them, and which of their devices each container gets. Pure.
 // Source: Kubernetes API reference, ResourceRequirements.claims and ContainerStatus.allocatedResourcesStatus.
-import { deviceId, isOwnedBy, isReservedFor, mainRequest, notOwned, referenceOf, resultsOf } from '../../../objects/devices/claims.ts'
+import {
+  deviceId,
+  isOwnedBy,
+  isReservedFor,
+  mainRequest,
+  notOwned,
+  referenceOf,
+  resultsOf,
+} from '../../../objects/devices/claims.ts'
 import type { Container, Pod } from '../../../objects/generated/core-v1.ts'
 import type { ResourceClaim } from '../../../objects/generated/resource-v1.ts'
 import { sameJson } from '../../../objects/pods/fnv.ts'
@@ -16,7 +24,9 @@ export interface WantedClaim {
 export function wantedClaims(pod: Pod): readonly WantedClaim[] | undefined {
   const references = (pod.spec?.resourceClaims ?? []).map((entry) => referenceOf(pod, entry))
   if (references.some(({ kind }) => kind === 'notMade')) return undefined
-  const named = references.flatMap((reference) => ('name' in reference ? [{ name: reference.name, isOwn: reference.kind === 'own' }] : []))
+  const named = references.flatMap((reference) =>
+    'name' in reference ? [{ name: reference.name, isOwn: reference.kind === 'own' }] : [],
+  )
   const extended = pod.status?.extendedResourceClaimStatus?.resourceClaimName
   return extended === undefined ? named : [...named, { name: extended, isOwn: true }]
 }
@@ -24,7 +34,13 @@ export function wantedClaims(pod: Pod): readonly WantedClaim[] | undefined {
 /** The claim as it is kept, before any Pod or driver has it. */
 export function heldClaimOf(claim: ResourceClaim): HeldClaim {
   const { uid = '', name = '', namespace = '' } = claim.metadata
-  const allocated = resultsOf(claim).map(({ driver, pool, device, shareID, adminAccess }) => ({ driver, pool, device, shareID, adminAccess }))
+  const allocated = resultsOf(claim).map(({ driver, pool, device, shareID, adminAccess }) => ({
+    driver,
+    pool,
+    device,
+    shareID,
+    adminAccess,
+  }))
   return { uid, name, namespace, allocated, pods: [], asked: [] }
 }
 
@@ -32,15 +48,26 @@ const exclusiveDevices = ({ allocated }: HeldClaim): readonly string[] =>
   allocated.filter(({ shareID, adminAccess }) => shareID === undefined && adminAccess !== true).map(deviceId)
 
 /** Why the Pod cannot have the claim now, while the machine holds these. */
-export function obstacleTo(pod: Pod, { isOwn }: WantedClaim, claim: ResourceClaim, held: readonly HeldClaim[]): string | undefined {
+export function obstacleTo(
+  pod: Pod,
+  { isOwn }: WantedClaim,
+  claim: ResourceClaim,
+  held: readonly HeldClaim[],
+): string | undefined {
   const wanted = heldClaimOf(claim)
   if (isOwn && !isOwnedBy(claim, pod)) return notOwned(claim, pod)
-  if (!isReservedFor(claim, pod)) return `pod ${pod.metadata.name} (${pod.metadata.uid}) is not allowed to use ResourceClaim ${wanted.name} (${wanted.uid})`
+  if (!isReservedFor(claim, pod))
+    return `pod ${pod.metadata.name} (${pod.metadata.uid}) is not allowed to use ResourceClaim ${wanted.name} (${wanted.uid})`
   // A Pod that was deleted by force, or while this machine was away, has lost its devices in the API before it lost them here.
   const devices = exclusiveDevices(wanted)
   const earlier = held.find((other) =>
-    (other.uid === wanted.uid ? !sameJson(other.allocated, wanted.allocated) : exclusiveDevices(other).some((id) => devices.includes(id))))
-  return earlier === undefined ? undefined : `an earlier Pod still has devices of ResourceClaim ${earlier.namespace}/${earlier.name} on this node`
+    other.uid === wanted.uid
+      ? !sameJson(other.allocated, wanted.allocated)
+      : exclusiveDevices(other).some((id) => devices.includes(id)),
+  )
+  return earlier === undefined
+    ? undefined
+    : `an earlier Pod still has devices of ResourceClaim ${earlier.namespace}/${earlier.name} on this node`
 }
 
 /** What a container has of one claim. */
@@ -52,11 +79,17 @@ export interface ClaimUse {
 }
 
 /** What the container has of its Pod's claims, as far as they are prepared. */
-export function usesOf(pod: Pod, container: Pick<Container, 'name' | 'resources'>, held: readonly HeldClaim[]): readonly ClaimUse[] {
+export function usesOf(
+  pod: Pod,
+  container: Pick<Container, 'name' | 'resources'>,
+  held: readonly HeldClaim[],
+): readonly ClaimUse[] {
   const use = (name: string, claimName: string | undefined, requests: readonly string[]): readonly ClaimUse[] => {
     const claim = held.find((one) => one.name === claimName)
     const isMeant = (device: PreparedDevice): boolean =>
-      requests.length === 0 || device.requests.length === 0 || device.requests.some((request) => requests.includes(mainRequest(request)))
+      requests.length === 0 ||
+      device.requests.length === 0 ||
+      device.requests.some((request) => requests.includes(mainRequest(request)))
     return claim?.devices === undefined ? [] : [{ name, claim, devices: claim.devices.filter(isMeant) }]
   }
   const named = (container.resources?.claims ?? []).flatMap(({ name, request = '' }) => {
@@ -66,7 +99,16 @@ export function usesOf(pod: Pod, container: Pick<Container, 'name' | 'resources'
     return request === '' ? use(`claim:${name}`, claimName, []) : use(`claim:${name}/${request}`, claimName, [request])
   })
   const { resourceClaimName, requestMappings = [] } = pod.status?.extendedResourceClaimStatus ?? {}
-  const byResource = Map.groupBy(requestMappings.filter(({ containerName }) => containerName === container.name), ({ resourceName }) => resourceName)
-  const extended = [...byResource].flatMap(([resource, mappings]) => use(resource, resourceClaimName, mappings.map(({ requestName }) => requestName)))
+  const byResource = Map.groupBy(
+    requestMappings.filter(({ containerName }) => containerName === container.name),
+    ({ resourceName }) => resourceName,
+  )
+  const extended = [...byResource].flatMap(([resource, mappings]) =>
+    use(
+      resource,
+      resourceClaimName,
+      mappings.map(({ requestName }) => requestName),
+    ),
+  )
   return [...named, ...extended]
 }

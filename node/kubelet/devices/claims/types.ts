@@ -29,7 +29,10 @@ export interface PreparedDevice {
 export interface HeldClaim extends ClaimName {
   /** Their uids. */
   readonly pods: readonly string[]
-  readonly allocated: readonly Pick<DeviceRequestAllocationResult, 'driver' | 'pool' | 'device' | 'shareID' | 'adminAccess'>[]
+  readonly allocated: readonly Pick<
+    DeviceRequestAllocationResult,
+    'driver' | 'pool' | 'device' | 'shareID' | 'adminAccess'
+  >[]
   /** Drivers that have been asked to prepare it, whatever they answered: they must be asked to undo that. */
   readonly asked: readonly string[]
   /** Undefined until all drivers have prepared it. */

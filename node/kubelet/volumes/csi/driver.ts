@@ -14,7 +14,11 @@ export interface Texts {
 export interface VolumeCapability {
   readonly accessMode: { readonly mode: string }
   readonly block?: object
-  readonly mount?: { readonly fsType: string; readonly mountFlags: readonly string[]; readonly volumeMountGroup: string }
+  readonly mount?: {
+    readonly fsType: string
+    readonly mountFlags: readonly string[]
+    readonly volumeMountGroup: string
+  }
 }
 
 export interface StageRequest {
@@ -64,7 +68,12 @@ export interface VolumeUsage {
   readonly available: number
 }
 
-export type Ability = 'STAGE_UNSTAGE_VOLUME' | 'GET_VOLUME_STATS' | 'EXPAND_VOLUME' | 'SINGLE_NODE_MULTI_WRITER' | 'VOLUME_MOUNT_GROUP'
+export type Ability =
+  | 'STAGE_UNSTAGE_VOLUME'
+  | 'GET_VOLUME_STATS'
+  | 'EXPAND_VOLUME'
+  | 'SINGLE_NODE_MULTI_WRITER'
+  | 'VOLUME_MOUNT_GROUP'
 
 const invalidArgument: status.INVALID_ARGUMENT = 3
 const notFound: status.NOT_FOUND = 5
@@ -84,14 +93,21 @@ export class CsiDriver {
   constructor(name: string, endpoint: string) {
     this.name = name
     this.endpoint = endpoint
-    this.#client = new RpcClient(endpoint, { timeoutMs: csiCallMs, failed: (failure, cause) => pluginCallFailed.make({ ...failure, plugin: name }, cause) })
+    this.#client = new RpcClient(endpoint, {
+      timeoutMs: csiCallMs,
+      failed: (failure, cause) => pluginCallFailed.make({ ...failure, plugin: name }, cause),
+    })
     this.#call = this.#client.service(definitions().lookupService('csi.v1.Node'))
   }
 
   /** Asks the driver what it can do, and how it knows this machine. */
   async learn(): Promise<NodeInfo> {
     const [info, { capabilities }] = await Promise.all([
-      this.#call<NodeInfo>('NodeGetInfo', {}), this.#call<{ readonly capabilities: readonly { readonly rpc: { readonly type: string } | null }[] }>('NodeGetCapabilities', {}),
+      this.#call<NodeInfo>('NodeGetInfo', {}),
+      this.#call<{ readonly capabilities: readonly { readonly rpc: { readonly type: string } | null }[] }>(
+        'NodeGetCapabilities',
+        {},
+      ),
     ])
     this.#abilities = new Set(capabilities.flatMap(({ rpc }) => rpc?.type ?? []))
     return info
@@ -102,7 +118,11 @@ export class CsiDriver {
   }
 
   /** Rejects with pluginCallFailed. */
-  async act<Name extends keyof Actions & string>(name: Name, request: Actions[Name], signal?: AbortSignal): Promise<void> {
+  async act<Name extends keyof Actions & string>(
+    name: Name,
+    request: Actions[Name],
+    signal?: AbortSignal,
+  ): Promise<void> {
     this.#underWay++
     try {
       await this.#call(name, request, csiCallMs, signal)
@@ -114,7 +134,13 @@ export class CsiDriver {
 
   /** What the driver says of the room of a volume; only if it can. */
   async usage(volumeId: string, volumePath: string, stagingTargetPath: string): Promise<readonly VolumeUsage[]> {
-    return (await this.#call<{ readonly usage: readonly VolumeUsage[] }>('NodeGetVolumeStats', { volumeId, volumePath, stagingTargetPath }, pathTimeoutMs)).usage
+    return (
+      await this.#call<{ readonly usage: readonly VolumeUsage[] }>(
+        'NodeGetVolumeStats',
+        { volumeId, volumePath, stagingTargetPath },
+        pathTimeoutMs,
+      )
+    ).usage
   }
 
   /** Nobody asks it any more; what it is doing it may end. */
@@ -129,10 +155,12 @@ export class CsiDriver {
 }
 
 /** Whether a driver says that the volume itself does not exist. */
-export const isVolumeMissing = (error: unknown): boolean => pluginCallFailed.is(error) && error.details.code === notFound
+export const isVolumeMissing = (error: unknown): boolean =>
+  pluginCallFailed.is(error) && error.details.code === notFound
 
 /** Whether a driver says that to ask again is of no use. */
-export const isInfeasible = (error: unknown): boolean => pluginCallFailed.is(error) && [invalidArgument, notFound, outOfRange].some((code) => code === error.details.code)
+export const isInfeasible = (error: unknown): boolean =>
+  pluginCallFailed.is(error) && [invalidArgument, notFound, outOfRange].some((code) => code === error.details.code)
 
 let read: ReturnType<typeof readDefinitions> | undefined
 function definitions(): ReturnType<typeof readDefinitions> {

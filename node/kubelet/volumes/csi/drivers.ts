@@ -62,7 +62,14 @@ export class CsiDrivers implements PluginHandler {
   constructor(deps: CsiDriversDeps, nodeName: string) {
     this.#deps = deps
     this.#nodeName = nodeName
-    this.#entries = new CoalescedRun({ clock: deps.clock, run: () => this.#write(), failed: (error) => deps.logger.debug('the CSINode could not be written and will be tried again', { error }) }, csiNodeRetryMs)
+    this.#entries = new CoalescedRun(
+      {
+        clock: deps.clock,
+        run: () => this.#write(),
+        failed: (error) => deps.logger.debug('the CSINode could not be written and will be tried again', { error }),
+      },
+      csiNodeRetryMs,
+    )
   }
 
   /** What they do is left to the next daemon, which asks them again. */
@@ -86,7 +93,8 @@ export class CsiDrivers implements PluginHandler {
   async register(plugin: Plugin): Promise<void> {
     const { name, endpoint } = plugin
     const refuse = (reason: string): Error => pluginRefused.make({ plugin: name, reason })
-    if (!speaksVersion1(plugin)) throw refuse(`it speaks CSI ${plugin.versions.join(', ') || 'of no version'}, and this kubelet 1.x`)
+    if (!speaksVersion1(plugin))
+      throw refuse(`it speaks CSI ${plugin.versions.join(', ') || 'of no version'}, and this kubelet 1.x`)
     const before = this.#serving.get(name)
     // One that only registers anew goes on with what it is doing.
     const driver = before?.driver.endpoint === endpoint ? before.driver : new CsiDriver(name, endpoint)
@@ -108,7 +116,10 @@ export class CsiDrivers implements PluginHandler {
     this.#recountAfter(name, 0)
     this.#entries.changed()
     // Its own parts look for it there at once; without a majority it serves all the same.
-    await Promise.race([this.#entries.whenDone().catch(() => undefined), new Promise<void>((resolve) => this.#deps.clock.after(csiNodeWaitMs, resolve))])
+    await Promise.race([
+      this.#entries.whenDone().catch(() => undefined),
+      new Promise<void>((resolve) => this.#deps.clock.after(csiNodeWaitMs, resolve)),
+    ])
   }
 
   deregister({ name, socket }: Plugin): Promise<void> {
@@ -135,9 +146,13 @@ export class CsiDrivers implements PluginHandler {
   }
 
   #recountAfter(name: string, delayMs: number): void {
-    const timer: Timer = this.#deps.clock.after(delayMs, () => void this.#recountIfWanted(name).then((nextMs) => {
-      if (this.#recounts.get(name) === timer) this.#recountAfter(name, nextMs)
-    }))
+    const timer: Timer = this.#deps.clock.after(
+      delayMs,
+      () =>
+        void this.#recountIfWanted(name).then((nextMs) => {
+          if (this.#recounts.get(name) === timer) this.#recountAfter(name, nextMs)
+        }),
+    )
     this.#recounts.get(name)?.cancel()
     this.#recounts.set(name, timer)
   }
@@ -145,7 +160,8 @@ export class CsiDrivers implements PluginHandler {
   /** Answers when to do it again. */
   async #recountIfWanted(name: string): Promise<number> {
     try {
-      const seconds = (await readDeclaration(this.#deps.client.transport, name))?.spec.nodeAllocatableUpdatePeriodSeconds
+      const seconds = (await readDeclaration(this.#deps.client.transport, name))?.spec
+        .nodeAllocatableUpdatePeriodSeconds
       if (seconds === undefined) return declarationLookMs
       await this.recount(name)
       return Math.min(seconds * 1000, periodMostMs)
@@ -159,7 +175,11 @@ export class CsiDrivers implements PluginHandler {
   look(): void {
     const node = this.#deps.node()
     if (node === undefined || this.#present.size === 0) return
-    if (node.metadata.uid !== this.#writtenFor || nodeEntries(node, { present: this.#present, gone: this.#gone }) !== undefined) this.#entries.changed()
+    if (
+      node.metadata.uid !== this.#writtenFor ||
+      nodeEntries(node, { present: this.#present, gone: this.#gone }) !== undefined
+    )
+      this.#entries.changed()
   }
 
   async #write(): Promise<void> {
@@ -180,16 +200,24 @@ export class CsiDrivers implements PluginHandler {
     // One of a Node that had the name before goes with that Node.
     const isOurs = found?.metadata.ownerReferences?.some(({ uid }) => uid === node.metadata.uid) === true
     if (found !== undefined && !isOurs) await client.delete(name, undefined, { uid: found.metadata.uid })
-    const entries = driverEntries(isOurs ? found?.spec.drivers ?? [] : [], drivers)
+    const entries = driverEntries(isOurs ? (found?.spec.drivers ?? []) : [], drivers)
     if (entries === undefined) return
     if (isOurs) {
       const possible = withoutReplaced(entries, found?.spec.drivers ?? [])
-      await client.patch(name, undefined, { metadata: { resourceVersion: found?.metadata.resourceVersion }, spec: { drivers: possible } })
+      await client.patch(name, undefined, {
+        metadata: { resourceVersion: found?.metadata.resourceVersion },
+        spec: { drivers: possible },
+      })
       if (possible.length < entries.length) await this.#writeCsiNode(node, drivers)
       return
     }
     const ownerReferences = [{ apiVersion: 'v1', kind: 'Node', name, uid: node.metadata.uid ?? '' }]
-    const made: CSINode = { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode', metadata: { name, ownerReferences }, spec: { drivers: entries } }
+    const made: CSINode = {
+      apiVersion: 'storage.k8s.io/v1',
+      kind: 'CSINode',
+      metadata: { name, ownerReferences },
+      spec: { drivers: entries },
+    }
     await client.create(made)
   }
 }

@@ -53,7 +53,8 @@ class CsiPodVolumes {
 
   async setUp(wanted: PodVolume, context: VolumeContext): Promise<string> {
     const source = sourceOf(wanted)
-    if (source === undefined) throw volumeFailed.make({ volume: wanted.volume.name, reason: 'it is no volume of a storage driver' })
+    if (source === undefined)
+      throw volumeFailed.make({ volume: wanted.volume.name, reason: 'it is no volume of a storage driver' })
     const volumes = await this.#csi.volumes()
     const signal = AbortSignal.any([context.signal, this.#endOf(wanted).signal])
     const ready = await volumes.find(wanted, source)
@@ -63,7 +64,8 @@ class CsiPodVolumes {
     }
     await this.#wait(wanted, (report) => volumes.setUp(wanted, source, signal, report))
     const path = await volumes.find(wanted, source)
-    if (path === undefined) throw volumeFailed.make({ volume: wanted.volume.name, reason: 'it has been unmounted by somebody else' })
+    if (path === undefined)
+      throw volumeFailed.make({ volume: wanted.volume.name, reason: 'it has been unmounted by somebody else' })
     this.#lookAfter(wanted, source, context, signal)
     return path
   }
@@ -77,7 +79,7 @@ class CsiPodVolumes {
     this.#ends.get(podUid)?.abort()
     this.#ends.delete(podUid)
     // What is on its way may still write down what it does.
-    await Promise.allSettled([...this.#attempts.get(podUid)?.values() ?? []].map(({ work }) => work))
+    await Promise.allSettled([...(this.#attempts.get(podUid)?.values() ?? [])].map(({ work }) => work))
     this.#attempts.delete(podUid)
     await (await this.#csi.volumes()).tearDown(podUid)
   }
@@ -90,14 +92,23 @@ class CsiPodVolumes {
   }
 
   /** Begins the work, unless it is on its way already, and waits a moment for it. Rejects with what it fails by, or with what takes so long. */
-  async #wait({ pod, volume }: PodVolume, begin: (report: (doing: () => Promise<string>) => void) => Promise<void>): Promise<void> {
+  async #wait(
+    { pod, volume }: PodVolume,
+    begin: (report: (doing: () => Promise<string>) => void) => Promise<void>,
+  ): Promise<void> {
     const { uid } = identityOf(pod)
     const ofPod = this.#attempts.get(uid) ?? new Map<string, Attempt>()
     this.#attempts.set(uid, ofPod)
     const attempt = ofPod.get(volume.name) ?? this.#begin(uid, begin)
     ofPod.set(volume.name, attempt)
     attempt.isLeft = false
-    const isLate = await Promise.race([attempt.work.then(() => false, () => false), delay(this.#csi.deps.clock, csiPatienceMs).then(() => true)])
+    const isLate = await Promise.race([
+      attempt.work.then(
+        () => false,
+        () => false,
+      ),
+      delay(this.#csi.deps.clock, csiPatienceMs).then(() => true),
+    ])
     if (isLate) {
       attempt.isLeft = true
       throw volumeFailed.make({ volume: volume.name, reason: await attempt.doing(), isUnderWay: true })
@@ -108,7 +119,9 @@ class CsiPodVolumes {
 
   #begin(podUid: string, begin: (report: (doing: () => Promise<string>) => void) => Promise<void>): Attempt {
     let doing = async (): Promise<string> => 'it is being set up'
-    const work = begin((now) => { doing = now })
+    const work = begin((now) => {
+      doing = now
+    })
     const attempt: Attempt = { work, doing: () => doing(), isLeft: false }
     const ended = (): void => {
       if (attempt.isLeft) this.#csi.deps.wake(podUid)
@@ -124,9 +137,11 @@ class CsiPodVolumes {
     this.#attempts.set(uid, ofPod)
     const key = `${wanted.volume.name} in use`
     if (ofPod.has(key)) return
-    const work = this.#refresh(wanted, source, context, signal).catch((error: unknown) => {
-      if (!signal.aborted) this.#tell(wanted, 'Warning', 'FailedMount', messageOf(error))
-    }).finally(() => ofPod.delete(key))
+    const work = this.#refresh(wanted, source, context, signal)
+      .catch((error: unknown) => {
+        if (!signal.aborted) this.#tell(wanted, 'Warning', 'FailedMount', messageOf(error))
+      })
+      .finally(() => ofPod.delete(key))
     ofPod.set(key, { work, doing: async () => '', isLeft: false })
   }
 
@@ -140,21 +155,39 @@ class CsiPodVolumes {
     try {
       await volumes.grow(wanted, source, bytes, signal)
     } catch (error) {
-      if (!signal.aborted) this.#tell(wanted, 'Warning', 'VolumeResizeFailed', `NodeExpandVolume failed for volume "${source.name}" : ${messageOf(error)}`)
+      if (!signal.aborted)
+        this.#tell(
+          wanted,
+          'Warning',
+          'VolumeResizeFailed',
+          `NodeExpandVolume failed for volume "${source.name}" : ${messageOf(error)}`,
+        )
       // Only a resizer that keeps these states can take a claim out of one.
       const isFinal = isInfeasible(error) && claim.status?.allocatedResourceStatuses !== undefined
-      if (isFinal) await this.#writeStatus(claim, infeasibleStatus(claim, messageOf(error), timestamp(this.#csi.deps.clock.wallMs())))
+      if (isFinal)
+        await this.#writeStatus(
+          claim,
+          infeasibleStatus(claim, messageOf(error), timestamp(this.#csi.deps.clock.wallMs())),
+        )
       return
     }
     const isWritten = await this.#writeStatus(claim, grownStatus(claim, persistent))
-    if (isWritten) this.#tell(wanted, 'Normal', 'FileSystemResizeSuccessful', `NodeExpandVolume succeeded for volume "${source.name}"`)
+    if (isWritten)
+      this.#tell(
+        wanted,
+        'Normal',
+        'FileSystemResizeSuccessful',
+        `NodeExpandVolume succeeded for volume "${source.name}"`,
+      )
   }
 
   /** Answers false if the claim has changed meanwhile: then it is done with the next look. */
   async #writeStatus(claim: PersistentVolumeClaim, status: object): Promise<boolean> {
     const { name = '', namespace, resourceVersion } = claim.metadata
     try {
-      await this.#csi.deps.client.resource(persistentVolumeClaims).patch(name, namespace, { metadata: { resourceVersion }, status }, { subresource: 'status' })
+      await this.#csi.deps.client
+        .resource(persistentVolumeClaims)
+        .patch(name, namespace, { metadata: { resourceVersion }, status }, { subresource: 'status' })
       return true
     } catch (error) {
       if (isConflict(error)) return false

@@ -22,27 +22,45 @@ const topologyOf = (info: NodeInfo): Texts => info.accessibleTopology?.segments 
 function entryOf(name: string, info: NodeInfo): CSINodeDriver {
   const keys = Object.keys(topologyOf(info)).sort()
   return {
-    name, nodeID: info.nodeId, topologyKeys: keys.length === 0 ? undefined : keys,
+    name,
+    nodeID: info.nodeId,
+    topologyKeys: keys.length === 0 ? undefined : keys,
     allocatable: info.maxVolumesPerNode > 0 ? { count: Math.min(info.maxVolumesPerNode, countMost) } : undefined,
   }
 }
 
 /** The drivers of the CSINode; undefined if they are right as they are. */
-export function driverEntries(old: readonly CSINodeDriver[], { present, gone }: Drivers): readonly CSINodeDriver[] | undefined {
+export function driverEntries(
+  old: readonly CSINodeDriver[],
+  { present, gone }: Drivers,
+): readonly CSINodeDriver[] | undefined {
   const kept = old.filter(({ name }) => !gone.has(name) && !present.has(name))
-  const entries = [...kept, ...[...present].map(([name, info]) => entryOf(name, info))].sort((a, b) => (a.name < b.name ? -1 : 1))
-  const text = (list: readonly CSINodeDriver[]): string => JSON.stringify(list.map(({ name, nodeID, topologyKeys, allocatable }) => [name, nodeID, topologyKeys, allocatable?.count]))
+  const entries = [...kept, ...[...present].map(([name, info]) => entryOf(name, info))].sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  )
+  const text = (list: readonly CSINodeDriver[]): string =>
+    JSON.stringify(
+      list.map(({ name, nodeID, topologyKeys, allocatable }) => [name, nodeID, topologyKeys, allocatable?.count]),
+    )
   return text(entries) === text([...old].sort((a, b) => (a.name < b.name ? -1 : 1))) ? undefined : entries
 }
 
 /** The entries that may take the place of the old ones at once: one whose machine or topology is another has to be removed first. */
-export function withoutReplaced(entries: readonly CSINodeDriver[], old: readonly CSINodeDriver[]): readonly CSINodeDriver[] {
+export function withoutReplaced(
+  entries: readonly CSINodeDriver[],
+  old: readonly CSINodeDriver[],
+): readonly CSINodeDriver[] {
   const identityOf = ({ nodeID, topologyKeys }: CSINodeDriver): string => JSON.stringify([nodeID, topologyKeys ?? []])
-  return entries.filter((entry) => old.every((before) => before.name !== entry.name || identityOf(before) === identityOf(entry)))
+  return entries.filter((entry) =>
+    old.every((before) => before.name !== entry.name || identityOf(before) === identityOf(entry)),
+  )
 }
 
 /** Labels and annotation of the Node that are to be written; undefined if they are right. */
-export function nodeEntries(node: Node, { present, gone }: Drivers): { readonly labels: Texts; readonly annotations: { readonly [name: string]: string | null } } | undefined {
+export function nodeEntries(
+  node: Node,
+  { present, gone }: Drivers,
+): { readonly labels: Texts; readonly annotations: { readonly [name: string]: string | null } } | undefined {
   const { labels = {}, annotations = {} } = node.metadata
   const old: Texts = JSON.parse(annotations[nodeIdsAnnotation] ?? '{}')
   const ids = Object.fromEntries([
@@ -58,6 +76,9 @@ export function nodeEntries(node: Node, { present, gone }: Drivers): { readonly 
 
 /** Why the machine cannot be where the driver says: another label says otherwise. Undefined if it can. */
 export function topologyConflict(node: Node | undefined, info: NodeInfo): string | undefined {
-  const [key] = Object.entries(topologyOf(info)).find(([name, value]) => (node?.metadata.labels?.[name] ?? value) !== value) ?? []
-  return key === undefined ? undefined : `it says that this machine is in ${key}=${topologyOf(info)[key]}, but the Node's label says ${node?.metadata.labels?.[key]}`
+  const [key] =
+    Object.entries(topologyOf(info)).find(([name, value]) => (node?.metadata.labels?.[name] ?? value) !== value) ?? []
+  return key === undefined
+    ? undefined
+    : `it says that this machine is in ${key}=${topologyOf(info)[key]}, but the Node's label says ${node?.metadata.labels?.[key]}`
 }

@@ -89,7 +89,13 @@ export class CsiPlaces {
   /** Notes that the Pod has the volume, before anything is done. */
   async begin(volume: PlacedVolume): Promise<void> {
     const { podUid, name, driver, handle, isDevice, attachedAs } = volume
-    const data: VolumeData = { specVolID: name, volumeHandle: handle, driverName: driver, nodeName: this.#nodeName, ...(attachedAs === undefined ? {} : { attachedAs }) }
+    const data: VolumeData = {
+      specVolID: name,
+      volumeHandle: handle,
+      driverName: driver,
+      nodeName: this.#nodeName,
+      ...(attachedAs === undefined ? {} : { attachedAs }),
+    }
     // The Pod's mark comes first: what has none is never taken down.
     const mark = join(this.#marks(podUid, isDevice), name)
     if (isDevice) {
@@ -97,9 +103,9 @@ export class CsiPlaces {
       await symlink(this.target(volume), mark).catch(expecting(['EEXIST'], undefined))
     } else await writeWhole(join(mark, dataFile), JSON.stringify(data))
     const home = this.#home(volume)
-    if (await readData(home) === undefined) await writeWhole(join(home, dataFile), JSON.stringify(data))
+    if ((await readData(home)) === undefined) await writeWhole(join(home, dataFile), JSON.stringify(data))
     const user = this.#user(volume)
-    if (await readFile(user).catch(ifMissing(undefined)) === undefined) await writeWhole(user, '')
+    if ((await readFile(user).catch(ifMissing(undefined))) === undefined) await writeWhole(user, '')
     await mkdir(dirname(this.target(volume)), { recursive: true, mode: 0o750 })
   }
 
@@ -110,7 +116,10 @@ export class CsiPlaces {
 
   async noteStaged(volume: PlacedVolume, progress: 'begun' | 'done'): Promise<void> {
     const home = this.#home(volume)
-    await writeWhole(join(home, dataFile), JSON.stringify({ ...await readData(home), staging: this.#noted(progress) }))
+    await writeWhole(
+      join(home, dataFile),
+      JSON.stringify({ ...(await readData(home)), staging: this.#noted(progress) }),
+    )
   }
 
   /** How far the Pod has the volume. */
@@ -124,13 +133,30 @@ export class CsiPlaces {
 
   /** The Pod's volumes, whoever noted them. */
   async ofPod(podUid: string): Promise<readonly PlacedVolume[]> {
-    const found = await Promise.all([true, false].map(async (isDevice) => {
-      const names = await readdir(this.#marks(podUid, isDevice)).catch(ifMissing([]))
-      return Promise.all(names.map(async (name): Promise<readonly PlacedVolume[]> => {
-        const data = await readData(isDevice ? join(this.#devices(), name, 'data') : join(this.#marks(podUid, false), name))
-        return data === undefined ? [] : [{ podUid, name, isDevice, driver: data.driverName, handle: data.volumeHandle, attachedAs: data.attachedAs }]
-      }))
-    }))
+    const found = await Promise.all(
+      [true, false].map(async (isDevice) => {
+        const names = await readdir(this.#marks(podUid, isDevice)).catch(ifMissing([]))
+        return Promise.all(
+          names.map(async (name): Promise<readonly PlacedVolume[]> => {
+            const data = await readData(
+              isDevice ? join(this.#devices(), name, 'data') : join(this.#marks(podUid, false), name),
+            )
+            return data === undefined
+              ? []
+              : [
+                  {
+                    podUid,
+                    name,
+                    isDevice,
+                    driver: data.driverName,
+                    handle: data.volumeHandle,
+                    attachedAs: data.attachedAs,
+                  },
+                ]
+          }),
+        )
+      }),
+    )
     return found.flat(2)
   }
 
@@ -156,10 +182,16 @@ export class CsiPlaces {
 
   /** What the Node's status is to list of volumes that were set up before this daemon. */
   async attached(): Promise<readonly string[]> {
-    const list = async (folder: string): Promise<readonly string[]> => (await readdir(folder).catch(ifMissing([]))).map((name) => join(folder, name))
+    const list = async (folder: string): Promise<readonly string[]> =>
+      (await readdir(folder).catch(ifMissing([]))).map((name) => join(folder, name))
     // Never further down: there the volumes themselves are mounted.
-    const drivers = (await list(join(this.#roots.plugins, 'kubernetes.io/csi'))).filter((path) => path !== this.#devices())
-    const homes = [...(await Promise.all(drivers.map(list))).flat(), ...(await list(this.#devices())).map((path) => join(path, 'data'))]
+    const drivers = (await list(join(this.#roots.plugins, 'kubernetes.io/csi'))).filter(
+      (path) => path !== this.#devices(),
+    )
+    const homes = [
+      ...(await Promise.all(drivers.map(list))).flat(),
+      ...(await list(this.#devices())).map((path) => join(path, 'data')),
+    ]
     return (await Promise.all(homes.map(readData))).flatMap((data) => data?.attachedAs ?? [])
   }
 
@@ -176,7 +208,9 @@ export class CsiPlaces {
   }
 
   #home({ name, driver, handle, isDevice }: PlacedVolume): string {
-    return isDevice ? join(this.#devices(), name, 'data') : join(this.#roots.plugins, 'kubernetes.io/csi', driver, createHash('sha256').update(handle).digest('hex'))
+    return isDevice
+      ? join(this.#devices(), name, 'data')
+      : join(this.#roots.plugins, 'kubernetes.io/csi', driver, createHash('sha256').update(handle).digest('hex'))
   }
 
   #user(volume: PlacedVolume): string {

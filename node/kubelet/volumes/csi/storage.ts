@@ -70,9 +70,14 @@ export class CsiStorage {
 
   async #find(): Promise<CsiVolumes> {
     const { knownDirectory, dataDirectory, nodeName } = this.#options
-    const [pods, plugins] = await Promise.all(['pods', 'plugins'].map((name) => sharedFolder(knownDirectory, dataDirectory, name)))
+    const [pods, plugins] = await Promise.all(
+      ['pods', 'plugins'].map((name) => sharedFolder(knownDirectory, dataDirectory, name)),
+    )
     const places = new CsiPlaces({ pods: pods ?? '', plugins: plugins ?? '' }, nodeName, machineLife())
     this.#used.look(await places.attached())
-    return new CsiVolumes({ ...this.deps, transport: this.deps.client.transport, drivers: this.drivers, used: this.#used, places }, nodeName)
+    return new CsiVolumes(
+      { ...this.deps, transport: this.deps.client.transport, drivers: this.drivers, used: this.#used, places },
+      nodeName,
+    )
   }
 }

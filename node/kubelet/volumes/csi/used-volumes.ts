@@ -27,7 +27,15 @@ export class UsedVolumes {
   constructor(deps: UsedVolumesDeps, nodeName: string) {
     this.#deps = deps
     this.#nodeName = nodeName
-    this.#status = new CoalescedRun({ clock: deps.clock, run: () => this.#write(), failed: (error) => deps.logger.debug('the Node could not be told which volumes are in use and will be', { error }) }, csiNodeRetryMs)
+    this.#status = new CoalescedRun(
+      {
+        clock: deps.clock,
+        run: () => this.#write(),
+        failed: (error) =>
+          deps.logger.debug('the Node could not be told which volumes are in use and will be', { error }),
+      },
+      csiNodeRetryMs,
+    )
   }
 
   stop(): Promise<void> {
@@ -51,7 +59,8 @@ export class UsedVolumes {
 
   /** Whether a volume that was taken is attached, and stays so until it is let go. */
   async isAttached(name: string): Promise<boolean> {
-    const isListed = (node: Node | undefined): boolean => node?.status?.volumesAttached?.some((each) => each.name === name) === true
+    const isListed = (node: Node | undefined): boolean =>
+      node?.status?.volumesAttached?.some((each) => each.name === name) === true
     if (!isListed(this.#deps.node()) && !isListed(this.#written)) return false
     // This peer's own copy may be from before a time in which others held this machine for dead, and took the volume away.
     const agreed = await this.#deps.client.resource(nodes).get(this.#nodeName)
@@ -64,6 +73,13 @@ export class UsedVolumes {
 
   async #write(): Promise<void> {
     const names = [...this.#names].sort()
-    this.#written = await this.#deps.client.resource(nodes).patch(this.#nodeName, undefined, { status: { volumesInUse: names.length === 0 ? null : names } }, { subresource: 'status' })
+    this.#written = await this.#deps.client
+      .resource(nodes)
+      .patch(
+        this.#nodeName,
+        undefined,
+        { status: { volumesInUse: names.length === 0 ? null : names } },
+        { subresource: 'status' },
+      )
   }
 }

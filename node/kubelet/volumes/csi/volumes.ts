@@ -60,7 +60,8 @@ export class CsiVolumes {
   async find(wanted: PodVolume, source: CsiSource): Promise<string | undefined> {
     const placed = placedVolume(wanted, source)
     const target = this.#deps.places.target(placed)
-    const isThere = await this.#deps.places.published(placed) === 'done' && (source.isDevice || await isMountPoint(target))
+    const isThere =
+      (await this.#deps.places.published(placed)) === 'done' && (source.isDevice || (await isMountPoint(target)))
     return isThere ? target : undefined
   }
 
@@ -68,24 +69,32 @@ export class CsiVolumes {
   async setUp(wanted: PodVolume, source: CsiSource, signal: AbortSignal, report: Report): Promise<void> {
     const declared = await this.declared(source.driver)
     checkLifecycle(wanted.volume.name, source, declared)
-    const attachedAs = source.isInline || !isAttachable(declared) ? undefined : attachedName({ driver: source.driver, volumeHandle: source.handle })
+    const attachedAs =
+      source.isInline || !isAttachable(declared)
+        ? undefined
+        : attachedName({ driver: source.driver, volumeHandle: source.handle })
     const placed = { ...placedVolume(wanted, source), attachedAs }
     report(async () => 'something else is being done with the same volume on this machine')
     await this.#order.run(keyOf(source), async () => {
       signal.throwIfAborted()
       // The Pod may name it twice.
-      if (await this.find(wanted, source) !== undefined) return
+      if ((await this.find(wanted, source)) !== undefined) return
       const { places } = this.#deps
       const driver = this.#driver(source.driver, identityOf(wanted.pod).uid)
       await places.begin(placed)
-      const publishContext = attachedAs === undefined ? {} : await this.#attached(wanted, source, attachedAs, signal, report)
+      const publishContext =
+        attachedAs === undefined ? {} : await this.#attached(wanted, source, attachedAs, signal, report)
       const isStaging = !source.isInline && driver.can('STAGE_UNSTAGE_VOLUME')
       const request = {
-        volumeId: source.handle, publishContext, volumeContext: source.attributes, volumeCapability: capabilityOf(wanted.pod, source, driver),
+        volumeId: source.handle,
+        publishContext,
+        volumeContext: source.attributes,
+        volumeCapability: capabilityOf(wanted.pod, source, driver),
         stagingTargetPath: isStaging ? places.staging(placed) : '',
       }
       // Somebody may have unmounted it since. A driver that mounts nothing there is asked once more for each Pod, which it allows.
-      const isStaged = await places.staged(placed) === 'done' && (source.isDevice || await isMountPoint(request.stagingTargetPath))
+      const isStaged =
+        (await places.staged(placed)) === 'done' && (source.isDevice || (await isMountPoint(request.stagingTargetPath)))
       if (isStaging && !isStaged) {
         const secrets = await this.secrets(source.stageSecret)
         report(async () => `${driver.name} has not answered NodeStageVolume yet`)
@@ -94,7 +103,11 @@ export class CsiVolumes {
         await driver.act('NodeStageVolume', { ...request, secrets }, signal)
         await places.noteStaged(placed, 'done')
       }
-      const publish = { ...request, ...await this.#publishFields(wanted, source, declared), targetPath: places.target(placed) }
+      const publish = {
+        ...request,
+        ...(await this.#publishFields(wanted, source, declared)),
+        targetPath: places.target(placed),
+      }
       report(async () => `${driver.name} has not answered NodePublishVolume yet`)
       await places.notePublished(placed, 'begun')
       await driver.act('NodePublishVolume', publish, signal)
@@ -117,11 +130,22 @@ export class CsiVolumes {
       const { places } = this.#deps
       const placed = placedVolume(wanted, source)
       const driver = this.#driver(source.driver, identityOf(wanted.pod).uid)
-      const publishContext = source.isInline || !isAttachable(declared) ? {} : (await this.#attachment(source))?.status?.attachmentMetadata ?? {}
-      await driver.act('NodePublishVolume', {
-        volumeId: source.handle, publishContext, volumeCapability: capabilityOf(wanted.pod, source, driver), targetPath: places.target(placed),
-        stagingTargetPath: !source.isInline && driver.can('STAGE_UNSTAGE_VOLUME') ? places.staging(placed) : '', ...await this.#publishFields(wanted, source, declared),
-      }, signal)
+      const publishContext =
+        source.isInline || !isAttachable(declared)
+          ? {}
+          : ((await this.#attachment(source))?.status?.attachmentMetadata ?? {})
+      await driver.act(
+        'NodePublishVolume',
+        {
+          volumeId: source.handle,
+          publishContext,
+          volumeCapability: capabilityOf(wanted.pod, source, driver),
+          targetPath: places.target(placed),
+          stagingTargetPath: !source.isInline && driver.can('STAGE_UNSTAGE_VOLUME') ? places.staging(placed) : '',
+          ...(await this.#publishFields(wanted, source, declared)),
+        },
+        signal,
+      )
     })
   }
 
@@ -133,10 +157,18 @@ export class CsiVolumes {
       const driver = this.#driver(source.driver, identityOf(wanted.pod).uid)
       if (!driver.can('EXPAND_VOLUME')) return
       const placed = placedVolume(wanted, source)
-      await driver.act('NodeExpandVolume', {
-        volumeId: source.handle, volumePath: places.target(placed), stagingTargetPath: driver.can('STAGE_UNSTAGE_VOLUME') ? places.staging(placed) : '',
-        capacityRange: { requiredBytes: bytes }, volumeCapability: capabilityOf(wanted.pod, source, driver), secrets: await this.secrets(source.expandSecret),
-      }, signal)
+      await driver.act(
+        'NodeExpandVolume',
+        {
+          volumeId: source.handle,
+          volumePath: places.target(placed),
+          stagingTargetPath: driver.can('STAGE_UNSTAGE_VOLUME') ? places.staging(placed) : '',
+          capacityRange: { requiredBytes: bytes },
+          volumeCapability: capabilityOf(wanted.pod, source, driver),
+          secrets: await this.secrets(source.expandSecret),
+        },
+        signal,
+      )
     })
   }
 
@@ -146,10 +178,21 @@ export class CsiVolumes {
     const placed = placedVolume(wanted, source)
     const driver = drivers.get(source.driver)
     if (driver?.can('GET_VOLUME_STATS') !== true) return source.isDevice ? undefined : roomAt(places.target(placed))
-    const usage = await driver.usage(source.handle, places.target(placed), source.isInline || !driver.can('STAGE_UNSTAGE_VOLUME') ? '' : places.staging(placed))
-    const of = (wantedUnit: string): VolumeUsage => usage.find(({ unit }) => unit === wantedUnit) ?? { unit: wantedUnit, total: 0, used: 0, available: 0 }
+    const usage = await driver.usage(
+      source.handle,
+      places.target(placed),
+      source.isInline || !driver.can('STAGE_UNSTAGE_VOLUME') ? '' : places.staging(placed),
+    )
+    const of = (wantedUnit: string): VolumeUsage =>
+      usage.find(({ unit }) => unit === wantedUnit) ?? { unit: wantedUnit, total: 0, used: 0, available: 0 }
     const [bytes, inodes] = [of('BYTES'), of('INODES')]
-    return { bytes: bytes.total, freeBytes: bytes.total - bytes.used, availableBytes: bytes.available, inodes: inodes.total, freeInodes: inodes.available }
+    return {
+      bytes: bytes.total,
+      freeBytes: bytes.total - bytes.used,
+      availableBytes: bytes.available,
+      inodes: inodes.total,
+      freeInodes: inodes.available,
+    }
   }
 
   /** Takes down all volumes of the Pod, whichever daemon has set them up. */
@@ -164,14 +207,18 @@ export class CsiVolumes {
   async #takeDown(volume: PlacedVolume): Promise<void> {
     const { places, used } = this.#deps
     const { driver, handle: volumeId, attachedAs } = volume
-    if (await places.published(volume) !== 'none') {
+    if ((await places.published(volume)) !== 'none') {
       const targetPath = places.target(volume)
-      await this.#driver(driver, volume.podUid).act('NodeUnpublishVolume', { volumeId, targetPath }).catch((error: unknown) => ifNothingIsLeft(error, targetPath))
+      await this.#driver(driver, volume.podUid)
+        .act('NodeUnpublishVolume', { volumeId, targetPath })
+        .catch((error: unknown) => ifNothingIsLeft(error, targetPath))
     }
     if (await places.endUse(volume)) {
-      if (await places.staged(volume) !== 'none') {
+      if ((await places.staged(volume)) !== 'none') {
         const stagingTargetPath = places.staging(volume)
-        await this.#driver(driver, volume.podUid).act('NodeUnstageVolume', { volumeId, stagingTargetPath }).catch((error: unknown) => ifNothingIsLeft(error, stagingTargetPath))
+        await this.#driver(driver, volume.podUid)
+          .act('NodeUnstageVolume', { volumeId, stagingTargetPath })
+          .catch((error: unknown) => ifNothingIsLeft(error, stagingTargetPath))
       }
       await places.removeHome(volume)
       if (attachedAs !== undefined) used.release(attachedAs)
@@ -188,47 +235,71 @@ export class CsiVolumes {
   async secrets(reference: SecretReference | undefined): Promise<Texts> {
     if (reference === undefined) return {}
     const { namespace = '', name = '' } = reference
-    const secret = await readObject<Secret>(this.#deps.transport, `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(name)}`)
-    if (secret === undefined) throw csiFailed.make({ reason: `the Secret ${namespace}/${name} that the driver needs is missing` })
-    return Object.fromEntries(Object.entries(secret.data ?? {}).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]))
+    const secret = await readObject<Secret>(
+      this.#deps.transport,
+      `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(name)}`,
+    )
+    if (secret === undefined)
+      throw csiFailed.make({ reason: `the Secret ${namespace}/${name} that the driver needs is missing` })
+    return Object.fromEntries(
+      Object.entries(secret.data ?? {}).map(([key, value]) => [key, Buffer.from(value, 'base64').toString()]),
+    )
   }
 
   #driver(name: string, podUid: string): CsiDriver {
     const driver = this.#deps.drivers.get(name)
     this.#deps.drivers.expect(name, podUid)
-    if (driver === undefined) throw csiFailed.make({ reason: `driver name ${name} not found in the list of registered CSI drivers: its node plugin does not run on this machine, or has not registered yet` })
+    if (driver === undefined)
+      throw csiFailed.make({
+        reason: `driver name ${name} not found in the list of registered CSI drivers: its node plugin does not run on this machine, or has not registered yet`,
+      })
     return driver
   }
 
-  async #publishFields(wanted: PodVolume, source: CsiSource, declared: CSIDriver | undefined): Promise<Pick<PublishRequest, 'readonly' | 'secrets' | 'volumeContext'>> {
+  async #publishFields(
+    wanted: PodVolume,
+    source: CsiSource,
+    declared: CSIDriver | undefined,
+  ): Promise<Pick<PublishRequest, 'readonly' | 'secrets' | 'volumeContext'>> {
     const tokens = await this.#tokens(wanted, declared)
     const secrets = await this.secrets(source.publishSecret)
     const volumeContext = { ...source.attributes, ...podAttributes(wanted.pod, source, declared) }
     // Drivers keep secrets out of their logs.
-    if (declared?.spec.serviceAccountTokenInSecrets === true) return { readonly: source.readOnly, secrets: { ...secrets, ...tokens }, volumeContext }
+    if (declared?.spec.serviceAccountTokenInSecrets === true)
+      return { readonly: source.readOnly, secrets: { ...secrets, ...tokens }, volumeContext }
     return { readonly: source.readOnly, secrets, volumeContext: { ...volumeContext, ...tokens } }
   }
 
   async #tokens({ pod }: PodVolume, declared: CSIDriver | undefined): Promise<Texts> {
     const wishes = declared?.spec.tokenRequests ?? []
     if (wishes.length === 0) return {}
-    const tokens = await Promise.all(wishes.map(async (wish) => {
-      const { token, expiresMs } = await this.#deps.tokens.held(pod, wish)
-      return [wish.audience, { token, expirationTimestamp: timestamp(expiresMs) }] as const
-    }))
+    const tokens = await Promise.all(
+      wishes.map(async (wish) => {
+        const { token, expiresMs } = await this.#deps.tokens.held(pod, wish)
+        return [wish.audience, { token, expirationTimestamp: timestamp(expiresMs) }] as const
+      }),
+    )
     return { 'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(Object.fromEntries(tokens)) }
   }
 
   /** Waits until the volume is attached to this machine; answers what the driver's controller has to say to its node plugin. */
-  async #attached(wanted: PodVolume, source: CsiSource, name: string, signal: AbortSignal, report: Report): Promise<Texts> {
+  async #attached(
+    wanted: PodVolume,
+    source: CsiSource,
+    name: string,
+    signal: AbortSignal,
+    report: Report,
+  ): Promise<Texts> {
     const { used, clock } = this.#deps
     report(async () => {
       const error = (await this.#attachment(source))?.status?.attachError?.message
-      return error === undefined ? 'the volume is not attached to this machine yet' : `the volume cannot be attached to this machine: ${error}`
+      return error === undefined
+        ? 'the volume is not attached to this machine yet'
+        : `the volume cannot be attached to this machine: ${error}`
     })
     await used.take(name)
     for (;;) {
-      const { status } = (await used.isAttached(name) ? await this.#attachment(source) : undefined) ?? {}
+      const { status } = ((await used.isAttached(name)) ? await this.#attachment(source) : undefined) ?? {}
       if (status?.attached === true) return status.attachmentMetadata ?? {}
       await this.#giveUpIfFull(wanted, source)
       await delay(clock, csiAttachLookMs)
@@ -247,19 +318,33 @@ export class CsiVolumes {
   }
 
   #attachment({ driver, handle }: CsiSource): Promise<VolumeAttachment | undefined> {
-    return readObject<VolumeAttachment>(this.#deps.transport, `/apis/storage.k8s.io/v1/volumeattachments/${attachmentName({ driver, volumeHandle: handle }, this.#nodeName)}`)
+    return readObject<VolumeAttachment>(
+      this.#deps.transport,
+      `/apis/storage.k8s.io/v1/volumeattachments/${attachmentName({ driver, volumeHandle: handle }, this.#nodeName)}`,
+    )
   }
 }
 
-const placedVolume = ({ pod }: PodVolume, { name, driver, handle, isDevice }: CsiSource): PlacedVolume => ({ podUid: identityOf(pod).uid, name, driver, handle, isDevice })
+const placedVolume = ({ pod }: PodVolume, { name, driver, handle, isDevice }: CsiSource): PlacedVolume => ({
+  podUid: identityOf(pod).uid,
+  name,
+  driver,
+  handle,
+  isDevice,
+})
 
 /** A driver may mount where nobody else sees it: then the Pod would write to this machine's own disk, and lose it. */
 async function checkPublished(driver: string, target: string, isDevice: boolean): Promise<void> {
-  const isThere = isDevice ? (await stat(target).catch(ifMissing(undefined)))?.isBlockDevice() === true : await isMountPoint(target)
-  if (!isThere) throw csiFailed.make({ reason: `${driver} says that the volume is ready, but ${isDevice ? 'there is no device' : 'nothing is mounted'} at ${target}: the driver's container must mount the folder above with mountPropagation Bidirectional` })
+  const isThere = isDevice
+    ? (await stat(target).catch(ifMissing(undefined)))?.isBlockDevice() === true
+    : await isMountPoint(target)
+  if (!isThere)
+    throw csiFailed.make({
+      reason: `${driver} says that the volume is ready, but ${isDevice ? 'there is no device' : 'nothing is mounted'} at ${target}: the driver's container must mount the folder above with mountPropagation Bidirectional`,
+    })
 }
 
 /** A volume that does not exist any more has nothing to be taken down, unless it is still mounted. */
 async function ifNothingIsLeft(error: unknown, path: string): Promise<void> {
-  if (!isVolumeMissing(error) || await isMountPoint(path)) throw error
+  if (!isVolumeMissing(error) || (await isMountPoint(path))) throw error
 }

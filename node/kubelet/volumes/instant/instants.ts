@@ -53,7 +53,8 @@ async function flush(folder: string): Promise<void> {
 async function copyAsItIs(folder: string, target: string): Promise<void> {
   await makeVolumeFolder(target)
   const { status, stderr } = await runCommand('cp', ['-a', '--reflink=auto', '-T', '--', `${folder}/`, target])
-  if (status !== 0) throw pathFailed.make({ path: folder, reason: `it cannot be copied: ${stderr.trim().slice(-saidMostChars)}` })
+  if (status !== 0)
+    throw pathFailed.make({ path: folder, reason: `it cannot be copied: ${stderr.trim().slice(-saidMostChars)}` })
 }
 
 export class Instants implements VolumeInstants {
@@ -78,7 +79,7 @@ export class Instants implements VolumeInstants {
       try {
         return await read(await this.#take(places, wish).catch((error: unknown) => this.#failed(places, wish, error)))
       } finally {
-        if (!await isThere(places.notes)) await this.#remove(places)
+        if (!(await isThere(places.notes))) await this.#remove(places)
       }
     })
   }
@@ -112,8 +113,12 @@ export class Instants implements VolumeInstants {
     if (!this.#mayHaveFolders || this.#isSweeping) return
     this.#isSweeping = true
     void this.#sweep()
-      .catch((error: unknown) => this.#deps.logger.warn('a staging folder that nobody needs could not be removed', { error }))
-      .finally(() => { this.#isSweeping = false })
+      .catch((error: unknown) =>
+        this.#deps.logger.warn('a staging folder that nobody needs could not be removed', { error }),
+      )
+      .finally(() => {
+        this.#isSweeping = false
+      })
   }
 
   /** Gives up the instants that are being taken, and resolves when no Pod is frozen. */
@@ -124,23 +129,31 @@ export class Instants implements VolumeInstants {
 
   async #sweep(): Promise<void> {
     this.#mayHaveFolders = false
-    const namesIn = (folder: string): Promise<string[]> => readdir(join(this.#volumesDirectory, folder)).catch(ifMissing([]))
-    for (const volume of new Set([...await namesIn(instantFolders), ...await namesIn(instantNotes)])) {
+    const namesIn = (folder: string): Promise<string[]> =>
+      readdir(join(this.#volumesDirectory, folder)).catch(ifMissing([]))
+    for (const volume of new Set([...(await namesIn(instantFolders)), ...(await namesIn(instantNotes))])) {
       this.#mayHaveFolders = true
       const places = this.#places(volume)
-      const isNeeded = async (): Promise<boolean> => await isThere(places.notes) && await isThere(places.folder)
+      const isNeeded = async (): Promise<boolean> => (await isThere(places.notes)) && (await isThere(places.folder))
       if (await isNeeded()) continue
       await this.#turns.run(volume, async () => {
-        if (!await isNeeded()) await this.#remove(places)
+        if (!(await isNeeded())) await this.#remove(places)
       })
     }
   }
 
   #places(name: string): Places {
     // Annotations name volumes too.
-    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw noInstant.make({ volume: name, obstacle: 'other', reason: 'that is not the name of a volume' })
+    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name))
+      throw noInstant.make({ volume: name, obstacle: 'other', reason: 'that is not the name of a volume' })
     const within = (folder: string): string => join(this.#volumesDirectory, folder, name)
-    return { name, folder: within(''), instant: within(instantFolders), notes: within(instantNotes), stamp: within(instantStamps) }
+    return {
+      name,
+      folder: within(''),
+      instant: within(instantFolders),
+      notes: within(instantNotes),
+      stamp: within(instantStamps),
+    }
   }
 
   async #remove({ instant, notes, stamp }: Places): Promise<void> {
@@ -152,7 +165,8 @@ export class Instants implements VolumeInstants {
   async #take(places: Places, wish: InstantWish): Promise<Instant> {
     const signal = AbortSignal.any([this.#stopping.signal, ...(wish.signal === undefined ? [] : [wish.signal])])
     signal.throwIfAborted()
-    for (const folder of [instantFolders, instantNotes, instantStamps]) await mkdir(join(this.#volumesDirectory, folder), { recursive: true, mode: 0o700 })
+    for (const folder of [instantFolders, instantNotes, instantStamps])
+      await mkdir(join(this.#volumesDirectory, folder), { recursive: true, mode: 0o700 })
     const atMs = this.#deps.clock.wallMs()
     const found = await lstat(places.folder).catch(ifMissing(undefined))
     if (found === undefined) {
@@ -161,19 +175,28 @@ export class Instants implements VolumeInstants {
       await chmod(places.instant, 0o777)
       return { folder: places.instant, atMs, frozenMs: 0 }
     }
-    if (!found.isDirectory()) throw pathFailed.make({ path: places.folder, reason: 'it is no folder: mount a disk there in place of a link to it' })
+    if (!found.isDirectory())
+      throw pathFailed.make({
+        path: places.folder,
+        reason: 'it is no folder: mount a disk there in place of a link to it',
+      })
     if (wish.hook !== undefined) await unlessAborted(runVolumeHook(this.#deps, this.freezer, places, wish.hook), signal)
-    if (await canSnapshot(places.folder)) return { folder: places.instant, ...await this.#snapshot(places, signal) }
+    if (await canSnapshot(places.folder)) return { folder: places.instant, ...(await this.#snapshot(places, signal)) }
     const stage = (): Promise<Standstill> => this.#stage(places, wish, signal)
-    return { folder: places.instant, ...await (wish.acceptsLive === true ? stage() : withRoom(this.#deps, stage)) }
+    return { folder: places.instant, ...(await (wish.acceptsLive === true ? stage() : withRoom(this.#deps, stage))) }
   }
 
   async #snapshot(places: Places, signal: AbortSignal): Promise<Standstill> {
     await this.#remove(places)
     // What is on the disk already need not be written while the Pods stand still.
     await flush(places.folder)
-    const standstill = await this.#whileFrozen(places, (frozen) => makeSnapshot(places.folder, places.instant, frozen), signal)
-    if (await lacksSubvolume(places.instant)) throw pathFailed.make({ path: places.folder, reason: 'a subvolume was made in it meanwhile' })
+    const standstill = await this.#whileFrozen(
+      places,
+      (frozen) => makeSnapshot(places.folder, places.instant, frozen),
+      signal,
+    )
+    if (await lacksSubvolume(places.instant))
+      throw pathFailed.make({ path: places.folder, reason: 'a subvolume was made in it meanwhile' })
     return standstill
   }
 
@@ -184,8 +207,12 @@ export class Instants implements VolumeInstants {
     const staging = new Staging(this.#volumesDirectory, places.name)
     try {
       let atMs = 0
-      const wasEqual = await staging.approach(() => { atMs = this.#deps.clock.wallMs() }, signal)
-      const standstill = wasEqual ? { atMs, frozenMs: 0 } : await this.#whileFrozen(places, (frozen) => staging.finish(frozen), signal)
+      const wasEqual = await staging.approach(() => {
+        atMs = this.#deps.clock.wallMs()
+      }, signal)
+      const standstill = wasEqual
+        ? { atMs, frozenMs: 0 }
+        : await this.#whileFrozen(places, (frozen) => staging.finish(frozen), signal)
       if (await isThere(places.notes)) await staging.note(signal)
       return standstill
     } finally {
@@ -204,7 +231,9 @@ export class Instants implements VolumeInstants {
 
   /** Every failure is told as noInstant, or is got round by who accepts that. */
   async #failed(places: Places, wish: InstantWish, error: unknown): Promise<Instant> {
-    const refusal = noInstant.is(error) ? error : noInstant.make({ volume: places.name, obstacle: 'other', reason: messageOf(error) }, error)
+    const refusal = noInstant.is(error)
+      ? error
+      : noInstant.make({ volume: places.name, obstacle: 'other', reason: messageOf(error) }, error)
     // A staging folder that cannot be completed only takes room that Pods need.
     if (refusal.details.obstacle === 'room') await this.#remove(places)
     if (wish.acceptsLive !== true || wish.signal?.aborted === true || this.#stopping.signal.aborted) throw refusal
@@ -214,6 +243,11 @@ export class Instants implements VolumeInstants {
 
   #warnOfLive({ message, details }: ReturnType<typeof noInstant.make>): void {
     const volume = referenceTo(persistentVolumes, { metadata: { name: details.volume } })
-    this.#deps.recorder.event(volume, 'Warning', 'NotOneInstant', `its files are read one after the other, while Pods may write, since ${message}`)
+    this.#deps.recorder.event(
+      volume,
+      'Warning',
+      'NotOneInstant',
+      `its files are read one after the other, while Pods may write, since ${message}`,
+    )
   }
 }

@@ -26,7 +26,7 @@ export async function withRoom<T>({ node, makeRoom }: RoomDeps, attempt: () => P
     } catch (error) {
       if (!noInstant.is(error) || error.details.obstacle !== 'room') throw error
       const { lackingBytes = 0 } = error.details
-      if (keptBytes(node()) < lackingBytes || !await makeRoom()) throw error
+      if (keptBytes(node()) < lackingBytes || !(await makeRoom())) throw error
     }
   }
 }

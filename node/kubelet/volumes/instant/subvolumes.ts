@@ -16,29 +16,39 @@ const isOnBtrfs = async (path: string): Promise<boolean> => (await statfs(path))
 
 async function isSubvolume(folder: string): Promise<boolean> {
   const found = await lstat(folder).catch(ifMissing(undefined))
-  return found?.ino === topInode && found.isDirectory() && await isOnBtrfs(folder)
+  return found?.ino === topInode && found.isDirectory() && (await isOnBtrfs(folder))
 }
 
 /** Makes the folder of a volume, for root alone, unless it is there; answers whether it did. Without the program `btrfs` it is a plain one. */
 export async function makeVolumeFolder(folder: string): Promise<boolean> {
-  if (await lstat(folder).catch(ifMissing(undefined)) !== undefined) return false
+  if ((await lstat(folder).catch(ifMissing(undefined))) !== undefined) return false
   await mkdir(dirname(folder), { recursive: true })
   if (await isOnBtrfs(dirname(folder))) {
     const { status } = await runCommand('sh', ['-c', 'umask 077 && exec btrfs subvolume create -- "$0"', folder])
     if (status === 0) return true
   }
-  return await mkdir(folder, { recursive: true, mode: 0o700 }) !== undefined
+  return (await mkdir(folder, { recursive: true, mode: 0o700 })) !== undefined
 }
 
 /** Whether a snapshot would hold all that is in the folder. It leaves out what is mounted there, and subvolumes that a Pod has made. */
 export async function canSnapshot(folder: string): Promise<boolean> {
-  if (!await isSubvolume(folder) || (await mountsIn(folder)).length > 0) return false
+  if (!(await isSubvolume(folder)) || (await mountsIn(folder)).length > 0) return false
   if ((await runCommand('btrfs', ['--version'])).status !== 0) return false
-  return !await hasFolderWithInode(folder, topInode)
+  return !(await hasFolderWithInode(folder, topInode))
 }
 
 async function hasFolderWithInode(folder: string, inode: number): Promise<boolean> {
-  const { stdout } = await runCommand('find', [folder, '-mindepth', '1', '-type', 'd', '-inum', String(inode), '-print', '-quit'])
+  const { stdout } = await runCommand('find', [
+    folder,
+    '-mindepth',
+    '1',
+    '-type',
+    'd',
+    '-inum',
+    String(inode),
+    '-print',
+    '-quit',
+  ])
   return stdout !== ''
 }
 
@@ -53,9 +63,10 @@ export async function makeSnapshot(folder: string, snapshot: string, signal: Abo
 
 /** Removes a folder or a subvolume with all that is in it, if it is there. Rejects with pathFailed. */
 export async function removeVolumeFolder(folder: string): Promise<void> {
-  if (await lstat(folder).catch(ifMissing(undefined)) === undefined) return
+  if ((await lstat(folder).catch(ifMissing(undefined))) === undefined) return
   // That is quick, but only the machine's root may do it.
-  if (await isSubvolume(folder) && (await runCommand('btrfs', ['subvolume', 'delete', '--', folder])).status === 0) return
+  if ((await isSubvolume(folder)) && (await runCommand('btrfs', ['subvolume', 'delete', '--', folder])).status === 0)
+    return
   const { status, stderr } = await runCommand('rm', ['-rf', '--', folder])
   if (status !== 0) throw pathFailed.make({ path: folder, reason: `it cannot be removed: ${stderr.trim()}` })
 }

@@ -58,11 +58,13 @@ async function usersOf(deps: UsersDeps, own: OwnVolume): Promise<readonly User[]
   for (const pod of await deps.pods()) {
     const { uid } = identityOf(pod)
     const volumes = specOf(pod).volumes ?? []
-    const mayBe = (volume: Volume): boolean => claimOf(pod, volume) !== undefined && (deps.ready().get(uid, volume.name)?.path ?? own.folder) === own.folder
+    const mayBe = (volume: Volume): boolean =>
+      claimOf(pod, volume) !== undefined && (deps.ready().get(uid, volume.name)?.path ?? own.folder) === own.folder
     if (!volumes.some(mayBe)) continue
     const running = (await deps.runtime.listContainers(uid)).filter(({ state }) => state === 'running')
     const names: string[] = []
-    for (const volume of running.length === 0 ? [] : volumes) if (await standsFor(deps, pod, volume, own)) names.push(volume.name)
+    for (const volume of running.length === 0 ? [] : volumes)
+      if (await standsFor(deps, pod, volume, own)) names.push(volume.name)
     if (names.length > 0) users.push({ pod, names, running })
   }
   return users
@@ -73,7 +75,12 @@ export async function awaitStops(deps: UsersDeps, own: OwnVolume, signal: AbortS
   for (let waitedMs = 0; ; waitedMs += stopsLookMs) {
     const [user] = await usersOf(deps, own)
     if (user === undefined) return
-    if (waitedMs >= stopsPatienceMs) throw noInstant.make({ volume: own.name, obstacle: 'other', reason: `its Pod ${identityOf(user.pod).name} does not stop` })
+    if (waitedMs >= stopsPatienceMs)
+      throw noInstant.make({
+        volume: own.name,
+        obstacle: 'other',
+        reason: `its Pod ${identityOf(user.pod).name} does not stop`,
+      })
     await pause(stopsLookMs, undefined, { signal })
   }
 }
@@ -89,46 +96,69 @@ export async function podsToFreeze(deps: UsersDeps, own: OwnVolume): Promise<rea
       throw error
     }
   }
-  return Promise.all((await usersOf(deps, own)).map(async ({ pod, running }) => ({
-    uid: identityOf(pod).uid,
-    group: await deps.groupOf(pod),
-    containers: (await Promise.all(running.map(withProcess))).flat(),
-  })))
+  return Promise.all(
+    (await usersOf(deps, own)).map(async ({ pod, running }) => ({
+      uid: identityOf(pod).uid,
+      group: await deps.groupOf(pod),
+      containers: (await Promise.all(running.map(withProcess))).flat(),
+    })),
+  )
 }
 
 /** The container of this Pod that the hook is meant for; undefined if it has none. */
 function containerFor(hook: Hook, { pod, names }: User): string | undefined {
   const lasting = containersOf(pod).filter(({ kind }) => kind === 'app' || kind === 'sidecar')
-  const appsFirst = lasting.toSorted((one, other) => Number(other.kind === 'app') - Number(one.kind === 'app')).map(({ container }) => container)
+  const appsFirst = lasting
+    .toSorted((one, other) => Number(other.kind === 'app') - Number(one.kind === 'app'))
+    .map(({ container }) => container)
   if (hook.container !== undefined) return appsFirst.find(({ name }) => name === hook.container)?.name
   return appsFirst.find(({ volumeMounts = [] }) => volumeMounts.some(({ name }) => names.includes(name)))?.name
 }
 
-async function attempt({ runtime }: UsersDeps, hook: Hook, containerId: string): Promise<{ readonly ok: boolean; readonly failure?: string }> {
+async function attempt(
+  { runtime }: UsersDeps,
+  hook: Hook,
+  containerId: string,
+): Promise<{ readonly ok: boolean; readonly failure?: string }> {
   try {
     const { exitCode, stdout, stderr } = await runtime.execSync(containerId, hook.command, hook.timeoutMs)
     const said = Buffer.concat([stdout, stderr]).toString().trim().slice(-saidMostChars)
-    return exitCode === 0 ? { ok: true } : { ok: false, failure: `ended with status ${exitCode}${said === '' ? '' : `: ${said}`}` }
+    return exitCode === 0
+      ? { ok: true }
+      : { ok: false, failure: `ended with status ${exitCode}${said === '' ? '' : `: ${said}`}` }
   } catch (error) {
     if (!runtimeError.is(error)) throw error
     const { isLate = false, isSilent = false, reason } = error.details
-    return { ok: false, failure: isLate || isSilent ? `did not end within ${hook.timeoutMs / 1000} s` : `cannot run: ${reason}` }
+    return {
+      ok: false,
+      failure: isLate || isSilent ? `did not end within ${hook.timeoutMs / 1000} s` : `cannot run: ${reason}`,
+    }
   }
 }
 
 /** Runs the hook in each Pod that runs with the volume and has a container for it. Rejects with noInstant. */
-export async function runVolumeHook(deps: UsersDeps, freezer: Pick<Freezer, 'undisturbed'>, own: OwnVolume, hook: Hook): Promise<void> {
+export async function runVolumeHook(
+  deps: UsersDeps,
+  freezer: Pick<Freezer, 'undisturbed'>,
+  own: OwnVolume,
+  hook: Hook,
+): Promise<void> {
   const refuse = (reason: string): Error => noInstant.make({ volume: own.name, obstacle: 'hook', reason })
   const users = await usersOf(deps, own)
   const places = users.flatMap((user) => {
     const name = containerFor(hook, user)
     return name === undefined ? [] : [{ ...user, name }]
   })
-  if (hook.container !== undefined && users.length > 0 && places.length === 0) throw refuse(`its hook is for the container ${hook.container}, which none of its Pods has`)
+  if (hook.container !== undefined && users.length > 0 && places.length === 0)
+    throw refuse(`its hook is for the container ${hook.container}, which none of its Pods has`)
   for (const { pod, running, name } of places) {
     const id = running.find((container) => container.name === name)?.id
     // The Pod may be frozen for another of its volumes.
-    const { failure } = id === undefined ? { failure: 'cannot run, for the container does not' } : await freezer.undisturbed(id, () => attempt(deps, hook, id))
-    if (failure !== undefined) throw refuse(`its hook in the container ${name} of the Pod ${identityOf(pod).name} ${failure}`)
+    const { failure } =
+      id === undefined
+        ? { failure: 'cannot run, for the container does not' }
+        : await freezer.undisturbed(id, () => attempt(deps, hook, id))
+    if (failure !== undefined)
+      throw refuse(`its hook in the container ${name} of the Pod ${identityOf(pod).name} ${failure}`)
   }
 }

@@ -8,7 +8,14 @@ import type { Client } from '../../../client/client.ts'
 import { nodes as nodeType } from '../../../client/resource-types.ts'
 import type { Node, PersistentVolume } from '../../../objects/generated/core-v1.ts'
 import { isOwnVolume } from '../../../objects/volumes/classes.ts'
-import { folderReportAnnotation, folderReportOf, folderReportText, purgeAnnotation, purgeKeyOf, purgeKeysOf } from '../../../objects/volumes/deleted.ts'
+import {
+  folderReportAnnotation,
+  folderReportOf,
+  folderReportText,
+  purgeAnnotation,
+  purgeKeyOf,
+  purgeKeysOf,
+} from '../../../objects/volumes/deleted.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import { reclaimRetryMs } from '../../limits.ts'
 import { KeptFolders } from './kept-folders.ts'
@@ -43,7 +50,10 @@ export class FolderKeeper {
   readonly #reporting: CoalescedRun
   #loaded: Promise<void> | undefined
 
-  constructor(deps: FolderKeeperDeps, { nodeName, volumesDirectory }: { readonly nodeName: string; readonly volumesDirectory: string }) {
+  constructor(
+    deps: FolderKeeperDeps,
+    { nodeName, volumesDirectory }: { readonly nodeName: string; readonly volumesDirectory: string },
+  ) {
     this.#deps = deps
     this.#nodeName = nodeName
     this.#sizes = new FolderSizes(deps.clock, volumesDirectory)
@@ -53,11 +63,15 @@ export class FolderKeeper {
       return found !== undefined && homeOf(found) === nodeName ? found : undefined
     }
     this.#kept = new KeptFolders({ ...deps, volume, sizeOf }, volumesDirectory)
-    const repeated = (part: string, run: () => Promise<void>): CoalescedRun => new CoalescedRun({
-      clock: deps.clock,
-      run: () => this.#load().then(run),
-      failed: (error) => deps.logger.debug('the folders of volumes could not be looked after yet', { part, error }),
-    }, reclaimRetryMs)
+    const repeated = (part: string, run: () => Promise<void>): CoalescedRun =>
+      new CoalescedRun(
+        {
+          clock: deps.clock,
+          run: () => this.#load().then(run),
+          failed: (error) => deps.logger.debug('the folders of volumes could not be looked after yet', { part, error }),
+        },
+        reclaimRetryMs,
+      )
     this.#tidying = repeated('removal', () => this.#removals.run(() => this.#tidy()))
     this.#measuring = repeated('sizes', () => this.#measure())
     this.#reporting = repeated('report', () => this.#report())
@@ -66,7 +80,7 @@ export class FolderKeeper {
   /** Keeps the folder of a volume that is being deleted, and says so before the volume is gone. False if it is to be removed now. */
   async keep(volume: PersistentVolume): Promise<boolean> {
     await this.#load()
-    if (!await this.#kept.keep(volume)) return false
+    if (!(await this.#kept.keep(volume))) return false
     this.#reporting.changed()
     // A report that fails is logged and tried again. The deletion does not wait for that.
     await this.#reporting.whenIdle()
@@ -115,12 +129,16 @@ export class FolderKeeper {
     // Without its own Node this peer does not know the others yet.
     if (own === undefined) return
     const view = { kept: this.#kept.list(), own, nodes: this.#deps.nodes(), nowMs: this.#deps.clock.wallMs() }
-    for (const { volume } of unwanted(view)) await this.#kept.remove(volume, 'it was purged, or undo does not reach it any more')
+    for (const { volume } of unwanted(view))
+      await this.#kept.remove(volume, 'it was purged, or undo does not reach it any more')
     this.#reporting.changed()
   }
 
   async #measure(): Promise<void> {
-    await this.#sizes.measure(this.#living(), this.#kept.list().map(({ volume }) => volume))
+    await this.#sizes.measure(
+      this.#living(),
+      this.#kept.list().map(({ volume }) => volume),
+    )
     this.#reporting.changed()
   }
 
@@ -128,7 +146,8 @@ export class FolderKeeper {
     const node = this.#node()
     if (node === undefined) return
     const deleted = this.#kept.list()
-    const isAnyKept = deleted.length > 0 || this.#deps.nodes().some((other) => (folderReportOf(other)?.deleted.length ?? 0) > 0)
+    const isAnyKept =
+      deleted.length > 0 || this.#deps.nodes().some((other) => (folderReportOf(other)?.deleted.length ?? 0) > 0)
     const earlier = folderReportOf(node)
     // A daemon that has just started has not opened its journal yet. To say that it has none would end all kept folders.
     const journalSinceMs = this.#deps.journalSinceMs() ?? earlier?.journalSinceMs
@@ -138,7 +157,8 @@ export class FolderKeeper {
       journalSinceMs: isAnyKept ? journalSinceMs : undefined,
     })
     const { annotations, resourceVersion } = node.metadata
-    if (text !== annotations?.[folderReportAnnotation]) return this.#patch({ annotations: { [folderReportAnnotation]: text ?? null } })
+    if (text !== annotations?.[folderReportAnnotation])
+      return this.#patch({ annotations: { [folderReportAnnotation]: text ?? null } })
     const purged = purgeKeysOf(node)
     const isFulfilled = purged.length > 0 && !deleted.some((one) => purged.includes(purgeKeyOf(one)))
     // By the version, a wish that somebody has added meanwhile is not lost.

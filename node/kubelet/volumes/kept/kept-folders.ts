@@ -46,7 +46,10 @@ export class KeptFolders {
     const { kept, removing, unreadable } = await readNotes(this.#directory)
     for (const note of kept) this.#notes.set(note.volume, note)
     for (const volume of removing) this.#unfinished.set(volume, false)
-    if (unreadable.length > 0) this.#deps.logger.warn('notes of deleted volumes are damaged: their folders stay until somebody removes them', { volumes: unreadable })
+    if (unreadable.length > 0)
+      this.#deps.logger.warn('notes of deleted volumes are damaged: their folders stay until somebody removes them', {
+        volumes: unreadable,
+      })
   }
 
   /** Oldest first. */
@@ -60,7 +63,7 @@ export class KeptFolders {
     if (this.#notes.get(volume)?.uid === uid) return true
     const { namespace, name } = spec?.claimRef ?? {}
     const isWanted = name !== undefined && annotations?.[notKeptAnnotation] === undefined
-    if (!isWanted || this.#unfinished.has(volume) || !await hasFolder(this.#directory, volume)) return false
+    if (!isWanted || this.#unfinished.has(volume) || !(await hasFolder(this.#directory, volume))) return false
     const note = { volume, uid, claim: `${namespace}/${name}`, deletedMs: Math.floor(this.#deps.clock.wallMs()) }
     const isWritten = await writeNote(this.#directory, note).then(() => true, expecting(['ENOSPC', 'EDQUOT'], false))
     if (isWritten) this.#notes.set(volume, note)
@@ -94,7 +97,7 @@ export class KeptFolders {
     const before = this.#notes.size
     if (before === 0) return false
     const atFirst = await roomOf(this.#directory)
-    const isKnownShort = shortFolder !== undefined && await isSameDisk(shortFolder, this.#directory)
+    const isKnownShort = shortFolder !== undefined && (await isSameDisk(shortFolder, this.#directory))
     let freedBytes = 0
     for (const { volume } of this.list()) {
       const now = await roomOf(this.#directory)
@@ -121,7 +124,11 @@ export class KeptFolders {
       await finishRemoval(this.#directory, volume)
       this.#unfinished.delete(volume)
     } catch (error) {
-      if (this.#unfinished.get(volume) !== true) this.#deps.logger.warn('the folder of a deleted volume cannot be removed, which is tried again', { volume, error })
+      if (this.#unfinished.get(volume) !== true)
+        this.#deps.logger.warn('the folder of a deleted volume cannot be removed, which is tried again', {
+          volume,
+          error,
+        })
       this.#unfinished.set(volume, true)
     }
   }

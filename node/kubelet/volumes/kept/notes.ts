@@ -21,11 +21,13 @@ const removingEnding = '.removing'
 
 /** No volume has a name that begins with a dot. */
 const notesFolder = (volumesDirectory: string): string => join(volumesDirectory, '.deleted')
-const notePath = (volumesDirectory: string, volume: string, ending: string): string => join(notesFolder(volumesDirectory), volume + ending)
+const notePath = (volumesDirectory: string, volume: string, ending: string): string =>
+  join(notesFolder(volumesDirectory), volume + ending)
 const exists = (path: string): Promise<boolean> => stat(path).then(() => true, ifMissing(false))
 
 /** Whether the volume has a folder: one that no Pod has used has none. */
-export const hasFolder = (volumesDirectory: string, volume: string): Promise<boolean> => exists(join(volumesDirectory, volume))
+export const hasFolder = (volumesDirectory: string, volume: string): Promise<boolean> =>
+  exists(join(volumesDirectory, volume))
 
 /** Resolves when the note is on the disk. */
 export const writeNote = (volumesDirectory: string, note: Note): Promise<void> =>
@@ -64,7 +66,7 @@ export async function readNotes(volumesDirectory: string): Promise<Notes> {
   const unreadable: string[] = []
   for (const volume of volumesWith(keptEnding)) {
     const note = await readNote(volumesDirectory, volume)
-    if (!await hasFolder(volumesDirectory, volume)) await dropNote(volumesDirectory, volume)
+    if (!(await hasFolder(volumesDirectory, volume))) await dropNote(volumesDirectory, volume)
     else if (note === undefined) unreadable.push(volume)
     else kept.push(note)
   }
@@ -73,7 +75,10 @@ export async function readNotes(volumesDirectory: string): Promise<Notes> {
 
 /** From now on the folder cannot come back. False if a Pod has taken it back before. */
 export function beginRemoval(volumesDirectory: string, volume: string): Promise<boolean> {
-  const moved = rename(notePath(volumesDirectory, volume, keptEnding), notePath(volumesDirectory, volume, removingEnding))
+  const moved = rename(
+    notePath(volumesDirectory, volume, keptEnding),
+    notePath(volumesDirectory, volume, removingEnding),
+  )
   return moved.then(() => true, ifMissing(false))
 }
 
@@ -84,11 +89,15 @@ export async function finishRemoval(volumesDirectory: string, volume: string): P
 }
 
 /** Makes sure that the folder is not removed as a deleted one, before a Pod gets it. Answers why no Pod may have it, if that is so. */
-export async function takeBack(volumesDirectory: string, { metadata, spec }: PersistentVolume): Promise<string | undefined> {
+export async function takeBack(
+  volumesDirectory: string,
+  { metadata, spec }: PersistentVolume,
+): Promise<string | undefined> {
   const { name: volume = '', annotations } = metadata
   await dropNote(volumesDirectory, volume)
   const isBeingRemoved = await exists(notePath(volumesDirectory, volume, removingEnding))
-  const isLost = isBeingRemoved || (annotations?.[undeletedAnnotation] !== undefined && !await hasFolder(volumesDirectory, volume))
+  const isLost =
+    isBeingRemoved || (annotations?.[undeletedAnnotation] !== undefined && !(await hasFolder(volumesDirectory, volume)))
   if (!isLost) return undefined
   const claim = `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`
   return `its data was removed before \`shoal undo\` could bring it back. To begin empty: shoal volume abandon ${claim} --force`

@@ -39,7 +39,7 @@ export class FolderSizes {
       const dueMs = this.#dueMs.get(volume) ?? 0
       const isFinal = dueMs === Number.POSITIVE_INFINITY
       const isDue = isDeleted.has(volume) ? !isFinal : isFinal || dueMs <= this.#clock.bootMs()
-      if (!isDue || this.#ended.signal.aborted || !await hasFolder(this.#directory, volume)) continue
+      if (!isDue || this.#ended.signal.aborted || !(await hasFolder(this.#directory, volume))) continue
       const restMs = await this.#measureOne(volume)
       this.#dueMs.set(volume, isDeleted.has(volume) ? Number.POSITIVE_INFINITY : this.#clock.bootMs() + restMs)
     }

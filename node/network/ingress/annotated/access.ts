@@ -34,14 +34,18 @@ const forbidden: OwnAnswer = { status: 403, why: 'This address may not ask for t
 
 /** Whether the lists let an address in. What is no address passes no list. */
 export function isAddressAllowed({ allowed, denied }: AddressLists, address: string): boolean {
-  if (denied !== undefined && (isAmong(denied, address) || plainAddress(address.replace(/%.*/, '')) === undefined)) return false
+  if (denied !== undefined && (isAmong(denied, address) || plainAddress(address.replace(/%.*/, '')) === undefined))
+    return false
   return allowed === undefined || isAmong(allowed, address)
 }
 
 async function byPassword(passwords: Passwords, realm: Realm, { headers, client }: Exchange): Promise<Verdict> {
   const verdict = await passwords.check(realm, valuesOf(headers, 'authorization')[0] ?? '', client.address)
-  if (verdict === 'unchecked') return { status: 503, why: 'The password cannot be checked now.', headers: ['Retry-After', '1'] }
-  return verdict === 'right' ? admitted : { status: 401, why: 'This needs a user and a password.', headers: ['WWW-Authenticate', challengeOf(realm)] }
+  if (verdict === 'unchecked')
+    return { status: 503, why: 'The password cannot be checked now.', headers: ['Retry-After', '1'] }
+  return verdict === 'right'
+    ? admitted
+    : { status: 401, why: 'This needs a user and a password.', headers: ['WWW-Authenticate', challengeOf(realm)] }
 }
 
 /** What follows from the answer of an external server. */
@@ -49,19 +53,33 @@ function byAnswer(server: AuthServer, answer: AuthAnswer | undefined, facts: Req
   if (answer === undefined) return { status: 500, why: 'The server for authentication cannot be asked.', headers: [] }
   const { status, headers } = answer
   const cookies = valuesOf(headers, 'set-cookie')
-  if (status >= 200 && status < 300) return { cookies, headers: pairsOf(headers).filter(([name]) => server.responseHeaders.includes(name.toLowerCase())) }
-  if (status !== 401 && status !== 403) return { status: 500, why: `The server for authentication answered ${status}.`, headers: [] }
+  if (status >= 200 && status < 300)
+    return {
+      cookies,
+      headers: pairsOf(headers).filter(([name]) => server.responseHeaders.includes(name.toLowerCase())),
+    }
+  if (status !== 401 && status !== 403)
+    return { status: 500, why: `The server for authentication answered ${status}.`, headers: [] }
   const cookieHeaders = cookies.flatMap((cookie) => ['Set-Cookie', cookie])
   if (status === 401 && server.signIn !== undefined) {
     const redirect = redirectTo(302, expanded(server.signIn, facts))
     return { ...redirect, headers: [...redirect.headers, ...cookieHeaders] }
   }
   const challenges = valuesOf(headers, 'www-authenticate').flatMap((challenge) => ['WWW-Authenticate', challenge])
-  return { status, why: 'The server for authentication does not admit this request.', headers: [...challenges, ...(server.alwaysSetsCookie ? cookieHeaders : [])] }
+  return {
+    status,
+    why: 'The server for authentication does not admit this request.',
+    headers: [...challenges, ...(server.alwaysSetsCookie ? cookieHeaders : [])],
+  }
 }
 
 /** Admits a request, or says how it is refused. */
-export async function judge(deps: AccessDeps, policy: Policy, exchange: Exchange, facts: RequestFacts): Promise<Verdict> {
+export async function judge(
+  deps: AccessDeps,
+  policy: Policy,
+  exchange: Exchange,
+  facts: RequestFacts,
+): Promise<Verdict> {
   const { realm, external, satisfiesAny = false } = policy
   const checks: (() => Promise<Verdict>)[] = []
   const isAllowed = isAddressAllowed(policy, facts.address)
@@ -70,7 +88,9 @@ export async function judge(deps: AccessDeps, policy: Policy, exchange: Exchange
   if (realm !== undefined) checks.push(() => byPassword(deps.passwords, realm, exchange))
   if (external !== undefined) {
     const { server, target } = external
-    checks.push(async () => byAnswer(server, await deps.servers.ask(exchange, facts, server, target && deps.current(target)), facts))
+    checks.push(async () =>
+      byAnswer(server, await deps.servers.ask(exchange, facts, server, target && deps.current(target)), facts),
+    )
   }
   let verdict: Verdict = admitted
   for (const check of checks) {
@@ -84,11 +104,17 @@ export async function judge(deps: AccessDeps, policy: Policy, exchange: Exchange
 }
 
 /** The backend gets no password that was for the proxy, and of the external server's headers none that the client wrote. */
-export function admissionEdits({ realm, external }: Policy, { headers }: Admission, sent: readonly string[]): readonly HeaderEdits[] {
+export function admissionEdits(
+  { realm, external }: Policy,
+  { headers }: Admission,
+  sent: readonly string[],
+): readonly HeaderEdits[] {
   if (realm === undefined && external === undefined) return []
   // Some servers read an underscore in a name as a dash.
   const dashed = (name: string): string => name.toLowerCase().replaceAll(/[^a-z\d]/g, '-')
   const reserved = new Set(external?.server.responseHeaders.map(dashed))
-  const forged = pairsOf(sent).map(([name]) => name).filter((name) => reserved.has(dashed(name)))
+  const forged = pairsOf(sent)
+    .map(([name]) => name)
+    .filter((name) => reserved.has(dashed(name)))
   return [{ set: [], add: headers, remove: realm === undefined ? forged : ['authorization', ...forged] }]
 }

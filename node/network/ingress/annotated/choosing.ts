@@ -13,7 +13,9 @@ const digest = (text: string): string => hash('sha256', text).slice(0, 16)
 const markOf = ({ address, port }: Backend): string => digest(`${address}:${port}`)
 
 function cookieOf(headers: Fields, name: string): string | undefined {
-  const cookies = valuesOf(headers, 'cookie').flatMap((value) => value.split(';')).map((cookie) => cookie.trim())
+  const cookies = valuesOf(headers, 'cookie')
+    .flatMap((value) => value.split(';'))
+    .map((cookie) => cookie.trim())
   return cookies.find((cookie) => cookie.startsWith(`${name}=`))?.slice(name.length + 1)
 }
 
@@ -23,7 +25,8 @@ function keyFor({ service }: Target, affinity: Affinity, headers: Fields): strin
   return mark === digest(service) ? key : undefined
 }
 
-const alwaysOrNever = (value: string | undefined): boolean | undefined => (value === 'always' ? true : value === 'never' ? false : undefined)
+const alwaysOrNever = (value: string | undefined): boolean | undefined =>
+  value === 'always' ? true : value === 'never' ? false : undefined
 
 function byHeader(rule: Canary, headers: Fields): boolean | undefined {
   const [value] = rule.header === undefined ? [] : valuesOf(headers, rule.header)
@@ -33,10 +36,21 @@ function byHeader(rule: Canary, headers: Fields): boolean | undefined {
 }
 
 /** The route's own Service or its canary, which gets nothing while it has no endpoint. */
-export function chooseService(main: Target, canary: Target, rule: Canary, affinity: Affinity | undefined, headers: Fields, chance: number): Target {
+export function chooseService(
+  main: Target,
+  canary: Target,
+  rule: Canary,
+  affinity: Affinity | undefined,
+  headers: Fields,
+  chance: number,
+): Target {
   if (canary.backends.length === 0) return main
-  const stay = rule.isSticky && affinity !== undefined ? [main, canary].find((target) => keyFor(target, affinity, headers) !== undefined) : undefined
-  const asked = byHeader(rule, headers) ?? alwaysOrNever(rule.cookie === undefined ? undefined : cookieOf(headers, rule.cookie))
+  const stay =
+    rule.isSticky && affinity !== undefined
+      ? [main, canary].find((target) => keyFor(target, affinity, headers) !== undefined)
+      : undefined
+  const asked =
+    byHeader(rule, headers) ?? alwaysOrNever(rule.cookie === undefined ? undefined : cookieOf(headers, rule.cookie))
   if (asked !== undefined) return asked ? canary : main
   return stay ?? (chance < rule.part ? canary : main)
 }
@@ -54,7 +68,10 @@ export function stayOf(target: Target, affinity: Affinity, headers: Fields, fres
   const known = keyFor(target, affinity, headers)
   const key = known ?? digest(fresh)
   // A key is the mark of an endpoint, or else finds one by rendezvous hashing: then a new endpoint takes its share of the clients.
-  const scored = target.backends.map((backend) => ({ backend, score: markOf(backend) === key ? '' : digest(key + markOf(backend)) }))
+  const scored = target.backends.map((backend) => ({
+    backend,
+    score: markOf(backend) === key ? '' : digest(key + markOf(backend)),
+  }))
   const order = scored.sort((a, b) => (a.score < b.score ? -1 : 1)).map(({ backend }) => backend)
   const cookieFor = (backend: Backend): string | undefined => {
     const isHome = target.backends.some((one) => markOf(one) === key)

@@ -20,7 +20,8 @@ export class Rates {
     })
     const isAdmitted = !buckets.some(({ isFull }) => isFull)
     // Who is refused is written too, and so is not forgotten.
-    for (const { key, stepMs, levelMs } of buckets) this.#emptyAtMs.set(key, nowMs + levelMs + (isAdmitted ? stepMs : 0))
+    for (const { key, stepMs, levelMs } of buckets)
+      this.#emptyAtMs.set(key, nowMs + levelMs + (isAdmitted ? stepMs : 0))
     return isAdmitted
   }
 }

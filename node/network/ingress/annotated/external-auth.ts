@@ -36,7 +36,7 @@ const ofBodies = /^(content-length|transfer-encoding|trailer)$/
 /** The server must learn the true request, also by the names that other proxies use for it. */
 function mannerOf(server: AuthServer, facts: RequestFacts, tls: BackendTls | undefined): Manner {
   const set = Object.entries({
-    'Host': server.port === (server.isEncrypted ? 443 : 80) ? server.host : `${server.host}:${server.port}`,
+    Host: server.port === (server.isEncrypted ? 443 : 80) ? server.host : `${server.host}:${server.port}`,
     'X-Original-URL': `${facts.scheme}://${facts.authority}${facts.target}`,
     'X-Original-URI': facts.target,
     'X-Original-Method': facts.method,
@@ -46,13 +46,21 @@ function mannerOf(server: AuthServer, facts: RequestFacts, tls: BackendTls | und
     'X-Auth-Request-Redirect': expanded(server.requestRedirect, facts),
   })
   const edits = [{ set, add: [], remove: server.responseHeaders }]
-  return { isHttp2: false, answerMs: ingressAuthAnswerMs, target: expanded(server.target, facts), edits, ...(tls === undefined ? {} : { tls }) }
+  return {
+    isHttp2: false,
+    answerMs: ingressAuthAnswerMs,
+    target: expanded(server.target, facts),
+    edits,
+    ...(tls === undefined ? {} : { tls }),
+  }
 }
 
 export class AuthServers {
   readonly #ask: Ask
   readonly #ownPorts: () => ReadonlySet<number>
-  readonly #resolved = new Recent<{ readonly untilMs: number; readonly addresses: Promise<readonly string[]> }>(ingressRemembered)
+  readonly #resolved = new Recent<{ readonly untilMs: number; readonly addresses: Promise<readonly string[]> }>(
+    ingressRemembered,
+  )
   readonly #tls = new WeakMap<AuthServer, BackendTls>()
   #turn = 0
 
@@ -62,12 +70,25 @@ export class AuthServers {
   }
 
   /** The answer of the server, or of the Service that its name means; undefined if there is none. */
-  async ask(exchange: Exchange, facts: RequestFacts, server: AuthServer, service: Target | undefined): Promise<AuthAnswer | undefined> {
+  async ask(
+    exchange: Exchange,
+    facts: RequestFacts,
+    server: AuthServer,
+    service: Target | undefined,
+  ): Promise<AuthAnswer | undefined> {
     if (valuesOf(exchange.headers, depthHeader).length >= mostDepth) return undefined
-    const backends = service?.backends ?? await this.#resolve(server)
+    const backends = service?.backends ?? (await this.#resolve(server))
     const manner = mannerOf(server, facts, service === undefined ? this.#tlsOf(server) : service.tls)
     const headers = [...without(exchange.headers, (name) => ofBodies.test(name)), depthHeader, '1']
-    const sent: Sent = { method: server.method, target: facts.target, headers, client: exchange.client, hasBody: false, body: new PassThrough(), trailers: () => [] }
+    const sent: Sent = {
+      method: server.method,
+      target: facts.target,
+      headers,
+      client: exchange.client,
+      hasBody: false,
+      body: new PassThrough(),
+      trailers: () => [],
+    }
     const start = this.#turn++ % Math.max(1, backends.length)
     for (const backend of [...backends.slice(start), ...backends.slice(0, start)].slice(0, ingressTries)) {
       if (exchange.isOver) break
@@ -104,10 +125,15 @@ export class AuthServers {
     let known = this.#resolved.get(host)
     if (known === undefined || known.untilMs < performance.now()) {
       // A name that cannot be resolved has no server, and the client is told that.
-      const addresses = lookup(host.replace(/^\[|\]$/g, ''), { all: true }).then((all) => all.map(({ address }) => address), () => [])
+      const addresses = lookup(host.replace(/^\[|\]$/g, ''), { all: true }).then(
+        (all) => all.map(({ address }) => address),
+        () => [],
+      )
       known = { untilMs: performance.now() + ingressResolvedMs, addresses }
       this.#resolved.set(host, known)
     }
-    return (await known.addresses).map((address) => ({ address, port })).filter((backend) => mayBeAsked(backend, this.#ownPorts()))
+    return (await known.addresses)
+      .map((address) => ({ address, port }))
+      .filter((backend) => mayBeAsked(backend, this.#ownPorts()))
   }
 }

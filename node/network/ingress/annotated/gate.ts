@@ -37,12 +37,25 @@ interface Visit {
   readonly answerEdits: readonly HeaderEdits[]
 }
 
-const closed: OwnAnswer = { status: 503, why: 'This route is closed: its Ingress asks for something that cannot be honoured. `shoal why` with this URL says what.', headers: [] }
+const closed: OwnAnswer = {
+  status: 503,
+  why: 'This route is closed: its Ingress asks for something that cannot be honoured. `shoal why` with this URL says what.',
+  headers: [],
+}
 const tooMany: OwnAnswer = { status: 503, why: 'This address asks too much. Try again later.', headers: [] }
 const preflight: OwnAnswer = { status: 204, why: '', headers: [] }
 
 function factsOf({ method, target, client }: Exchange, path: string, groups: readonly string[]): RequestFacts {
-  return { scheme: schemeOf(client), host: hostName(client.host), authority: client.host, method, target, path, address: client.address, groups }
+  return {
+    scheme: schemeOf(client),
+    host: hostName(client.host),
+    authority: client.host,
+    method,
+    target,
+    path,
+    address: client.address,
+    groups,
+  }
 }
 
 export class Gate {
@@ -53,7 +66,11 @@ export class Gate {
 
   constructor(deps: GateDeps) {
     this.#deps = deps
-    this.#access = { passwords: new Passwords(), servers: new AuthServers(deps.ask, () => deps.ownPorts()), current: (target) => deps.current(target) }
+    this.#access = {
+      passwords: new Passwords(),
+      servers: new AuthServers(deps.ask, () => deps.ownPorts()),
+      current: (target) => deps.current(target),
+    }
   }
 
   /** Gets ready to check passwords. */
@@ -67,20 +84,30 @@ export class Gate {
 
   /** Answers the request, or has it delivered. `path` is its normal form. */
   pass(exchange: Exchange, path: string, route: Route, policy: Policy): void {
-    if (policy.isClosed === true || (route.pattern !== undefined && pathPattern(route) === undefined)) return refuse(exchange, closed)
+    if (policy.isClosed === true || (route.pattern !== undefined && pathPattern(route) === undefined))
+      return refuse(exchange, closed)
     const facts = factsOf(exchange, path, groupsOf(route, path))
     const cors = policy.cors === undefined ? undefined : corsOf(policy.cors, exchange.headers)
     const visit: Visit = { exchange, route, policy, facts, answerEdits: cors === undefined ? [] : [cors.edits] }
     const isPreflight = cors?.isAllowed === true && exchange.method === 'OPTIONS'
-    const own = (policy.toHttps === true ? httpsRedirect(facts) : undefined) ?? (isPreflight ? preflight : undefined) ?? redirectOf(policy, facts) ?? this.#beyondLimits(visit)
+    const own =
+      (policy.toHttps === true ? httpsRedirect(facts) : undefined) ??
+      (isPreflight ? preflight : undefined) ??
+      redirectOf(policy, facts) ??
+      this.#beyondLimits(visit)
     if (own !== undefined) return refuse(exchange, own, visit.answerEdits)
     const isGuarded = (policy.allowed ?? policy.denied ?? policy.realm ?? policy.external) !== undefined
     if (isGuarded) void this.#guard(visit)
     else this.#deliver(visit, { headers: [], cookies: [] })
   }
 
-  #beyondLimits({ exchange, policy: { bodyBytes, limits, ingress }, facts: { address } }: Visit): OwnAnswer | undefined {
-    if (bodyBytes !== undefined && Number(valuesOf(exchange.headers, 'content-length')[0]) > bodyBytes) return tooLarge(bodyBytes)
+  #beyondLimits({
+    exchange,
+    policy: { bodyBytes, limits, ingress },
+    facts: { address },
+  }: Visit): OwnAnswer | undefined {
+    if (bodyBytes !== undefined && Number(valuesOf(exchange.headers, 'content-length')[0]) > bodyBytes)
+      return tooLarge(bodyBytes)
     if (limits === undefined || isAmong(limits.exempt, address)) return undefined
     const client = `${ingress} ${address}`
     if (limits.concurrent !== undefined) {
@@ -103,20 +130,30 @@ export class Gate {
     const { exchange, route, policy, facts, answerEdits } = visit
     const { rewrite, affinity, bodyBytes, external } = policy
     const path = rewrite === undefined ? exchange.target : rewrittenTarget(rewrite, facts)
-    if (path === undefined) return refuse(exchange, { status: 400, why: 'The path leads out of its route.', headers: [] }, answerEdits)
+    if (path === undefined)
+      return refuse(exchange, { status: 400, why: 'The path leads out of its route.', headers: [] }, answerEdits)
     const edits = [...requestEdits(policy, facts), ...admissionEdits(policy, admission, exchange.headers)]
-    const target: Target = { ...this.#serviceOf(visit), target: path, ...(edits.length === 0 ? {} : { edits }), ...(answerEdits.length === 0 ? {} : { answerEdits }) }
+    const target: Target = {
+      ...this.#serviceOf(visit),
+      target: path,
+      ...(edits.length === 0 ? {} : { edits }),
+      ...(answerEdits.length === 0 ? {} : { answerEdits }),
+    }
     const stay = affinity === undefined ? undefined : stayOf(target, affinity, exchange.headers, randomUUID())
     const cookies: Delivery['cookies'] = (backend, status) => {
       const ofServer = status < 400 || external?.server.alwaysSetsCookie === true ? admission.cookies : []
       const value = stay?.cookieFor(backend)
-      return affinity === undefined || value === undefined ? ofServer : [...ofServer, cookieHeader(affinity, value, route.path, facts.scheme === 'https')]
+      return affinity === undefined || value === undefined
+        ? ofServer
+        : [...ofServer, cookieHeader(affinity, value, route.path, facts.scheme === 'https')]
     }
     this.#deps.deliver(exchange, { target, order: stay?.order, bodyBytes, cookies })
   }
 
   #serviceOf({ exchange, route, policy: { canary, affinity } }: Visit): Target {
     const main = this.#deps.current(route)
-    return canary === undefined ? main : chooseService(main, this.#deps.current(canary.target), canary.rule, affinity, exchange.headers, Math.random())
+    return canary === undefined
+      ? main
+      : chooseService(main, this.#deps.current(canary.target), canary.rule, affinity, exchange.headers, Math.random())
   }
 }

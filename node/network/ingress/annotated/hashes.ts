@@ -9,7 +9,8 @@ import { hashKindOf } from '../../../objects/ingress/htpasswd.ts'
 const sha1Bytes = 20
 
 /** In a time that does not tell where they differ. */
-const isSame = (a: Buffer | string, b: Buffer | string): boolean => timingSafeEqual(digest('sha256', a, 'buffer'), digest('sha256', b, 'buffer'))
+const isSame = (a: Buffer | string, b: Buffer | string): boolean =>
+  timingSafeEqual(digest('sha256', a, 'buffer'), digest('sha256', b, 'buffer'))
 
 /** The package is CommonJS and exports the function itself; its types say that it is the default export. */
 function md5Crypt(password: string, hash: string): unknown {
@@ -21,16 +22,21 @@ function md5Crypt(password: string, hash: string): unknown {
 export function isPasswordOf(password: Buffer, hash: string): boolean {
   const afterScheme = hash.slice(hash.indexOf('}') + 1)
   switch (hashKindOf(hash)) {
-    case 'bcrypt': return compareSync(password.toString(), hash)
-    case 'shaCrypt': return verify(password.toString(), hash)
+    case 'bcrypt':
+      return compareSync(password.toString(), hash)
+    case 'shaCrypt':
+      return verify(password.toString(), hash)
     // It takes each character for a byte.
-    case 'md5': return isSame(String(md5Crypt(password.toString('latin1'), hash)), hash)
-    case 'plain': return isSame(password, afterScheme)
+    case 'md5':
+      return isSame(String(md5Crypt(password.toString('latin1'), hash)), hash)
+    case 'plain':
+      return isSame(password, afterScheme)
     case 'sha1': {
       const stored = Buffer.from(afterScheme, 'base64')
       const salted = Buffer.concat([password, stored.subarray(sha1Bytes)])
       return isSame(digest('sha1', salted, 'buffer'), stored.subarray(0, sha1Bytes))
     }
-    case undefined: return false
+    case undefined:
+      return false
   }
 }

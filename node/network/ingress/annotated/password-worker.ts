@@ -10,4 +10,6 @@ export interface PasswordQuestion {
 }
 
 const port = required(parentPort ?? undefined, 'the port of the thread')
-port.on('message', ({ password, hash }: PasswordQuestion) => port.postMessage(isPasswordOf(Buffer.from(password), hash)))
+port.on('message', ({ password, hash }: PasswordQuestion) =>
+  port.postMessage(isPasswordOf(Buffer.from(password), hash)),
+)

@@ -2,7 +2,12 @@
 // first route that needs it. Browsers send the password with every request, so one that was right is remembered. Source: RFC 7617.
 import { createHmac, randomBytes } from 'node:crypto'
 import { Worker } from 'node:worker_threads'
-import { ingressPasswordBytes, ingressRemembered, ingressWaitingPasswords, ingressWaitingPasswordsOfOne } from '../../limits.ts'
+import {
+  ingressPasswordBytes,
+  ingressRemembered,
+  ingressWaitingPasswords,
+  ingressWaitingPasswordsOfOne,
+} from '../../limits.ts'
 import { UnderWay } from './counting.ts'
 import type { PasswordQuestion } from './password-worker.ts'
 import type { Realm } from './policy.ts'
@@ -42,8 +47,12 @@ export class Passwords {
   async check(realm: Realm, authorization: string, address: string): Promise<PasswordVerdict> {
     const question = questionOf(realm, authorization)
     if (question === undefined) return 'wrong'
-    const key = createHmac('sha256', this.#secret).update(`${question.hash}\n`).update(question.password).digest('base64')
-    const verdict = this.#right.get(key) === true ? 'right' : await (this.#checks.get(key) ?? this.#ask(key, question, address))
+    const key = createHmac('sha256', this.#secret)
+      .update(`${question.hash}\n`)
+      .update(question.password)
+      .digest('base64')
+    const verdict =
+      this.#right.get(key) === true ? 'right' : await (this.#checks.get(key) ?? this.#ask(key, question, address))
     if (verdict === 'right') this.#right.set(key, true)
     return verdict
   }
@@ -58,7 +67,10 @@ export class Passwords {
   }
 
   #ask(key: string, question: PasswordQuestion, address: string): Promise<PasswordVerdict> {
-    const end = this.#waiting.length < ingressWaitingPasswords ? this.#ofAddresses.begin(address, ingressWaitingPasswordsOfOne) : undefined
+    const end =
+      this.#waiting.length < ingressWaitingPasswords
+        ? this.#ofAddresses.begin(address, ingressWaitingPasswordsOfOne)
+        : undefined
     if (end === undefined) return Promise.resolve('unchecked')
     const check = new Promise<PasswordVerdict>((resolve) => void this.#waiting.push(resolve)).finally(() => {
       end()

@@ -38,4 +38,5 @@ export function groupsOf(route: Patterned, path: string): readonly string[] {
 }
 
 /** Whether the pattern of a canary is found in the value of a header. */
-export const hasHeaderPattern = (rule: Canary, value: string): boolean => compile(rule, rule.headerPattern ?? '', (written) => written)?.test(value) ?? false
+export const hasHeaderPattern = (rule: Canary, value: string): boolean =>
+  compile(rule, rule.headerPattern ?? '', (written) => written)?.test(value) ?? false

@@ -8,7 +8,12 @@ import { objectionsTo } from '../../../objects/ingress/objections.ts'
 import { hostsOf, type IngressPath, pathsOf } from '../../../objects/ingress/rules.ts'
 import type { BackendEncryption, ExternalAuth, IngressSettings, Objection } from '../../../objects/ingress/settings.ts'
 import { seconds } from '../../../objects/ingress/values.ts'
-import { answerTimeoutAnnotation, portOf, servingClass, usualTimeoutAnnotation } from '../../../objects/services/ingress-class.ts'
+import {
+  answerTimeoutAnnotation,
+  portOf,
+  servingClass,
+  usualTimeoutAnnotation,
+} from '../../../objects/services/ingress-class.ts'
 import type { ServingInput } from '../../proxy/model.ts'
 import { pairOf, targetOf } from '../named.ts'
 import type { Route } from '../routing.ts'
@@ -57,7 +62,9 @@ export class IngressRoutes {
     const key = `${this.namespace}/${named?.name ?? ''}`
     const service = this.#world.service(key)
     const port = service === undefined || named === undefined ? undefined : portOf(service, named)
-    return service === undefined || port === undefined ? { service: key, isHttp2: false, backends: [] } : targetOf(service, port, this.#world)
+    return service === undefined || port === undefined
+      ? { service: key, isHttp2: false, backends: [] }
+      : targetOf(service, port, this.#world)
   }
 
   /** A Service as this Ingress asks it. */
@@ -79,7 +86,14 @@ export class IngressRoutes {
     const own = this.#policyOf(host)
     // A rewrite of a path to itself is none, or it would cut off what follows.
     const policy = own?.rewrite === written ? { ...own, rewrite: undefined } : own
-    const route: Route = { host, path, match, isDefault: false, ...(isText === true ? { isText } : {}), ...this.asked(this.serviceOf(backend)) }
+    const route: Route = {
+      host,
+      path,
+      match,
+      isDefault: false,
+      ...(isText === true ? { isText } : {}),
+      ...this.asked(this.serviceOf(backend)),
+    }
     return { ...route, ...(isPattern ? { pattern: written } : {}), ...(policy === undefined ? {} : { policy }) }
   }
 
@@ -89,15 +103,36 @@ export class IngressRoutes {
     if (backend === undefined) return []
     const hosts = [...new Set([...hostsOf(this.ingress), ''])]
     return hosts.map((host) => {
-      const route = this.routeOf({ host, path: '/', match: 'prefix', written: this.settings.request.rewrite ?? '/', isPattern: false, backend })
+      const route = this.routeOf({
+        host,
+        path: '/',
+        match: 'prefix',
+        written: this.settings.request.rewrite ?? '/',
+        isPattern: false,
+        backend,
+      })
       return { ...route, isDefault: true }
     })
   }
 
   /** A route that only sends clients elsewhere. */
   redirecting(host: string, match: Route['match'], status: number, to: string): Route {
-    const policy: Policy = { ingress: this.key, isClosed: this.isClosed, toHttps: this.#isForHttps(host), redirect: { status, to } }
-    return { host, path: '/', match, isDefault: false, service: `${this.namespace}/`, isHttp2: false, backends: [], policy }
+    const policy: Policy = {
+      ingress: this.key,
+      isClosed: this.isClosed,
+      toHttps: this.#isForHttps(host),
+      redirect: { status, to },
+    }
+    return {
+      host,
+      path: '/',
+      match,
+      isDefault: false,
+      service: `${this.namespace}/`,
+      isHttp2: false,
+      backends: [],
+      policy,
+    }
   }
 
   #secret(name: string | undefined): Secret | undefined {
@@ -106,8 +141,13 @@ export class IngressRoutes {
 
   /** Undefined if nothing ends an answer. Text that is no time says nothing. */
   #answerMs(): number | undefined {
-    const sources = [this.ingress, servingClass(this.ingress, this.#world.classes)].map((one) => one?.metadata.annotations ?? {})
-    const texts = sources.flatMap((annotations) => [annotations[answerTimeoutAnnotation], annotations[usualTimeoutAnnotation]])
+    const sources = [this.ingress, servingClass(this.ingress, this.#world.classes)].map(
+      (one) => one?.metadata.annotations ?? {},
+    )
+    const texts = sources.flatMap((annotations) => [
+      annotations[answerTimeoutAnnotation],
+      annotations[usualTimeoutAnnotation],
+    ])
     const [stated = 0] = texts.flatMap((text) => seconds.read(text?.trim() ?? '') ?? [])
     return stated === 0 ? undefined : stated * 1_000
   }
@@ -129,7 +169,9 @@ export class IngressRoutes {
     const { secured, pending } = this.#world.acme ?? {}
     if (toHttps === 'always' || toHttps === 'never') return toHttps === 'always'
     if (isPassthrough === true || secured?.has(host) === true) return true
-    const hasTls = (this.ingress.spec?.tls ?? []).some(({ hosts = [] }) => hosts.length === 0 || patternsFor(host).some((pattern) => hosts.includes(pattern)))
+    const hasTls = (this.ingress.spec?.tls ?? []).some(
+      ({ hosts = [] }) => hosts.length === 0 || patternsFor(host).some((pattern) => hosts.includes(pattern)),
+    )
     return toHttps === 'withTls' && hasTls && host !== '' && pending?.has(host) !== true
   }
 
@@ -141,7 +183,10 @@ export class IngressRoutes {
     const key = `${namespace}/${name}`
     const service = this.#world.service(key)
     const port = service?.spec?.ports?.find((one) => one.port === server.port)
-    const target = service === undefined || port === undefined ? { service: key, isHttp2: false, backends: [] } : targetOf(service, port, this.#world)
+    const target =
+      service === undefined || port === undefined
+        ? { service: key, isHttp2: false, backends: [] }
+        : targetOf(service, port, this.#world)
     return { server, target: server.isEncrypted ? { ...target, tls: { serverName: server.host } } : target }
   }
 
@@ -152,7 +197,10 @@ export class IngressRoutes {
     const parts = {
       ...request,
       toHttps: this.#isForHttps(host) || undefined,
-      realm: basicAuth && { name: basicAuth.realm, users: passwords === undefined ? new Map<string, string>() : usersIn(passwords, basicAuth.isMap) },
+      realm: basicAuth && {
+        name: basicAuth.realm,
+        users: passwords === undefined ? new Map<string, string>() : usersIn(passwords, basicAuth.isMap),
+      },
       external: externalAuth && this.#externalOf(externalAuth, host),
     }
     return Object.values(parts).every((part) => part === undefined) ? undefined : { ingress: this.key, ...parts }

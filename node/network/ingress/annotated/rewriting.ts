@@ -10,11 +10,22 @@ import type { OwnAnswer } from '../types.ts'
 import type { Policy } from './policy.ts'
 
 /** Sends the client elsewhere. */
-export const redirectTo = (status: number, location: string): OwnAnswer => ({ status, why: `It is at ${location}`, headers: ['Location', location] })
+export const redirectTo = (status: number, location: string): OwnAnswer => ({
+  status,
+  why: `It is at ${location}`,
+  headers: ['Location', location],
+})
 
 /** Sends HTTP to HTTPS; undefined for what came by HTTPS, and for ACME, which asks before there is a certificate. */
-export function httpsRedirect({ scheme, host, path, target }: Pick<RequestFacts, 'scheme' | 'host' | 'path' | 'target'>): OwnAnswer | undefined {
-  return scheme === 'https' || path.startsWith(challengePrefix) ? undefined : redirectTo(308, `https://${host}${target}`)
+export function httpsRedirect({
+  scheme,
+  host,
+  path,
+  target,
+}: Pick<RequestFacts, 'scheme' | 'host' | 'path' | 'target'>): OwnAnswer | undefined {
+  return scheme === 'https' || path.startsWith(challengePrefix)
+    ? undefined
+    : redirectTo(308, `https://${host}${target}`)
 }
 
 /** A rewrite keeps the query behind its own, unless it ends with a question mark. */
@@ -27,7 +38,9 @@ function rewritten(template: string, facts: RequestFacts): string {
 /** Where the policy sends a request instead of serving it. */
 export function redirectOf({ redirect, rewrite }: Policy, facts: RequestFacts): OwnAnswer | undefined {
   if (redirect !== undefined) return redirectTo(redirect.status, expanded(redirect.to, facts))
-  return rewrite !== undefined && /^(https?|\$scheme):\/\//.test(rewrite) ? redirectTo(302, rewritten(rewrite, facts)) : undefined
+  return rewrite !== undefined && /^(https?|\$scheme):\/\//.test(rewrite)
+    ? redirectTo(302, rewritten(rewrite, facts))
+    : undefined
 }
 
 /** Path and query for the backend; undefined if the client has made a dot segment of a group, to leave the folder of the rewrite. */
@@ -47,7 +60,11 @@ export function requestEdits({ upstreamHost, forwardedPrefix }: Policy, facts: R
 function isOriginOf(pattern: string, origin: string): boolean {
   const [before = '', after] = pattern.split('*')
   if (after === undefined) return origin === pattern
-  return origin.startsWith(before) && origin.endsWith(after) && /^[a-z\d-]+$/.test(origin.slice(before.length, -after.length))
+  return (
+    origin.startsWith(before) &&
+    origin.endsWith(after) &&
+    /^[a-z\d-]+$/.test(origin.slice(before.length, -after.length))
+  )
 }
 
 /** What every answer to the request says of CORS; `isAllowed` if its origin may ask. */

@@ -11,7 +11,11 @@ export interface Connection extends Omit<ClientFacts, 'host' | 'scheme'> {
 
 /** A connection as its socket alone tells of it. */
 export function connectionAt(socket: Socket): Connection {
-  return { address: (socket.remoteAddress ?? 'unknown').replace(/^::ffff:/, ''), isEncrypted: 'encrypted' in socket, port: socket.localPort ?? 0 }
+  return {
+    address: (socket.remoteAddress ?? 'unknown').replace(/^::ffff:/, ''),
+    isEncrypted: 'encrypted' in socket,
+    port: socket.localPort ?? 0,
+  }
 }
 
 /** Whether the text is an address of one of the ranges. */
@@ -20,7 +24,10 @@ export function isAmong(ranges: readonly AddressRange[], address: string): boole
   return number !== undefined && contains(ranges, number)
 }
 
-const partsOf = (headers: readonly string[], name: string): readonly string[] => valuesOf(headers, name).flatMap((value) => value.split(',')).map((part) => part.trim())
+const partsOf = (headers: readonly string[], name: string): readonly string[] =>
+  valuesOf(headers, name)
+    .flatMap((value) => value.split(','))
+    .map((part) => part.trim())
 
 /**
  * Each proxy adds whom it heard, so the last address that is no trusted proxy's is the client; what stands before that, the client wrote.
@@ -38,5 +45,9 @@ export function clientOn(connection: Connection, host: string, headers: readonly
   const client = { address, isEncrypted, host, port, serverName, clientAuthorities }
   if (proxies === undefined) return client
   const scheme = partsOf(headers, 'x-forwarded-proto').at(-1)?.toLowerCase()
-  return { ...client, address: forwardedFor(headers, proxies) ?? address, scheme: scheme === 'http' || scheme === 'https' ? scheme : undefined }
+  return {
+    ...client,
+    address: forwardedFor(headers, proxies) ?? address,
+    scheme: scheme === 'http' || scheme === 'https' ? scheme : undefined,
+  }
 }

@@ -4,7 +4,13 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createHttp2Server, type Http2Server, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { ingressBodyBytesPerSecond, ingressHeaderBytes, ingressResetBurst, ingressResetsPerSecond, ingressStreams } from '../../limits.ts'
+import {
+  ingressBodyBytesPerSecond,
+  ingressHeaderBytes,
+  ingressResetBurst,
+  ingressResetsPerSecond,
+  ingressStreams,
+} from '../../limits.ts'
 import { type Exchange, Exchange1, Exchange2, type Fields, hasBody, Upgrade } from '../exchange.ts'
 import type { IngressTimes } from '../times.ts'
 import type { Connection } from './clients.ts'
@@ -21,7 +27,7 @@ function hurry(incoming: IncomingMessage, everyMs: number): void {
   let before = incoming.socket.bytesRead
   const timer = setInterval(() => {
     const now = incoming.socket.bytesRead
-    if (now - before < ingressBodyBytesPerSecond * everyMs / 1_000) incoming.socket.destroy()
+    if (now - before < (ingressBodyBytesPerSecond * everyMs) / 1_000) incoming.socket.destroy()
     before = now
   }, everyMs)
   for (const over of ['end', 'close']) incoming.once(over, () => clearInterval(timer))
@@ -42,13 +48,20 @@ function mayWait(socket: Socket, outgoing: ServerResponse): boolean {
  * Whether a connection may change its protocol. Many clients offer HTTP/2 with any request, bodies included, and are content with
  * an answer in version 1.1; behind a backend that took the offer no route would be looked for any more.
  */
-const mayUpgrade = (incoming: IncomingMessage): boolean => !hasBody(incoming) && !/\bh2c\b/i.test(incoming.headers.upgrade ?? '')
+const mayUpgrade = (incoming: IncomingMessage): boolean =>
+  !hasBody(incoming) && !/\bh2c\b/i.test(incoming.headers.upgrade ?? '')
 
 /** The server of HTTP/1.1. */
 export function createPlain(keeper: RequestKeeper, times: IngressTimes): Server {
   const server = createServer({
-    maxHeaderSize: ingressHeaderBytes, headersTimeout: times.headersMs, requestTimeout: 0, keepAliveTimeout: times.idleMs,
-    connectionsCheckingInterval: times.checkEveryMs, insecureHTTPParser: false, requireHostHeader: true, shouldUpgradeCallback: mayUpgrade,
+    maxHeaderSize: ingressHeaderBytes,
+    headersTimeout: times.headersMs,
+    requestTimeout: 0,
+    keepAliveTimeout: times.idleMs,
+    connectionsCheckingInterval: times.checkEveryMs,
+    insecureHTTPParser: false,
+    requireHostHeader: true,
+    shouldUpgradeCallback: mayUpgrade,
     optimizeEmptyRequests: true,
   })
   server.timeout = times.requestMs
@@ -76,7 +89,9 @@ export function createPlain(keeper: RequestKeeper, times: IngressTimes): Server 
 /** The server of HTTP/2. */
 export function createMultiplexed(keeper: RequestKeeper, times: IngressTimes): Http2Server {
   const server = createHttp2Server({
-    settings: { maxConcurrentStreams: ingressStreams, maxHeaderListSize: ingressHeaderBytes }, streamResetBurst: ingressResetBurst, streamResetRate: ingressResetsPerSecond,
+    settings: { maxConcurrentStreams: ingressStreams, maxHeaderListSize: ingressHeaderBytes },
+    streamResetBurst: ingressResetBurst,
+    streamResetRate: ingressResetsPerSecond,
     // What a backend may say twice in version 1.1 it may say twice here.
     strictSingleValueFields: false,
   })
@@ -98,10 +113,14 @@ export function createMultiplexed(keeper: RequestKeeper, times: IngressTimes): H
     // In this time nothing moved, in neither direction: either nobody waits for an answer, or one is there and is not taken.
     session.setTimeout(times.idleMs)
     // Decided a turn later: after a standstill, what has come meanwhile is read first.
-    session.on('timeout', () => void setImmediate(() => {
-      if (open.size === 0 || [...open].some(({ bufferSize }) => bufferSize > 0)) session.destroy()
-      else session.setTimeout(times.idleMs)
-    }))
+    session.on(
+      'timeout',
+      () =>
+        void setImmediate(() => {
+          if (open.size === 0 || [...open].some(({ bufferSize }) => bufferSize > 0)) session.destroy()
+          else session.setTimeout(times.idleMs)
+        }),
+    )
     // Every error closes the connection; whose fault it was does not matter here.
     session.on('error', () => session.destroy())
   })

@@ -5,7 +5,12 @@ import type { Socket } from 'node:net'
 export type Peeked<T> = { readonly value: T; readonly usedBytes: number } | 'incomplete' | 'invalid'
 
 /** Calls back once `read` knows. A connection that begins otherwise, ends, or is too slow is closed. `read` bounds what is kept. */
-export function peek<T>(socket: Socket, timeoutMs: number, read: (bytes: Buffer) => Peeked<T>, known: (value: T) => void): void {
+export function peek<T>(
+  socket: Socket,
+  timeoutMs: number,
+  read: (bytes: Buffer) => Peeked<T>,
+  known: (value: T) => void,
+): void {
   let bytes: Buffer = Buffer.alloc(0)
   const close = (): void => void socket.destroy()
   const timer = setTimeout(close, timeoutMs)
@@ -27,7 +32,8 @@ export function peek<T>(socket: Socket, timeoutMs: number, read: (bytes: Buffer)
 }
 
 /** Whether the bytes are the beginning of a text, or begin with it. */
-export const mayBeginWith = (bytes: Buffer, text: Buffer): boolean => bytes.subarray(0, text.length).equals(text.subarray(0, bytes.length))
+export const mayBeginWith = (bytes: Buffer, text: Buffer): boolean =>
+  bytes.subarray(0, text.length).equals(text.subarray(0, bytes.length))
 
 const preface = Buffer.from('PRI * HTTP/2.0')
 

@@ -31,7 +31,10 @@ function readBinary(bytes: Buffer): Peeked<string | undefined> {
   // Two addresses and two ports.
   if (usedBytes < fixedBytes + 2 * addressBytes + 4) return 'invalid'
   const source = bytes.subarray(fixedBytes, fixedBytes + addressBytes)
-  return { value: transport === overIpv4 ? source.join('.') : addressText(BigInt(`0x${source.toString('hex')}`)), usedBytes }
+  return {
+    value: transport === overIpv4 ? source.join('.') : addressText(BigInt(`0x${source.toString('hex')}`)),
+    usedBytes,
+  }
 }
 
 /** The client's address; undefined where the balancer speaks for itself, as in its health checks. */

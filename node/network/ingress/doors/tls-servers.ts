@@ -1,7 +1,14 @@
 // The servers that end TLS for the connections that the doors hand them, each with the certificate of the name that its client asks for.
 import { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
-import { createSecureContext, createServer, type SecureContext, type Server, type TlsOptions, type TLSSocket } from 'node:tls'
+import {
+  createSecureContext,
+  createServer,
+  type SecureContext,
+  type Server,
+  type TlsOptions,
+  type TLSSocket,
+} from 'node:tls'
 import { messageOf } from '../../../base/errors.ts'
 import { keyExchange } from '../../../platform/key-exchange.ts'
 import { type CertificateOrigin, findCertificates, hostName, type ServedCertificate } from '../routing.ts'
@@ -17,8 +24,10 @@ export interface TlsKeeper {
 const common = { ecdhCurve: keyExchange, minVersion: 'TLSv1.2' } as const
 const httpProtocols = ['h2', 'http/1.1']
 
-const idOf = ({ certificate, key, clients }: ServedCertificate): string => `${certificate}${key}${clients?.authorities ?? ''}${clients?.isOptional ?? ''}`
-const pairOf = (served: ServedCertificate | undefined): TlsOptions => (served === undefined ? {} : { cert: served.certificate, key: served.key })
+const idOf = ({ certificate, key, clients }: ServedCertificate): string =>
+  `${certificate}${key}${clients?.authorities ?? ''}${clients?.isOptional ?? ''}`
+const pairOf = (served: ServedCertificate | undefined): TlsOptions =>
+  served === undefined ? {} : { cert: served.certificate, key: served.key }
 
 /** A certificate that can be shown. */
 interface Prepared {
@@ -48,7 +57,11 @@ export class TlsServers {
     this.#certificates = certificates.filter((served) => {
       const id = idOf(served)
       try {
-        prepared.set(id, this.#prepared.get(id) ?? prepared.get(id) ?? { context: createSecureContext({ ...common, ...pairOf(served) }), servers: new Map() })
+        prepared.set(
+          id,
+          this.#prepared.get(id) ??
+            prepared.get(id) ?? { context: createSecureContext({ ...common, ...pairOf(served) }), servers: new Map() },
+        )
         return true
       } catch (error) {
         this.#keeper.broken(served, messageOf(error))
@@ -56,9 +69,12 @@ export class TlsServers {
       }
     })
     this.#prepared = prepared
-    this.#checkingPorts = new Set(this.#certificates.filter(({ clients }) => clients !== undefined).map(({ port }) => port))
+    this.#checkingPorts = new Set(
+      this.#certificates.filter(({ clients }) => clients !== undefined).map(({ port }) => port),
+    )
     // Sessions that clients resume live as long as their server does.
-    for (const [port, { unnamed }] of this.#shared) if (this.find('', port)?.certificate !== unnamed) this.#shared.delete(port)
+    for (const [port, { unnamed }] of this.#shared)
+      if (this.find('', port)?.certificate !== unnamed) this.#shared.delete(port)
   }
 
   /** Whether some host of the port asks clients for certificates. */
@@ -80,8 +96,12 @@ export class TlsServers {
     let shared = this.#shared.get(port)
     if (shared === undefined) {
       const unnamed = this.find('', port)
-      const SNICallback: TlsOptions['SNICallback'] = (name, done) => done(null, this.#preparedOf(this.find(hostName(name), port))?.context)
-      shared = { unnamed: unnamed?.certificate, server: this.#create({ ...pairOf(unnamed), ALPNProtocols: httpProtocols, SNICallback }, undefined) }
+      const SNICallback: TlsOptions['SNICallback'] = (name, done) =>
+        done(null, this.#preparedOf(this.find(hostName(name), port))?.context)
+      shared = {
+        unnamed: unnamed?.certificate,
+        server: this.#create({ ...pairOf(unnamed), ALPNProtocols: httpProtocols, SNICallback }, undefined),
+      }
       this.#shared.set(port, shared)
     }
     shared.server.emit('connection', socket)
@@ -93,11 +113,18 @@ export class TlsServers {
     const { clients } = served
     // Where any client is served, none is checked: a wrong signature ends a handshake that comes in several packets, whatever Node is told.
     const authorities = clients?.isOptional === true ? undefined : clients?.authorities
-    const server = servers?.get(isHttp) ?? this.#create({
-      ...pairOf(served),
-      ...(isHttp ? { ALPNProtocols: httpProtocols } : {}),
-      ...(clients === undefined ? {} : { ca: authorities ?? [], requestCert: true, rejectUnauthorized: !clients.isOptional }),
-    }, authorities)
+    const server =
+      servers?.get(isHttp) ??
+      this.#create(
+        {
+          ...pairOf(served),
+          ...(isHttp ? { ALPNProtocols: httpProtocols } : {}),
+          ...(clients === undefined
+            ? {}
+            : { ca: authorities ?? [], requestCert: true, rejectUnauthorized: !clients.isOptional }),
+        },
+        authorities,
+      )
     servers?.set(isHttp, server)
     server.emit('connection', socket)
   }

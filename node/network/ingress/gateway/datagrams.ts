@@ -77,7 +77,9 @@ class DatagramPort {
 
   /** Forgets the clients of endpoints that the route leads to no more; their next datagram finds another. */
   review(): void {
-    const backends = this.route.shares.flatMap(({ weight, target }) => (target === undefined || weight === 0 ? [] : this.#deps.current(target).backends))
+    const backends = this.route.shares.flatMap(({ weight, target }) =>
+      target === undefined || weight === 0 ? [] : this.#deps.current(target).backends,
+    )
     const serving = new Set(backends.map(backendKey))
     for (const [key, { backend }] of this.#flows) if (!serving.has(backendKey(backend))) this.#forget(key)
   }

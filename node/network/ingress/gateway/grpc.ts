@@ -6,8 +6,14 @@ import type { OwnAnswer } from '../types.ts'
 const [unknown, permissionDenied, unimplemented, internal, unavailable, unauthenticated] = [2, 7, 12, 13, 14, 16]
 
 const codes: ReadonlyMap<number, number> = new Map([
-  [400, internal], [401, unauthenticated], [403, permissionDenied], [404, unimplemented],
-  [429, unavailable], [502, unavailable], [503, unavailable], [504, unavailable],
+  [400, internal],
+  [401, unauthenticated],
+  [403, permissionDenied],
+  [404, unimplemented],
+  [429, unavailable],
+  [502, unavailable],
+  [503, unavailable],
+  [504, unavailable],
 ])
 
 /** The answer as the client of a request with these headers can read it. */
@@ -15,7 +21,14 @@ export function forClient(answer: OwnAnswer, asked: readonly string[]): OwnAnswe
   const { status, why, headers } = answer
   if (status < 400 || !/^application\/grpc(?:$|[+;])/i.test(valuesOf(asked, 'content-type')[0] ?? '')) return answer
   const message = why.toWellFormed().replace(/[^ -$&-~]+/g, encodeURIComponent)
-  const ending = ['content-type', 'application/grpc', 'grpc-status', String(codes.get(status) ?? unknown), 'grpc-message', message]
+  const ending = [
+    'content-type',
+    'application/grpc',
+    'grpc-status',
+    String(codes.get(status) ?? unknown),
+    'grpc-message',
+    message,
+  ]
   // With any other status, clients show no message.
   return { status: 200, why: '', headers: [...headers, ...ending] }
 }

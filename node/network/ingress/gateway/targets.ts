@@ -14,7 +14,9 @@ export type Reach = (backend: BackendView) => { readonly target?: Target; readon
 
 function tlsOf({ policy, authorities }: PolicyView): BackendTls {
   const { hostname, subjectAltNames = [] } = policy.spec.validation
-  const stated = subjectAltNames.map(({ type, uri = '', hostname: value = '' }): SubjectName => (type === 'URI' ? { kind: 'uri', value: uri } : { kind: 'dns', value }))
+  const stated = subjectAltNames.map(({ type, uri = '', hostname: value = '' }): SubjectName =>
+    type === 'URI' ? { kind: 'uri', value: uri } : { kind: 'dns', value },
+  )
   const names: readonly SubjectName[] = stated.length === 0 ? [{ kind: 'dns', value: hostname }] : stated
   return { serverName: hostname, trust: { names, ...(authorities === undefined ? {} : { authorities }) } }
 }
@@ -48,9 +50,11 @@ export class Targets {
   }
 
   #encrypted(target: Target, policy: PolicyView, gateway: Gateway): ReturnType<Reach> {
-    if (policy.refused !== undefined) return { fault: `The BackendTLSPolicy ${fullName(policy.policy)} is not accepted. Its status says why.` }
+    if (policy.refused !== undefined)
+      return { fault: `The BackendTLSPolicy ${fullName(policy.policy)} is not accepted. Its status says why.` }
     const own = clientCertificateOf(gateway, this.#input)
-    if (own?.fault !== undefined) return { fault: `The Gateway ${fullName(gateway)} lacks its certificate for backends. Its status says why.` }
+    if (own?.fault !== undefined)
+      return { fault: `The Gateway ${fullName(gateway)} lacks its certificate for backends. Its status says why.` }
     const client = own === undefined ? {} : { client: pairOf(this.#input.secret(own.found)) }
     return { target: { ...target, tls: { ...tlsOf(policy), ...client } } }
   }

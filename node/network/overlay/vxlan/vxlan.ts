@@ -6,7 +6,17 @@ import { batch, ip } from '../../iproute.ts'
 import { vxlanOverheadBytes } from '../../limits.ts'
 import type { OverlayBackend, OverlayNode, OwnEnd } from '../backend.ts'
 import { networkAddress } from '../ranges.ts'
-import { deviceAddressIpv6, deviceName, macOf, overlayChange, type OverlayPeer, overlayPeers, speaksFrom, vxlanId, vxlanPort } from './plan.ts'
+import {
+  deviceAddressIpv6,
+  deviceName,
+  macOf,
+  overlayChange,
+  type OverlayPeer,
+  overlayPeers,
+  speaksFrom,
+  vxlanId,
+  vxlanPort,
+} from './plan.ts'
 
 export class VxlanBackend implements OverlayBackend {
   readonly carrier = `UDP port ${vxlanPort} (VXLAN)`
@@ -28,7 +38,23 @@ export class VxlanBackend implements OverlayBackend {
     const isThere = existing.status === 0
     const isKept = isThere && speaksFrom(existing.stdout, address, outside.name)
     if (isThere && !isKept) await ip('link', 'del', deviceName)
-    if (!isKept) await ip('link', 'add', deviceName, 'type', 'vxlan', 'id', String(vxlanId), 'dstport', String(vxlanPort), 'local', address, 'nolearning', 'dev', outside.name)
+    if (!isKept)
+      await ip(
+        'link',
+        'add',
+        deviceName,
+        'type',
+        'vxlan',
+        'id',
+        String(vxlanId),
+        'dstport',
+        String(vxlanPort),
+        'local',
+        address,
+        'nolearning',
+        'dev',
+        outside.name,
+      )
     await ip('link', 'set', deviceName, 'address', macOf(podCidr), 'mtu', String(mtu), 'up')
     await ip('addr', 'replace', `${networkAddress(podCidr)}/32`, 'dev', deviceName)
     const second = own.families.includes('IPv6') ? deviceAddressIpv6(podCidr) : undefined

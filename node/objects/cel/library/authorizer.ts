@@ -29,7 +29,13 @@ export interface Decision {
 /** Decides at once, from what this peer knows. */
 export type Authorize = (asked: Asked) => Decision
 
-const names = { authorizer: 'kubernetes.authorization.Authorizer', path: 'kubernetes.authorization.PathCheck', group: 'kubernetes.authorization.GroupCheck', resource: 'kubernetes.authorization.ResourceCheck', decision: 'kubernetes.authorization.Decision' } as const
+const names = {
+  authorizer: 'kubernetes.authorization.Authorizer',
+  path: 'kubernetes.authorization.PathCheck',
+  group: 'kubernetes.authorization.GroupCheck',
+  resource: 'kubernetes.authorization.ResourceCheck',
+  decision: 'kubernetes.authorization.Decision',
+} as const
 
 const nobody: Asked = { verb: '', group: '', resource: '', subresource: '', namespace: '', name: '' }
 
@@ -65,7 +71,11 @@ class Answer extends Opaque {
   }
 
   equals(other: Opaque): boolean {
-    return other instanceof Answer && other.decision.isAllowed === this.decision.isAllowed && other.decision.reason === this.decision.reason
+    return (
+      other instanceof Answer &&
+      other.decision.isAllowed === this.decision.isAllowed &&
+      other.decision.reason === this.decision.reason
+    )
   }
 }
 
@@ -77,7 +87,8 @@ export const authorizerOf = (authorize: Authorize): Opaque => new Question(names
 export const resourceCheckType = opaqueType(names.resource)
 
 /** The value of `authorizer.requestResource`: the question about the resource that a request is for. */
-export const resourceCheckOf = (authorize: Authorize, target: Partial<Asked>): Opaque => new Question(names.resource, authorize, { ...nobody, ...target })
+export const resourceCheckOf = (authorize: Authorize, target: Partial<Asked>): Opaque =>
+  new Question(names.resource, authorize, { ...nobody, ...target })
 
 function given(value: string, name: string): string {
   if (value.trim() === '') throw new CelError(`${name} must not be empty`)
@@ -85,7 +96,10 @@ function given(value: string, name: string): string {
 }
 
 function account(namespace: string, name: string): NonNullable<Asked['serviceAccount']> {
-  const [problem] = [...dnsSubdomain(name).map((error) => `Invalid service account name: ${error}`), ...dnsLabel(namespace).map((error) => `Invalid service account namespace: ${error}`)]
+  const [problem] = [
+    ...dnsSubdomain(name).map((error) => `Invalid service account name: ${error}`),
+    ...dnsLabel(namespace).map((error) => `Invalid service account namespace: ${error}`),
+  ]
   if (problem !== undefined) throw new CelError(problem)
   return { namespace, name }
 }
@@ -93,15 +107,42 @@ function account(namespace: string, name: string): NonNullable<Asked['serviceAcc
 const ask = (question: Question, verb: string): Answer => new Answer(question.authorize({ ...question.asked, verb }))
 
 export const authorizerFunctions: readonly Overload[] = [
-  method('path', [names.authorizer, 'string'], names.path, (question: Question, path) => question.with({ path: given(path, 'path') }, names.path)),
-  method('group', [names.authorizer, 'string'], names.group, (question: Question, group) => question.with({ group }, names.group)),
-  method('serviceAccount', [names.authorizer, 'string', 'string'], names.authorizer, (question: Question, namespace, name) => question.with({ serviceAccount: account(namespace, name) })),
-  method('resource', [names.group, 'string'], names.resource, (question: Question, resource) => question.with({ resource: given(resource, 'resource') }, names.resource)),
-  method('subresource', [names.resource, 'string'], names.resource, (question: Question, subresource) => question.with({ subresource })),
-  method('namespace', [names.resource, 'string'], names.resource, (question: Question, namespace) => question.with({ namespace })),
+  method('path', [names.authorizer, 'string'], names.path, (question: Question, path) =>
+    question.with({ path: given(path, 'path') }, names.path),
+  ),
+  method('group', [names.authorizer, 'string'], names.group, (question: Question, group) =>
+    question.with({ group }, names.group),
+  ),
+  method(
+    'serviceAccount',
+    [names.authorizer, 'string', 'string'],
+    names.authorizer,
+    (question: Question, namespace, name) => question.with({ serviceAccount: account(namespace, name) }),
+  ),
+  method('resource', [names.group, 'string'], names.resource, (question: Question, resource) =>
+    question.with({ resource: given(resource, 'resource') }, names.resource),
+  ),
+  method('subresource', [names.resource, 'string'], names.resource, (question: Question, subresource) =>
+    question.with({ subresource }),
+  ),
+  method('namespace', [names.resource, 'string'], names.resource, (question: Question, namespace) =>
+    question.with({ namespace }),
+  ),
   method('name', [names.resource, 'string'], names.resource, (question: Question, name) => question.with({ name })),
-  method('fieldSelector', [names.resource, 'string'], names.resource, (question: Question, fieldSelector) => question.with({ fieldSelector }), 'selector'),
-  method('labelSelector', [names.resource, 'string'], names.resource, (question: Question, labelSelector) => question.with({ labelSelector }), 'selector'),
+  method(
+    'fieldSelector',
+    [names.resource, 'string'],
+    names.resource,
+    (question: Question, fieldSelector) => question.with({ fieldSelector }),
+    'selector',
+  ),
+  method(
+    'labelSelector',
+    [names.resource, 'string'],
+    names.resource,
+    (question: Question, labelSelector) => question.with({ labelSelector }),
+    'selector',
+  ),
   method('check', [names.path, 'string'], names.decision, ask, 'check'),
   method('check', [names.resource, 'string'], names.decision, ask, 'check'),
   method('allowed', [names.decision], 'bool', ({ decision }: Answer) => decision.isAllowed),

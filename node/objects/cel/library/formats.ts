@@ -29,9 +29,22 @@ class Format extends Opaque {
   }
 }
 
-const patternLengths: { readonly [name: string]: number } = { dns1123Subdomain: 60, dns1123SubdomainPrefix: 60, qualifiedName: 60, labelValue: 40, uri: 1103, uuid: 77, byte: 84, date: 134, datetime: 134 }
+const patternLengths: { readonly [name: string]: number } = {
+  dns1123Subdomain: 60,
+  dns1123SubdomainPrefix: 60,
+  qualifiedName: 60,
+  labelValue: 40,
+  uri: 1103,
+  uuid: 77,
+  byte: 84,
+  date: 134,
+  datetime: 134,
+}
 
-const pattern = (shape: RegExp, message: string) => (text: string): readonly string[] => (shape.test(text) ? [] : [message])
+const pattern =
+  (shape: RegExp, message: string) =>
+  (text: string): readonly string[] =>
+    shape.test(text) ? [] : [message]
 
 function isTime(text: string): boolean {
   try {
@@ -42,7 +55,8 @@ function isTime(text: string): boolean {
   }
 }
 
-const isRequestUri = (text: string): boolean => !/[\p{Cc} ]|%(?![0-9a-fA-F]{2})/u.test(text) && (text.startsWith('/') || URL.canParse(text))
+const isRequestUri = (text: string): boolean =>
+  !/[\p{Cc} ]|%(?![0-9a-fA-F]{2})/u.test(text) && (text.startsWith('/') || URL.canParse(text))
 
 const formats: { readonly [name: string]: (text: string) => readonly string[] } = {
   dns1123Label: dnsLabel,
@@ -54,7 +68,10 @@ const formats: { readonly [name: string]: (text: string) => readonly string[] } 
   dns1035LabelPrefix: (text) => dns1035Label(maskTrailingDash(text)),
   labelValue: labelValueErrors,
   uri: (text) => (isRequestUri(text) ? [] : [`parse "${text}": invalid URI for request`]),
-  uuid: pattern(/^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i, 'does not match the UUID format'),
+  uuid: pattern(
+    /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i,
+    'does not match the UUID format',
+  ),
   byte: pattern(/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/, 'invalid base64'),
   date: (text) => (/^\d{4}-\d\d-\d\d$/.test(text) && isTime(`${text}T00:00:00Z`) ? [] : ['invalid date']),
   datetime: (text) => (isTime(text) ? [] : ['invalid datetime']),
@@ -68,8 +85,14 @@ export const formatFunctions: readonly Overload[] = [
     const format = named.get(name)
     return format === undefined ? nothing : new Optional(format)
   }),
-  method('validate', [formatName, 'string'], 'optional(list(string))', (format: Format, text) => {
-    const errors = format.errors(text)
-    return errors.length === 0 ? nothing : new Optional(errors)
-  }, 'format'),
+  method(
+    'validate',
+    [formatName, 'string'],
+    'optional(list(string))',
+    (format: Format, text) => {
+      const errors = format.errors(text)
+      return errors.length === 0 ? nothing : new Optional(errors)
+    },
+    'format',
+  ),
 ]

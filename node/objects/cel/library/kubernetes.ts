@@ -13,5 +13,15 @@ import { quantityFunctions, versionFunctions } from './quantities.ts'
 import { stringFunctions } from './strings.ts'
 
 export const kubernetesFunctions: Functions = functionsOf(
-  standardFunctions, optionalFunctions, comprehensionFunctions, stringFunctions, listFunctions, laterListFunctions, networkFunctions, quantityFunctions, versionFunctions, formatFunctions, authorizerFunctions,
+  standardFunctions,
+  optionalFunctions,
+  comprehensionFunctions,
+  stringFunctions,
+  listFunctions,
+  laterListFunctions,
+  networkFunctions,
+  quantityFunctions,
+  versionFunctions,
+  formatFunctions,
+  authorizerFunctions,
 )

@@ -32,10 +32,21 @@ function sum(list: List, zero: Value): Value {
 const zeros: { readonly [type: string]: Value } = { int: 0n, uint: new Uint(0n), double: 0, duration: new Duration(0n) }
 const ordered = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'] as const
 
-const isSorted = (list: List): boolean => list.every((item, at) => at === 0 || (compare(list[at - 1] ?? null, item) ?? 0) <= 0)
+const isSorted = (list: List): boolean =>
+  list.every((item, at) => at === 0 || (compare(list[at - 1] ?? null, item) ?? 0) <= 0)
 
 /** What a list adds to, by its first item: the overload for numbers of another type fits an empty list as well. */
-const sumOf = (list: List, type: string): Value => sum(list, list[0] instanceof Uint ? new Uint(0n) : typeof list[0] === 'number' ? 0 : list[0] instanceof Duration ? new Duration(0n) : zeros[type] ?? 0n)
+const sumOf = (list: List, type: string): Value =>
+  sum(
+    list,
+    list[0] instanceof Uint
+      ? new Uint(0n)
+      : typeof list[0] === 'number'
+        ? 0
+        : list[0] instanceof Duration
+          ? new Duration(0n)
+          : (zeros[type] ?? 0n),
+  )
 
 function findAll(text: string, pattern: string, most: number): readonly string[] {
   const matcher = patternOf(pattern).matcher(text)
@@ -53,19 +64,46 @@ export const listFunctions: readonly Overload[] = [
     method('min', [`list(${type})`], type, (list: List) => extreme(list, 'min'), 'items'),
     method('max', [`list(${type})`], type, (list: List) => extreme(list, 'max'), 'items'),
   ]),
-  ...Object.keys(zeros).map((type) => method('sum', [`list(${type})`], type, (list: List) => sumOf(list, type), 'items')),
-  method('indexOf', ['list(T)', 'T'], 'int', (list, wanted) => BigInt(list.findIndex((item) => isEqualValue(item, wanted))), 'items'),
-  method('lastIndexOf', ['list(T)', 'T'], 'int', (list, wanted) => BigInt(list.findLastIndex((item) => isEqualValue(item, wanted))), 'items'),
+  ...Object.keys(zeros).map((type) =>
+    method('sum', [`list(${type})`], type, (list: List) => sumOf(list, type), 'items'),
+  ),
+  method(
+    'indexOf',
+    ['list(T)', 'T'],
+    'int',
+    (list, wanted) => BigInt(list.findIndex((item) => isEqualValue(item, wanted))),
+    'items',
+  ),
+  method(
+    'lastIndexOf',
+    ['list(T)', 'T'],
+    'int',
+    (list, wanted) => BigInt(list.findLastIndex((item) => isEqualValue(item, wanted))),
+    'items',
+  ),
   method('find', ['string', 'string'], 'string', (text, pattern) => findAll(text, pattern, 1)[0] ?? '', 'pattern'),
-  method('findAll', ['string', 'string'], 'list(string)', (text, pattern) => findAll(text, pattern, Infinity), 'pattern'),
-  method('findAll', ['string', 'string', 'int'], 'list(string)', (text, pattern, most) => findAll(text, pattern, most < 0n ? Infinity : Number(most)), 'pattern'),
+  method(
+    'findAll',
+    ['string', 'string'],
+    'list(string)',
+    (text, pattern) => findAll(text, pattern, Infinity),
+    'pattern',
+  ),
+  method(
+    'findAll',
+    ['string', 'string', 'int'],
+    'list(string)',
+    (text, pattern, most) => findAll(text, pattern, most < 0n ? Infinity : Number(most)),
+    'pattern',
+  ),
   global('sets.contains', ['list(T)', 'list(T)'], 'bool', contains, 'product'),
   global('sets.equivalent', ['list(T)', 'list(T)'], 'bool', (a, b) => contains(a, b) && contains(b, a), 'productTwice'),
   global('sets.intersects', ['list(T)', 'list(T)'], 'bool', (a, b) => a.some((item) => has(b, item)), 'product'),
 ]
 
 function slice(list: List, start: bigint, end: bigint): List {
-  if (start < 0n || end < start || end > BigInt(list.length)) throw new CelError(`cannot slice(${start}, ${end}), list is length ${list.length}`)
+  if (start < 0n || end < start || end > BigInt(list.length))
+    throw new CelError(`cannot slice(${start}, ${end}), list is length ${list.length}`)
   return list.slice(Number(start), Number(end))
 }
 
@@ -82,21 +120,42 @@ function range(count: bigint): List {
 
 /** Sorts by keys, which stand in a list beside the items. */
 const sortBy = (list: List, keys: List): List =>
-  keys.map((key, at) => [key, list[at] ?? null] as const).sort(([a], [b]) => compare(a, b) ?? 0).map(([, item]) => item)
+  keys
+    .map((key, at) => [key, list[at] ?? null] as const)
+    .sort(([a], [b]) => compare(a, b) ?? 0)
+    .map(([, item]) => item)
 
 /** Since Kubernetes 1.34. */
 export const laterListFunctions: readonly Overload[] = [
-  method('distinct', ['list(T)'], 'list(T)', (list) => list.filter((item, at) => list.findIndex((other) => isEqualValue(other, item)) === at), 'productTwice'),
+  method(
+    'distinct',
+    ['list(T)'],
+    'list(T)',
+    (list) => list.filter((item, at) => list.findIndex((other) => isEqualValue(other, item)) === at),
+    'productTwice',
+  ),
   method('reverse', ['list(T)'], 'list(T)', (list) => list.toReversed(), 'items'),
   method('slice', ['list(T)', 'int', 'int'], 'list(T)', slice, 'items'),
   method('flatten', ['list(list(T))'], 'list(T)', (list) => flatten(list, 1n), 'items'),
-  method('flatten', ['list(dyn)', 'int'], 'list(dyn)', (list, depth) => {
-    if (depth < 0n) throw new CelError('level must be non-negative')
-    return depth === 0n ? list : flatten(list, depth)
-  }, 'items'),
+  method(
+    'flatten',
+    ['list(dyn)', 'int'],
+    'list(dyn)',
+    (list, depth) => {
+      if (depth < 0n) throw new CelError('level must be non-negative')
+      return depth === 0n ? list : flatten(list, depth)
+    },
+    'items',
+  ),
   ...ordered.flatMap((type) => [
     method('sort', [`list(${type})`], `list(${type})`, (list: List) => sortBy(list, list), 'productTwice'),
-    method('@sortByAssociatedKeys', ['list(T)', `list(${type})`], 'list(T)', (list: List, keys: List) => sortBy(list, keys), 'productTwice'),
+    method(
+      '@sortByAssociatedKeys',
+      ['list(T)', `list(${type})`],
+      'list(T)',
+      (list: List, keys: List) => sortBy(list, keys),
+      'productTwice',
+    ),
   ]),
   global('lists.range', ['int'], 'list(int)', range, 'result'),
 ]

@@ -42,7 +42,9 @@ function readIp(text: string): Ip | string {
   const number = addressNumber(text)
   if (number === undefined) return `IP Address '${text}' parse error during conversion from string`
   const isIpv4 = !text.includes(':')
-  return !isIpv4 && number >> 32n === 0xffffn ? `IPv4-mapped IPv6 address '${text}' is not allowed` : new Ip(number, isIpv4 ? 4 : 6)
+  return !isIpv4 && number >> 32n === 0xffffn
+    ? `IPv4-mapped IPv6 address '${text}' is not allowed`
+    : new Ip(number, isIpv4 ? 4 : 6)
 }
 
 function made<Made>(read: Made | string): Made {
@@ -85,7 +87,8 @@ class Cidr extends Opaque {
 function readCidr(text: string): Cidr | string {
   const [, address = '', length = ''] = /^([^/]+)\/(0|[1-9]\d{0,2})$/.exec(text) ?? []
   const ip = address === '' ? 'no address' : readIp(address)
-  if (typeof ip === 'string' || Number(length) > (ip.family === 4 ? 32 : 128)) return `network address parse error during conversion from string: ${text}`
+  if (typeof ip === 'string' || Number(length) > (ip.family === 4 ? 32 : 128))
+    return `network address parse error during conversion from string: ${text}`
   return new Cidr(ip, Number(length))
 }
 
@@ -133,7 +136,8 @@ function query({ query: text }: Url): Value {
 
 const port = (host: string): string => /:(\d*)$/.exec(host)?.[1] ?? ''
 const hostname = (host: string): string => host.replace(/:\d*$/, '').replace(/^\[(.*)\]$/, '$1')
-const escaped = (path: string): string => path.replace(/[^A-Za-z0-9\-_.~$&+,/:;=@%!'()*[\]]+/gu, (part) => encodeURIComponent(part))
+const escaped = (path: string): string =>
+  path.replace(/[^A-Za-z0-9\-_.~$&+,/:;=@%!'()*[\]]+/gu, (part) => encodeURIComponent(part))
 
 const isOne = (read: unknown): boolean => typeof read !== 'string'
 
@@ -145,7 +149,10 @@ const questions: { readonly [name: string]: (ip: Ip) => boolean } = {
 }
 
 const isMulticast = (ip: Ip): boolean => (ip.family === 4 ? ip.startsWith('224.0.0.0', 4) : ip.startsWith('ff00::', 8))
-const isGlobal = (ip: Ip): boolean => !isMulticast(ip) && !(ip.family === 4 && ip.startsWith('255.255.255.255', 32)) && ['isUnspecified', 'isLoopback', 'isLinkLocalUnicast'].every((name) => questions[name]?.(ip) !== true)
+const isGlobal = (ip: Ip): boolean =>
+  !isMulticast(ip) &&
+  !(ip.family === 4 && ip.startsWith('255.255.255.255', 32)) &&
+  ['isUnspecified', 'isLoopback', 'isLinkLocalUnicast'].every((name) => questions[name]?.(ip) !== true)
 
 export const networkFunctions: readonly Overload[] = [
   global('isIP', ['string'], 'bool', (text) => isOne(readIp(text)), 'walk'),
@@ -153,13 +160,27 @@ export const networkFunctions: readonly Overload[] = [
   global('ip.isCanonical', ['string'], 'bool', (text) => addressText(made(readIp(text)).number) === text, 'walkTwice'),
   global('string', [ipName], 'string', ({ number }: Ip) => addressText(number)),
   method('family', [ipName], 'int', ({ family }: Ip) => BigInt(family)),
-  ...Object.entries({ ...questions, isGlobalUnicast: isGlobal }).map(([name, holds]) => method(name, [ipName], 'bool', (ip: Ip) => holds(ip))),
+  ...Object.entries({ ...questions, isGlobalUnicast: isGlobal }).map(([name, holds]) =>
+    method(name, [ipName], 'bool', (ip: Ip) => holds(ip)),
+  ),
   global('isCIDR', ['string'], 'bool', (text) => isOne(readCidr(text)), 'walk'),
   global('cidr', ['string'], cidrName, (text) => made(readCidr(text)), 'walk'),
   global('string', [cidrName], 'string', ({ ip, bits }: Cidr) => `${addressText(ip.number)}/${bits}`),
-  method('containsIP', [cidrName, 'string'], 'bool', (cidr: Cidr, text) => cidr.contains(made(readIp(text))), 'containsIp'),
+  method(
+    'containsIP',
+    [cidrName, 'string'],
+    'bool',
+    (cidr: Cidr, text) => cidr.contains(made(readIp(text))),
+    'containsIp',
+  ),
   method('containsIP', [cidrName, ipName], 'bool', (cidr: Cidr, ip: Ip) => cidr.contains(ip), 'containsIp'),
-  method('containsCIDR', [cidrName, 'string'], 'bool', (cidr: Cidr, text) => holds(cidr, made(readCidr(text))), 'containsCidr'),
+  method(
+    'containsCIDR',
+    [cidrName, 'string'],
+    'bool',
+    (cidr: Cidr, text) => holds(cidr, made(readCidr(text))),
+    'containsCidr',
+  ),
   method('containsCIDR', [cidrName, cidrName], 'bool', (cidr: Cidr, other: Cidr) => holds(cidr, other), 'containsCidr'),
   method('ip', [cidrName], ipName, ({ ip }: Cidr) => ip),
   method('masked', [cidrName], cidrName, (cidr: Cidr) => cidr.masked()),

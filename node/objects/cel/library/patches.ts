@@ -10,7 +10,12 @@ import type { Type } from '../types.ts'
 import { CelError, CelMap, Duration, StructValue, Timestamp, Uint, isList, typeOfValue } from '../values.ts'
 import type { Value } from '../values.ts'
 
-const patchFields = new Map([['op', stringType], ['path', stringType], ['from', stringType], ['value', dynType]])
+const patchFields = new Map([
+  ['op', stringType],
+  ['path', stringType],
+  ['from', stringType],
+  ['value', dynType],
+])
 
 /** One operation of a JSON patch. */
 export const jsonPatchType = objectType('JSONPatch', (field) => patchFields.get(field))
@@ -35,7 +40,10 @@ export function misnamedParts(value: Value, place: string): readonly string[] {
   if (!(value instanceof StructValue)) return []
   const inner = [...value.entries()].flatMap(([field, part]) => misnamedParts(part, `${place}.${keyText(field)}`))
   if (value.name === place) return inner
-  return [`unexpected type name "${value.name}", expected "${place}", which matches field name path from root Object type`, ...inner]
+  return [
+    `unexpected type name "${value.name}", expected "${place}", which matches field name path from root Object type`,
+    ...inner,
+  ]
 }
 
 function keyText(key: Value | Json): string {
@@ -62,7 +70,9 @@ export function jsonOf(value: Value, room = { bytes: requestBytesMost }): Json {
   if (value instanceof Duration) return showDuration(value)
   if (isList(value)) return value.map((item) => jsonOf(item, room))
   if (value instanceof CelMap) {
-    return Object.fromEntries([...value.entries()].map(([key, part]) => [keyText(jsonOf(key, room)), jsonOf(part, room)]))
+    return Object.fromEntries(
+      [...value.entries()].map(([key, part]) => [keyText(jsonOf(key, room)), jsonOf(part, room)]),
+    )
   }
   throw new CelError(`a value of type ${typeOfValue(value).name} cannot be written as JSON`)
 }

@@ -64,7 +64,9 @@ class Version extends Opaque {
 }
 
 const identifier = '(?:0|[1-9]\\d*|\\d*[a-zA-Z-][0-9a-zA-Z-]*)'
-const versions = new RegExp(`^(0|[1-9]\\d*)\\.(0|[1-9]\\d*)\\.(0|[1-9]\\d*)(?:-(${identifier}(?:\\.${identifier})*))?(?:\\+[0-9a-zA-Z-]+(?:\\.[0-9a-zA-Z-]+)*)?$`)
+const versions = new RegExp(
+  `^(0|[1-9]\\d*)\\.(0|[1-9]\\d*)\\.(0|[1-9]\\d*)(?:-(${identifier}(?:\\.${identifier})*))?(?:\\+[0-9a-zA-Z-]+(?:\\.[0-9a-zA-Z-]+)*)?$`,
+)
 
 /** Also what people write: a leading `v`, parts left out, leading zeros. */
 const normal = (text: string): string => {
@@ -105,23 +107,35 @@ function compareVersions(a: Version, b: Version): number {
 export const quantityFunctions: readonly Overload[] = [
   global('isQuantity', ['string'], 'bool', (text) => typeof parseQuantity(text) !== 'string', 'walk'),
   global('quantity', ['string'], quantityName, read, 'walk'),
-  method('sign', [quantityName], 'int', ({ quantity: { nanos } }: CelQuantity) => (nanos < 0n ? -1n : nanos > 0n ? 1n : 0n)),
+  method('sign', [quantityName], 'int', ({ quantity: { nanos } }: CelQuantity) =>
+    nanos < 0n ? -1n : nanos > 0n ? 1n : 0n,
+  ),
   method('isInteger', [quantityName], 'bool', (value: CelQuantity) => value.isInteger),
   method('asInteger', [quantityName], 'int', (value: CelQuantity) => whole(value)),
   method('asApproximateFloat', [quantityName], 'double', ({ quantity: { nanos } }: CelQuantity) => Number(nanos) / 1e9),
   method('isGreaterThan', [quantityName, quantityName], 'bool', (a: CelQuantity, b: CelQuantity) => order(a, b) > 0),
   method('isLessThan', [quantityName, quantityName], 'bool', (a: CelQuantity, b: CelQuantity) => order(a, b) < 0),
   method('compareTo', [quantityName, quantityName], 'int', (a: CelQuantity, b: CelQuantity) => BigInt(order(a, b))),
-  method('add', [quantityName, quantityName], quantityName, (a: CelQuantity, b: CelQuantity) => a.plus(b.quantity.nanos)),
+  method('add', [quantityName, quantityName], quantityName, (a: CelQuantity, b: CelQuantity) =>
+    a.plus(b.quantity.nanos),
+  ),
   method('add', [quantityName, 'int'], quantityName, (a: CelQuantity, units) => a.plus(units * unit)),
-  method('sub', [quantityName, quantityName], quantityName, (a: CelQuantity, b: CelQuantity) => a.plus(-b.quantity.nanos)),
+  method('sub', [quantityName, quantityName], quantityName, (a: CelQuantity, b: CelQuantity) =>
+    a.plus(-b.quantity.nanos),
+  ),
   method('sub', [quantityName, 'int'], quantityName, (a: CelQuantity, units) => a.plus(-units * unit)),
 ]
 
 /** Since Kubernetes 1.33. */
 export const versionFunctions: readonly Overload[] = [
   global('isSemver', ['string'], 'bool', (text) => readVersion(text) !== undefined, 'walk'),
-  global('isSemver', ['string', 'bool'], 'bool', (text, isLoose) => readVersion(isLoose ? normal(text) : text) !== undefined, 'walk'),
+  global(
+    'isSemver',
+    ['string', 'bool'],
+    'bool',
+    (text, isLoose) => readVersion(isLoose ? normal(text) : text) !== undefined,
+    'walk',
+  ),
   global('semver', ['string'], versionName, version, 'walk'),
   global('semver', ['string', 'bool'], versionName, (text, isLoose) => version(isLoose ? normal(text) : text), 'walk'),
   method('major', [versionName], 'int', ({ numbers }: Version) => numbers[0] ?? 0n),

@@ -14,11 +14,17 @@ function within(at: bigint, length: number): number {
 
 /** A position in characters as one in JavaScript's units, and back. */
 const unitsBefore = (text: string, at: number): number => charactersOf(text).slice(0, at).join('').length
-const charactersBefore = (text: string, units: number): bigint => (units < 0 ? -1n : BigInt(lengthOf(text.slice(0, units))))
+const charactersBefore = (text: string, units: number): bigint =>
+  units < 0 ? -1n : BigInt(lengthOf(text.slice(0, units)))
 
 function replace(text: string, from: string, to: string, most: bigint): string {
   if (most < 0n) return text.replaceAll(from, () => to)
-  if (from === '') return charactersOf(text).map((character, at) => (BigInt(at) < most ? to + character : character)).join('') + (BigInt(lengthOf(text)) < most ? to : '')
+  if (from === '')
+    return (
+      charactersOf(text)
+        .map((character, at) => (BigInt(at) < most ? to + character : character))
+        .join('') + (BigInt(lengthOf(text)) < most ? to : '')
+    )
   const parts = text.split(from)
   const replaced = Math.min(Number(most), parts.length - 1)
   return [...parts.slice(0, replaced).map((part) => part + to), parts.slice(replaced).join(from)].join('')
@@ -27,12 +33,17 @@ function replace(text: string, from: string, to: string, most: bigint): string {
 function split(text: string, separator: string, most: bigint): readonly string[] {
   const parts = separator === '' ? charactersOf(text) : text.split(separator)
   if (most === 0n) return []
-  return most < 0n || BigInt(parts.length) <= most ? parts : [...parts.slice(0, Number(most) - 1), parts.slice(Number(most) - 1).join(separator)]
+  return most < 0n || BigInt(parts.length) <= most
+    ? parts
+    : [...parts.slice(0, Number(most) - 1), parts.slice(Number(most) - 1).join(separator)]
 }
 
 function substring(text: string, start: bigint, end?: bigint): string {
   const characters = charactersOf(text)
-  const [from, to] = [within(start, characters.length), end === undefined ? characters.length : within(end, characters.length)]
+  const [from, to] = [
+    within(start, characters.length),
+    end === undefined ? characters.length : within(end, characters.length),
+  ]
   if (from > to) throw new CelError(`invalid substring range. start: ${from}, end: ${to}`)
   return characters.slice(from, to).join('')
 }
@@ -40,14 +51,26 @@ function substring(text: string, start: bigint, end?: bigint): string {
 /** White space as Unicode has it. */
 const trim = (text: string): string => text.replace(/^[\p{White_Space}]+|[\p{White_Space}]+$/gu, '')
 
-const ascii = (text: string, pattern: RegExp, change: (letter: string) => string): string => text.replace(pattern, change)
+const ascii = (text: string, pattern: RegExp, change: (letter: string) => string): string =>
+  text.replace(pattern, change)
 
-const quoted: { readonly [character: string]: string } = { '\x07': '\\a', '\b': '\\b', '\f': '\\f', '\n': '\\n', '\r': '\\r', '\t': '\\t', '\v': '\\v', '\\': '\\\\', '"': '\\"' }
+const quoted: { readonly [character: string]: string } = {
+  '\x07': '\\a',
+  '\b': '\\b',
+  '\f': '\\f',
+  '\n': '\\n',
+  '\r': '\\r',
+  '\t': '\\t',
+  '\v': '\\v',
+  '\\': '\\\\',
+  '"': '\\"',
+}
 
-const texts = (list: readonly unknown[]): readonly string[] => list.map((item) => {
-  if (typeof item !== 'string') throw new CelError('no such overload')
-  return item
-})
+const texts = (list: readonly unknown[]): readonly string[] =>
+  list.map((item) => {
+    if (typeof item !== 'string') throw new CelError('no such overload')
+    return item
+  })
 
 export const stringFunctions: readonly Overload[] = [
   method('charAt', ['string', 'int'], 'string', (text, at) => {
@@ -55,12 +78,49 @@ export const stringFunctions: readonly Overload[] = [
     return characters[within(at, characters.length)] ?? ''
   }),
   method('indexOf', ['string', 'string'], 'int', (text, part) => charactersBefore(text, text.indexOf(part)), 'items'),
-  method('indexOf', ['string', 'string', 'int'], 'int', (text, part, from) => charactersBefore(text, text.indexOf(part, unitsBefore(text, within(from, lengthOf(text))))), 'items'),
-  method('lastIndexOf', ['string', 'string'], 'int', (text, part) => charactersBefore(text, text.lastIndexOf(part)), 'items'),
-  method('lastIndexOf', ['string', 'string', 'int'], 'int', (text, part, from) => charactersBefore(text, text.lastIndexOf(part, unitsBefore(text, within(from, lengthOf(text))))), 'items'),
-  method('lowerAscii', ['string'], 'string', (text) => ascii(text, /[A-Z]+/g, (letters) => letters.toLowerCase()), 'walk'),
-  method('upperAscii', ['string'], 'string', (text) => ascii(text, /[a-z]+/g, (letters) => letters.toUpperCase()), 'walk'),
-  method('replace', ['string', 'string', 'string'], 'string', (text, from, to) => replace(text, from, to, -1n), 'walkTwice'),
+  method(
+    'indexOf',
+    ['string', 'string', 'int'],
+    'int',
+    (text, part, from) => charactersBefore(text, text.indexOf(part, unitsBefore(text, within(from, lengthOf(text))))),
+    'items',
+  ),
+  method(
+    'lastIndexOf',
+    ['string', 'string'],
+    'int',
+    (text, part) => charactersBefore(text, text.lastIndexOf(part)),
+    'items',
+  ),
+  method(
+    'lastIndexOf',
+    ['string', 'string', 'int'],
+    'int',
+    (text, part, from) =>
+      charactersBefore(text, text.lastIndexOf(part, unitsBefore(text, within(from, lengthOf(text))))),
+    'items',
+  ),
+  method(
+    'lowerAscii',
+    ['string'],
+    'string',
+    (text) => ascii(text, /[A-Z]+/g, (letters) => letters.toLowerCase()),
+    'walk',
+  ),
+  method(
+    'upperAscii',
+    ['string'],
+    'string',
+    (text) => ascii(text, /[a-z]+/g, (letters) => letters.toUpperCase()),
+    'walk',
+  ),
+  method(
+    'replace',
+    ['string', 'string', 'string'],
+    'string',
+    (text, from, to) => replace(text, from, to, -1n),
+    'walkTwice',
+  ),
   method('replace', ['string', 'string', 'string', 'int'], 'string', replace, 'walkTwice'),
   method('split', ['string', 'string'], 'list(string)', (text, separator) => split(text, separator, -1n), 'walkTwice'),
   method('split', ['string', 'string', 'int'], 'list(string)', split, 'walkTwice'),
@@ -71,5 +131,14 @@ export const stringFunctions: readonly Overload[] = [
   method('trim', ['string'], 'string', trim, 'walk'),
   method('reverse', ['string'], 'string', (text) => charactersOf(text).toReversed().join(''), 'walk'),
   method('format', ['string', 'list(dyn)'], 'string', formatText, 'walk'),
-  global('strings.quote', ['string'], 'string', (text) => `"${charactersOf(text.toWellFormed()).map((character) => quoted[character] ?? character).join('')}"`, 'walk'),
+  global(
+    'strings.quote',
+    ['string'],
+    'string',
+    (text) =>
+      `"${charactersOf(text.toWellFormed())
+        .map((character) => quoted[character] ?? character)
+        .join('')}"`,
+    'walk',
+  ),
 ]

@@ -55,4 +55,6 @@ export function assignmentOf(volume: PersistentVolume): CopyAssignment | undefin
 }
 
 /** Who gets copies of the volume, in rounds or on request. */
-export const receiversOf = ({ holders, requests }: CopyAssignment): readonly string[] => [...new Set([...holders, ...requests.flatMap(({ to }) => to ?? [])])]
+export const receiversOf = ({ holders, requests }: CopyAssignment): readonly string[] => [
+  ...new Set([...holders, ...requests.flatMap(({ to }) => to ?? [])]),
+]

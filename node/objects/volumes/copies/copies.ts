@@ -20,21 +20,26 @@ export interface Copy extends Snapshot {
 }
 
 /** The annotations of a volume that is to be filled from the first of these copies that can be read. */
-export const fillingFrom = (copies: readonly Copy[]): { readonly [name: string]: string } => ({ [fillAnnotation]: storedText({ copies }) })
+export const fillingFrom = (copies: readonly Copy[]): { readonly [name: string]: string } => ({
+  [fillAnnotation]: storedText({ copies }),
+})
 
 /** The copies that a volume is, or was, to be filled from. */
 export function sourcesOf(volume: PersistentVolume): readonly Copy[] {
-  const copies = objectsIn(storedIn(volume, fillAnnotation), 'copies').flatMap((value) => snapshotIn(value).map((snapshot) => ({
-    ...snapshot,
-    holder: stringIn(value, 'holder'),
-    repository: stringIn(value, 'repository'),
-    damage: unlessEmpty(stringIn(value, 'damage')),
-  })))
+  const copies = objectsIn(storedIn(volume, fillAnnotation), 'copies').flatMap((value) =>
+    snapshotIn(value).map((snapshot) => ({
+      ...snapshot,
+      holder: stringIn(value, 'holder'),
+      repository: stringIn(value, 'repository'),
+      damage: unlessEmpty(stringIn(value, 'damage')),
+    })),
+  )
   return copies.filter(({ repository }) => isRepositoryName(repository))
 }
 
 /** Whether the volume still waits to be filled from a copy. */
-export const isToBeFilled = ({ metadata: { annotations } }: PersistentVolume): boolean => annotations?.[fillAnnotation] !== undefined && annotations[copiedAt] === undefined
+export const isToBeFilled = ({ metadata: { annotations } }: PersistentVolume): boolean =>
+  annotations?.[fillAnnotation] !== undefined && annotations[copiedAt] === undefined
 
 /** The repositories of a volume's record that its key opens. A guest may write others there, and gets nothing by it. */
 export function repositoriesOf(volume: PersistentVolume): readonly Repository[] {
@@ -47,7 +52,9 @@ const isFar = (copy: Copy): number => Number(placeSecretOf(copy.holder) !== unde
 
 /** The copies that the volume's own rounds have made: whole ones first, of those the newest, of one instant those on peers. */
 export function ownCopiesOf(volume: PersistentVolume): readonly Copy[] {
-  const copies = repositoriesOf(volume).flatMap(({ holder, name, snapshots, damage }) => snapshots.map((snapshot) => ({ ...snapshot, holder, repository: name, damage })))
+  const copies = repositoriesOf(volume).flatMap(({ holder, name, snapshots, damage }) =>
+    snapshots.map((snapshot) => ({ ...snapshot, holder, repository: name, damage })),
+  )
   return copies.sort((a, b) => isDamaged(a) - isDamaged(b) || b.round - a.round || isFar(a) - isFar(b))
 }
 
@@ -58,7 +65,8 @@ export function copiesOf(volume: PersistentVolume): readonly Copy[] {
 }
 
 /** The newest copy that is not known to be damaged. */
-export const newestCopy = (volume: PersistentVolume): Copy | undefined => copiesOf(volume).find(({ damage }) => damage === undefined)
+export const newestCopy = (volume: PersistentVolume): Copy | undefined =>
+  copiesOf(volume).find(({ damage }) => damage === undefined)
 
 /** A copy, whole or not, which shows that the volume was not empty when it was last copied. So its folder is lost if it is not there. */
 export function copyWithData(volume: PersistentVolume): Copy | undefined {
@@ -71,7 +79,8 @@ export const answersTo = (volume: PersistentVolume, request: Pick<CopyRequest, '
   ownCopiesOf(volume).filter(({ tags, damage }) => damage === undefined && tags?.includes(tagOf(request)) === true)
 
 /** Why the last attempt to bring a holder a copy failed, if it did. It is tried again. */
-export const failureAt = (volume: PersistentVolume, holder: string): CopyFailure | undefined => recordOf(volume).failures.find((failure) => failure.holder === holder)
+export const failureAt = (volume: PersistentVolume, holder: string): CopyFailure | undefined =>
+  recordOf(volume).failures.find((failure) => failure.holder === holder)
 
 /** The same of the attempts to answer a request: what had failed before it was made does not count. */
 export const failureOf = (volume: PersistentVolume, request: Pick<CopyRequest, 'by' | 'id'>): CopyFailure | undefined =>

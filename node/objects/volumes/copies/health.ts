@@ -33,8 +33,8 @@ export function copyHealthOf(volume: PersistentVolume, nowMs: number): CopyHealt
   const ageOf = (at: string | undefined): number => Math.max(0, nowMs - (timeMs(at) ?? nowMs))
   const ageMs = newest === undefined ? undefined : ageOf(newest.at)
   const isOverdue = Math.min(ageMs ?? Number.POSITIVE_INFINITY, ageOf(since)) > 2 * everyMs + overdueGraceMs
-  const failed = recordOf(volume).failures
-    .filter(({ holder }) => holders.includes(holder))
+  const failed = recordOf(volume)
+    .failures.filter(({ holder }) => holders.includes(holder))
     .map(({ holder, reason }) => `${holderWords(holder)} got no copy: ${reason}`)
   const damaged = repositoriesOf(volume)
     .filter(({ damage, retiredAt }) => damage !== undefined && retiredAt === undefined)

@@ -7,13 +7,20 @@ import { copiesOf, type Copy, isToBeFilled } from './copies.ts'
 import { placeSecretOf } from './names.ts'
 
 function nameOf(volume: PersistentVolume): string {
-  const { metadata: { name = '' }, spec } = volume
+  const {
+    metadata: { name = '' },
+    spec,
+  } = volume
   const claim = spec?.claimRef === undefined ? name : `${spec.claimRef.namespace}/${spec.claimRef.name}`
   return isSetAside(volume) ? `${claim} (the last copy of ${name}, which is set aside)` : `${claim} (its last copy)`
 }
 
 /** The claims of which the peer holds the last copy, and whose volumes can make no other; for people, sorted. A holder that is away does not count. */
-export function lastCopiesAt(peer: string, volumes: readonly PersistentVolume[], nodes: readonly Node[]): readonly string[] {
+export function lastCopiesAt(
+  peer: string,
+  volumes: readonly PersistentVolume[],
+  nodes: readonly Node[],
+): readonly string[] {
   const living = new Set(nodes.filter((node) => !isUnreachable(node)).map(({ metadata }) => metadata.name))
   const isElsewhere = ({ holder, damage }: Copy): boolean =>
     holder !== peer && damage === undefined && (living.has(holder) || placeSecretOf(holder) !== undefined)

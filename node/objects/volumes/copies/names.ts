@@ -13,7 +13,8 @@ export const placeHolder = (secret: string): string => placePrefix + secret
 export const bucketHolder = placeHolder('shoal-backup')
 
 /** The Secret of a holder that is a folder or bucket; undefined for a peer. */
-export const placeSecretOf = (holder: string): string | undefined => (holder.startsWith(placePrefix) ? holder.slice(placePrefix.length) : undefined)
+export const placeSecretOf = (holder: string): string | undefined =>
+  holder.startsWith(placePrefix) ? holder.slice(placePrefix.length) : undefined
 
 /** A holder as people are told of it. */
 export const holderWords = (holder: string): string => (placeSecretOf(holder) === undefined ? holder : 'the bucket')
@@ -29,7 +30,8 @@ const keySecretPrefix = 'volume-key-'
 export const keySecretName = (key: string): string => keySecretPrefix + key
 
 /** The id of the key that a Secret of this name has; undefined for other Secrets. */
-export const keyOfSecret = (name: string): string | undefined => (name.startsWith(keySecretPrefix) ? name.slice(keySecretPrefix.length) : undefined)
+export const keyOfSecret = (name: string): string | undefined =>
+  name.startsWith(keySecretPrefix) ? name.slice(keySecretPrefix.length) : undefined
 
 /** A repository is named after its key, the round in which it was begun, and its holder's position in that round. No two have one name. */
 export const repositoryName = (key: string, round: number, position = 0): string => `${key}-${round}-${position}`

@@ -72,7 +72,15 @@ export function snapshotIn(value: Json): readonly Snapshot[] {
   const at = stringIn(value, 'at')
   const tags = stringsIn(value, 'tags')
   if (!isSnapshotId(id) || timeMs(at) === undefined) return []
-  return [{ id, round: numberIn(value, 'round') ?? 0, at, bytes: numberIn(value, 'bytes') ?? 0, ...(tags.length === 0 ? {} : { tags }) }]
+  return [
+    {
+      id,
+      round: numberIn(value, 'round') ?? 0,
+      at,
+      bytes: numberIn(value, 'bytes') ?? 0,
+      ...(tags.length === 0 ? {} : { tags }),
+    },
+  ]
 }
 
 const repositoryIn = (value: Json): Repository => ({
@@ -103,7 +111,9 @@ export function recordOf(volume: PersistentVolume): CopyRecord {
   const value = objectIn(storedIn(volume, recordAnnotation))
   return {
     round: numberIn(value, 'round') ?? 0,
-    repositories: objectsIn(value, 'repositories').map(repositoryIn).filter(({ name }) => isRepositoryName(name)),
+    repositories: objectsIn(value, 'repositories')
+      .map(repositoryIn)
+      .filter(({ name }) => isRepositoryName(name)),
     failures: objectsIn(value, 'failures').map(failureIn),
   }
 }

@@ -27,7 +27,9 @@ export interface CopyRequest {
 export const requestAnnotation = (by: string): string => requestPrefix + by
 
 /** The annotations that make this request, for a patch. */
-export const requesting = ({ by, ...rest }: CopyRequest): { readonly [name: string]: string } => ({ [requestAnnotation(by)]: storedText(rest) })
+export const requesting = ({ by, ...rest }: CopyRequest): { readonly [name: string]: string } => ({
+  [requestAnnotation(by)]: storedText(rest),
+})
 
 /** The request that this JSON says. */
 export const requestIn = (value: Json | undefined, by: string): CopyRequest => ({

@@ -59,7 +59,8 @@ function durationIn(text: string | undefined): number | undefined {
   return ms >= leastMs && ms <= mostMs ? ms : undefined
 }
 
-const countIn = (text: string | undefined): number | undefined => (/^\d$/.test(text ?? '') && Number(text) <= mostPeers ? Number(text) : undefined)
+const countIn = (text: string | undefined): number | undefined =>
+  /^\d$/.test(text ?? '') && Number(text) <= mostPeers ? Number(text) : undefined
 
 /** The words of a hook; none for an empty text, undefined for one that is no command. */
 function commandIn(text: string): readonly string[] | undefined {
@@ -73,14 +74,38 @@ function commandIn(text: string): readonly string[] | undefined {
 const flagRule = { accepts: (text: string) => text === 'true' || text === 'false', expected: 'true or false' }
 
 const rules: ReadonlyMap<string, { readonly accepts: (text: string) => boolean; readonly expected: string }> = new Map([
-  [copiesSetting, { accepts: (text: string) => countIn(text) !== undefined, expected: `a number of other peers from 0 to ${mostPeers}` }],
-  [everySetting, { accepts: (text: string) => durationIn(text) !== undefined, expected: 'a time from 10s to 30d, such as 5m' }],
+  [
+    copiesSetting,
+    {
+      accepts: (text: string) => countIn(text) !== undefined,
+      expected: `a number of other peers from 0 to ${mostPeers}`,
+    },
+  ],
+  [
+    everySetting,
+    { accepts: (text: string) => durationIn(text) !== undefined, expected: 'a time from 10s to 30d, such as 5m' },
+  ],
   [bucketSetting, flagRule],
-  [comeBackSetting, { accepts: (text: string) => text === 'never' || durationIn(text) !== undefined, expected: 'never, or a time from 10s to 30d, such as 10m' }],
+  [
+    comeBackSetting,
+    {
+      accepts: (text: string) => text === 'never' || durationIn(text) !== undefined,
+      expected: 'never, or a time from 10s to 30d, such as 10m',
+    },
+  ],
   [oneLineSetting, flagRule],
   [fencingSetting, flagRule],
-  [hookSetting, { accepts: (text: string) => commandIn(text) !== undefined, expected: `a line for sh, or a JSON list of words, of at most ${hookMostChars} characters` }],
-  [hookContainerSetting, { accepts: (text: string) => dnsLabel(text).length === 0, expected: 'the name of a container' }],
+  [
+    hookSetting,
+    {
+      accepts: (text: string) => commandIn(text) !== undefined,
+      expected: `a line for sh, or a JSON list of words, of at most ${hookMostChars} characters`,
+    },
+  ],
+  [
+    hookContainerSetting,
+    { accepts: (text: string) => dnsLabel(text).length === 0, expected: 'the name of a container' },
+  ],
 ])
 
 /** The names of all settings. */
@@ -95,7 +120,9 @@ export function settingRefusal(name: string, text: string): string | undefined {
 type Layers = readonly (WrittenSettings | undefined)[]
 
 const saidIn = (layers: Layers, name: string): string | undefined =>
-  layers.map((layer) => layer?.[name]).findLast((text) => text !== undefined && settingRefusal(name, text) === undefined)
+  layers
+    .map((layer) => layer?.[name])
+    .findLast((text) => text !== undefined && settingRefusal(name, text) === undefined)
 
 /** The hook that these say, of which later ones win. */
 export function hookIn(...layers: Layers): CopyHook | undefined {
@@ -118,10 +145,16 @@ export function settingsIn(...layers: Layers): CopySettings | undefined {
 }
 
 /** The settings of a claim; undefined if it asks for no copy. */
-export const copySettingsOf = (claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): CopySettings | undefined =>
+export const copySettingsOf = (
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass | undefined,
+): CopySettings | undefined =>
   settingsIn(storageClass?.parameters, storageClass?.metadata.annotations, claim.metadata.annotations)
 
 /** Whether the claim, or else its class, says `true` for this setting. */
 export function isOn(setting: string, claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): boolean {
-  return saidIn([storageClass?.parameters, storageClass?.metadata.annotations, claim.metadata.annotations], setting) === 'true'
+  return (
+    saidIn([storageClass?.parameters, storageClass?.metadata.annotations, claim.metadata.annotations], setting) ===
+    'true'
+  )
 }

@@ -34,7 +34,10 @@ export const keepVolumes = 'shoal.dev/keep-volumes'
 export const moveFinalizer = 'shoal.dev/volume-move'
 
 /** The patch after which a volume's deletion takes its folder away at once, whatever its reclaim policy was. */
-export const discarding = { metadata: { annotations: { [notKeptAnnotation]: 'true' } }, spec: { persistentVolumeReclaimPolicy: 'Delete' } }
+export const discarding = {
+  metadata: { annotations: { [notKeptAnnotation]: 'true' } },
+  spec: { persistentVolumeReclaimPolicy: 'Delete' },
+}
 
 /** Whether the volume is set aside. */
 export const isSetAside = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[setAside] !== undefined

@@ -24,7 +24,9 @@ export interface Instant {
 }
 
 /** What a request's source stands for. */
-export type Choice = { readonly kind: 'copy'; readonly instant: Instant } | { readonly kind: 'set aside'; readonly volume: PersistentVolume }
+export type Choice =
+  | { readonly kind: 'copy'; readonly instant: Instant }
+  | { readonly kind: 'set aside'; readonly volume: PersistentVolume }
 
 /** The same text for all copies of one instant. Each volume counts its own rounds. */
 export const instantOf = ({ repository, round }: Copy): string => `${keyOfRepository(repository)} ${round}`
@@ -35,7 +37,16 @@ export function instantsOf(volume: PersistentVolume): readonly Instant[] {
   return [...Map.groupBy([...own, ...sourcesOf(volume)], instantOf).values()].flatMap((copies) => {
     const [first] = copies
     if (first === undefined) return []
-    return [{ id: first.id, at: first.at, bytes: first.bytes, volume: volume.metadata.name ?? '', copies, isDamaged: first.damage !== undefined }]
+    return [
+      {
+        id: first.id,
+        at: first.at,
+        bytes: first.bytes,
+        volume: volume.metadata.name ?? '',
+        copies,
+        isDamaged: first.damage !== undefined,
+      },
+    ]
   })
 }
 
@@ -43,33 +54,51 @@ export function instantsOf(volume: PersistentVolume): readonly Instant[] {
 export const setAsideAt = ({ metadata }: PersistentVolume): string => metadata.annotations?.[setAside] ?? ''
 
 /** Those of the volumes that the claim once had and that are set aside, the latest first. */
-export function setAsideOf(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): readonly PersistentVolume[] {
+export function setAsideOf(
+  claim: PersistentVolumeClaim,
+  volumes: readonly PersistentVolume[],
+): readonly PersistentVolume[] {
   const isIts = ({ metadata, spec }: PersistentVolume): boolean =>
-    spec?.claimRef?.uid === claim.metadata.uid && metadata.deletionTimestamp === undefined && metadata.name !== claim.spec?.volumeName
-  return volumes.filter((volume) => isSetAside(volume) && isIts(volume)).sort((a, b) => setAsideAt(b).localeCompare(setAsideAt(a)))
+    spec?.claimRef?.uid === claim.metadata.uid &&
+    metadata.deletionTimestamp === undefined &&
+    metadata.name !== claim.spec?.volumeName
+  return volumes
+    .filter((volume) => isSetAside(volume) && isIts(volume))
+    .sort((a, b) => setAsideAt(b).localeCompare(setAsideAt(a)))
 }
 
 /** The instants that the claim can come back with: those of its volume, then those of the volumes that are set aside. */
 export function claimInstants(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): readonly Instant[] {
-  const bound = volumes.filter(({ metadata, spec }) => metadata.name === claim.spec?.volumeName && spec?.claimRef?.uid === claim.metadata.uid)
+  const bound = volumes.filter(
+    ({ metadata, spec }) => metadata.name === claim.spec?.volumeName && spec?.claimRef?.uid === claim.metadata.uid,
+  )
   const all = [...bound, ...setAsideOf(claim, volumes)].flatMap(instantsOf)
   // A volume that has just come back still names the copies that it was filled from.
-  return all.filter((instant, index) => all.findIndex(({ copies }) => copies.some(({ id }) => instant.copies.some((copy) => copy.id === id))) === index)
+  return all.filter(
+    (instant, index) =>
+      all.findIndex(({ copies }) => copies.some(({ id }) => instant.copies.some((copy) => copy.id === id))) === index,
+  )
 }
 
 /** What `newest`, the id of a copy or the name of a volume means for this claim; undefined if nothing. */
-export function choiceOf(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[], source: string): Choice | undefined {
+export function choiceOf(
+  claim: PersistentVolumeClaim,
+  volumes: readonly PersistentVolume[],
+  source: string,
+): Choice | undefined {
   const volume = setAsideOf(claim, volumes).find(({ metadata }) => metadata.name === source)
   if (volume !== undefined) return { kind: 'set aside', volume }
   const instants = claimInstants(claim, volumes)
-  const instant = source === newest
-    ? instants.find((one) => !one.isDamaged && one.volume === claim.spec?.volumeName)
-    : instants.find(({ copies }) => copies.some(({ id }) => id === source))
+  const instant =
+    source === newest
+      ? instants.find((one) => !one.isDamaged && one.volume === claim.spec?.volumeName)
+      : instants.find(({ copies }) => copies.some(({ id }) => id === source))
   return instant === undefined ? undefined : { kind: 'copy', instant }
 }
 
 /** Who has a copy of the instant: `beta, the bucket`. */
-export const holdersWords = ({ copies }: Instant): string => [...new Set(copies.map(({ holder }) => holderWords(holder)))].join(', ')
+export const holdersWords = ({ copies }: Instant): string =>
+  [...new Set(copies.map(({ holder }) => holderWords(holder)))].join(', ')
 
 /** How long ago; what a wrong clock has put into the future has no age. */
 export function ageWords(at: string, nowMs: number): string {
@@ -78,16 +107,25 @@ export function ageWords(at: string, nowMs: number): string {
 }
 
 /** What people are told before they come back with this, in place of `volume`: sentences. */
-export function choiceWords(choice: Choice, volume: PersistentVolume, nowMs: number, isPeerGone = false): readonly string[] {
+export function choiceWords(
+  choice: Choice,
+  volume: PersistentVolume,
+  nowMs: number,
+  isPeerGone = false,
+): readonly string[] {
   const mayWrite = isPeerGone && isUnfenced(volume) ? ` ${cutOffWarning(homeOf(volume) ?? '')}` : ''
   const kept = `The present volume on ${homeOf(volume)} is set aside, not deleted.${mayWrite}`
   if (choice.kind === 'set aside') {
     const { volume: back } = choice
-    return [`The volume ${back.metadata.name} on ${homeOf(back)} was set aside ${ageWords(setAsideAt(back), nowMs)} ago. The Pods go on with it as it was then.`, kept]
+    return [
+      `The volume ${back.metadata.name} on ${homeOf(back)} was set aside ${ageWords(setAsideAt(back), nowMs)} ago. The Pods go on with it as it was then.`,
+      kept,
+    ]
   }
   const { instant } = choice
   const [latest] = instantsOf(volume)
-  const passedOver = latest?.isDamaged === true && latest.id !== instant.id ? [`The newer copy ${latest.id} may be damaged.`] : []
+  const passedOver =
+    latest?.isDamaged === true && latest.id !== instant.id ? [`The newer copy ${latest.id} may be damaged.`] : []
   return [
     `The copy ${instant.id} was taken ${ageWords(instant.at, nowMs)} ago (${instant.at}), and is held by ${holdersWords(instant)}. The Pods go on without what was written since.`,
     ...(instant.isDamaged ? ['A check has found damage beside it, so it may not be readable.'] : []),

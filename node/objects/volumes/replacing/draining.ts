@@ -23,12 +23,15 @@ export type Draining =
 
 /** Decides about the eviction of a Pod that runs on `node` with these claims. */
 export function planDraining(node: Node, claims: readonly BoundClaim[], nowMs: number): Draining {
-  const isDrained = node.spec?.unschedulable === true && node.metadata.annotations?.[keepVolumes] === undefined && !isUnreachable(node)
+  const isDrained =
+    node.spec?.unschedulable === true && node.metadata.annotations?.[keepVolumes] === undefined && !isUnreachable(node)
   const here = claims.filter(({ volume }) => homeOf(volume) === node.metadata.name)
-  const stays = ({ claim, volume }: BoundClaim): boolean => assignmentOf(volume)?.everyMs === undefined || !isReplaceable(claim, volume)
+  const stays = ({ claim, volume }: BoundClaim): boolean =>
+    assignmentOf(volume)?.everyMs === undefined || !isReplaceable(claim, volume)
   // With one volume that stays the Pod could not run elsewhere.
   if (!isDrained || here.some(stays)) return { kind: 'evict', warnings: [] }
-  const said = ({ claim }: BoundClaim): string => `claim ${claim.metadata.name}: ${progressOf(claim)?.message ?? 'beginning'}`
+  const said = ({ claim }: BoundClaim): string =>
+    `claim ${claim.metadata.name}: ${progressOf(claim)?.message ?? 'beginning'}`
   const failed = here.filter(({ claim }) => requestOf(claim) === undefined && isResting(claim, nowMs))
   if (failed.length > 0) return { kind: 'evict', warnings: failed.map(said) }
   const unasked = here.filter(({ claim }) => requestOf(claim) === undefined)

@@ -36,7 +36,9 @@ export interface Progress {
 export const requestText = ({ volume, source, peer = '' }: Request): string => `${volume} ${source} ${peer}`.trimEnd()
 
 /** The annotation that says this. */
-export const progressAnnotation = (progress: Progress): { readonly [name: string]: string } => ({ [replaceProgress]: writeNote(progress) })
+export const progressAnnotation = (progress: Progress): { readonly [name: string]: string } => ({
+  [replaceProgress]: writeNote(progress),
+})
 
 /** What the claim says of its last request, or undefined. */
 export function progressOf(claim: PersistentVolumeClaim): Progress | undefined {
@@ -46,8 +48,16 @@ export function progressOf(claim: PersistentVolumeClaim): Progress | undefined {
   if (state !== 'running' && state !== 'done' && state !== 'failed') return undefined
   if (!/^\d{1,20}$/.test(text('attempt'))) return undefined
   return {
-    state, message: text('message'), at: text('at'), request: text('request'), attempt: text('attempt'), from: text('from'),
-    only: text('only'), preferred: stringsIn(note, 'preferred'), place: text('place'), noPlace: text('noPlace'),
+    state,
+    message: text('message'),
+    at: text('at'),
+    request: text('request'),
+    attempt: text('attempt'),
+    from: text('from'),
+    only: text('only'),
+    preferred: stringsIn(note, 'preferred'),
+    place: text('place'),
+    noPlace: text('noPlace'),
   }
 }
 
@@ -55,11 +65,14 @@ export function progressOf(claim: PersistentVolumeClaim): Progress | undefined {
 export function runningOf(claim: PersistentVolumeClaim): Progress | undefined {
   const request = requestOf(claim)
   const progress = request === undefined ? undefined : progressOf(claim)
-  return request !== undefined && progress?.state === 'running' && progress.request === requestText(request) ? progress : undefined
+  return request !== undefined && progress?.state === 'running' && progress.request === requestText(request)
+    ? progress
+    : undefined
 }
 
 /** The name of the volume that an attempt makes. */
-export const successorName = (claim: PersistentVolumeClaim, { attempt }: Progress): string => `pvc-${claim.metadata.uid}-${attempt}`
+export const successorName = (claim: PersistentVolumeClaim, { attempt }: Progress): string =>
+  `pvc-${claim.metadata.uid}-${attempt}`
 
 /** Whether the claim's last attempt failed a moment ago. */
 export function isResting(claim: PersistentVolumeClaim, nowMs: number): boolean {

@@ -44,14 +44,29 @@ export function isReplaceable(claim: PersistentVolumeClaim, volume: PersistentVo
 
 /** The annotations that make a request. What an earlier one came to goes with them. */
 export function asking({ volume, source, peer, because }: Request): AnnotationPatch {
-  return { [replaceVolume]: volume, [replaceWith]: source, [replaceOn]: peer ?? null, [replaceBecause]: because ?? null, [replaceProgress]: null }
+  return {
+    [replaceVolume]: volume,
+    [replaceWith]: source,
+    [replaceOn]: peer ?? null,
+    [replaceBecause]: because ?? null,
+    [replaceProgress]: null,
+  }
 }
 
 /** The annotations that end a request. */
-export const notAsking: AnnotationPatch = { [replaceVolume]: null, [replaceWith]: null, [replaceOn]: null, [replaceBecause]: null }
+export const notAsking: AnnotationPatch = {
+  [replaceVolume]: null,
+  [replaceWith]: null,
+  [replaceOn]: null,
+  [replaceBecause]: null,
+}
 
 /** The merge patch of a claim that asks for another volume in place of the one that it has now. */
-export function requestPatch(claim: PersistentVolumeClaim, source: string, peer?: string): { readonly metadata: { readonly uid: string | undefined; readonly annotations: AnnotationPatch } } {
+export function requestPatch(
+  claim: PersistentVolumeClaim,
+  source: string,
+  peer?: string,
+): { readonly metadata: { readonly uid: string | undefined; readonly annotations: AnnotationPatch } } {
   const annotations = asking({ volume: claim.spec?.volumeName ?? '', source, peer })
   return { metadata: { uid: claim.metadata.uid, annotations } }
 }

@@ -18,11 +18,21 @@ const changesPerSecond = 100
 const loadTimeoutMs = 180_000
 const created = '2026-01-01T00:00:00Z'
 
-const putObject = (path: string, object: JsonObject): Write => ({ kind: 'put', key: `/registry/core/${path}`, value: encodeObject(object), terminating: false })
+const putObject = (path: string, object: JsonObject): Write => ({
+  kind: 'put',
+  key: `/registry/core/${path}`,
+  value: encodeObject(object),
+  terminating: false,
+})
 
 function nodeWrite(number: number): Write {
   const name = `m${number}`
-  const metadata = { name, uid: `node-${number}`, creationTimestamp: created, labels: { 'kubernetes.io/hostname': name } }
+  const metadata = {
+    name,
+    uid: `node-${number}`,
+    creationTimestamp: created,
+    labels: { 'kubernetes.io/hostname': name },
+  }
   const amounts = { cpu: '4', memory: '8Gi', pods: '110' }
   const status = { capacity: amounts, allocatable: amounts, conditions: [{ type: 'Ready', status: 'True' }] }
   return putObject(`nodes/${name}`, { metadata, spec: {}, status })
@@ -30,10 +40,27 @@ function nodeWrite(number: number): Write {
 
 function podWrite(number: number, restartCount = 0): Write {
   const name = `web-${number}`
-  const metadata = { name, namespace: 'default', uid: `pod-${number}`, creationTimestamp: created, labels: { app: `web-${number % 100}` } }
+  const metadata = {
+    name,
+    namespace: 'default',
+    uid: `pod-${number}`,
+    creationTimestamp: created,
+    labels: { app: `web-${number % 100}` },
+  }
   const spec = { nodeName: `m${Math.floor(number / podsEach)}`, containers: [{ name: 'main', image: 'example/web:1' }] }
-  const conditions = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'].map((type) => ({ type, status: 'True', lastTransitionTime: created }))
-  const containerStatuses = [{ name: 'main', ready: true, restartCount, image: 'example/web:1', imageID: '', state: { running: { startedAt: created } } }]
+  const conditions = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'].map(
+    (type) => ({ type, status: 'True', lastTransitionTime: created }),
+  )
+  const containerStatuses = [
+    {
+      name: 'main',
+      ready: true,
+      restartCount,
+      image: 'example/web:1',
+      imageID: '',
+      state: { running: { startedAt: created } },
+    },
+  ]
   const status = { phase: 'Running', podIP: '10.244.0.2', conditions, containerStatuses }
   return putObject(`pods/default/${name}`, { metadata, spec, status })
 }
@@ -42,19 +69,26 @@ function podWrite(number: number, restartCount = 0): Write {
 async function threadClock(page: Page): Promise<() => Promise<number>> {
   const session = await page.context().newCDPSession(page)
   await session.send('Performance.enable', { timeDomain: 'threadTicks' })
-  return async () => (await session.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN
+  return async () =>
+    (await session.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'TaskDuration')?.value ??
+    Number.NaN
 }
 
 async function measure(cluster: BrowserCluster, page: Page, machines: number): Promise<readonly Figure[]> {
   const pods = machines * podsEach
   const put = (writes: readonly Write[]): Promise<unknown> => cluster.api.agreed.commit({ conditions: [], writes })
-  for (let machine = 0; machine < machines; machine++) await put([nodeWrite(machine), ...Array.from({ length: podsEach }, (_, at) => podWrite(machine * podsEach + at))])
+  for (let machine = 0; machine < machines; machine++)
+    await put([nodeWrite(machine), ...Array.from({ length: podsEach }, (_, at) => podWrite(machine * podsEach + at))])
   const used = await threadClock(page)
   await page.goto(`${cluster.address}#token=${await cluster.token()}`)
   await page.getByRole('link', { name: String(pods), exact: true }).waitFor({ timeout: loadTimeoutMs })
   const figures = [shown(`${pods} Pods: CPU time of the dashboard until it has counted them`, await used(), 's')]
   let changes = 0
-  for (const [name, path, mark] of [['overview', '/', '.tallies'], ['Nodes', '/nodes', '.machine'], ['Pods', '/pods', '.table']] as const) {
+  for (const [name, path, mark] of [
+    ['overview', '/', '.tallies'],
+    ['Nodes', '/nodes', '.machine'],
+    ['Pods', '/pods', '.table'],
+  ] as const) {
     await page.evaluate(`location.hash = '${path}'`)
     await page.locator(mark).first().waitFor({ timeout: loadTimeoutMs })
     const [before, beganMs] = [await used(), performance.now()]
@@ -62,9 +96,11 @@ async function measure(cluster: BrowserCluster, page: Page, machines: number): P
       await put(Array.from({ length: changesPerSecond / 10 }, () => podWrite(++changes % pods, changes)))
       await sleep(100)
     }
-    const share = (await used() - before) / ((performance.now() - beganMs) / 1000)
+    const share = ((await used()) - before) / ((performance.now() - beganMs) / 1000)
     figures.push(
-      count(`${pods} Pods: elements on the dashboard's page ${name}`, await page.locator('*').count(), '', { atMost: bounds.elements }),
+      count(`${pods} Pods: elements on the dashboard's page ${name}`, await page.locator('*').count(), '', {
+        atMost: bounds.elements,
+      }),
       ratio(`${pods} Pods: share of its thread that the page ${name} takes`, share, { atMost: bounds.busyShare }),
     )
   }

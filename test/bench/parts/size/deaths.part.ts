@@ -19,14 +19,24 @@ function slowestDeathSeconds(machines: number): number {
   const knowing = new Set<PeerId>()
   let victim: PeerId | undefined
   const cluster = new LargeCluster({
-    machines, holders, roundTripUs, loss,
-    watcher: { members: (by, members) => { if (members.some(({ peer, state }) => peer === victim && state === 'dead')) knowing.add(by) } },
+    machines,
+    holders,
+    roundTripUs,
+    loss,
+    watcher: {
+      members: (by, members) => {
+        if (members.some(({ peer, state }) => peer === victim && state === 'dead')) knowing.add(by)
+      },
+    },
   })
   const { world, network } = cluster
   if (!cluster.build()) throw new Error('the cluster was not built')
   world.run(world.nowUs + arrivalMs * 1_000)
   const seconds = Array.from({ length: deaths }, (_, turn) => {
-    const { id, index } = turn % 3 === 0 || cluster.guests.length === 0 ? world.random.pick(cluster.peers) : world.random.pick(cluster.guests)
+    const { id, index } =
+      turn % 3 === 0 || cluster.guests.length === 0
+        ? world.random.pick(cluster.peers)
+        : world.random.pick(cluster.guests)
     const startUs = world.nowUs
     victim = id
     knowing.clear()
@@ -48,18 +58,33 @@ function quietFigures(machines: number, minutes: number): readonly Figure[] {
   fleet.run(minutes * 60_000)
   const others = machines > holders ? fleet.machines.slice(holders) : fleet.machines
   const perSecond = Math.max(...others.map(({ sent }) => sent)) / (minutes * 60)
-  const falseDeaths = count(`${machines} machines: false deaths in ${minutes} minutes`, fleet.wrong.dead, '', { atMost: 0 })
-  if (machines <= holders) return [falseDeaths, shown(`${machines} machines: messages of membership that a peer sends`, perSecond, '/s')]
+  const falseDeaths = count(`${machines} machines: false deaths in ${minutes} minutes`, fleet.wrong.dead, '', {
+    atMost: 0,
+  })
+  if (machines <= holders)
+    return [falseDeaths, shown(`${machines} machines: messages of membership that a peer sends`, perSecond, '/s')]
   const lost = fleet.machines.filter(({ index }) => index % 3 === 0)
   for (const machine of lost) machine.vanish()
   return [
     falseDeaths,
     count(`${machines} machines: messages of membership that a follower sends`, perSecond, '/s', { atMost: 1 }),
-    timer(`${machines} machines: a third falls silent, and all of it is dead to all others`, fleet.untilAllSee(lost, 'dead') / 1_000, 's', knownWithinSeconds),
+    timer(
+      `${machines} machines: a third falls silent, and all of it is dead to all others`,
+      fleet.untilAllSee(lost, 'dead') / 1_000,
+      's',
+      knownWithinSeconds,
+    ),
   ]
 }
 
-await runPart((options) => machineCounts(options).flatMap((machines) => [
-  timer(`${machines} machines: a silent one is dead to all, slowest of ${deaths}`, slowestDeathSeconds(machines), 's', knownWithinSeconds),
-  ...quietFigures(machines, options.quick || machines < 1_000 ? 5 : 60),
-]))
+await runPart((options) =>
+  machineCounts(options).flatMap((machines) => [
+    timer(
+      `${machines} machines: a silent one is dead to all, slowest of ${deaths}`,
+      slowestDeathSeconds(machines),
+      's',
+      knownWithinSeconds,
+    ),
+    ...quietFigures(machines, options.quick || machines < 1_000 ? 5 : 60),
+  ]),
+)

@@ -40,7 +40,10 @@ class TellingDriver extends NftDriver {
 /** Of all that this process has started, be it running or not. */
 function ticksBelow(pid: number): number {
   const { childrenTicks, ownTicks } = timeUsed(readFileSync(`/proc/${pid}/stat`, 'utf8'))
-  return childrenOf(pid).reduce((sum, child) => sum + ticksBelow(child), childrenTicks + (pid === process.pid ? 0 : ownTicks))
+  return childrenOf(pid).reduce(
+    (sum, child) => sum + ticksBelow(child),
+    childrenTicks + (pid === process.pid ? 0 : ownTicks),
+  )
 }
 
 function spent(): EndpointCost {
@@ -60,7 +63,16 @@ const logger = { ...silentLogger, warn: fail, error: fail }
 const informers = new Informers({ client: createClient(cluster.api), clock, logger })
 const driver = new TellingDriver([{ family: 'IPv4', podCidr: '10.244.255.0/24', clusterCidr, outside: 'lo' }], logger)
 const flows = new FlowsDriver([clusterCidr], logger)
-const deps = { informers, membership: cluster, driver, flows, clock, logger, metrics: noMetrics, events: { event: () => undefined } }
+const deps = {
+  informers,
+  membership: cluster,
+  driver,
+  flows,
+  clock,
+  logger,
+  metrics: noMetrics,
+  events: { event: () => undefined },
+}
 informers.start()
 await new Proxy(deps, cluster.self).start()
 new FollowedZone(deps, cluster.self).follow()
@@ -77,7 +89,10 @@ async function follow(changes: number): Promise<EndpointCost> {
     await flows.idle()
   }
   const after = spent()
-  return { daemonMs: (after.daemonMs - before.daemonMs) / changes, programsMs: (after.programsMs - before.programsMs) / changes }
+  return {
+    daemonMs: (after.daemonMs - before.daemonMs) / changes,
+    programsMs: (after.programsMs - before.programsMs) / changes,
+  }
 }
 
 process.on('message', (changes: number) => void follow(changes).then((cost) => process.send?.(cost)))

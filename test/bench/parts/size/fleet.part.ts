@@ -30,13 +30,24 @@ function looking(machines: number): readonly Figure[] {
   const input = largeStatus(machines)
   const status = clusterStatus(input)
   const dead = new Set(input.members.filter(({ state }) => state === 'dead').map(({ peerId }) => peerId))
-  const views = new PeerViews({ clock: new ManualClock(), logger: silentLogger, status: () => status, examine: () => Promise.resolve({ findings: [], views: [] }) })
+  const views = new PeerViews({
+    clock: new ManualClock(),
+    logger: silentLogger,
+    status: () => status,
+    examine: () => Promise.resolve({ findings: [], views: [] }),
+  })
   const growth = median(Array.from({ length: rounds }, () => statusMicros(machines) / statusMicros(10)))
   return [
-    count(`${machines} machines: lines about them in status`, machineLines(status.peers, false).length, '', { atMost: bounds.statusLines }),
+    count(`${machines} machines: lines about them in status`, machineLines(status.peers, false).length, '', {
+      atMost: bounds.statusLines,
+    }),
     ratio(`${machines} machines: CPU time of status for each, to 10 machines`, growth, { atMost: bounds.statusGrowth }),
-    count(`${machines} machines: asked by doctor`, chooseExamined(input.records, 'id-m0000', dead).asked.length, '', { atMost: bounds.asked }),
-    count(`${machines} machines: the dashboard's list of peers`, JSON.stringify(views.read()).length / 1024, 'KiB', { atMost: bounds.dashboardKiB }),
+    count(`${machines} machines: asked by doctor`, chooseExamined(input.records, 'id-m0000', dead).asked.length, '', {
+      atMost: bounds.asked,
+    }),
+    count(`${machines} machines: the dashboard's list of peers`, JSON.stringify(views.read()).length / 1024, 'KiB', {
+      atMost: bounds.dashboardKiB,
+    }),
   ]
 }
 
@@ -45,13 +56,17 @@ async function upgrading(machines: number): Promise<readonly Figure[]> {
   await fleet.upgrade()
   const isDone = fleet.machines.every(({ runs }) => runs === 'new')
   return [
-    count(`${machines} machines: batches of an upgrade`, isDone ? fleet.batches.length : Number.NaN, '', { atMost: bounds.batches }),
-    count(`${machines} machines: what each is told at a step of it`, fleet.longestWishBytes / 1024, 'KiB', { atMost: bounds.wishKiB }),
+    count(`${machines} machines: batches of an upgrade`, isDone ? fleet.batches.length : Number.NaN, '', {
+      atMost: bounds.batches,
+    }),
+    count(`${machines} machines: what each is told at a step of it`, fleet.longestWishBytes / 1024, 'KiB', {
+      atMost: bounds.wishKiB,
+    }),
   ]
 }
 
 await runPart(async (options) => {
   const figures: Figure[] = []
-  for (const machines of machineCounts(options)) figures.push(...looking(machines), ...await upgrading(machines))
+  for (const machines of machineCounts(options)) figures.push(...looking(machines), ...(await upgrading(machines)))
   return figures
 })

@@ -33,7 +33,10 @@ export class FollowerMemory {
 
   /** In a fresh cluster of three holders and a follower: switches the follower off, and measures the others. */
   static async begin(cluster: BenchCluster, quick: boolean): Promise<FollowerMemory> {
-    const follower = required((await cluster.local.status()).peers.find(({ role }) => role === 'follower'), 'a follower').name
+    const follower = required(
+      (await cluster.local.status()).peers.find(({ role }) => role === 'follower'),
+      'a follower',
+    ).name
     const memory = new FollowerMemory(cluster, follower, quick)
     await cluster.local.killMachine(follower)
     await wait(memory.#settleMs)

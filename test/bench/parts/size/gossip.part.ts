@@ -12,4 +12,6 @@ function sendMs(): number {
   return answer.sendMs
 }
 
-await runPart(async () => referenced('the leader sends one batch to one more peer', await besideReference(sendMs), mostSend))
+await runPart(async () =>
+  referenced('the leader sends one batch to one more peer', await besideReference(sendMs), mostSend),
+)

@@ -23,15 +23,25 @@ async function loseLeader(cluster: HollowCluster, machines: number, what: string
   const namespace = 'after-loss'
   await client.resource(namespaces).create({ metadata: { name: namespace } })
   const isWhole = async (): Promise<boolean> => {
-    const { peers } = await controlRequest<ClusterStatus>(local.machine(leader).socket, { path: '/status', timeoutMs: 30_000 })
+    const { peers } = await controlRequest<ClusterStatus>(local.machine(leader).socket, {
+      path: '/status',
+      timeoutMs: 30_000,
+    })
     const isAlive = peers.every(({ state }) => state === 'alive')
-    return isAlive && await readyMachines(client) === machines
+    return isAlive && (await readyMachines(client)) === machines
   }
   await local.killDaemon(leader)
   const wholeSeconds = await secondsUntil(performance.now(), bounds.wholeSeconds, isWhole, lookEveryMs)
-  const { result } = await step(cluster, 'the load after that', () => measureLoad(cluster.clients, afterLossSeconds, namespace))
+  const { result } = await step(cluster, 'the load after that', () =>
+    measureLoad(cluster.clients, afterLossSeconds, namespace),
+  )
   return [
-    timer(`${what}: the leader's daemon is killed, until it serves and all machines are Ready`, wholeSeconds, 's', bounds.wholeSeconds),
+    timer(
+      `${what}: the leader's daemon is killed, until it serves and all machines are Ready`,
+      wholeSeconds,
+      's',
+      bounds.wholeSeconds,
+    ),
     shown(`${what}: a write right after that, p99`, quantile(result.writesMs, 0.99), 'ms'),
     shown(`${what}: a write right after that, median`, quantile(result.writesMs, 0.5), 'ms'),
   ]
@@ -42,9 +52,15 @@ async function measure(cluster: HollowCluster, machines: number, quick: boolean)
   const writesPerSecond = await grow(cluster, client, machines)
   const heartbeats = await countHeartbeats(client)
   const [before, watchedBefore] = [await statusOf(cluster), await cluster.order({ kind: 'tell' })]
-  const load = await step(cluster, 'the load', () => measureLoad(cluster.clients, quick ? loadSeconds.quick : loadSeconds.full, 'default'))
-  const heartbeatsPerSecond = await heartbeats() / load.seconds
-  const [after, use, { failures, renewed, bytes }] = [await statusOf(cluster), await cluster.use(), await cluster.order({ kind: 'tell' })]
+  const load = await step(cluster, 'the load', () =>
+    measureLoad(cluster.clients, quick ? loadSeconds.quick : loadSeconds.full, 'default'),
+  )
+  const heartbeatsPerSecond = (await heartbeats()) / load.seconds
+  const [after, use, { failures, renewed, bytes }] = [
+    await statusOf(cluster),
+    await cluster.use(),
+    await cluster.order({ kind: 'tell' }),
+  ]
   for (const failure of failures) process.stderr.write(`${failure}\n`)
   const { writesMs, startsMs } = load.result
   const what = `${machines} hollow machines, ${machines * podsPerMachine} Pods`
@@ -53,18 +69,29 @@ async function measure(cluster: HollowCluster, machines: number, quick: boolean)
     shown(`${what}: a write, median`, quantile(writesMs, 0.5), 'ms'),
     timer(`${what}: a Pod's start, p99`, quantile(startsMs, 0.99), 'ms', bounds.startMs),
     shown(`${what}: a Pod's start, median`, quantile(startsMs, 0.5), 'ms'),
-    count(`${what}: machines that are not Ready after that`, machines - await readyMachines(client) + failures.length, '', { atMost: 0 }),
+    count(
+      `${what}: machines that are not Ready after that`,
+      machines - (await readyMachines(client)) + failures.length,
+      '',
+      { atMost: 0 },
+    ),
     count(`${what}: machines whose watches broke off meanwhile`, renewed - watchedBefore.renewed, '', { atMost: 0 }),
-    shown(`${what}: what the watches of a machine's network get`, (bytes - watchedBefore.bytes) / machines / load.seconds / 1_000, 'kB/s'),
+    shown(
+      `${what}: what the watches of a machine's network get`,
+      (bytes - watchedBefore.bytes) / machines / load.seconds / 1_000,
+      'kB/s',
+    ),
     count(`${what}: elections meanwhile`, after.term - before.term, '', { atMost: 0 }),
     shown(`${what}: writes of Node status and Leases`, heartbeatsPerSecond, '/s'),
-    ratio(`${what}: the same, to the writes while it was filled`, heartbeatsPerSecond / writesPerSecond, { atMost: bounds.heartbeatShare }),
+    ratio(`${what}: the same, to the writes while it was filled`, heartbeatsPerSecond / writesPerSecond, {
+      atMost: bounds.heartbeatShare,
+    }),
     shown(`${what}: cores that the three peers use`, load.daemonCores, ''),
     shown(`${what}: cores that the hollow machines use`, load.hollowCores, ''),
     shown(`${what}: memory of the largest peer`, Math.max(...use.daemons.map(({ memoryMiB }) => memoryMiB)), 'MiB'),
     shown(`${what}: memory of the hollow machines`, sum(use.hosts, 'memoryMiB'), 'MiB'),
-    ...await cluster.follower.figures(what),
-    ...await loseLeader(cluster, machines, what),
+    ...(await cluster.follower.figures(what)),
+    ...(await loseLeader(cluster, machines, what)),
   ]
 }
 

@@ -10,7 +10,9 @@ const mostOutputBytes = 10_000_000
 export const machineCounts = ({ quick }: BenchOptions): readonly number[] => (quick ? [10, 100] : [10, 100, 1_000])
 
 /** The whole of a part's program: measures, prints the figures as the last of its output, and ends the process. */
-export async function runPart(measure: (options: BenchOptions) => readonly Figure[] | Promise<readonly Figure[]>): Promise<void> {
+export async function runPart(
+  measure: (options: BenchOptions) => readonly Figure[] | Promise<readonly Figure[]>,
+): Promise<void> {
   const words = process.argv.slice(2)
   const options = benchOptions(words)
   const lines: string[] = []
@@ -20,10 +22,21 @@ export async function runPart(measure: (options: BenchOptions) => readonly Figur
 
 /** Runs the part in this file. One that ends without its figures has missed a bound, and the others still run. */
 export function figuresOfPart(file: string, { quick, machines }: BenchOptions): readonly Figure[] {
-  const words = ['--expose-gc', file, '--json', ...(quick ? ['--quick'] : []), ...(machines === undefined ? [] : ['--machines', String(machines)])]
-  const { stdout } = spawnSync(process.execPath, words, { encoding: 'utf8', maxBuffer: mostOutputBytes, stdio: ['ignore', 'pipe', 'inherit'] })
+  const words = [
+    '--expose-gc',
+    file,
+    '--json',
+    ...(quick ? ['--quick'] : []),
+    ...(machines === undefined ? [] : ['--machines', String(machines)]),
+  ]
+  const { stdout } = spawnSync(process.execPath, words, {
+    encoding: 'utf8',
+    maxBuffer: mostOutputBytes,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
   const lastLine = stdout.trimEnd().split('\n').at(-1) ?? ''
-  if (!lastLine.startsWith('{"figures"')) return [count(`${basename(file)} ended without figures`, 1, '', { atMost: 0 })]
+  if (!lastLine.startsWith('{"figures"'))
+    return [count(`${basename(file)} ended without figures`, 1, '', { atMost: 0 })]
   const { figures }: { readonly figures: readonly Figure[] } = JSON.parse(lastLine)
   // JSON has no NaN, and null would be within every upper bound.
   return figures.map((figure) => ({ ...figure, value: Number.isFinite(figure.value) ? figure.value : Number.NaN }))
@@ -31,5 +44,9 @@ export function figuresOfPart(file: string, { quick, machines }: BenchOptions): 
 
 /** What a program prints that a part runs in a process of its own. */
 export function printedBy(file: string, ...words: readonly string[]): string {
-  return execFileSync(process.execPath, ['--expose-gc', file, ...words], { encoding: 'utf8', maxBuffer: mostOutputBytes, stdio: ['ignore', 'pipe', 'inherit'] })
+  return execFileSync(process.execPath, ['--expose-gc', file, ...words], {
+    encoding: 'utf8',
+    maxBuffer: mostOutputBytes,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
 }

@@ -28,7 +28,9 @@ function strangers({ others }: Fleet): readonly (readonly [Machine, Machine])[] 
   const behindNat = others.filter(({ site }) => site.router?.kind === 'restricted')
   const half = Math.floor(behindNat.length / 2)
   const pairs = behindNat.slice(0, half).map((one, at) => [one, required(behindNat[half + at], 'a partner')] as const)
-  return pairs.filter(([one, other]) => one.paths?.isSparse === false || one.paths?.has(other.id) === false).slice(0, newPairs)
+  return pairs
+    .filter(([one, other]) => one.paths?.isSparse === false || one.paths?.has(other.id) === false)
+    .slice(0, newPairs)
 }
 
 function beginToTalk(fleet: Fleet): Pick<Costs, 'lost' | 'directMs'> {
@@ -36,7 +38,8 @@ function beginToTalk(fleet: Fleet): Pick<Costs, 'lost' | 'directMs'> {
   const pairs = strangers(fleet)
   let lost = pairs.length === 0 ? Number.NaN : pairs.length
   for (const [one, other] of pairs) one.ping(other.id, () => lost--)
-  const isDirect = ([one, other]: readonly [Machine, Machine]): boolean => ['punched', 'lan'].includes(lab.kind(one, other))
+  const isDirect = ([one, other]: readonly [Machine, Machine]): boolean =>
+    ['punched', 'lan'].includes(lab.kind(one, other))
   let directMs = 0
   do {
     lab.run(stepMs)
@@ -82,7 +85,9 @@ function figuresOf(size: number, costs: Costs, ofTen: Costs): readonly Figure[] 
     count(name('paths of a machine'), costs.paths, '', { atMost: 15 }),
     count(name('its probes and answers'), costs.messages, '/s', { atMost: 25 }),
     shown(name('those of the busiest hub'), costs.hubMessages, '/s'),
-    ratio(name('processor time for each machine, relative to 10'), costs.processorMs / ofTen.processorMs, { atMost: 3 }),
+    ratio(name('processor time for each machine, relative to 10'), costs.processorMs / ofTen.processorMs, {
+      atMost: 3,
+    }),
     count(name('machines that get a path to a newcomer'), costs.gained, '', { atMost: 10 }),
     count(name('first packets that are lost between two that never talked'), costs.lost, '', { atMost: 0 }),
     timer(name('until all of those have punched through their NATs'), costs.directMs / 1_000, 's', 10),

@@ -33,12 +33,15 @@ class Served {
   async fill(): Promise<void> {
     const { agreed } = this.#api
     const model = podOf(namespace, 'number')
-    await createClient(this.#api.transport()).resource(pods).create({ ...model, spec: { ...model.spec, nodeName: 'machine-model' } })
+    await createClient(this.#api.transport())
+      .resource(pods)
+      .create({ ...model, spec: { ...model.spec, nodeName: 'machine-model' } })
     const stored = required(agreed.store.get(`/registry/core/pods/${namespace}/pod-number`), 'the first Pod')
     const text = Buffer.from(stored.value).toString()
     for (let machine = 0; machine < this.machines; machine++) {
       const writes = Array.from({ length: podsPerMachine }, (_, at) => {
-        const named = (one: string): string => one.replace('pod-number', `pod-${machine}-${at}`).replace('machine-model', `machine-${machine}`)
+        const named = (one: string): string =>
+          one.replace('pod-number', `pod-${machine}-${at}`).replace('machine-model', `machine-${machine}`)
         return { kind: 'put', key: named(stored.key), value: Buffer.from(named(text)), terminating: false } as const
       })
       await agreed.commit({ conditions: [], writes })
@@ -53,29 +56,39 @@ class Served {
     }
     for (let machine = 0; machine < this.machines; machine++) {
       const client = this.#clientOf(machine)
-      void follow(client.resource(pods).watch({ resourceVersion, fieldSelector: `spec.nodeName=machine-${machine}` }, signal))
-      void follow(client.resource(nodes).watch({ resourceVersion, fieldSelector: `metadata.name=machine-${machine}` }, signal))
+      void follow(
+        client.resource(pods).watch({ resourceVersion, fieldSelector: `spec.nodeName=machine-${machine}` }, signal),
+      )
+      void follow(
+        client.resource(nodes).watch({ resourceVersion, fieldSelector: `metadata.name=machine-${machine}` }, signal),
+      )
     }
   }
 
   async change(): Promise<void> {
     const turn = this.seen.changes++
     const machine = turn % this.machines
-    await this.#clientOf(machine).resource(pods).patch(`pod-${machine}-0`, namespace, { status: { message: String(turn) } }, { subresource: 'status' })
+    await this.#clientOf(machine)
+      .resource(pods)
+      .patch(`pod-${machine}-0`, namespace, { status: { message: String(turn) } }, { subresource: 'status' })
     await endOfTurn()
   }
 
   /** Each Pod is decoded with its first list, so the same ten machines ask at every size. */
   async list(): Promise<void> {
     const machine = this.#lists++ % 10
-    const { items } = await this.#clientOf(machine).resource(pods).list({ fieldSelector: `spec.nodeName=machine-${machine}`, limit: 500 })
+    const { items } = await this.#clientOf(machine)
+      .resource(pods)
+      .list({ fieldSelector: `spec.nodeName=machine-${machine}`, limit: 500 })
     if (items.length !== podsPerMachine) throw new Error(`a machine listed ${items.length} Pods`)
   }
 
   #clientOf(machine: number): Client {
     const name = `machine-${machine}`
     this.#api.guests.add(name)
-    return createClient(this.#api.server.transport({ name: `system:node:${name}`, groups: ['system:nodes', 'system:authenticated'] }))
+    return createClient(
+      this.#api.server.transport({ name: `system:node:${name}`, groups: ['system:nodes', 'system:authenticated'] }),
+    )
   }
 }
 
@@ -86,13 +99,24 @@ async function processorMsOf(act: () => Promise<void>): Promise<number> {
   return (user + system) / 1_000 / timesInRound
 }
 
-async function growth(what: string, all: readonly Served[], act: (served: Served) => Promise<void>): Promise<readonly Figure[]> {
+async function growth(
+  what: string,
+  all: readonly Served[],
+  act: (served: Served) => Promise<void>,
+): Promise<readonly Figure[]> {
   const samples = all.map((served) => ({ served, takenMs: new Array<number>() }))
-  for (let round = 0; round < rounds; round++) for (const { served, takenMs } of samples) takenMs.push(await processorMsOf(() => act(served)))
+  for (let round = 0; round < rounds; round++)
+    for (const { served, takenMs } of samples) takenMs.push(await processorMsOf(() => act(served)))
   const [least, most] = [required(samples[0], 'a size'), required(samples.at(-1), 'a size')]
   return [
-    ...samples.map(({ served, takenMs }) => shown(`${served.machines} machines: processor time for ${what}`, median(takenMs), 'ms')),
-    ratio(`the same at ${most.served.machines} machines, relative to ${least.served.machines}`, median(most.takenMs) / median(least.takenMs), { atMost: mostGrowth }),
+    ...samples.map(({ served, takenMs }) =>
+      shown(`${served.machines} machines: processor time for ${what}`, median(takenMs), 'ms'),
+    ),
+    ratio(
+      `the same at ${most.served.machines} machines, relative to ${least.served.machines}`,
+      median(most.takenMs) / median(least.takenMs),
+      { atMost: mostGrowth },
+    ),
   ]
 }
 
@@ -110,9 +134,14 @@ await runPart(async (options) => {
     all.push(served)
   }
   const figures = [
-    ...await growth('a change of a Pod, with their watches', all, (served) => served.change()),
-    ...await growth("a machine's list of its Pods", all, (served) => served.list()),
-    count('events that watches got too many or too few', all.reduce((sum, { seen }) => sum + Math.abs(seen.events - seen.changes), 0), '', { atMost: 0 }),
+    ...(await growth('a change of a Pod, with their watches', all, (served) => served.change())),
+    ...(await growth("a machine's list of its Pods", all, (served) => served.list())),
+    count(
+      'events that watches got too many or too few',
+      all.reduce((sum, { seen }) => sum + Math.abs(seen.events - seen.changes), 0),
+      '',
+      { atMost: 0 },
+    ),
   ]
   ending.abort()
   for (const api of apis) await api.stop()

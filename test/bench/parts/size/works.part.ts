@@ -13,10 +13,18 @@ const orders: { readonly full: SizeOrder; readonly quick: SizeOrder } = {
   quick: [1_000, 4_000],
 }
 
-function podFigures({ result: { samples: [few, many], openMs, snapshotMs }, referenceMs }: Referenced<SizeAnswer>): readonly Figure[] {
+function podFigures({
+  result: {
+    samples: [few, many],
+    openMs,
+    snapshotMs,
+  },
+  referenceMs,
+}: Referenced<SizeAnswer>): readonly Figure[] {
   if (few === undefined || many === undefined) return []
   const what = `${many.pods} Pods`
-  const time = (name: string, ms: number, atMost: number): readonly Figure[] => referenced(`${what}: ${name}`, { result: ms, referenceMs }, atMost)
+  const time = (name: string, ms: number, atMost: number): readonly Figure[] =>
+    referenced(`${what}: ${name}`, { result: ms, referenceMs }, atMost)
   return [
     count(`${what}: memory with controllers`, many.memoryWithWorksMiB, 'MiB', { atMost: bounds.memoryMiB }),
     shown('the reference computation', referenceMs, 'ms'),

@@ -99,7 +99,10 @@ export const upgrade: Fault = {
   run: async (site) => {
     const limits = join(site.folder, 'node/peer/limits.ts')
     const text = await readFile(limits, 'utf8')
-    await writeFile(limits, text.replace(/(?<=highestLevel = )\d+/, (level) => String(Number(level) + 1)))
+    await writeFile(
+      limits,
+      text.replace(/(?<=highestLevel = )\d+/, (level) => String(Number(level) + 1)),
+    )
     await restartDaemons(site)
   },
 }
@@ -117,7 +120,10 @@ export const imageLoadedTwice: Fault = {
     await meanwhile()
     const { kubectl } = site.cluster
     await kubectl.ok(['run', 'any', '--image=busybox', '--restart=Never', '--', 'true'])
-    await until('the Pod to have run', async () => (await site.cluster.pods('run=any'))[0]?.status?.phase === 'Succeeded')
+    await until(
+      'the Pod to have run',
+      async () => (await site.cluster.pods('run=any'))[0]?.status?.phase === 'Succeeded',
+    )
   },
 }
 

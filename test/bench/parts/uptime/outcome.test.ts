@@ -15,18 +15,30 @@ const downtime = { fromMs: 10_000, toMs: 20_000 }
 
 describe('bench / uptime / outcome', () => {
   it('counts every failure while the server is well', () => {
-    deepEqual(outcomeOf(reads((second) => second === 12), []).unexpected.length, 1)
+    deepEqual(
+      outcomeOf(
+        reads((second) => second === 12),
+        [],
+      ).unexpected.length,
+      1,
+    )
   })
 
   it('counts failures before a downtime, and after the site has served again', () => {
     const visits = reads((second) => (second >= 9 && second < 24) || second === 40)
     const { unexpected, recoverySeconds } = outcomeOf(visits, [downtime])
-    deepEqual(unexpected.map(({ fromMs }) => fromMs), [9_000, 40_000])
+    deepEqual(
+      unexpected.map(({ fromMs }) => fromMs),
+      [9_000, 40_000],
+    )
     deepEqual(recoverySeconds, [4.5])
   })
 
   it('does not take single successes for a recovery', () => {
-    const { unexpected, recoverySeconds } = outcomeOf(reads((second) => second % 2 === 0), [downtime])
+    const { unexpected, recoverySeconds } = outcomeOf(
+      reads((second) => second % 2 === 0),
+      [downtime],
+    )
     deepEqual([unexpected.length, recoverySeconds], [30, [Number.NaN]])
   })
 })

@@ -144,7 +144,9 @@ export class Site {
     const { names, local } = this.cluster
     await until('all machines to be Ready', async () => {
       const views = await Promise.all(names.map((name) => local.status(name)))
-      const areAlive = views.every(({ leader, peers }) => leader !== '' && peers.every(({ state }) => state === 'alive'))
+      const areAlive = views.every(
+        ({ leader, peers }) => leader !== '' && peers.every(({ state }) => state === 'alive'),
+      )
       return areAlive && (await this.#client.resource(nodes).list()).items.every(isHealthy)
     })
     await this.together()

@@ -71,7 +71,10 @@ export class Visitors {
       this.#pending.delete(ended)
       return failure === undefined
     }
-    const ended = attempt.then(() => note(), (error) => note(String(error.cause ?? error)))
+    const ended = attempt.then(
+      () => note(),
+      (error) => note(String(error.cause ?? error)),
+    )
     this.#pending.add(ended)
     return ended
   }

@@ -17,11 +17,21 @@ export async function testClient(cluster: TestCluster): Promise<void> {
     rules: [{ apiGroups: [''], resources, verbs: ['*'] }],
   })
   const phaseOf = async (): Promise<string | undefined> => (await cluster.get<Pod>('pod', 'operator')).status?.phase
-  const phase = await eventually('the end of the client', async () => /Succeeded|Failed/.exec(await phaseOf() ?? '')?.[0], 120_000)
+  const phase = await eventually(
+    'the end of the client',
+    async () => /Succeeded|Failed/.exec((await phaseOf()) ?? '')?.[0],
+    120_000,
+  )
   const log = await logOf(cluster, 'operator')
   equal(phase, 'Succeeded', log)
   deepEqual(JSON.parse(log), {
-    managers: true, conflict: 409, forbidden: 403, exec: ['inside\n', '3'], log: 'serving', forwarded: 'HTTP/1.1 200 OK',
-    resized: { generation: 2, restarts: 0 }, version: '36',
+    managers: true,
+    conflict: 409,
+    forbidden: 403,
+    exec: ['inside\n', '3'],
+    log: 'serving',
+    forwarded: 'HTTP/1.1 200 OK',
+    resized: { generation: 2, restarts: 0 },
+    version: '36',
   })
 }

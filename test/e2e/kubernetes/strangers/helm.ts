@@ -40,17 +40,28 @@ export async function testHelm(cluster: TestCluster): Promise<void> {
     deepEqual({ status, stderr }, { status: 0, stderr: '' }, `helm ${args.join(' ')}: ${stdout}${stderr}`)
     return stdout
   }
-  const specOfMenu = async (): Promise<unknown> => (await cluster.get<{ spec: unknown }>('menu', 'today', '-n', 'shop')).spec
+  const specOfMenu = async (): Promise<unknown> =>
+    (await cluster.get<{ spec: unknown }>('menu', 'today', '-n', 'shop')).spec
   await helm('create', chart)
   appendFileSync(join(chart, 'Chart.yaml'), "kubeVersion: '>=1.35.0'\n")
   mkdirSync(join(chart, 'crds'))
   const files = { 'crds/menus.yaml': definition, 'templates/menu.yaml': menu, 'templates/migrate.yaml': migration }
   for (const [name, text] of Object.entries(files)) writeFileSync(join(chart, name), text)
   // The chart's own test asks for `busybox` without a tag, which would be pulled.
-  await cluster.must('sed', '-i', 's/image: busybox/image: busybox\\n      imagePullPolicy: IfNotPresent/', join(chart, 'templates/tests/test-connection.yaml'))
-  const server = "s|^\\( *\\)imagePullPolicy: .*|&\\n\\1command: [timeout, '600', sh, -c, 'echo here > /tmp/index.html; httpd -f -h /tmp']|"
+  await cluster.must(
+    'sed',
+    '-i',
+    's/image: busybox/image: busybox\\n      imagePullPolicy: IfNotPresent/',
+    join(chart, 'templates/tests/test-connection.yaml'),
+  )
+  const server =
+    "s|^\\( *\\)imagePullPolicy: .*|&\\n\\1command: [timeout, '600', sh, -c, 'echo here > /tmp/index.html; httpd -f -h /tmp']|"
   await cluster.must('sed', '-i', server, join(chart, 'templates/deployment.yaml'))
-  const values = ['--set', 'image.repository=busybox,image.tag=latest,readinessProbe.periodSeconds=1,ingress.enabled=true,autoscaling.enabled=true', '--wait']
+  const values = [
+    '--set',
+    'image.repository=busybox,image.tag=latest,readinessProbe.periodSeconds=1,ingress.enabled=true,autoscaling.enabled=true',
+    '--wait',
+  ]
 
   await helm('install', 'shop', chart, '--create-namespace', '--set', 'dish=soup', ...values)
   deepEqual(await specOfMenu(), { dish: 'soup', phase: 'Active', hasClaims: true })
@@ -60,7 +71,20 @@ export async function testHelm(cluster: TestCluster): Promise<void> {
   await helm('rollback', 'shop', '1', '--wait')
   deepEqual(await specOfMenu(), { dish: 'soup', phase: 'Active', hasClaims: true })
   const history: readonly { status: string }[] = JSON.parse(await helm('history', 'shop', '-o', 'json'))
-  deepEqual(history.map(({ status }) => status), ['superseded', 'superseded', 'deployed'])
+  deepEqual(
+    history.map(({ status }) => status),
+    ['superseded', 'superseded', 'deployed'],
+  )
   await helm('uninstall', 'shop', '--wait')
-  equal(await cluster.kubectl.ok(['get', 'deployments,services,ingresses,hpa,menus,jobs,secrets', '-n', 'shop', '-o', 'name']), '')
+  equal(
+    await cluster.kubectl.ok([
+      'get',
+      'deployments,services,ingresses,hpa,menus,jobs,secrets',
+      '-n',
+      'shop',
+      '-o',
+      'name',
+    ]),
+    '',
+  )
 }

@@ -14,20 +14,48 @@ export async function testK9s(cluster: TestCluster): Promise<void> {
   // It would ask the Internet for its latest version.
   writeFileSync(join(folder, 'config.yaml'), 'k9s:\n  skipLatestRevCheck: true\n  refreshRate: 2\n')
   const log = join(folder, 'k9s.log')
-  const tmux = (...args: readonly string[]): Promise<string> => cluster.must('tmux', '-S', join(folder, 'tmux'), ...args)
+  const tmux = (...args: readonly string[]): Promise<string> =>
+    cluster.must('tmux', '-S', join(folder, 'tmux'), ...args)
   const type = (...keys: readonly string[]): Promise<string> => tmux('send-keys', ...keys)
   const shows = async (wanted: RegExp): Promise<void> => {
     let screen = ''
-    await eventually(`${wanted.source} on the screen`, async () => wanted.test(screen = await tmux('capture-pane', '-p')), 90_000)
-      .catch((error: unknown) => { throw new Error(`${String(error)}\n${screen}`) })
+    await eventually(
+      `${wanted.source} on the screen`,
+      async () => wanted.test((screen = await tmux('capture-pane', '-p'))),
+      90_000,
+    ).catch((error: unknown) => {
+      throw new Error(`${String(error)}\n${screen}`)
+    })
   }
   await cluster.kubectl.ok(['create', 'namespace', 'watched'])
-  const environment = [`HOME=${cluster.home}`, `K9S_CONFIG_DIR=${folder}`, `KUBECONFIG=${cluster.kubeconfig}`, `PATH=${dirname(cluster.kubectlPath)}:/usr/bin:/bin`]
-  await tmux('new-session', '-d', '-x', '220', '-y', '40', 'env', ...environment, condaProgram('k9s'), '--splashless', '-n', 'watched', '--logFile', log)
+  const environment = [
+    `HOME=${cluster.home}`,
+    `K9S_CONFIG_DIR=${folder}`,
+    `KUBECONFIG=${cluster.kubeconfig}`,
+    `PATH=${dirname(cluster.kubectlPath)}:/usr/bin:/bin`,
+  ]
+  await tmux(
+    'new-session',
+    '-d',
+    '-x',
+    '220',
+    '-y',
+    '40',
+    'env',
+    ...environment,
+    condaProgram('k9s'),
+    '--splashless',
+    '-n',
+    'watched',
+    '--logFile',
+    log,
+  )
   try {
     await shows(/K8s Rev:\s+v1\.36\./)
     const spec = { terminationGracePeriodSeconds: 0, containers: [webContainer] }
-    await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'seen', namespace: 'watched' }, spec }))
+    await cluster.apply(
+      JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'seen', namespace: 'watched' }, spec }),
+    )
     await shows(/seen\s.*1\/1\s.*Running/)
     await type('l')
     await shows(/serving since/)
@@ -45,5 +73,10 @@ export async function testK9s(cluster: TestCluster): Promise<void> {
   } finally {
     await tmux('kill-server')
   }
-  deepEqual(readFileSync(log, 'utf8').split('\n').filter((line) => /\bERR\b/.test(line)), [])
+  deepEqual(
+    readFileSync(log, 'utf8')
+      .split('\n')
+      .filter((line) => /\bERR\b/.test(line)),
+    [],
+  )
 }

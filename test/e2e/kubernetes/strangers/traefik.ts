@@ -44,13 +44,22 @@ export async function testTraefik(cluster: TestCluster): Promise<void> {
   await startProgram(cluster, {
     name: 'traefik',
     command: [
-      condaProgram('traefik'), '--entrypoints.web.address=:8000', '--global.checknewversion=false', '--global.sendanonymoususage=false',
-      '--log.level=WARN', '--log.format=json', '--providers.providersthrottleduration=100ms',
+      condaProgram('traefik'),
+      '--entrypoints.web.address=:8000',
+      '--global.checknewversion=false',
+      '--global.sendanonymoususage=false',
+      '--log.level=WARN',
+      '--log.format=json',
+      '--providers.providersthrottleduration=100ms',
       '--providers.kubernetesingress.ingressendpoint.publishedservice=default/traefik',
     ],
     rules: [
       { apiGroups: [''], resources: ['services', 'secrets', 'nodes', 'configmaps'], verbs: reading },
-      { apiGroups: ['discovery.k8s.io', 'networking.k8s.io'], resources: ['endpointslices', 'ingresses', 'ingressclasses'], verbs: reading },
+      {
+        apiGroups: ['discovery.k8s.io', 'networking.k8s.io'],
+        resources: ['endpointslices', 'ingresses', 'ingressclasses'],
+        verbs: reading,
+      },
       { apiGroups: ['networking.k8s.io'], resources: ['ingresses/status'], verbs: ['update'] },
     ],
   })
@@ -59,16 +68,26 @@ export async function testTraefik(cluster: TestCluster): Promise<void> {
   const address = await eventually('an address of Traefik', () => addressOf('service', 'traefik'), 60_000)
   const answered = new Set<string>()
   const reachesAll = async (count: number): Promise<void> => {
-    await eventually(`answers of ${count} Pods`, async () => {
-      const { ok, body } = await cluster.local.fetch(address, 8000, '/', 2_000)
-      return ok && answered.add(body.trim()).size === count
-    }, 120_000)
-    deepEqual([...answered].toSorted(), (await cluster.pods('app=behind')).map(({ metadata }) => metadata.name ?? '').toSorted())
+    await eventually(
+      `answers of ${count} Pods`,
+      async () => {
+        const { ok, body } = await cluster.local.fetch(address, 8000, '/', 2_000)
+        return ok && answered.add(body.trim()).size === count
+      },
+      120_000,
+    )
+    deepEqual(
+      [...answered].toSorted(),
+      (await cluster.pods('app=behind')).map(({ metadata }) => metadata.name ?? '').toSorted(),
+    )
   }
   await reachesAll(1)
   await cluster.kubectl.ok(['scale', 'deployment', 'behind', '--replicas=2'])
   await reachesAll(2)
   equal(await eventually('the address in the Ingress', () => addressOf('ingress', 'behind'), 60_000), address)
-  deepEqual((await logOf(cluster, 'traefik')).split('\n').filter((line) => /reflector|Failed to watch|forbidden/.test(line)), [])
+  deepEqual(
+    (await logOf(cluster, 'traefik')).split('\n').filter((line) => /reflector|Failed to watch|forbidden/.test(line)),
+    [],
+  )
   await cluster.kubectl.ok(['delete', 'pod/traefik', 'deployment/behind', '--wait=false'])
 }

@@ -10,7 +10,11 @@ import { restOver } from '../../../support/rest.ts'
 import { SingleAgreed } from '../../../support/single-agreed.ts'
 
 describe('apiserver / pods by node', () => {
-  const setUp = (): { readonly write: (pods: { readonly [name: string]: string | undefined }) => Promise<void>; readonly on: (node: string) => readonly string[]; readonly agreed: SingleAgreed } => {
+  const setUp = (): {
+    readonly write: (pods: { readonly [name: string]: string | undefined }) => Promise<void>
+    readonly on: (node: string) => readonly string[]
+    readonly agreed: SingleAgreed
+  } => {
     const clock = new ManualClock()
     const agreed = new SingleAgreed(clock)
     const pods = new PodsByNode(restOver(new Storage({ store: agreed.store, agreed, clock }), clock))
@@ -22,7 +26,14 @@ describe('apiserver / pods by node', () => {
           conditions: [],
           writes: Object.entries(changes).map(([name, nodeName]) => {
             const key = `/registry/core/pods/a/${name}`
-            return nodeName === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: Buffer.from(JSON.stringify({ metadata: { name, namespace: 'a' }, spec: { nodeName } })), terminating: false }
+            return nodeName === undefined
+              ? { kind: 'delete', key }
+              : {
+                  kind: 'put',
+                  key,
+                  value: Buffer.from(JSON.stringify({ metadata: { name, namespace: 'a' }, spec: { nodeName } })),
+                  terminating: false,
+                }
           }),
         })
       },
@@ -43,8 +54,16 @@ describe('apiserver / pods by node', () => {
 
   it('a label or an annotation puts no Pod on a node', async () => {
     const { agreed, on } = setUp()
-    const value = Buffer.from(JSON.stringify({ metadata: { name: 'sly', labels: { nodeName: 'bee' }, annotations: { note: '"nodeName":"cat"' } }, spec: { nodeName: 'ant' } }))
-    await agreed.commit({ conditions: [], writes: [{ kind: 'put', key: '/registry/core/pods/a/sly', value, terminating: false }] })
+    const value = Buffer.from(
+      JSON.stringify({
+        metadata: { name: 'sly', labels: { nodeName: 'bee' }, annotations: { note: '"nodeName":"cat"' } },
+        spec: { nodeName: 'ant' },
+      }),
+    )
+    await agreed.commit({
+      conditions: [],
+      writes: [{ kind: 'put', key: '/registry/core/pods/a/sly', value, terminating: false }],
+    })
     deepEqual([on('ant'), on('bee'), on('cat')], [['sly'], [], []])
   })
 
@@ -53,7 +72,11 @@ describe('apiserver / pods by node', () => {
     await write({ first: 'ant' })
     deepEqual(on('ant'), ['first'])
     const [transactions, size] = [Math.floor(watchQueueEvents / maxWrites) + 2, maxWrites]
-    await Promise.all(Array.from({ length: transactions }, (_, at) => write(Object.fromEntries(Array.from({ length: size }, (_, number) => [`p${at}-${number}`, 'bee'])))))
+    await Promise.all(
+      Array.from({ length: transactions }, (_, at) =>
+        write(Object.fromEntries(Array.from({ length: size }, (_, number) => [`p${at}-${number}`, 'bee']))),
+      ),
+    )
     await write({ last: 'ant' })
     deepEqual(on('ant'), ['first', 'last'])
     equal(on('bee').length, transactions * size)

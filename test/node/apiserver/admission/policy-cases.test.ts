@@ -4,7 +4,13 @@ import { policyStatusController } from '../../../../node/works/policy-status.ts'
 import { Server } from '../../../compare/server.ts'
 import { ApiFixture } from '../../../support/api-fixture.ts'
 import { startControllers } from '../../../support/fixture-controllers.ts'
-import { checkCase, checkTypeWarnings, policyCases, type PolicyServer, prepareCase } from '../../../support/policy-cases.ts'
+import {
+  checkCase,
+  checkTypeWarnings,
+  policyCases,
+  type PolicyServer,
+  prepareCase,
+} from '../../../support/policy-cases.ts'
 
 describe('apiserver / admission / policies at work', function () {
   this.timeout(60_000)
@@ -28,16 +34,34 @@ describe('apiserver / admission / policies at work', function () {
 
   it('a value that holds another many times over is refused at once', async () => {
     const root = '/apis/admissionregistration.k8s.io/v1'
-    const variables = Array.from({ length: 40 }, (_, at) => ({ name: `v${at}`, expression: at === 0 ? "'x'" : `dyn([variables.v${at - 1}, variables.v${at - 1}])` }))
+    const variables = Array.from({ length: 40 }, (_, at) => ({
+      name: `v${at}`,
+      expression: at === 0 ? "'x'" : `dyn([variables.v${at - 1}, variables.v${at - 1}])`,
+    }))
     const spec = {
-      matchConstraints: { resourceRules: [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['secrets'] }] },
-      reinvocationPolicy: 'Never', variables,
-      mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression: 'Object{data: variables.v39}' } }],
+      matchConstraints: {
+        resourceRules: [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['secrets'] }],
+      },
+      reinvocationPolicy: 'Never',
+      variables,
+      mutations: [
+        { patchType: 'ApplyConfiguration', applyConfiguration: { expression: 'Object{data: variables.v39}' } },
+      ],
     }
     const metadata = { name: 'doubling' }
-    await fixture.transport().send({ method: 'POST', path: `${root}/mutatingadmissionpolicies`, body: { metadata, spec } })
-    await fixture.transport().send({ method: 'POST', path: `${root}/mutatingadmissionpolicybindings`, body: { metadata, spec: { policyName: 'doubling' } } })
-    const { body } = await server.server.send({ method: 'POST', path: '/api/v1/namespaces/default/secrets', body: { metadata } })
+    await fixture
+      .transport()
+      .send({ method: 'POST', path: `${root}/mutatingadmissionpolicies`, body: { metadata, spec } })
+    await fixture.transport().send({
+      method: 'POST',
+      path: `${root}/mutatingadmissionpolicybindings`,
+      body: { metadata, spec: { policyName: 'doubling' } },
+    })
+    const { body } = await server.server.send({
+      method: 'POST',
+      path: '/api/v1/namespaces/default/secrets',
+      body: { metadata },
+    })
     match(JSON.stringify(body), /the result is larger than \d+ bytes/)
   })
 

@@ -38,7 +38,10 @@ describe('apiserver / audit / log files', () => {
       ok(sizeOnDisk() <= 4_000_000)
     }
     const files = open()
-    deepEqual(await numbersIn(files), Array.from({ length: 35 }, (_, at) => 70 + at))
+    deepEqual(
+      await numbersIn(files),
+      Array.from({ length: 35 }, (_, at) => 70 + at),
+    )
     files.append(line(105), 1_000_000)
     deepEqual(await numbersIn(files), [100, 101, 102, 103, 104, 105])
     equal(statSync(paths()[0] ?? '').mode & 0o077, 0)
@@ -69,7 +72,10 @@ describe('apiserver / audit / log files', () => {
 
   it('an event that is too long loses its objects first, and says so', () => {
     const long = 'x'.repeat(eventMostBytes)
-    equal(lineOf({ verb: 'create', requestObject: { long } }).toString(), '{"verb":"create","annotations":{"audit.k8s.io/truncated":"true"}}\n')
+    equal(
+      lineOf({ verb: 'create', requestObject: { long } }).toString(),
+      '{"verb":"create","annotations":{"audit.k8s.io/truncated":"true"}}\n',
+    )
     ok(lineOf({ objectRef: { name: long } }).length < 2_000)
   })
 })

@@ -4,13 +4,17 @@ import { decodeObjectBody } from '../../../../node/apiserver/bodies/body.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 
 const kind = { group: '', version: 'v1', kind: 'Pod', definition: 'io.k8s.api.core.v1.Pod' }
-const podWith = (tolerationSeconds: number): JsonObject => ({ spec: { tolerations: [{ key: 'a', tolerationSeconds }] } })
+const podWith = (tolerationSeconds: number): JsonObject => ({
+  spec: { tolerations: [{ key: 'a', tolerationSeconds }] },
+})
 const warningsOf = (value: JsonObject, known?: JsonObject): readonly string[] =>
   decodeObjectBody({ value, duplicates: [], exact: true }, kind, 'Ignore', known).warnings
 
 describe('apiserver / bodies / rounded', () => {
   it('warns of a number beyond 2^53', () => {
-    deepEqual(warningsOf(podWith(2 ** 60)), ['spec.tolerations[0].tolerationSeconds may have been rounded: Shoal keeps whole numbers exactly only up to 2^53'])
+    deepEqual(warningsOf(podWith(2 ** 60)), [
+      'spec.tolerations[0].tolerationSeconds may have been rounded: Shoal keeps whole numbers exactly only up to 2^53',
+    ])
   })
 
   it('is silent on one that is exact, or was stored before', () => {

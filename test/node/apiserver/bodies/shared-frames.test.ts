@@ -13,11 +13,21 @@ describe('apiserver / bodies / shared frames', () => {
     const frames = new SharedFrames({ storage: new Storage({ store: agreed.store, agreed, clock }), nowMs: () => 0 })
     const definition = resources.find(({ resource }) => resource === 'configmaps')
     ok(definition !== undefined)
-    const frame = { kind: 'object' as const, type: 'MODIFIED' as const, bytes: new TextEncoder().encode('{"metadata":{"name":"a"}}'), revision: 7 }
-    const render = (shown: typeof frame | (Omit<typeof frame, 'type'> & { type: 'DELETED' }), as: 'object' | 'Table' = 'object'): Uint8Array =>
-      frames.render(definition, shown, { as, version: 'v1', format: 'json' }, 'Metadata', true)
+    const frame = {
+      kind: 'object' as const,
+      type: 'MODIFIED' as const,
+      bytes: new TextEncoder().encode('{"metadata":{"name":"a"}}'),
+      revision: 7,
+    }
+    const render = (
+      shown: typeof frame | (Omit<typeof frame, 'type'> & { type: 'DELETED' }),
+      as: 'object' | 'Table' = 'object',
+    ): Uint8Array => frames.render(definition, shown, { as, version: 'v1', format: 'json' }, 'Metadata', true)
     const line = render(frame)
-    equal(new TextDecoder().decode(line), '{"type":"MODIFIED","object":{"kind":"ConfigMap","apiVersion":"v1","metadata":{"resourceVersion":"7","name":"a"}}}\n')
+    equal(
+      new TextDecoder().decode(line),
+      '{"type":"MODIFIED","object":{"kind":"ConfigMap","apiVersion":"v1","metadata":{"resourceVersion":"7","name":"a"}}}\n',
+    )
     equal(render({ ...frame }), line)
     notEqual(render(frame, 'Table'), line)
     equal(render(frame), line)

@@ -5,13 +5,17 @@ import { ApiFixture } from '../../../support/api-fixture.ts'
 
 describe('apiserver / z-pages', () => {
   let api: ApiFixture
-  before(async () => { api = await ApiFixture.start() })
+  before(async () => {
+    api = await ApiFixture.start()
+  })
   after(() => api.stop())
 
   it('tells the version of the build and the one that the cluster speaks, as text or as an object', async () => {
     api.release = '1.32'
     match((await api.http('GET', '/statusz')).text, /^Binary version: 1\.36\.3\nEmulation version: 1\.32$/m)
-    const asked = await api.http('GET', '/statusz', { headers: { accept: 'application/json;v=v1beta1;g=config.k8s.io;as=Statusz' } })
+    const asked = await api.http('GET', '/statusz', {
+      headers: { accept: 'application/json;v=v1beta1;g=config.k8s.io;as=Statusz' },
+    })
     const { kind, apiVersion, emulationVersion } = JSON.parse(asked.text)
     deepEqual([kind, apiVersion, emulationVersion], ['Statusz', 'config.k8s.io/v1beta1', '1.32'])
   })

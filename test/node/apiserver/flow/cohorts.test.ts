@@ -13,10 +13,16 @@ async function turns() {
 function world(underWay?: () => number) {
   const clock = new ManualClock()
   let waitedMs = 0
-  const cohorts = new Cohorts(clock, shortageOf(clock, () => waitedMs, shortageShare), underWay)
+  const cohorts = new Cohorts(
+    clock,
+    shortageOf(clock, () => waitedMs, shortageShare),
+    underWay,
+  )
   const begun: string[] = []
   return {
-    clock, cohorts, begun,
+    clock,
+    cohorts,
+    begun,
     /** Time passes, of which the thread waits for a processor for this share. */
     pass(share: number) {
       clock.advance(shortageSpanMs)
@@ -33,12 +39,14 @@ describe('apiserver / cohorts', () => {
   it('lets the requests of one turn take each step together', async () => {
     const { cohorts } = world()
     const steps: string[] = []
-    await Promise.all(['a', 'b'].map(async (name) => {
-      await cohorts.join()
-      steps.push(`${name}1`)
-      await Promise.resolve()
-      steps.push(`${name}2`)
-    }))
+    await Promise.all(
+      ['a', 'b'].map(async (name) => {
+        await cohorts.join()
+        steps.push(`${name}1`)
+        await Promise.resolve()
+        steps.push(`${name}2`)
+      }),
+    )
     deepEqual(steps, ['a1', 'b1', 'a2', 'b2'])
   })
 
@@ -75,7 +83,10 @@ describe('apiserver / cohorts', () => {
       }
       return accepted
     }
-    deepEqual([await acceptedBefore(2, 5), await acceptedBefore(2, 100), await acceptedBefore(1, 100)], [5, acceptedFirstMost + 1, 1])
+    deepEqual(
+      [await acceptedBefore(2, 5), await acceptedBefore(2, 100), await acceptedBefore(1, 100)],
+      [5, acceptedFirstMost + 1, 1],
+    )
   })
 
   it('gathers a crowd for a moment from its first request, as long as processors are short', async () => {

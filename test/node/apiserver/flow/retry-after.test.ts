@@ -11,7 +11,10 @@ describe('apiserver / flow / Retry-After', () => {
     const clock = new ManualClock()
     const retries = new RetryAfter(clock)
     const toldMs = Array.from({ length: 40 * retriesPerSecond }, () => retries.refusal().retryAfterMs)
-    deepEqual([0, 1, 9, 39].map((crowd) => toldMs[crowd * retriesPerSecond]), [1_000, 2_000, 10_000, 30_000])
+    deepEqual(
+      [0, 1, 9, 39].map((crowd) => toldMs[crowd * retriesPerSecond]),
+      [1_000, 2_000, 10_000, 30_000],
+    )
     clock.advance(30_000)
     equal(retries.refusal().retryAfterMs, 1_000)
   })

@@ -1,7 +1,13 @@
 // A thousand machines that start at once all get their watches and their turn, and none of them can take what the others need.
 import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { Room } from '../../../../node/apiserver/flow/room.ts'
-import { flowWaitMs, maxWatches, maxWritesInFlight, waitingOfEachNode, watchesOfEachNode } from '../../../../node/apiserver/limits.ts'
+import {
+  flowWaitMs,
+  maxWatches,
+  maxWritesInFlight,
+  waitingOfEachNode,
+  watchesOfEachNode,
+} from '../../../../node/apiserver/limits.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { endOfTurn } from '../../../../node/platform/turn.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -22,12 +28,14 @@ describe('apiserver / flow / room', () => {
   it('serves the writes of all machines in turns, and never more at once than it may', async () => {
     const room = new Room(noMetrics, new ManualClock())
     let most = 0
-    await Promise.all([...machines, ...machines].map(async (one) => {
-      const release = await room.takeInTurn('writes', one)
-      most = Math.max(most, room.taken('writes'))
-      await endOfTurn()
-      release()
-    }))
+    await Promise.all(
+      [...machines, ...machines].map(async (one) => {
+        const release = await room.takeInTurn('writes', one)
+        most = Math.max(most, room.taken('writes'))
+        await endOfTurn()
+        release()
+      }),
+    )
     deepEqual([most, room.taken('writes')], [maxWritesInFlight * 1.5 - 1, 0])
   })
 

@@ -19,7 +19,10 @@ describe('apiserver / flow / shares', () => {
 
   it('amounts count whole', () => {
     const shares = new Shares(100)
-    deepEqual([shares.take('a', 101), shares.take('a', 100), shares.take('b', 40), shares.take('b', 30)], [false, true, false, true])
+    deepEqual(
+      [shares.take('a', 101), shares.take('a', 100), shares.take('b', 40), shares.take('b', 30)],
+      [false, true, false, true],
+    )
     ok(shares.taken <= 150)
   })
 })

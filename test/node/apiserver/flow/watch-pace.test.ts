@@ -3,7 +3,12 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { WatchFrame, WatchFrames } from '../../../../node/apiserver/call.ts'
 import { WatchPace } from '../../../../node/apiserver/flow/watch-pace.ts'
 import { streamWatch } from '../../../../node/apiserver/http/watch-stream.ts'
-import { answerPieceBytes, watchGatherLeastMs, watchGatherMs, watchRestFactor } from '../../../../node/apiserver/limits.ts'
+import {
+  answerPieceBytes,
+  watchGatherLeastMs,
+  watchGatherMs,
+  watchRestFactor,
+} from '../../../../node/apiserver/limits.ts'
 import { endOfTurn } from '../../../../node/platform/turn.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
@@ -26,16 +31,23 @@ function world({ isShort, lineBytes = 1, packetMs = 0, room }: Options) {
   let isClosed = false
   const frames: WatchFrames = {
     take: () => waiting.shift(),
-    whenMore: (given) => { wake = given },
-    close: () => { isClosed = true },
-    [Symbol.asyncIterator]: () => { throw new Error('a stream makes no promises') },
+    whenMore: (given) => {
+      wake = given
+    },
+    close: () => {
+      isClosed = true
+    },
+    [Symbol.asyncIterator]: () => {
+      throw new Error('a stream makes no promises')
+    },
   }
   const send = (lines: readonly Uint8Array[]): Promise<boolean> | undefined => {
     packets.push(lines.map((line) => line[0]))
     if (packetMs > 0) clock.advance(packetMs)
     return room?.()
   }
-  const render = (frame: WatchFrame): Uint8Array => new Uint8Array(lineBytes).fill(frame.kind === 'bookmark' ? frame.revision : 0)
+  const render = (frame: WatchFrame): Uint8Array =>
+    new Uint8Array(lineBytes).fill(frame.kind === 'bookmark' ? frame.revision : 0)
   const sink = { send, write: () => Promise.resolve(false), end: () => undefined }
   return {
     packets,
@@ -61,7 +73,11 @@ describe('apiserver / watch pace', () => {
     deepEqual(one.packets, [[1], [2], [3]])
   })
 
-  for (const [packetMs, restMs] of [[0, watchGatherLeastMs], [4, 4 * watchRestFactor], [20, watchGatherMs]] as const) {
+  for (const [packetMs, restMs] of [
+    [0, watchGatherLeastMs],
+    [4, 4 * watchRestFactor],
+    [20, watchGatherMs],
+  ] as const) {
     it(`lets events gather for ${restMs} ms after a write of ${packetMs} ms if processors are short, and writes at once after a quiet moment`, async () => {
       const one = world({ isShort: true, packetMs })
       await one.happen(0, 1, 2)
@@ -76,7 +92,11 @@ describe('apiserver / watch pace', () => {
 
   it('sends a backlog piece by piece, each as soon as the client has taken the last', async () => {
     let taken = Promise.withResolvers<boolean>()
-    const one = world({ isShort: true, lineBytes: answerPieceBytes / 2, room: () => (taken = Promise.withResolvers<boolean>()).promise })
+    const one = world({
+      isShort: true,
+      lineBytes: answerPieceBytes / 2,
+      room: () => (taken = Promise.withResolvers<boolean>()).promise,
+    })
     await one.happen(0, 1, 2, 3)
     deepEqual(one.packets, [[1, 2]])
     taken.resolve(true)
@@ -86,7 +106,12 @@ describe('apiserver / watch pace', () => {
 
   it('ends when the client is gone, or a write fails', async () => {
     const gone = world({ isShort: false, room: () => Promise.resolve(false) })
-    const broken = world({ isShort: false, room: () => { throw new Error('broken') } })
+    const broken = world({
+      isShort: false,
+      room: () => {
+        throw new Error('broken')
+      },
+    })
     await Promise.all([gone.ended, rejects(broken.ended, /broken/), gone.happen(0, 1), broken.happen(0, 1)])
     equal(gone.isClosed() && broken.isClosed(), true)
   })

@@ -22,7 +22,14 @@ describe('apiserver / http / crowds', function () {
   before(async () => {
     fixture = await ApiFixture.start()
     tenant = await fixture.user('eve', ['tenants'])
-    await fixture.kubectl.ok(['create', 'rolebinding', 'tenants', '--clusterrole=edit', '--group=tenants', '--group=others'])
+    await fixture.kubectl.ok([
+      'create',
+      'rolebinding',
+      'tenants',
+      '--clusterrole=edit',
+      '--group=tenants',
+      '--group=others',
+    ])
   })
   after(async () => {
     for (const session of sessions) session.destroy()
@@ -30,16 +37,24 @@ describe('apiserver / http / crowds', function () {
   })
 
   const session = (as: KeyedCertificate): ClientHttp2Session => {
-    const made = connectHttp2(`https://127.0.0.1:${fixture.server.port}`, { ca: fixture.authority.certificate, cert: as.certificate, key: as.privateKey, servername: 'localhost', maxSessionMemory: 1_000 })
+    const made = connectHttp2(`https://127.0.0.1:${fixture.server.port}`, {
+      ca: fixture.authority.certificate,
+      cert: as.certificate,
+      key: as.privateKey,
+      servername: 'localhost',
+      maxSessionMemory: 1_000,
+    })
     made.on('error', () => made.destroy())
     sessions.push(made)
     return made
   }
-  const statusOf = (stream: ClientHttp2Stream): Promise<number> => new Promise((resolve, reject) => {
-    stream.once('response', (headers) => resolve(Number(headers[':status'])))
-    stream.once('error', reject)
-  })
-  const metric = async (name: string): Promise<number> => Number(new RegExp(`^${name} (\\d+)$`, 'm').exec((await fixture.http('GET', '/metrics')).text)?.[1] ?? 0)
+  const statusOf = (stream: ClientHttp2Stream): Promise<number> =>
+    new Promise((resolve, reject) => {
+      stream.once('response', (headers) => resolve(Number(headers[':status'])))
+      stream.once('error', reject)
+    })
+  const metric = async (name: string): Promise<number> =>
+    Number(new RegExp(`^${name} (\\d+)$`, 'm').exec((await fixture.http('GET', '/metrics')).text)?.[1] ?? 0)
 
   it('bodies that do not come keep nobody from writing', async () => {
     const slow = session(tenant)
@@ -52,7 +67,18 @@ describe('apiserver / http / crowds', function () {
     await new Promise<void>((resolve) => slow.ping(() => resolve()))
     equal(await metric('apiserver_current_inflight_requests\\{request_kind="mutating"\\}'), 0)
     const other = await fixture.user('joe', ['others'])
-    const statuses = await Promise.all([undefined, tenant, other].map(async (as, at) => (await fixture.http('POST', configMaps, { body: named(`in-time-${at}`), headers: json, ...(as === undefined ? {} : { as }) })).status))
+    const statuses = await Promise.all(
+      [undefined, tenant, other].map(
+        async (as, at) =>
+          (
+            await fixture.http('POST', configMaps, {
+              body: named(`in-time-${at}`),
+              headers: json,
+              ...(as === undefined ? {} : { as }),
+            })
+          ).status,
+      ),
+    )
     deepEqual(statuses, [201, 201, 201])
     slow.destroy()
   })
@@ -60,7 +86,9 @@ describe('apiserver / http / crowds', function () {
   it('one user cannot fill the memory with bodies', async () => {
     const greedy = session(tenant)
     const part = Buffer.alloc(2_900_000, ' ')
-    const streams = Array.from({ length: 30 }, () => greedy.request({ ':method': 'POST', ':path': configMaps, ...json }))
+    const streams = Array.from({ length: 30 }, () =>
+      greedy.request({ ':method': 'POST', ':path': configMaps, ...json }),
+    )
     const refused = new Promise<number>((resolve) => {
       for (const stream of streams) {
         stream.on('error', () => undefined)
@@ -72,15 +100,32 @@ describe('apiserver / http / crowds', function () {
       }
     })
     equal(await refused, 429)
-    equal((await fixture.http('POST', configMaps, { body: named('beside'), headers: json, as: await fixture.user('joe', ['others']) })).status, 201)
-    ok(await metric('shoal_api_refused_total\\{limit="bodies"\\}') > 0)
+    equal(
+      (
+        await fixture.http('POST', configMaps, {
+          body: named('beside'),
+          headers: json,
+          as: await fixture.user('joe', ['others']),
+        })
+      ).status,
+      201,
+    )
+    ok((await metric('shoal_api_refused_total\\{limit="bodies"\\}')) > 0)
     greedy.destroy()
   })
 
   it('5,000 watchers are served, and hear of changes', async () => {
     const before = process.memoryUsage().rss
-    const operators = await Promise.all(Array.from({ length: 25 }, (_, at) => fixture.user(`operator-${at}`, ['others'])))
-    const watches = operators.map(session).flatMap((own) => Array.from({ length: 200 }, () => own.request({ ':path': `${configMaps}?watch=true&resourceVersion=${fixture.agreed.store.revision()}` })))
+    const operators = await Promise.all(
+      Array.from({ length: 25 }, (_, at) => fixture.user(`operator-${at}`, ['others'])),
+    )
+    const watches = operators
+      .map(session)
+      .flatMap((own) =>
+        Array.from({ length: 200 }, () =>
+          own.request({ ':path': `${configMaps}?watch=true&resourceVersion=${fixture.agreed.store.revision()}` }),
+        ),
+      )
     const heard = Promise.all(watches.map((watch) => new Promise((resolve) => watch.once('data', resolve))))
     deepEqual([...new Set(await Promise.all(watches.map(statusOf)))], [200])
     equal(await metric('apiserver_longrunning_requests'), 5_000)
@@ -89,7 +134,7 @@ describe('apiserver / http / crowds', function () {
     // Clients and server in one process.
     ok(process.memoryUsage().rss - before < 1_500_000_000)
     for (const open of sessions.splice(0)) open.destroy()
-    await eventually('the end of all watches', async () => await metric('apiserver_longrunning_requests') === 0)
+    await eventually('the end of all watches', async () => (await metric('apiserver_longrunning_requests')) === 0)
   })
 
   it('connections that say nothing are refused beyond a number for their address, and leave room when they end', async () => {
@@ -104,8 +149,13 @@ describe('apiserver / http / crowds', function () {
     })
     await closed
     for (const socket of silent) socket.destroy()
-    await eventually('an answer', () => fixture.http('GET', '/version').then(({ status }) => status === 200, () => false))
-    ok(await metric('shoal_api_refused_total\\{limit="strangers"\\}') > 0)
+    await eventually('an answer', () =>
+      fixture.http('GET', '/version').then(
+        ({ status }) => status === 200,
+        () => false,
+      ),
+    )
+    ok((await metric('shoal_api_refused_total\\{limit="strangers"\\}')) > 0)
   })
 
   it('a connection leaves room however it ends', async () => {
@@ -118,6 +168,6 @@ describe('apiserver / http / crowds', function () {
     await new Promise((resolve) => cut.once('secureConnect', resolve))
     cut.destroy()
     // The one that asks is left.
-    await eventually('the end of all others', async () => await metric('shoal_api_connections') === 1)
+    await eventually('the end of all others', async () => (await metric('shoal_api_connections')) === 1)
   })
 })

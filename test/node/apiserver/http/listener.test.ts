@@ -18,7 +18,10 @@ async function serve(exchange: Exchange) {
 describe('apiserver / http / listener', () => {
   it('sends an event over HTTP/1.1 without waiting for the receipt of the last', async () => {
     const { ca, server } = await testCertificates()
-    const listener = new Listener({ certificate: server.certificate, privateKey: server.key, clientCa: ca }, { serve, upgrade: () => undefined })
+    const listener = new Listener(
+      { certificate: server.certificate, privateKey: server.key, clientCa: ca },
+      { serve, upgrade: () => undefined },
+    )
     try {
       const gapMs = await leastGapMs({ host: '127.0.0.1', port: await listener.listen('127.0.0.1', 0) })
       ok(gapMs < delayedAckMs / 2, `${gapMs} ms`)
@@ -28,7 +31,10 @@ describe('apiserver / http / listener', () => {
   })
   it('keeps a connection of HTTP/1.1 for 90 s, as Kubernetes does', async () => {
     const { ca, server } = await testCertificates()
-    const listener = new Listener({ certificate: server.certificate, privateKey: server.key, clientCa: ca }, { serve, upgrade: () => undefined })
+    const listener = new Listener(
+      { certificate: server.certificate, privateKey: server.key, clientCa: ca },
+      { serve, upgrade: () => undefined },
+    )
     try {
       equal(await keptFor({ host: '127.0.0.1', port: await listener.listen('127.0.0.1', 0) }), 'timeout=90')
     } finally {

@@ -13,8 +13,14 @@ function client(patience = Infinity) {
   const pieces: Uint8Array[] = []
   let isEnded = false
   return {
-    pieces, ended: () => isEnded,
-    sink: { write: (bytes: Uint8Array) => Promise.resolve(pieces.push(bytes) < patience), end: () => { isEnded = true } },
+    pieces,
+    ended: () => isEnded,
+    sink: {
+      write: (bytes: Uint8Array) => Promise.resolve(pieces.push(bytes) < patience),
+      end: () => {
+        isEnded = true
+      },
+    },
   }
 }
 
@@ -63,19 +69,44 @@ describe('apiserver / http / long answer', () => {
     try {
       const path = '/api/v1/namespaces/default/configmaps'
       const text = 'lorem ipsum '.repeat(10_000)
-      for (let at = 0; at < 12; at++) await fixture.transport().send({ method: 'POST', path, body: { metadata: { name: `long-${at}` }, data: { text } } })
-      const access = { ca: fixture.authority.certificate, cert: fixture.admin.certificate, key: fixture.admin.privateKey }
-      const http1 = (method: string, encoding: string): Promise<Buffer> => new Promise((resolve, reject) => {
-        request({ host: '127.0.0.1', port: fixture.server.port, path, method, ...access, headers: { 'accept-encoding': encoding }, agent: false }, (answer) => {
-          equal(answer.headers['content-encoding'], encoding === 'gzip' && method === 'GET' ? 'gzip' : undefined)
-          buffer(answer).then(resolve, reject)
-        }).on('error', reject).end()
-      })
+      for (let at = 0; at < 12; at++)
+        await fixture
+          .transport()
+          .send({ method: 'POST', path, body: { metadata: { name: `long-${at}` }, data: { text } } })
+      const access = {
+        ca: fixture.authority.certificate,
+        cert: fixture.admin.certificate,
+        key: fixture.admin.privateKey,
+      }
+      const http1 = (method: string, encoding: string): Promise<Buffer> =>
+        new Promise((resolve, reject) => {
+          request(
+            {
+              host: '127.0.0.1',
+              port: fixture.server.port,
+              path,
+              method,
+              ...access,
+              headers: { 'accept-encoding': encoding },
+              agent: false,
+            },
+            (answer) => {
+              equal(answer.headers['content-encoding'], encoding === 'gzip' && method === 'GET' ? 'gzip' : undefined)
+              buffer(answer).then(resolve, reject)
+            },
+          )
+            .on('error', reject)
+            .end()
+        })
       const session = connect(`https://127.0.0.1:${fixture.server.port}`, access)
-      const http2 = (encoding: string): Promise<Buffer> => buffer(session.request({ ':path': path, 'accept-encoding': encoding }))
+      const http2 = (encoding: string): Promise<Buffer> =>
+        buffer(session.request({ ':path': path, 'accept-encoding': encoding }))
       const plain = await http1('GET', 'identity')
       const list = JSON.parse(plain.toString())
-      deepEqual(list.items.map((item: { data: { text: string } }) => item.data.text === text), Array.from({ length: 12 }, () => true))
+      deepEqual(
+        list.items.map((item: { data: { text: string } }) => item.data.text === text),
+        Array.from({ length: 12 }, () => true),
+      )
       ok(gunzipSync(await http1('GET', 'gzip')).equals(plain))
       ok((await http2('identity')).equals(plain))
       ok(gunzipSync(await http2('gzip')).equals(plain))

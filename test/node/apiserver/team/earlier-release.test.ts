@@ -10,25 +10,36 @@ import { ApiFixture } from '../../../support/api-fixture.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const files = {
-  'shoal-authentication': { 'config.yaml': 'apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\nanonymous: {enabled: false}' },
+  'shoal-authentication': {
+    'config.yaml':
+      'apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\nanonymous: {enabled: false}',
+  },
   'shoal-audit': { 'policy.yaml': 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]' },
 }
 
 describe('apiserver / team / settings of an earlier release', () => {
   let fixture: ApiFixture
 
-  before(async () => { fixture = await ApiFixture.start() })
+  before(async () => {
+    fixture = await ApiFixture.start()
+  })
   after(() => fixture.stop())
 
   async function store(): Promise<void> {
-    const writes = Object.entries(files).map(([name, data]) => putJson(settingKey(name), { metadata: { name, namespace: 'kube-system' }, data }))
+    const writes = Object.entries(files).map(([name, data]) =>
+      putJson(settingKey(name), { metadata: { name, namespace: 'kube-system' }, data }),
+    )
     await fixture.agreed.commit({ conditions: [], writes })
   }
 
   async function raiseTo(level: number): Promise<void> {
     const { agreed } = fixture
     const clock = new ManualClock()
-    const levels = new FeatureLevels({ store: agreed.store, clock, logger: silentLogger, commit: agreed.commit.bind(agreed) }, 'one', level)
+    const levels = new FeatureLevels(
+      { store: agreed.store, clock, logger: silentLogger, commit: agreed.commit.bind(agreed) },
+      'one',
+      level,
+    )
     levels.loaded()
     clock.advance(600_000)
     await levels.tick(true)
@@ -43,7 +54,10 @@ describe('apiserver / team / settings of an earlier release', () => {
   }
 
   it('have no effect, and go when the level rises; later ones stay', async () => {
-    await fixture.agreed.commit({ conditions: [], writes: [putJson(peerKeyOf('one'), { peer: 'one' }), putJson(featureLevelKey, 6)] })
+    await fixture.agreed.commit({
+      conditions: [],
+      writes: [putJson(peerKeyOf('one'), { peer: 'one' }), putJson(featureLevelKey, 6)],
+    })
     fixture.release = releaseAt(6)
     await store()
     deepEqual(await effects(), [false, false])

@@ -12,12 +12,20 @@ describe('apiserver / team / open streams', () => {
     const clock = new ManualClock()
     const ended: string[] = []
     let hasQuorum = false
-    const streams = new OpenStreams({ clock, logger: silentLogger, hasQuorum: () => hasQuorum, authenticator: { lapse: () => Promise.resolve(undefined) } })
+    const streams = new OpenStreams({
+      clock,
+      logger: silentLogger,
+      hasQuorum: () => hasQuorum,
+      authenticator: { lapse: () => Promise.resolve(undefined) },
+    })
     const pass = async (ms: number): Promise<void> => {
       clock.advance(ms)
       await setImmediate()
     }
-    equal(streams.guard({ name: 'admin', groups: [] }, (why) => ended.push(why)), undefined)
+    equal(
+      streams.guard({ name: 'admin', groups: [] }, (why) => ended.push(why)),
+      undefined,
+    )
     equal(clock.pending, 0)
     streams.guard({ name: 'ann', groups: [], extra: { [kubeconfigFact]: ['1'] } }, (why) => ended.push(why))
     await pass(cutOffMostMs / 2)

@@ -6,12 +6,21 @@ import { ApiFixture } from '../../../support/api-fixture.ts'
 const maps = '/api/v1/namespaces/default/configmaps'
 const path = `${maps}/door`
 const key = '/registry/core/configmaps/default/door'
-const door = (state: string, metadata = {}) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'door', ...metadata }, data: { state } })
+const door = (state: string, metadata = {}) => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'door', ...metadata },
+  data: { state },
+})
 
 describe('apiserver / verbs / changing', () => {
   let fixture: ApiFixture
   const send = (method: string, to: string, body?: object, type = 'application/json') =>
-    fixture.http(method, to, body === undefined ? {} : { body: JSON.stringify(body), headers: { 'content-type': type } })
+    fixture.http(
+      method,
+      to,
+      body === undefined ? {} : { body: JSON.stringify(body), headers: { 'content-type': type } },
+    )
   const stored = (): string => Buffer.from(fixture.agreed.store.get(key)?.value ?? []).toString()
 
   /** Another peer has acknowledged this version of the object. This one learns of it when it next speaks with the others. */
@@ -19,7 +28,8 @@ describe('apiserver / verbs / changing', () => {
     const { agreed } = fixture
     const [commit, barrier] = [agreed.commit.bind(agreed), agreed.barrier.bind(agreed)]
     const write: Write = { kind: 'put', key, value: Buffer.from(text), terminating: false }
-    const catchUp = (): Promise<unknown> => Object.assign(agreed, { commit, barrier }).commit({ conditions: [], writes: [write] })
+    const catchUp = (): Promise<unknown> =>
+      Object.assign(agreed, { commit, barrier }).commit({ conditions: [], writes: [write] })
     agreed.commit = (transaction) => catchUp().then(() => commit(transaction))
     agreed.barrier = () => catchUp().then(barrier)
   }

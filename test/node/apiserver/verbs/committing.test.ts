@@ -5,13 +5,22 @@ import type { JsonObject } from '../../../../node/objects/json.ts'
 import { configMaps } from '../../../../node/resources/config-map.ts'
 
 const finalizers = (count: number): readonly string[] => Array.from({ length: count }, (_, at) => `a.b/${at}`)
-const object = (metadata: JsonObject, data: JsonObject = {}): JsonObject => ({ metadata: { name: 'x', ...metadata }, data })
+const object = (metadata: JsonObject, data: JsonObject = {}): JsonObject => ({
+  metadata: { name: 'x', ...metadata },
+  data,
+})
 
 describe('apiserver / verbs / committing', () => {
   it('refuses an object of too many values or bytes, and counts no owners of fields', () => {
     throws(() => completed(configMaps, object({ finalizers: finalizers(200_001) })), /limit is 200000 values/)
     throws(() => completed(configMaps, object({}, { a: 'x'.repeat(4_100_000) })), /limit is 4063232$/)
-    completed(configMaps, object({ finalizers: finalizers(150_000), managedFields: [{ fieldsV1: Object.fromEntries(finalizers(150_000).map((name) => [`v:${name}`, {}])) }] }))
+    completed(
+      configMaps,
+      object({
+        finalizers: finalizers(150_000),
+        managedFields: [{ fieldsV1: Object.fromEntries(finalizers(150_000).map((name) => [`v:${name}`, {}])) }],
+      }),
+    )
   })
 
   it('changes what was stored before there was a limit', () => {

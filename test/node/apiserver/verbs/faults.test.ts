@@ -16,9 +16,16 @@ const [valid, invalid] = ['wanted-name', 'Wanted_Name']
 const [apps, core] = ['/apis/apps/v1/namespaces/default', '/api/v1/namespaces/default']
 const selector = { matchLabels: { app: 'web' } }
 const podSpec = (subdomain: string): JsonObject => ({ subdomain, containers: [{ name: 'web', image: 'web:1' }] })
-const template = (subdomain: string): JsonObject => ({ metadata: { labels: selector.matchLabels }, spec: podSpec(subdomain) })
-const deployment = (subdomain: string, replicas = 1): JsonObject =>
-  ({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec: { replicas, selector, template: template(subdomain) } })
+const template = (subdomain: string): JsonObject => ({
+  metadata: { labels: selector.matchLabels },
+  spec: podSpec(subdomain),
+})
+const deployment = (subdomain: string, replicas = 1): JsonObject => ({
+  apiVersion: 'apps/v1',
+  kind: 'Deployment',
+  metadata: { name: 'web' },
+  spec: { replicas, selector, template: template(subdomain) },
+})
 
 describe('apiserver / verbs / faults', function () {
   this.timeout(60_000)
@@ -51,8 +58,15 @@ describe('apiserver / verbs / faults', function () {
   const path = `${apps}/deployments/web`
   const ways = {
     update: (body: JsonObject) => server.send({ method: 'PUT', path, body }),
-    patch: (body: JsonObject) => server.send({ method: 'PATCH', path, body, contentType: 'application/strategic-merge-patch+json' }),
-    apply: (body: JsonObject) => server.send({ method: 'PATCH', path: `${path}?fieldManager=one&force=true`, body, contentType: 'application/apply-patch+yaml' }),
+    patch: (body: JsonObject) =>
+      server.send({ method: 'PATCH', path, body, contentType: 'application/strategic-merge-patch+json' }),
+    apply: (body: JsonObject) =>
+      server.send({
+        method: 'PATCH',
+        path: `${path}?fieldManager=one&force=true`,
+        body,
+        contentType: 'application/apply-patch+yaml',
+      }),
   }
   for (const [way, send] of Object.entries(ways)) {
     it(`${way}: a stored fault is a warning, and a new one is refused`, async () => {
@@ -61,27 +75,44 @@ describe('apiserver / verbs / faults', function () {
       equal(code, 200)
       match(warnings.join(), /^spec\.template\.spec\.subdomain: Invalid value: "Wanted_Name".*kept as it was stored/)
       equal((await send(deployment('Other_Name'))).code, 422)
-      deepEqual(objectsIn((await send(deployment(invalid, -1))).body, 'details', 'causes').map(({ field }) => field), ['spec.replicas'])
+      deepEqual(
+        objectsIn((await send(deployment(invalid, -1))).body, 'details', 'causes').map(({ field }) => field),
+        ['spec.replicas'],
+      )
       equal((await server.send({ method: 'DELETE', path })).code, 200)
     })
   }
 
   /** Makes a Pod, and changes its text in the store. */
   async function storePod(spec: JsonObject, text: string, replacement: string): Promise<void> {
-    await server.must({ method: 'POST', path: `${core}/pods`, body: { metadata: { name: 'web', finalizers: ['example.com/hold'] }, spec } })
+    await server.must({
+      method: 'POST',
+      path: `${core}/pods`,
+      body: { metadata: { name: 'web', finalizers: ['example.com/hold'] }, spec },
+    })
     await rewriteStored('/registry/core/pods/default/web', text, replacement)
   }
 
   const patchPod = (body: JsonObject): Promise<Answer> =>
-    server.send({ method: 'PATCH', path: `${core}/pods/web`, body, contentType: 'application/strategic-merge-patch+json' })
+    server.send({
+      method: 'PATCH',
+      path: `${core}/pods/web`,
+      body,
+      contentType: 'application/strategic-merge-patch+json',
+    })
 
   it('a faulty Pod gets another image and loses its gates, but gets no new fault', async () => {
     await storePod({ ...podSpec(valid), schedulingGates: [{ name: 'wait' }] }, valid, invalid)
-    const { code, warnings } = await patchPod({ spec: { containers: [{ name: 'web', image: 'web:2' }], schedulingGates: null } })
+    const { code, warnings } = await patchPod({
+      spec: { containers: [{ name: 'web', image: 'web:2' }], schedulingGates: null },
+    })
     equal(code, 200)
     match(warnings.join(), /^spec\.subdomain: .*kept as it was stored/)
     const refused = await patchPod({ spec: { containers: [{ name: 'web', image: ' web:3' }] } })
-    deepEqual(objectsIn(refused.body, 'details', 'causes').map(({ field }) => field), ['spec.containers[0].image', 'spec.containers[0].image'])
+    deepEqual(
+      objectsIn(refused.body, 'details', 'causes').map(({ field }) => field),
+      ['spec.containers[0].image', 'spec.containers[0].image'],
+    )
   })
 
   it('a default that came later is no change of what is fixed', async () => {
@@ -94,7 +125,12 @@ describe('apiserver / verbs / faults', function () {
 
   it('undo brings a faulty object back, or sets one back to it, with a note; nobody else can make it', async () => {
     const stored = asNew(await storeInvalid('deployments', deployment(valid)))
-    const deps = { transport: fixture.transport(), clock: systemClock(), pathOf: () => `${apps}/deployments`, isThere: () => false }
+    const deps = {
+      transport: fixture.transport(),
+      clock: systemClock(),
+      pathOf: () => `${apps}/deployments`,
+      isThere: () => false,
+    }
     const nothing: UndoPlan = { returns: [], revisions: [], removals: [], conflicts: [], going: [], left: [] }
     const done: UndoStep[] = []
     await ways.update(deployment(valid))
@@ -103,7 +139,13 @@ describe('apiserver / verbs / faults', function () {
     await rejects(fixture.transport().send({ method: 'POST', path: `${apps}/deployments`, body: stored }), /subdomain/)
     await act({ ...nothing, returns: [{ object: stored, uid: 'gone' }] }, deps, done)
     const field = 'spec.template.spec.subdomain'
-    deepEqual(done.map(({ verb, error, note }) => [verb, error, note?.split(':')[0]]), [['change', undefined, field], ['create', undefined, field]])
+    deepEqual(
+      done.map(({ verb, error, note }) => [verb, error, note?.split(':')[0]]),
+      [
+        ['change', undefined, field],
+        ['create', undefined, field],
+      ],
+    )
     equal(stringIn(await server.must({ method: 'GET', path }), 'spec', 'template', 'spec', 'subdomain'), invalid)
   })
 
@@ -111,23 +153,35 @@ describe('apiserver / verbs / faults', function () {
     const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', controller: true }
     const uid = stringIn(await storeInvalid('deployments', deployment(valid)), 'metadata', 'uid')
     const body = { metadata: { name: 'own', ownerReferences: [{ ...owner, uid }] }, spec: podSpec(invalid) }
-    const pretender = new Server(fixture.kubeconfig(await fixture.user('system:kube-controller-manager', ['system:masters'])))
+    const pretender = new Server(
+      fixture.kubeconfig(await fixture.user('system:kube-controller-manager', ['system:masters'])),
+    )
     equal((await pretender.send({ method: 'POST', path: `${core}/pods`, body })).code, 422)
     pretender.close()
   })
 
   it('controllers still make Pods and claims of faulty templates', async () => {
-    const claim = { metadata: { name: 'data' }, spec: { storageClassName: valid, accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } } }
+    const claim = {
+      metadata: { name: 'data' },
+      spec: { storageClassName: valid, accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+    }
     const labels = { app: 'set' }
     const ofSet = withFields(template('fine'), { metadata: { labels } })
     await storeInvalid('deployments', deployment(valid))
-    await storeInvalid('statefulsets', { metadata: { name: 'web' }, spec: { selector: { matchLabels: labels }, template: ofSet, volumeClaimTemplates: [claim] } })
+    await storeInvalid('statefulsets', {
+      metadata: { name: 'web' },
+      spec: { selector: { matchLabels: labels }, template: ofSet, volumeClaimTemplates: [claim] },
+    })
     const controllers = await startControllers(fixture)
-    const all = async (resource: string): Promise<readonly JsonObject[]> => objectsIn(await server.must({ method: 'GET', path: `${core}/${resource}` }), 'items')
+    const all = async (resource: string): Promise<readonly JsonObject[]> =>
+      objectsIn(await server.must({ method: 'GET', path: `${core}/${resource}` }), 'items')
     try {
       await eventually('both Pods', async () => (await all('pods')).length === 2, 40_000)
       ok((await all('pods')).some((pod) => stringIn(pod, 'spec', 'subdomain') === invalid))
-      deepEqual((await all('persistentvolumeclaims')).map((one) => stringIn(one, 'spec', 'storageClassName')), [invalid])
+      deepEqual(
+        (await all('persistentvolumeclaims')).map((one) => stringIn(one, 'spec', 'storageClassName')),
+        [invalid],
+      )
     } finally {
       await controllers.stop()
     }

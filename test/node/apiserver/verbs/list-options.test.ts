@@ -18,18 +18,44 @@ describe('apiserver / list options', () => {
   it('selects by bytes what it selects of objects, also if labels and annotations look like fields', () => {
     const value = fc.constantFrom('', 'a', 'ab', 'b')
     const key = fc.constantFrom('name', 'nodeName', 'app', 'example.com/app')
-    const texts = fc.dictionary(key, fc.oneof(value, fc.constant('"nodeName":"a"'), fc.constant('ä\\"')), { noNullPrototype: true })
-    const pod = fc.record({ metadata: fc.record({ name: value, labels: texts, annotations: texts }), spec: fc.record({ nodeName: value }, { requiredKeys: [] }), status: fc.record({ phase: value }) })
-    const label = fc.tuple(key, fc.constantFrom('=', '!=', ' in ', ' notin '), value, value).map(([name, operator, one, other]) => (operator.includes('in') ? `${name}${operator}(${one || 'a'},${other || 'b'})` : `${name}${operator}${one}`))
-    const field = fc.tuple(fc.constantFrom('metadata.name', 'spec.nodeName', 'status.phase'), fc.constantFrom('=', '!='), value).map((parts) => parts.join(''))
-    fc.assert(fc.property(pod, fc.array(label, { maxLength: 2 }), fc.array(field, { maxLength: 2 }), (object, labels, fields) => {
-      const selection = selectionOf({ labelSelector: labels.join(), fieldSelector: fields.join() })
-      equal(storedSelector(selection, pods, storage)({ value: encodeObject(object), revision: 1 }), selects(selection, pods, object))
-    }), { seed: 21, numRuns: 2_000 })
+    const texts = fc.dictionary(key, fc.oneof(value, fc.constant('"nodeName":"a"'), fc.constant('ä\\"')), {
+      noNullPrototype: true,
+    })
+    const pod = fc.record({
+      metadata: fc.record({ name: value, labels: texts, annotations: texts }),
+      spec: fc.record({ nodeName: value }, { requiredKeys: [] }),
+      status: fc.record({ phase: value }),
+    })
+    const label = fc
+      .tuple(key, fc.constantFrom('=', '!=', ' in ', ' notin '), value, value)
+      .map(([name, operator, one, other]) =>
+        operator.includes('in') ? `${name}${operator}(${one || 'a'},${other || 'b'})` : `${name}${operator}${one}`,
+      )
+    const field = fc
+      .tuple(fc.constantFrom('metadata.name', 'spec.nodeName', 'status.phase'), fc.constantFrom('=', '!='), value)
+      .map((parts) => parts.join(''))
+    fc.assert(
+      fc.property(
+        pod,
+        fc.array(label, { maxLength: 2 }),
+        fc.array(field, { maxLength: 2 }),
+        (object, labels, fields) => {
+          const selection = selectionOf({ labelSelector: labels.join(), fieldSelector: fields.join() })
+          equal(
+            storedSelector(selection, pods, storage)({ value: encodeObject(object), revision: 1 }),
+            selects(selection, pods, object),
+          )
+        },
+      ),
+      { seed: 21, numRuns: 2_000 },
+    )
   })
 
   it('does not decode the Pods of other nodes, nor those with other labels or in another phase', () => {
-    const undecodable = { value: Buffer.from('{"metadata":{"labels":{"app":"web"}},"spec":{"nodeName":"ant"'), revision: 1 }
+    const undecodable = {
+      value: Buffer.from('{"metadata":{"labels":{"app":"web"}},"spec":{"nodeName":"ant"'),
+      revision: 1,
+    }
     equal(storedSelector(selectionOf({ fieldSelector: 'spec.nodeName=bee' }), pods, storage)(undecodable), false)
     equal(storedSelector(selectionOf({ labelSelector: 'app=shop' }), pods, storage)(undecodable), false)
     equal(storedSelector(selectionOf({ fieldSelector: 'status.phase=Pending' }), pods, storage)(undecodable), false)

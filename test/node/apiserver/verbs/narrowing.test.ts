@@ -20,15 +20,25 @@ describe('apiserver / narrowing', () => {
   afterEach(() => fixture.stop())
 
   const create = (name: string, nodeName?: string, labels = {}): Promise<unknown> =>
-    client.resource(pods).create({ metadata: { name, namespace: 'default', labels }, spec: { nodeName, containers: [{ name: 'c', image: 'i' }] } })
+    client.resource(pods).create({
+      metadata: { name, namespace: 'default', labels },
+      spec: { nodeName, containers: [{ name: 'c', image: 'i' }] },
+    })
   const remove = (name: string): Promise<unknown> =>
-    fixture.transport().send({ method: 'DELETE', path: `/api/v1/namespaces/default/pods/${name}`, query: { gracePeriodSeconds: '0' } })
+    fixture
+      .transport()
+      .send({ method: 'DELETE', path: `/api/v1/namespaces/default/pods/${name}`, query: { gracePeriodSeconds: '0' } })
 
-  async function listed(options: ListOptions, between?: () => Promise<unknown>): Promise<readonly (string | undefined)[]> {
+  async function listed(
+    options: ListOptions,
+    between?: () => Promise<unknown>,
+  ): Promise<readonly (string | undefined)[]> {
     const page = await client.resource(pods).list({ ...options, limit: 1 })
     const names = page.items.map(({ metadata }) => metadata.name)
     await between?.()
-    return page.continueToken === '' ? names : [...names, ...await listed({ ...options, continueToken: page.continueToken })]
+    return page.continueToken === ''
+      ? names
+      : [...names, ...(await listed({ ...options, continueToken: page.continueToken }))]
   }
 
   it('lists page by page what is selected, as it was at the first page', async () => {
@@ -64,7 +74,10 @@ describe('apiserver / narrowing', () => {
     const { items } = await maps.list({ namespace: 'default', labelSelector: 'kind', limit: 2_000 })
     order.push('listed')
     await deleted
-    deepEqual(items.map(({ metadata }) => metadata.name), names)
+    deepEqual(
+      items.map(({ metadata }) => metadata.name),
+      names,
+    )
     deepEqual(order, ['next turn', 'listed'])
   }).timeout(60_000)
 
@@ -72,20 +85,34 @@ describe('apiserver / narrowing', () => {
     const { resourceVersion } = await client.resource(pods).list()
     const seen = async (options: ListOptions, count: number): Promise<readonly string[]> => {
       const events: string[] = []
-      for await (const { type, object } of client.resource(pods).watch({ ...options, resourceVersion }, new AbortController().signal)) {
+      for await (const { type, object } of client
+        .resource(pods)
+        .watch({ ...options, resourceVersion }, new AbortController().signal)) {
         if (events.push(`${type} ${object.metadata.name}`) === count) break
       }
       return events
     }
     const watchAll = (): Promise<unknown> =>
-      Promise.all([seen({ fieldSelector: 'spec.nodeName=one' }, 3), seen({ fieldSelector: 'metadata.name=a' }, 4), seen({ labelSelector: 'app=web' }, 3)])
+      Promise.all([
+        seen({ fieldSelector: 'spec.nodeName=one' }, 3),
+        seen({ fieldSelector: 'metadata.name=a' }, 4),
+        seen({ labelSelector: 'app=web' }, 3),
+      ])
     const live = watchAll()
     await create('ab', 'two', { nodeName: 'one' })
     await create('a', undefined, { app: 'web' })
-    await fixture.transport().send({ method: 'POST', path: '/api/v1/namespaces/default/pods/a/binding', body: { metadata: { name: 'a' }, target: { name: 'one' } } })
+    await fixture.transport().send({
+      method: 'POST',
+      path: '/api/v1/namespaces/default/pods/a/binding',
+      body: { metadata: { name: 'a' }, target: { name: 'one' } },
+    })
     await client.resource(pods).patch('a', 'default', { metadata: { labels: { app: 'other' } } })
     await remove('a')
-    const expected = [['ADDED a', 'MODIFIED a', 'DELETED a'], ['ADDED a', 'MODIFIED a', 'MODIFIED a', 'DELETED a'], ['ADDED a', 'MODIFIED a', 'DELETED a']]
+    const expected = [
+      ['ADDED a', 'MODIFIED a', 'DELETED a'],
+      ['ADDED a', 'MODIFIED a', 'MODIFIED a', 'DELETED a'],
+      ['ADDED a', 'MODIFIED a', 'DELETED a'],
+    ]
     deepEqual([await live, await watchAll()], [expected, expected])
   })
 
@@ -93,10 +120,20 @@ describe('apiserver / narrowing', () => {
     const { storage } = fixture.server
     const selectionOf = (query: string) => readListOptions(new URLSearchParams(query), podKind).selection
     let woken = 0
-    const queries = (at: number): readonly string[] => [`fieldSelector=spec.nodeName=m${at}`, `fieldSelector=metadata.name=p${at}`, `labelSelector=app=a${at}`]
+    const queries = (at: number): readonly string[] => [
+      `fieldSelector=spec.nodeName=m${at}`,
+      `fieldSelector=metadata.name=p${at}`,
+      `labelSelector=app=a${at}`,
+    ]
     for (const query of Array.from({ length: 100 }, (_, at) => queries(at)).flat()) {
       const { prefix, only } = placeToWatch(storage, podKind, '', selectionOf(query))
-      storage.store.watch(prefix, storage.store.revision(), only).next().then(() => woken++, (error: unknown) => ok(String(error).includes('closed')))
+      storage.store
+        .watch(prefix, storage.store.revision(), only)
+        .next()
+        .then(
+          () => woken++,
+          (error: unknown) => ok(String(error).includes('closed')),
+        )
     }
     for (const at of [7, 8]) await create(`p${at}`, `m${at}`, { app: `a${at}` })
     equal(woken, 6)

@@ -18,7 +18,12 @@ data:
 describe('apiserver / patching', () => {
   async function apply(fieldValidation: FieldValidation): Promise<readonly string[]> {
     const call: Call = {
-      method: 'PATCH', path: '', query: new URLSearchParams(), user: { name: 'ann', groups: [] }, userAgent: 'test', signal: () => AbortSignal.timeout(1_000),
+      method: 'PATCH',
+      path: '',
+      query: new URLSearchParams(),
+      user: { name: 'ann', groups: [] },
+      userAgent: 'test',
+      signal: () => AbortSignal.timeout(1_000),
       body: { contentType: 'application/apply-patch+yaml', bytes: () => Promise.resolve(Buffer.from(yaml)) },
     }
     const options = { dryRun: false, fieldManager: 'ann', force: false, fieldValidation }
@@ -26,10 +31,16 @@ describe('apiserver / patching', () => {
     deepEqual(object.data, { 'app.example.com/colour': 'blue', size: '2' })
     return warnings
   }
-  const repeated = ['line 3: key "name" already set in map', 'line 7: key "size" already set in map', 'line 8: key "app.example.com/colour" already set in map']
+  const repeated = [
+    'line 3: key "name" already set in map',
+    'line 7: key "size" already set in map',
+    'line 8: key "app.example.com/colour" already set in map',
+  ]
 
   it('refuses keys that are there twice, if asked to be strict', async () => {
-    await rejects(apply('Strict'), { message: `error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${repeated.join('\n  ')}` })
+    await rejects(apply('Strict'), {
+      message: `error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${repeated.join('\n  ')}`,
+    })
   })
 
   it('warns of them otherwise, and is silent if asked to be', async () => {

@@ -5,21 +5,37 @@ import { ApiFixture } from '../../../support/api-fixture.ts'
 
 describe('apiserver / reading', () => {
   let fixture: ApiFixture
-  before(async () => { fixture = await ApiFixture.start() })
+  before(async () => {
+    fixture = await ApiFixture.start()
+  })
   after(() => fixture.stop())
 
   it('says of a version that no number can hold that it is too large, digit by digit', async () => {
-    const list = (resourceVersion: string): Promise<unknown> => fixture.transport().send({ method: 'GET', path: '/api/v1/namespaces', query: { resourceVersion } })
+    const list = (resourceVersion: string): Promise<unknown> =>
+      fixture.transport().send({ method: 'GET', path: '/api/v1/namespaces', query: { resourceVersion } })
     await Promise.all([
-      rejects(list('9007199254740993'), { code: 504, message: /^Timeout: Too large resource version: 9007199254740993, current: \d+$/ }),
-      rejects(list('18446744073709551616'), { code: 500, message: 'resourceVersion: Invalid value: "18446744073709551616": strconv.ParseUint: parsing "18446744073709551616": value out of range' }),
+      rejects(list('9007199254740993'), {
+        code: 504,
+        message: /^Timeout: Too large resource version: 9007199254740993, current: \d+$/,
+      }),
+      rejects(list('18446744073709551616'), {
+        code: 500,
+        message:
+          'resourceVersion: Invalid value: "18446744073709551616": strconv.ParseUint: parsing "18446744073709551616": value out of range',
+      }),
     ])
     equal(readVersion('17'), 17)
   })
 
   it('says the same at the end of a watch from there, in which nothing can come', async () => {
-    const { text } = await fixture.http('GET', '/api/v1/namespaces?watch=true&timeoutSeconds=1&resourceVersion=9007199254740993')
+    const { text } = await fixture.http(
+      'GET',
+      '/api/v1/namespaces?watch=true&timeoutSeconds=1&resourceVersion=9007199254740993',
+    )
     const { type, object } = JSON.parse(text)
-    deepEqual([type, object.code, object.message.replace(/\d+$/, '')], ['ERROR', 504, 'Timeout: Too large resource version: 9007199254740993, current: '])
+    deepEqual(
+      [type, object.code, object.message.replace(/\d+$/, '')],
+      ['ERROR', 504, 'Timeout: Too large resource version: 9007199254740993, current: '],
+    )
   })
 })

@@ -21,8 +21,22 @@ async function world() {
   const client = new AbortController()
   const query = new URLSearchParams(`resourceVersion=0&allowWatchBookmarks=true&timeoutSeconds=${lifeMs / 1_000}`)
   const body = { contentType: '', bytes: () => Promise.resolve(new Uint8Array()) }
-  const call = { method: 'GET', path: '', query, user: administrator, userAgent: '', body, signal: () => client.signal, isInProcess: true }
-  const answer = watchObjects(restOver(new Storage({ store: agreed.store, agreed, clock }), clock), call, configMaps, 'a')
+  const call = {
+    method: 'GET',
+    path: '',
+    query,
+    user: administrator,
+    userAgent: '',
+    body,
+    signal: () => client.signal,
+    isInProcess: true,
+  }
+  const answer = watchObjects(
+    restOver(new Storage({ store: agreed.store, agreed, clock }), clock),
+    call,
+    configMaps,
+    'a',
+  )
   const frames = required(answer.kind === 'watch' ? answer.frames : undefined, 'a watch')
   const seen = { wakes: 0 }
   /** All that there is, and then it waits. */
@@ -37,7 +51,12 @@ async function world() {
   drain()
   seen.wakes = 0
   const change = (namespace: string, count = 1): void => {
-    const write = { kind: 'put', key: `/registry/core/configmaps/${namespace}/b`, value: Buffer.from('{}'), terminating: false } as const
+    const write = {
+      kind: 'put',
+      key: `/registry/core/configmaps/${namespace}/b`,
+      value: Buffer.from('{}'),
+      terminating: false,
+    } as const
     void agreed.commit({ conditions: [], writes: Array.from({ length: count }, () => write) })
   }
   return { clock, client, seen, drain, change }

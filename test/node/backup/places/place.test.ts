@@ -43,7 +43,13 @@ describe('backup / places', () => {
         await place.save('b-1', chunks('first'))
         await place.save('c-1', chunks('other'))
         equal((await buffer(await place.open('b-2'))).toString(), 'second')
-        deepEqual((await place.list('b-')).map(({ name, sizeBytes }) => [name, sizeBytes]), [['b-1', 5], ['b-2', 6]])
+        deepEqual(
+          (await place.list('b-')).map(({ name, sizeBytes }) => [name, sizeBytes]),
+          [
+            ['b-1', 5],
+            ['b-2', 6],
+          ],
+        )
         equal((await place.list('')).length, 3)
       })
 
@@ -51,7 +57,10 @@ describe('backup / places', () => {
         const place = await open()
         await place.save('kept', chunks('good'))
         const broken = new RangeError('gone')
-        await rejects(place.save('kept', chunks('bad', broken)), (error: Error) => error === broken || error.cause === broken)
+        await rejects(
+          place.save('kept', chunks('bad', broken)),
+          (error: Error) => error === broken || error.cause === broken,
+        )
         equal((await buffer(await place.open('kept'))).toString(), 'good')
         deepEqual((await place.list('kept')).length, 1)
         await place.remove('kept')
@@ -61,8 +70,14 @@ describe('backup / places', () => {
         const place = await open()
         deepEqual([await place.listBelow('in'), await place.folders('in'), await place.list('in/a/')], [[], [], []])
         for (const name of ['in/a/1', 'in/a/deep/2', 'in/b/3']) await place.save(name, chunks('abcdef'))
-        deepEqual((await place.listBelow('in/a')).map(({ name }) => name), ['in/a/1', 'in/a/deep/2'])
-        deepEqual([await place.folders('in'), (await place.list('in/a/')).map(({ name }) => name)], [['a', 'b'], ['in/a/1']])
+        deepEqual(
+          (await place.listBelow('in/a')).map(({ name }) => name),
+          ['in/a/1', 'in/a/deep/2'],
+        )
+        deepEqual(
+          [await place.folders('in'), (await place.list('in/a/')).map(({ name }) => name)],
+          [['a', 'b'], ['in/a/1']],
+        )
         equal((await buffer(await place.open('in/b/3', { start: 2, end: 3 }))).toString(), 'cd')
         await place.removeBelow('in/a')
         await place.remove('in/a/1')
@@ -70,7 +85,10 @@ describe('backup / places', () => {
       })
 
       it('says what is not there', async () => {
-        await rejects(open().then((place) => place.open('nothing')), (error) => placeFailed.is(error) && /no such/.test(error.message))
+        await rejects(
+          open().then((place) => place.open('nothing')),
+          (error) => placeFailed.is(error) && /no such/.test(error.message),
+        )
       })
     })
   }
@@ -79,7 +97,10 @@ describe('backup / places', () => {
     const place = await openPlace(folder, {})
     await place.save('mine', chunks('x'))
     equal(statSync(join(folder, 'mine')).mode & 0o777, 0o600)
-    deepEqual(readdirSync(folder).filter((name) => name.includes('unfinished')), [])
+    deepEqual(
+      readdirSync(folder).filter((name) => name.includes('unfinished')),
+      [],
+    )
   })
 
   it('a folder is rid of what a killed process left behind a day ago', async () => {
@@ -94,12 +115,18 @@ describe('backup / places', () => {
   it('a full disk is called that', async () => {
     const place = await openPlace(folder, {})
     const full = Object.assign(new RangeError('ENOSPC: no space left on device, write'), { code: 'ENOSPC' })
-    await rejects(place.save('x', chunks('x', full)), (error) => placeFailed.is(error) && /the disk is full/.test(error.message))
+    await rejects(
+      place.save('x', chunks('x', full)),
+      (error) => placeFailed.is(error) && /the disk is full/.test(error.message),
+    )
   })
 
   it('a folder that is not there is not made: a share may not be mounted', async () => {
     const place = await openPlace(join(folder, 'missing'), {})
-    await rejects(place.save('x', chunks('x')), (error) => placeFailed.is(error) && /there is no such file or folder/.test(error.message))
+    await rejects(
+      place.save('x', chunks('x')),
+      (error) => placeFailed.is(error) && /there is no such file or folder/.test(error.message),
+    )
     await rejects(place.save('volumes/x', chunks('x')), placeFailed.is)
     await rejects(place.listBelow('volumes'), placeFailed.is)
   })
@@ -111,7 +138,10 @@ describe('backup / places', () => {
       yield Buffer.from('better')
       writeFileSync(join(folder, readdirSync(folder).find((name) => name.endsWith('.unfinished')) ?? ''), 'bitter')
     }
-    await rejects(place.save('kept', damaged()), (error) => placeFailed.is(error) && /other bytes are read back/.test(error.message))
+    await rejects(
+      place.save('kept', damaged()),
+      (error) => placeFailed.is(error) && /other bytes are read back/.test(error.message),
+    )
     equal((await buffer(await place.open('kept'))).toString(), 'good')
   })
 
@@ -129,8 +159,14 @@ describe('backup / places', () => {
     server.busy = 1
     equal(await place.save('later', chunks('x')), 1)
     const stranger = await openPlace('s3://backups', { ...server.environment, AWS_SECRET_ACCESS_KEY: 'wrong' })
-    await rejects(stranger.save('x', chunks('x')), (error) => placeFailed.is(error) && /the keys do not open it/.test(error.message))
-    await rejects((await openPlace('s3://others', server.environment)).list(''), (error) => placeFailed.is(error) && /no such bucket/.test(error.message))
+    await rejects(
+      stranger.save('x', chunks('x')),
+      (error) => placeFailed.is(error) && /the keys do not open it/.test(error.message),
+    )
+    await rejects(
+      (await openPlace('s3://others', server.environment)).list(''),
+      (error) => placeFailed.is(error) && /no such bucket/.test(error.message),
+    )
   })
 
   it('a busy bucket is not asked again before its Retry-After', async () => {
@@ -138,22 +174,31 @@ describe('backup / places', () => {
     server.busy = 1
     server.retryAfterSeconds = 2
     const startMs = performance.now()
-    await place.list('').finally(() => { server.retryAfterSeconds = 0 })
+    await place.list('').finally(() => {
+      server.retryAfterSeconds = 0
+    })
     equal(performance.now() - startMs > 1_900, true)
   })
 
   it('reads keys from a file of profiles, too', async () => {
     const file = join(folder, 'credentials')
-    writeFileSync(file, '[other]\naws_access_key_id = NO\n[home]\naws_access_key_id = TESTKEY\naws_secret_access_key=test-secret\n')
+    writeFileSync(
+      file,
+      '[other]\naws_access_key_id = NO\n[home]\naws_access_key_id = TESTKEY\naws_secret_access_key=test-secret\n',
+    )
     const address = `s3://backups?endpoint=${server.endpoint}&region=eu-1`
     const place = await openPlace(address, { AWS_SHARED_CREDENTIALS_FILE: file, AWS_PROFILE: 'home' })
     equal(await place.save('by-profile', chunks('x')), 1)
-    await rejects(openPlace(address, { AWS_SHARED_CREDENTIALS_FILE: file }), (error) => noBucketAccess.is(error) && /no keys for the profile default/.test(error.message))
+    await rejects(
+      openPlace(address, { AWS_SHARED_CREDENTIALS_FILE: file }),
+      (error) => noBucketAccess.is(error) && /no keys for the profile default/.test(error.message),
+    )
     await rejects(openPlace(address, { HOME: join(folder, 'nobody') }), noBucketAccess.is)
   })
 
   it('refuses what is no place', async () => {
-    for (const address of ['backups', './backups', 's3://', 's3://a?key=1', 's3://a?endpoint=ftp://b']) await rejects(openPlace(address, server.environment), badPlace.is, address)
+    for (const address of ['backups', './backups', 's3://', 's3://a?key=1', 's3://a?endpoint=ftp://b'])
+      await rejects(openPlace(address, server.environment), badPlace.is, address)
     match(badPlace.make({ address: 'x', expected: 'y' }).remedy, /s3:/)
   })
 

@@ -26,9 +26,16 @@ describe('backup / places / thinning', () => {
   })
 
   it('leaves the marks of other clusters, and of a backup that is just being written', () => {
-    const marks = [of(1), of(2), of(8.5), of(8.9), of(9), of(1, 'other')].map((backup) => ({ backup, repository, snapshot: 'aa' }))
+    const marks = [of(1), of(2), of(8.5), of(8.9), of(9), of(1, 'other')].map((backup) => ({
+      backup,
+      repository,
+      snapshot: 'aa',
+    }))
     const stale = staleMarks(marks, [of(2), of(8.5), of(9)], [of(8.5)], { cluster: 'c1', count: 2, newest: of(9) })
-    deepEqual(stale.map(({ backup }) => backup), [of(1), of(8.5)])
+    deepEqual(
+      stale.map(({ backup }) => backup),
+      [of(1), of(8.5)],
+    )
   })
 
   it('holds a snapshot and its repository as long as a backup names it', async () => {
@@ -36,7 +43,7 @@ describe('backup / places / thinning', () => {
     try {
       const place = await openPlace(folder, {})
       const files = placeFiles(place)
-      const snapshots = ['a', 'b', 'c'].map((digit) => ({ kind: 'snapshots', name: digit.repeat(64) } as const))
+      const snapshots = ['a', 'b', 'c'].map((digit) => ({ kind: 'snapshots', name: digit.repeat(64) }) as const)
       for (const [day, file] of snapshots.entries()) {
         await files.save(repository, file, bytesOf('x'), 1)
         await saveMark(place, { backup: of(day), repository, snapshot: file.name.slice(0, 12) })

@@ -27,17 +27,34 @@ class Site {
   }
 
   get parts(): RestoringParts & Parameters<typeof takeBackup>[0] {
-    const keys = { dataKey: () => this.#dataKey, dataKeys: () => ({ key: this.#dataKey, earlier: undefined, generation: 0 }) }
+    const keys = {
+      dataKey: () => this.#dataKey,
+      dataKeys: () => ({ key: this.#dataKey, earlier: undefined, generation: 0 }),
+    }
     const peer = { identity: { file: { cluster: this.#cluster } }, keys, agreed: this.api.agreed, peers: () => [] }
-    return { store: this.api.agreed.store, peer, client: createClient(this.api.transport()), clock: systemClock() } as unknown as RestoringParts & Parameters<typeof takeBackup>[0]
+    return {
+      store: this.api.agreed.store,
+      peer,
+      client: createClient(this.api.transport()),
+      clock: systemClock(),
+    } as unknown as RestoringParts & Parameters<typeof takeBackup>[0]
   }
 
   async save(sealed = false): Promise<Buffer> {
-    return buffer(Readable.from((await takeBackup(this.parts, sealed ? { passphrase, withKeys: false } : undefined)).content))
+    return buffer(
+      Readable.from((await takeBackup(this.parts, sealed ? { passphrase, withKeys: false } : undefined)).content),
+    )
   }
 
   restore(file: Buffer, wish: Partial<RestoreWish> = {}): Promise<RestoreReport> {
-    return restoreBackup(this.parts, Readable.from([file]), { isTrial: false, mayChange: false, withoutSecrets: false, takesKeys: false, passphrase, ...wish })
+    return restoreBackup(this.parts, Readable.from([file]), {
+      isTrial: false,
+      mayChange: false,
+      withoutSecrets: false,
+      takesKeys: false,
+      passphrase,
+      ...wish,
+    })
   }
 
   send(method: 'GET' | 'POST' | 'DELETE' | 'PUT', path: string, body?: JsonObject): Promise<JsonObject> {
@@ -64,15 +81,45 @@ describe('backup / state / restoring', function () {
     await old.send('POST', `${shop}/serviceaccounts`, { metadata: { name: 'default' } })
     await old.send('POST', `${shop}/configmaps`, { metadata: { name: 'settings' }, data: { colour: 'blue' } })
     await old.send('POST', `${shop}/secrets`, { metadata: { name: 'door' }, stringData: { word: 'sesame' } })
-    await old.send('POST', `${shop}/services`, { metadata: { name: 'web' }, spec: { type: 'NodePort', selector: { app: 'web' }, ports: [{ port: 80 }] } })
-    const deployment = await old.send('POST', `${apps}/deployments`, { metadata: { name: 'web', labels: { app: 'web' } }, spec: { replicas: 1, selector: { matchLabels: { app: 'web' } }, template } })
-    const owner = (kind: string, of: JsonObject) => ({ apiVersion: 'apps/v1', kind, name: stringIn(of, 'metadata', 'name'), uid: stringIn(of, 'metadata', 'uid'), controller: true })
-    const set = await old.send('POST', `${apps}/replicasets`, { metadata: { name: 'web-1', labels: { app: 'web' }, ownerReferences: [owner('Deployment', deployment)] }, spec: { replicas: 1, selector: { matchLabels: { app: 'web' } }, template } })
-    await old.send('POST', `${shop}/pods`, { metadata: { name: 'web-1-x', ownerReferences: [owner('ReplicaSet', set)] }, spec: { containers: [container] } })
+    await old.send('POST', `${shop}/services`, {
+      metadata: { name: 'web' },
+      spec: { type: 'NodePort', selector: { app: 'web' }, ports: [{ port: 80 }] },
+    })
+    const deployment = await old.send('POST', `${apps}/deployments`, {
+      metadata: { name: 'web', labels: { app: 'web' } },
+      spec: { replicas: 1, selector: { matchLabels: { app: 'web' } }, template },
+    })
+    const owner = (kind: string, of: JsonObject) => ({
+      apiVersion: 'apps/v1',
+      kind,
+      name: stringIn(of, 'metadata', 'name'),
+      uid: stringIn(of, 'metadata', 'uid'),
+      controller: true,
+    })
+    const set = await old.send('POST', `${apps}/replicasets`, {
+      metadata: { name: 'web-1', labels: { app: 'web' }, ownerReferences: [owner('Deployment', deployment)] },
+      spec: { replicas: 1, selector: { matchLabels: { app: 'web' } }, template },
+    })
+    await old.send('POST', `${shop}/pods`, {
+      metadata: { name: 'web-1-x', ownerReferences: [owner('ReplicaSet', set)] },
+      spec: { containers: [container] },
+    })
     await old.send('POST', `${shop}/pods`, { metadata: { name: 'bare' }, spec: { containers: [container] } })
     await old.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
       metadata: { name: 'toys.example.com' },
-      spec: { group: 'example.com', scope: 'Namespaced', names: { kind: 'Toy', plural: 'toys' }, versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } } }] },
+      spec: {
+        group: 'example.com',
+        scope: 'Namespaced',
+        names: { kind: 'Toy', plural: 'toys' },
+        versions: [
+          {
+            name: 'v1',
+            served: true,
+            storage: true,
+            schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+          },
+        ],
+      },
     })
     await old.send('POST', '/api/v1/nodes', { metadata: { name: 'machine' } })
   })
@@ -85,11 +132,23 @@ describe('backup / state / restoring', function () {
   it('makes a new cluster of the old one: same uids, same addresses, Pods anew', async () => {
     const report = await fresh.restore(await old.save(true))
     deepEqual([report.isOther, report.asks, report.failed, report.counts.changed], [true, false, [], 0])
-    for (const path of [`${apps}/deployments/web`, `${apps}/replicasets/web-1`, `${shop}/services/web`, `${shop}/configmaps/settings`]) {
+    for (const path of [
+      `${apps}/deployments/web`,
+      `${apps}/replicasets/web-1`,
+      `${shop}/services/web`,
+      `${shop}/configmaps/settings`,
+    ]) {
       const [before, now] = [await old.find(path), await fresh.find(path)]
-      deepEqual([objectIn(now, 'spec'), valueIn(now, 'metadata', 'uid')], [objectIn(before, 'spec'), valueIn(before, 'metadata', 'uid')], path)
+      deepEqual(
+        [objectIn(now, 'spec'), valueIn(now, 'metadata', 'uid')],
+        [objectIn(before, 'spec'), valueIn(before, 'metadata', 'uid')],
+        path,
+      )
     }
-    equal(Buffer.from(stringIn(await fresh.find(`${shop}/secrets/door`), 'data', 'word'), 'base64').toString(), 'sesame')
+    equal(
+      Buffer.from(stringIn(await fresh.find(`${shop}/secrets/door`), 'data', 'word'), 'base64').toString(),
+      'sesame',
+    )
     equal(await fresh.find(`${shop}/pods/web-1-x`), undefined)
     const [before, bare] = [await old.find(`${shop}/pods/bare`), await fresh.find(`${shop}/pods/bare`)]
     ok(stringIn(bare, 'metadata', 'uid') !== stringIn(before, 'metadata', 'uid'))
@@ -97,7 +156,13 @@ describe('backup / state / restoring', function () {
     ok(await fresh.find('/apis/apiextensions.k8s.io/v1/customresourcedefinitions/toys.example.com'))
     // A node port that a restored Service has is taken.
     const port = valueIn(objectIn(await fresh.find(`${shop}/services/web`), 'spec'), 'ports')
-    await rejects(fresh.send('POST', `${shop}/services`, { metadata: { name: 'other' }, spec: { type: 'NodePort', ports: port as JsonObject[] } }), /allocated/)
+    await rejects(
+      fresh.send('POST', `${shop}/services`, {
+        metadata: { name: 'other' },
+        spec: { type: 'NodePort', ports: port as JsonObject[] },
+      }),
+      /allocated/,
+    )
   })
 
   it('again it changes nothing', async () => {
@@ -129,15 +194,28 @@ describe('backup / state / restoring', function () {
   it('restores a part: a namespace, or what has labels', async () => {
     const file = await old.save()
     const selected = await fresh.restore(file, { selector: 'app=web' })
-    deepEqual(selected.lines, ['+ core/namespaces shop', '+ apps/deployments shop/web', '+ apps/replicasets shop/web-1'])
-    deepEqual((await fresh.restore(file, { namespace: 'shop' })).lines, ['+ core/secrets shop/door', '+ core/configmaps shop/settings', '+ core/serviceaccounts shop/default', '+ core/services shop/web', '+ core/pods shop/bare'])
+    deepEqual(selected.lines, [
+      '+ core/namespaces shop',
+      '+ apps/deployments shop/web',
+      '+ apps/replicasets shop/web-1',
+    ])
+    deepEqual((await fresh.restore(file, { namespace: 'shop' })).lines, [
+      '+ core/secrets shop/door',
+      '+ core/configmaps shop/settings',
+      '+ core/serviceaccounts shop/default',
+      '+ core/services shop/web',
+      '+ core/pods shop/bare',
+    ])
     await rejects(fresh.restore(file, { selector: 'a==b==c' }), badSelector.is)
   })
 
   it('a Service whose address others have gets another one', async () => {
     const file = await old.save()
     const { clusterIP } = objectIn(await old.find(`${shop}/services/web`), 'spec')
-    await fresh.send('POST', '/api/v1/namespaces/default/services', { metadata: { name: 'first' }, spec: { clusterIP, ports: [{ port: 80 }] } })
+    await fresh.send('POST', '/api/v1/namespaces/default/services', {
+      metadata: { name: 'first' },
+      spec: { clusterIP, ports: [{ port: 80 }] },
+    })
     const { notes } = await fresh.restore(file)
     match(notes.join(), /core\/services shop\/web gets another address or port/)
     ok(stringIn(await fresh.find(`${shop}/services/web`), 'spec', 'clusterIP') !== clusterIP)
@@ -146,7 +224,10 @@ describe('backup / state / restoring', function () {
   it('Secrets that are not sealed open only where their key is', async () => {
     const stranger = new Site(fresh.api, 'new', Buffer.alloc(32, 8))
     const file = await old.save()
-    await rejects(stranger.restore(file), (error) => secretsClosed.is(error) && /such as shop\/door/.test(error.message))
+    await rejects(
+      stranger.restore(file),
+      (error) => secretsClosed.is(error) && /such as shop\/door/.test(error.message),
+    )
     equal(await stranger.find(shop), undefined)
     const { notes } = await stranger.restore(file, { withoutSecrets: true })
     match(notes.join(), /1 Secrets stay away/)
@@ -177,12 +258,14 @@ describe('backup / state / restoring into other ranges', function () {
   const wish = { isTrial: false, mayChange: false, withoutSecrets: false, takesKeys: false }
   let file: Buffer
   let site: Site
-  const restore = (ranges: ObjectRanges): Promise<RestoreReport> => restoreBackup({ ...site.parts, ranges }, Readable.from([file]), wish)
+  const restore = (ranges: ObjectRanges): Promise<RestoreReport> =>
+    restoreBackup({ ...site.parts, ranges }, Readable.from([file]), wish)
   const specOf = async (name: string): Promise<JsonObject> => objectIn(await site.find(`${services}/${name}`), 'spec')
   const nodePortOf = (spec: JsonObject): number => numberIn(objectsIn(spec, 'ports')[0], 'nodePort') ?? 0
   before(async () => {
     const old = new Site(await ApiFixture.start(), 'old')
-    const make = (name: string, spec: JsonObject): Promise<JsonObject> => old.send('POST', services, { metadata: { name }, spec: { ports: [{ port: 80 }], ...spec } })
+    const make = (name: string, spec: JsonObject): Promise<JsonObject> =>
+      old.send('POST', services, { metadata: { name }, spec: { ports: [{ port: 80 }], ...spec } })
     await make('dual', { clusterIP: 'fd00:10:96::5', ipFamilyPolicy: 'RequireDualStack' })
     await make('headless', { clusterIP: 'None' })
     await make('local', { type: 'LoadBalancer', externalTrafficPolicy: 'Local', clusterIP: '10.96.0.77' })
@@ -197,10 +280,17 @@ describe('backup / state / restoring into other ranges', function () {
     site = new Site(await ApiFixture.withRanges(ranges), 'new')
     const report = await restore(ranges)
     deepEqual([report.failed, report.notes.length], [[], names.length + 2])
-    match(report.notes.join('\n'), /default\/local had address 10\.96\.0\.77, node port 3\d+, node port 3\d+ outside the ranges/)
+    match(
+      report.notes.join('\n'),
+      /default\/local had address 10\.96\.0\.77, node port 3\d+, node port 3\d+ outside the ranges/,
+    )
     const specs = await Promise.all([...names, 'local'].map(specOf))
-    const addresses = specs.map((spec) => stringIn(spec, 'clusterIP')).filter((address) => address.startsWith('172.20.0.'))
-    const ports = [...specs.map(nodePortOf), numberIn(specs.at(-1), 'healthCheckNodePort') ?? 0].filter((port) => port >= 20_000 && port <= 20_049)
+    const addresses = specs
+      .map((spec) => stringIn(spec, 'clusterIP'))
+      .filter((address) => address.startsWith('172.20.0.'))
+    const ports = [...specs.map(nodePortOf), numberIn(specs.at(-1), 'healthCheckNodePort') ?? 0].filter(
+      (port) => port >= 20_000 && port <= 20_049,
+    )
     deepEqual([new Set(addresses).size, new Set(ports).size], [41, 42])
     match(stringsIn(await specOf('dual'), 'clusterIPs').join(), /^fd00:10:96::5,172\.20\.0\.\d+$/)
     equal(stringIn(await specOf('headless'), 'clusterIP'), 'None')
@@ -212,7 +302,10 @@ describe('backup / state / restoring into other ranges', function () {
     const ranges = { pods: '10.32.0.0/16', services: '10.96.0.0/16', nodePorts: { first: 20_000, last: 20_039 } }
     site = new Site(await ApiFixture.withRanges(ranges), 'new')
     const { failed } = await restore(ranges)
-    deepEqual(failed.map((line) => line.replace(/^.*: /, '')), Array.from({ length: 2 }, () => 'no value is left in the range 20000-20039'))
+    deepEqual(
+      failed.map((line) => line.replace(/^.*: /, '')),
+      Array.from({ length: 2 }, () => 'no value is left in the range 20000-20039'),
+    )
     equal(stringIn(await specOf('local'), 'clusterIP'), '10.96.0.77')
   })
 
@@ -220,7 +313,10 @@ describe('backup / state / restoring into other ranges', function () {
     const site = new Site(await ApiFixture.start(), 'one')
     const [pods, key] = ['/api/v1/namespaces/default/pods', '/registry/core/pods/default/early']
     try {
-      await site.send('POST', pods, { metadata: { name: 'early' }, spec: { subdomain: 'wanted-name', containers: [container] } })
+      await site.send('POST', pods, {
+        metadata: { name: 'early' },
+        spec: { subdomain: 'wanted-name', containers: [container] },
+      })
       const stored = Buffer.from(site.api.agreed.store.get(key)?.value ?? []).toString()
       const value = Buffer.from(stored.replace('wanted-name', 'Wanted_Name'))
       await site.api.agreed.commit({ conditions: [], writes: [{ kind: 'put', key, value, terminating: false }] })

@@ -12,26 +12,51 @@ import { SingleAgreed } from '../../../support/single-agreed.ts'
 
 const passphrase = 'four words that nobody says'
 const dataKey = Buffer.alloc(32, 7)
-const put = (key: string, text: string) => ({ conditions: [], writes: [{ kind: 'put' as const, key, value: Buffer.from(JSON.stringify({ metadata: {}, text })), terminating: false }] })
+const put = (key: string, text: string) => ({
+  conditions: [],
+  writes: [
+    { kind: 'put' as const, key, value: Buffer.from(JSON.stringify({ metadata: {}, text })), terminating: false },
+  ],
+})
 
 describe('backup / state / taking', () => {
   const make = (isVoter = true) => {
     const single = new SingleAgreed(systemClock())
     const keys = {
-      dataKeys: () => ({ key: dataKey, earlier: undefined, generation: 0 }), authority: () => (isVoter ? { certificate: 'C', privateKey: 'K' } : undefined), signers: () => ['p1'],
-      tokenVerifiers: () => [{ keyId: 'id', publicKey: 'PUB' }], tokenPrivateKey: () => 'PRIV',
+      dataKeys: () => ({ key: dataKey, earlier: undefined, generation: 0 }),
+      authority: () => (isVoter ? { certificate: 'C', privateKey: 'K' } : undefined),
+      signers: () => ['p1'],
+      tokenVerifiers: () => [{ keyId: 'id', publicKey: 'PUB' }],
+      tokenPrivateKey: () => 'PRIV',
     }
-    const peer = { identity: { file: { cluster: 'c-1' } }, keys, peers: () => [{ peer: 'p1', name: 'alpha' }, { peer: 'p2', name: 'beta' }] }
-    return { single, agreed: concealing(single, () => dataKey), parts: { store: single.store, clock: systemClock(), peer } as unknown as TakingParts }
+    const peer = {
+      identity: { file: { cluster: 'c-1' } },
+      keys,
+      peers: () => [
+        { peer: 'p1', name: 'alpha' },
+        { peer: 'p2', name: 'beta' },
+      ],
+    }
+    return {
+      single,
+      agreed: concealing(single, () => dataKey),
+      parts: { store: single.store, clock: systemClock(), peer } as unknown as TakingParts,
+    }
   }
-  const take = async (parts: TakingParts, sealed?: Sealed): Promise<Backup> => readBackup(Readable.from((await takeBackup(parts, sealed)).content), sealed?.passphrase)
+  const take = async (parts: TakingParts, sealed?: Sealed): Promise<Backup> =>
+    readBackup(Readable.from((await takeBackup(parts, sealed)).content), sealed?.passphrase)
 
   it('shows one revision, while others write, and without a majority', async () => {
     const { single, agreed, parts } = make()
-    for (let at = 0; at < 2_500; at++) await agreed.commit(put(`/registry/core/configmaps/default/o-${at}`, 'before'), 1_000)
-    await single.commit({ conditions: [], writes: [{ kind: 'put', key: '/shoal/inner', value: Buffer.from('{}'), terminating: false }] })
+    for (let at = 0; at < 2_500; at++)
+      await agreed.commit(put(`/registry/core/configmaps/default/o-${at}`, 'before'), 1_000)
+    await single.commit({
+      conditions: [],
+      writes: [{ kind: 'put', key: '/shoal/inner', value: Buffer.from('{}'), terminating: false }],
+    })
     const taking = takeBackup(parts)
-    for (let at = 0; at < 2_600; at++) await agreed.commit(put(`/registry/core/configmaps/default/o-${at}`, 'after'), 1_000)
+    for (let at = 0; at < 2_600; at++)
+      await agreed.commit(put(`/registry/core/configmaps/default/o-${at}`, 'after'), 1_000)
     single.hasMajority = false
     const { head, entries } = await readBackup(Readable.from((await taking).content), undefined)
     deepEqual([head.cluster, head.revision, head.objects, entries.length], ['c-1', 2_500, 2_500, 2_500])
@@ -44,14 +69,24 @@ describe('backup / state / taking', () => {
     await agreed.commit(put('/registry/core/secrets/default/door', 'sesame'), 1_000)
     const [stored] = (await take(parts)).entries
     deepEqual([stored?.object, Buffer.from(stored?.encrypted ?? 'sesame').includes('sesame')], [undefined, false])
-    const { entries: [open], keys } = await take(parts, { passphrase, withKeys: false })
+    const {
+      entries: [open],
+      keys,
+    } = await take(parts, { passphrase, withKeys: false })
     deepEqual([open?.object?.['text'], keys], ['sesame', undefined])
   })
 
   it('has the keys if they are asked for, where they open', async () => {
     const { keys } = await take(make().parts, { passphrase, withKeys: true })
-    deepEqual(keys, { authority: { certificate: 'C', privateKey: 'K' }, token: { keyId: 'id', publicKey: 'PUB', privateKey: 'PRIV' }, data: [dataKey.toString('base64')] })
-    await rejects(takeBackup(make(false).parts, { passphrase, withKeys: true }), (error) => keysElsewhere.is(error) && error.message.endsWith('these can: alpha'))
+    deepEqual(keys, {
+      authority: { certificate: 'C', privateKey: 'K' },
+      token: { keyId: 'id', publicKey: 'PUB', privateKey: 'PRIV' },
+      data: [dataKey.toString('base64')],
+    })
+    await rejects(
+      takeBackup(make(false).parts, { passphrase, withKeys: true }),
+      (error) => keysElsewhere.is(error) && error.message.endsWith('these can: alpha'),
+    )
     await rejects(takeBackup(make().parts, { passphrase: 'short', withKeys: false }), badPassphrase.is)
   })
 })

@@ -15,7 +15,16 @@ import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../../../../node/bac
 import { lacksOf } from '../../../../node/backup/volumes/saving.ts'
 import type { RestoreReport } from '../../../../node/base/control.ts'
 import { createClient } from '../../../../node/client/client.ts'
-import { configMaps, namespaces, nodes, persistentVolumeClaims, persistentVolumes, pods, secrets, serviceAccounts } from '../../../../node/client/resource-types.ts'
+import {
+  configMaps,
+  namespaces,
+  nodes,
+  persistentVolumeClaims,
+  persistentVolumes,
+  pods,
+  secrets,
+  serviceAccounts,
+} from '../../../../node/client/resource-types.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
 import type { OwnerReference } from '../../../../node/objects/generated/meta-v1.ts'
 import { bindCompleted, provisionedBy, selectedNode } from '../../../../node/objects/volumes/annotations.ts'
@@ -56,8 +65,18 @@ class Site {
     const dataKey = Buffer.alloc(32, 7)
     const keys = { dataKey: () => dataKey, dataKeys: () => ({ key: dataKey, earlier: undefined, generation: 0 }) }
     const peer = { identity: { file: { cluster } }, keys, agreed: api.agreed, peers: () => [] }
-    const listSnapshots = async () => [{ id: snapshotOf('photos'), at }, { id: newer, at: later }]
-    const parts = { store: api.agreed.store, peer, client: createClient(api.transport()), clock: systemClock(), name: 'here', listSnapshots }
+    const listSnapshots = async () => [
+      { id: snapshotOf('photos'), at },
+      { id: newer, at: later },
+    ]
+    const parts = {
+      store: api.agreed.store,
+      peer,
+      client: createClient(api.transport()),
+      clock: systemClock(),
+      name: 'here',
+      listSnapshots,
+    }
     this.api = api
     this.parts = parts as unknown as RestoringParts & TakingParts
   }
@@ -76,19 +95,37 @@ class Site {
   async addClaim(name: Name, machine: string, ownerReferences: readonly OwnerReference[]): Promise<void> {
     const { client } = this.parts
     const size = { accessModes: ['ReadWriteOnce'], storageClassName: 'local-path' }
-    const { metadata: { uid } } = await client.resource(persistentVolumeClaims).create({
-      metadata: { namespace: 'shop', name, ownerReferences, annotations: { [bindCompleted]: 'yes', [selectedNode]: machine } },
+    const {
+      metadata: { uid },
+    } = await client.resource(persistentVolumeClaims).create({
+      metadata: {
+        namespace: 'shop',
+        name,
+        ownerReferences,
+        annotations: { [bindCompleted]: 'yes', [selectedNode]: machine },
+      },
       spec: { ...size, volumeName: `pvc-${name}`, resources: { requests: { storage: '1Mi' } } },
     })
     const assignment = storedText({ key: keyOf(name), holders: name === 'photos' ? [bucketHolder] : [] })
     await client.resource(persistentVolumes).create({
-      metadata: { name: `pvc-${name}`, annotations: { [provisionedBy]: ownProvisioner, [assignmentAnnotation]: assignment } },
+      metadata: {
+        name: `pvc-${name}`,
+        annotations: { [provisionedBy]: ownProvisioner, [assignmentAnnotation]: assignment },
+      },
       spec: {
-        ...size, capacity: { storage: '1Mi' }, local: { path: '/volumes' }, nodeAffinity: onNode(machine), persistentVolumeReclaimPolicy: 'Delete',
+        ...size,
+        capacity: { storage: '1Mi' },
+        local: { path: '/volumes' },
+        nodeAffinity: onNode(machine),
+        persistentVolumeReclaimPolicy: 'Delete',
         claimRef: { namespace: 'shop', name, uid },
       },
     })
-    await client.resource(secrets).create({ metadata: { namespace: 'kube-system', name: keySecretName(keyOf(name)) }, type: keySecretType, stringData: { password: name } })
+    await client.resource(secrets).create({
+      metadata: { namespace: 'kube-system', name: keySecretName(keyOf(name)) },
+      type: keySecretType,
+      stringData: { password: name },
+    })
   }
 
   /** The claim's volume, or its placeholder. */
@@ -101,8 +138,13 @@ class Site {
   /** As the volume's peer records a copy; `tags` are the requests that it answers. */
   async record(name: Name, tags: readonly string[]): Promise<void> {
     const snapshots = [{ id: snapshotOf(name), round: 1, at, bytes: 7, tags }]
-    const record = storedText({ round: 1, repositories: [{ holder: bucketHolder, name: repositoryOf(name), snapshots }] })
-    await this.parts.client.resource(persistentVolumes).patch(`pvc-${name}`, undefined, { metadata: { annotations: { [recordAnnotation]: record } } })
+    const record = storedText({
+      round: 1,
+      repositories: [{ holder: bucketHolder, name: repositoryOf(name), snapshots }],
+    })
+    await this.parts.client
+      .resource(persistentVolumes)
+      .patch(`pvc-${name}`, undefined, { metadata: { annotations: { [recordAnnotation]: record } } })
   }
 
   async answer(name: Name): Promise<void> {
@@ -110,11 +152,23 @@ class Site {
   }
 
   save(): Promise<Saved> {
-    return saveWithVolumes(this.parts, place, { passphrase, withKeys: false }, { by: 'backup', to: bucketHolder, patienceMs: 0, timeoutMs: 60_000 })
+    return saveWithVolumes(
+      this.parts,
+      place,
+      { passphrase, withKeys: false },
+      { by: 'backup', to: bucketHolder, patienceMs: 0, timeoutMs: 60_000 },
+    )
   }
 
   async restore({ name }: Saved, wish: Partial<RestoreWish> = {}): Promise<RestoreReport> {
-    const usual = { isTrial: false, mayChange: true, withoutSecrets: false, takesKeys: false, passphrase, source: { to: place.address } }
+    const usual = {
+      isTrial: false,
+      mayChange: true,
+      withoutSecrets: false,
+      takesKeys: false,
+      passphrase,
+      source: { to: place.address },
+    }
     return restoreBackup(this.parts, await place.open(name), { ...usual, ...wish })
   }
 }
@@ -130,11 +184,21 @@ describe('backup / state / volumes', () => {
     await client.resource(serviceAccounts).create({ metadata: { namespace: 'shop', name: 'default' } })
     const { metadata } = await client.resource(configMaps).create({ metadata: { namespace: 'shop', name: 'operator' } })
     const owners = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'operator', uid: metadata.uid ?? '' }]
-    for (const [name, machine] of [['orders', 'alpha'], ['photos', 'beta'], ['logs', 'gone'], ['mail', 'alpha']] as const) await old.addClaim(name, machine, owners)
+    for (const [name, machine] of [
+      ['orders', 'alpha'],
+      ['photos', 'beta'],
+      ['logs', 'gone'],
+      ['mail', 'alpha'],
+    ] as const)
+      await old.addClaim(name, machine, owners)
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'orders' } }]
-    await client.resource(pods).create({ metadata: { namespace: 'shop', name: 'database' }, spec: { containers: [{ name: 'main', image: 'busybox' }], volumes } })
+    await client.resource(pods).create({
+      metadata: { namespace: 'shop', name: 'database' },
+      spec: { containers: [{ name: 'main', image: 'busybox' }], volumes },
+    })
     // The peer of `mail` writes into a folder of that name which is not this one.
-    for (const name of ['orders', 'photos', 'logs'] as const) await place.save(`volumes/${repositoryOf(name)}/snapshots/${snapshotOf(name)}0000`, bytesOf('x'))
+    for (const name of ['orders', 'photos', 'logs'] as const)
+      await place.save(`volumes/${repositoryOf(name)}/snapshots/${snapshotOf(name)}0000`, bytesOf('x'))
     await old.record('logs', ['backup/earlier'])
     const saving = old.save()
     for (const name of ['orders', 'photos', 'mail'] as const) await old.answer(name)
@@ -155,7 +219,10 @@ describe('backup / state / volumes', () => {
       `shop/logs (its peer gone is gone; it has the copy of ${at})`,
       'shop/mail (its copy is not where this peer looks: a folder must be the same share on all full peers; there is no earlier copy)',
     ])
-    deepEqual((await marksAt(place)).map(({ backup, snapshot }) => [backup, snapshot]), (['orders', 'photos', 'logs'] as const).map((name) => [saved.name, snapshotOf(name)]))
+    deepEqual(
+      (await marksAt(place)).map(({ backup, snapshot }) => [backup, snapshot]),
+      (['orders', 'photos', 'logs'] as const).map((name) => [saved.name, snapshotOf(name)]),
+    )
   })
 
   it('is refused while a peer runs an older Shoal', async () => {
@@ -164,34 +231,73 @@ describe('backup / state / volumes', () => {
   })
 
   it('changes nothing if a claim would begin empty, unless that is wished', async () => {
-    await rejects(fresh.restore(saved), (error) => dataMissing.is(error) && /shop\/mail is not found: the backup lacks it/.test(error.message))
-    await rejects(fresh.restore(saved, { source: undefined }), (error) => dataMissing.is(error) && /and 3 more .* a pipe/.test(error.message))
+    await rejects(
+      fresh.restore(saved),
+      (error) => dataMissing.is(error) && /shop\/mail is not found: the backup lacks it/.test(error.message),
+    )
+    await rejects(
+      fresh.restore(saved, { source: undefined }),
+      (error) => dataMissing.is(error) && /and 3 more .* a pipe/.test(error.message),
+    )
     deepEqual(subjectsIn(fresh.parts.store), [])
   })
 
   it('brings the claims of one namespace with what fills them, and tidies up after that', async () => {
     const report = await fresh.restore(saved, { namespace: 'shop', withoutVolumes: true, wantsNewest: true })
     const { store, client } = fresh.parts
-    deepEqual(report.volumes, [{ claim: 'shop/logs', at, lack: 'its peer gone is gone' }, { claim: 'shop/orders', at, lack: undefined }, { claim: 'shop/photos', at: later, lack: undefined }])
+    deepEqual(report.volumes, [
+      { claim: 'shop/logs', at, lack: 'its peer gone is gone' },
+      { claim: 'shop/orders', at, lack: undefined },
+      { claim: 'shop/photos', at: later, lack: undefined },
+    ])
     match(report.notes.join('\n'), /shop\/mail begins empty: the backup lacks it/)
-    deepEqual((['orders', 'photos'] as const).map((name) => sourcesOf(fresh.volumeOf(name))[0]?.id), [snapshotOf('orders'), newer])
+    deepEqual(
+      (['orders', 'photos'] as const).map((name) => sourcesOf(fresh.volumeOf(name))[0]?.id),
+      [snapshotOf('orders'), newer],
+    )
     // An owner that came first would make an empty claim.
     const lineOf = (title: string): number => report.lines.findIndex((line) => line.endsWith(title))
     ok(lineOf('shop/orders') < lineOf('shop/operator'))
     equal(claimNamed(store, 'shop/orders')?.metadata.ownerReferences?.[0]?.name, 'operator')
     const again = await fresh.restore(saved, { namespace: 'shop' })
-    deepEqual([again.counts.made, again.volumes?.map(({ claim }) => claim)], [0, ['shop/logs', 'shop/orders', 'shop/photos']])
+    deepEqual(
+      [again.counts.made, again.volumes?.map(({ claim }) => claim)],
+      [0, ['shop/logs', 'shop/orders', 'shop/photos']],
+    )
     // The Pod chooses the machine; a claim without one is filled at once.
-    deepEqual(['orders', 'logs'].map((name) => claimNamed(store, `shop/${name}`)?.metadata.annotations?.[selectedNode]), [undefined, 'here'])
+    deepEqual(
+      ['orders', 'logs'].map((name) => claimNamed(store, `shop/${name}`)?.metadata.annotations?.[selectedNode]),
+      [undefined, 'here'],
+    )
     const photos = fresh.volumeOf('photos')
-    deepEqual([photos.metadata.name, isFilledOnlyIfMissing(photos), photos.metadata.annotations?.[assignmentAnnotation], requestsOf(photos)], ['pvc-photos', true, undefined, []])
-    const secretNames = async (): Promise<string> => (await client.resource(secrets).list({ namespace: 'kube-system' })).items.map(({ metadata }) => metadata.name?.slice(0, 12)).join()
+    deepEqual(
+      [
+        photos.metadata.name,
+        isFilledOnlyIfMissing(photos),
+        photos.metadata.annotations?.[assignmentAnnotation],
+        requestsOf(photos),
+      ],
+      ['pvc-photos', true, undefined, []],
+    )
+    const secretNames = async (): Promise<string> =>
+      (await client.resource(secrets).list({ namespace: 'kube-system' })).items
+        .map(({ metadata }) => metadata.name?.slice(0, 12))
+        .join()
     match(await secretNames(), /^shoal-place-.*,volume-key-1,volume-key-2,volume-key-3$/)
 
-    await client.resource(persistentVolumeClaims).patch('orders', 'shop', { metadata: { annotations: { [bindCompleted]: 'yes' } }, spec: { volumeName: 'pvc-filled' } })
+    await client.resource(persistentVolumeClaims).patch('orders', 'shop', {
+      metadata: { annotations: { [bindCompleted]: 'yes' } },
+      spec: { volumeName: 'pvc-filled' },
+    })
     await tidyPlaceholders(fresh.parts)
     const waiting = volumesNamed(store, 'restore-').filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-    deepEqual([waiting.map(({ spec }) => spec?.claimRef?.name), awaitedBy(claimNamed(store, 'shop/orders') ?? { metadata: {} })], [['logs'], undefined])
+    deepEqual(
+      [
+        waiting.map(({ spec }) => spec?.claimRef?.name),
+        awaitedBy(claimNamed(store, 'shop/orders') ?? { metadata: {} }),
+      ],
+      [['logs'], undefined],
+    )
     await tidyPlaces(fresh.parts, await tidyPlaces(fresh.parts, []))
     match(await secretNames(), /^shoal-place-/)
   })

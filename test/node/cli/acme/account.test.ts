@@ -17,11 +17,14 @@ const binding = ['--eab-key-id', 'customer', '--eab-hmac-key', hmacKey]
 describe('cli / acme / account', () => {
   let rig: Rig
   before(async () => {
-    rig = await Rig.start({ config: { externalAccountBindingRequired: true, externalAccountMACKeys: { customer: hmacKey } } })
+    rig = await Rig.start({
+      config: { externalAccountBindingRequired: true, externalAccountMACKeys: { customer: hmacKey } },
+    })
   })
   after(() => rig.stop())
 
-  const setUp = (...more: readonly string[]): ReturnType<Rig['shoal']> => rig.shoal('acme', 'setup', '--email', 'me@example.test', ...rig.flags, ...more)
+  const setUp = (...more: readonly string[]): ReturnType<Rig['shoal']> =>
+    rig.shoal('acme', 'setup', '--email', 'me@example.test', ...rig.flags, ...more)
   const accountUrl = (): Promise<string> => eventually('the account', () => rig.store.status()?.url)
 
   it('says why no account was made, and leaves none behind', async () => {
@@ -46,8 +49,14 @@ describe('cli / acme / account', () => {
     process.stdin.isTTY = false
     const declined = await setUp(...binding).finally(() => (process.stdin.isTTY = isTTY))
     match(declined.said, /terms of service: data:text\/plain.*\n.*were not agreed to/)
-    deepEqual(rig.asked.filter(({ path }) => path !== '/dir'), [])
-    match((await setUp(...binding, '--agree-terms')).said, /terms of service: .*\nThe cluster has an account at 127\.0\.0\.1/)
+    deepEqual(
+      rig.asked.filter(({ path }) => path !== '/dir'),
+      [],
+    )
+    match(
+      (await setUp(...binding, '--agree-terms')).said,
+      /terms of service: .*\nThe cluster has an account at 127\.0\.0\.1/,
+    )
     const { said } = await rig.shoal('acme', 'status', '--json')
     equal(JSON.parse(said).account.url, await accountUrl())
     equal(said.includes(hmacKey), false)
@@ -55,9 +64,12 @@ describe('cli / acme / account', () => {
 
   it('a guest cannot read the key or the settings', async () => {
     rig.api.guests.add('visitor')
-    const guest = createClient(rig.api.server.transport({ name: 'system:node:visitor', groups: ['system:nodes', 'system:authenticated'] }))
+    const guest = createClient(
+      rig.api.server.transport({ name: 'system:node:visitor', groups: ['system:nodes', 'system:authenticated'] }),
+    )
     await guest.resource(nodes).list()
-    for (const name of [accountKeyName, accountName]) await rejects(guest.resource(secrets).get(name, acmeNamespace), { code: 403 })
+    for (const name of [accountKeyName, accountName])
+      await rejects(guest.resource(secrets).get(name, acmeNamespace), { code: 403 })
     await rejects(guest.resource(secrets).list(), { code: 403 })
   })
 
@@ -66,9 +78,18 @@ describe('cli / acme / account', () => {
     equal((await rig.shoal('acme', 'setup', '--email', 'you@example.test')).status, 0)
     match(rig.asked.at(-1)?.payload ?? '', /mailto:you@example\.test/)
     equal((await rig.shoal('acme', 'setup', '--profile', 'long')).status, 1)
-    equal(await eventually('the earlier settings', () => (rig.store.settings()?.profile === '' ? rig.store.status()?.url : undefined)), url)
+    equal(
+      await eventually('the earlier settings', () =>
+        rig.store.settings()?.profile === '' ? rig.store.status()?.url : undefined,
+      ),
+      url,
+    )
     const [command, warnings]: [TestCommand, string[]] = [new TestCommand(), []]
-    const context = { ...command.context, environment: { SHOAL_ACME_DIRECTORY: rig.directory }, err: (line: string) => void warnings.push(line) }
+    const context = {
+      ...command.context,
+      environment: { SHOAL_ACME_DIRECTORY: rig.directory },
+      err: (line: string) => void warnings.push(line),
+    }
     await ensureAccount(context, rig.client, { email: 'third@example.test' }).finally(() => command.end())
     match(warnings.join(), /has an account for certificates already/)
     equal(rig.store.settings()?.email, 'you@example.test')
@@ -78,16 +99,18 @@ describe('cli / acme / account', () => {
     const url = await accountUrl()
     const { data } = await rig.client.resource(secrets).get(accountKeyName, acmeNamespace)
     await rig.client.resource(secrets).delete(accountKeyName, acmeNamespace)
-    await eventually('another account', async () => await accountUrl() !== url)
+    await eventually('another account', async () => (await accountUrl()) !== url)
     await rig.client.resource(secrets).patch(accountKeyName, acmeNamespace, { data })
-    await eventually('the first account', async () => await accountUrl() === url)
+    await eventually('the first account', async () => (await accountUrl()) === url)
   })
 
   it('registers again where the authority has forgotten the account', async () => {
     await rig.reset()
     rig.meddler = (asked, pass) => {
       const isKnown = rig.asked.some(({ path }) => path === '/sign-me-up')
-      return asked.path !== '/order-plz' || isKnown ? pass() : Promise.resolve(refusal(400, 'accountDoesNotExist', 'no such account'))
+      return asked.path !== '/order-plz' || isKnown
+        ? pass()
+        : Promise.resolve(refusal(400, 'accountDoesNotExist', 'no such account'))
     }
     await rig.pebble.point('shop.test', '127.0.0.1')
     await rig.client.resource(ingresses).create(ingressOf('shop', ['shop.test']))
@@ -98,14 +121,24 @@ describe('cli / acme / account', () => {
   it('replaces the certificates of another directory at once, with a key of its own', async () => {
     const [url, directory] = [await accountUrl(), `${rig.directory}?second`]
     equal((await setUp(...binding, '--agree-terms', '--directory', directory)).status, 0)
-    await eventually('a new certificate', async () => directoryOf(await rig.client.resource(secrets).get('shoal-tls.shop.test', 'default')) === directory, 45_000)
+    await eventually(
+      'a new certificate',
+      async () => directoryOf(await rig.client.resource(secrets).get('shoal-tls.shop.test', 'default')) === directory,
+      45_000,
+    )
     notEqual(await accountUrl(), url)
   })
 
   it('removes the account with its keys and records, and leaves the certificates', async () => {
     equal((await rig.shoal('acme', 'remove', '--yes')).status, 0)
     const own = { namespace: acmeNamespace, labelSelector: acmeLabel }
-    await eventually('that nothing is left', async () => (await rig.client.resource(configMaps).list(own)).items.length + (await rig.client.resource(secrets).list(own)).items.length === 0)
+    await eventually(
+      'that nothing is left',
+      async () =>
+        (await rig.client.resource(configMaps).list(own)).items.length +
+          (await rig.client.resource(secrets).list(own)).items.length ===
+        0,
+    )
     const names = (await rig.client.resource(secrets).list()).items.map(({ metadata }) => metadata.name)
     deepEqual([names.includes(accountName), names.includes('shoal-tls.shop.test')], [false, true])
   })

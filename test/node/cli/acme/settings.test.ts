@@ -7,9 +7,15 @@ import { join } from 'node:path'
 import { settingsFrom } from '../../../../node/cli/acme/settings.ts'
 import type { Flags } from '../../../../node/cli/verb.ts'
 import { createAuthority } from '../../../../node/identity/ca.ts'
-import { type AccountSettings, letsEncrypt, readSettings, settingsSecret } from '../../../../node/objects/acme/account.ts'
+import {
+  type AccountSettings,
+  letsEncrypt,
+  readSettings,
+  settingsSecret,
+} from '../../../../node/objects/acme/account.ts'
 
-const from = (flags: Flags, before?: AccountSettings, environment = {}): AccountSettings => settingsFrom({ environment }, flags, {}, before)
+const from = (flags: Flags, before?: AccountSettings, environment = {}): AccountSettings =>
+  settingsFrom({ environment }, flags, {}, before)
 
 describe('cli / acme / settings', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-acme-'))
@@ -24,13 +30,23 @@ describe('cli / acme / settings', () => {
   })
 
   it('keeps what is not named, but gives another authority neither the agreement nor the secrets of the last', () => {
-    const before = { ...from({ 'email': 'a@example.test', 'eab-key-id': 'id', 'eab-hmac-key': 'key', 'profile': 'short' }), agreedTerms: 'terms' }
+    const before = {
+      ...from({ email: 'a@example.test', 'eab-key-id': 'id', 'eab-hmac-key': 'key', profile: 'short' }),
+      agreedTerms: 'terms',
+    }
     deepEqual(from({ profile: '' }, before), { ...before, profile: '' })
     deepEqual(from({ directory: 'staging' }, before), from({ directory: 'staging', email: 'a@example.test' }))
   })
 
   it('refuses what cannot be meant', () => {
-    const bad = [{ email: 'me' }, { directory: 'http://ca.test/' }, { 'dns-server': 'dns.test' }, { 'public-address': 'http://a.test' }, { 'eab-key-id': 'id' }, { ca: join(folder, 'none') }]
+    const bad = [
+      { email: 'me' },
+      { directory: 'http://ca.test/' },
+      { 'dns-server': 'dns.test' },
+      { 'public-address': 'http://a.test' },
+      { 'eab-key-id': 'id' },
+      { ca: join(folder, 'none') },
+    ]
     for (const flags of bad) throws(() => from(flags), { code: 'SHOAL_BAD_ARGUMENT' })
   })
 

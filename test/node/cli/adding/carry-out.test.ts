@@ -7,7 +7,9 @@ import { maxMachinesAtOnce } from '../../../../node/cli/adding/limits.ts'
 import type { Machine } from '../../../../node/cli/adding/machine.ts'
 
 /** Adds a, b and c, of which a makes the cluster; the step `failing` fails. */
-async function added(failing: string): Promise<{ readonly steps: readonly string[]; readonly failed: readonly string[] }> {
+async function added(
+  failing: string,
+): Promise<{ readonly steps: readonly string[]; readonly failed: readonly string[] }> {
   const hosts = ['a', 'b', 'c']
   const steps: string[] = []
   const machine = (host: string): Machine => ({
@@ -19,16 +21,26 @@ async function added(failing: string): Promise<{ readonly steps: readonly string
       return 'shoal1.x\n'
     },
   })
-  const newcomers = hosts.map((host) => ({ host, name: host, processor: 'x64' as const, needsArchive: false, needsInstall: true, options: [] }))
-  const failed = await carryOut({ inviter: 'a', newcomers, members: [] }, {
-    machines: new Map(hosts.map((host) => [host, machine(host)])),
-    archives: new Map(),
-    build: 'new',
-    asGuests: false,
-    initFlags: ['--overlay', 'vxlan'],
-    progress: { step: () => undefined },
-    report: ({ message }) => void steps.push(message),
-  })
+  const newcomers = hosts.map((host) => ({
+    host,
+    name: host,
+    processor: 'x64' as const,
+    needsArchive: false,
+    needsInstall: true,
+    options: [],
+  }))
+  const failed = await carryOut(
+    { inviter: 'a', newcomers, members: [] },
+    {
+      machines: new Map(hosts.map((host) => [host, machine(host)])),
+      archives: new Map(),
+      build: 'new',
+      asGuests: false,
+      initFlags: ['--overlay', 'vxlan'],
+      progress: { step: () => undefined },
+      report: ({ message }) => void steps.push(message),
+    },
+  )
   return { steps, failed }
 }
 
@@ -38,7 +50,10 @@ describe('cli / adding / carry out', () => {
   })
 
   it('a machine that fails keeps no other out', async () => {
-    deepEqual(await added('b install'), { steps: ['b: could not install: broken', 'a init --overlay vxlan', 'c join'], failed: ['b'] })
+    deepEqual(await added('b install'), {
+      steps: ['b: could not install: broken', 'a init --overlay vxlan', 'c join'],
+      failed: ['b'],
+    })
   })
 
   it('nobody waits for a cluster that is not made', async () => {

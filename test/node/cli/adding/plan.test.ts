@@ -8,7 +8,14 @@ import { badArgument } from '../../../../node/cli/errors.ts'
 
 function fresh(host: string, survey: Partial<Survey> = {}): Found {
   const debian = { system: 'debian', like: [], release: '12', architecture: 'amd64', hasSystemd: true }
-  const withoutShoal = { configuredName: '', configuredAddress: '', installedBuild: '', receivedBuilds: [], isWaiting: false, membership: undefined }
+  const withoutShoal = {
+    configuredName: '',
+    configuredAddress: '',
+    installedBuild: '',
+    receivedBuilds: [],
+    isWaiting: false,
+    membership: undefined,
+  }
   return {
     host,
     route: { hostName: host, port: 22, isProxied: false },
@@ -24,7 +31,8 @@ const plan = (hosts: readonly Found[], rest: Partial<Situation> = {}): Plan =>
   planAdd({ hosts, via: undefined, local: undefined, build: 'new', asGuests: false, initFlags: [], ...rest })
 
 describe('cli / adding / plan / the cluster', () => {
-  it('is made by the first host if there is none', () => equal(plan([fresh('a'), fresh('b')], { local: fresh('here') }).inviter, 'a'))
+  it('is made by the first host if there is none', () =>
+    equal(plan([fresh('a'), fresh('b')], { local: fresh('here') }).inviter, 'a'))
 
   it('is that of a host, which is left as it is, whatever this machine belongs to', () => {
     const { inviter, members, newcomers } = plan([fresh('a'), member('b', 'one')], { local: member('here', 'two') })
@@ -57,7 +65,8 @@ describe('cli / adding / plan / the cluster', () => {
 })
 
 describe('cli / adding / plan / a machine', () => {
-  const left = (survey: Partial<Survey>): readonly boolean[] => plan([fresh('a', survey)]).newcomers.flatMap((one) => [one.needsArchive, one.needsInstall])
+  const left = (survey: Partial<Survey>): readonly boolean[] =>
+    plan([fresh('a', survey)]).newcomers.flatMap((one) => [one.needsArchive, one.needsInstall])
 
   it('gets only the steps that it lacks', () => {
     deepEqual(left({}), [true, true])
@@ -69,12 +78,25 @@ describe('cli / adding / plan / a machine', () => {
   })
 
   it('may have any recent system of the family, and either processor', () => {
-    const systems = [{ system: 'ubuntu', release: '22.04' }, { release: '' }, { system: 'linuxmint', like: ['ubuntu'], release: '6', architecture: 'arm64' }]
-    deepEqual(plan(systems.map((survey, i) => fresh(`m${i}`, survey))).newcomers.map(({ processor }) => processor), ['x64', 'x64', 'arm64'])
+    const systems = [
+      { system: 'ubuntu', release: '22.04' },
+      { release: '' },
+      { system: 'linuxmint', like: ['ubuntu'], release: '6', architecture: 'arm64' },
+    ]
+    deepEqual(
+      plan(systems.map((survey, i) => fresh(`m${i}`, survey))).newcomers.map(({ processor }) => processor),
+      ['x64', 'x64', 'arm64'],
+    )
   })
 
   it('is refused if Shoal does not run there', () => {
-    const unfit = [{ system: 'fedora' }, { release: '11' }, { system: 'ubuntu', release: '20.04' }, { hasSystemd: false }, { architecture: 'armhf' }]
+    const unfit = [
+      { system: 'fedora' },
+      { release: '11' },
+      { system: 'ubuntu', release: '20.04' },
+      { hasSystemd: false },
+      { architecture: 'armhf' },
+    ]
     for (const survey of unfit) throws(() => plan([fresh('a'), fresh('b', survey)]), machineUnfit.is)
   })
 
@@ -83,7 +105,10 @@ describe('cli / adding / plan / a machine', () => {
 
 describe('cli / adding / plan / names', () => {
   const named = (hostNames: readonly string[], rest: Partial<Situation> = {}): readonly string[] =>
-    plan(hostNames.map((hostName, i) => fresh(`m${i}`, { hostName })), rest).newcomers.map(({ name }) => name)
+    plan(
+      hostNames.map((hostName, i) => fresh(`m${i}`, { hostName })),
+      rest,
+    ).newcomers.map(({ name }) => name)
 
   it('are distinct, and a host name is kept where it can be', () => {
     deepEqual(named(['debian', 'Debian', 'debian-2']), ['debian', 'debian-3', 'debian-2'])
@@ -91,23 +116,41 @@ describe('cli / adding / plan / names', () => {
     deepEqual(named(['shoal'], { via: member('v', 'one'), asGuests: true }), ['shoal-2'])
   })
 
-  it('are DNS names', () => deepEqual(named(['My_Pi.', '(none)', '', 'x'.repeat(64)]), ['my-pi', 'none', 'machine', 'x'.repeat(58)]))
+  it('are DNS names', () =>
+    deepEqual(named(['My_Pi.', '(none)', '', 'x'.repeat(64)]), ['my-pi', 'none', 'machine', 'x'.repeat(58)]))
 
   it('are written only where the daemon would take another, and only once', () => {
-    const hosts = [fresh('a', { hostName: 'pi' }), fresh('b', { hostName: 'pi' }), fresh('c', { hostName: 'pi', configuredName: 'pi-2' })]
-    deepEqual(plan(hosts).newcomers.map(({ options }) => options), [[], ['SHOAL_NAME=pi-3'], []])
+    const hosts = [
+      fresh('a', { hostName: 'pi' }),
+      fresh('b', { hostName: 'pi' }),
+      fresh('c', { hostName: 'pi', configuredName: 'pi-2' }),
+    ]
+    deepEqual(
+      plan(hosts).newcomers.map(({ options }) => options),
+      [[], ['SHOAL_NAME=pi-3'], []],
+    )
   })
 
-  it('that somebody has set are not changed', () => throws(() => plan([member('a', 'one'), fresh('b', { configuredName: 'a' })]), nameInUse.is))
+  it('that somebody has set are not changed', () =>
+    throws(() => plan([member('a', 'one'), fresh('b', { configuredName: 'a' })]), nameInUse.is))
 })
 
 describe('cli / adding / plan / the address', () => {
-  const optionsOf = (resolved: readonly string[], route: Partial<Route> = {}, survey: Partial<Survey> = {}): readonly string[] => {
-    const found = { ...fresh('a', survey), resolved, route: { hostName: 'a.example.org', port: 22, isProxied: false, ...route } }
+  const optionsOf = (
+    resolved: readonly string[],
+    route: Partial<Route> = {},
+    survey: Partial<Survey> = {},
+  ): readonly string[] => {
+    const found = {
+      ...fresh('a', survey),
+      resolved,
+      route: { hostName: 'a.example.org', port: 22, isProxied: false, ...route },
+    }
     return plan([found]).newcomers.flatMap(({ options }) => options)
   }
 
-  it('is the host of ssh behind a 1:1 NAT', () => deepEqual(optionsOf(['203.0.113.7']), ['SHOAL_ADDRESS=a.example.org']))
+  it('is the host of ssh behind a 1:1 NAT', () =>
+    deepEqual(optionsOf(['203.0.113.7']), ['SHOAL_ADDRESS=a.example.org']))
 
   it('is left to the machine if it has that address, or one is set', () => {
     deepEqual(optionsOf(['203.0.113.7'], {}, { addresses: ['203.0.113.7'] }), [])
@@ -115,14 +158,16 @@ describe('cli / adding / plan / the address', () => {
   })
 
   it('is left to the machine in a cluster with VXLAN, new or not', () => {
-    const counted = (rest: Partial<Situation>): number | undefined => plan([{ ...fresh('a'), resolved: ['203.0.113.7'] }], rest).newcomers[0]?.options.length
+    const counted = (rest: Partial<Situation>): number | undefined =>
+      plan([{ ...fresh('a'), resolved: ['203.0.113.7'] }], rest).newcomers[0]?.options.length
     equal(counted({ via: member('v', 'one') }), 1)
     equal(counted({ via: member('v', 'one', true, false) }), 0)
     equal(counted({ initFlags: ['--overlay', 'vxlan'] }), 0)
   })
 
   it('is left to the machine if in doubt', () => {
-    for (const resolved of [[], ['10.1.1.1'], ['100.64.0.9'], ['127.0.0.1'], ['203.0.113.7', '10.1.1.1']]) deepEqual(optionsOf(resolved), [])
+    for (const resolved of [[], ['10.1.1.1'], ['100.64.0.9'], ['127.0.0.1'], ['203.0.113.7', '10.1.1.1']])
+      deepEqual(optionsOf(resolved), [])
     deepEqual(optionsOf(['203.0.113.7'], { port: 2222 }), [])
     deepEqual(optionsOf(['203.0.113.7'], { isProxied: true }), [])
   })

@@ -5,27 +5,56 @@ import type { PublishedPort } from '../../../../node/deploy/convert/types.ts'
 import { broken } from '../../../../node/objects/why/answer.ts'
 
 const site: Site = { host: 'shop.example.org', isNew: true, certificate: { state: 'none', causes: [] } }
-const entrances = (more: Partial<Entrances>): Entrances => ({ sites: [site], hasAccount: false, peers: ['192.0.2.1', '192.0.2.2'], ports: [], ...more })
+const entrances = (more: Partial<Entrances>): Entrances => ({
+  sites: [site],
+  hasAccount: false,
+  peers: ['192.0.2.1', '192.0.2.2'],
+  ports: [],
+  ...more,
+})
 
 describe('cli / deploying / addresses', () => {
   it('tells of DNS and HTTPS when a host is new, and not again', () => {
-    match(notesOf(entrances({})).join('\n'), /^In DNS, shop.example.org must lead to the cluster: 192.0.2.1, 192.0.2.2\nFor HTTPS, deploy with --email/)
+    match(
+      notesOf(entrances({})).join('\n'),
+      /^In DNS, shop.example.org must lead to the cluster: 192.0.2.1, 192.0.2.2\nFor HTTPS, deploy with --email/,
+    )
     deepEqual(notesOf(entrances({ sites: [{ ...site, isNew: false }] })), [])
   })
 
   it('says https only when there is a certificate, and else what stands in its way', () => {
     const secured = entrances({ hasAccount: true, sites: [{ ...site, certificate: { state: 'valid', causes: [] } }] })
     deepEqual([notesOf(secured), addressesOf(secured)], [[], ['https://shop.example.org']])
-    const certificate = { state: 'blocked', causes: [broken('There is no certificate', 'It has no DNS record.')] } as const
+    const certificate = {
+      state: 'blocked',
+      causes: [broken('There is no certificate', 'It has no DNS record.')],
+    } as const
     const blocked = entrances({ hasAccount: true, sites: [{ ...site, certificate }] })
-    deepEqual([notesOf(blocked), addressesOf(blocked)], [['There is no certificate. It has no DNS record.'], ['http://shop.example.org']])
+    deepEqual(
+      [notesOf(blocked), addressesOf(blocked)],
+      [['There is no certificate. It has no DNS record.'], ['http://shop.example.org']],
+    )
   })
 
   it('lists ports before hosts, as URLs where they look like the web', () => {
-    const port: PublishedPort = { service: 'web', protocol: 'tcp', target: 3000, port: 8080, through: 'web-ports', address: '192.0.2.1' }
-    const ports = [port, { ...port, service: 'db', target: 5432, port: 5432, through: undefined, address: '::1' }, { ...port, protocol: 'udp' as const }]
+    const port: PublishedPort = {
+      service: 'web',
+      protocol: 'tcp',
+      target: 3000,
+      port: 8080,
+      through: 'web-ports',
+      address: '192.0.2.1',
+    }
+    const ports = [
+      port,
+      { ...port, service: 'db', target: 5432, port: 5432, through: undefined, address: '::1' },
+      { ...port, protocol: 'udp' as const },
+    ]
     deepEqual(addressesOf(entrances({ ports })), [
-      'web: http://192.0.2.1:8080', 'db: [::1]:5432, on the machine that runs it', 'web: udp://192.0.2.1:8080', 'http://shop.example.org',
+      'web: http://192.0.2.1:8080',
+      'db: [::1]:5432, on the machine that runs it',
+      'web: udp://192.0.2.1:8080',
+      'http://shop.example.org',
     ])
   })
 })

@@ -30,7 +30,12 @@ describe('cli / installing / coming back', () => {
   it('begins to count anew with each process', async () => {
     const run = async (looks: readonly Look[]): Promise<readonly [boolean, number]> => {
       let turn = 0
-      const back = await comesBack('member', () => Promise.resolve(looks[Math.min(turn++, looks.length - 1)] ?? { daemon: undefined, restarts: 0 }), () => turn * 2_000, 0)
+      const back = await comesBack(
+        'member',
+        () => Promise.resolve(looks[Math.min(turn++, looks.length - 1)] ?? { daemon: undefined, restarts: 0 }),
+        () => turn * 2_000,
+        0,
+      )
       return [back, turn]
     }
     const up = (pid: number, restarts: number): Look => ({ daemon: daemon('member', pid), restarts })

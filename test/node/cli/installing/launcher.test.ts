@@ -21,7 +21,10 @@ describe('cli / installing / launcher', () => {
     rmSync(installed, { recursive: true, force: true })
     for (const part of ['docs', 'protocol', 'sim']) put(join(installed, part, 'file'), '')
     put(join(installed, 'package.json'), '{ "type": "module" }')
-    put(join(installed, 'node/main.ts'), `import { name } from 'helper'\nconst version: string = '${version}'\nconsole.log(version, name, import.meta.dirname, process.argv.slice(2).join())`)
+    put(
+      join(installed, 'node/main.ts'),
+      `import { name } from 'helper'\nconst version: string = '${version}'\nconsole.log(version, name, import.meta.dirname, process.argv.slice(2).join())`,
+    )
     copyFileSync(launcher, join(installed, 'shoal'))
     put(join(packages, 'helper/package.json'), '{ "type": "module", "exports": "./main.js" }')
     put(join(packages, 'helper/main.js'), "export const name = 'helped'")
@@ -31,7 +34,10 @@ describe('cli / installing / launcher', () => {
     symlinkSync(process.execPath, node)
   }
   const run = (...args: readonly string[]): string => {
-    const { stdout, stderr } = spawnSync('sh', [join(installed, 'shoal'), ...args], { env: { ...process.env, XDG_CACHE_HOME: join(folder, 'cache'), SHOAL_HOME: join(folder, 'home') }, encoding: 'utf8' })
+    const { stdout, stderr } = spawnSync('sh', [join(installed, 'shoal'), ...args], {
+      env: { ...process.env, XDG_CACHE_HOME: join(folder, 'cache'), SHOAL_HOME: join(folder, 'home') },
+      encoding: 'utf8',
+    })
     equal(stderr, '')
     return stdout
   }

@@ -1,7 +1,19 @@
 // The program in few files: it runs in place of the sources, tells errors by them, and never once they have changed.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -20,16 +32,37 @@ describe('cli / installing / linking', () => {
     const seconds = Math.floor(Date.now() / 1000) - secondsAgo
     utimesSync(join(project, path), seconds, seconds)
   }
-  const run = (at: string, ...words: readonly string[]): readonly string[] => execFileSync(process.execPath, [join(at, 'node/main.ts'), ...words], { encoding: 'utf8' }).trim().split('\n')
+  const run = (at: string, ...words: readonly string[]): readonly string[] =>
+    execFileSync(process.execPath, [join(at, 'node/main.ts'), ...words], { encoding: 'utf8' })
+      .trim()
+      .split('\n')
 
   beforeEach(() => {
     project = mkdtempSync(join(tmpdir(), 'shoal-linking-'))
-    for (const path of ['node/main.ts', 'node/platform/linked-program.ts', 'node/platform/linked/script.ts', 'node/platform/linked/kept-code.ts', 'node/platform/source-positions.ts', 'node/platform/failures.ts']) cpSync(join(root, path), join(project, path), { preserveTimestamps: true })
+    for (const path of [
+      'node/main.ts',
+      'node/platform/linked-program.ts',
+      'node/platform/linked/script.ts',
+      'node/platform/linked/kept-code.ts',
+      'node/platform/source-positions.ts',
+      'node/platform/failures.ts',
+    ])
+      cpSync(join(root, path), join(project, path), { preserveTimestamps: true })
     put('package.json', '{"type":"module"}')
     put('node_modules/.package-lock.json', '{}')
-    for (const thread of ['node/peer/thread/worker.ts', 'node/store/log/log-writer.ts', 'node/network/edge/entry.ts', 'node/network/ingress/annotated/password-worker.ts', 'node/platform/tuning/trim-worker.ts']) put(thread, 'console.log(1)')
+    for (const thread of [
+      'node/peer/thread/worker.ts',
+      'node/store/log/log-writer.ts',
+      'node/network/edge/entry.ts',
+      'node/network/ingress/annotated/password-worker.ts',
+      'node/platform/tuning/trim-worker.ts',
+    ])
+      put(thread, 'console.log(1)')
     put('node/start.ts', "import { fail } from './part/fail.ts'\nconsole.log(import.meta.dirname)\nfail()\n")
-    put('node/part/fail.ts', "interface Unused {\n  readonly a: string\n}\n\nexport function fail(): void {\n  const frames = new Error('no').stack?.split('\\n') ?? []\n  console.log(frames[1])\n}\n")
+    put(
+      'node/part/fail.ts',
+      "interface Unused {\n  readonly a: string\n}\n\nexport function fail(): void {\n  const frames = new Error('no').stack?.split('\\n') ?? []\n  console.log(frames[1])\n}\n",
+    )
   })
   afterEach(() => rmSync(project, { recursive: true }))
 
@@ -45,7 +78,8 @@ describe('cli / installing / linking', () => {
 
   it('keeps what V8 has made of a daemon, and makes it anew when it is damaged or of another V8', async function () {
     this.timeout(60_000)
-    const start = "import { keepCompiledCode } from './platform/linked/kept-code.ts'\nconst called = (): string => 'called'\nconsole.log(called())\nkeepCompiledCode()\n"
+    const start =
+      "import { keepCompiledCode } from './platform/linked/kept-code.ts'\nconst called = (): string => 'called'\nconsole.log(called())\nkeepCompiledCode()\n"
     put('node/start.ts', start)
     equal(await linkProgram(project), true)
     const code = join(project, linkedFolder, linkedProgram(project)?.folder ?? '', 'daemon.js.code')
@@ -68,10 +102,16 @@ describe('cli / installing / linking', () => {
   })
 
   it('leaves out indentation, but not that inside a text', async () => {
-    put('node/start.ts', 'function show(word: string): void {\n  console.log(`a\n  b\n  ${word}\n  `.length)\n}\nshow("c")\n')
+    put(
+      'node/start.ts',
+      'function show(word: string): void {\n  console.log(`a\n  b\n  ${word}\n  `.length)\n}\nshow("c")\n',
+    )
     equal(await linkProgram(project), true)
     deepEqual(run(project, 'daemon'), ['12'])
-    match(readFileSync(join(project, linkedFolder, linkedProgram(project)?.folder ?? '', 'daemon.js'), 'utf8'), /^console\.log/m)
+    match(
+      readFileSync(join(project, linkedFolder, linkedProgram(project)?.folder ?? '', 'daemon.js'), 'utf8'),
+      /^console\.log/m,
+    )
   })
 
   it('loads packages late, of either kind', async () => {
@@ -79,7 +119,10 @@ describe('cli / installing / linking', () => {
     put('node_modules/older/index.js', "exports.name = 'older'")
     put('node_modules/newer/package.json', '{"type":"module","main":"index.js"}')
     put('node_modules/newer/index.js', "export const name = 'newer'")
-    put('node/start.ts', "const load = (): Promise<typeof import('older')> => import('older')\nvoid Promise.all([load(), import('newer')]).then((both) => console.log(both[0].name, both[1].name))\n")
+    put(
+      'node/start.ts',
+      "const load = (): Promise<typeof import('older')> => import('older')\nvoid Promise.all([load(), import('newer')]).then((both) => console.log(both[0].name, both[1].name))\n",
+    )
     equal(await linkProgram(project), true)
     deepEqual(run(project), ['older newer'])
     deepEqual(run(project, 'daemon'), ['older newer'])
@@ -131,7 +174,11 @@ describe('cli / installing / linking', () => {
   it('is not made on a read-only file system', () => {
     const link = `import { linkProgram } from '${root}/node/cli/installing/linking.ts'; console.log(await linkProgram('${project}'))`
     const readOnly = 'mount --bind -o ro "$0" "$0" && exec "$@"'
-    const said = execFileSync('unshare', ['--mount', 'sh', '-c', readOnly, project, process.execPath, '--input-type=module', '-e', link], { encoding: 'utf8' })
+    const said = execFileSync(
+      'unshare',
+      ['--mount', 'sh', '-c', readOnly, project, process.execPath, '--input-type=module', '-e', link],
+      { encoding: 'utf8' },
+    )
     equal(said, 'false\n')
   })
 
@@ -147,22 +194,41 @@ describe('cli / installing / linking', () => {
   })
 
   it('leads threads to linked files, and everybody else to the sources', () => {
-    const text = placed("new Worker(new URL('worker.ts', import.meta.url), {}); read(new URL('./a.proto', import.meta.url))", 'node/peer/thread/worker-thread.ts')
-    equal(text, "new Worker(new URL('./peer-thread.cjs', import.meta.url), {}); read(new URL('./a.proto', new URL('../../../node/peer/thread/worker-thread.ts', import.meta.url).href))")
+    const text = placed(
+      "new Worker(new URL('worker.ts', import.meta.url), {}); read(new URL('./a.proto', import.meta.url))",
+      'node/peer/thread/worker-thread.ts',
+    )
+    equal(
+      text,
+      "new Worker(new URL('./peer-thread.cjs', import.meta.url), {}); read(new URL('./a.proto', new URL('../../../node/peer/thread/worker-thread.ts', import.meta.url).href))",
+    )
   })
 
   it('has all that a daemon loads at once in three scripts, and not much more than today', async function () {
     this.timeout(180_000)
     equal(await linkProgram(root), true)
     const folder = join(root, linkedFolder, linkedProgram(root)?.folder ?? '')
-    const texts = new Map(readdirSync(folder).filter((name) => name.endsWith('.js')).map((name) => [name, readFileSync(join(folder, name), 'utf8')]))
+    const texts = new Map(
+      readdirSync(folder)
+        .filter((name) => name.endsWith('.js'))
+        .map((name) => [name, readFileSync(join(folder, name), 'utf8')]),
+    )
     // It would load what only `fetch` needs.
-    deepEqual([...texts].filter(([, text]) => /^import .* from ["']node:/m.test(text)).map(([name]) => name), [])
+    deepEqual(
+      [...texts].filter(([, text]) => /^import .* from ["']node:/m.test(text)).map(([name]) => name),
+      [],
+    )
     const scripts = ['daemon.js', 'peer-thread.js', 'log-writer.js'].map((name) => texts.get(name) ?? '')
     // V8 would take two bytes for each letter.
-    deepEqual(scripts.map((text) => /[^\0-\x7f]/.exec(text)?.[0]), [undefined, undefined, undefined])
+    deepEqual(
+      scripts.map((text) => /[^\0-\x7f]/.exec(text)?.[0]),
+      [undefined, undefined, undefined],
+    )
     const bytes = scripts.reduce((sum, text) => sum + text.length, 0)
-    ok(bytes > 3e6 && bytes < 9.5e6, `${bytes} bytes: packages that a daemon does not need at once are loaded by an import() of their own`)
+    ok(
+      bytes > 3e6 && bytes < 9.5e6,
+      `${bytes} bytes: packages that a daemon does not need at once are loaded by an import() of their own`,
+    )
     match(execFileSync(process.execPath, [join(root, 'node/main.ts'), '--version'], { encoding: 'utf8' }), /^shoal \d/)
   })
 })

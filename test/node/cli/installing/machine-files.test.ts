@@ -21,6 +21,11 @@ describe('cli / installing / machine files', () => {
 
   it('the container runtime shares no folder with that of the system', () => {
     match(runtimeConfig('/plugins'), /bin_dir = "\/plugins"/)
-    deepEqual([...runtimeConfig('/plugins').matchAll(/^ *(?:root|state|address) = "([^"]*)"$/gm)].map(([, path]) => path).filter((path) => !path?.includes('/shoal-containerd')), [])
+    deepEqual(
+      [...runtimeConfig('/plugins').matchAll(/^ *(?:root|state|address) = "([^"]*)"$/gm)]
+        .map(([, path]) => path)
+        .filter((path) => !path?.includes('/shoal-containerd')),
+      [],
+    )
   })
 })

@@ -26,6 +26,11 @@ cdebconf
 
 describe('cli / installing / package dependencies', () => {
   it('leaves out what only the packages of every system need', () => {
-    deepEqual(neededPackages(['rsync'], listed, new Set(['init-system-helpers', 'debconf'])), ['rsync', 'libpopt0', 'cdebconf', 'libc6'])
+    deepEqual(neededPackages(['rsync'], listed, new Set(['init-system-helpers', 'debconf'])), [
+      'rsync',
+      'libpopt0',
+      'cdebconf',
+      'libc6',
+    ])
   })
 })

@@ -8,7 +8,12 @@ import { rootCertificates } from 'node:tls'
 import { badArgument } from '../../../../node/cli/errors.ts'
 import { takeSurroundings } from '../../../../node/cli/installing/install.ts'
 import { createAuthority } from '../../../../node/identity/ca.ts'
-import { authorityFolders, keptAuthorities, keptProxyVariables, proxyFile } from '../../../../node/platform/outside/kept-settings.ts'
+import {
+  authorityFolders,
+  keptAuthorities,
+  keptProxyVariables,
+  proxyFile,
+} from '../../../../node/platform/outside/kept-settings.ts'
 import type { Variables } from '../../../../node/platform/outside/proxy-settings.ts'
 
 describe('cli / installing / proxy', () => {
@@ -33,7 +38,11 @@ describe('cli / installing / proxy', () => {
     const kept = keptProxyVariables(root)
     equal(kept['HTTPS_PROXY'], 'http://ann:it%27s$HOME@proxy.example:3128/')
     match(kept['NO_PROXY'] ?? '', /^\.corp\.example,.*\.svc,.*10\.0\.0\.0\/8/)
-    const byShell = execFileSync('sh', ['-c', '. "$1"; printf %s "$HTTPS_PROXY $NO_PROXY"', 'sh', join(root, proxyFile)], { encoding: 'utf8' })
+    const byShell = execFileSync(
+      'sh',
+      ['-c', '. "$1"; printf %s "$HTTPS_PROXY $NO_PROXY"', 'sh', join(root, proxyFile)],
+      { encoding: 'utf8' },
+    )
     equal(byShell, `${kept['HTTPS_PROXY']} ${kept['NO_PROXY']}`)
   })
 
@@ -46,7 +55,10 @@ describe('cli / installing / proxy', () => {
   })
 
   it('a first installation under sudo finds it in /etc/environment, and an upgrade does not look there', () => {
-    writeFileSync(join(root, 'etc/environment'), '\uFEFFexport https_proxy="http://proxy.example:3128"\r\nPATH="/bin"\r\n')
+    writeFileSync(
+      join(root, 'etc/environment'),
+      '\uFEFFexport https_proxy="http://proxy.example:3128"\r\nPATH="/bin"\r\n',
+    )
     mkdirSync(join(root, 'opt/shoal'), { recursive: true })
     equal(take({}), '')
     rmSync(join(root, 'opt'), { recursive: true })
@@ -55,7 +67,10 @@ describe('cli / installing / proxy', () => {
   })
 
   it('says that it goes on without a proxy that it cannot use', () => {
-    match(take({ HTTPS_PROXY: 'socks5://proxy.example:1080' }), /going on without that proxy: .*socks5:\/\/ is not supported/)
+    match(
+      take({ HTTPS_PROXY: 'socks5://proxy.example:1080' }),
+      /going on without that proxy: .*socks5:\/\/ is not supported/,
+    )
     equal(existsSync(join(root, proxyFile)), false)
   })
 
@@ -63,9 +78,15 @@ describe('cli / installing / proxy', () => {
     const { certificate } = await createAuthority('company', Date.now())
     const file = join(root, 'bundle.pem')
     writeFileSync(file, `\uFEFF${rootCertificates[0]}\r\n${certificate}`, 'utf16le')
-    match(take({ SSL_CERT_FILE: file, NODE_EXTRA_CA_CERTS: file }), /^the authority ".*company.*" is trusted \(\/etc\/shoal\/authorities\/\w+\.pem\)$/)
+    match(
+      take({ SSL_CERT_FILE: file, NODE_EXTRA_CA_CERTS: file }),
+      /^the authority ".*company.*" is trusted \(\/etc\/shoal\/authorities\/\w+\.pem\)$/,
+    )
     equal(take({}, file), '')
-    deepEqual(keptAuthorities(root).map((pem) => pem.trim()), [certificate.trim()])
+    deepEqual(
+      keptAuthorities(root).map((pem) => pem.trim()),
+      [certificate.trim()],
+    )
   })
 
   it('names a file of authorities that is not there', () => {
@@ -74,7 +95,9 @@ describe('cli / installing / proxy', () => {
   })
 
   it("the runtime's unit names the same places", () => {
-    const lines = readFileSync(join(import.meta.dirname, '../../../../docs/shoal-containerd.service'), 'utf8').split('\n')
+    const lines = readFileSync(join(import.meta.dirname, '../../../../docs/shoal-containerd.service'), 'utf8').split(
+      '\n',
+    )
     ok(lines.includes(`EnvironmentFile=-${proxyFile}`))
     ok(lines.includes(`Environment=SSL_CERT_DIR=${authorityFolders}`))
   })

@@ -16,7 +16,9 @@ for (let i = 0; ; i++) {
 
 describe('cli / installing / replacing', () => {
   let folder: string
-  beforeEach(() => { folder = mkdtempSync(join(tmpdir(), 'shoal-replacing-')) })
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'shoal-replacing-'))
+  })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
   const at = (name: string): string => join(folder, name)
@@ -34,7 +36,9 @@ describe('cli / installing / replacing', () => {
 
   it('leaves the new copy in the place and the old one beside it, whatever a daemon writes meanwhile', async () => {
     bring(0)
-    const daemon = spawn(process.execPath, ['-e', writer, at('shoal/.cache/compile')], { stdio: ['ignore', 'pipe', 'inherit'] })
+    const daemon = spawn(process.execPath, ['-e', writer, at('shoal/.cache/compile')], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
     try {
       await once(daemon.stdout, 'data')
       for (let version = 1; version <= 200; version++) {

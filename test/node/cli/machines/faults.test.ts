@@ -7,7 +7,10 @@ describe('cli / machines / faults', () => {
     deepEqual(faultOf('move', undefined, { to: 'cone' }), { kind: 'move', to: 'cone' })
     deepEqual(faultOf('router', 'restart', {}), { kind: 'router', action: 'restart' })
     deepEqual(faultOf('line', 'down', {}), { kind: 'line', change: { isUp: false } })
-    deepEqual(faultOf('line', undefined, { loss: '2', delay: '0' }), { kind: 'line', change: { lossPercent: 2, delayMs: 0 } })
+    deepEqual(faultOf('line', undefined, { loss: '2', delay: '0' }), {
+      kind: 'line',
+      change: { lossPercent: 2, delayMs: 0 },
+    })
     deepEqual(faultOf('sleep', undefined, {}), { kind: 'sleep' })
     equal(faultOf('kill', undefined, {}), undefined)
   })

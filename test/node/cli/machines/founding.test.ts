@@ -9,7 +9,10 @@ const bare = { rootless: false, missing: { program: 'wg', package: 'wireguard-to
 
 describe('cli / machines / founding', () => {
   it('takes wireguard where it can', () => {
-    deepEqual([able, user, bare].map((abilities) => chooseOverlay(undefined, false, abilities)), ['wireguard', 'vxlan', 'vxlan'])
+    deepEqual(
+      [able, user, bare].map((abilities) => chooseOverlay(undefined, false, abilities)),
+      ['wireguard', 'vxlan', 'vxlan'],
+    )
     equal(chooseOverlay('vxlan', true, able), 'vxlan')
   })
 
@@ -24,7 +27,10 @@ describe('cli / machines / founding', () => {
     checkSameFounding(made, {})
     checkSameFounding(made, { ...made, nodePorts: '30000-32767' })
     throws(() => checkSameFounding(made, { podRange: '10.9.0.0/16' }), /was made with --pod-range 10\.8\.0\.0\/16/)
-    throws(() => checkSameFounding(made, { serviceRange: '10.9.0.0/16' }), /was made with --service-range 10\.96\.0\.0\/16/)
+    throws(
+      () => checkSameFounding(made, { serviceRange: '10.9.0.0/16' }),
+      /was made with --service-range 10\.96\.0\.0\/16/,
+    )
   })
 
   it('a cluster of an earlier version has vxlan and its ranges', () => {

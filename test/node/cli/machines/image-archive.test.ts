@@ -29,7 +29,10 @@ describe('cli / machines / image-archive', () => {
   })
   it('comes from a pipe, in pieces of any size', async () => {
     const packed = gzipSync('archive')
-    equal(await text(await openImageArchive('-', () => Readable.from([...packed].map((byte) => Buffer.from([byte]))))), 'archive')
+    equal(
+      await text(await openImageArchive('-', () => Readable.from([...packed].map((byte) => Buffer.from([byte]))))),
+      'archive',
+    )
   })
   it('may be a folder', async () => {
     await rejects(openImageArchive(folder, nobody), /expected index.json in this folder/)
@@ -40,6 +43,9 @@ describe('cli / machines / image-archive', () => {
   })
   it('is refused when it is packed in another way, and fails when it is cut off', async () => {
     await rejects(opened(Buffer.from('fd377a585a000004', 'hex')), /packed with xz/)
-    await rejects(opened(gzipSync('archive '.repeat(1000)).subarray(0, 40)), /damaged or cut off: unexpected end of file/)
+    await rejects(
+      opened(gzipSync('archive '.repeat(1000)).subarray(0, 40)),
+      /damaged or cut off: unexpected end of file/,
+    )
   })
 })

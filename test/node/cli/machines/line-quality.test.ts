@@ -14,7 +14,10 @@ describe('cli / machines / line quality', () => {
     line.put(frame(100), 0, 0)
     line.put(frame(200), 10, 0)
     equal(line.nextDueMs, 150)
-    deepEqual([149, 150, 500].map((nowMs) => line.takeDue(nowMs)), [[], [frame(100)], [frame(200)]])
+    deepEqual(
+      [149, 150, 500].map((nowMs) => line.takeDue(nowMs)),
+      [[], [frame(100)], [frame(200)]],
+    )
     equal(line.nextDueMs, Infinity)
   })
 

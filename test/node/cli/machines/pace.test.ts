@@ -26,12 +26,15 @@ describe('cli / machines / pace', () => {
 
   it('begins nothing after a failure', async () => {
     const begun: number[] = []
-    await rejects(inTurns([1, 2, 3, 4], 2, async (item) => {
-      begun.push(item)
-      await setImmediate()
-      if (item === 1) throw new TypeError('no')
-      await setImmediate()
-    }), TypeError)
+    await rejects(
+      inTurns([1, 2, 3, 4], 2, async (item) => {
+        begun.push(item)
+        await setImmediate()
+        if (item === 1) throw new TypeError('no')
+        await setImmediate()
+      }),
+      TypeError,
+    )
     await setImmediate()
     await setImmediate()
     deepEqual(begun, [1, 2])

@@ -22,12 +22,24 @@ describe('cli / team / providers', () => {
   after(() => Promise.all([bench.stop(), provider.stop()]))
   afterEach(() => bench.run(['oidc', 'remove']))
 
-  const setUp = (): Promise<string> => bench.shoal('oidc', 'setup', '--issuer', provider.url, '--client-id', clientId, '--ca', bench.file(provider.ca))
+  const setUp = (): Promise<string> =>
+    bench.shoal('oidc', 'setup', '--issuer', provider.url, '--client-id', clientId, '--ca', bench.file(provider.ca))
 
   /** The token that kubectl would get, and how often a person had to sign in for it. */
-  async function tokenAs(name: string): Promise<{ readonly token: string; readonly pages: readonly string[]; readonly said: string }> {
+  async function tokenAs(
+    name: string,
+  ): Promise<{ readonly token: string; readonly pages: readonly string[]; readonly said: string }> {
     const visits: Promise<string>[] = []
-    const flags = ['--issuer', provider.url, '--client-id', clientId, '--port', String(port), '--ca-data', btoa(provider.ca)]
+    const flags = [
+      '--issuer',
+      provider.url,
+      '--client-id',
+      clientId,
+      '--port',
+      String(port),
+      '--ca-data',
+      btoa(provider.ca),
+    ]
     const { out, err } = await bench.run(['oidc', 'token', ...flags], (line) => {
       const [, url] = /go to:\s+(\S+)/.exec(line) ?? []
       if (url !== undefined) visits.push(provider.signIn(url, name))
@@ -40,10 +52,20 @@ describe('cli / team / providers', () => {
     const token = await provider.token()
     equal((await bench.whoIs(token))['status'], 401)
     match(await setUp(), /in effect on all peers[^]*shoal +1\n[^]*\/dashboard\/callback/)
-    deepEqual(await bench.whoIs(token), { username: 'oidc:ann@example.org', groups: ['oidc:shop', 'system:authenticated'] })
+    deepEqual(await bench.whoIs(token), {
+      username: 'oidc:ann@example.org',
+      groups: ['oidc:shop', 'system:authenticated'],
+    })
     const review = await bench.send('POST', '/apis/authentication.k8s.io/v1/tokenreviews', { spec: { token } })
     match(review.text, /"authenticated":true.*oidc:ann@example\.org/)
-    doesNotMatch((await bench.send('POST', '/apis/authentication.k8s.io/v1/tokenreviews', { spec: { token, audiences: ['vault'] } })).text, /"authenticated":true/)
+    doesNotMatch(
+      (
+        await bench.send('POST', '/apis/authentication.k8s.io/v1/tokenreviews', {
+          spec: { token, audiences: ['vault'] },
+        })
+      ).text,
+      /"authenticated":true/,
+    )
     match((await bench.api.http('GET', '/metrics')).text, /jwks_fetch_last_key_set_info\{.*\} 1\n/)
     await bench.shoal('oidc', 'remove')
     equal((await bench.whoIs(token))['status'], 401)
@@ -62,7 +84,10 @@ describe('cli / team / providers', () => {
     equal((await bench.whoIs(refreshed.token))['username'], 'oidc:ann@example.org')
     await bench.shoal('oidc', 'logout')
     match((await tokenAs('eve')).said, /access_denied: no <b>eve<\/b> here/)
-    deepEqual(await bench.whoIs((await tokenAs('bob')).token), { status: 401, message: 'the provider has not verified the email address' })
+    deepEqual(await bench.whoIs((await tokenAs('bob')).token), {
+      status: 401,
+      message: 'the provider has not verified the email address',
+    })
   })
 
   it('the kubeconfig for the team has no secret', async () => {
@@ -71,7 +96,10 @@ describe('cli / team / providers', () => {
     const text = await bench.shoal('oidc', 'kubeconfig', '--address', 'https://cluster.example.org:6443')
     match(text, /server: https:\/\/cluster\.example\.org:6443[^]*command: shoal[^]*--client-id=shoal/)
     doesNotMatch(text, /client-key|token:/)
-    match(await bench.shoal('oidc', 'kubeconfig', '--kubelogin'), /oidc-login[^]*--oidc-client-id=shoal[^]*--oidc-extra-scope=groups/)
+    match(
+      await bench.shoal('oidc', 'kubeconfig', '--kubelogin'),
+      /oidc-login[^]*--oidc-client-id=shoal[^]*--oidc-extra-scope=groups/,
+    )
   })
 
   it('takes a file as people save it, and names all that is wrong with one', async () => {
@@ -81,22 +109,49 @@ describe('cli / team / providers', () => {
       equal(await bench.shoal('oidc', 'config'), text.trimEnd())
     }
     const wrong = provider.configuration({ claimMappings: {}, userValidationRules: [{ expression: '1' }] })
-    match(await bench.refusal('oidc', 'setup', bench.file(wrong)), /is refused:\n.*must evaluate to bool\n.*username: Required value/)
+    match(
+      await bench.refusal('oidc', 'setup', bench.file(wrong)),
+      /is refused:\n.*must evaluate to bool\n.*username: Required value/,
+    )
     match(await bench.refusal('oidc', 'setup', bench.file('a: [')), /is refused:\n {2}yaml: line 1: [a-z ]+\n/)
     match(await bench.refusal('oidc', 'setup', bench.file(`${text}kind: Other\n`)), /"kind" already set/)
-    match(await bench.refusal('oidc', 'setup', '--issuer', provider.url, '--client-id', 'other'), /rules that flags would drop/)
+    match(
+      await bench.refusal('oidc', 'setup', '--issuer', provider.url, '--client-id', 'other'),
+      /rules that flags would drop/,
+    )
     equal(await bench.shoal('oidc', 'config'), text.trimEnd())
   })
 
   it('says so if the provider cannot be used', async () => {
-    match(await bench.shoal('oidc', 'setup', '--issuer', `${provider.url}/`, '--client-id', clientId, '--ca', bench.file(provider.ca)), /it calls itself/)
+    match(
+      await bench.shoal(
+        'oidc',
+        'setup',
+        '--issuer',
+        `${provider.url}/`,
+        '--client-id',
+        clientId,
+        '--ca',
+        bench.file(provider.ca),
+      ),
+      /it calls itself/,
+    )
     equal((await bench.run(['oidc', 'status'])).status, 1)
   })
 
   it('`anonymous` closes the API to who has no credentials, but for the paths that it names', async () => {
-    const statuses = (): Promise<readonly number[]> => Promise.all(['/livez', '/version', '/dashboard/'].map(async (path) => (await bench.api.http('GET', path, { anonymous: true })).status))
+    const statuses = (): Promise<readonly number[]> =>
+      Promise.all(
+        ['/livez', '/version', '/dashboard/'].map(
+          async (path) => (await bench.api.http('GET', path, { anonymous: true })).status,
+        ),
+      )
     deepEqual(await statuses(), [200, 200, 200])
-    await bench.shoal('oidc', 'setup', bench.file(provider.configuration({}, { anonymous: { enabled: true, conditions: [{ path: '/livez' }] } })))
+    await bench.shoal(
+      'oidc',
+      'setup',
+      bench.file(provider.configuration({}, { anonymous: { enabled: true, conditions: [{ path: '/livez' }] } })),
+    )
     deepEqual(await statuses(), [200, 401, 200])
     await bench.shoal('oidc', 'setup', bench.file(provider.configuration({}, { anonymous: { enabled: false } })))
     deepEqual(await statuses(), [401, 401, 200])
@@ -104,20 +159,37 @@ describe('cli / team / providers', () => {
 
   it('only an administrator of the cluster writes or deletes the settings, and only once all peers know them', async () => {
     await bench.send('POST', '/apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/rolebindings', {
-      metadata: { name: 'eve' }, roleRef: { kind: 'ClusterRole', name: 'cluster-admin' }, subjects: [{ kind: 'User', name: 'eve' }],
+      metadata: { name: 'eve' },
+      roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
+      subjects: [{ kind: 'User', name: 'eve' }],
     })
     const as = await bench.api.user('eve', [])
     const write = (name: string): Promise<{ readonly status: number }> =>
-      bench.api.http('POST', settings, { as, body: JSON.stringify({ metadata: { name }, data: { 'config.yaml': JSON.stringify(provider.configuration()) } }) })
-    deepEqual((await Promise.all(['other', 'shoal-authentication', 'shoal-audit'].map(write))).map(({ status }) => status), [201, 403, 403])
+      bench.api.http('POST', settings, {
+        as,
+        body: JSON.stringify({ metadata: { name }, data: { 'config.yaml': JSON.stringify(provider.configuration()) } }),
+      })
+    deepEqual(
+      (await Promise.all(['other', 'shoal-authentication', 'shoal-audit'].map(write))).map(({ status }) => status),
+      [201, 403, 403],
+    )
     bench.api.release = '1.32'
-    match(await bench.refusal('oidc', 'setup', bench.file(provider.configuration())), /until all machines run this release/)
+    match(
+      await bench.refusal('oidc', 'setup', bench.file(provider.configuration())),
+      /until all machines run this release/,
+    )
     bench.api.release = '1.36'
     await setUp()
-    for (const path of [`${settings}/shoal-authentication`, settings]) equal((await bench.api.http('DELETE', path, { as })).status, 403)
+    for (const path of [`${settings}/shoal-authentication`, settings])
+      equal((await bench.api.http('DELETE', path, { as })).status, 403)
     match(await bench.shoal('oidc', 'config'), /AuthenticationConfiguration/)
-    const body = JSON.stringify({ metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'other', uid: '1' }] } })
-    const owned = await bench.api.http('PATCH', `${settings}/shoal-authentication`, { headers: { 'content-type': 'application/merge-patch+json' }, body })
+    const body = JSON.stringify({
+      metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'other', uid: '1' }] },
+    })
+    const owned = await bench.api.http('PATCH', `${settings}/shoal-authentication`, {
+      headers: { 'content-type': 'application/merge-patch+json' },
+      body,
+    })
     match(owned.text, /can have no owner/)
   })
 })

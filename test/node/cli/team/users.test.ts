@@ -20,51 +20,108 @@ describe('cli / team / users', () => {
     bench = await TeamBench.start()
     await bench.send('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } })
     await bench.send('POST', maps('shop'), { metadata: { name: 'one' } })
-    await bench.send('POST', `${rbac}/clusterroles`, { metadata: { name: 'reader' }, rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['list', 'watch'] }] })
+    await bench.send('POST', `${rbac}/clusterroles`, {
+      metadata: { name: 'reader' },
+      rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['list', 'watch'] }],
+    })
   })
   after(() => bench.stop())
 
-  async function add(name: string, ...flags: readonly string[]): Promise<{ readonly token: string; readonly text: string }> {
+  async function add(
+    name: string,
+    ...flags: readonly string[]
+  ): Promise<{ readonly token: string; readonly text: string }> {
     const text = await bench.shoal('user', 'add', name, ...flags)
     return { text, token: (await parseKubeconfig(text, name)).token ?? '' }
   }
-  const statuses = (token: string): Promise<readonly number[]> => Promise.all(['shop', 'default'].map(async (namespace) => (await bench.ask(token, maps(namespace))).status))
+  const statuses = (token: string): Promise<readonly number[]> =>
+    Promise.all(['shop', 'default'].map(async (namespace) => (await bench.ask(token, maps(namespace))).status))
 
   it('each kubeconfig has its own role, is listed, and is taken back by its id or with all of the person', async () => {
-    const [narrow, wide] = [await add('ann', '--role', 'reader', '-n', 'shop', '--group', 'sales'), await add('ann', '--role', 'reader')]
-    deepEqual([await statuses(narrow.token), await statuses(wide.token)], [[200, 403], [200, 200]])
+    const [narrow, wide] = [
+      await add('ann', '--role', 'reader', '-n', 'shop', '--group', 'sales'),
+      await add('ann', '--role', 'reader'),
+    ]
+    deepEqual(
+      [await statuses(narrow.token), await statuses(wide.token)],
+      [
+        [200, 403],
+        [200, 200],
+      ],
+    )
     match(narrow.text, /namespace: shop/)
     const list = await bench.shoal('user', 'list')
     match(list, /ann +\w{12} +reader +shop +sales +\S+Z +kubernetes-admin/)
     match(list, /ann +\w{12} +reader +\(all\) +- /)
     await bench.shoal('user', 'revoke', wide.token.split('.')[1] ?? '')
-    deepEqual([await statuses(narrow.token), await statuses(wide.token)], [[200, 403], [401, 401]])
+    deepEqual(
+      [await statuses(narrow.token), await statuses(wide.token)],
+      [
+        [200, 403],
+        [401, 401],
+      ],
+    )
     await bench.shoal('user', 'revoke', 'ann')
-    deepEqual(await bench.whoIs(narrow.token), { status: 401, message: 'this kubeconfig was taken back, or has expired' })
+    deepEqual(await bench.whoIs(narrow.token), {
+      status: 401,
+      message: 'this kubeconfig was taken back, or has expired',
+    })
     doesNotMatch((await bench.api.http('GET', `${rbac}/rolebindings`)).text, /shoal:kubeconfig/)
     match(await bench.refusal('user', 'revoke', 'ann'), /no personal kubeconfig/)
   })
 
   it('the state has no token, and a binding that comes back gives nobody anything', async () => {
     const { token } = await add('bob', '--role', 'reader')
-    doesNotMatch(bench.api.agreed.store.range('/').items.map(({ value }) => Buffer.from(value).toString()).join(), new RegExp(token.split('.')[2] ?? ''))
+    doesNotMatch(
+      bench.api.agreed.store
+        .range('/')
+        .items.map(({ value }) => Buffer.from(value).toString())
+        .join(),
+      new RegExp(token.split('.')[2] ?? ''),
+    )
     equal((await bench.whoIs(`${token.slice(0, -4)}AAAA`))['status'], 401)
-    const bindings: JsonObject = JSON.parse((await bench.api.http('GET', `${rbac}/clusterrolebindings?labelSelector=shoal.dev/kubeconfig`)).text)
+    const bindings: JsonObject = JSON.parse(
+      (await bench.api.http('GET', `${rbac}/clusterrolebindings?labelSelector=shoal.dev/kubeconfig`)).text,
+    )
     const [binding] = objectsIn(bindings, 'items')
     await bench.shoal('user', 'revoke', 'bob')
-    equal((await bench.send('POST', `${rbac}/clusterrolebindings`, { ...binding, metadata: { name: stringIn(binding, 'metadata', 'name') } })).status, 201)
-    deepEqual([await statuses(token), await statuses((await add('bob', '--role', 'reader', '-n', 'shop')).token)], [[401, 401], [200, 403]])
+    equal(
+      (
+        await bench.send('POST', `${rbac}/clusterrolebindings`, {
+          ...binding,
+          metadata: { name: stringIn(binding, 'metadata', 'name') },
+        })
+      ).status,
+      201,
+    )
+    deepEqual(
+      [await statuses(token), await statuses((await add('bob', '--role', 'reader', '-n', 'shop')).token)],
+      [
+        [401, 401],
+        [200, 403],
+      ],
+    )
   })
 
   it('watches, upgraded connections and sessions of the dashboard end with it', async () => {
     const { token, text } = await add('cem', '--role', 'reader')
     const transport = httpTransport(transportOptionsOf(await parseKubeconfig(text, 'cem')))
-    const events = transport.watch({ method: 'GET', path: `${maps('shop')}?watch=true` }, new AbortController().signal)[Symbol.asyncIterator]()
+    const events = transport
+      .watch({ method: 'GET', path: `${maps('shop')}?watch=true` }, new AbortController().signal)
+      [Symbol.asyncIterator]()
     await events.next()
-    const socket = new WebSocket(`wss://127.0.0.1:${bench.api.server.port}${maps('shop')}?watch=true`, { ca: bench.api.authority.certificate, headers: bearing(token) })
+    const socket = new WebSocket(`wss://127.0.0.1:${bench.api.server.port}${maps('shop')}?watch=true`, {
+      ca: bench.api.authority.certificate,
+      headers: bearing(token),
+    })
     await once(socket, 'message')
-    const [, code] = /#code=(.+)/.exec(await bench.shoal('dashboard', '--no-open', '--kubeconfig', bench.file(text))) ?? []
-    const begun = await bench.api.http('POST', '/dashboard/session', { anonymous: true, headers: { 'sec-fetch-site': 'same-origin' }, body: JSON.stringify({ code }) })
+    const [, code] =
+      /#code=(.+)/.exec(await bench.shoal('dashboard', '--no-open', '--kubeconfig', bench.file(text))) ?? []
+    const begun = await bench.api.http('POST', '/dashboard/session', {
+      anonymous: true,
+      headers: { 'sec-fetch-site': 'same-origin' },
+      body: JSON.stringify({ code }),
+    })
     const session: JsonObject = JSON.parse(begun.text)
     const sessionToken = `${stringIn(session, 'said')}.${stringIn(session, 'signature')}`
     deepEqual(await statuses(sessionToken), [200, 200])
@@ -90,13 +147,29 @@ describe('cli / team / users', () => {
 
   it('refuses what would not work, who is no administrator, and a cluster of mixed versions', async () => {
     const cases: readonly (readonly [readonly string[], RegExp])[] = [
-      [['fay'], /one --role/], [['fay', '--role', 'raeder'], /a role that exists/], [['fay', '--role', 'reader', '-n', 'shpo'], /a namespace that exists/],
-      [['fay', '--role', 'reader', '-n', ''], /a namespace that exists/], [['fay', '--role', 'reader', '--for', '2y'], /at most a year/],
-      [['system:node:a', '--role', 'reader'], /cluster's own/], [['fay', '--role', 'reader', '--group', 'system:masters'], /cluster's own/], [['f\u001bay', '--role', 'reader'], /cannot be seen/],
+      [['fay'], /one --role/],
+      [['fay', '--role', 'raeder'], /a role that exists/],
+      [['fay', '--role', 'reader', '-n', 'shpo'], /a namespace that exists/],
+      [['fay', '--role', 'reader', '-n', ''], /a namespace that exists/],
+      [['fay', '--role', 'reader', '--for', '2y'], /at most a year/],
+      [['system:node:a', '--role', 'reader'], /cluster's own/],
+      [['fay', '--role', 'reader', '--group', 'system:masters'], /cluster's own/],
+      [['f\u001bay', '--role', 'reader'], /cannot be seen/],
     ]
     for (const [args, words] of cases) match(await bench.refusal('user', 'add', ...args), words)
-    await bench.send('POST', `${rbac}/clusterroles`, { metadata: { name: 'paths' }, rules: [{ nonResourceURLs: ['*'], verbs: ['*'] }] })
-    match((await bench.ask((await add('gil', '--role', 'paths')).token, '/shoal/users', 'POST', { user: 'fay', seconds: 60 })).text, /only an administrator/)
+    await bench.send('POST', `${rbac}/clusterroles`, {
+      metadata: { name: 'paths' },
+      rules: [{ nonResourceURLs: ['*'], verbs: ['*'] }],
+    })
+    match(
+      (
+        await bench.ask((await add('gil', '--role', 'paths')).token, '/shoal/users', 'POST', {
+          user: 'fay',
+          seconds: 60,
+        })
+      ).text,
+      /only an administrator/,
+    )
     bench.api.release = '1.32'
     match(await bench.refusal('user', 'add', 'fay', '--role', 'reader'), /until all machines run this release/)
     bench.api.release = '1.36'

@@ -10,9 +10,21 @@ import { BucketServer } from '../../../support/bucket-server.ts'
 import { TestCommand } from '../../../support/command.ts'
 
 const about = { cluster: 'c-1', revision: 7, objects: 1, made: '2026-01-02T03:04:05Z', newest: '2026-01-02T03:04:04Z' }
-const entry = { key: '/registry/core/configmaps/default/a', revision: 3, value: Buffer.from('{"metadata":{}}'), isEncrypted: false }
+const entry = {
+  key: '/registry/core/configmaps/default/a',
+  revision: 3,
+  value: Buffer.from('{"metadata":{}}'),
+  isEncrypted: false,
+}
 const report = (more: Partial<RestoreReport> = {}): RestoreReport => ({
-  made: about.made, isOther: false, asks: false, counts: { made: 2, changed: 0, kept: 5 }, lines: ['+ core/configmaps default/a', '+ core/configmaps default/b'], notes: [], failed: [], ...more,
+  made: about.made,
+  isOther: false,
+  asks: false,
+  counts: { made: 2, changed: 0, kept: 5 },
+  lines: ['+ core/configmaps default/a', '+ core/configmaps default/b'],
+  notes: [],
+  failed: [],
+  ...more,
 })
 
 describe('cli / verbs / backup and restore', () => {
@@ -33,19 +45,34 @@ describe('cli / verbs / backup and restore', () => {
     }
     await command.serve({
       'POST /backup': async ({ body }) => {
-        const wish = await body() as { passphrase?: string }
+        const wish = (await body()) as { passphrase?: string }
         saved.push(wish)
-        const content = writeBackup(about, [entry], wish.passphrase === undefined ? undefined : { passphrase: wish.passphrase })
+        const content = writeBackup(
+          about,
+          [entry],
+          wish.passphrase === undefined ? undefined : { passphrase: wish.passphrase },
+        )
         return Readable.from(isBroken ? broken(content) : content, { objectMode: false })
       },
       'POST /backup/volumes': async ({ body }) => {
         saved.push(await body())
         const volumes = [{ claim: 'shop/orders', at: about.made, sizeBytes: 5_000 }]
-        return { name: 'one.backup', sizeBytes: 1, objects: 1, newest: about.newest, volumes, lacks: ['shop/logs (its peer beta is gone)'] }
+        return {
+          name: 'one.backup',
+          sizeBytes: 1,
+          objects: 1,
+          newest: about.newest,
+          volumes,
+          lacks: ['shop/logs (its peer beta is gone)'],
+        }
       },
       'GET /restore/volumes': async () => [{ claim: 'shop/logs', peer: 'alpha', failure: 'The disk is full' }],
       'POST /restore': async ({ query, headers, stream }) => {
-        asked.push({ query: [...query.keys()].join(), passphrase: headers?.[passphraseHeader], bytes: (await buffer(stream)).length })
+        asked.push({
+          query: [...query.keys()].join(),
+          passphrase: headers?.[passphraseHeader],
+          bytes: (await buffer(stream)).length,
+        })
         return answer
       },
     })
@@ -56,7 +83,10 @@ describe('cli / verbs / backup and restore', () => {
   it('saves into a file or a folder, and says what opens it', async () => {
     const { status, out } = await command.ask('backup', path('home.backup'))
     equal(status, 0)
-    match(out.join('\n'), /^1 object as of 2026-01-02T03:04:04Z are in .*home\.backup \(1 kB\)\nSecrets in it stay encrypted, and open only in this cluster/)
+    match(
+      out.join('\n'),
+      /^1 object as of 2026-01-02T03:04:04Z are in .*home\.backup \(1 kB\)\nSecrets in it stay encrypted, and open only in this cluster/,
+    )
     match(readFileSync(path('home.backup'), 'latin1'), /^shoal-backup 1\n/)
     await command.ask('backup', command.directory)
     equal(readdirSync(command.directory).filter((name) => /^shoal-c1-\d{4}-.*Z\.backup$/.test(name)).length, 1)
@@ -69,7 +99,10 @@ describe('cli / verbs / backup and restore', () => {
     match(out.join('\n'), /only by its passphrase/)
     await command.ask('restore', path('sealed.backup'), '--passphrase-file', path('words'))
     equal(asked[0]?.passphrase, encodeURIComponent('four words that nobody says'))
-    match((await command.ask('restore', path('sealed.backup'))).err.join('\n'), /a terminal to ask on, or --passphrase-file/)
+    match(
+      (await command.ask('restore', path('sealed.backup'))).err.join('\n'),
+      /a terminal to ask on, or --passphrase-file/,
+    )
   })
 
   it('leaves the file that was there when the daemon breaks off', async () => {
@@ -84,23 +117,55 @@ describe('cli / verbs / backup and restore', () => {
     await command.ask('backup', path('shoal-2026-01-01T00-00-00Z.backup'))
     await command.ask('backup', path('shoal-2026-01-02T00-00-00Z.backup'))
     writeFileSync(path('shoal-2026-01-01T00-00-00Z.backup'), '')
-    const { status, out } = await command.ask('restore', command.directory, '--namespace', 'shop', '--selector', 'app=web')
-    deepEqual([status, out], [0, ['Backup of 2026-01-02T03:04:05Z', '2 objects came back, 0 were set back to what they were, 5 stayed as they are']])
-    deepEqual([asked[0]?.query, asked[0]?.bytes], ['namespace,selector,newest', readFileSync(path('shoal-2026-01-02T00-00-00Z.backup')).length])
-    deepEqual((await command.ask('restore', path('shoal-2026-01-02T00-00-00Z.backup'), '--dry-run')).out.slice(1, 3), answer.lines)
+    const { status, out } = await command.ask(
+      'restore',
+      command.directory,
+      '--namespace',
+      'shop',
+      '--selector',
+      'app=web',
+    )
+    deepEqual(
+      [status, out],
+      [
+        0,
+        [
+          'Backup of 2026-01-02T03:04:05Z',
+          '2 objects came back, 0 were set back to what they were, 5 stayed as they are',
+        ],
+      ],
+    )
+    deepEqual(
+      [asked[0]?.query, asked[0]?.bytes],
+      ['namespace,selector,newest', readFileSync(path('shoal-2026-01-02T00-00-00Z.backup')).length],
+    )
+    deepEqual(
+      (await command.ask('restore', path('shoal-2026-01-02T00-00-00Z.backup'), '--dry-run')).out.slice(1, 3),
+      answer.lines,
+    )
     match((await command.ask('restore', path('missing'))).err.join('\n'), /there is no such file/)
   })
 
   it('asks before it sets objects back', async () => {
     await command.ask('backup', path('home.backup'))
-    answer = report({ asks: true, counts: { made: 1, changed: 1, kept: 5 }, lines: ['+ core/configmaps default/a', '~ core/configmaps default/b (data.x)'] })
+    answer = report({
+      asks: true,
+      counts: { made: 1, changed: 1, kept: 5 },
+      lines: ['+ core/configmaps default/a', '~ core/configmaps default/b (data.x)'],
+    })
     const { status, out, err } = await command.ask('restore', path('home.backup'))
     equal(status, 2)
-    deepEqual(out.slice(1), ['~ core/configmaps default/b (data.x)', '1 object would come back, 1 would be set back to what they were, 5 stay as they are'])
+    deepEqual(out.slice(1), [
+      '~ core/configmaps default/b (data.x)',
+      '1 object would come back, 1 would be set back to what they were, 5 stay as they are',
+    ])
     match(err.join('\n'), /a terminal to confirm on, or --yes/)
     answer = report({ failed: ['core/pods shop/x: no room'] })
     equal((await command.ask('restore', path('home.backup'), '--yes')).status, 1)
-    deepEqual(asked.map(({ query }) => query), ['', 'change'])
+    deepEqual(
+      asked.map(({ query }) => query),
+      ['', 'change'],
+    )
   })
 
   it('sets a schedule for the peers, with what opens the bucket, and says how the first backup went', async () => {
@@ -109,7 +174,9 @@ describe('cli / verbs / backup and restore', () => {
     const scheduled = new TestCommand()
     try {
       await scheduled.serve({
-        'PUT /backup/schedule': async ({ body }) => void set.push(await body()), 'DELETE /backup/schedule': () => Promise.resolve(set.push('ended')), 'GET /status': () => Promise.resolve({ backup }),
+        'PUT /backup/schedule': async ({ body }) => void set.push(await body()),
+        'DELETE /backup/schedule': () => Promise.resolve(set.push('ended')),
+        'GET /status': () => Promise.resolve({ backup }),
       })
       const first = await scheduled.ask('backup', '/nas', '--every', '6h', '--keep', '7')
       deepEqual([first.status, set], [0, [{ fields: { to: '/nas', every: '6h', keep: 7 } }]])
@@ -128,21 +195,48 @@ describe('cli / verbs / backup and restore', () => {
 
   it('does not call a backup whole that lacks a volume, and saves volumes only where they can lie', async () => {
     writeFileSync(path('words'), 'four words that nobody says\n')
-    const withVolumes = (target: string) => command.ask('backup', target, '--volumes', '--passphrase-file', path('words'))
+    const withVolumes = (target: string) =>
+      command.ask('backup', target, '--volumes', '--passphrase-file', path('words'))
     const { status, out } = await withVolumes(command.directory)
     deepEqual(saved, [{ fields: { to: command.directory }, passphrase: 'four words that nobody says', keys: false }])
-    deepEqual([status, out.slice(1)], [1, [
-      `  with the data of shop/orders as of ${about.made} (5 kB)`, '  WITHOUT the data of shop/logs (its peer beta is gone)', 'The backup is not whole: it lacks 1 of 2 volumes.',
-    ]])
-    for (const target of ['-', path('home.backup')]) match((await withVolumes(target)).err.join('\n'), /a folder that exists or a bucket with --volumes/)
+    deepEqual(
+      [status, out.slice(1)],
+      [
+        1,
+        [
+          `  with the data of shop/orders as of ${about.made} (5 kB)`,
+          '  WITHOUT the data of shop/logs (its peer beta is gone)',
+          'The backup is not whole: it lacks 1 of 2 volumes.',
+        ],
+      ],
+    )
+    for (const target of ['-', path('home.backup')])
+      match((await withVolumes(target)).err.join('\n'), /a folder that exists or a bucket with --volumes/)
   })
 
   it('says beforehand which data would come back, waits for it, and fails if a volume cannot be filled', async () => {
     await command.ask('backup', path('home.backup'))
-    answer = report({ volumes: [{ claim: 'shop/orders', at: about.made }, { claim: 'shop/logs', at: about.newest, lack: 'its peer beta is gone' }] })
-    match((await command.ask('restore', path('home.backup'), '--dry-run')).out.join('\n'), /shop\/orders would get its data as of .*\nshop\/logs would .* nothing newer: its peer beta is gone/)
+    answer = report({
+      volumes: [
+        { claim: 'shop/orders', at: about.made },
+        { claim: 'shop/logs', at: about.newest, lack: 'its peer beta is gone' },
+      ],
+    })
+    match(
+      (await command.ask('restore', path('home.backup'), '--dry-run')).out.join('\n'),
+      /shop\/orders would get its data as of .*\nshop\/logs would .* nothing newer: its peer beta is gone/,
+    )
     const { status, out } = await command.ask('restore', path('home.backup'))
-    deepEqual([status, out.slice(-2)], [1, ['shop/orders has its data', 'shop/logs does not have its data yet; it is tried again on alpha. The disk is full']])
+    deepEqual(
+      [status, out.slice(-2)],
+      [
+        1,
+        [
+          'shop/orders has its data',
+          'shop/logs does not have its data yet; it is tried again on alpha. The disk is full',
+        ],
+      ],
+    )
   })
 
   it('goes to a bucket and back', async () => {
@@ -151,10 +245,16 @@ describe('cli / verbs / backup and restore', () => {
     const kept = { ...process.env }
     Object.assign(process.env, server.environment)
     try {
-      match((await command.ask('backup', 's3://backups/home')).out.join('\n'), /are in shoal-.*\.backup in s3:\/\/backups\/home/)
+      match(
+        (await command.ask('backup', 's3://backups/home')).out.join('\n'),
+        /are in shoal-.*\.backup in s3:\/\/backups\/home/,
+      )
       equal((await command.ask('restore', 's3://backups/home')).status, 0)
       equal((await command.ask('restore', `s3://backups/${[...server.objects.keys()][0]}`)).status, 0)
-      deepEqual(asked.map(({ bytes }) => bytes > 0), [true, true])
+      deepEqual(
+        asked.map(({ bytes }) => bytes > 0),
+        [true, true],
+      )
     } finally {
       process.env = kept
       await server.stop()

@@ -8,7 +8,9 @@ import { TestCommand } from '../../../support/command.ts'
 /** What bash offers for the last of these words. */
 function offered(...words: readonly string[]): readonly string[] {
   const script = `${completionScript(verbs, 'bash')}\nCOMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _shoal; printf '%s\\n' "\${COMPREPLY[@]}"`
-  return execFileSync('bash', ['-c', script, 'bash', 'shoal', ...words], { encoding: 'utf8' }).trim().split('\n')
+  return execFileSync('bash', ['-c', script, 'bash', 'shoal', ...words], { encoding: 'utf8' })
+    .trim()
+    .split('\n')
 }
 
 describe('cli / verbs / completion', () => {

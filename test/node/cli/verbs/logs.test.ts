@@ -12,7 +12,9 @@ const shown = '2026-12-21 07:20:01.123 warn  peer      a peer is late peer=12D3 
 
 describe('cli / verbs / logs', () => {
   let command: TestCommand
-  beforeEach(() => { command = new TestCommand() })
+  beforeEach(() => {
+    command = new TestCommand()
+  })
   afterEach(() => command.end())
 
   it('shows time, level, zone, message and the rest; and what is no line of the daemon as it is', () => {
@@ -23,7 +25,20 @@ describe('cli / verbs / logs', () => {
   it('reads the last lines of a peer of `shoal up`, also when it is stopped', async () => {
     const { home } = command.context
     mkdirSync(home, { recursive: true })
-    keepYardConfig({ home, rootless: false, peers: 3, voters: 5, subnet: 0, apiPort: 1, id: 'x', node: 'node', main: 'main', path: '', cniPlugins: '', daemonArguments: [] })
+    keepYardConfig({
+      home,
+      rootless: false,
+      peers: 3,
+      voters: 5,
+      subnet: 0,
+      apiPort: 1,
+      id: 'x',
+      node: 'node',
+      main: 'main',
+      path: '',
+      cniPlugins: '',
+      daemonArguments: [],
+    })
     // As on a machine: its /var/log, where others write as well.
     const { log } = machineLayout(home, 0, 2)
     mkdirSync(join(log, 'pods'), { recursive: true })

@@ -8,11 +8,19 @@ import { TestCommand } from '../../../support/command.ts'
 
 describe('cli / verbs / upgrade', () => {
   let command: TestCommand
-  beforeEach(() => { command = new TestCommand() })
+  beforeEach(() => {
+    command = new TestCommand()
+  })
   afterEach(() => command.end())
 
-  const status = (over: boolean, standing: string, more: Partial<UpgradeStatus> = {}): UpgradeStatus =>
-    ({ id: 'w', version: '2.0.0', aim: 'forward', over, machines: [{ name: 'alpha', standing, failed: false }], ...more })
+  const status = (over: boolean, standing: string, more: Partial<UpgradeStatus> = {}): UpgradeStatus => ({
+    id: 'w',
+    version: '2.0.0',
+    aim: 'forward',
+    over,
+    machines: [{ name: 'alpha', standing, failed: false }],
+    ...more,
+  })
 
   /** Serves an upgrade that stands like this at each look, the last for ever. */
   const serve = async (...steps: readonly UpgradeStatus[]): Promise<string[]> => {
@@ -33,12 +41,25 @@ describe('cli / verbs / upgrade', () => {
 
   it('sends the file, and says each change once', async function () {
     this.timeout(10_000)
-    const sent = await serve(status(false, 'fetches the package'), status(false, 'fetches the package'), status(true, 'runs the new version'))
+    const sent = await serve(
+      status(false, 'fetches the package'),
+      status(false, 'fetches the package'),
+      status(true, 'runs the new version'),
+    )
     const { status: exit, out } = await command.ask('upgrade', file())
-    deepEqual([exit, sent, out.map((line) => line.replace(/^ *[\d.]+ s {2}/, ''))], [0, ['PACKAGE'], [
-      'the package of version 2.0.0 is with the peers; they go on by themselves if this command ends',
-      'alpha fetches the package', 'alpha runs the new version', 'all machines run version 2.0.0',
-    ]])
+    deepEqual(
+      [exit, sent, out.map((line) => line.replace(/^ *[\d.]+ s {2}/, ''))],
+      [
+        0,
+        ['PACKAGE'],
+        [
+          'the package of version 2.0.0 is with the peers; they go on by themselves if this command ends',
+          'alpha fetches the package',
+          'alpha runs the new version',
+          'all machines run version 2.0.0',
+        ],
+      ],
+    )
   })
 
   it('names machines that need a package for their own processor', async () => {
@@ -57,8 +78,14 @@ describe('cli / verbs / upgrade', () => {
   })
 
   it('shows how far it is, and aborts', async () => {
-    const sent = await serve(status(false, 'is being upgraded', { waitsFor: 'alpha, whose turn it is' }), status(true, 'runs the version that it had', { aim: 'back' }))
-    deepEqual((await command.ask('upgrade', '--status')).out.slice(0, 2), ['to version 2.0.0: under way', 'waits for alpha, whose turn it is'])
+    const sent = await serve(
+      status(false, 'is being upgraded', { waitsFor: 'alpha, whose turn it is' }),
+      status(true, 'runs the version that it had', { aim: 'back' }),
+    )
+    deepEqual((await command.ask('upgrade', '--status')).out.slice(0, 2), [
+      'to version 2.0.0: under way',
+      'waits for alpha, whose turn it is',
+    ])
     equal(JSON.parse((await command.ask('upgrade', '--status', '--json')).out.join('\n')).version, '2.0.0')
     equal((await command.ask('upgrade', '--abort')).status, 0)
     deepEqual(sent, ['abort'])

@@ -18,10 +18,16 @@ describe('cli / verbs / volume backup', () => {
     content = 'what was written'
     breaks = false
     await command.serve({
-      'GET /volumes/content': ({ query }) => Promise.resolve(Readable.from((function* () {
-        yield `${query.get('claim')}: ${content}`
-        if (breaks) throw new TypeError('the disk fails')
-      })(), { objectMode: false })),
+      'GET /volumes/content': ({ query }) =>
+        Promise.resolve(
+          Readable.from(
+            (function* () {
+              yield `${query.get('claim')}: ${content}`
+              if (breaks) throw new TypeError('the disk fails')
+            })(),
+            { objectMode: false },
+          ),
+        ),
       'POST /volumes/content': async ({ stream }) => {
         content = (await stream.toArray()).map(String).join('')
       },
@@ -36,7 +42,10 @@ describe('cli / verbs / volume backup', () => {
     const saved = await command.ask('volume', 'backup', 'default/data', join(folder, 'nas'))
     const [name = ''] = readdirSync(join(folder, 'nas'))
     match(name, /^volume-default\.data-.*Z\.tar\.gz$/)
-    deepEqual([saved.out, readFileSync(join(folder, 'nas', name), 'utf8')], [[`default/data is in ${join(folder, 'nas', name)}`], 'default/data: what was written'])
+    deepEqual(
+      [saved.out, readFileSync(join(folder, 'nas', name), 'utf8')],
+      [[`default/data is in ${join(folder, 'nas', name)}`], 'default/data: what was written'],
+    )
     writeFileSync(join(folder, 'nas/volume-default.data-2026-01-01T00-00-00Z.tar.gz'), 'older')
     writeFileSync(join(folder, 'nas/volume-default.data-1-2029-01-01T00-00-00Z.tar.gz'), 'of another claim')
     const restored = await command.ask('volume', 'restore', 'default/data', join(folder, 'nas'), '--yes')
@@ -46,9 +55,15 @@ describe('cli / verbs / volume backup', () => {
     breaks = true
     equal((await command.ask('volume', 'backup', 'default/data', join(folder, 'nas'))).status, 1)
     deepEqual(readdirSync(join(folder, 'nas')), [])
-    match((await command.ask('volume', 'restore', 'default/data', join(folder, 'nas'), '--yes')).err.join('\n'), /there is no archive of the volume of default\/data/)
+    match(
+      (await command.ask('volume', 'restore', 'default/data', join(folder, 'nas'), '--yes')).err.join('\n'),
+      /there is no archive of the volume of default\/data/,
+    )
     writeFileSync(join(folder, 'file'), 'other')
-    match((await command.ask('volume', 'restore', 'default/data', join(folder, 'file'))).err.join('\n'), /a terminal to confirm on, or --yes/)
+    match(
+      (await command.ask('volume', 'restore', 'default/data', join(folder, 'file'))).err.join('\n'),
+      /a terminal to confirm on, or --yes/,
+    )
     equal(content, 'what was written')
   })
 })

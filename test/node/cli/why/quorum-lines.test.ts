@@ -74,7 +74,10 @@ describe('cli / why / without a quorum', function () {
 
   it('the command waits an election out, and takes reads that stay stale for a lost quorum', async () => {
     const stale = { 'x-shoal-revision-age-ms': '7000' }
-    for (const [later, ageMs] of [[{}, undefined], [stale, 7_000]] as const) {
+    for (const [later, ageMs] of [
+      [{}, undefined],
+      [stale, 7_000],
+    ] as const) {
       const freshness = new Freshness()
       let asked = 0
       const ask = (): Promise<number> => {

@@ -32,7 +32,11 @@ interface Manifest {
 
 const withoutNamespace = new Set(['IngressClass', 'Namespace', 'Node', 'StorageClass', 'CustomResourceDefinition'])
 
-const resourceOf = (kind: string): string => `${kind.toLowerCase().replace(/([^a])y$/, '$1ie').replace(/ss$/, 'sse')}s`
+const resourceOf = (kind: string): string =>
+  `${kind
+    .toLowerCase()
+    .replace(/([^a])y$/, '$1ie')
+    .replace(/ss$/, 'sse')}s`
 
 export class SmallCluster {
   readonly api: ApiFixture
@@ -56,21 +60,59 @@ export class SmallCluster {
   async #run(): Promise<void> {
     const clock = systemClock()
     const transport = this.api.transport()
-    const common = { clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), takeover: new HandTakeover() }
+    const common = {
+      clock,
+      logger: silentLogger,
+      metrics: noMetrics,
+      random: seededRandom(1),
+      takeover: new HandTakeover(),
+    }
     const members = ['n1', 'n2'].map((name) => ({ name, peerId: name, state: 'alive' as const, sinceMs: 0 }))
-    const works = { ...common, transport: () => this.api.controllersTransport(), membership: { members: () => members, onChange: () => () => undefined }, works: new HandWorks(), refuses: () => Promise.resolve(false) }
+    const works = {
+      ...common,
+      transport: () => this.api.controllersTransport(),
+      membership: { members: () => members, onChange: () => () => undefined },
+      works: new HandWorks(),
+      refuses: () => Promise.resolve(false),
+    }
     const runtime = new FakeRuntime(clock)
     runtime.addImage('docker.io/library/busybox:1')
-    runtime.exec = (_, [program]) => Promise.resolve({ stdout: new Uint8Array(), stderr: Buffer.from('no database'), exitCode: program === 'false' ? 1 : 0 })
-    const network = { endpointsWithdrawn: () => Promise.resolve(), preferAddress: () => undefined, rulesInForce: () => Promise.resolve(), waitEndpointOut: () => Promise.resolve(true), networkReady: () => true }
-    const options = { ...testOptions(this.api.directory), addresses: ['192.0.2.1'], capacity: { cpu: '2', memory: '4Gi' } }
+    runtime.exec = (_, [program]) =>
+      Promise.resolve({
+        stdout: new Uint8Array(),
+        stderr: Buffer.from('no database'),
+        exitCode: program === 'false' ? 1 : 0,
+      })
+    const network = {
+      endpointsWithdrawn: () => Promise.resolve(),
+      preferAddress: () => undefined,
+      rulesInForce: () => Promise.resolve(),
+      waitEndpointOut: () => Promise.resolve(true),
+      networkReady: () => true,
+    }
+    const options = {
+      ...testOptions(this.api.directory),
+      addresses: ['192.0.2.1'],
+      capacity: { cpu: '2', memory: '4Gi' },
+    }
     this.#parts.push(
-      createKubelet({ ...common, ...network, lease: new HandLease(), transport, volumeTransport: transport, runtime }, options),
+      createKubelet(
+        { ...common, ...network, lease: new HandLease(), transport, volumeTransport: transport, runtime },
+        options,
+      ),
       createControllers({ ...works, rootCa: this.api.authority.certificate, agreedTimeMs: () => clock.wallMs() }),
       createScheduler(works),
     )
-    await this.apply('', '{apiVersion: v1, kind: Node, metadata: {name: n2}, spec: {taints: [{key: only, value: few, effect: NoSchedule}]}}')
-    await this.patch('/api/v1/nodes/n2/status', { status: { addresses: [{ type: 'InternalIP', address: '192.0.2.2' }], conditions: [{ type: 'Ready', status: 'True' }] } })
+    await this.apply(
+      '',
+      '{apiVersion: v1, kind: Node, metadata: {name: n2}, spec: {taints: [{key: only, value: few, effect: NoSchedule}]}}',
+    )
+    await this.patch('/api/v1/nodes/n2/status', {
+      status: {
+        addresses: [{ type: 'InternalIP', address: '192.0.2.2' }],
+        conditions: [{ type: 'Ready', status: 'True' }],
+      },
+    })
     for (const part of this.#parts) await part.start()
   }
 
@@ -78,7 +120,9 @@ export class SmallCluster {
   async fill(namespace: string, yaml: string): Promise<void> {
     await this.apply('', `{apiVersion: v1, kind: Namespace, metadata: {name: ${namespace}}}`)
     const account = { method: 'GET', path: `/api/v1/namespaces/${namespace}/serviceaccounts` } as const
-    await eventually('its service account', async () => JSON.stringify(await this.api.transport().send(account)).includes('"default"'))
+    await eventually('its service account', async () =>
+      JSON.stringify(await this.api.transport().send(account)).includes('"default"'),
+    )
     await this.apply(namespace, yaml)
   }
 
@@ -90,7 +134,13 @@ export class SmallCluster {
     const root = body.apiVersion === 'v1' ? '/api/v1' : `/apis/${body.apiVersion}`
     const within = withoutNamespace.has(body.kind) ? '' : `/namespaces/${namespace}`
     const path = `${root}${within}/${resourceOf(body.kind)}/${body.metadata.name}`
-    await this.api.transport().send({ method: 'PATCH', path, query: { fieldManager: 'test', force: 'true' }, contentType: 'application/apply-patch+yaml', body })
+    await this.api.transport().send({
+      method: 'PATCH',
+      path,
+      query: { fieldManager: 'test', force: 'true' },
+      contentType: 'application/apply-patch+yaml',
+      body,
+    })
   }
 
   async patch(path: string, body: object): Promise<void> {
@@ -104,19 +154,38 @@ export class SmallCluster {
   /** A certificate of the cluster's own authority, made `ageDays` ago for 30 days. */
   async certificate(host: string, ageDays = 0): Promise<KeyedCertificate> {
     const privateKey = createPrivateKeyPem()
-    const request = { commonName: host, organizations: [], csr: await createCsr(privateKey), names: [{ type: 'dns', value: host }], days: 30, usage: 'server' } as const
-    return { privateKey, certificate: await issueCertificate(this.api.authority, request, Date.now() - ageDays * 86_400_000) }
+    const request = {
+      commonName: host,
+      organizations: [],
+      csr: await createCsr(privateKey),
+      names: [{ type: 'dns', value: host }],
+      days: 30,
+      usage: 'server',
+    } as const
+    return {
+      privateKey,
+      certificate: await issueCertificate(this.api.authority, request, Date.now() - ageDays * 86_400_000),
+    }
   }
 
   async tlsSecret(namespace: string, name: string, { certificate, privateKey }: KeyedCertificate): Promise<void> {
-    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name }, type: 'kubernetes.io/tls', data: { 'tls.crt': btoa(certificate), 'tls.key': btoa(privateKey) } }
+    const secret = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name },
+      type: 'kubernetes.io/tls',
+      data: { 'tls.crt': btoa(certificate), 'tls.key': btoa(privateKey) },
+    }
     await this.create(namespace, secret)
   }
 
   /** The flags with which the command is somebody who may view one namespace. */
   async viewerOf(namespace: string): Promise<readonly string[]> {
     const role = '{apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}'
-    await this.apply(namespace, `{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: viewer}, roleRef: ${role}, subjects: [{kind: User, name: ${namespace}-viewer}]}`)
+    await this.apply(
+      namespace,
+      `{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: viewer}, roleRef: ${role}, subjects: [{kind: User, name: ${namespace}-viewer}]}`,
+    )
     const file = join(this.api.directory, `${namespace}.config`)
     writeFileSync(file, this.api.kubeconfig(await this.api.user(`${namespace}-viewer`, [])))
     return ['--kubeconfig', file]
@@ -142,11 +211,17 @@ export class SmallCluster {
 }
 
 /** Asks until the lines match, and fails with the last ones. */
-export async function saysSoon(ask: () => Promise<readonly string[]>, wanted: RegExp, withinMs = 30_000): Promise<string> {
+export async function saysSoon(
+  ask: () => Promise<readonly string[]>,
+  wanted: RegExp,
+  withinMs = 30_000,
+): Promise<string> {
   let text = ''
-  await eventually('the answer', async () => wanted.test(text = (await ask()).join('\n')), withinMs).catch((error: unknown) => {
-    ok(false, `${String(error)}: wanted ${wanted}, and it said:\n${text}`)
-  })
+  await eventually('the answer', async () => wanted.test((text = (await ask()).join('\n'))), withinMs).catch(
+    (error: unknown) => {
+      ok(false, `${String(error)}: wanted ${wanted}, and it said:\n${text}`)
+    },
+  )
   return text
 }
 
@@ -177,7 +252,12 @@ interface IngressWishes {
 }
 
 /** An Ingress with one rule. */
-export const ingress = (name: string, host: string, to: string, { path = '/', port = 80, spec = '', annotations = '' }: IngressWishes = {}): string => `---
+export const ingress = (
+  name: string,
+  host: string,
+  to: string,
+  { path = '/', port = 80, spec = '', annotations = '' }: IngressWishes = {},
+): string => `---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {name: ${name}, annotations: {${annotations}}}

@@ -13,7 +13,12 @@ import { servingBackends } from '../../../../node/network/proxy/model.ts'
 import type { Pod, Service } from '../../../../node/objects/generated/core-v1.ts'
 import { retainedAnnotation, retainedValue } from '../../../../node/objects/pods/retention.ts'
 import { managerLabel, projectLabel } from '../../../../node/objects/pods/projects.ts'
-import { endpointsIn, managedBy, managedByLabel, serviceNameLabel } from '../../../../node/objects/services/endpoints.ts'
+import {
+  endpointsIn,
+  managedBy,
+  managedByLabel,
+  serviceNameLabel,
+} from '../../../../node/objects/services/endpoints.ts'
 import { HandLease } from '../../../support/control-plane.ts'
 import { FakeApi } from '../../../support/fake-api.ts'
 
@@ -39,7 +44,10 @@ describe('client / local informers', () => {
       metadata: { ...metadata, labels, resourceVersion: String(++version) },
       addressType: 'IPv4',
       ports: [{ port: 8080 }],
-      endpoints: [{ addresses: [old], conditions: { ready: isReady }, targetRef: { uid: 'u1' } }, { addresses: [remote] }],
+      endpoints: [
+        { addresses: [old], conditions: { ready: isReady }, targetRef: { uid: 'u1' } },
+        { addresses: [remote] },
+      ],
     })
   }
 
@@ -56,7 +64,11 @@ describe('client / local informers', () => {
     return servingBackends(service, { port: 80 }, input).map(({ address }) => address)
   }
 
-  const podAddresses = () => local.of(pods, own).cache.list().map(({ status }) => status?.podIP)
+  const podAddresses = () =>
+    local
+      .of(pods, own)
+      .cache.list()
+      .map(({ status }) => status?.podIP)
 
   beforeEach(() => {
     api = new FakeApi()
@@ -121,7 +133,11 @@ describe('client / local informers', () => {
     report('True')
     const zone = { 'topology.kubernetes.io/zone': 'home' }
     stored.of(nodes).assume({ metadata: { name: 'n1', resourceVersion: '1', labels: zone } })
-    const hints = local.of(endpointSlices).cache.list().flatMap(endpointsIn).flatMap((endpoint) => endpoint.hints ?? [])
+    const hints = local
+      .of(endpointSlices)
+      .cache.list()
+      .flatMap(endpointsIn)
+      .flatMap((endpoint) => endpoint.hints ?? [])
     deepEqual(hints, [{ forZones: [{ name: 'home' }] }])
   })
 

@@ -10,11 +10,23 @@ import type { ApiObject, ApiRequest } from '../../../../node/client/types.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
-const get = (path: string, query: { readonly [name: string]: string } = {}): ApiRequest => ({ method: 'GET', path, query })
+const get = (path: string, query: { readonly [name: string]: string } = {}): ApiRequest => ({
+  method: 'GET',
+  path,
+  query,
+})
 const secret = get('/api/v1/namespaces/n/secrets/s')
 const nodes = get('/api/v1/nodes')
-const object = (name: string, version: number, more: object = {}): ApiObject => ({ metadata: { name, resourceVersion: String(version) }, ...more })
-const listAt = (version: number, ...items: readonly ApiObject[]): unknown => ({ kind: 'NodeList', apiVersion: 'v1', metadata: { resourceVersion: String(version) }, items })
+const object = (name: string, version: number, more: object = {}): ApiObject => ({
+  metadata: { name, resourceVersion: String(version) },
+  ...more,
+})
+const listAt = (version: number, ...items: readonly ApiObject[]): unknown => ({
+  kind: 'NodeList',
+  apiVersion: 'v1',
+  metadata: { resourceVersion: String(version) },
+  items,
+})
 
 describe('client / remote / kept answers', () => {
   let directory: string
@@ -29,7 +41,10 @@ describe('client / remote / kept answers', () => {
     kept = new KeptAnswers({ directory, clock, logger, isConnected: () => isConnected })
   }
   const files = (): readonly string[] => readdirSync(directory).filter((name) => !name.endsWith('.part'))
-  const text = (): string => files().map((name) => readFileSync(join(directory, name), 'utf8')).join()
+  const text = (): string =>
+    files()
+      .map((name) => readFileSync(join(directory, name), 'utf8'))
+      .join()
   /** Lets minutes pass one by one, and whatever should not be deleted then has time to be. */
   const minutes = async (count: number): Promise<void> => {
     for (let i = 0; i < count; i++) clock.advance(60_000)
@@ -94,7 +109,17 @@ describe('client / remote / kept answers', () => {
   it('a refusal takes the place of what there was', async () => {
     kept.keep(secret, object('s', 5, { data: { password: 'aHVudGVyMg==' } }))
     await start()
-    kept.refused(secret, new ApiError({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', code: 403, reason: 'Forbidden' }))
+    kept.refused(
+      secret,
+      new ApiError({
+        kind: 'Status',
+        apiVersion: 'v1',
+        metadata: {},
+        status: 'Failure',
+        code: 403,
+        reason: 'Forbidden',
+      }),
+    )
     await start()
     assert.doesNotMatch(text(), /aHVudGVyMg==/)
     await assert.rejects(kept.find(secret), (error) => error instanceof ApiError && error.code === 403)
@@ -112,7 +137,10 @@ describe('client / remote / kept answers', () => {
     following.observe({ type: 'BOOKMARK', object: { metadata: { resourceVersion: '20' } } })
     await minutes(60 * 30)
     await start()
-    assert.deepEqual(await kept.find(nodes), listAt(20, object('a', 11, { spec: { unschedulable: true } }), object('c', 13)))
+    assert.deepEqual(
+      await kept.find(nodes),
+      listAt(20, object('a', 11, { spec: { unschedulable: true } }), object('c', 13)),
+    )
     assert.deepEqual(await kept.find(get('/api/v1/nodes/c')), object('c', 13, { apiVersion: 'v1', kind: 'Node' }))
   })
 
@@ -124,7 +152,9 @@ describe('client / remote / kept answers', () => {
   })
 
   it('signs of life of Nodes and repeated answers write nothing', async () => {
-    const status = (time: string): object => ({ status: { conditions: [{ type: 'Ready', status: 'True', lastHeartbeatTime: time }] } })
+    const status = (time: string): object => ({
+      status: { conditions: [{ type: 'Ready', status: 'True', lastHeartbeatTime: time }] },
+    })
     kept.keep(nodes, listAt(10, object('a', 3, status('2026-01-01T00:00:00Z'))))
     clock.advance(3_000)
     await eventually('the file', () => files().length === 1)

@@ -11,7 +11,12 @@ import { connect } from 'node:tls'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { ApiError, connectionLost, isNotFound, unreachableServers } from '../../../../node/client/errors.ts'
 import type { HttpTransport } from '../../../../node/client/http-transport.ts'
-import { holderAnswersWithinMs, missedBeatsMost, serverAnswersWithinMs, serverBeatMs } from '../../../../node/client/limits.ts'
+import {
+  holderAnswersWithinMs,
+  missedBeatsMost,
+  serverAnswersWithinMs,
+  serverBeatMs,
+} from '../../../../node/client/limits.ts'
 import { remoteTransport } from '../../../../node/client/remote-transport.ts'
 import { Servers } from '../../../../node/client/remote/servers.ts'
 import { Session } from '../../../../node/client/remote/session.ts'
@@ -52,13 +57,21 @@ class ScriptedPeer {
   }
 }
 
-const answer = (code: number, value: unknown, headers: { readonly [name: string]: string } = {}): Script => (stream) => {
-  stream.respond({ ':status': code, ...headers })
-  stream.end(JSON.stringify(value))
-}
-const map = (version: number): unknown => ({ kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a', namespace: 'n', resourceVersion: String(version) } })
-const oldCopy = (version: number, revision: number): Script => answer(200, map(version), { 'x-shoal-revision': String(revision), 'x-shoal-revision-age-ms': '1000' })
-const refusal = (code: number, reason: string): Script => answer(code, { kind: 'Status', code, reason, message: reason })
+const answer =
+  (code: number, value: unknown, headers: { readonly [name: string]: string } = {}): Script =>
+  (stream) => {
+    stream.respond({ ':status': code, ...headers })
+    stream.end(JSON.stringify(value))
+  }
+const map = (version: number): unknown => ({
+  kind: 'ConfigMap',
+  apiVersion: 'v1',
+  metadata: { name: 'a', namespace: 'n', resourceVersion: String(version) },
+})
+const oldCopy = (version: number, revision: number): Script =>
+  answer(200, map(version), { 'x-shoal-revision': String(revision), 'x-shoal-revision-age-ms': '1000' })
+const refusal = (code: number, reason: string): Script =>
+  answer(code, { kind: 'Status', code, reason, message: reason })
 
 const read: ApiRequest = { method: 'GET', path: '/api/v1/namespaces/n/configmaps/a', query: { resourceVersion: '0' } }
 const write: ApiRequest = { method: 'POST', path: '/api/v1/namespaces/n/configmaps', body: map(0) }
@@ -81,7 +94,13 @@ describe('client / remote / servers', () => {
     directory = mkdtempSync(join(tmpdir(), 'shoal-kept-'))
     ca = certificates.ca
     const { cert: certificate, key } = certificates.admin
-    transport = remoteTransport({ servers: () => servers, credentials: () => ({ ca, certificate, key }), cacheDirectory: directory, clock: systemClock(), logger: silentLogger })
+    transport = remoteTransport({
+      servers: () => servers,
+      credentials: () => ({ ca, certificate, key }),
+      cacheDirectory: directory,
+      clock: systemClock(),
+      logger: silentLogger,
+    })
   })
 
   afterEach(async () => {
@@ -91,7 +110,9 @@ describe('client / remote / servers', () => {
   })
 
   const asked = (): number => peers[0].requests.length + peers[1].requests.length
-  const versionOf = async (): Promise<unknown> => (await transport.send(read) as { readonly metadata: { readonly resourceVersion: string } }).metadata.resourceVersion
+  const versionOf = async (): Promise<unknown> =>
+    ((await transport.send(read)) as { readonly metadata: { readonly resourceVersion: string } }).metadata
+      .resourceVersion
 
   it('asks for the newest state where a full peer reads its own copy', async () => {
     for (const peer of peers) peer.script = answer(200, map(5))
@@ -99,15 +120,22 @@ describe('client / remote / servers', () => {
     assert.deepEqual([...peers[0].requests, ...peers[1].requests], [`GET ${read.path}`])
     // For some seconds after that its copy will do, if it shows what this machine has seen.
     await versionOf()
-    assert.deepEqual([...peers[0].requests, ...peers[1].requests], [`GET ${read.path}`, `GET ${read.path}?resourceVersion=5`])
+    assert.deepEqual(
+      [...peers[0].requests, ...peers[1].requests],
+      [`GET ${read.path}`, `GET ${read.path}?resourceVersion=5`],
+    )
   })
 
   it('asks the peer first to which it is attached, and returns to it once that has a majority again', async () => {
     const clock = new ManualClock()
     const { cert: certificate, key } = certificates.admin
     const attached = remoteTransport({
-      servers: () => servers, attached: () => servers.toReversed(), credentials: () => ({ ca, certificate, key }),
-      cacheDirectory: join(directory, 'attached'), clock, logger: silentLogger,
+      servers: () => servers,
+      attached: () => servers.toReversed(),
+      credentials: () => ({ ca, certificate, key }),
+      cacheDirectory: join(directory, 'attached'),
+      clock,
+      logger: silentLogger,
     })
     const [other, best] = peers
     const answering = async (): Promise<string> => {
@@ -117,10 +145,11 @@ describe('client / remote / servers', () => {
     }
     const triesToReturn = (): number => best.requests.filter((request) => request.includes('namespaces?')).length
     /** Beat by beat, each with its sign of life. */
-    const until = (what: string, isSo: (answered: string) => boolean): Promise<boolean> => eventually(what, async () => {
-      clock.advance(serverBeatMs)
-      return isSo(await answering())
-    })
+    const until = (what: string, isSo: (answered: string) => boolean): Promise<boolean> =>
+      eventually(what, async () => {
+        clock.advance(serverBeatMs)
+        return isSo(await answering())
+      })
     try {
       for (const peer of peers) peer.script = answer(200, map(5))
       assert.equal(await answering(), 'best')
@@ -143,7 +172,12 @@ describe('client / remote / servers', () => {
     await once(slow.listen(0, '127.0.0.1'), 'listening')
     const { cert: certificate, key } = certificates.admin
     const only = [`https://127.0.0.1:${(slow.address() as AddressInfo).port}`]
-    const queued = new Servers({ servers: () => only, attached: () => servers, credentials: () => ({ ca, certificate, key }), clock })
+    const queued = new Servers({
+      servers: () => only,
+      attached: () => servers,
+      credentials: () => ({ ca, certificate, key }),
+      clock,
+    })
     const beats = async (count: number): Promise<void> => {
       for (let beat = 0; beat < count; beat++) {
         const asked = queued.answering().next()
@@ -182,7 +216,9 @@ describe('client / remote / servers', () => {
       const [holder, other] = [`https://127.0.0.1:${(silent.address() as AddressInfo).port}`, servers[0] ?? '']
       let dials = 0
       const ways = new Servers({
-        clock, servers: () => [holder, other], attached: () => [clock.bootMs() - startMs < attachedMs ? holder : other],
+        clock,
+        servers: () => [holder, other],
+        attached: () => [clock.bootMs() - startMs < attachedMs ? holder : other],
         credentials: () => ({ ca, certificate, key, dial: (target) => (dials++, connect(target)) }),
       })
       const asked = ways.answering().next()
@@ -208,7 +244,12 @@ describe('client / remote / servers', () => {
     it(`a connection that is still being made does not outlive ${how}`, () => {
       const { cert: certificate, key } = certificates.admin
       let socket: Socket | undefined
-      const session = new Session(servers[0] ?? '', { ca, certificate, key, dial: (target) => (socket = connect(target)) }, systemClock(), () => undefined)
+      const session = new Session(
+        servers[0] ?? '',
+        { ca, certificate, key, dial: (target) => (socket = connect(target)) },
+        systemClock(),
+        () => undefined,
+      )
       session[how]()
       assert.equal(socket?.destroyed, true)
     })
@@ -224,7 +265,12 @@ describe('client / remote / servers', () => {
       const { cert: certificate, key } = certificates.admin
       let socket: Socket | undefined
       const server = `https://127.0.0.1:${(router.address() as AddressInfo).port}`
-      const session = new Session(server, { ca, certificate, key, dial: (target) => (socket = connect(target)) }, systemClock(), () => undefined)
+      const session = new Session(
+        server,
+        { ca, certificate, key, dial: (target) => (socket = connect(target)) },
+        systemClock(),
+        () => undefined,
+      )
       try {
         await eventually('an answer', () => session.answers())
         for (const end of line) end.unpipe()
@@ -252,7 +298,8 @@ describe('client / remote / servers', () => {
     assert.equal(await versionOf(), '7')
     for (const peer of peers) peer.script = answer(200, map(20))
     assert.equal(await versionOf(), '20')
-    const script: Script = (stream, path) => (path.includes('resourceVersion=20') ? refusal(504, 'Timeout') : oldCopy(7, 12))(stream, path)
+    const script: Script = (stream, path) =>
+      (path.includes('resourceVersion=20') ? refusal(504, 'Timeout') : oldCopy(7, 12))(stream, path)
     for (const peer of peers) peer.script = script
     // What was kept is newer than what they have.
     assert.equal(await versionOf(), '20')
@@ -261,7 +308,9 @@ describe('client / remote / servers', () => {
   it('peers that are all behind are asked for what this machine has seen', async () => {
     for (const peer of peers) peer.script = answer(200, map(20))
     await versionOf()
-    for (const peer of peers) peer.script = (stream, path) => (path.includes('resourceVersion=20') ? oldCopy(20, 21) : refusal(503, 'ServiceUnavailable'))(stream, path)
+    for (const peer of peers)
+      peer.script = (stream, path) =>
+        (path.includes('resourceVersion=20') ? oldCopy(20, 21) : refusal(503, 'ServiceUnavailable'))(stream, path)
     assert.equal(await versionOf(), '20')
     assert.ok([...peers[0].requests, ...peers[1].requests].includes(`GET ${read.path}?resourceVersion=20`))
   })
@@ -316,7 +365,11 @@ describe('client / remote / servers', () => {
     for (const peer of peers) peer.script = answer(200, map(5))
     const other = await testCertificates()
     ca = other.ca
-    await assert.rejects(transport.send(read), (error) => unreachableServers.is(error) && error.cause instanceof Error && /certificate/.test(error.cause.message))
+    await assert.rejects(
+      transport.send(read),
+      (error) =>
+        unreachableServers.is(error) && error.cause instanceof Error && /certificate/.test(error.cause.message),
+    )
     ca = `${other.ca}\n${certificates.ca}`
     assert.equal(await versionOf(), '5')
   })

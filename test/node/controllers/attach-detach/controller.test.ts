@@ -17,12 +17,31 @@ const inUse = attachedName({ driver, volumeHandle: 'h1' })
 describe('controllers / attach detach / controller', () => {
   let plane: ControlPlane
   const attachments = (): VolumeAttachment[] => plane.api.all<VolumeAttachment>(attachmentPath)
-  const places = (): readonly string[] => attachments().map(({ spec, metadata }) => `${spec.nodeName}${metadata.deletionTimestamp === undefined ? '' : ' ending'}`)
-  const listed = (name: string): readonly string[] => (plane.api.get<Node>(`/api/v1/nodes/${name}`)?.status?.volumesAttached ?? []).map((one) => one.name)
-  const told = (reason: string): readonly string[] => plane.api.all<Event>('/api/v1/events').filter((event) => event.reason === reason).map((event) => event.message ?? '')
-  const uses = (name: string, volumes: readonly string[]): void => plane.api.change(`/api/v1/nodes/${name}`, (old: Node) => ({ ...old, status: { ...old.status, volumesInUse: volumes } }))
+  const places = (): readonly string[] =>
+    attachments().map(
+      ({ spec, metadata }) => `${spec.nodeName}${metadata.deletionTimestamp === undefined ? '' : ' ending'}`,
+    )
+  const listed = (name: string): readonly string[] =>
+    (plane.api.get<Node>(`/api/v1/nodes/${name}`)?.status?.volumesAttached ?? []).map((one) => one.name)
+  const told = (reason: string): readonly string[] =>
+    plane.api
+      .all<Event>('/api/v1/events')
+      .filter((event) => event.reason === reason)
+      .map((event) => event.message ?? '')
+  const uses = (name: string, volumes: readonly string[]): void =>
+    plane.api.change(`/api/v1/nodes/${name}`, (old: Node) => ({
+      ...old,
+      status: { ...old.status, volumesInUse: volumes },
+    }))
   const addPod = (name: string, nodeName: string): void => {
-    plane.api.put(podPath, { metadata: { name, namespace: 'default' }, spec: { nodeName, containers: [{ name: 'c', image: 'i' }], volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] } } as never)
+    plane.api.put(podPath, {
+      metadata: { name, namespace: 'default' },
+      spec: {
+        nodeName,
+        containers: [{ name: 'c', image: 'i' }],
+        volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }],
+      },
+    } as never)
   }
   /** What a driver's attacher does. */
   const attacher = async (): Promise<void> => {
@@ -31,7 +50,12 @@ describe('controllers / attach detach / controller', () => {
       for (const { metadata, status } of attachments()) {
         const path = `${attachmentPath}/${metadata.name}`
         if (metadata.deletionTimestamp !== undefined) plane.api.remove(path)
-        else if (status?.attached !== true) plane.api.change(path, (old: VolumeAttachment) => ({ ...old, metadata: { ...old.metadata, finalizers: [finalizer] }, status: { attached: true } }))
+        else if (status?.attached !== true)
+          plane.api.change(path, (old: VolumeAttachment) => ({
+            ...old,
+            metadata: { ...old.metadata, finalizers: [finalizer] },
+            status: { attached: true },
+          }))
       }
     }
     await plane.run()
@@ -40,7 +64,14 @@ describe('controllers / attach detach / controller', () => {
   beforeEach(async () => {
     plane = new ControlPlane()
     for (const name of ['a', 'b']) plane.addNode(name)
-    plane.api.put('/api/v1/persistentvolumes', makeVolume('pv', { storageClassName: 'disk', persistentVolumeReclaimPolicy: 'Retain', csi: { driver, volumeHandle: 'h1' } }) as never)
+    plane.api.put(
+      '/api/v1/persistentvolumes',
+      makeVolume('pv', {
+        storageClassName: 'disk',
+        persistentVolumeReclaimPolicy: 'Retain',
+        csi: { driver, volumeHandle: 'h1' },
+      }) as never,
+    )
     plane.api.put(claimPath, makeClaim({ storageClassName: 'disk', volumeName: 'pv' }) as never)
     await plane.start()
     await plane.run()
@@ -54,7 +85,10 @@ describe('controllers / attach detach / controller', () => {
     await plane.run()
     deepEqual([places(), listed('a')], [['a'], []])
     await attacher()
-    deepEqual([listed('a'), told('SuccessfulAttachVolume')], [[inUse], ['AttachVolume.Attach succeeded for volume "pv" ']])
+    deepEqual(
+      [listed('a'), told('SuccessfulAttachVolume')],
+      [[inUse], ['AttachVolume.Attach succeeded for volume "pv" ']],
+    )
     uses('a', [inUse])
     plane.api.remove(`${podPath}/web`)
     await attacher()
@@ -90,7 +124,10 @@ describe('controllers / attach detach / controller', () => {
     await attacher()
     equal(attachments().length, 1)
     equal(told('FailedAttachVolume').length, 1)
-    equal(told('FailedAttachVolume')[0]?.startsWith('Multi-Attach error for volume "pv" Volume is already used by pod(s) '), true)
+    equal(
+      told('FailedAttachVolume')[0]?.startsWith('Multi-Attach error for volume "pv" Volume is already used by pod(s) '),
+      true,
+    )
     const [loser, winner] = places()[0] === 'a' ? ['b', 'one'] : ['a', 'two']
     plane.api.remove(`${podPath}/${winner}`)
     await attacher()
@@ -127,7 +164,11 @@ describe('controllers / attach detach / controller', () => {
       if (wasAsked) return
       wasAsked = true
       plane.membership.set('a', 'alive')
-      plane.api.change('/api/v1/nodes/a', (old: Node) => ({ ...old, spec: {}, status: { ...old.status, conditions: [{ type: 'Ready', status: 'True' }] } }))
+      plane.api.change('/api/v1/nodes/a', (old: Node) => ({
+        ...old,
+        spec: {},
+        status: { ...old.status, conditions: [{ type: 'Ready', status: 'True' }] },
+      }))
     }
     plane.api.remove(`${podPath}/web`)
     await plane.run()
@@ -138,7 +179,10 @@ describe('controllers / attach detach / controller', () => {
     addPod('web', 'a')
     await plane.run()
     equal(attachments().length, 1)
-    plane.api.put('/apis/storage.k8s.io/v1/csidrivers', { metadata: { name: driver }, spec: { attachRequired: false } } satisfies CSIDriver as never)
+    plane.api.put('/apis/storage.k8s.io/v1/csidrivers', {
+      metadata: { name: driver },
+      spec: { attachRequired: false },
+    } satisfies CSIDriver as never)
     await plane.run()
     equal(attachments().length, 0)
   })

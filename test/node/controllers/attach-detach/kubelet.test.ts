@@ -26,8 +26,15 @@ describe('controllers / attach detach / kubelet', function () {
     const { api: transport, driver } = bench
     const clock = systemClock()
     const controllers = createControllers({
-      transport: () => transport, clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), rootCa: '', agreedTimeMs: () => clock.wallMs(),
-      membership: { members: () => [], onChange: never }, takeover: { nodeIsOver: () => Promise.resolve(false), peerIsOver: () => Promise.resolve(false) },
+      transport: () => transport,
+      clock,
+      logger: silentLogger,
+      metrics: noMetrics,
+      random: seededRandom(1),
+      rootCa: '',
+      agreedTimeMs: () => clock.wallMs(),
+      membership: { members: () => [], onChange: never },
+      takeover: { nodeIsOver: () => Promise.resolve(false), peerIsOver: () => Promise.resolve(false) },
       works: { epoch: () => 1, onChange: never, progress: () => undefined },
     })
     const sidecars = new Sidecars({ client: createClient(transport), clock, store: driver.store, driver: 'test.csi' })
@@ -45,7 +52,10 @@ describe('controllers / attach detach / kubelet', function () {
 
   it('a volume is mounted once it is attached, and detached once it is unmounted', async () => {
     const { store } = bench.driver
-    await eventually('the Node tells of the driver', () => bench.api.get<CSINode>('/apis/storage.k8s.io/v1/csinodes/n1') !== undefined)
+    await eventually(
+      'the Node tells of the driver',
+      () => bench.api.get<CSINode>('/apis/storage.k8s.io/v1/csinodes/n1') !== undefined,
+    )
     bench.addVolume('v1')
     const pod = bench.podOf('a', 'v1')
     bench.api.put('/api/v1/namespaces/default/pods', pod)
@@ -58,7 +68,10 @@ describe('controllers / attach detach / kubelet', function () {
     deepEqual(store.attached('v1'), ['node-1'])
     await bench.delete(pod)
     await eventually('the volume to be detached', () => attachments().length === 0)
-    deepEqual([store.attached('v1'), bench.node?.status?.volumesInUse ?? [], bench.node?.status?.volumesAttached ?? []], [[], [], []])
+    deepEqual(
+      [store.attached('v1'), bench.node?.status?.volumesInUse ?? [], bench.node?.status?.volumesAttached ?? []],
+      [[], [], []],
+    )
     equal(bench.calls.at(-1), 'NodeUnstageVolume')
   })
 })

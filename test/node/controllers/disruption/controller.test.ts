@@ -12,7 +12,9 @@ import { FakeApi, settle } from '../../../support/fake-api.ts'
 
 const apps = '/apis/apps/v1/namespaces/default'
 const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets'
-const ownedBy = (kind: string, name: string): object => ({ ownerReferences: [{ apiVersion: 'apps/v1', kind, name, uid: `${kind} ${name}`, controller: true }] })
+const ownedBy = (kind: string, name: string): object => ({
+  ownerReferences: [{ apiVersion: 'apps/v1', kind, name, uid: `${kind} ${name}`, controller: true }],
+})
 
 describe('controllers / disruption / controller', () => {
   const due = new Set<string>()
@@ -29,30 +31,54 @@ describe('controllers / disruption / controller', () => {
     due.clear()
     return keys
   }
-  const expected = (name: string): number | undefined => api.get<PodDisruptionBudget>(`${budgets}/${name}`)?.status?.expectedPods
+  const expected = (name: string): number | undefined =>
+    api.get<PodDisruptionBudget>(`${budgets}/${name}`)?.status?.expectedPods
 
   beforeEach(async () => {
     api = new FakeApi()
     const client = createClient(api)
     informers = new Informers({ client, clock: api.clock, logger: silentLogger }, { freeze: true })
     controller = disruptionController({
-      client, informers, clock: api.clock, membership: new HandMembership(api.clock), takeover: new HandTakeover(), refuses: () => Promise.resolve(false), rootCa: '', agreedTimeMs: () => api.clock.wallMs(),
-      catalog: discoveredCatalog(api, api.clock), events: () => ({ event: () => undefined }),
+      client,
+      informers,
+      clock: api.clock,
+      membership: new HandMembership(api.clock),
+      takeover: new HandTakeover(),
+      refuses: () => Promise.resolve(false),
+      rootCa: '',
+      agreedTimeMs: () => api.clock.wallMs(),
+      catalog: discoveredCatalog(api, api.clock),
+      events: () => ({ event: () => undefined }),
     })
     controller.watch({ add: (key) => due.add(key), addAfter: (key) => due.add(key) })
     informers.start()
     await informers.whenSynced()
-    for (const [name, kind] of [['web', 'ReplicaSet'], ['db', 'StatefulSet']] as const) {
-      api.put('/api/v1/namespaces/default/pods', { metadata: { name, labels: { app: name }, ...ownedBy(kind, name) }, spec: { containers: [] } } as never)
+    for (const [name, kind] of [
+      ['web', 'ReplicaSet'],
+      ['db', 'StatefulSet'],
+    ] as const) {
+      api.put('/api/v1/namespaces/default/pods', {
+        metadata: { name, labels: { app: name }, ...ownedBy(kind, name) },
+        spec: { containers: [] },
+      } as never)
     }
-    api.put(budgets, { metadata: { name: 'web' }, spec: { maxUnavailable: 1, selector: { matchLabels: { app: 'web' } } } } as never)
-    api.put(budgets, { metadata: { name: 'db' }, spec: { maxUnavailable: 1, selector: { matchExpressions: [{ key: 'app', operator: 'In', values: ['db'] }] } } } as never)
+    api.put(budgets, {
+      metadata: { name: 'web' },
+      spec: { maxUnavailable: 1, selector: { matchLabels: { app: 'web' } } },
+    } as never)
+    api.put(budgets, {
+      metadata: { name: 'db' },
+      spec: { maxUnavailable: 1, selector: { matchExpressions: [{ key: 'app', operator: 'In', values: ['db'] }] } },
+    } as never)
     await run()
   })
   afterEach(() => informers.stop())
 
   it('follows owners that come after their Pods, and their sizes', async () => {
-    api.put(`${apps}/replicasets`, { metadata: { name: 'web', ...ownedBy('Deployment', 'shop') }, spec: { replicas: 2 } } as never)
+    api.put(`${apps}/replicasets`, {
+      metadata: { name: 'web', ...ownedBy('Deployment', 'shop') },
+      spec: { replicas: 2 },
+    } as never)
     deepEqual([await run(), expected('web')], [['default/web'], 2])
     api.put(`${apps}/deployments`, { metadata: { name: 'shop' }, spec: { replicas: 3 } } as never)
     deepEqual([await run(), expected('web')], [['default/web'], 3])

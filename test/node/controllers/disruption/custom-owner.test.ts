@@ -2,7 +2,12 @@
 import { equal } from 'node:assert/strict'
 import type { Startable } from '../../../../node/base/lifecycle.ts'
 import { createClient } from '../../../../node/client/client.ts'
-import { customResourceDefinitions, podDisruptionBudgets, pods, resourceType } from '../../../../node/client/resource-types.ts'
+import {
+  customResourceDefinitions,
+  podDisruptionBudgets,
+  pods,
+  resourceType,
+} from '../../../../node/client/resource-types.ts'
 import type { ApiObject } from '../../../../node/client/types.ts'
 import { ApiFixture } from '../../../support/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -10,7 +15,9 @@ import { startControllers } from '../../../support/fixture-controllers.ts'
 
 const flocks = resourceType<ApiObject & { readonly spec: object }>('example.com', 'v1', 'flocks', 'Flock', true)
 const version = {
-  name: 'v1', served: true, storage: true,
+  name: 'v1',
+  served: true,
+  storage: true,
   schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
   subresources: { scale: { specReplicasPath: '.spec.size', statusReplicasPath: '.status.size' } },
 }
@@ -21,8 +28,15 @@ describe('controllers / disruption / custom owner', () => {
 
   before(async () => {
     api = await ApiFixture.start()
-    const spec = { group: 'example.com', scope: 'Namespaced', names: { plural: 'flocks', kind: 'Flock' }, versions: [version] }
-    await createClient(api.transport()).resource(customResourceDefinitions).create({ metadata: { name: 'flocks.example.com' }, spec })
+    const spec = {
+      group: 'example.com',
+      scope: 'Namespaced',
+      names: { plural: 'flocks', kind: 'Flock' },
+      versions: [version],
+    }
+    await createClient(api.transport())
+      .resource(customResourceDefinitions)
+      .create({ metadata: { name: 'flocks.example.com' }, spec })
     controllers = await startControllers(api)
   })
 
@@ -34,11 +48,16 @@ describe('controllers / disruption / custom owner', () => {
   it('expects as many Pods as the owner wants', async () => {
     const client = createClient(api.transport())
     const metadata = { name: 'web', namespace: 'default', labels: { app: 'web' } }
-    const isServed = async (): Promise<boolean> => JSON.stringify(await api.transport().send({ method: 'GET', path: '/apis' })).includes('example.com')
+    const isServed = async (): Promise<boolean> =>
+      JSON.stringify(await api.transport().send({ method: 'GET', path: '/apis' })).includes('example.com')
     await eventually('the kind is served', isServed)
     const flock = await client.resource(flocks).create({ metadata, spec: { size: 3 } })
-    const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Flock', name: 'web', uid: flock.metadata.uid ?? '', controller: true }]
-    await client.resource(pods).create({ metadata: { ...metadata, ownerReferences }, spec: { containers: [{ name: 'main', image: 'web' }] } })
+    const ownerReferences = [
+      { apiVersion: 'example.com/v1', kind: 'Flock', name: 'web', uid: flock.metadata.uid ?? '', controller: true },
+    ]
+    await client
+      .resource(pods)
+      .create({ metadata: { ...metadata, ownerReferences }, spec: { containers: [{ name: 'main', image: 'web' }] } })
     const budgets = client.resource(podDisruptionBudgets)
     await budgets.create({ metadata, spec: { maxUnavailable: 1, selector: { matchLabels: metadata.labels } } })
     const status = await eventually('the budget counts', async () => {

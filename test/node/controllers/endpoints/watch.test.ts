@@ -31,42 +31,60 @@ class Told<T extends ApiObject> implements Followed<T> {
 }
 
 let version = 0
-const service = (namespace: string, name: string, selector: Labels): Service => ({ metadata: { namespace, name, resourceVersion: String(++version) }, spec: { selector } })
-const pod = (namespace: string, name: string, labels: Labels): Pod => ({ metadata: { namespace, name, labels, resourceVersion: String(++version) } })
+const service = (namespace: string, name: string, selector: Labels): Service => ({
+  metadata: { namespace, name, resourceVersion: String(++version) },
+  spec: { selector },
+})
+const pod = (namespace: string, name: string, labels: Labels): Pod => ({
+  metadata: { namespace, name, labels, resourceVersion: String(++version) },
+})
 
 describe('controllers / endpoints / watch', () => {
-  const matches = (selector: Labels, labels: Labels): boolean => Object.keys(selector).length > 0 && Object.entries(selector).every(([key, value]) => labels[key] === value)
+  const matches = (selector: Labels, labels: Labels): boolean =>
+    Object.keys(selector).length > 0 && Object.entries(selector).every(([key, value]) => labels[key] === value)
 
   it('finds by labels what comparing everything finds', () => {
     const namespace = fc.constantFrom('a', 'b')
     const labels = fc.dictionary(fc.constantFrom('app', 'tier', 'part'), fc.constantFrom('x', 'y', 'long'))
-    fc.assert(fc.property(fc.array(fc.tuple(namespace, labels), { maxLength: 8 }), fc.array(fc.tuple(namespace, labels, labels), { maxLength: 8 }), (selectors, podLabels) => {
-      const [services, pods] = [new Told<Service>(), new Told<Pod>()]
-      selectors.forEach(([where, selector], at) => services.tell(service(where, `s${at}`, selector)))
-      const told = new Set<string>()
-      const end = watchServicesAndPods(services, pods, { add: (key) => told.add(key), addAfter: () => undefined })
-      const selecting = (where: string, ...those: readonly Labels[]): readonly string[] =>
-        selectors.flatMap(([namespaceOf, selector], at) => (namespaceOf === where && those.some((one) => matches(selector, one)) ? [`${where}/s${at}`] : []))
-      podLabels.forEach(([where, before, after], at) => {
-        told.clear()
-        pods.tell(pod(where, `p${at}`, before))
-        deepEqual([...told].sort(), selecting(where, before))
-        told.clear()
-        pods.tell(pod(where, `p${at}`, after))
-        deepEqual([...told].sort(), selecting(where, before, after))
-      })
-      for (const one of services.cache.list()) {
-        const expected = podLabels.flatMap(([where, , now], at) => (where === one.metadata.namespace && matches(one.spec?.selector ?? {}, now) ? [`${where}/p${at}`] : []))
-        deepEqual(podsOfService(one, pods).map(keyOf).sort(), expected)
-      }
-      end()
-    }), { seed: 5, numRuns: 200 })
+    fc.assert(
+      fc.property(
+        fc.array(fc.tuple(namespace, labels), { maxLength: 8 }),
+        fc.array(fc.tuple(namespace, labels, labels), { maxLength: 8 }),
+        (selectors, podLabels) => {
+          const [services, pods] = [new Told<Service>(), new Told<Pod>()]
+          selectors.forEach(([where, selector], at) => services.tell(service(where, `s${at}`, selector)))
+          const told = new Set<string>()
+          const end = watchServicesAndPods(services, pods, { add: (key) => told.add(key), addAfter: () => undefined })
+          const selecting = (where: string, ...those: readonly Labels[]): readonly string[] =>
+            selectors.flatMap(([namespaceOf, selector], at) =>
+              namespaceOf === where && those.some((one) => matches(selector, one)) ? [`${where}/s${at}`] : [],
+            )
+          podLabels.forEach(([where, before, after], at) => {
+            told.clear()
+            pods.tell(pod(where, `p${at}`, before))
+            deepEqual([...told].sort(), selecting(where, before))
+            told.clear()
+            pods.tell(pod(where, `p${at}`, after))
+            deepEqual([...told].sort(), selecting(where, before, after))
+          })
+          for (const one of services.cache.list()) {
+            const expected = podLabels.flatMap(([where, , now], at) =>
+              where === one.metadata.namespace && matches(one.spec?.selector ?? {}, now) ? [`${where}/p${at}`] : [],
+            )
+            deepEqual(podsOfService(one, pods).map(keyOf).sort(), expected)
+          }
+          end()
+        },
+      ),
+      { seed: 5, numRuns: 200 },
+    )
   })
 
   it('begins with every Service, and compares no Pod with more than those that may select it', () => {
     const [services, pods] = [new Told<Service>(), new Told<Pod>()]
     let looks = 0
-    const counted = (app: string): Labels => new Proxy({ part: 'web', app }, { ownKeys: (labels) => (looks++, Reflect.ownKeys(labels)) })
+    const counted = (app: string): Labels =>
+      new Proxy({ part: 'web', app }, { ownKeys: (labels) => (looks++, Reflect.ownKeys(labels)) })
     const count = 500
     for (let at = 0; at < count; at++) {
       services.tell(service('n', `s${at}`, counted(`application-${at}`)))

@@ -15,13 +15,24 @@ describe('controllers / ingress / controller', () => {
     const informers = new Informers({ client, clock: api.clock, logger: silentLogger }, { freeze: true })
     const due: string[] = []
     ingressController({
-      client, informers, clock: api.clock, membership: new HandMembership(api.clock), takeover: new HandTakeover(), refuses: () => Promise.resolve(false), rootCa: '', agreedTimeMs: () => api.clock.wallMs(),
-      catalog: discoveredCatalog(api, api.clock), events: () => ({ event: () => undefined }),
+      client,
+      informers,
+      clock: api.clock,
+      membership: new HandMembership(api.clock),
+      takeover: new HandTakeover(),
+      refuses: () => Promise.resolve(false),
+      rootCa: '',
+      agreedTimeMs: () => api.clock.wallMs(),
+      catalog: discoveredCatalog(api, api.clock),
+      events: () => ({ event: () => undefined }),
     }).watch({ add: (key) => due.push(key), addAfter: (key) => due.push(key) })
     const backend = (name: string): object => ({ service: { name, port: { number: 80 } } })
     const ingresses = '/apis/networking.k8s.io/v1/namespaces/default/ingresses'
     api.put(ingresses, { metadata: { name: 'plain' }, spec: { defaultBackend: backend('web') } } as never)
-    api.put(ingresses, { metadata: { name: 'safe' }, spec: { tls: [{ secretName: 'web' }], rules: [{ http: { paths: [{ backend: backend('shop') }] } }] } } as never)
+    api.put(ingresses, {
+      metadata: { name: 'safe' },
+      spec: { tls: [{ secretName: 'web' }], rules: [{ http: { paths: [{ backend: backend('shop') }] } }] },
+    } as never)
     informers.start()
     await informers.whenSynced()
     const concerned = async (path: string, name: string): Promise<readonly string[]> => {

@@ -8,7 +8,9 @@ import { eventually } from '../../../support/eventually.ts'
 import { startControllers } from '../../../support/fixture-controllers.ts'
 
 const podSpec = (cpu: string, pool: string) => ({
-  restartPolicy: 'Never', nodeSelector: { pool }, containers: [{ name: 'main', image: 'work', resources: { requests: { cpu } } }],
+  restartPolicy: 'Never',
+  nodeSelector: { pool },
+  containers: [{ name: 'main', image: 'work', resources: { requests: { cpu } } }],
 })
 
 describe('controllers / job / suspended', () => {
@@ -30,7 +32,9 @@ describe('controllers / job / suspended', () => {
     const change = (spec: object): Promise<unknown> => client.resource(jobs).patch('work', 'default', { spec })
     const status = async () => (await client.resource(jobs).get('work', 'default')).status
     const smaller = { template: { spec: podSpec('1', 'cheap') } }
-    await client.resource(jobs).create({ metadata: { name: 'work', namespace: 'default' }, spec: { template: { spec: podSpec('4', 'fast') } } })
+    await client
+      .resource(jobs)
+      .create({ metadata: { name: 'work', namespace: 'default' }, spec: { template: { spec: podSpec('4', 'fast') } } })
     await eventually('it runs', async () => (await status())?.active === 1)
     await rejects(change(smaller), /field is immutable/)
     await change({ suspend: true })
@@ -39,6 +43,9 @@ describe('controllers / job / suspended', () => {
     await change({ suspend: false })
     await eventually('it runs again', async () => (await status())?.active === 1)
     const { items } = await client.resource(pods).list({ namespace: 'default' })
-    deepEqual(items.map(({ spec }) => [spec?.containers[0]?.resources?.requests, spec?.nodeSelector]), [[{ cpu: '1' }, { pool: 'cheap' }]])
+    deepEqual(
+      items.map(({ spec }) => [spec?.containers[0]?.resources?.requests, spec?.nodeSelector]),
+      [[{ cpu: '1' }, { pool: 'cheap' }]],
+    )
   })
 })

@@ -30,19 +30,31 @@ describe('controllers / namespace / controller', () => {
   const client = createClient(api)
   const informers = new Informers({ client, clock: api.clock, logger: silentLogger }, { freeze: true })
   const controller = namespaceController({
-    client, informers, clock: api.clock, membership: new HandMembership(api.clock), takeover: new HandTakeover(), refuses: () => Promise.resolve(false), rootCa: '',
-    agreedTimeMs: () => api.clock.wallMs(), catalog: discoveredCatalog(api, api.clock), events: () => ({ event: () => undefined }),
+    client,
+    informers,
+    clock: api.clock,
+    membership: new HandMembership(api.clock),
+    takeover: new HandTakeover(),
+    refuses: () => Promise.resolve(false),
+    rootCa: '',
+    agreedTimeMs: () => api.clock.wallMs(),
+    catalog: discoveredCatalog(api, api.clock),
+    events: () => ({ event: () => undefined }),
   })
   const look = async (name: string): Promise<string[]> => {
     api.asked = []
     await controller.reconcile(name, new AbortController().signal)
     await settle(20)
-    return api.asked.filter((asked) => asked.startsWith('GET /api') && asked.includes(`/namespaces/${name}/`)).map((asked) => asked.split('/').at(-1) ?? '')
+    return api.asked
+      .filter((asked) => asked.startsWith('GET /api') && asked.includes(`/namespaces/${name}/`))
+      .map((asked) => asked.split('/').at(-1) ?? '')
   }
   before(async () => {
     for (const name of ['one', 'two']) {
       api.put('/api/v1/namespaces', { metadata: { name }, spec: { finalizers: ['kubernetes'] } } as Namespace)
-      api.put(`/api/v1/namespaces/${name}/configmaps`, { metadata: { name: 'held', namespace: name, finalizers: ['example.com/hold'] } })
+      api.put(`/api/v1/namespaces/${name}/configmaps`, {
+        metadata: { name: 'held', namespace: name, finalizers: ['example.com/hold'] },
+      })
       await api.send({ method: 'DELETE', path: `/api/v1/namespaces/${name}` })
     }
     informers.start()

@@ -16,7 +16,10 @@ describe('controllers / namespace / order', () => {
     const place = '/api/v1/namespaces/shop'
     const namespace: Namespace = { metadata: { name: 'shop' }, spec: { finalizers: ['kubernetes'] } }
     plane.api.put('/api/v1/namespaces', namespace)
-    const pod: Pod = { metadata: { name: 'web', finalizers: ['example.com/held'] }, spec: { nodeName: 'a', containers: [] } }
+    const pod: Pod = {
+      metadata: { name: 'web', finalizers: ['example.com/held'] },
+      spec: { nodeName: 'a', containers: [] },
+    }
     plane.addNode('a')
     plane.api.put(`${place}/pods`, pod)
     plane.api.put(`${place}/configmaps`, { metadata: { name: 'rules' } })
@@ -32,7 +35,11 @@ describe('controllers / namespace / order', () => {
 
   it('does not wait for a Pod that has stopped and that only its Job keeps', () => {
     const kept = (deletionGracePeriodSeconds: number): Pod => ({
-      metadata: { deletionTimestamp: '2026-01-01T00:00:00Z', deletionGracePeriodSeconds, finalizers: ['batch.kubernetes.io/job-tracking'] },
+      metadata: {
+        deletionTimestamp: '2026-01-01T00:00:00Z',
+        deletionGracePeriodSeconds,
+        finalizers: ['batch.kubernetes.io/job-tracking'],
+      },
     })
     equal(holdsOthersBack(kept(30)), true)
     equal(holdsOthersBack(kept(0)), false)

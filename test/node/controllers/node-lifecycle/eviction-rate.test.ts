@@ -11,7 +11,9 @@ const names = (count: number): readonly string[] => Array.from({ length: count }
 
 describe('controllers / node lifecycle / eviction rate', () => {
   let plane: ControlPlane
-  beforeEach(() => { plane = new ControlPlane() })
+  beforeEach(() => {
+    plane = new ControlPlane()
+  })
   afterEach(() => plane.stop())
 
   /** The first `dead` machines die. Each of them has one Pod, but for the first `empty`. */

@@ -6,25 +6,50 @@ import type { Node } from '../../../../node/objects/generated/core-v1.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('controllers / node lifecycle / outages', () => {
-  const node: Node = { metadata: { name: 'n' }, status: { addresses: [{ type: 'Hostname', address: 'n' }, { type: 'InternalIP', address: '10.0.0.1' }], daemonEndpoints: { kubeletEndpoint: { Port: 10250 } } } }
+  const node: Node = {
+    metadata: { name: 'n' },
+    status: {
+      addresses: [
+        { type: 'Hostname', address: 'n' },
+        { type: 'InternalIP', address: '10.0.0.1' },
+      ],
+      daemonEndpoints: { kubeletEndpoint: { Port: 10250 } },
+    },
+  }
   const clock = new ManualClock()
   const asked: string[] = []
   let isRefused = true
-  const outages = new Outages({ clock, refuses: (address, port) => {
-    asked.push(`${address}:${port}`)
-    return Promise.resolve(isRefused)
-  } })
-  const member = (state: MemberView['state'], sinceMs: number): MemberView => ({ name: 'n', peerId: 'n', state, sinceMs })
+  const outages = new Outages({
+    clock,
+    refuses: (address, port) => {
+      asked.push(`${address}:${port}`)
+      return Promise.resolve(isRefused)
+    },
+  })
+  const member = (state: MemberView['state'], sinceMs: number): MemberView => ({
+    name: 'n',
+    peerId: 'n',
+    state,
+    sinceMs,
+  })
 
   it('asks the machine of a dead member only, and not again in the same death once it was silent', async () => {
     const sinceMs = clock.bootMs()
     const found = []
-    for (const state of ['alive', 'suspect', 'left', 'dead'] as const) found.push(await outages.isOutage(member(state, sinceMs), node))
+    for (const state of ['alive', 'suspect', 'left', 'dead'] as const)
+      found.push(await outages.isOutage(member(state, sinceMs), node))
     deepEqual([found, asked], [[false, false, false, true], ['10.0.0.1:10250']])
     isRefused = false
     for (let i = 0; i < 3; i++) deepEqual(await outages.isOutage(member('dead', sinceMs), node), false)
     isRefused = true
-    deepEqual([await outages.isOutage(member('dead', sinceMs), node), await outages.isOutage(member('dead', sinceMs + 1), node), asked.length], [false, true, 3])
+    deepEqual(
+      [
+        await outages.isOutage(member('dead', sinceMs), node),
+        await outages.isOutage(member('dead', sinceMs + 1), node),
+        asked.length,
+      ],
+      [false, true, 3],
+    )
   })
   it('gives the daemon a minute', async () => {
     const sinceMs = clock.bootMs() + 10

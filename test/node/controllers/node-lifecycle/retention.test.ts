@@ -28,7 +28,11 @@ describe('controllers / node lifecycle / retention', () => {
 
   const client = () => createClient(plane.api)
   const original = (): Pod | undefined => plane.pods().find(({ metadata }) => metadata.uid === first.metadata.uid)
-  const readyOn = (): readonly unknown[] => plane.pods().filter(isPodReady).map(({ spec }) => spec?.nodeName)
+  const readyOn = (): readonly unknown[] =>
+    plane
+      .pods()
+      .filter(isPodReady)
+      .map(({ spec }) => spec?.nodeName)
 
   function addMachine(name: string): void {
     const [zone, address] = name === 'server' ? ['cloud', '203.0.113.7'] : ['home', '192.168.1.7']
@@ -43,7 +47,9 @@ describe('controllers / node lifecycle / retention', () => {
   async function deployOn(machine: string, others: readonly string[], spec: Partial<PodSpec> = {}): Promise<void> {
     addMachine(machine)
     await plane.start()
-    plane.deploy('web', 1, 'nginx', { template: { metadata: { labels: { app: 'web' } }, spec: { containers, ...spec } } })
+    plane.deploy('web', 1, 'nginx', {
+      template: { metadata: { labels: { app: 'web' } }, spec: { containers, ...spec } },
+    })
     await plane.runKubelets()
     first = plane.pods()[0] ?? { metadata: {} }
     others.forEach(addMachine)
@@ -67,10 +73,14 @@ describe('controllers / node lifecycle / retention', () => {
     const ready = [{ status: { conditions } }, { subresource: 'status' }] as const
     plane.membership.set(name, 'alive')
     await wait(1_000)
-    await client().resource(nodes).patch(name, undefined, ...ready)
+    await client()
+      .resource(nodes)
+      .patch(name, undefined, ...ready)
     await wait(1_000)
     for (const { metadata } of plane.pods().filter(({ spec }) => arePodsReady && spec?.nodeName === name)) {
-      await client().resource(pods).patch(metadata.name ?? '', 'default', ...ready)
+      await client()
+        .resource(pods)
+        .patch(metadata.name ?? '', 'default', ...ready)
     }
     await wait(1_000)
   }
@@ -81,7 +91,10 @@ describe('controllers / node lifecycle / retention', () => {
       await lose('server')
       await wait(absentMs)
       deepEqual([readyOn(), plane.deployment('web')?.status?.replicas], [['box'], 1])
-      deepEqual(plane.pods().map((pod) => podCondition(pod, 'DisruptionTarget')), [undefined, undefined])
+      deepEqual(
+        plane.pods().map((pod) => podCondition(pod, 'DisruptionTarget')),
+        [undefined, undefined],
+      )
       await bringBack('server')
       deepEqual(plane.pods(), [original()])
     }
@@ -103,7 +116,10 @@ describe('controllers / node lifecycle / retention', () => {
     await deployOn('server', ['box'])
     await lose('server')
     equal(plane.pods().filter(isRetained).length, 1)
-    deepEqual(plane.api.writes.filter((write) => write.endsWith(`/pods/${first.metadata.name}`)), [])
+    deepEqual(
+      plane.api.writes.filter((write) => write.endsWith(`/pods/${first.metadata.name}`)),
+      [],
+    )
   })
 
   it('is replaced only when its toleration has run out', async () => {
@@ -119,7 +135,10 @@ describe('controllers / node lifecycle / retention', () => {
   const template = { metadata: { annotations: { version: '2' } } }
   const outOfService = { spec: { taints: [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }] } }
   for (const [what, act] of Object.entries({
-    'a deletion': () => client().resource(pods).delete(first.metadata.name ?? '', 'default'),
+    'a deletion': () =>
+      client()
+        .resource(pods)
+        .delete(first.metadata.name ?? '', 'default'),
     'scaling down': () => patchWeb({ replicas: 0 }),
     'a rolling update': () => patchWeb({ template }),
     'an update by Recreate': () => patchWeb({ template, strategy: { type: 'Recreate', rollingUpdate: null } }),

@@ -17,7 +17,10 @@ describe('controllers / node lifecycle / taint times', () => {
     await plane.run()
     plane.clock.advance(seconds * 1000)
     await plane.run()
-    return plane.pods().filter(({ metadata }) => metadata.deletionTimestamp === undefined).map(({ metadata }) => metadata.name)
+    return plane
+      .pods()
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+      .map(({ metadata }) => metadata.name)
   }
 
   it('ends each Pod when its time is over', async () => {

@@ -18,16 +18,24 @@ describe('controllers / resource claim', () => {
   })
   afterEach(() => plane.stop())
 
-  const finish = (name: string): void => plane.api.change(`${podsPath}/${name}`, (pod: Pod) => ({ ...pod, status: { ...pod.status, phase: 'Succeeded' } }))
+  const finish = (name: string): void =>
+    plane.api.change(`${podsPath}/${name}`, (pod: Pod) => ({ ...pod, status: { ...pod.status, phase: 'Succeeded' } }))
 
   it('makes a claim of a template once that is there, and deletes it when its Pod has ended', async () => {
     plane.addPod('p', ownClaim)
-    await plane.until('the event', () => plane.events().some((event) => /^FailedResourceClaimCreation PodResourceClaim gpu: .* "gpu" not found/.test(event)))
+    await plane.until('the event', () =>
+      plane
+        .events()
+        .some((event) => /^FailedResourceClaimCreation PodResourceClaim gpu: .* "gpu" not found/.test(event)),
+    )
     plane.addClassAndTemplate()
     await plane.bound('p')
     const [claim] = plane.claims()
     match(claim?.metadata.name ?? '', /^p-gpu-\w{5}$/)
-    deepEqual([claim?.metadata.labels, claim?.metadata.annotations], [{ from: 'template' }, { [podClaimAnnotation]: 'gpu' }])
+    deepEqual(
+      [claim?.metadata.labels, claim?.metadata.annotations],
+      [{ from: 'template' }, { [podClaimAnnotation]: 'gpu' }],
+    )
     deepEqual(plane.pod('p')?.status?.resourceClaimStatuses, [{ name: 'gpu', resourceClaimName: claim?.metadata.name }])
     finish('p')
     await plane.until('the claim is gone', () => plane.claims().length === 0)
@@ -51,7 +59,10 @@ describe('controllers / resource claim', () => {
     await plane.until('one consumer is left', () => plane.claims()[0]?.status?.reservedFor?.length === 1)
     equal(plane.allocated().length, 1)
     finish('q')
-    await plane.until('the claim is as new', () => plane.allocated().length === 0 && plane.claims()[0]?.metadata.finalizers?.length === 0)
+    await plane.until(
+      'the claim is as new',
+      () => plane.allocated().length === 0 && plane.claims()[0]?.metadata.finalizers?.length === 0,
+    )
   })
 
   it('keeps a claim that is deleted for as long as a Pod uses it', async () => {
@@ -77,13 +88,20 @@ describe('controllers / resource claim', () => {
 
   describe('taints', () => {
     const tolerations: { readonly [pod: string]: readonly DeviceToleration[] | undefined } = {
-      never: undefined, minute: [{ operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 60 }], always: [{ key: 'hot', operator: 'Exists' }],
+      never: undefined,
+      minute: [{ operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 60 }],
+      always: [{ key: 'hot', operator: 'Exists' }],
     }
-    const ending = (): readonly string[] => Object.keys(tolerations).filter((name) => plane.pod(name)?.metadata.deletionTimestamp !== undefined)
+    const ending = (): readonly string[] =>
+      Object.keys(tolerations).filter((name) => plane.pod(name)?.metadata.deletionTimestamp !== undefined)
 
     function taint(effect: string | undefined): void {
-      const taints = effect === undefined ? undefined : [{ key: 'hot', effect, timeAdded: timestamp(plane.clock.wallMs()) }]
-      plane.api.change(`${devicesPath}/resourceslices/a`, (slice: ResourceSlice) => ({ ...slice, spec: { ...slice.spec, devices: gpus(3, () => ({ taints })) } }))
+      const taints =
+        effect === undefined ? undefined : [{ key: 'hot', effect, timeAdded: timestamp(plane.clock.wallMs()) }]
+      plane.api.change(`${devicesPath}/resourceslices/a`, (slice: ResourceSlice) => ({
+        ...slice,
+        spec: { ...slice.spec, devices: gpus(3, () => ({ taints })) },
+      }))
     }
 
     beforeEach(async () => {
@@ -99,7 +117,10 @@ describe('controllers / resource claim', () => {
       taint('NoExecute')
       await plane.until('the first ends', () => ending().length > 0)
       deepEqual(ending(), ['never'])
-      equal(podCondition(plane.pod('never') ?? { metadata: {} }, 'DisruptionTarget')?.reason, 'DeletionByDeviceTaintManager')
+      equal(
+        podCondition(plane.pod('never') ?? { metadata: {} }, 'DisruptionTarget')?.reason,
+        'DeletionByDeviceTaintManager',
+      )
       plane.clock.advance(60_000)
       await plane.until('the second ends', () => ending().length > 1)
       deepEqual(ending(), ['never', 'minute'])

@@ -10,12 +10,20 @@ const services = '/api/v1/namespaces/default/services'
 
 describe('controllers / service CIDR', () => {
   let plane: ControlPlane
-  beforeEach(() => { plane = new ControlPlane() })
+  beforeEach(() => {
+    plane = new ControlPlane()
+  })
   afterEach(() => plane.stop())
 
-  const addService = (name: string, ...clusterIPs: readonly string[]): Service => plane.api.put<Service>(services, { metadata: { name }, spec: { clusterIP: clusterIPs[0], clusterIPs } })
-  const addCidr = (name: string, cidr: string): ServiceCIDR => plane.api.put<ServiceCIDR>(cidrs, { metadata: { name }, spec: { cidrs: [cidr] } })
-  const parents = (): readonly string[] => plane.api.all<IPAddress>(addresses).map(({ metadata, spec }) => `${metadata.name} ${spec?.parentRef.name}`).sort()
+  const addService = (name: string, ...clusterIPs: readonly string[]): Service =>
+    plane.api.put<Service>(services, { metadata: { name }, spec: { clusterIP: clusterIPs[0], clusterIPs } })
+  const addCidr = (name: string, cidr: string): ServiceCIDR =>
+    plane.api.put<ServiceCIDR>(cidrs, { metadata: { name }, spec: { cidrs: [cidr] } })
+  const parents = (): readonly string[] =>
+    plane.api
+      .all<IPAddress>(addresses)
+      .map(({ metadata, spec }) => `${metadata.name} ${spec?.parentRef.name}`)
+      .sort()
   const readiness = (name: string): string => {
     const [condition] = plane.api.get<ServiceCIDR>(`${cidrs}/${name}`)?.status?.conditions ?? []
     return `${condition?.status} ${condition?.reason}: ${condition?.message}`
@@ -37,7 +45,10 @@ describe('controllers / service CIDR', () => {
 
   it("follows Services, brings back what is deleted, and leaves others' addresses alone", async () => {
     await plane.start()
-    plane.api.put<IPAddress>(addresses, { metadata: { name: '10.96.9.9' }, spec: { parentRef: { resource: 'routers', name: 'mine' } } })
+    plane.api.put<IPAddress>(addresses, {
+      metadata: { name: '10.96.9.9' },
+      spec: { parentRef: { resource: 'routers', name: 'mine' } },
+    })
     addService('first', '10.96.3.1')
     addService('second', '10.96.3.2')
     await plane.run()
@@ -75,7 +86,9 @@ describe('controllers / service CIDR', () => {
     await plane.start()
     addCidr('more', '192.168.8.0/24')
     const annotations = { 'shoal.dev/networks': '192.168.8.7/24' }
-    plane.api.put<Node>('/api/v1/nodes', { metadata: { name: 'guest', annotations, labels: { 'shoal.dev/guest': 'true' } } })
+    plane.api.put<Node>('/api/v1/nodes', {
+      metadata: { name: 'guest', annotations, labels: { 'shoal.dev/guest': 'true' } },
+    })
     await plane.run()
     match(readiness('more'), /^True/)
     plane.api.put<Node>('/api/v1/nodes', { metadata: { name: 'peer', annotations } })

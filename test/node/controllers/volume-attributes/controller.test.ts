@@ -18,7 +18,11 @@ describe('controllers / volume attributes', () => {
   afterEach(() => plane.stop())
 
   const claim = (): PersistentVolumeClaim | undefined => plane.api.get(`${claims}/data`)
-  const told = (): string => plane.api.all<Event>('/api/v1/namespaces/default/events').map(({ reason, message }) => `${reason}: ${message}`).join('\n')
+  const told = (): string =>
+    plane.api
+      .all<Event>('/api/v1/namespaces/default/events')
+      .map(({ reason, message }) => `${reason}: ${message}`)
+      .join('\n')
 
   it('binds a claim to a volume of its class only, says which it has, and keeps the class while either names it', async () => {
     const metadata = { name: 'gold', finalizers: ['kubernetes.io/vac-protection'] }
@@ -39,7 +43,10 @@ describe('controllers / volume attributes', () => {
   })
 
   it('says that a folder has no attributes', async () => {
-    plane.api.put('/apis/storage.k8s.io/v1/storageclasses', { metadata: { name: 'local-path' }, provisioner: 'shoal.dev/local-path' })
+    plane.api.put('/apis/storage.k8s.io/v1/storageclasses', {
+      metadata: { name: 'local-path' },
+      provisioner: 'shoal.dev/local-path',
+    })
     plane.api.put(claims, makeClaim({ volumeAttributesClassName: 'gold' }))
     await plane.run()
     match(told(), /ProvisioningFailed: .* has no attributes: remove spec\.volumeAttributesClassName/)
@@ -49,7 +56,10 @@ describe('controllers / volume attributes', () => {
     plane.api.put(volumes, makeVolume('a', { storageClassName: '' }))
     plane.api.put(claims, makeClaim({ storageClassName: '' }))
     await plane.run()
-    plane.api.change(`${claims}/data`, (bound: PersistentVolumeClaim) => ({ ...bound, spec: { ...bound.spec, volumeAttributesClassName: 'gold' } }))
+    plane.api.change(`${claims}/data`, (bound: PersistentVolumeClaim) => ({
+      ...bound,
+      spec: { ...bound.spec, volumeAttributesClassName: 'gold' },
+    }))
     await plane.run()
     match(told(), /VolumeModifyFailed: the VolumeAttributesClass "gold" has no effect/)
   })

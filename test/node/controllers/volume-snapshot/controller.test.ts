@@ -13,26 +13,64 @@ const volumePath = '/api/v1/persistentvolumes'
 
 describe('controllers / volume snapshot', () => {
   let plane: ControlPlane
-  const snapshot = (name = 'before'): VolumeSnapshot | undefined => plane.api.get<VolumeSnapshot>(`${snapshotPath}/${name}`)
-  const contents = (): readonly VolumeSnapshotContent[] => plane.api.all<VolumeSnapshotContent>(`${group}/volumesnapshotcontents`)
-  const copies = (): readonly PersistentVolume[] => plane.api.all<PersistentVolume>(volumePath).filter(({ metadata }) => metadata.annotations?.['shoal.dev/copy-of'] !== undefined)
+  const snapshot = (name = 'before'): VolumeSnapshot | undefined =>
+    plane.api.get<VolumeSnapshot>(`${snapshotPath}/${name}`)
+  const contents = (): readonly VolumeSnapshotContent[] =>
+    plane.api.all<VolumeSnapshotContent>(`${group}/volumesnapshotcontents`)
+  const copies = (): readonly PersistentVolume[] =>
+    plane.api
+      .all<PersistentVolume>(volumePath)
+      .filter(({ metadata }) => metadata.annotations?.['shoal.dev/copy-of'] !== undefined)
   const copyFolders = async (): Promise<void> => {
-    for (const { metadata } of copies()) plane.api.change(`${volumePath}/${metadata.name}`, (old: PersistentVolume) => ({ ...old, metadata: { ...old.metadata, annotations: { ...old.metadata.annotations, 'shoal.dev/copied-at': '2026-01-02T03:04:05Z' } } }))
+    for (const { metadata } of copies())
+      plane.api.change(`${volumePath}/${metadata.name}`, (old: PersistentVolume) => ({
+        ...old,
+        metadata: {
+          ...old.metadata,
+          annotations: { ...old.metadata.annotations, 'shoal.dev/copied-at': '2026-01-02T03:04:05Z' },
+        },
+      }))
     await plane.run()
   }
   const take = async (name = 'before', spec: object = {}): Promise<void> => {
-    plane.api.put(snapshotPath, { metadata: { name, namespace: 'default' }, spec: { source: { persistentVolumeClaimName: 'data' }, ...spec } } as never)
+    plane.api.put(snapshotPath, {
+      metadata: { name, namespace: 'default' },
+      spec: { source: { persistentVolumeClaimName: 'data' }, ...spec },
+    } as never)
     await plane.run()
   }
   beforeEach(async () => {
     plane = new ControlPlane()
-    plane.api.put('/api/v1/namespaces', { metadata: { name: 'kube-system' }, spec: { finalizers: ['kubernetes'] }, status: { phase: 'Active' } } as never)
+    plane.api.put('/api/v1/namespaces', {
+      metadata: { name: 'kube-system' },
+      spec: { finalizers: ['kubernetes'] },
+      status: { phase: 'Active' },
+    } as never)
     for (const name of ['a', 'b', 'c']) plane.addNode(name)
-    plane.api.put(`${group}/volumesnapshotclasses`, { metadata: { name: 'local-path' }, driver: 'shoal.dev/local-path', deletionPolicy: 'Delete' } as never)
-    plane.api.put(claimPath, makeClaim({ volumeName: 'v' }, { annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } }, { phase: 'Bound' }) as never)
+    plane.api.put(`${group}/volumesnapshotclasses`, {
+      metadata: { name: 'local-path' },
+      driver: 'shoal.dev/local-path',
+      deletionPolicy: 'Delete',
+    } as never)
+    plane.api.put(
+      claimPath,
+      makeClaim(
+        { volumeName: 'v' },
+        { annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } },
+        { phase: 'Bound' },
+      ) as never,
+    )
     const uid = plane.api.get<PersistentVolumeClaim>(`${claimPath}/data`)?.metadata.uid
     const claimRef = { namespace: 'default', name: 'data', uid }
-    plane.api.put(volumePath, makeVolume('v', { claimRef, nodeAffinity: onNode('b'), local: { path: '/volumes/v' } }, { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path' } }, { phase: 'Bound' }) as never)
+    plane.api.put(
+      volumePath,
+      makeVolume(
+        'v',
+        { claimRef, nodeAffinity: onNode('b'), local: { path: '/volumes/v' } },
+        { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path' } },
+        { phase: 'Bound' },
+      ) as never,
+    )
     await plane.start()
   })
   afterEach(() => plane.stop())
@@ -40,14 +78,28 @@ describe('controllers / volume snapshot', () => {
   it('is a copy on the peer that has the volume, and ready when that is complete', async () => {
     await take('before', { volumeSnapshotClassName: 'local-path' })
     const [copy] = copies()
-    deepEqual([copy?.metadata.annotations?.['shoal.dev/copy-of'], copy?.spec?.nodeAffinity, copy?.spec?.local?.path], ['v', onNode('b'), `/volumes/${copy?.metadata.name}`])
-    deepEqual([snapshot()?.status?.readyToUse, snapshot()?.status?.boundVolumeSnapshotContentName], [false, contents()[0]?.metadata.name])
+    deepEqual(
+      [copy?.metadata.annotations?.['shoal.dev/copy-of'], copy?.spec?.nodeAffinity, copy?.spec?.local?.path],
+      ['v', onNode('b'), `/volumes/${copy?.metadata.name}`],
+    )
+    deepEqual(
+      [snapshot()?.status?.readyToUse, snapshot()?.status?.boundVolumeSnapshotContentName],
+      [false, contents()[0]?.metadata.name],
+    )
     await copyFolders()
-    deepEqual(snapshot()?.status, { boundVolumeSnapshotContentName: contents()[0]?.metadata.name, readyToUse: true, creationTime: '2026-01-02T03:04:05Z', restoreSize: String(1024 ** 3) })
+    deepEqual(snapshot()?.status, {
+      boundVolumeSnapshotContentName: contents()[0]?.metadata.name,
+      readyToUse: true,
+      creationTime: '2026-01-02T03:04:05Z',
+      restoreSize: String(1024 ** 3),
+    })
   })
   it('a claim begins with it, on the same peer, whatever Node its Pod would get', async () => {
     await take()
-    plane.api.put(claimPath, { ...makeClaim({ dataSource: { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: 'before' } }), metadata: { name: 'again', namespace: 'default' } } as never)
+    plane.api.put(claimPath, {
+      ...makeClaim({ dataSource: { apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name: 'before' } }),
+      metadata: { name: 'again', namespace: 'default' },
+    } as never)
     plane.api.put('/api/v1/namespaces/default/pods', makeUser('again') as never)
     await plane.runKubelets()
     equal(plane.pods()[0]?.spec?.nodeName, undefined)
@@ -56,7 +108,14 @@ describe('controllers / volume snapshot', () => {
     await plane.runKubelets()
     const claim = plane.api.get<PersistentVolumeClaim>(`${claimPath}/again`)
     const volume = plane.api.get<PersistentVolume>(`${volumePath}/${claim?.spec?.volumeName}`)
-    deepEqual([claim?.status?.phase, volume?.metadata.annotations?.['shoal.dev/copy-of'], volume?.metadata.annotations?.['shoal.dev/copied-at']], ['Bound', contents()[0]?.status?.snapshotHandle, undefined])
+    deepEqual(
+      [
+        claim?.status?.phase,
+        volume?.metadata.annotations?.['shoal.dev/copy-of'],
+        volume?.metadata.annotations?.['shoal.dev/copied-at'],
+      ],
+      ['Bound', contents()[0]?.status?.snapshotHandle, undefined],
+    )
     equal(plane.pods()[0]?.spec?.nodeName, 'b')
   })
   it('goes with its copy, also when the controllers stop meanwhile', async () => {
@@ -66,14 +125,24 @@ describe('controllers / volume snapshot', () => {
     plane.api.remove(`${snapshotPath}/before`)
     await plane.start()
     equal(contents().length, 0)
-    deepEqual(copies().map(({ metadata }) => metadata.deletionTimestamp !== undefined), [true])
+    deepEqual(
+      copies().map(({ metadata }) => metadata.deletionTimestamp !== undefined),
+      [true],
+    )
   })
   it('says what is wrong, and leaves those of other drivers to them', async () => {
-    plane.api.put(`${group}/volumesnapshotclasses`, { metadata: { name: 'ceph' }, driver: 'rbd.csi.ceph.com', deletionPolicy: 'Delete' } as never)
+    plane.api.put(`${group}/volumesnapshotclasses`, {
+      metadata: { name: 'ceph' },
+      driver: 'rbd.csi.ceph.com',
+      deletionPolicy: 'Delete',
+    } as never)
     await take('theirs', { volumeSnapshotClassName: 'ceph' })
     await take('unknown', { volumeSnapshotClassName: 'none' })
     await take('missing', { volumeSnapshotClassName: 'local-path', source: { persistentVolumeClaimName: 'none' } })
-    deepEqual(['theirs', 'unknown', 'missing'].map((name) => snapshot(name)?.status?.error?.message), [undefined, 'there is no VolumeSnapshotClass none', 'the claim none does not exist'])
+    deepEqual(
+      ['theirs', 'unknown', 'missing'].map((name) => snapshot(name)?.status?.error?.message),
+      [undefined, 'there is no VolumeSnapshotClass none', 'the claim none does not exist'],
+    )
     equal(contents().length, 0)
   })
 })

@@ -7,15 +7,34 @@ import type { CopyFailure } from '../../../../node/objects/volumes/copies/record
 import { minuteMs, startMs } from '../../../support/copies/fixtures.ts'
 import { makeNode } from '../../../support/volume-fixtures.ts'
 
-const labelled = (name: string, labels: { readonly [name: string]: string }): Node => ({ ...makeNode(name), metadata: { name, labels } })
+const labelled = (name: string, labels: { readonly [name: string]: string }): Node => ({
+  ...makeNode(name),
+  metadata: { name, labels },
+})
 const inSite = (name: string, site: string): Node => labelled(name, { 'topology.kubernetes.io/zone': site })
 const plain = (...names: readonly string[]): readonly Node[] => names.map((name) => makeNode(name))
-const failure = (kind: CopyFailure['kind'], minutes: number): CopyFailure => ({ holder: 'b', kind, reason: '', tries: 5, since: timestamp(startMs - minutes * minuteMs) })
+const failure = (kind: CopyFailure['kind'], minutes: number): CopyFailure => ({
+  holder: 'b',
+  kind,
+  reason: '',
+  tries: 5,
+  since: timestamp(startMs - minutes * minuteMs),
+})
 
 function chosen(view: Partial<ChoiceView>): readonly string[] {
   const present = view.present ?? []
   return chooseHolders({
-    home: 'a', wanted: 1, present, avoided: [], failures: [], hasCopy: (node) => present.includes(node), sizeBytes: 0, nodes: plain('a', 'b', 'c'), load: () => 0, nowMs: startMs, ...view,
+    home: 'a',
+    wanted: 1,
+    present,
+    avoided: [],
+    failures: [],
+    hasCopy: (node) => present.includes(node),
+    sizeBytes: 0,
+    nodes: plain('a', 'b', 'c'),
+    load: () => 0,
+    nowMs: startMs,
+    ...view,
   }).holders
 }
 
@@ -31,19 +50,48 @@ describe('copies / controller / choice', () => {
     const nodes = [inSite('a', 'home'), inSite('b', 'home'), inSite('c', 'home'), rented]
     deepEqual(chosen({ nodes }), ['z'])
     deepEqual(chosen({ nodes, wanted: 2, present: ['b', 'c'] }), ['b', 'z'])
-    deepEqual(chosen({ nodes: [makeNode('a'), labelled('b', { 'shoal.dev/guest': 'true' }), makeNode('c')] }), ['c'], 'otherwise a full peer')
+    deepEqual(
+      chosen({ nodes: [makeNode('a'), labelled('b', { 'shoal.dev/guest': 'true' }), makeNode('c')] }),
+      ['c'],
+      'otherwise a full peer',
+    )
   })
 
   it('takes none that is gone, drained, short of room, too small, or has just failed', () => {
-    const short: Node = { ...makeNode('d'), status: { conditions: [{ type: 'Ready', status: 'True' }, { type: 'DiskPressure', status: 'True' }] } }
-    const small: Node = { ...makeNode('e'), status: { ...makeNode('e').status, capacity: { 'ephemeral-storage': '1Mi' } } }
-    const nodes = [makeNode('a'), makeNode('b', { gone: true }), makeNode('c', { unschedulable: true }), short, small, ...plain('f', 'g')]
+    const short: Node = {
+      ...makeNode('d'),
+      status: {
+        conditions: [
+          { type: 'Ready', status: 'True' },
+          { type: 'DiskPressure', status: 'True' },
+        ],
+      },
+    }
+    const small: Node = {
+      ...makeNode('e'),
+      status: { ...makeNode('e').status, capacity: { 'ephemeral-storage': '1Mi' } },
+    }
+    const nodes = [
+      makeNode('a'),
+      makeNode('b', { gone: true }),
+      makeNode('c', { unschedulable: true }),
+      short,
+      small,
+      ...plain('f', 'g'),
+    ]
     deepEqual(chosen({ nodes, wanted: 5, sizeBytes: 2 ** 21, avoided: ['f'] }), ['g'])
   })
 
   it('keeps a holder through a reboot, a drain, and failures of the volume itself', () => {
     deepEqual(chosen({ present: ['c'] }), ['c'])
-    deepEqual(chosen({ present: ['b'], nodes: [...plain('a', 'c'), makeNode('b', { gone: true, unschedulable: true })], failures: [failure('holder', 29)] }), ['b'])
+    deepEqual(
+      chosen({
+        present: ['b'],
+        nodes: [...plain('a', 'c'), makeNode('b', { gone: true, unschedulable: true })],
+        failures: [failure('holder', 29)],
+      }),
+      ['b'],
+    )
     deepEqual(chosen({ present: ['b'], failures: [failure('volume', 600)] }), ['b'])
   })
 
@@ -51,7 +99,10 @@ describe('copies / controller / choice', () => {
     deepEqual(chosen({ present: ['x'] }), ['b'])
     deepEqual(chosen({ present: ['b'], failures: [failure('holder', 30)] }), ['c'])
     deepEqual(chosen({ present: ['b'], failures: [failure('full', 0)] }), ['c'])
-    deepEqual(chosen({ present: ['b'], hasCopy: () => false, nodes: [...plain('a', 'c'), makeNode('b', { gone: true })] }), ['c'])
+    deepEqual(
+      chosen({ present: ['b'], hasCopy: () => false, nodes: [...plain('a', 'c'), makeNode('b', { gone: true })] }),
+      ['c'],
+    )
     deepEqual(chosen({ present: ['b'], failures: [failure('holder', 600)], nodes: plain('a', 'b') }), ['b'])
   })
 })

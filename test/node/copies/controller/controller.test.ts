@@ -13,7 +13,11 @@ import { copiesController } from '../../../../node/copies/controller/controller.
 import { holderFailed } from '../../../../node/copies/errors.ts'
 import { FolderFiles } from '../../../../node/copies/repository/folder-files.ts'
 import type { PersistentVolume, Secret } from '../../../../node/objects/generated/core-v1.ts'
-import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../../../../node/objects/volumes/copies/assignment.ts'
+import {
+  assignmentAnnotation,
+  assignmentOf,
+  type CopyAssignment,
+} from '../../../../node/objects/volumes/copies/assignment.ts'
 import { copiesOf, fillingFrom, sourcesOf } from '../../../../node/objects/volumes/copies/copies.ts'
 import { bucketHolder, keySecretName } from '../../../../node/objects/volumes/copies/names.ts'
 import { type CopyRecord, recordAnnotation } from '../../../../node/objects/volumes/copies/record.ts'
@@ -22,7 +26,14 @@ import { storedText } from '../../../../node/objects/volumes/copies/stored.ts'
 import { copiedAt } from '../../../../node/objects/volumes/snapshots.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../../../support/control-plane.ts'
 import { filesWith } from '../../../support/copies/bench.ts'
-import { copiedVolume, dayMs, hourMs, makeAssignment, makeRepository, makeSnapshot } from '../../../support/copies/fixtures.ts'
+import {
+  copiedVolume,
+  dayMs,
+  hourMs,
+  makeAssignment,
+  makeRepository,
+  makeSnapshot,
+} from '../../../support/copies/fixtures.ts'
 import { FakeApi, settle } from '../../../support/fake-api.ts'
 import { makeClaim, makeClass, makeNode } from '../../../support/volume-fixtures.ts'
 
@@ -46,18 +57,35 @@ describe('copies / controller', () => {
       api.put('/api/v1/nodes', makeNode(name))
     }
     api.put('/apis/storage.k8s.io/v1/storageclasses', makeClass())
-    const claim = api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ volumeName: 'v' }, {}, { phase: 'Bound' }))
+    const claim = api.put(
+      '/api/v1/namespaces/default/persistentvolumeclaims',
+      makeClaim({ volumeName: 'v' }, {}, { phase: 'Bound' }),
+    )
     const volume = copiedVolume()
-    api.put('/api/v1/persistentvolumes', { ...volume, spec: { ...volume.spec, claimRef: { ...volume.spec?.claimRef, uid: claim.metadata.uid } } })
+    api.put('/api/v1/persistentvolumes', {
+      ...volume,
+      spec: { ...volume.spec, claimRef: { ...volume.spec?.claimRef, uid: claim.metadata.uid } },
+    })
     const filesOf = async (holder: string): Promise<ReturnType<typeof filesWith>> => {
       const names = held.get(holder)
       if (names === undefined) throw holderFailed.make({ reason: `${holder} is gone` })
-      return filesWith(new FolderFiles('/nonexistent'), { repositories: async () => [...names], removeAll: async (name) => void names.delete(name) })
+      return filesWith(new FolderFiles('/nonexistent'), {
+        repositories: async () => [...names],
+        removeAll: async (name) => void names.delete(name),
+      })
     }
     controllers = createControllers({
-      transport: () => api, clock: api.clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership, works: new HandWorks(), rootCa: '',
+      transport: () => api,
+      clock: api.clock,
+      logger: silentLogger,
+      metrics: noMetrics,
+      random: seededRandom(1),
+      membership,
+      works: new HandWorks(),
+      rootCa: '',
       takeover: new HandTakeover(),
-      agreedTimeMs: () => api.clock.wallMs(), featureLevel: () => level,
+      agreedTimeMs: () => api.clock.wallMs(),
+      featureLevel: () => level,
       more: [copiesController({ cluster: 'ours', holders: async () => ({ filesOf }), logger: silentLogger })],
     })
     await controllers.start()
@@ -67,7 +95,8 @@ describe('copies / controller', () => {
 
   const volume = (): PersistentVolume => required(api.get<PersistentVolume>(volumePath), 'the volume')
   const assignment = (): CopyAssignment => required(assignmentOf(volume()), 'the assignment')
-  const keys = (): readonly Secret[] => api.all<Secret>(secretsPath).filter(({ type }) => type === 'shoal.dev/volume-key')
+  const keys = (): readonly Secret[] =>
+    api.all<Secret>(secretsPath).filter(({ type }) => type === 'shoal.dev/volume-key')
 
   async function annotateClaim(annotations: Annotations): Promise<void> {
     await createClient(api).resource(persistentVolumeClaims).patch('data', 'default', { metadata: { annotations } })
@@ -79,7 +108,8 @@ describe('copies / controller', () => {
     await settle()
   }
 
-  const record = (fields: Partial<CopyRecord>): Promise<void> => annotateVolume({ [recordAnnotation]: storedText({ round: 5, repositories: [], failures: [], ...fields }) })
+  const record = (fields: Partial<CopyRecord>): Promise<void> =>
+    annotateVolume({ [recordAnnotation]: storedText({ round: 5, repositories: [], failures: [], ...fields }) })
 
   /** The clock jumps, as for a machine that slept: a beat for each second of days would take long. */
   async function pass(ms: number): Promise<void> {
@@ -92,14 +122,22 @@ describe('copies / controller', () => {
   it('leaves a plain volume alone, gives an annotated one a key and holders, and then writes nothing more', async () => {
     deepEqual([assignmentOf(volume()), keys()], [undefined, []])
     await annotateClaim({ 'shoal.dev/copies': '1' })
-    deepEqual([assignment().holders, assignment().everyMs, keys().map(({ metadata }) => metadata.name)], [['b'], 300_000, [keySecretName(assignment().key)]])
+    deepEqual(
+      [assignment().holders, assignment().everyMs, keys().map(({ metadata }) => metadata.name)],
+      [['b'], 300_000, [keySecretName(assignment().key)]],
+    )
     const version = volume().metadata.resourceVersion
     await pass(hourMs)
     equal(volume().metadata.resourceVersion, version)
   })
 
   it('spreads the copies of volumes over the peers', async () => {
-    api.put('/api/v1/persistentvolumes', { metadata: { name: 'other', annotations: { [assignmentAnnotation]: storedText(makeAssignment({ holders: ['b'] })) } } })
+    api.put('/api/v1/persistentvolumes', {
+      metadata: {
+        name: 'other',
+        annotations: { [assignmentAnnotation]: storedText(makeAssignment({ holders: ['b'] })) },
+      },
+    })
     await annotateClaim({ 'shoal.dev/copies': '1' })
     deepEqual(assignment().holders, ['c'])
   })
@@ -136,7 +174,9 @@ describe('copies / controller', () => {
   })
 
   it('goes on as the class has said when that is deleted', async () => {
-    api.change('/apis/storage.k8s.io/v1/storageclasses/local-path', () => makeClass({ parameters: { 'shoal.dev/copies': '2' } }))
+    api.change('/apis/storage.k8s.io/v1/storageclasses/local-path', () =>
+      makeClass({ parameters: { 'shoal.dev/copies': '2' } }),
+    )
     await settle()
     api.remove('/apis/storage.k8s.io/v1/storageclasses/local-path')
     await settle()
@@ -145,7 +185,10 @@ describe('copies / controller', () => {
 
   it('passes on a request for a plain volume, and forgets its copy with the request', async () => {
     await annotateVolume(requesting({ by: 'backup', id: '1', to: 'c' }))
-    deepEqual([assignment().holders, assignment().everyMs, assignment().requests.map(({ to }) => to)], [[], undefined, ['c']])
+    deepEqual(
+      [assignment().holders, assignment().everyMs, assignment().requests.map(({ to }) => to)],
+      [[], undefined, ['c']],
+    )
     await record({})
     await annotateVolume({ 'copy-now.shoal.dev/backup': null })
     deepEqual([assignmentOf(volume()), volume().metadata.annotations?.[recordAnnotation]], [undefined, undefined])

@@ -6,7 +6,15 @@ import { type SweepView, verdictOn } from '../../../../node/copies/controller/sw
 import { assignmentAnnotation, assignmentOf } from '../../../../node/objects/volumes/copies/assignment.ts'
 import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
 import { bucketHolder, keySecretName } from '../../../../node/objects/volumes/copies/names.ts'
-import { copiedVolume, dayMs, makeAssignment, makeRepository, makeSnapshot, startMs, testKey } from '../../../support/copies/fixtures.ts'
+import {
+  copiedVolume,
+  dayMs,
+  makeAssignment,
+  makeRepository,
+  makeSnapshot,
+  startMs,
+  testKey,
+} from '../../../support/copies/fixtures.ts'
 import { makeClaim, makeNode, reportingNode } from '../../../support/volume-fixtures.ts'
 
 describe('copies / controller / plan', () => {
@@ -14,30 +22,69 @@ describe('copies / controller / plan', () => {
     const plan = planAssignment({
       volume: copiedVolume({ assignment: makeAssignment(), record: {} }),
       claim: makeClaim({ volumeName: 'successor' }, { annotations: { 'shoal.dev/copies': '1' } }),
-      storageClass: undefined, nodes: [makeNode('a'), makeNode('b')], load: () => 0, hasBucket: false, key: testKey, sources: [], nowMs: startMs,
+      storageClass: undefined,
+      nodes: [makeNode('a'), makeNode('b')],
+      load: () => 0,
+      hasBucket: false,
+      key: testKey,
+      sources: [],
+      nowMs: startMs,
     })
     ok(plan.kind === 'annotate')
     deepEqual(Object.keys(plan.annotations), [assignmentAnnotation])
-    const after = assignmentOf(copiedVolume({ annotations: { [assignmentAnnotation]: plan.annotations[assignmentAnnotation] ?? '' } }))
+    const after = assignmentOf(
+      copiedVolume({ annotations: { [assignmentAnnotation]: plan.annotations[assignmentAnnotation] ?? '' } }),
+    )
     deepEqual([after?.key, after?.holders, after?.everyMs], [testKey, [], undefined])
   })
 
   it('keeps the repositories of a volume that is gone while undo can bring it back, or another is filled from them', () => {
     const repository = `${testKey}-1-0`
-    const annotations = { 'shoal.dev/volume': 'v', 'shoal.dev/cluster': 'ours', 'shoal.dev/unused-since': timestamp(startMs - 9 * dayMs) }
-    const view: SweepView = { cluster: 'ours', keys: [{ metadata: { name: keySecretName(testKey), annotations } }], volumes: [], nodes: [], nowMs: startMs }
+    const annotations = {
+      'shoal.dev/volume': 'v',
+      'shoal.dev/cluster': 'ours',
+      'shoal.dev/unused-since': timestamp(startMs - 9 * dayMs),
+    }
+    const view: SweepView = {
+      cluster: 'ours',
+      keys: [{ metadata: { name: keySecretName(testKey), annotations } }],
+      volumes: [],
+      nodes: [],
+      nowMs: startMs,
+    }
     const onPeer = { holder: 'b', repositories: [repository] }
     equal(verdictOn(onPeer, repository, view), 'remove')
-    equal(verdictOn(onPeer, repository, { ...view, nodes: [reportingNode('a', { deleted: [{ volume: 'v', claim: 'default/data', deletedMs: 1 }] })] }), 'keep')
-    equal(verdictOn(onPeer, repository, { ...view, volumes: [copiedVolume({ annotations: fillingFrom([{ ...makeSnapshot(1), holder: 'b', repository }]) })] }), 'keep')
+    equal(
+      verdictOn(onPeer, repository, {
+        ...view,
+        nodes: [reportingNode('a', { deleted: [{ volume: 'v', claim: 'default/data', deletedMs: 1 }] })],
+      }),
+      'keep',
+    )
+    equal(
+      verdictOn(onPeer, repository, {
+        ...view,
+        volumes: [copiedVolume({ annotations: fillingFrom([{ ...makeSnapshot(1), holder: 'b', repository }]) })],
+      }),
+      'keep',
+    )
     equal(verdictOn({ ...onPeer, holder: bucketHolder }, repository, { ...view, cluster: 'restored' }), 'foreign')
     equal(verdictOn(onPeer, repository, { ...view, keys: [] }), 'keyless')
   })
 
   it('removes no repository of a holder before the one that replaces it is there', () => {
     const [before, after] = [`${testKey}-1-0`, `${testKey}-2-0`]
-    const volume = copiedVolume({ assignment: makeAssignment(), record: { round: 2, repositories: [makeRepository('b', [makeSnapshot(2)], { name: after })] } })
-    const view: SweepView = { cluster: 'ours', keys: [{ metadata: { name: keySecretName(testKey) } }], volumes: [volume], nodes: [], nowMs: startMs }
+    const volume = copiedVolume({
+      assignment: makeAssignment(),
+      record: { round: 2, repositories: [makeRepository('b', [makeSnapshot(2)], { name: after })] },
+    })
+    const view: SweepView = {
+      cluster: 'ours',
+      keys: [{ metadata: { name: keySecretName(testKey) } }],
+      volumes: [volume],
+      nodes: [],
+      nowMs: startMs,
+    }
     equal(verdictOn({ holder: 'b', repositories: [before] }, before, view), 'keep')
     equal(verdictOn({ holder: 'b', repositories: [before, after] }, before, view), 'remove')
   })

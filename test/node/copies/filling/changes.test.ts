@@ -8,7 +8,17 @@ const diff = (...changes: readonly (readonly [string, string])[]): string =>
 
 describe('copies / filling / changes', () => {
   it('a folder that stays gets only its own attributes; what comes, goes or changes its type is taken whole', () => {
-    const changes = changesIn(diff(['U', '/v/'], ['M', '/v/a'], ['-', '/v/gone/'], ['-', '/v/gone/x'], ['+', '/v/new/'], ['+', '/v/new/y'], ['TU', '/v/t/']))
+    const changes = changesIn(
+      diff(
+        ['U', '/v/'],
+        ['M', '/v/a'],
+        ['-', '/v/gone/'],
+        ['-', '/v/gone/x'],
+        ['+', '/v/new/'],
+        ['+', '/v/new/y'],
+        ['TU', '/v/t/'],
+      ),
+    )
     deepEqual(changes, { remove: ['/v/a', '/v/gone', '/v/t'], patterns: ['/v', '!/v/*', '/v/a', '/v/new', '/v/t'] })
   })
 
@@ -18,6 +28,12 @@ describe('copies / filling / changes', () => {
 
   it('all is restored if a name is lost or leads elsewhere, the list is cut off, or very much has changed', () => {
     const many = Array.from({ length: 3000 }, (_, index) => ['+', `/v/${index}`] as const)
-    for (const text of [diff(['+', '/v/\uFFFD']), diff(['-', '/v/../other']), diff(['+', '/v/a']).replace(end, ''), diff(...many)]) equal(changesIn(text), undefined)
+    for (const text of [
+      diff(['+', '/v/\uFFFD']),
+      diff(['-', '/v/../other']),
+      diff(['+', '/v/a']).replace(end, ''),
+      diff(...many),
+    ])
+      equal(changesIn(text), undefined)
   })
 })

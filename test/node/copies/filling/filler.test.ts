@@ -16,7 +16,14 @@ import { FakeApi, settle } from '../../../support/fake-api.ts'
 import { makeVolume, onNode } from '../../../support/volume-fixtures.ts'
 
 const path = '/api/v1/persistentvolumes'
-const copy = (round: number, holder: string): Copy => ({ id: `${holder}`.repeat(8) + round, round, holder, repository: '0123456789abcdef-1', at: '2026-01-01T00:00:00Z', bytes: 1 })
+const copy = (round: number, holder: string): Copy => ({
+  id: `${holder}`.repeat(8) + round,
+  round,
+  holder,
+  repository: '0123456789abcdef-1',
+  at: '2026-01-01T00:00:00Z',
+  bytes: 1,
+})
 const successor = { 'shoal.dev/replaces': 'old' }
 
 describe('copies / filling / filler', () => {
@@ -27,10 +34,11 @@ describe('copies / filling / filler', () => {
   let [away, tried, told]: [Set<string>, string[], string[]] = [new Set(), [], []]
   const stored = (): PersistentVolume => api.get<PersistentVolume>(`${path}/v`) ?? makeVolume('none')
   const content = (): string => readFileSync(join(home, 'v/data'), 'utf8')
-  const until = (what: string, holds: () => boolean): Promise<boolean> => eventually(what, () => {
-    api.clock.advance(500)
-    return holds()
-  })
+  const until = (what: string, holds: () => boolean): Promise<boolean> =>
+    eventually(what, () => {
+      api.clock.advance(500)
+      return holds()
+    })
 
   function consider(copies: readonly Copy[], more: object = {}): void {
     const annotations = { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path', ...fillingFrom(copies), ...more }
@@ -39,7 +47,7 @@ describe('copies / filling / filler', () => {
   }
 
   beforeEach(() => {
-    [api, home, away, tried, told] = [new FakeApi(), mkdtempSync(join(tmpdir(), 'shoal-filler-')), new Set(), [], []]
+    ;[api, home, away, tried, told] = [new FakeApi(), mkdtempSync(join(tmpdir(), 'shoal-filler-')), new Set(), [], []]
     const open = async (_volume: string, { holder }: { readonly holder: string }) => ({
       restic: {
         folderName: async () => 'old',
@@ -52,9 +60,18 @@ describe('copies / filling / filler', () => {
       },
     })
     filler = new Filler({
-      self: 'here', client: createClient(api), clock: api.clock, logger: silentLogger, volumesDirectory: home, repositories: { open },
+      self: 'here',
+      client: createClient(api),
+      clock: api.clock,
+      logger: silentLogger,
+      volumesDirectory: home,
+      repositories: { open },
       recorder: { event: (_about, _type, _reason, message) => void told.push(message) },
-      folders: { make: (folder) => mkdir(folder), remove: (folder) => rm(folder, { recursive: true, force: true }), workshop: (name) => join(home, `.new-${name}`) },
+      folders: {
+        make: (folder) => mkdir(folder),
+        remove: (folder) => rm(folder, { recursive: true, force: true }),
+        workshop: (name) => join(home, `.new-${name}`),
+      },
       volumes: { get: () => known, list: () => [] },
     })
   })
@@ -74,7 +91,10 @@ describe('copies / filling / filler', () => {
     away = new Set(['a'])
     consider([copy(1, 'a')], successor)
     await until('the answer', () => fillingOf(stored())?.state === 'failed')
-    deepEqual([fillingOf(stored()), existsSync(join(home, 'v'))], [{ state: 'failed', message: 'from a: a is gone' }, false])
+    deepEqual(
+      [fillingOf(stored()), existsSync(join(home, 'v'))],
+      [{ state: 'failed', message: 'from a: a is gone' }, false],
+    )
   })
 
   it('a volume for which no controller waits is tried until it is filled, and is open then', async () => {

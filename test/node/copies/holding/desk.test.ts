@@ -21,7 +21,13 @@ import { parseRequest } from '../../../../node/kubelet/server/requests.ts'
 import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
 import { bucketHolder } from '../../../../node/objects/volumes/copies/names.ts'
 import { HandMembership } from '../../../support/control-plane.ts'
-import { copiedVolume, makeAssignment, makeRepository, makeSnapshot, testKey } from '../../../support/copies/fixtures.ts'
+import {
+  copiedVolume,
+  makeAssignment,
+  makeRepository,
+  makeSnapshot,
+  testKey,
+} from '../../../support/copies/fixtures.ts'
 import { FakeApi } from '../../../support/fake-api.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { testCertificates } from '../../../support/test-certificates.ts'
@@ -32,13 +38,32 @@ const foreign = '00000000000000bb-1-0'
 const source = '00000000000000cc-1-0'
 const small = '00000000000000dd-1-0'
 const volumes = [
-  copiedVolume({ home: 'guest', name: 'small', assignment: makeAssignment({ key: '00000000000000dd', holders: ['full'] }) }),
-  copiedVolume({ home: 'guest', assignment: makeAssignment({ holders: ['full', 'visitor', bucketHolder] }), record: { repositories: [makeRepository('other', [], { name: own })] } }),
-  copiedVolume({ home: 'guest', name: 'back', annotations: fillingFrom([{ ...makeSnapshot(1), holder: 'visitor', repository: source }]) }),
-  copiedVolume({ home: 'other', name: 'theirs', assignment: makeAssignment({ key: '00000000000000bb', holders: ['full', 'guest'] }) }),
+  copiedVolume({
+    home: 'guest',
+    name: 'small',
+    assignment: makeAssignment({ key: '00000000000000dd', holders: ['full'] }),
+  }),
+  copiedVolume({
+    home: 'guest',
+    assignment: makeAssignment({ holders: ['full', 'visitor', bucketHolder] }),
+    record: { repositories: [makeRepository('other', [], { name: own })] },
+  }),
+  copiedVolume({
+    home: 'guest',
+    name: 'back',
+    annotations: fillingFrom([{ ...makeSnapshot(1), holder: 'visitor', repository: source }]),
+  }),
+  copiedVolume({
+    home: 'other',
+    name: 'theirs',
+    assignment: makeAssignment({ key: '00000000000000bb', holders: ['full', 'guest'] }),
+  }),
 ]
 
-const fileOf = (content: string): FileName => ({ kind: 'data', name: createHash('sha256').update(content).digest('hex') })
+const fileOf = (content: string): FileName => ({
+  kind: 'data',
+  name: createHash('sha256').update(content).digest('hex'),
+})
 const put = (files: RepositoryFiles, repository: string, content: string, file = fileOf(content)): Promise<void> =>
   files.save(repository, file, Readable.from([Buffer.from(content)]), content.length)
 
@@ -48,29 +73,47 @@ describe('copies / holding / desk', () => {
   const machines = new Map<string, Holders>()
   const membership = new HandMembership(new ManualClock())
   const ending = new AbortController()
-  const from = (asker: string, holder: string): Promise<RepositoryFiles> => required(machines.get(asker), asker).filesOf(holder, ending.signal)
+  const from = (asker: string, holder: string): Promise<RepositoryFiles> =>
+    required(machines.get(asker), asker).filesOf(holder, ending.signal)
 
   before(async () => {
     const certificates = await testCertificates()
     const api = new FakeApi()
     mkdirSync(join(directory, 'place'))
-    api.put('/api/v1/namespaces/kube-system/secrets', { metadata: { name: 'shoal-backup' }, data: { to: btoa(join(directory, 'place')) } })
+    api.put('/api/v1/namespaces/kube-system/secrets', {
+      metadata: { name: 'shoal-backup' },
+      data: { to: btoa(join(directory, 'place')) },
+    })
     const isFullPeer = (node: string): boolean => node === 'full' || node === 'other'
     for (const name of names) membership.set(name, 'alive')
     for (const self of names) {
       const { cert, key, ca } = await certificates.machine(self, self)
       const address = (node: string): RequestOptions | undefined => {
         const bound = servers.get(node)?.address()
-        return typeof bound === 'object' && bound !== null ? requestTo({ host: '127.0.0.1', port: bound.port, serverName: 'n1', ca, certificate: cert, privateKey: key }) : undefined
+        return typeof bound === 'object' && bound !== null
+          ? requestTo({ host: '127.0.0.1', port: bound.port, serverName: 'n1', ca, certificate: cert, privateKey: key })
+          : undefined
       }
       const client = createClient(isFullPeer(self) ? api : new FakeApi())
-      const holders = new Holders({ self, directory: join(directory, self), client, membership, isFullPeer, address, makeRoom: () => Promise.resolve(false) })
-      const desk = new Desk({ self, holders, isFullPeer, volumes: () => (isFullPeer(self) ? volumes : []) })
-      const server = createServer({ cert: certificates.server.certificate, key: certificates.server.key, ca, requestCert: true }, (request, response) => {
-        const asked = parseRequest(request.url ?? '', 0)
-        const machine = request.socket instanceof TLSSocket ? machineOf(request.socket.getPeerCertificate().subject) : undefined
-        if (asked?.kind === 'volumeCopies') void desk.answer({ ...asked, machine }, { request, response })
+      const holders = new Holders({
+        self,
+        directory: join(directory, self),
+        client,
+        membership,
+        isFullPeer,
+        address,
+        makeRoom: () => Promise.resolve(false),
       })
+      const desk = new Desk({ self, holders, isFullPeer, volumes: () => (isFullPeer(self) ? volumes : []) })
+      const server = createServer(
+        { cert: certificates.server.certificate, key: certificates.server.key, ca, requestCert: true },
+        (request, response) => {
+          const asked = parseRequest(request.url ?? '', 0)
+          const machine =
+            request.socket instanceof TLSSocket ? machineOf(request.socket.getPeerCertificate().subject) : undefined
+          if (asked?.kind === 'volumeCopies') void desk.answer({ ...asked, machine }, { request, response })
+        },
+      )
       await once(server.listen(0, '127.0.0.1'), 'listening')
       servers.set(self, server)
       machines.set(self, holders)
@@ -86,7 +129,10 @@ describe('copies / holding / desk', () => {
     const files = await from('other', 'guest')
     const file = fileOf('0123456789')
     await put(files, foreign, '0123456789')
-    deepEqual([await files.repositories(), await files.list(foreign, 'data')], [[foreign], [{ name: file.name, size: 10 }]])
+    deepEqual(
+      [await files.repositories(), await files.list(foreign, 'data')],
+      [[foreign], [{ name: file.name, size: 10 }]],
+    )
     equal(await text(required(await files.read(foreign, file, { start: 2, end: 4 }), 'the file')), '234')
     await files.remove(foreign, file)
     deepEqual([await files.size(foreign, file), await files.read(foreign, file)], [undefined, undefined])
@@ -108,7 +154,8 @@ describe('copies / holding / desk', () => {
 
   it('lets a guest write the repositories of its own volume, also on another guest and in the bucket, by way of a full peer', async () => {
     for (const holder of ['full', 'visitor', bucketHolder]) await put(await from('guest', holder), own, 'mine')
-    for (const folder of ['full', 'visitor', 'place/volumes']) deepEqual(readdirSync(join(directory, folder, own)), ['data'])
+    for (const folder of ['full', 'visitor', 'place/volumes'])
+      deepEqual(readdirSync(join(directory, folder, own)), ['data'])
   })
 
   it('lets it read what it is filled from, and nothing else', async () => {
@@ -117,8 +164,18 @@ describe('copies / holding / desk', () => {
     equal(await sources.size(source, fileOf('past')), 4)
     await rejects(sources.remove(source, fileOf('past')), /guest is a guest/)
     const files = await from('guest', 'full')
-    for (const asked of [() => files.repositories(), () => files.list(foreign, 'data'), () => files.removeAll(foreign), () => put(files, foreign, 'x')]) await rejects(asked, /guest is a guest/)
-    await rejects(put(await from('guest', 'other'), own, 'x'), /guest is a guest/, 'its own record names this holder, which counts for nothing')
+    for (const asked of [
+      () => files.repositories(),
+      () => files.list(foreign, 'data'),
+      () => files.removeAll(foreign),
+      () => put(files, foreign, 'x'),
+    ])
+      await rejects(asked, /guest is a guest/)
+    await rejects(
+      put(await from('guest', 'other'), own, 'x'),
+      /guest is a guest/,
+      'its own record names this holder, which counts for nothing',
+    )
     await rejects(put(await from('visitor', 'full'), own, 'x'), /visitor is a guest/)
     equal(existsSync(join(directory, 'other', own)), false)
   })

@@ -9,7 +9,14 @@ import { Copier } from '../../../../node/copies/rounds/copier.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
 import { recordOf } from '../../../../node/objects/volumes/copies/record.ts'
 import { CopiesBench, filesWith } from '../../../support/copies/bench.ts'
-import { copiedVolume, hourMs, makeAssignment, makeRepository, makeSnapshot, startMs } from '../../../support/copies/fixtures.ts'
+import {
+  copiedVolume,
+  hourMs,
+  makeAssignment,
+  makeRepository,
+  makeSnapshot,
+  startMs,
+} from '../../../support/copies/fixtures.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { settle } from '../../../support/fake-api.ts'
 
@@ -20,9 +27,16 @@ describe('copies / rounds / copier', () => {
 
   beforeEach(() => {
     bench = new CopiesBench()
-    bench.holders.set('b', filesWith(bench.folderFiles('b'), { list: () => Promise.reject(holderFailed.make({ reason: 'b is gone' })) }))
+    bench.holders.set(
+      'b',
+      filesWith(bench.folderFiles('b'), { list: () => Promise.reject(holderFailed.make({ reason: 'b is gone' })) }),
+    )
     known = () => bench.volume
-    copier = new Copier({ ...bench.deps, self: 'a', volumes: { get: (name) => (name === 'v' ? known() : undefined), list: () => [] } })
+    copier = new Copier({
+      ...bench.deps,
+      self: 'a',
+      volumes: { get: (name) => (name === 'v' ? known() : undefined), list: () => [] },
+    })
   })
   afterEach(async () => {
     await copier.stop()
@@ -40,7 +54,9 @@ describe('copies / rounds / copier', () => {
   it('takes no round on a machine that returns, and does not know yet that its volume was replaced', async () => {
     const stale = bench.volume
     known = () => stale
-    bench.api.change('/api/v1/persistentvolumes/v', () => copiedVolume({ assignment: makeAssignment({ holders: [], everyMs: undefined }) }))
+    bench.api.change('/api/v1/persistentvolumes/v', () =>
+      copiedVolume({ assignment: makeAssignment({ holders: [], everyMs: undefined }) }),
+    )
     copier.consider(stale)
     await settle()
     await copier.stop()

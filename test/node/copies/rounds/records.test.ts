@@ -3,14 +3,23 @@ import { deepEqual } from 'node:assert/strict'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { tidied, withFailure } from '../../../../node/copies/rounds/records.ts'
 import type { CopyRecord, Repository } from '../../../../node/objects/volumes/copies/record.ts'
-import { dayMs, makeAssignment, makeRepository, makeSnapshot, minuteMs, startMs } from '../../../support/copies/fixtures.ts'
+import {
+  dayMs,
+  makeAssignment,
+  makeRepository,
+  makeSnapshot,
+  minuteMs,
+  startMs,
+} from '../../../support/copies/fixtures.ts'
 
 const recordWith = (...repositories: readonly Repository[]): CopyRecord => ({ round: 9, repositories, failures: [] })
 
 /** The repositories that are left some days after a round, in which the holders are these. */
 function left(record: CopyRecord, holders: readonly string[], days: number): readonly string[] {
   const assignment = makeAssignment({ holders })
-  return tidied(tidied(record, assignment, startMs), assignment, startMs + days * dayMs).repositories.map(({ name }) => name)
+  return tidied(tidied(record, assignment, startMs), assignment, startMs + days * dayMs).repositories.map(
+    ({ name }) => name,
+  )
 }
 
 describe('copies / rounds / records', () => {
@@ -27,13 +36,21 @@ describe('copies / rounds / records', () => {
     const damaged = (name: string): Repository => ({ ...old, name, damage: 'a file is missing' })
     deepEqual(left(recordWith(damaged('first')), ['b'], 99), ['first'])
     deepEqual(left(recordWith(damaged('first'), damaged('second'), damaged('third')), ['b'], 0), ['second', 'third'])
-    deepEqual(left(recordWith(damaged('first'), makeRepository('b', [makeSnapshot(9)], { name: 'new' })), ['b'], 3), ['new'])
+    deepEqual(left(recordWith(damaged('first'), makeRepository('b', [makeSnapshot(9)], { name: 'new' })), ['b'], 3), [
+      'new',
+    ])
   })
 
   it('counts failures in a row, anew for a new request, and remembers since when a holder fails', () => {
     const failure = { holder: 'b', kind: 'holder', reason: 'b is gone' } as const
     const twice = withFailure(withFailure(recordWith(), failure, startMs), failure, startMs + minuteMs)
     const requested = withFailure(twice, { ...failure, tags: ['move/1'] }, startMs + 2 * minuteMs)
-    deepEqual([twice, requested].map(({ failures: [one] }) => [one?.tries, one?.since]), [[2, timestamp(startMs)], [1, timestamp(startMs)]])
+    deepEqual(
+      [twice, requested].map(({ failures: [one] }) => [one?.tries, one?.since]),
+      [
+        [2, timestamp(startMs)],
+        [1, timestamp(startMs)],
+      ],
+    )
   })
 })

@@ -26,7 +26,10 @@ describe('copies / rounds / round', function () {
     equal(readFileSync(join(await bench.restore(), 'book'), 'utf8'), 'a line of the ledger')
     const writes = bench.api.writes.length
     await bench.round(5 * minuteMs)
-    deepEqual([bench.newest.id, bench.newest.at, bench.instants, bench.api.writes.length - writes], [first.id, timestamp(startMs + 5 * minuteMs), 1, 1])
+    deepEqual(
+      [bench.newest.id, bench.newest.at, bench.instants, bench.api.writes.length - writes],
+      [first.id, timestamp(startMs + 5 * minuteMs), 1, 1],
+    )
     rmSync(bench.folder, { recursive: true })
     await bench.round(5 * minuteMs)
     equal(bench.newest.id, first.id)
@@ -43,12 +46,16 @@ describe('copies / rounds / round', function () {
 
   it('says what to install on a machine without restic', async () => {
     const path = process.env['PATH']
-    for (const name of ['setpriv', 'choom', 'nice', 'ionice']) symlinkSync(execFileSync('which', [name], { encoding: 'utf8' }).trim(), join(bench.directory, name))
+    for (const name of ['setpriv', 'choom', 'nice', 'ionice'])
+      symlinkSync(execFileSync('which', [name], { encoding: 'utf8' }).trim(), join(bench.directory, name))
     process.env['PATH'] = bench.directory
     await bench.round().finally(() => {
       process.env['PATH'] = path
     })
-    deepEqual(bench.record.failures.map(({ kind, reason, lacksInstant }) => [kind, lacksInstant, reason]), [['volume', undefined, 'this machine has no restic: install it there (apt install restic)']])
+    deepEqual(
+      bench.record.failures.map(({ kind, reason, lacksInstant }) => [kind, lacksInstant, reason]),
+      [['volume', undefined, 'this machine has no restic: install it there (apt install restic)']],
+    )
   })
 
   it('sees every change by its fingerprint, and has none of a volume that was just written', async () => {

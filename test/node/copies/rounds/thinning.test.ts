@@ -9,7 +9,11 @@ function after(before: readonly Snapshot[], rounds: number, everyMs: number, byt
   let kept = before
   for (let count = 0; count < rounds; count++) {
     const last = kept.at(-1) ?? makeSnapshot(0)
-    kept = thinned([...kept, makeSnapshot(last.round + 1, Date.parse(last.at) + everyMs, { bytes })], { requests: [] }, true)
+    kept = thinned(
+      [...kept, makeSnapshot(last.round + 1, Date.parse(last.at) + everyMs, { bytes })],
+      { requests: [] },
+      true,
+    )
   }
   return kept
 }
@@ -19,7 +23,11 @@ describe('copies / rounds / thinning', () => {
   const agesMs = month.map(({ at }) => startMs + 40 * dayMs - Date.parse(at))
 
   it('keeps some of the last hour, day, week and month, and fewer than 40 in all', () => {
-    for (const ageMs of [hourMs, 20 * hourMs, 5 * dayMs]) ok(agesMs.some((one) => one >= ageMs && one < ageMs * 1.3), `${ageMs}`)
+    for (const ageMs of [hourMs, 20 * hourMs, 5 * dayMs])
+      ok(
+        agesMs.some((one) => one >= ageMs && one < ageMs * 1.3),
+        `${ageMs}`,
+      )
     ok(agesMs.some((one) => one > 14 * dayMs))
     ok(month.length < 40)
   })
@@ -34,17 +42,31 @@ describe('copies / rounds / thinning', () => {
 
   it('keeps the last copy from before a volume was emptied for as long as it is empty, and for 90 days if it only shrank', () => {
     const hasIt = (snapshots: readonly Snapshot[]): boolean => snapshots.some(({ round }) => round === 40 * 48)
-    deepEqual([hasIt(after(month, 400, dayMs, 0)), hasIt(after(month, 89, dayMs, 400)), hasIt(after(month, 91, dayMs, 400))], [true, true, false])
+    deepEqual(
+      [hasIt(after(month, 400, dayMs, 0)), hasIt(after(month, 89, dayMs, 400)), hasIt(after(month, 91, dayMs, 400))],
+      [true, true, false],
+    )
   })
 
   it('gives up the oldest for a holder that is full, a few at a time, and never the last ones', () => {
     deepEqual(cutBack(month, { requests: [] }), month.slice(4))
-    deepEqual(month.reduce((left) => cutBack(left, { requests: [] }), month), month.slice(-4))
+    deepEqual(
+      month.reduce((left) => cutBack(left, { requests: [] }), month),
+      month.slice(-4),
+    )
   })
 
   it('keeps what was requested or is being restored, and nothing else where there are no rounds', () => {
-    const snapshots = [1, 2, 3, 4].map((round) => makeSnapshot(round, startMs, { tags: [round === 4 ? 'move/1' : `backup/${round}`] }))
-    deepEqual(thinned(snapshots, { requests: [{ by: 'backup', id: '9', keep: 2 }] }, false).map(({ round }) => round), [2, 3, 4])
-    deepEqual(thinned(snapshots, { requests: [], pinned: [makeSnapshot(1).id] }, false).map(({ round }) => round), [1, 4])
+    const snapshots = [1, 2, 3, 4].map((round) =>
+      makeSnapshot(round, startMs, { tags: [round === 4 ? 'move/1' : `backup/${round}`] }),
+    )
+    deepEqual(
+      thinned(snapshots, { requests: [{ by: 'backup', id: '9', keep: 2 }] }, false).map(({ round }) => round),
+      [2, 3, 4],
+    )
+    deepEqual(
+      thinned(snapshots, { requests: [], pinned: [makeSnapshot(1).id] }, false).map(({ round }) => round),
+      [1, 4],
+    )
   })
 })

@@ -19,20 +19,34 @@ describe('daemon / trust routes', () => {
   before(async () => {
     ant = await cluster.init('ant')
     const { store, peer } = ant
-    routes = trustRoutes({ peer, manage: { store, clock: systemClock(), commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() } })
+    routes = trustRoutes({
+      peer,
+      manage: {
+        store,
+        clock: systemClock(),
+        commit: peer.agreed.commit.bind(peer.agreed),
+        voters: () => peer.voters(),
+      },
+    })
     await cluster.leader()
   })
   after(() => cluster.end())
 
   it('a cluster invites guests from its first moment', async () => {
-    const { invitation } = (await ask(routes, 'POST /tokens', { body: { role: 'guest' } })) as { readonly invitation: string }
+    const { invitation } = (await ask(routes, 'POST /tokens', { body: { role: 'guest' } })) as {
+      readonly invitation: string
+    }
     match(invitation, /^shoal/)
-    deepEqual(((await ask(routes, 'GET /tokens')) as readonly { readonly role: string }[]).map(({ role }) => role), ['guest'])
+    deepEqual(
+      ((await ask(routes, 'GET /tokens')) as readonly { readonly role: string }[]).map(({ role }) => role),
+      ['guest'],
+    )
   })
 
   it('a machine is trusted or not, as somebody says, and stays what it is if nobody does', async () => {
     await cluster.join('bee', 'ant')
-    const change = (name: string, body: object): Promise<unknown> => ask(routes, 'PUT /peers/*', { argument: name, body })
+    const change = (name: string, body: object): Promise<unknown> =>
+      ask(routes, 'PUT /peers/*', { argument: name, body })
     const role = (): string | undefined => ant.peer.peers().find(({ name }) => name === 'bee')?.role
     await rejects(change('bee', {}), RangeError)
     await rejects(change('cat', { trusted: false }), peerUnknown.is)
@@ -72,10 +86,18 @@ describe('daemon / trust routes / a peer makes itself a guest and gets no answer
       await meanwhile(transaction)
       throw noAgreement.make({ reason: 'maybe' })
     }
-    return ask(trustRoutes({ peer, manage: { store, clock: systemClock(), commit, voters: () => peer.voters() } }), 'PUT /peers/*', { argument: 'bee', body: { trusted: false } })
+    return ask(
+      trustRoutes({ peer, manage: { store, clock: systemClock(), commit, voters: () => peer.voters() } }),
+      'PUT /peers/*',
+      { argument: 'bee', body: { trusted: false } },
+    )
   }
 
-  it('fails if nobody confirms the change', () => rejects(revoke(() => undefined), noAgreement.is))
+  it('fails if nobody confirms the change', () =>
+    rejects(
+      revoke(() => undefined),
+      noAgreement.is,
+    ))
 
   it('succeeds if it is told its new role', async () => {
     await revoke(async (transaction) => {

@@ -35,7 +35,19 @@ describe('daemon / api passage', () => {
     await serve(first)
     await serve(second)
     hosts = [first, second]
-    passage = new ApiPassage({ hosts: () => hosts, membership: { onChange: (listener) => { changed = listener; return () => undefined } }, logger: silentLogger }, { port, address: guest })
+    passage = new ApiPassage(
+      {
+        hosts: () => hosts,
+        membership: {
+          onChange: (listener) => {
+            changed = listener
+            return () => undefined
+          },
+        },
+        logger: silentLogger,
+      },
+      { port, address: guest },
+    )
     await passage.start()
   })
   afterEach(async () => {

@@ -20,11 +20,29 @@ import { HandMembership } from '../../../support/control-plane.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { testCertificates } from '../../../support/test-certificates.ts'
 
-const peerOf = (name: string, more: Partial<PeerStatus> = {}): PeerStatus =>
-  ({ name, peerId: name, address: '', apiServer: '', role: 'peer', state: 'alive', runtime: '', rootless: false, ...more })
+const peerOf = (name: string, more: Partial<PeerStatus> = {}): PeerStatus => ({
+  name,
+  peerId: name,
+  address: '',
+  apiServer: '',
+  role: 'peer',
+  state: 'alive',
+  runtime: '',
+  rootless: false,
+  ...more,
+})
 
-const statusOf = (term: number, ...peers: readonly PeerStatus[]): ClusterStatus =>
-  ({ cluster: 'c', incarnation: 1, term, leader: '', revision: 1, featureLevel: 9, removed: false, peers, works: [] })
+const statusOf = (term: number, ...peers: readonly PeerStatus[]): ClusterStatus => ({
+  cluster: 'c',
+  incarnation: 1,
+  term,
+  leader: '',
+  revision: 1,
+  featureLevel: 9,
+  removed: false,
+  peers,
+  works: [],
+})
 
 describe('daemon / commands of followers', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-commands-'))
@@ -36,7 +54,10 @@ describe('daemon / commands of followers', () => {
   const hangs = Promise.withResolvers<void>()
   let holders: readonly string[] = []
   const passing = new Passing({ holders: () => holders, endpoint: (name) => endpoints.get(name), membership, clock })
-  const access = { adminKubeconfig: (server: string) => Promise.resolve(`own, for ${server}`), sharedApi: () => undefined }
+  const access = {
+    adminKubeconfig: (server: string) => Promise.resolve(`own, for ${server}`),
+    sharedApi: () => undefined,
+  }
   const ownStatus = (): ClusterStatus => statusOf(0, peerOf('self', { pid: 7, trouble: 'no lease' }))
   const routes = followerRoutes({ passing, clock, access, ownStatus, ownApi: () => 'https://self' })
   const control = new ControlServer(socketPath, () => routes, silentLogger)
@@ -45,7 +66,11 @@ describe('daemon / commands of followers', () => {
     'GET /status': () => Promise.resolve(statusOf(3, peerOf(name, { pid: 1 }), peerOf('self'))),
     'GET /kubeconfig': () => Promise.resolve('of the holder'),
     'POST /dashboard-token': () => Promise.resolve({ token: 't', address: `https://${name}` }),
-    'POST /restore': async ({ stream, query, headers }) => ({ bytes: (await buffer(stream)).length, namespace: query.get('namespace'), word: headers?.[passphraseHeader] }),
+    'POST /restore': async ({ stream, query, headers }) => ({
+      bytes: (await buffer(stream)).length,
+      namespace: query.get('namespace'),
+      word: headers?.[passphraseHeader],
+    }),
     'POST /backup': () => Promise.resolve(Readable.from(['all ', 'of it'])),
     'POST /upgrade': () => Promise.reject(peerUnknown.make({ name })),
     'DELETE /peers/*': ({ argument }) => Promise.resolve(`${name} removes ${argument}`),
@@ -53,7 +78,10 @@ describe('daemon / commands of followers', () => {
   })
 
   before(async () => {
-    const { server: { certificate: cert, key, ca }, machine } = await testCertificates()
+    const {
+      server: { certificate: cert, key, ca },
+      machine,
+    } = await testCertificates()
     const own = await machine('self', 'self')
     for (const name of ['ant', 'bee']) {
       const serve = commandsOfFollowers(Promise.resolve(routesOf(name)), silentLogger)
@@ -65,7 +93,14 @@ describe('daemon / commands of followers', () => {
       await once(server.listen(0, '127.0.0.1'), 'listening')
       const bound = server.address()
       ok(typeof bound === 'object' && bound !== null)
-      const endpoint = { host: '127.0.0.1', port: bound.port, serverName: 'n1', ca, certificate: own.cert, privateKey: own.key }
+      const endpoint = {
+        host: '127.0.0.1',
+        port: bound.port,
+        serverName: 'n1',
+        ca,
+        certificate: own.cert,
+        privateKey: own.key,
+      }
       endpoints.set(name, endpoint).set('impostor', { ...endpoint, serverName: 'impostor' })
     }
     await control.start()
@@ -80,14 +115,25 @@ describe('daemon / commands of followers', () => {
     rmSync(folder, { recursive: true })
   })
 
-  function ask(method: string, path: string, body?: Buffer, headers = {}): Promise<readonly [number | undefined, string]> {
+  function ask(
+    method: string,
+    path: string,
+    body?: Buffer,
+    headers = {},
+  ): Promise<readonly [number | undefined, string]> {
     return new Promise((resolve, reject) => {
-      request({ socketPath, method, path, headers }, (answer) => resolve(text(answer).then((said) => [answer.statusCode, said]))).on('error', reject).end(body)
+      request({ socketPath, method, path, headers }, (answer) =>
+        resolve(text(answer).then((said) => [answer.statusCode, said])),
+      )
+        .on('error', reject)
+        .end(body)
     })
   }
 
   it('bodies, queries, headers and streams pass as they are', async () => {
-    const [, said] = await ask('POST', '/restore?namespace=a%26b', Buffer.alloc(3_000_000), { [passphraseHeader]: 'open' })
+    const [, said] = await ask('POST', '/restore?namespace=a%26b', Buffer.alloc(3_000_000), {
+      [passphraseHeader]: 'open',
+    })
     deepEqual(JSON.parse(said), { bytes: 3_000_000, namespace: 'a&b', word: 'open' })
     deepEqual(await ask('POST', '/backup'), [200, 'all of it'])
   })
@@ -104,7 +150,10 @@ describe('daemon / commands of followers', () => {
   })
 
   it('status, kubeconfig and the dashboard are those of this machine', async () => {
-    deepEqual(JSON.parse((await ask('GET', '/status'))[1]), statusOf(3, peerOf('ant'), peerOf('self', { pid: 7, trouble: 'no lease' })))
+    deepEqual(
+      JSON.parse((await ask('GET', '/status'))[1]),
+      statusOf(3, peerOf('ant'), peerOf('self', { pid: 7, trouble: 'no lease' })),
+    )
     deepEqual(await ask('GET', '/kubeconfig'), [200, 'own, for https://self'])
     deepEqual(JSON.parse((await ask('POST', '/dashboard-token'))[1]), { token: 't', address: 'https://self' })
   })

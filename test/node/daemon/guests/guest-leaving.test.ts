@@ -37,28 +37,48 @@ describe('daemon / guest leaving', () => {
   beforeEach(async () => {
     guest = await newId()
     const record = { peer: guest, name: 'dog', role: 'guest', zone: '', addresses: [] }
-    await manage.commit({ conditions: [], writes: [putJson(peerKeyOf(guest), record), putJson(nameKeyOf('dog'), guest)] }, 5_000)
+    await manage.commit(
+      { conditions: [], writes: [putJson(peerKeyOf(guest), record), putJson(nameKeyOf('dog'), guest)] },
+      5_000,
+    )
     events = []
     api = new FakeApi()
     api.put('/api/v1/nodes', { metadata: { name: 'dog' }, spec: {} } as never)
-    api.put('/api/v1/namespaces/default/pods', { metadata: { name: 'a', namespace: 'default' }, spec: { nodeName: 'dog', containers: [] }, status: {} } as never)
+    api.put('/api/v1/namespaces/default/pods', {
+      metadata: { name: 'a', namespace: 'default' },
+      spec: { nodeName: 'dog', containers: [] },
+      status: {},
+    } as never)
     answer = guestFarewells(createClient(api), manage)
   })
 
   /** A guest whose questions reach the full peer, until none does. */
-  const leave = (isForced = false, from: PeerId = guest, reaches = (): boolean => true, removed = (): boolean => false): Promise<void> => leaveAsGuest({
-    peer: {
-      identity: { file: { name: 'dog' } } as never, removed,
-      askFullPeer: async (frame) => {
-        const reply = reaches() ? await answer(from, frame) : undefined
-        // As the guest's kubelet ends it.
-        if (api.get<Pod>(podPath)?.metadata.deletionTimestamp !== undefined) api.remove(podPath)
-        return reply === undefined ? { why: 'nobody' } : { frame: reply }
+  const leave = (
+    isForced = false,
+    from: PeerId = guest,
+    reaches = (): boolean => true,
+    removed = (): boolean => false,
+  ): Promise<void> =>
+    leaveAsGuest(
+      {
+        peer: {
+          identity: { file: { name: 'dog' } } as never,
+          removed,
+          askFullPeer: async (frame) => {
+            const reply = reaches() ? await answer(from, frame) : undefined
+            // As the guest's kubelet ends it.
+            if (api.get<Pod>(podPath)?.metadata.deletionTimestamp !== undefined) api.remove(podPath)
+            return reply === undefined ? { why: 'nobody' } : { frame: reply }
+          },
+        },
+        kubelet: {
+          dismiss: () => Promise.resolve(void events.push('dismissed')),
+          stop: () => Promise.resolve(void events.push('stopped')),
+        },
+        clock,
       },
-    },
-    kubelet: { dismiss: () => Promise.resolve(void events.push('dismissed')), stop: () => Promise.resolve(void events.push('stopped')) },
-    clock,
-  }, isForced)
+      isForced,
+    )
   const names = (): readonly string[] => readPeers(manage.store).map(({ name }) => name)
 
   it('its Pods end first, then its kubelet, then Node and record go', async () => {
@@ -72,8 +92,15 @@ describe('daemon / guest leaving', () => {
     const volume = {
       metadata: { name: 'v' },
       spec: {
-        claimRef: { namespace: 'default', name: 'data' }, local: { path: '/x' },
-        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['dog'] }] }] } },
+        claimRef: { namespace: 'default', name: 'data' },
+        local: { path: '/x' },
+        nodeAffinity: {
+          required: {
+            nodeSelectorTerms: [
+              { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['dog'] }] },
+            ],
+          },
+        },
       },
     }
     api.put('/api/v1/persistentvolumes', volume as never)
@@ -84,18 +111,29 @@ describe('daemon / guest leaving', () => {
     deepEqual(names(), ['ant'])
   })
   it('says that nobody answers, and changes nothing', async () => {
-    await rejects(leave(false, guest, () => false), noFullPeer.is)
+    await rejects(
+      leave(false, guest, () => false),
+      noFullPeer.is,
+    )
     deepEqual([events, names()], [[], ['ant', 'dog']])
   })
   it('goes on where it was when a full peer died in between', async () => {
     let asked = 0
-    await rejects(leave(false, guest, () => ++asked === 1), noFullPeer.is)
+    await rejects(
+      leave(false, guest, () => ++asked === 1),
+      noFullPeer.is,
+    )
     await leave()
     deepEqual(names(), ['ant'])
   })
   it('has left also if the last answer never came', async () => {
     let asked = 0
-    await leave(false, guest, () => names().includes('dog'), () => !names().includes('dog') && ++asked > 2)
+    await leave(
+      false,
+      guest,
+      () => names().includes('dog'),
+      () => !names().includes('dog') && ++asked > 2,
+    )
     deepEqual(names(), ['ant'])
   })
   it('takes nobody out but who asks, and only guests', async () => {

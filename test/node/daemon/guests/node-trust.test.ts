@@ -15,7 +15,10 @@ describe('daemon / trust in Nodes', () => {
       peers = readPeers(table.store)
       return [trust.isGuest('shop'), trust.isFollower('shop')]
     }
-    const joins = (peer: string, role: string): readonly Write[] => [putJson(peerKeyOf(peer), { peer, name: 'shop', role }), putJson(nameKeyOf('shop'), peer)]
+    const joins = (peer: string, role: string): readonly Write[] => [
+      putJson(peerKeyOf(peer), { peer, name: 'shop', role }),
+      putJson(nameKeyOf('shop'), peer),
+    ]
     deepEqual(after(...joins('one', 'guest')), [true, false])
     deepEqual(after({ kind: 'delete', key: nameKeyOf('shop') }), [true, false])
     deepEqual(after(...joins('two', 'follower')), [true, false])

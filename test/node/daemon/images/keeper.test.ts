@@ -38,7 +38,10 @@ describe('daemon / images / keeper', () => {
       searches++
       return Promise.resolve({ images: named, isCurrent })
     }
-    const keeper = new ImageKeeper({ store, peers, clock, logger: silentLogger, named: search }, { makesCopies, unusedMs })
+    const keeper = new ImageKeeper(
+      { store, peers, clock, logger: silentLogger, named: search },
+      { makesCopies, unusedMs },
+    )
     keepers.set(name, keeper)
     await keeper.start()
     return keeper
@@ -162,16 +165,27 @@ describe('daemon / images / keeper', () => {
     for (const name of ['bee', 'cat']) cluster.peer(name).roomBytes = 0
     const only = await upload('two')
     named.add(only)
-    await rejects(keeper.handOver(), (error) => peerHoldsImages.is(error) && error.message.includes(`only ant has ${only},`) && error.message.includes('no room'))
+    await rejects(
+      keeper.handOver(),
+      (error) =>
+        peerHoldsImages.is(error) &&
+        error.message.includes(`only ant has ${only},`) &&
+        error.message.includes('no room'),
+    )
   })
 
   it('takes nothing from a peer whose copy is damaged, and asks the next', async () => {
     const image = await upload('one')
     const [layer = ''] = cluster.image('one').layers.keys()
     const late = cluster.join('dog')
-    const [first = '', second = ''] = late.peers.candidates(image).filter((name) => cluster.holders(image).includes(name))
+    const [first = '', second = ''] = late.peers
+      .candidates(image)
+      .filter((name) => cluster.holders(image).includes(name))
     cluster.peer(first).blobs.set(layer, Buffer.from('two'))
-    await rejects(late.store.take(image, first), (error) => peerImageRefused.is(error) && error.message.includes('is not the layer'))
+    await rejects(
+      late.store.take(image, first),
+      (error) => peerImageRefused.is(error) && error.message.includes('is not the layer'),
+    )
     await late.store.take(image)
     deepEqual(late.blobs.get(layer), cluster.peer(second).blobs.get(layer))
   })

@@ -15,7 +15,10 @@ import { eventually } from '../../../support/eventually.ts'
 import { ImageCluster, savedImage } from '../../../support/image-peers.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
-const hasCode = (code: number, text: RegExp) => (error: unknown): boolean => error instanceof ApiError && error.code === code && text.test(error.message)
+const hasCode =
+  (code: number, text: RegExp) =>
+  (error: unknown): boolean =>
+    error instanceof ApiError && error.code === code && text.test(error.message)
 
 describe('daemon / images / uploads', () => {
   let clock: ManualClock
@@ -77,7 +80,10 @@ describe('daemon / images / uploads', () => {
 
   it('goes on with another peer that answers at the same address', async () => {
     let requests = 0
-    const moving: Transport = { ...ant(), send: (request) => cluster.peer(++requests <= 2 ? 'ant' : 'bee').transport.send(request) }
+    const moving: Transport = {
+      ...ant(),
+      send: (request) => cluster.peer(++requests <= 2 ? 'ant' : 'bee').transport.send(request),
+    }
     const { holders } = await upload(cluster.image('base', 'app'), moving)
     equal(holders[0], 'bee')
   })
@@ -85,7 +91,10 @@ describe('daemon / images / uploads', () => {
   it('refuses a layer whose content is not that of its digest, and takes the right one afterwards', async () => {
     const image = cluster.image('true')
     writeFileSync(image.layers.get(firstLayer(image))?.file ?? '', 'fake')
-    await rejects(upload(image), (error) => uploadFailed.is(error) && /what was sent as the layer sha256:\w+ has the digest/.test(error.message))
+    await rejects(
+      upload(image),
+      (error) => uploadFailed.is(error) && /what was sent as the layer sha256:\w+ has the digest/.test(error.message),
+    )
     equal(cluster.peer('ant').names.size, 0)
     equal((await upload(cluster.image('true'))).sentLayers, 1)
   })
@@ -138,7 +147,12 @@ describe('daemon / images / uploads', () => {
 
   it('limits the layers that one namespace has on their way', async () => {
     const imageOf = (number: number): PackedImage => {
-      const layers = Array.from({ length: 103 }, (_, at) => ({ file: '', size: 1, fingerprint: '', digest: `sha256:${String(number * 1000 + at).padStart(64, '0')}` }))
+      const layers = Array.from({ length: 103 }, (_, at) => ({
+        file: '',
+        size: 1,
+        fingerprint: '',
+        digest: `sha256:${String(number * 1000 + at).padStart(64, '0')}`,
+      }))
       return packImage([{ config: { architecture: 'amd64', os: 'linux' }, layers }])
     }
     for (let number = 1; number * 103 <= awaitedLayers; number++) await offer(imageOf(number))
@@ -179,6 +193,9 @@ describe('daemon / images / uploads', () => {
 
   it('names the processors of the machines, and none that Shoal does not run on', async () => {
     cluster.architectures = ['arm64', 's390x', 'amd64', 'arm64']
-    deepEqual(await clusterArchitectures({ transport: ant(), progress: () => undefined }, 'shop', 'web'), ['amd64', 'arm64'])
+    deepEqual(await clusterArchitectures({ transport: ant(), progress: () => undefined }, 'shop', 'web'), [
+      'amd64',
+      'arm64',
+    ])
   })
 })

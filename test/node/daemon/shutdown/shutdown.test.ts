@@ -13,7 +13,10 @@ import { eventually } from '../../../support/eventually.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
 
 const ready: NodeStatus = { conditions: [{ type: 'Ready', status: 'True' }] }
-const own: Node = { metadata: { name: 'n1' }, spec: { taints: [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }] } }
+const own: Node = {
+  metadata: { name: 'n1' },
+  spec: { taints: [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }] },
+}
 
 describe('daemon / shutdown', () => {
   let bench: KubeletBench
@@ -27,10 +30,21 @@ describe('daemon / shutdown', () => {
     nodes = [own, { metadata: { name: 'n2' }, status: ready }]
     slices = []
     hasQuorum = true
-    shutdown = new Shutdown({
-      clock: bench.clock, logger: silentLogger, client: createClient(bench.api), name: 'n1', pods: () => bench.kubelet.pods(),
-      nodes: () => nodes, slices: () => slices, hasQuorum: () => hasQuorum, hasRoles: () => false, changed: () => Promise.resolve(),
-    }, join(bench.folder, 'no-mark'))
+    shutdown = new Shutdown(
+      {
+        clock: bench.clock,
+        logger: silentLogger,
+        client: createClient(bench.api),
+        name: 'n1',
+        pods: () => bench.kubelet.pods(),
+        nodes: () => nodes,
+        slices: () => slices,
+        hasQuorum: () => hasQuorum,
+        hasRoles: () => false,
+        changed: () => Promise.resolve(),
+      },
+      join(bench.folder, 'no-mark'),
+    )
     bench.isShuttingDown = () => shutdown.isUnderWay
     await bench.start()
   })
@@ -38,20 +52,28 @@ describe('daemon / shutdown', () => {
 
   async function run(name: string, spec: Partial<PodSpec> = {}, ownerKind?: string): Promise<void> {
     await bench.create(name, { containers: [{ name, image: 'busybox' }], ...spec })
-    const ownerReferences = ownerKind === undefined ? [] : [{ apiVersion: 'apps/v1', kind: ownerKind, name, uid: name, controller: true }]
-    bench.api.change(`/api/v1/namespaces/default/pods/${name}`, (pod: Pod) => ({ ...pod, metadata: { ...pod.metadata, ownerReferences } }))
+    const ownerReferences =
+      ownerKind === undefined ? [] : [{ apiVersion: 'apps/v1', kind: ownerKind, name, uid: name, controller: true }]
+    bench.api.change(`/api/v1/namespaces/default/pods/${name}`, (pod: Pod) => ({
+      ...pod,
+      metadata: { ...pod.metadata, ownerReferences },
+    }))
     await bench.ready(name)
   }
   async function shutDown(): Promise<void> {
     let isDone = false
-    void shutdown.begin().then(() => { isDone = true })
+    void shutdown.begin().then(() => {
+      isDone = true
+    })
     await eventually('the shutdown', () => {
       bench.clock.advance(100)
       return isDone
     })
   }
-  const stops = (): readonly string[] => bench.runtime.calls.filter((call) => call.startsWith('stopContainer')).map((call) => call.split(' ')[1] ?? '')
-  const waitsFor = (pod: Pod | undefined): string | undefined => pod?.status?.containerStatuses?.[0]?.state?.waiting?.reason
+  const stops = (): readonly string[] =>
+    bench.runtime.calls.filter((call) => call.startsWith('stopContainer')).map((call) => call.split(' ')[1] ?? '')
+  const waitsFor = (pod: Pod | undefined): string | undefined =>
+    pod?.status?.containerStatuses?.[0]?.state?.waiting?.reason
 
   it('stops ordinary Pods, then those of DaemonSets, then critical ones, none in more than the time of its stage', async () => {
     await run('critical', { priority: 2_000_000_000, terminationGracePeriodSeconds: 3600 })
@@ -59,7 +81,10 @@ describe('daemon / shutdown', () => {
     await run('web', {}, 'ReplicaSet')
     await shutDown()
     deepEqual(stops(), ['web', 'daemon', 'critical'])
-    equal(bench.runtime.calls.findLast((call) => call.startsWith('stopContainer')), 'stopContainer critical 30')
+    equal(
+      bench.runtime.calls.findLast((call) => call.startsWith('stopContainer')),
+      'stopContainer critical 30',
+    )
     deepEqual([await bench.pod('web'), waitsFor(await bench.pod('daemon'))], [undefined, 'NodeShutdown'])
   })
 
@@ -70,7 +95,10 @@ describe('daemon / shutdown', () => {
     await bench.restart()
     await run('later')
     const pod = await bench.pod('job')
-    deepEqual([pod?.status?.phase, pod?.status?.reason, pod?.status?.message], ['Failed', 'Terminated', 'Pod was terminated in response to imminent node shutdown.'])
+    deepEqual(
+      [pod?.status?.phase, pod?.status?.reason, pod?.status?.message],
+      ['Failed', 'Terminated', 'Pod was terminated in response to imminent node shutdown.'],
+    )
     equal(pod && podCondition(pod, 'DisruptionTarget')?.reason, 'TerminationByKubelet')
   })
 
@@ -83,14 +111,25 @@ describe('daemon / shutdown', () => {
     await bench.restart(() => Promise.resolve(bench.api.repair()))
     await bench.until('its end', 'job', (pod) => pod?.status?.phase !== 'Running')
     const pod = await bench.pod('job')
-    deepEqual([pod?.status?.phase, pod?.status?.reason, pod?.status?.containerStatuses?.[0]?.state?.terminated?.exitCode], ['Failed', 'Terminated', 0])
+    deepEqual(
+      [pod?.status?.phase, pod?.status?.reason, pod?.status?.containerStatuses?.[0]?.state?.terminated?.exitCode],
+      ['Failed', 'Terminated', 0],
+    )
     equal(pod && podCondition(pod, 'DisruptionTarget')?.reason, 'TerminationByKubelet')
   })
 
   it('the only Pod of a Service serves until another one does', async () => {
     await run('web', {}, 'ReplicaSet')
-    const endpoint = { addresses: ['10.244.0.2'], nodeName: 'n1', targetRef: { uid: (await bench.pod('web'))?.metadata.uid } }
-    const slice = { metadata: { namespace: 'default', labels: { 'kubernetes.io/service-name': 'web' } }, addressType: 'IPv4', endpoints: [endpoint] }
+    const endpoint = {
+      addresses: ['10.244.0.2'],
+      nodeName: 'n1',
+      targetRef: { uid: (await bench.pod('web'))?.metadata.uid },
+    }
+    const slice = {
+      metadata: { namespace: 'default', labels: { 'kubernetes.io/service-name': 'web' } },
+      addressType: 'IPv4',
+      endpoints: [endpoint],
+    }
     slices = [slice]
     void shutdown.begin()
     await bench.until('its deletion', 'web', (pod) => pod?.metadata.deletionTimestamp !== undefined)
@@ -101,7 +140,20 @@ describe('daemon / shutdown', () => {
     await bench.until('its end', 'web', (pod) => pod === undefined)
   })
 
-  for (const [where, arrange] of [['without another Node', () => { nodes = [own] }], ['without a majority', () => { hasQuorum = false }]] as const) {
+  for (const [where, arrange] of [
+    [
+      'without another Node',
+      () => {
+        nodes = [own]
+      },
+    ],
+    [
+      'without a majority',
+      () => {
+        hasQuorum = false
+      },
+    ],
+  ] as const) {
     it(`${where} no Pod is deleted`, async () => {
       await run('web', {}, 'ReplicaSet')
       arrange()
@@ -112,16 +164,26 @@ describe('daemon / shutdown', () => {
   }
 
   it('a tied Pod and the rest of its application are not deleted', async () => {
-    for (const [name, application] of [['db', 'shop'], ['web', 'shop'], ['blog', 'blog']] as const) {
+    for (const [name, application] of [
+      ['db', 'shop'],
+      ['web', 'shop'],
+      ['blog', 'blog'],
+    ] as const) {
       await run(name, {}, 'ReplicaSet')
       bench.api.change(`/api/v1/namespaces/default/pods/${name}`, (pod: Pod) => {
         const annotations = name === 'db' ? { [tieAnnotation]: grantedTie(pod) } : {}
-        return { ...pod, metadata: { ...pod.metadata, annotations, labels: { 'app.kubernetes.io/part-of': application } } }
+        return {
+          ...pod,
+          metadata: { ...pod.metadata, annotations, labels: { 'app.kubernetes.io/part-of': application } },
+        }
       })
     }
     await eventually('the labels', () => bench.kubelet.pods()?.every(({ pod }) => pod.metadata.labels !== undefined))
     await shutDown()
-    deepEqual(bench.api.all<Pod>('/api/v1/pods').map(({ metadata }) => metadata.name), ['db', 'web'])
+    deepEqual(
+      bench.api.all<Pod>('/api/v1/pods').map(({ metadata }) => metadata.name),
+      ['db', 'web'],
+    )
   })
 
   it('starts nothing meanwhile; once it is cancelled all runs, and no Pod says that it is disrupted', async () => {
@@ -129,20 +191,37 @@ describe('daemon / shutdown', () => {
     await shutDown()
     await bench.create('late')
     await bench.until('the new Pod to wait', 'late', (pod) => waitsFor(pod) === 'NodeShutdown')
-    await bench.until('the old one to say why', 'bare', (pod) => pod !== undefined && !isPodReady(pod) && podCondition(pod, 'DisruptionTarget') !== undefined)
+    await bench.until(
+      'the old one to say why',
+      'bare',
+      (pod) => pod !== undefined && !isPodReady(pod) && podCondition(pod, 'DisruptionTarget') !== undefined,
+    )
     await shutdown.cancel()
     await bench.ready('late')
-    await bench.until('the old one to run', 'bare', (pod) => pod !== undefined && isPodReady(pod) && podCondition(pod, 'DisruptionTarget') === undefined)
+    await bench.until(
+      'the old one to run',
+      'bare',
+      (pod) => pod !== undefined && isPodReady(pod) && podCondition(pod, 'DisruptionTarget') === undefined,
+    )
   })
 
   it('the Node says so until it has been Ready again', () => {
-    const said = (status: NodeStatus): readonly string[] => status.conditions?.map(({ type, status: holds }) => `${type} ${holds}`).sort() ?? []
+    const said = (status: NodeStatus): readonly string[] =>
+      status.conditions?.map(({ type, status: holds }) => `${type} ${holds}`).sort() ?? []
     const after = (old: NodeStatus, isShuttingDown: boolean): NodeStatus => {
       const kept = old.conditions?.filter(({ type }) => type !== 'Ready') ?? []
-      return withMachineState({ conditions: [...kept, ...ready.conditions ?? []] }, old, { isShuttingDown, fullDisk: undefined, nowMs: 0 })
+      return withMachineState({ conditions: [...kept, ...(ready.conditions ?? [])] }, old, {
+        isShuttingDown,
+        fullDisk: undefined,
+        nowMs: 0,
+      })
     }
     const down = after(ready, true)
     const booted = after(down, false)
-    deepEqual([down, booted, after(booted, false)].map(said), [['Ready False', 'Shutdown True'], ['Ready True', 'Shutdown True'], ['Ready True']])
+    deepEqual([down, booted, after(booted, false)].map(said), [
+      ['Ready False', 'Shutdown True'],
+      ['Ready True', 'Shutdown True'],
+      ['Ready True'],
+    ])
   })
 })

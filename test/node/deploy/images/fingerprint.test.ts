@@ -18,13 +18,28 @@ describe('deploy / images / fingerprint', () => {
   after(() => rmSync(folder, { recursive: true }))
   const long = 'n'.repeat(150)
 
-  function fingerprintOf({ name = `${long}1`, content = `${'x'.repeat(1_100_000)}1`, target = 'there', flags = [] }: Layer): string | undefined {
+  function fingerprintOf({
+    name = `${long}1`,
+    content = `${'x'.repeat(1_100_000)}1`,
+    target = 'there',
+    flags = [],
+  }: Layer): string | undefined {
     const root = join(folder, 'root')
     rmSync(root, { recursive: true, force: true })
     mkdirSync(root)
     writeFileSync(join(root, name), content)
     symlinkSync(target, join(root, 'link'))
-    execFileSync('tar', ['-C', root, '--format=pax', '--mtime=@1000.5', ...flags, '-cf', join(folder, 'layer.tar'), name, 'link'])
+    execFileSync('tar', [
+      '-C',
+      root,
+      '--format=pax',
+      '--mtime=@1000.5',
+      ...flags,
+      '-cf',
+      join(folder, 'layer.tar'),
+      name,
+      'link',
+    ])
     return layerFingerprint(join(folder, 'layer.tar'))
   }
 
@@ -46,7 +61,8 @@ describe('deploy / images / fingerprint', () => {
     'an owner': { flags: ['--owner=4711'] },
     'an extended attribute': { flags: ['--pax-option=SCHILY.xattr.security.capability:=bind'] },
   }
-  for (const [what, layer] of Object.entries(changes)) it(`changes with ${what}`, () => notEqual(fingerprintOf(layer) ?? usual, usual))
+  for (const [what, layer] of Object.entries(changes))
+    it(`changes with ${what}`, () => notEqual(fingerprintOf(layer) ?? usual, usual))
 
   it('is none for what is no archive', () => {
     writeFileSync(join(folder, 'text'), 'x'.repeat(2_000))

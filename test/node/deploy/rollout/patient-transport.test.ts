@@ -16,7 +16,9 @@ describe('deploy / rollout / patient transport', () => {
     const clock = new ManualClock()
     const idle = new FakeApi({ clock })
     said = []
-    const patient = patientTransport({ send, watch: (request, signal) => idle.watch(request, signal) }, clock, (line) => said.push(line))
+    const patient = patientTransport({ send, watch: (request, signal) => idle.watch(request, signal) }, clock, (line) =>
+      said.push(line),
+    )
     const ticking = setInterval(() => clock.advance(5_000), 1)
     try {
       return await patient.send({ method: 'PATCH', path: '/x' })
@@ -26,15 +28,26 @@ describe('deploy / rollout / patient transport', () => {
   }
 
   it('outlasts a peer that is away, a lost quorum and a request that hangs, and says so once', async () => {
-    const hanging: Transport['send'] = (_request, signal) => new Promise((_, reject) => signal?.addEventListener('abort', () => reject(signal.reason)))
-    const turns: Transport['send'][] = [() => Promise.reject(unreachable), () => Promise.reject(refusalOf(503, 'no quorum')), hanging]
+    const hanging: Transport['send'] = (_request, signal) =>
+      new Promise((_, reject) => signal?.addEventListener('abort', () => reject(signal.reason)))
+    const turns: Transport['send'][] = [
+      () => Promise.reject(unreachable),
+      () => Promise.reject(refusalOf(503, 'no quorum')),
+      hanging,
+    ]
     equal(await through((request, signal) => turns.shift()?.(request, signal) ?? Promise.resolve('done')), 'done')
     deepEqual(said, ['waiting for the cluster: no API server answered at https://a'])
   })
 
   it('repeats no refusal, and gives up in the end', async () => {
-    await rejects(through(() => Promise.reject(refusalOf(403, 'forbidden'))), /forbidden/)
+    await rejects(
+      through(() => Promise.reject(refusalOf(403, 'forbidden'))),
+      /forbidden/,
+    )
     deepEqual(said, [])
-    await rejects(through(() => Promise.reject(unreachable)), { code: 'SHOAL_DEPLOY_CUT_OFF' })
+    await rejects(
+      through(() => Promise.reject(unreachable)),
+      { code: 'SHOAL_DEPLOY_CUT_OFF' },
+    )
   })
 })

@@ -19,7 +19,9 @@ describe('identity / oidc / providers', () => {
   let provider: TestProvider
   let clock: ManualClock
 
-  before(async () => { provider = await TestProvider.start() })
+  before(async () => {
+    provider = await TestProvider.start()
+  })
   after(() => provider.stop())
   beforeEach(() => {
     clock = new ManualClock(Date.now())
@@ -29,7 +31,10 @@ describe('identity / oidc / providers', () => {
 
   function believing(changes: JsonObject = {}, issuerChanges: JsonObject = {}, before?: Providers): Providers {
     const issuer = { ...objectIn(objectsIn(provider.configuration(), 'jwt')[0], 'issuer'), ...issuerChanges }
-    const read = readAuthentication(provider.configuration({ ...changes, issuer }), { ownIssuer: '', isCertificates: () => true })
+    const read = readAuthentication(provider.configuration({ ...changes, issuer }), {
+      ownIssuer: '',
+      isCertificates: () => true,
+    })
     ok('value' in read, JSON.stringify(read))
     return new Providers({ clock, logger: silentLogger, metrics: noMetrics }, read.value.jwt, before)
   }
@@ -37,7 +42,12 @@ describe('identity / oidc / providers', () => {
   /** The user's name or the refusal. If the token waits for the next fetch, that time passes. */
   async function verdict(providers: Providers, token: string): Promise<string> {
     let words: string | undefined
-    const judging = providers.judge(token).then((found) => (words = found === undefined ? 'unknown' : 'user' in found ? found.user.name : `refused: ${found.refusal}`))
+    const judging = providers
+      .judge(token)
+      .then(
+        (found) =>
+          (words = found === undefined ? 'unknown' : 'user' in found ? found.user.name : `refused: ${found.refusal}`),
+      )
     await eventually('a verdict', () => {
       if (clock.pending > 0) clock.advance(fetchPauseMs)
       return words
@@ -50,7 +60,11 @@ describe('identity / oidc / providers', () => {
       const providers = believing(authenticator, issuer)
       for (const [claims, name, header] of tokens) {
         const found = await verdict(providers, await provider.token(claims, header))
-        equal(/^(refused|unknown)/.test(found) ? undefined : found, name, `${JSON.stringify([claims, header])}: ${found}`)
+        equal(
+          /^(refused|unknown)/.test(found) ? undefined : found,
+          name,
+          `${JSON.stringify([claims, header])}: ${found}`,
+        )
       }
     }
   })
@@ -64,8 +78,12 @@ describe('identity / oidc / providers', () => {
       await new SignJWT(claims).setProtectedHeader({ alg: 'HS256' }).sign(Buffer.from(provider.ca)),
       `${header}.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.${signature}`,
     ]
-    for (const token of forged) equal(await verdict(providers, token), 'refused: no key of its provider has signed the token')
-    match(await verdict(providers, await provider.token({ groups: undefined, _claim_names: { groups: 'a' } })), /distributed claim/)
+    for (const token of forged)
+      equal(await verdict(providers, token), 'refused: no key of its provider has signed the token')
+    match(
+      await verdict(providers, await provider.token({ groups: undefined, _claim_names: { groups: 'a' } })),
+      /distributed claim/,
+    )
   })
 
   it('a remembered token ends with its time', async () => {
@@ -127,6 +145,11 @@ describe('identity / oidc / providers', () => {
     }
     match(await problemOf(elsewhere), /it calls itself "https:\/\/127\.0\.0\.1:\d+", and not "https:\/\/localhost:1"/)
     match(await problemOf({ certificateAuthority: '' }), /authority that is not trusted here/)
-    equal(await problemOf({ discoveryURL: `https://localhost:${new URL(provider.url).port}/.well-known/oauth-authorization-server` }), '')
+    equal(
+      await problemOf({
+        discoveryURL: `https://localhost:${new URL(provider.url).port}/.well-known/oauth-authorization-server`,
+      }),
+      '',
+    )
   })
 })

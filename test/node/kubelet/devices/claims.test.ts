@@ -15,7 +15,8 @@ import { KubeletBench } from '../../../support/kubelet-bench.ts'
 import { PluginRegistrar } from '../../../support/plugin-registrar.ts'
 import { named } from '../../../support/pod-fixtures.ts'
 
-const using = (name = 'main', request?: string): Container => named(name, { resources: { claims: [{ name: 'gpu', request }] } })
+const using = (name = 'main', request?: string): Container =>
+  named(name, { resources: { claims: [{ name: 'gpu', request }] } })
 
 describe('kubelet / devices / claims', () => {
   let bench: KubeletBench
@@ -34,8 +35,15 @@ describe('kubelet / devices / claims', () => {
   })
 
   async function startDriver(options: Partial<ClaimDriverOptions> = {}): Promise<TestClaimDriver> {
-    const devicesOf: ClaimDriverOptions['devicesOf'] = ({ name }) => resultsOf(bench.api.get<ResourceClaim>(`${claimsPath}/${name}`) ?? makeDeviceClaim(name))
-      .map(({ request, pool, device }) => ({ requestNames: [request], poolName: pool, deviceName: device, cdiDeviceIds: [`example.com/gpu=${device}`] }))
+    const devicesOf: ClaimDriverOptions['devicesOf'] = ({ name }) =>
+      resultsOf(bench.api.get<ResourceClaim>(`${claimsPath}/${name}`) ?? makeDeviceClaim(name)).map(
+        ({ request, pool, device }) => ({
+          requestNames: [request],
+          poolName: pool,
+          deviceName: device,
+          cdiDeviceIds: [`example.com/gpu=${device}`],
+        }),
+      )
     const driver = await new TestClaimDriver({ registry, devicesOf, ...options }).start()
     drivers.push(driver)
     await until('the registration', () => driver.isRegistered)
@@ -44,31 +52,59 @@ describe('kubelet / devices / claims', () => {
 
   /** A claim with a device for each request, as a scheduler leaves it. */
   function addClaim(name: string, devices: { readonly [request: string]: string } = { gpu: 'gpu-0' }): void {
-    const results = Object.entries(devices).map(([request, device]) => ({ request, driver: gpuDriver, pool: 'n1', device }))
+    const results = Object.entries(devices).map(([request, device]) => ({
+      request,
+      driver: gpuDriver,
+      pool: 'n1',
+      device,
+    }))
     bench.api.put(claimsPath, { ...makeDeviceClaim(name), status: { allocation: { devices: { results } } } })
   }
 
   /** Makes a Pod as a scheduler does: its claim is reserved for it before it is bound. */
-  async function addPod(name: string, claimName: string, spec: Partial<PodSpec> = {}, status: Pod['status'] = {}): Promise<void> {
-    const claims = status.extendedResourceClaimStatus === undefined ? { resourceClaims: [{ name: 'gpu', resourceClaimName: claimName }] } : {}
-    const { metadata: { uid = '' } } = await bench.create(name, { ...claims, containers: [using()], ...spec, nodeName: undefined })
+  async function addPod(
+    name: string,
+    claimName: string,
+    spec: Partial<PodSpec> = {},
+    status: Pod['status'] = {},
+  ): Promise<void> {
+    const claims =
+      status.extendedResourceClaimStatus === undefined
+        ? { resourceClaims: [{ name: 'gpu', resourceClaimName: claimName }] }
+        : {}
+    const {
+      metadata: { uid = '' },
+    } = await bench.create(name, { ...claims, containers: [using()], ...spec, nodeName: undefined })
     bench.api.change(`${claimsPath}/${claimName}`, (claim: ResourceClaim) => ({
       ...claim,
-      metadata: { ...claim.metadata, ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name, uid, controller: true }] },
-      status: { ...claim.status, reservedFor: [...claim.status?.reservedFor ?? [], { resource: 'pods', name, uid }] },
+      metadata: {
+        ...claim.metadata,
+        ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name, uid, controller: true }],
+      },
+      status: { ...claim.status, reservedFor: [...(claim.status?.reservedFor ?? []), { resource: 'pods', name, uid }] },
     }))
-    bench.api.change(`${podsPath}/${name}`, (pod: Pod) => ({ ...pod, spec: { ...pod.spec, nodeName: 'n1' }, status: { ...pod.status, ...status } }))
+    bench.api.change(`${podsPath}/${name}`, (pod: Pod) => ({
+      ...pod,
+      spec: { ...pod.spec, nodeName: 'n1' },
+      status: { ...pod.status, ...status },
+    }))
   }
 
-  const until = (what: string, holds: () => unknown, stepMs = 20): Promise<unknown> => eventually(what, () => {
-    bench.clock.advance(stepMs)
-    return holds()
-  })
-  const told = (text: string): Promise<unknown> => until(text, async () => (await bench.events()).some((event) => event.includes(text)))
+  const until = (what: string, holds: () => unknown, stepMs = 20): Promise<unknown> =>
+    eventually(what, () => {
+      bench.clock.advance(stepMs)
+      return holds()
+    })
+  const told = (text: string): Promise<unknown> =>
+    until(text, async () => (await bench.events()).some((event) => event.includes(text)))
   const gone = (name: string): Promise<unknown> => bench.until(`${name} is gone`, name, (pod) => pod === undefined)
-  const cdiOf = (container: string): readonly string[] | undefined => [...bench.runtime.containers.values()]
-    .filter(({ name }) => name === container).map(({ id }) => bench.runtime.configs.get(id)?.CDIDevices?.map(({ name }) => name) ?? []).at(-1)
-  const healthOf = (pod: Pod | undefined): readonly ResourceStatus[] | undefined => pod?.status?.containerStatuses?.[0]?.allocatedResourcesStatus
+  const cdiOf = (container: string): readonly string[] | undefined =>
+    [...bench.runtime.containers.values()]
+      .filter(({ name }) => name === container)
+      .map(({ id }) => bench.runtime.configs.get(id)?.CDIDevices?.map(({ name }) => name) ?? [])
+      .at(-1)
+  const healthOf = (pod: Pod | undefined): readonly ResourceStatus[] | undefined =>
+    pod?.status?.containerStatuses?.[0]?.allocatedResourcesStatus
 
   for (const version of ['v1', 'v1beta1'] as const) {
     it(`gives each container the devices that it names, with a driver of ${version}`, async () => {
@@ -76,7 +112,11 @@ describe('kubelet / devices / claims', () => {
       addClaim('c', { first: 'gpu-0', 'second/small': 'gpu-1' })
       await addPod('p', 'c', { containers: [using('all'), using('second', 'second'), named('none')] })
       await bench.ready('p')
-      deepEqual(['all', 'second', 'none'].map(cdiOf), [['example.com/gpu=gpu-0', 'example.com/gpu=gpu-1'], ['example.com/gpu=gpu-1'], []])
+      deepEqual(['all', 'second', 'none'].map(cdiOf), [
+        ['example.com/gpu=gpu-0', 'example.com/gpu=gpu-1'],
+        ['example.com/gpu=gpu-1'],
+        [],
+      ])
       await bench.delete('p')
       await gone('p')
       deepEqual(driver.calls, ['prepare c', 'unprepare c'])
@@ -84,7 +124,12 @@ describe('kubelet / devices / claims', () => {
   }
 
   it('refuses a driver that speaks no known version', async () => {
-    const old = await PluginRegistrar.at(join(registry, 'old.sock'), { type: 'DRAPlugin', name: 'old', endpoint: '', supportedVersions: ['v1alpha3'] })
+    const old = await PluginRegistrar.at(join(registry, 'old.sock'), {
+      type: 'DRAPlugin',
+      name: 'old',
+      endpoint: '',
+      supportedVersions: ['v1alpha3'],
+    })
     await until('the answer', () => old.heard[0])
     old.stop()
     match(old.heard[0] ?? '', /none of the services supported by the plugin \(v1alpha3\)/)
@@ -93,10 +138,16 @@ describe('kubelet / devices / claims', () => {
   it('makes no sandbox before the driver is there and has prepared, and says so', async () => {
     addClaim('c')
     await addPod('p', 'c')
-    await told(`FailedPrepareDynamicResources Failed to prepare dynamic resources: DRA driver ${gpuDriver} is not registered`)
+    await told(
+      `FailedPrepareDynamicResources Failed to prepare dynamic resources: DRA driver ${gpuDriver} is not registered`,
+    )
     let isBroken = true
     await startDriver({ devicesOf: () => (isBroken ? Promise.reject(new Error('no firmware')) : []) })
-    await bench.until('the reason', 'p', (pod) => pod?.status?.containerStatuses?.[0]?.state?.waiting?.message?.endsWith('no firmware') === true)
+    await bench.until(
+      'the reason',
+      'p',
+      (pod) => pod?.status?.containerStatuses?.[0]?.state?.waiting?.message?.endsWith('no firmware') === true,
+    )
     equal(bench.runtime.sandboxes.size, 0)
     isBroken = false
     await bench.ready('p')
@@ -217,7 +268,11 @@ describe('kubelet / devices / claims', () => {
     deepEqual([older.calls, newer.calls], [['unprepare c'], ['prepare c']])
   })
 
-  for (const [how, isKilled, restarts] of [['has ended', false, false], ['was killed', true, false], ['went while the daemon was away', false, true]] as const) {
+  for (const [how, isKilled, restarts] of [
+    ['has ended', false, false],
+    ['was killed', true, false],
+    ['went while the daemon was away', false, true],
+  ] as const) {
     it(`removes the slices of a driver that ${how}, and no others`, async () => {
       const driver = await startDriver()
       const removals: unknown[] = []
@@ -239,12 +294,18 @@ describe('kubelet / devices / claims', () => {
     const driver = await startDriver()
     addClaim('c')
     await addPod('p', 'c')
-    const is = (health: string, stepMs?: number): Promise<unknown> => bench.until(health, 'p', (pod) => healthOf(pod)?.[0]?.resources?.[0]?.health === health, stepMs)
+    const is = (health: string, stepMs?: number): Promise<unknown> =>
+      bench.until(health, 'p', (pod) => healthOf(pod)?.[0]?.resources?.[0]?.health === health, stepMs)
     await is('Unknown')
     await until('the stream', () => driver.isFollowed)
     driver.tell('n1', 'gpu-0', { health: 'UNHEALTHY', message: 'ä'.repeat(600) })
     await is('Unhealthy')
-    deepEqual(healthOf(await bench.pod('p')), [{ name: 'claim:gpu', resources: [{ resourceID: 'example.com/gpu=gpu-0', health: 'Unhealthy', message: `${'ä'.repeat(510)}...` }] }])
+    deepEqual(healthOf(await bench.pod('p')), [
+      {
+        name: 'claim:gpu',
+        resources: [{ resourceID: 'example.com/gpu=gpu-0', health: 'Unhealthy', message: `${'ä'.repeat(510)}...` }],
+      },
+    ])
     await is('Unknown', healthValidMs / 10)
     driver.tell('n1', 'gpu-0', { health: 'HEALTHY' })
     await is('Healthy')
@@ -256,15 +317,25 @@ describe('kubelet / devices / claims', () => {
     await startDriver()
     await until('the Node', () => bench.node())
     bench.api.change('/api/v1/nodes/n1', (node: { status: { capacity: object; allocatable: object } }) => ({
-      ...node, status: { ...node.status, capacity: { ...node.status.capacity, 'example.com/gpu': '0' }, allocatable: { ...node.status.allocatable, 'example.com/gpu': '0' } },
+      ...node,
+      status: {
+        ...node.status,
+        capacity: { ...node.status.capacity, 'example.com/gpu': '0' },
+        allocatable: { ...node.status.allocatable, 'example.com/gpu': '0' },
+      },
     }))
     addClaim('c', { 'container-0-request-0': 'gpu-0' })
     const amounts = { 'example.com/gpu': '1' }
-    const requestMappings = [{ containerName: 'main', resourceName: 'example.com/gpu', requestName: 'container-0-request-0' }]
+    const requestMappings = [
+      { containerName: 'main', resourceName: 'example.com/gpu', requestName: 'container-0-request-0' },
+    ]
     const containers = [named('main', { resources: { limits: amounts, requests: amounts } }), named('none')]
     await addPod('p', 'c', { containers }, { extendedResourceClaimStatus: { resourceClaimName: 'c', requestMappings } })
     await bench.ready('p')
-    deepEqual([cdiOf('main'), cdiOf('none'), healthOf(await bench.pod('p'))?.[0]?.name], [['example.com/gpu=gpu-0'], [], 'example.com/gpu'])
+    deepEqual(
+      [cdiOf('main'), cdiOf('none'), healthOf(await bench.pod('p'))?.[0]?.name],
+      [['example.com/gpu=gpu-0'], [], 'example.com/gpu'],
+    )
   })
 
   it('tells monitors which container has which device', async () => {
@@ -272,12 +343,30 @@ describe('kubelet / devices / claims', () => {
     addClaim('c')
     await addPod('p', 'c')
     await bench.ready('p')
-    const client = new RpcClient(join(bench.folder, 'data/pod-resources/kubelet.sock'), { timeoutMs: 10_000, failed: ({ reason }) => new Error(reason) })
-    const call = client.service(readDefinitions(new URL('../../../../node/kubelet/devices/pod-resources.proto', import.meta.url)).lookupService('v1.PodResourcesLister'))
+    const client = new RpcClient(join(bench.folder, 'data/pod-resources/kubelet.sock'), {
+      timeoutMs: 10_000,
+      failed: ({ reason }) => new Error(reason),
+    })
+    const call = client.service(
+      readDefinitions(new URL('../../../../node/kubelet/devices/pod-resources.proto', import.meta.url)).lookupService(
+        'v1.PodResourcesLister',
+      ),
+    )
     try {
-      const { podResources } = await call<{ podResources: { containers: { dynamicResources: unknown }[] } }>('Get', { podName: 'p', podNamespace: 'default' })
-      const device = { cdiDevices: [{ name: 'example.com/gpu=gpu-0' }], driverName: gpuDriver, poolName: 'n1', deviceName: 'gpu-0', shareId: '' }
-      deepEqual(podResources.containers[0]?.dynamicResources, [{ claimName: 'c', claimNamespace: 'default', claimResources: [device] }])
+      const { podResources } = await call<{ podResources: { containers: { dynamicResources: unknown }[] } }>('Get', {
+        podName: 'p',
+        podNamespace: 'default',
+      })
+      const device = {
+        cdiDevices: [{ name: 'example.com/gpu=gpu-0' }],
+        driverName: gpuDriver,
+        poolName: 'n1',
+        deviceName: 'gpu-0',
+        shareId: '',
+      }
+      deepEqual(podResources.containers[0]?.dynamicResources, [
+        { claimName: 'c', claimNamespace: 'default', claimResources: [device] },
+      ])
       await rejects(call('Get', { podName: 'other', podNamespace: 'default' }))
     } finally {
       client.close()

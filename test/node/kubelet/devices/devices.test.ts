@@ -13,7 +13,8 @@ import { named } from '../../../support/pod-fixtures.ts'
 
 const gpu = 'example.com/gpu'
 
-const wanting = (count: number, name = 'main', resource = gpu): Container => named(name, { resources: { limits: { [resource]: String(count) }, requests: { [resource]: String(count) } } })
+const wanting = (count: number, name = 'main', resource = gpu): Container =>
+  named(name, { resources: { limits: { [resource]: String(count) }, requests: { [resource]: String(count) } } })
 const one: Partial<PodSpec> = { containers: [wanting(1)] }
 
 describe('kubelet / devices', () => {
@@ -34,14 +35,19 @@ describe('kubelet / devices', () => {
   })
 
   /** Waits until the Node has so many devices, and so many of them for Pods. */
-  const has = (amounts: string, resource = gpu): Promise<unknown> => eventually(`the Node has ${amounts}`, async () => {
-    bench.clock.advance(20)
-    const status = (await bench.node())?.status
-    return `${status?.capacity?.[resource]} ${status?.allocatable?.[resource]}` === amounts
-  })
-  const config = (pod: string, container = 'main'): ContainerConfig | undefined => [...bench.runtime.containers.values()]
-    .filter((each) => each.name === container && each.labels['io.kubernetes.pod.name'] === pod).map(({ id }) => bench.runtime.configs.get(id)).at(-1)
-  const devicesOf = (pod: string, container = 'main'): string | undefined => config(pod, container)?.envs.find(({ key }) => key === 'DEVICES')?.value
+  const has = (amounts: string, resource = gpu): Promise<unknown> =>
+    eventually(`the Node has ${amounts}`, async () => {
+      bench.clock.advance(20)
+      const status = (await bench.node())?.status
+      return `${status?.capacity?.[resource]} ${status?.allocatable?.[resource]}` === amounts
+    })
+  const config = (pod: string, container = 'main'): ContainerConfig | undefined =>
+    [...bench.runtime.containers.values()]
+      .filter((each) => each.name === container && each.labels['io.kubernetes.pod.name'] === pod)
+      .map(({ id }) => bench.runtime.configs.get(id))
+      .at(-1)
+  const devicesOf = (pod: string, container = 'main'): string | undefined =>
+    config(pod, container)?.envs.find(({ key }) => key === 'DEVICES')?.value
   const isFailed = (pod: Pod | undefined): boolean => pod?.status?.phase === 'Failed'
 
   it('gives each Pod its own, and none to those who ask for none', async () => {
@@ -58,7 +64,13 @@ describe('kubelet / devices', () => {
     await bench.create('b', one)
     await bench.until('the refusal', 'b', isFailed)
     const { reason, message } = (await bench.pod('b'))?.status ?? {}
-    deepEqual([reason, message], ['UnexpectedAdmissionError', `Pod was rejected: Allocate failed due to requested number of devices unavailable for ${gpu}. Requested: 1, Available: 0, which is unexpected`])
+    deepEqual(
+      [reason, message],
+      [
+        'UnexpectedAdmissionError',
+        `Pod was rejected: Allocate failed due to requested number of devices unavailable for ${gpu}. Requested: 1, Available: 0, which is unexpected`,
+      ],
+    )
     bench.runtime.endContainer('main', 0)
     // The scheduler binds the next one as soon as it hears of the end.
     await bench.until('the end', 'a', (pod) => pod?.status?.phase === 'Succeeded')
@@ -69,18 +81,32 @@ describe('kubelet / devices', () => {
 
   it('puts into the container what the plugin says, under what the Pod says itself', async () => {
     plugin.fittings = ([id]) => ({
-      envs: { GPU: id, HOME: '/plugin' }, mounts: [{ containerPath: '/lib/gpu', hostPath: '/usr/lib/gpu', readOnly: true }], devices: [{ containerPath: '/dev/gpu', hostPath: `/dev/${id}`, permissions: 'rw' }],
-      annotations: { 'gpu/id': id }, cdiDevices: [{ name: `example.com/gpu=${id}` }],
+      envs: { GPU: id, HOME: '/plugin' },
+      mounts: [{ containerPath: '/lib/gpu', hostPath: '/usr/lib/gpu', readOnly: true }],
+      devices: [{ containerPath: '/dev/gpu', hostPath: `/dev/${id}`, permissions: 'rw' }],
+      annotations: { 'gpu/id': id },
+      cdiDevices: [{ name: `example.com/gpu=${id}` }],
     })
-    await bench.create('a', { containers: [{ ...wanting(1), env: [{ name: 'HOME', value: '/own' }], command: ['echo', '$(GPU)'] }] })
+    await bench.create('a', {
+      containers: [{ ...wanting(1), env: [{ name: 'HOME', value: '/own' }], command: ['echo', '$(GPU)'] }],
+    })
     await bench.ready('a')
     const found = config('a')
-    deepEqual([found?.command, found?.envs.filter(({ key }) => ['GPU', 'HOME'].includes(key)).map(({ value }) => value)], [['echo', 'g0'], ['g0', '/own']])
+    deepEqual(
+      [found?.command, found?.envs.filter(({ key }) => ['GPU', 'HOME'].includes(key)).map(({ value }) => value)],
+      [
+        ['echo', 'g0'],
+        ['g0', '/own'],
+      ],
+    )
     // Here the kubelet is an ordinary user's, who gets devices as mounts.
-    deepEqual(found?.mounts.filter(({ containerPath }) => /gpu/.test(containerPath)), [
-      { containerPath: '/lib/gpu', hostPath: '/usr/lib/gpu', readonly: true, propagation: 'PROPAGATION_PRIVATE' },
-      { containerPath: '/dev/gpu', hostPath: '/dev/g0', readonly: false, propagation: 'PROPAGATION_PRIVATE' },
-    ])
+    deepEqual(
+      found?.mounts.filter(({ containerPath }) => /gpu/.test(containerPath)),
+      [
+        { containerPath: '/lib/gpu', hostPath: '/usr/lib/gpu', readonly: true, propagation: 'PROPAGATION_PRIVATE' },
+        { containerPath: '/dev/gpu', hostPath: '/dev/g0', readonly: false, propagation: 'PROPAGATION_PRIVATE' },
+      ],
+    )
     deepEqual([found?.CDIDevices, found?.annotations['gpu/id']], [[{ name: 'example.com/gpu=g0' }], 'g0'])
   })
 
@@ -88,7 +114,11 @@ describe('kubelet / devices', () => {
     plugin.fittings = ([id]) => ({ cdiDevices: [{ name: `${gpu}=${id}` }] })
     bench.runtime.deviceNames = false
     await bench.create('a', one)
-    await bench.until('it says why', 'a', (pod) => /does not know: containerd does from version 1.7 on/.test(pod?.status?.containerStatuses?.[0]?.state?.waiting?.message ?? ''))
+    await bench.until('it says why', 'a', (pod) =>
+      /does not know: containerd does from version 1.7 on/.test(
+        pod?.status?.containerStatuses?.[0]?.state?.waiting?.message ?? '',
+      ),
+    )
     equal(config('a'), undefined)
   })
 
@@ -107,8 +137,12 @@ describe('kubelet / devices', () => {
 
   it('tells a Pod the health of its devices', async () => {
     await bench.create('a', one)
-    const is = (health: string): Promise<unknown> => bench.until(health, 'a', (pod) =>
-      isDeepStrictEqual(pod?.status?.containerStatuses?.[0]?.allocatedResourcesStatus, [{ name: gpu, resources: [{ resourceID: 'g0', health }] }]))
+    const is = (health: string): Promise<unknown> =>
+      bench.until(health, 'a', (pod) =>
+        isDeepStrictEqual(pod?.status?.containerStatuses?.[0]?.allocatedResourcesStatus, [
+          { name: gpu, resources: [{ resourceID: 'g0', health }] },
+        ]),
+      )
     await is('Healthy')
     plugin.set([{ ID: 'g0', health: 'Unhealthy' }, { ID: 'g1' }])
     await is('Unhealthy')
@@ -130,9 +164,16 @@ describe('kubelet / devices', () => {
     // In the words of Kubernetes' kubelet, for tools that read it.
     const { Data } = JSON.parse(readFileSync(join(folder, 'kubelet_internal_checkpoint'), 'utf8'))
     const uid = (await bench.pod('b'))?.metadata.uid
-    deepEqual(Data.PodDeviceEntries.find((each: { readonly PodUID: string }) => each.PodUID === uid), {
-      PodUID: uid, ContainerName: 'main', ResourceName: gpu, DeviceIDs: { '-1': [had] }, AllocResp: Buffer.from(`\n\r\n\x07DEVICES\x12\x02${had}`).toString('base64'),
-    })
+    deepEqual(
+      Data.PodDeviceEntries.find((each: { readonly PodUID: string }) => each.PodUID === uid),
+      {
+        PodUID: uid,
+        ContainerName: 'main',
+        ResourceName: gpu,
+        DeviceIDs: { '-1': [had] },
+        AllocResp: Buffer.from(`\n\r\n\x07DEVICES\x12\x02${had}`).toString('base64'),
+      },
+    )
     deepEqual(Data.RegisteredDevices, { [gpu]: ['g0', 'g1'] })
   })
 
@@ -144,8 +185,14 @@ describe('kubelet / devices', () => {
       for (const id of bench.runtime.sandboxes.keys()) await bench.runtime.stopSandbox(id)
     })
     await bench.create('b', one)
-    await bench.until('it says what it waits for', 'a', (pod) => pod?.status?.containerStatuses?.[0]?.state?.waiting?.message === `the device plugin of ${gpu} is away`)
-    await eventually('the event', async () => (await bench.events()).includes(`WaitingForDevices the device plugin of ${gpu} is away`))
+    await bench.until(
+      'it says what it waits for',
+      'a',
+      (pod) => pod?.status?.containerStatuses?.[0]?.state?.waiting?.message === `the device plugin of ${gpu} is away`,
+    )
+    await eventually('the event', async () =>
+      (await bench.events()).includes(`WaitingForDevices the device plugin of ${gpu} is away`),
+    )
     plugin = await TestDevicePlugin.start(folder, gpu, ['g0', 'g1'])
     await bench.ready('a')
     await bench.ready('b')
@@ -159,7 +206,9 @@ describe('kubelet / devices', () => {
     await bench.restart()
     await eventually('the plugin is back', () => plugin.refusal === '')
     await bench.create('a', one)
-    await eventually('it waits', async () => (await bench.events()).includes(`WaitingForDevices the device plugin of ${gpu} has not said yet which there are`))
+    await eventually('it waits', async () =>
+      (await bench.events()).includes(`WaitingForDevices the device plugin of ${gpu} has not said yet which there are`),
+    )
     list()
     await bench.ready('a')
   })
@@ -213,7 +262,10 @@ describe('kubelet / devices', () => {
     })
     bench.runtime.endContainer('init', 0)
     await bench.ready('a')
-    deepEqual(['init', 'side', 'main'].map((name) => devicesOf('a', name)), ['g0', 'g0', 'g1'])
+    deepEqual(
+      ['init', 'side', 'main'].map((name) => devicesOf('a', name)),
+      ['g0', 'g0', 'g1'],
+    )
   })
 
   it('asks a plugin that wants it which devices it prefers, and before each start', async () => {
@@ -226,8 +278,17 @@ describe('kubelet / devices', () => {
     await bench.create('a', { containers: [wanting(2)] })
     await bench.ready('a')
     bench.runtime.endContainer('main', 1)
-    await bench.until('the restart', 'a', (pod) => pod?.status?.containerStatuses?.[0]?.restartCount === 1 && pod.status.containerStatuses[0].ready)
-    deepEqual(plugin.calls, ['GetPreferredAllocation 2 of g0,g1,g2 with ', 'Allocate g2,g1', 'PreStartContainer g2,g1', 'PreStartContainer g2,g1'])
+    await bench.until(
+      'the restart',
+      'a',
+      (pod) => pod?.status?.containerStatuses?.[0]?.restartCount === 1 && pod.status.containerStatuses[0].ready,
+    )
+    deepEqual(plugin.calls, [
+      'GetPreferredAllocation 2 of g0,g1,g2 with ',
+      'Allocate g2,g1',
+      'PreStartContainer g2,g1',
+      'PreStartContainer g2,g1',
+    ])
   })
 
   it('gives no device to two at a time and refuses nobody, however Pods come and go, plugins dawdle and daemons die', async () => {
@@ -238,7 +299,15 @@ describe('kubelet / devices', () => {
     plugin.before = () => new Promise((resolve) => setTimeout(resolve, random.integer(30)))
     const wants = new Map<string, number>()
     const check = (): void => {
-      const used = [...bench.runtime.containers.values()].filter(({ state }) => state === 'running').flatMap(({ id }) => bench.runtime.configs.get(id)?.envs.find(({ key }) => key === 'DEVICES')?.value.split(',') ?? [])
+      const used = [...bench.runtime.containers.values()]
+        .filter(({ state }) => state === 'running')
+        .flatMap(
+          ({ id }) =>
+            bench.runtime.configs
+              .get(id)
+              ?.envs.find(({ key }) => key === 'DEVICES')
+              ?.value.split(',') ?? [],
+        )
       deepEqual([...new Set(used)], used)
     }
     for (let step = 0; step < 60; step++) {

@@ -18,17 +18,30 @@ describe('kubelet / devices / registration', () => {
   })
   afterEach(() => bench.stop())
 
-  const has = (amount: string): Promise<unknown> => eventually(`the Node has ${amount}`, async () => {
-    bench.clock.advance(20)
-    return (await bench.node())?.status?.allocatable?.['example.com/gpu'] === amount
-  })
+  const has = (amount: string): Promise<unknown> =>
+    eventually(`the Node has ${amount}`, async () => {
+      bench.clock.advance(20)
+      return (await bench.node())?.status?.allocatable?.['example.com/gpu'] === amount
+    })
 
-  it('refuses other versions, and resources that are not a plugin\'s to serve', async () => {
+  it("refuses other versions, and resources that are not a plugin's to serve", async () => {
     const cases: readonly (readonly [resource: string, version: string, refusal: string])[] = [
-      ['example.com/gpu', 'v1alpha', 'the plugin example.com/gpu is not registered: requested API version "v1alpha" is not supported by kubelet. Supported version is ["v1beta1"]'],
+      [
+        'example.com/gpu',
+        'v1alpha',
+        'the plugin example.com/gpu is not registered: requested API version "v1alpha" is not supported by kubelet. Supported version is ["v1beta1"]',
+      ],
       ['cpu', 'v1beta1', 'the plugin cpu is not registered: the ResourceName "cpu" is invalid'],
-      ['kubernetes.io/gpu', 'v1beta1', 'the plugin kubernetes.io/gpu is not registered: the ResourceName "kubernetes.io/gpu" is invalid'],
-      ['example.com/g p u', 'v1beta1', 'the plugin example.com/g p u is not registered: the ResourceName "example.com/g p u" is invalid'],
+      [
+        'kubernetes.io/gpu',
+        'v1beta1',
+        'the plugin kubernetes.io/gpu is not registered: the ResourceName "kubernetes.io/gpu" is invalid',
+      ],
+      [
+        'example.com/g p u',
+        'v1beta1',
+        'the plugin example.com/g p u is not registered: the ResourceName "example.com/g p u" is invalid',
+      ],
     ]
     for (const [resource, version, refusal] of cases) {
       const plugin = new TestDevicePlugin(folder, resource, ['g0'])
@@ -57,7 +70,12 @@ describe('kubelet / devices / registration', () => {
     mkdirSync(registry, { recursive: true })
     const plugin = new TestDevicePlugin(folder, 'example.com/gpu', ['g0'])
     const endpoint = await plugin.serve()
-    const registrar = await PluginRegistrar.at(join(registry, 'gpu.sock'), { type: 'DevicePlugin', name: 'example.com/gpu', endpoint, supportedVersions: ['v1beta1'] })
+    const registrar = await PluginRegistrar.at(join(registry, 'gpu.sock'), {
+      type: 'DevicePlugin',
+      name: 'example.com/gpu',
+      endpoint,
+      supportedVersions: ['v1beta1'],
+    })
     await has('1')
     await eventually('the plugin hears of it', () => registrar.isRegistered)
     registrar.stop()

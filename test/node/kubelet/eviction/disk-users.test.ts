@@ -30,21 +30,36 @@ describe('kubelet / eviction / disk users', () => {
     mkdirSync(dirname(join(folder, path)), { recursive: true })
     writeFileSync(join(folder, path), Buffer.alloc(bytes, path))
   }
-  const usersOf = (pods: readonly Pod[], measured = (): void => undefined): DiskUsers => new DiskUsers({
-    clock,
-    writableLayers: () => {
-      measured()
-      return Promise.resolve(layers)
-    },
-    containers: () => Promise.resolve(pods.map(({ metadata: { uid = '' } }) => makeContainer({ id: `${uid}-main`, labels: { [podUidLabel]: uid } }))),
-    podDirectory: (uid) => join(folder, uid),
-    logFolder: (pod) => join(folder, 'logs', pod.metadata.uid ?? ''),
-    claimFolders: () => [{ podUid: 'a', claim: 'data', path: join(folder, 'claim') }],
-    ended: () => [],
-    removeContainer: () => Promise.reject(new Error('no Pod has ended')),
-    running: { list: () => pods, evict: (pod, { signal, isDisruption }) => gone.push(`${pod.metadata.uid} ${signal} ${isDisruption}`) },
+  const usersOf = (pods: readonly Pod[], measured = (): void => undefined): DiskUsers =>
+    new DiskUsers({
+      clock,
+      writableLayers: () => {
+        measured()
+        return Promise.resolve(layers)
+      },
+      containers: () =>
+        Promise.resolve(
+          pods.map(({ metadata: { uid = '' } }) =>
+            makeContainer({ id: `${uid}-main`, labels: { [podUidLabel]: uid } }),
+          ),
+        ),
+      podDirectory: (uid) => join(folder, uid),
+      logFolder: (pod) => join(folder, 'logs', pod.metadata.uid ?? ''),
+      claimFolders: () => [{ podUid: 'a', claim: 'data', path: join(folder, 'claim') }],
+      ended: () => [],
+      removeContainer: () => Promise.reject(new Error('no Pod has ended')),
+      running: {
+        list: () => pods,
+        evict: (pod, { signal, isDisruption }) => gone.push(`${pod.metadata.uid} ${signal} ${isDisruption}`),
+      },
+    })
+  const disk = (available: number): Reading => ({
+    signal: 'nodefs.available',
+    capacity: 100 * mebi,
+    available,
+    threshold: mebi,
+    folder,
   })
-  const disk = (available: number): Reading => ({ signal: 'nodefs.available', capacity: 100 * mebi, available, threshold: mebi, folder })
 
   it('ends those that have outgrown a limit, in a volume or beside, but for critical ones', async () => {
     const containers = [named('main', { resources: { limits: { 'ephemeral-storage': '1Mi' } } })]
@@ -64,10 +79,13 @@ describe('kubelet / eviction / disk users', () => {
   })
   it('measures less often where that takes long', async () => {
     let measures = 0
-    const users = usersOf([makePod({ volumes: [{ name: 'work', emptyDir: { sizeLimit: '1Mi' } }] }, { uid: 'a' })], () => {
-      measures++
-      clock.advance(2_000)
-    })
+    const users = usersOf(
+      [makePod({ volumes: [{ name: 'work', emptyDir: { sizeLimit: '1Mi' } }] }, { uid: 'a' })],
+      () => {
+        measures++
+        clock.advance(2_000)
+      },
+    )
     for (let looks = 0; looks < 7; looks++) {
       await users.enforceLimits()
       clock.advance(10_000)
@@ -77,13 +95,15 @@ describe('kubelet / eviction / disk users', () => {
   it('counts inodes, and only what lies on the disk that is short', async () => {
     const pods = [makePod({ volumes: [{ name: 'work', emptyDir: {} }] }, { uid: 'a' })]
     for (const name of ['1', '2', '3']) write(`${work}/${name}`, 0)
-    const inodes = async (on: string): Promise<number | undefined> => (await usersOf(pods).charges(pods, { ...disk(0), signal: 'nodefs.inodesFree', folder: on }))[0]?.used
+    const inodes = async (on: string): Promise<number | undefined> =>
+      (await usersOf(pods).charges(pods, { ...disk(0), signal: 'nodefs.inodesFree', folder: on }))[0]?.used
     deepEqual([await inodes(folder), await inodes('/proc')], [4, 0])
   })
   it('charges a claim with what it has gained since the disk last had room', async () => {
     const pods = [makePod({}, { uid: 'a' })]
     const users = usersOf(pods)
-    const charged = async (): Promise<number> => Math.round(((await users.charges(pods, disk(0)))[0]?.used ?? NaN) / mebi)
+    const charged = async (): Promise<number> =>
+      Math.round(((await users.charges(pods, disk(0)))[0]?.used ?? NaN) / mebi)
     write('claim/old', 2 * mebi)
     await users.noteClaims([disk(50 * mebi)])
     equal(await charged(), 0)
@@ -101,7 +121,9 @@ describe('kubelet / eviction / disk users', () => {
     const programs = process.env['PATH']
     // Like a `du` whose time is over, one that is not found says nothing.
     process.env['PATH'] = join(folder, 'none')
-    await users.noteClaims([disk(50 * mebi)]).finally(() => { process.env['PATH'] = programs })
+    await users.noteClaims([disk(50 * mebi)]).finally(() => {
+      process.env['PATH'] = programs
+    })
     equal((await users.charges(pods, disk(0)))[0]?.used, 0)
   })
   it('finds the writable layers of containers among the mounts', () => {

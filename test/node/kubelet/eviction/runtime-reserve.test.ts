@@ -8,7 +8,9 @@ import type { Reading } from '../../../../node/kubelet/eviction/signals.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const mebi = 1024 ** 2
-const disk = (mebibytes: number): readonly Reading[] => [{ signal: 'nodefs.available', capacity: 1000 * mebi, available: mebibytes * mebi, threshold: 100 * mebi }]
+const disk = (mebibytes: number): readonly Reading[] => [
+  { signal: 'nodefs.available', capacity: 1000 * mebi, available: mebibytes * mebi, threshold: 100 * mebi },
+]
 
 describe('kubelet / eviction / runtime reserve', () => {
   const parent = mkdtempSync(join(tmpdir(), 'shoal-reserve-'))
@@ -28,7 +30,10 @@ describe('kubelet / eviction / runtime reserve', () => {
     equal(existsSync(folder), false)
     await reserve.fill(disk(500))
     ok(statSync(join(folder, 'piece-1/0')).blocks * 512 >= 4 * mebi)
-    deepEqual([await piecesAfter(9, 0, false), await piecesAfter(9, 50, true), await piecesAfter(4, 0, true)], [4, 4, 4])
+    deepEqual(
+      [await piecesAfter(9, 0, false), await piecesAfter(9, 50, true), await piecesAfter(4, 0, true)],
+      [4, 4, 4],
+    )
     deepEqual([await piecesAfter(8, 0, true), await piecesAfter(1, 0, true)], [3, 2])
     await reserve.fill(disk(500))
     equal(readdirSync(folder).length, 4)

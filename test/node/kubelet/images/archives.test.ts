@@ -21,7 +21,9 @@ describe('kubelet / images / archives', () => {
   let freeOnDisk: number
   /** A ctr that notes its arguments and what it was given to import. */
   const make = (help: string, importStatus = 0): Archives => {
-    writeFileSync(join(folder, 'ctr'), `#!/bin/sh
+    writeFileSync(
+      join(folder, 'ctr'),
+      `#!/bin/sh
 shift 4
 [ "$3" = --help ] && { echo '${help}'; exit; }
 echo "$@" >> ${folder}/calls
@@ -30,8 +32,13 @@ import) for last; do :; done; cp "$last" ${folder}/imported; [ ${importStatus} =
 export) echo "archive of $4" > "$3";;
 list) printf 'REF TYPE DIGEST\\ndocker.io/library/app:1 application/x sha256:11\\nweb:2 application/x sha256:12\\n';;
 esac
-`, { mode: 0o755 })
-    return new Archives({ runtime, clock, freeBytes: () => Promise.resolve(freeOnDisk) }, { ctrPath: join(folder, 'ctr'), endpoint: '/c.sock', archivesDirectory: join(folder, 'archives') })
+`,
+      { mode: 0o755 },
+    )
+    return new Archives(
+      { runtime, clock, freeBytes: () => Promise.resolve(freeOnDisk) },
+      { ctrPath: join(folder, 'ctr'), endpoint: '/c.sock', archivesDirectory: join(folder, 'archives') },
+    )
   }
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-archives-'))
@@ -45,9 +52,11 @@ esac
   it('resolves when the runtime knows the images', async () => {
     let isDone = false
     const archive = readFileSync(writeImageArchive(folder, dockerManifest('app:1')))
-    const loading = make('').loadStream(Readable.from([archive.subarray(0, 99), archive.subarray(99)])).then(() => {
-      isDone = true
-    })
+    const loading = make('')
+      .loadStream(Readable.from([archive.subarray(0, 99), archive.subarray(99)]))
+      .then(() => {
+        isDone = true
+      })
     await eventually('the import', () => existsSync(join(folder, 'imported')) && clock.pending > 0)
     clock.advance(100)
     await eventually('another look', () => clock.pending > 0)
@@ -63,7 +72,9 @@ esac
     for (const name of ['docker.io/library/app:1', 'docker.io/library/web:2']) runtime.addImage(name)
     clock.advance(100)
     await loading
-    deepEqual(readFileSync(join(folder, 'calls'), 'utf8').match(/tag.*/g), ['tag --force web:2 docker.io/library/web:2'])
+    deepEqual(readFileSync(join(folder, 'calls'), 'utf8').match(/tag.*/g), [
+      'tag --force web:2 docker.io/library/web:2',
+    ])
   })
   it('does not wait for ever for images that were there before', async () => {
     runtime.addImage('docker.io/library/app:1')
@@ -74,16 +85,23 @@ esac
     await loading
     equal(clock.bootMs() - beganMs, 1_000)
   })
-  it('imports so that Kubernetes\' side of the runtime hears of it, where ctr has the choice', async () => {
+  it("imports so that Kubernetes' side of the runtime hears of it, where ctr has the choice", async () => {
     const archive = writeImageArchive(folder, dockerManifest('app:1'))
-    for (const help of ['--local  run import locally', '--all-platforms']) await rejects(make(help, 1).load(archive), imageLoadFailed.is)
+    for (const help of ['--local  run import locally', '--all-platforms'])
+      await rejects(make(help, 1).load(archive), imageLoadFailed.is)
     equal(readFileSync(join(folder, 'calls'), 'utf8'), `images import --local ${archive}\nimages import ${archive}\n`)
   })
   it('what was loaded is found by its digest too', async () => {
     const archives = make('')
     runtime.addImage('docker.io/library/app:1')
-    for (const name of ['docker.io/library/app@sha256:11', 'docker.io/library/app:1@sha256:11']) equal((await archives.status(name))?.id, 'sha256:docker.io/library/app:1')
-    for (const name of ['docker.io/library/app@sha256:12', 'docker.io/library/other@sha256:11', 'docker.io/library/app:2']) equal(await archives.status(name), undefined)
+    for (const name of ['docker.io/library/app@sha256:11', 'docker.io/library/app:1@sha256:11'])
+      equal((await archives.status(name))?.id, 'sha256:docker.io/library/app:1')
+    for (const name of [
+      'docker.io/library/app@sha256:12',
+      'docker.io/library/other@sha256:11',
+      'docker.io/library/app:2',
+    ])
+      equal(await archives.status(name), undefined)
     equal(await text(await archives.export('docker.io/library/app@sha256:11')), 'archive of docker.io/library/app:1\n')
   })
   it('takes no archive that the disk has no room for, and says so over the same connection', async () => {
@@ -96,8 +114,14 @@ esac
       })
     }).listen(0, '127.0.0.1')
     await once(server, 'listening')
-    const answer = await fetch(`http://127.0.0.1:${Object(server.address()).port}`, { method: 'POST', body: Buffer.alloc(1_200_000) })
-    deepEqual([answer.status, await answer.text()], [413, 'the archive has more than 1 MB, and the disk has no room for that'])
+    const answer = await fetch(`http://127.0.0.1:${Object(server.address()).port}`, {
+      method: 'POST',
+      body: Buffer.alloc(1_200_000),
+    })
+    deepEqual(
+      [answer.status, await answer.text()],
+      [413, 'the archive has more than 1 MB, and the disk has no room for that'],
+    )
     server.close()
     deepEqual(left(), [])
   })
@@ -106,7 +130,10 @@ esac
     const streams = Array.from({ length: 4 }, () => new PassThrough())
     const loads = streams.map((stream) => archives.loadStream(stream))
     const settled = Promise.allSettled(loads)
-    await rejects(archives.loadStream(Readable.from([])), (error) => kubeletRefused.is(error) && error.details.httpStatus === 429)
+    await rejects(
+      archives.loadStream(Readable.from([])),
+      (error) => kubeletRefused.is(error) && error.details.httpStatus === 429,
+    )
     for (const stream of streams) stream.end()
     await settled
     await rejects(archives.loadStream(Readable.from([])), (error) => !kubeletRefused.is(error))

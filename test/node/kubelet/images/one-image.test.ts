@@ -20,7 +20,8 @@ describe('kubelet / images / one image', () => {
   afterEach(() => rmSync(folder, { recursive: true }))
   const read = (name: string): string => execFileSync('tar', ['-xOf', archive, name]).toString()
   const files = (): readonly string[] => execFileSync('tar', ['-tf', archive]).toString().trim().split('\n')
-  const refused = (reason: RegExp, image = app): Promise<void> => rejects(keepOneImage(archive, image), (error) => peerImageRefused.is(error) && reason.test(error.details.reason))
+  const refused = (reason: RegExp, image = app): Promise<void> =>
+    rejects(keepOneImage(archive, image), (error) => peerImageRefused.is(error) && reason.test(error.details.reason))
   const blobs = [...'ab'].map((letter) => `blobs/sha256/${blobHash(letter)}`)
 
   it('keeps the image under its name, and no other name', async () => {
@@ -28,7 +29,15 @@ describe('kubelet / images / one image', () => {
     await keepOneImage(archive, app)
     deepEqual(files().toSorted(), ['blobs/', 'blobs/sha256/', ...blobs, 'index.json', 'oci-layout'])
     deepEqual(JSON.parse(read('index.json')), {
-      schemaVersion: 2, manifests: [{ mediaType: 'application/x', digest: `sha256:${blobHash('a')}`, size: 3, annotations: { 'io.containerd.image.name': app } }],
+      schemaVersion: 2,
+      manifests: [
+        {
+          mediaType: 'application/x',
+          digest: `sha256:${blobHash('a')}`,
+          size: 3,
+          annotations: { 'io.containerd.image.name': app },
+        },
+      ],
     })
     deepEqual(JSON.parse(read('oci-layout')), { imageLayoutVersion: '1.0.0' })
     equal(statSync(archive).size % 512, 0)
@@ -37,8 +46,13 @@ describe('kubelet / images / one image', () => {
     for (const name of ['reg.example:5000/web', 'reg.example:5000/web:3']) {
       writePeerArchive(archive, { [app]: 'a', [web]: 'b' })
       await keepOneImage(archive, `${name}@sha256:${blobHash('b')}`)
-      const { manifests: [one] } = JSON.parse(read('index.json'))
-      deepEqual([one.digest, one.annotations], [`sha256:${blobHash('b')}`, { 'io.containerd.image.name': `reg.example:5000/web@sha256:${blobHash('b')}` }])
+      const {
+        manifests: [one],
+      } = JSON.parse(read('index.json'))
+      deepEqual(
+        [one.digest, one.annotations],
+        [`sha256:${blobHash('b')}`, { 'io.containerd.image.name': `reg.example:5000/web@sha256:${blobHash('b')}` }],
+      )
     }
     writePeerArchive(archive, { [web]: 'b' })
     await refused(/does not have this image/, `${web}@sha256:${blobHash('a')}`)
@@ -54,7 +68,17 @@ describe('kubelet / images / one image', () => {
   it('refuses whatever belongs to no image, or could be read in two ways', async () => {
     for (const name of ['blobs/index.json', 'blobs/sha256/../../index.json', './index.json', 'layer.tar']) {
       writePeerArchive(archive, { [app]: 'a' })
-      execFileSync('tar', ['-C', join(folder, 'peers-content'), '--format=ustar', '-P', '--transform', `s,^oci-layout$,${name},`, '-rf', archive, 'oci-layout'])
+      execFileSync('tar', [
+        '-C',
+        join(folder, 'peers-content'),
+        '--format=ustar',
+        '-P',
+        '--transform',
+        `s,^oci-layout$,${name},`,
+        '-rf',
+        archive,
+        'oci-layout',
+      ])
       await refused(/belongs to no image/)
     }
     // A blob behind the descriptions would be cut off.
@@ -62,7 +86,10 @@ describe('kubelet / images / one image', () => {
     await refused(/behind the descriptions/)
     writePeerArchive(archive, { [app]: 'a' }, { 'index.json': 'x'.repeat(2_000_000) })
     await refused(/very long/)
-    await rejects(keepOneImage(writeImageArchive(folder, { 'index.json': {} }), app), (error) => peerImageRefused.is(error) && /another form/.test(error.details.reason))
+    await rejects(
+      keepOneImage(writeImageArchive(folder, { 'index.json': {} }), app),
+      (error) => peerImageRefused.is(error) && /another form/.test(error.details.reason),
+    )
   })
   it('reads sizes that have no room in a header, and no other properties', async () => {
     /** An archive whose blob has its size before it, as one of more than 8 GiB does. */
@@ -75,7 +102,14 @@ describe('kubelet / images / one image', () => {
       before.write(`${text.length.toString(8).padStart(11, '0')}\0`, 124)
       before.write('x', 156)
       before.fill(' ', 148, 156)
-      before.write(`${before.subarray(0, 512).reduce((sum, byte) => sum + byte, 0).toString(8).padStart(6, '0')}\0 `, 148)
+      before.write(
+        `${before
+          .subarray(0, 512)
+          .reduce((sum, byte) => sum + byte, 0)
+          .toString(8)
+          .padStart(6, '0')}\0 `,
+        148,
+      )
       before.write(text, 512)
       truncateSync(archive, blob)
       appendFileSync(archive, Buffer.concat([before, plain.subarray(blob)]))

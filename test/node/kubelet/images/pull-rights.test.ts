@@ -22,8 +22,15 @@ describe('kubelet / images / pull rights', () => {
   afterEach(() => rmSync(folder, { recursive: true }))
 
   /** Each time by a new daemon. */
-  async function ensure(credentials: readonly PullCredentials[], imagePullPolicy = 'IfNotPresent', name = image): Promise<string> {
-    const images = new Images({ runtime, clock: new ManualClock(), logger: silentLogger }, { ctrPath: 'false', endpoint: '', archivesDirectory: folder, dataDirectory: folder })
+  async function ensure(
+    credentials: readonly PullCredentials[],
+    imagePullPolicy = 'IfNotPresent',
+    name = image,
+  ): Promise<string> {
+    const images = new Images(
+      { runtime, clock: new ManualClock(), logger: silentLogger },
+      { ctrPath: 'false', endpoint: '', archivesDirectory: folder, dataDirectory: folder },
+    )
     const result = await images.ensure('uid', { image: name, imagePullPolicy }, credentials, () => undefined)
     if (!result.ok) return result.reason
     return result.pulled ? 'pulled' : 'present'
@@ -33,14 +40,20 @@ describe('kubelet / images / pull rights', () => {
   it('keeps an image that came by a Secret from others, by any policy, also while the registry is away', async () => {
     await ensure([own])
     registryIsAway()
-    deepEqual([await ensure([]), await ensure([], 'Always'), await ensure([], 'Never')], ['ErrImagePull', 'ErrImagePull', 'ErrImageNeverPull'])
+    deepEqual(
+      [await ensure([]), await ensure([], 'Always'), await ensure([], 'Never')],
+      ['ErrImagePull', 'ErrImagePull', 'ErrImageNeverPull'],
+    )
     equal(readFileSync(join(folder, 'pull-rights.json'), 'utf8').includes(own.password), false)
   })
 
   it('serves it without the registry to the same credentials, and to the same Secret with a new password', async () => {
     await ensure([own])
     registryIsAway()
-    deepEqual([await ensure([{ ...own, secretUid: 'copy' }]), await ensure([{ ...own, password: 'renewed' }], 'Always')], ['present', 'present'])
+    deepEqual(
+      [await ensure([{ ...own, secretUid: 'copy' }]), await ensure([{ ...own, password: 'renewed' }], 'Always')],
+      ['present', 'present'],
+    )
   })
 
   it('opens it to all once the registry has given it without a Secret', async () => {
@@ -52,7 +65,10 @@ describe('kubelet / images / pull rights', () => {
     runtime.addImage('registry.test/team/app:0', ['registry.test/team/app@sha256:0'])
     await ensure([own])
     await ensure([{ username: 'machine', password: 'its own' }], 'IfNotPresent', 'registry.test/team/app:2')
-    deepEqual([await ensure([], 'Never', 'registry.test/team/app:0'), await ensure([], 'Never', 'registry.test/team/app:2')], ['present', 'present'])
+    deepEqual(
+      [await ensure([], 'Never', 'registry.test/team/app:0'), await ensure([], 'Never', 'registry.test/team/app:2')],
+      ['present', 'present'],
+    )
   })
 
   it('guards what arrived while the daemon was killed', async () => {

@@ -1,6 +1,15 @@
 // Links to the logs of containers, under the names that log collectors know.
 import { deepEqual, equal } from 'node:assert/strict'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../../node/base/logger.ts'
@@ -12,7 +21,12 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 import { makeContainer } from '../../../support/pod-fixtures.ts'
 
 const container = (name: string, fields: Partial<RuntimeContainer> = {}): RuntimeContainer =>
-  makeContainer({ id: `${name}5f`, name, labels: { [podNameLabel]: 'web-0', [podNamespaceLabel]: 'shop', [podUidLabel]: 'u1' }, ...fields })
+  makeContainer({
+    id: `${name}5f`,
+    name,
+    labels: { [podNameLabel]: 'web-0', [podNamespaceLabel]: 'shop', [podUidLabel]: 'u1' },
+    ...fields,
+  })
 
 describe('kubelet / logs / links', () => {
   let folder: string
@@ -21,13 +35,17 @@ describe('kubelet / logs / links', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-links-'))
     there = []
-    links = new LogLinks({ containers: () => there, clock: new ManualClock(), logger: silentLogger }, { podLogDirectory: join(folder, 'pods'), containerLogDirectory: join(folder, 'containers') })
+    links = new LogLinks(
+      { containers: () => there, clock: new ManualClock(), logger: silentLogger },
+      { podLogDirectory: join(folder, 'pods'), containerLogDirectory: join(folder, 'containers') },
+    )
   })
   afterEach(async () => {
     await links.stop()
     rmSync(folder, { recursive: true })
   })
-  const found = (): readonly string[] => (existsSync(join(folder, 'containers')) ? readdirSync(join(folder, 'containers')).sort() : [])
+  const found = (): readonly string[] =>
+    existsSync(join(folder, 'containers')) ? readdirSync(join(folder, 'containers')).sort() : []
   const become = async (containers: readonly RuntimeContainer[], expected: readonly string[]): Promise<void> => {
     there = containers
     links.changed()
@@ -35,12 +53,21 @@ describe('kubelet / logs / links', () => {
   }
 
   it('say Pod, namespace and container, and lead to the log', async () => {
-    await become([container('main', { attempt: 2 }), container('new', { state: 'created' })], ['web-0_shop_main-main5f.log'])
-    equal(readlinkSync(join(folder, 'containers/web-0_shop_main-main5f.log')), join(folder, 'pods/shop_web-0_u1/main/2.log'))
+    await become(
+      [container('main', { attempt: 2 }), container('new', { state: 'created' })],
+      ['web-0_shop_main-main5f.log'],
+    )
+    equal(
+      readlinkSync(join(folder, 'containers/web-0_shop_main-main5f.log')),
+      join(folder, 'pods/shop_web-0_u1/main/2.log'),
+    )
   })
 
   it('go with their containers', async () => {
-    await become([container('a'), container('b', { state: 'exited' })], ['web-0_shop_a-a5f.log', 'web-0_shop_b-b5f.log'])
+    await become(
+      [container('a'), container('b', { state: 'exited' })],
+      ['web-0_shop_a-a5f.log', 'web-0_shop_b-b5f.log'],
+    )
     await become([container('b')], ['web-0_shop_b-b5f.log'])
   })
 
@@ -54,7 +81,10 @@ describe('kubelet / logs / links', () => {
   })
 
   it('have names that a file may have', () => {
-    const [name] = logLink(container('main', { labels: { [podNameLabel]: 'x'.repeat(253), [podNamespaceLabel]: 'n' } }), '/logs')
+    const [name] = logLink(
+      container('main', { labels: { [podNameLabel]: 'x'.repeat(253), [podNamespaceLabel]: 'n' } }),
+      '/logs',
+    )
     deepEqual([name.length, name.endsWith('.log')], [255, true])
   })
 })

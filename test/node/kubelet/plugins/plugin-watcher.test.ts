@@ -11,7 +11,13 @@ import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { PluginRegistrar } from '../../../support/plugin-registrar.ts'
 
-const info = (name: string, more: object = {}) => ({ type: 'CSIPlugin', name, endpoint: '/csi.sock', supportedVersions: ['1.0.0'], ...more })
+const info = (name: string, more: object = {}) => ({
+  type: 'CSIPlugin',
+  name,
+  endpoint: '/csi.sock',
+  supportedVersions: ['1.0.0'],
+  ...more,
+})
 
 describe('kubelet / plugins / plugin watcher', () => {
   let folder: string
@@ -28,12 +34,16 @@ describe('kubelet / plugins / plugin watcher', () => {
       calls.push(`no ${name}`)
     },
   }
-  const plugin = async (path: string, ...args: [Parameters<typeof PluginRegistrar.at>[1]]): Promise<PluginRegistrar> => {
+  const plugin = async (
+    path: string,
+    ...args: [Parameters<typeof PluginRegistrar.at>[1]]
+  ): Promise<PluginRegistrar> => {
     const made = await PluginRegistrar.at(join(folder, path), ...args)
     registrars.push(made)
     return made
   }
-  const make = (): PluginWatcher => new PluginWatcher({ clock: systemClock(), logger: silentLogger, handlers: { CSIPlugin: handler } }, folder)
+  const make = (): PluginWatcher =>
+    new PluginWatcher({ clock: systemClock(), logger: silentLogger, handlers: { CSIPlugin: handler } }, folder)
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'plugins-'))
@@ -75,7 +85,10 @@ describe('kubelet / plugins / plugin watcher', () => {
     first.stop({ isKilled: true })
     const second = await plugin('a.sock', info('b'))
     await eventually('the new one is registered', () => second.isRegistered)
-    deepEqual(calls.filter((call) => call !== 'no a'), ['a at /csi.sock', 'b at /csi.sock'])
+    deepEqual(
+      calls.filter((call) => call !== 'no a'),
+      ['a at /csi.sock', 'b at /csi.sock'],
+    )
     equal(calls.filter((call) => call === 'no a').length, 1)
   })
 

@@ -15,10 +15,16 @@ describe('kubelet / pod / admitter', () => {
   })
   afterEach(() => bench.stop())
 
-  const onPort: Partial<PodSpec> = { containers: [named('main', { ports: [{ containerPort: 80, hostPort: 8080, protocol: 'TCP' }] })] }
+  const onPort: Partial<PodSpec> = {
+    containers: [named('main', { ports: [{ containerPort: 80, hostPort: 8080, protocol: 'TCP' }] })],
+  }
   const choosy: Partial<PodSpec> = { nodeSelector: { disk: 'fast' } }
   const isFailed = (pod: Pod | undefined): boolean => pod?.status?.phase === 'Failed'
-  const label = (disk: string): void => bench.api.change('/api/v1/nodes/n1', (node: Node) => ({ ...node, metadata: { ...node.metadata, labels: { ...node.metadata.labels, disk } } }))
+  const label = (disk: string): void =>
+    bench.api.change('/api/v1/nodes/n1', (node: Node) => ({
+      ...node,
+      metadata: { ...node.metadata, labels: { ...node.metadata.labels, disk } },
+    }))
 
   it('refuses a port that another Pod has, and takes it once that one is gone', async () => {
     await bench.create('first', onPort)
@@ -27,7 +33,13 @@ describe('kubelet / pod / admitter', () => {
     await bench.until('the refusal', 'second', isFailed)
     const message = "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports"
     const { startTime, ...status } = (await bench.pod('second'))?.status ?? {}
-    deepEqual(status, { phase: 'Failed', reason: 'NodePorts', message: `Pod was rejected: ${message}`, qosClass: 'BestEffort', observedGeneration: 1 })
+    deepEqual(status, {
+      phase: 'Failed',
+      reason: 'NodePorts',
+      message: `Pod was rejected: ${message}`,
+      qosClass: 'BestEffort',
+      observedGeneration: 1,
+    })
     ok(startTime !== undefined)
     await eventually('the event', async () => (await bench.events()).includes(`NodePorts ${message}`))
     equal(bench.runtime.sandboxes.size, 1)
@@ -39,7 +51,8 @@ describe('kubelet / pod / admitter', () => {
 
   it('of two that come at once takes one', async () => {
     await Promise.all([bench.create('one', onPort), bench.create('two', onPort)])
-    const phases = async (): Promise<readonly (string | undefined)[]> => [(await bench.pod('one'))?.status?.phase, (await bench.pod('two'))?.status?.phase].sort()
+    const phases = async (): Promise<readonly (string | undefined)[]> =>
+      [(await bench.pod('one'))?.status?.phase, (await bench.pod('two'))?.status?.phase].sort()
     await bench.until('both are decided', 'one', () => true)
     await eventually('one runs and one has failed', async () => {
       bench.clock.advance(20)
@@ -71,7 +84,8 @@ describe('kubelet / pod / admitter', () => {
     let asked = 0
     bench.api.send = async (request) => {
       const answer = await send(request)
-      if (request.method !== 'GET' || request.path !== '/api/v1/nodes/n1' || request.query?.['resourceVersion'] === '0') return answer
+      if (request.method !== 'GET' || request.path !== '/api/v1/nodes/n1' || request.query?.['resourceVersion'] === '0')
+        return answer
       asked++
       const node = answer as Node
       return { ...node, metadata: { ...node.metadata, labels: { disk: 'fast' } } }
@@ -98,7 +112,12 @@ describe('kubelet / pod / admitter', () => {
     const controller = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'set-1', controller: true }
     let made = 0
     const replace = async (): Promise<void> => {
-      const body = { apiVersion: 'v1', kind: 'Pod', metadata: { name: `web-${made++}`, namespace: 'default', ownerReferences: [controller] }, spec: { nodeName: 'n1', restartPolicy: 'Always', containers: [named('main')], ...choosy } }
+      const body = {
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { name: `web-${made++}`, namespace: 'default', ownerReferences: [controller] },
+        spec: { nodeName: 'n1', restartPolicy: 'Always', containers: [named('main')], ...choosy },
+      }
       await bench.api.send({ method: 'POST', path: '/api/v1/namespaces/default/pods', body })
     }
     await replace()

@@ -34,7 +34,10 @@ describe('kubelet / pod / attempts', () => {
   })
   it('says whether a reason is news', () => {
     const attempts = new Attempts(new ManualClock())
-    deepEqual(['full', 'full', 'empty'].map((message) => attempts.postponed('', { ...why, message }, 1)), [true, false, true])
+    deepEqual(
+      ['full', 'full', 'empty'].map((message) => attempts.postponed('', { ...why, message }, 1)),
+      [true, false, true],
+    )
   })
   it('waits for no step that is planned no more', () => {
     const attempts = new Attempts(new ManualClock())

@@ -4,7 +4,8 @@ import type { ContainerStatus, Pod } from '../../../../node/objects/generated/co
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
 import { named } from '../../../support/pod-fixtures.ts'
 
-const first = (pod: Pod | undefined): ContainerStatus | undefined => pod?.status?.initContainerStatuses?.[0] ?? pod?.status?.containerStatuses?.[0]
+const first = (pod: Pod | undefined): ContainerStatus | undefined =>
+  pod?.status?.initContainerStatuses?.[0] ?? pod?.status?.containerStatuses?.[0]
 const noProgram = 'exec: "/app": stat /app: no such file or directory'
 
 describe('kubelet / pod / crashes', () => {
@@ -16,8 +17,16 @@ describe('kubelet / pod / crashes', () => {
   afterEach(() => bench.stop())
 
   async function backsOff(): Promise<void> {
-    for (const [restarts, wait] of [[1, '10s'], [2, '20s']] as const) {
-      await bench.until(`the wait of ${wait}`, 'web', (pod) => first(pod)?.state?.waiting?.message?.startsWith(`back-off ${wait} `) === true, 500)
+    for (const [restarts, wait] of [
+      [1, '10s'],
+      [2, '20s'],
+    ] as const) {
+      await bench.until(
+        `the wait of ${wait}`,
+        'web',
+        (pod) => first(pod)?.state?.waiting?.message?.startsWith(`back-off ${wait} `) === true,
+        500,
+      )
       const status = first(await bench.pod('web'))
       deepEqual([status?.state?.waiting?.reason, status?.restartCount], ['CrashLoopBackOff', restarts])
     }
@@ -39,7 +48,9 @@ describe('kubelet / pod / crashes', () => {
 
   it('and one whose postStart hook fails', async () => {
     bench.runtime.exec = () => Promise.resolve({ stdout: new Uint8Array(), stderr: new Uint8Array(), exitCode: 1 })
-    await bench.create('web', { containers: [named('main', { lifecycle: { postStart: { exec: { command: ['false'] } } } })] })
+    await bench.create('web', {
+      containers: [named('main', { lifecycle: { postStart: { exec: { command: ['false'] } } } })],
+    })
     await backsOff()
   })
 
@@ -49,7 +60,12 @@ describe('kubelet / pod / crashes', () => {
     await bench.start()
     bench.runtime.failures.set('startContainer', noProgram)
     await bench.create('web')
-    await bench.until('the wait', 'web', (pod) => first(pod)?.state?.waiting?.message?.startsWith('back-off 2s ') === true, 100)
+    await bench.until(
+      'the wait',
+      'web',
+      (pod) => first(pod)?.state?.waiting?.message?.startsWith('back-off 2s ') === true,
+      100,
+    )
   })
 
   it('one that may not start again has ended, though its Pod goes on', async () => {
@@ -57,7 +73,11 @@ describe('kubelet / pod / crashes', () => {
     bench.runtime.failures.set('startContainer', noProgram)
     bench.runtime.startContainer = (id) => start(id).finally(() => bench.runtime.failures.clear())
     await bench.create('web', { restartPolicy: 'Never', containers: [named('broken'), named('main')] })
-    await bench.until('its end', 'web', (pod) => first(pod)?.state?.terminated?.reason === 'StartError' && pod?.status?.phase === 'Running')
+    await bench.until(
+      'its end',
+      'web',
+      (pod) => first(pod)?.state?.terminated?.reason === 'StartError' && pod?.status?.phase === 'Running',
+    )
     equal(first(await bench.pod('web'))?.restartCount, 0)
   })
 })

@@ -9,7 +9,8 @@ const pod = (optional: string): Pod => ({
   spec: { initContainers: [{ name: 'fill' }], containers: [{ name: 'main' }] },
 })
 
-const lacking = 'runc create failed: unable to start container process: exec: "/bin/sh": stat /bin/sh: no such file or directory: unknown'
+const lacking =
+  'runc create failed: unable to start container process: exec: "/bin/sh": stat /bin/sh: no such file or directory: unknown'
 
 function exitCode(optional: string, name: string, reason: string, message: string): number {
   const status = { name, reason, message, exitCode: 128 } as RuntimeContainerStatus
@@ -21,11 +22,14 @@ describe('kubelet / pod / passed over', () => {
 
   it('fails for any other reason, and so does every other container', () => {
     const mounting = 'error mounting "/a" to rootfs: no such file or directory'
-    deepEqual([
-      exitCode('fill', 'fill', 'StartError', mounting),
-      exitCode('fill', 'fill', 'Error', lacking),
-      exitCode('other', 'fill', 'StartError', lacking),
-      exitCode('main', 'main', 'StartError', lacking),
-    ], [128, 128, 128, 128])
+    deepEqual(
+      [
+        exitCode('fill', 'fill', 'StartError', mounting),
+        exitCode('fill', 'fill', 'Error', lacking),
+        exitCode('other', 'fill', 'StartError', lacking),
+        exitCode('main', 'main', 'StartError', lacking),
+      ],
+      [128, 128, 128, 128],
+    )
   })
 })

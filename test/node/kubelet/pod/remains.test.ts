@@ -12,12 +12,22 @@ describe('kubelet / pod / remains', () => {
     removed = []
     const note = async (what: string): Promise<void> => void removed.push(what)
     remains = new Remains({
-      logger: silentLogger, runtime: { removeSandbox: note }, volumes: { free: () => note('volumes') }, userRanges: { free: () => Promise.resolve() },
+      logger: silentLogger,
+      runtime: { removeSandbox: note },
+      volumes: { free: () => note('volumes') },
+      userRanges: { free: () => Promise.resolve() },
       starter: { removeContainer: ({ id }) => note(id), removeLogs: () => note('logs') },
     })
   })
   const ended = makeContainer({ id: 'ended', sandboxId: 'old', state: 'exited' })
-  const view = makeView({ containers: [ended], sandboxes: [makeSandbox({ id: 'new' }), makeSandbox({ id: 'old', ready: false }), makeSandbox({ id: 'oldest', ready: false })] })
+  const view = makeView({
+    containers: [ended],
+    sandboxes: [
+      makeSandbox({ id: 'new' }),
+      makeSandbox({ id: 'old', ready: false }),
+      makeSandbox({ id: 'oldest', ready: false }),
+    ],
+  })
 
   it('keeps a replaced sandbox as long as one of its containers is kept', async () => {
     await remains.removeOldSandboxes(view)

@@ -6,16 +6,25 @@ import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
 import { KubeletBench } from '../../../support/kubelet-bench.ts'
 import { makePod, named } from '../../../support/pod-fixtures.ts'
 
-const rule = (action: string, operator: string, ...values: readonly number[]): Partial<Container> =>
-  ({ restartPolicy: 'Never', restartPolicyRules: [{ action, exitCodes: { operator, values } }] })
-const statuses = (pod: Pod | undefined): readonly ContainerStatus[] => [...pod?.status?.initContainerStatuses ?? [], ...pod?.status?.containerStatuses ?? []]
-const status = (pod: Pod | undefined, name: string): ContainerStatus | undefined => statuses(pod).find((each) => each.name === name)
-const restartingAll = (pod: Pod | undefined): string | undefined => pod?.status?.conditions?.find(({ type }) => type === 'AllContainersRestarting')?.status
+const rule = (action: string, operator: string, ...values: readonly number[]): Partial<Container> => ({
+  restartPolicy: 'Never',
+  restartPolicyRules: [{ action, exitCodes: { operator, values } }],
+})
+const statuses = (pod: Pod | undefined): readonly ContainerStatus[] => [
+  ...(pod?.status?.initContainerStatuses ?? []),
+  ...(pod?.status?.containerStatuses ?? []),
+]
+const status = (pod: Pod | undefined, name: string): ContainerStatus | undefined =>
+  statuses(pod).find((each) => each.name === name)
+const restartingAll = (pod: Pod | undefined): string | undefined =>
+  pod?.status?.conditions?.find(({ type }) => type === 'AllContainersRestarting')?.status
 
 describe('kubelet / pod / restart rules', () => {
   it('asks the rules, then the policy of the container, then that of the Pod', () => {
     const after = (restartPolicy: string, fields: Partial<Container>): readonly boolean[] =>
-      [0, 1, 42].map((exitCode) => restartsAfter(makePod({ restartPolicy }), { kind: 'app', container: named('a', fields) }, exitCode))
+      [0, 1, 42].map((exitCode) =>
+        restartsAfter(makePod({ restartPolicy }), { kind: 'app', container: named('a', fields) }, exitCode),
+      )
     deepEqual(after('OnFailure', {}), [false, true, true])
     deepEqual(after('Never', { restartPolicy: 'Always' }), [true, true, true])
     deepEqual(after('Always', rule('Restart', 'In', 42)), [false, false, true])
@@ -32,8 +41,14 @@ describe('kubelet / pod / restart rules / in the kubelet', () => {
   afterEach(() => bench.stop())
 
   const runs = (name: string, restarts: number, stepMs = 200): Promise<unknown> =>
-    bench.until(`run ${restarts} of ${name}`, 'web', (pod) => status(pod, name)?.state?.running !== undefined && status(pod, name)?.restartCount === restarts, stepMs)
-  const phase = (wanted: string): Promise<unknown> => bench.until(wanted, 'web', (pod) => pod?.status?.phase === wanted, 200)
+    bench.until(
+      `run ${restarts} of ${name}`,
+      'web',
+      (pod) => status(pod, name)?.state?.running !== undefined && status(pod, name)?.restartCount === restarts,
+      stepMs,
+    )
+  const phase = (wanted: string): Promise<unknown> =>
+    bench.until(wanted, 'web', (pod) => pod?.status?.phase === wanted, 200)
 
   it('restarts a container of a Pod that never restarts for the status that a rule names, and for no other', async () => {
     await bench.create('web', { restartPolicy: 'Never', containers: [named('main', rule('Restart', 'In', 42))] })
@@ -70,19 +85,32 @@ describe('kubelet / pod / restart rules / in the kubelet', () => {
     bench.runtime.endContainer('main', 42)
     await runs('first', 1)
     const between = await bench.pod('web')
-    deepEqual([between?.status?.phase, status(between, 'short')?.state?.waiting?.reason, status(between, 'main')?.lastState?.terminated?.exitCode], ['Running', 'RestartingAllContainers', 42])
+    deepEqual(
+      [
+        between?.status?.phase,
+        status(between, 'short')?.state?.waiting?.reason,
+        status(between, 'main')?.lastState?.terminated?.exitCode,
+      ],
+      ['Running', 'RestartingAllContainers', 42],
+    )
     equal(isPodReady(between ?? { metadata: {} }), false)
     bench.runtime.endContainer('first', 0)
     await bench.ready('web')
     const pod = await bench.pod('web')
-    deepEqual([statuses(pod).map(({ restartCount }) => restartCount), restartingAll(pod), bench.runtime.sandboxes.size], [[1, 1, 1, 1], 'False', 1])
+    deepEqual(
+      [statuses(pod).map(({ restartCount }) => restartCount), restartingAll(pod), bench.runtime.sandboxes.size],
+      [[1, 1, 1, 1], 'False', 1],
+    )
     bench.runtime.exec = () => Promise.resolve({ stdout: new Uint8Array(), stderr: new Uint8Array(), exitCode: 0 })
     for (const name of ['main', 'short']) bench.runtime.endContainer(name, 0)
     await phase('Succeeded')
   })
 
   it('a sidecar calls for that when it ends by itself, and not when it is stopped because its Pod is done', async () => {
-    await bench.create('web', { restartPolicy: 'Never', initContainers: [named('side', { ...rule('RestartAllContainers', 'In', 0), restartPolicy: 'Always' })] })
+    await bench.create('web', {
+      restartPolicy: 'Never',
+      initContainers: [named('side', { ...rule('RestartAllContainers', 'In', 0), restartPolicy: 'Always' })],
+    })
     await runs('main', 0)
     bench.runtime.endContainer('side', 0)
     await runs('main', 1)
@@ -98,7 +126,12 @@ describe('kubelet / pod / restart rules / in the kubelet', () => {
     await bench.restart(async () => bench.runtime.endContainer('first', 0))
     await runs('main', 1)
     bench.runtime.endContainer('main', 42)
-    await bench.until('the wait', 'web', (pod) => status(pod, 'main')?.state?.waiting?.reason === 'CrashLoopBackOff', 100)
+    await bench.until(
+      'the wait',
+      'web',
+      (pod) => status(pod, 'main')?.state?.waiting?.reason === 'CrashLoopBackOff',
+      100,
+    )
     equal(restartingAll(await bench.pod('web')), 'True')
     await runs('first', 2, 1_000)
   })

@@ -13,7 +13,10 @@ describe('kubelet / pod / times', () => {
     clock.advance(3_000)
     for (const phase of ['Pending', 'Running', 'Running']) times.reported(phase)
     old.reported('Running')
-    match(await metrics.text(), /^kubelet_pod_start_duration_seconds_sum 3\nkubelet_pod_start_duration_seconds_count 1$/m)
+    match(
+      await metrics.text(),
+      /^kubelet_pod_start_duration_seconds_sum 3\nkubelet_pod_start_duration_seconds_count 1$/m,
+    )
   })
   it('times each pass by what it did', async () => {
     const [clock, metrics] = [new ManualClock(), createMetrics()]
@@ -24,7 +27,8 @@ describe('kubelet / pod / times', () => {
       ended(isEnding)
     }
     const text = await metrics.text()
-    for (const operation of ['create', 'sync', 'kill']) match(text, new RegExp(`^kubelet_pod_worker_duration_seconds_sum\\{operation_type="${operation}"\\} 2$`, 'm'))
+    for (const operation of ['create', 'sync', 'kill'])
+      match(text, new RegExp(`^kubelet_pod_worker_duration_seconds_sum\\{operation_type="${operation}"\\} 2$`, 'm'))
     doesNotMatch(text, /_count\{operation_type="\w+"\} 2/)
   })
 })

@@ -5,7 +5,12 @@ import { makePod } from '../../../support/pod-fixtures.ts'
 
 describe('kubelet / probes / metrics text', () => {
   it('names container, Pod and kind of the probe as the reference does', () => {
-    const text = probeMetricsText([{ pod: makePod(), probes: [{ container: 'main', kind: 'readiness', result: 'successful', times: 3 }] }])
-    match(text, /^prober_probe_total\{container="main",namespace="default",pod="web",pod_uid="uid-1",probe_type="Readiness",result="successful"\} 3$/m)
+    const text = probeMetricsText([
+      { pod: makePod(), probes: [{ container: 'main', kind: 'readiness', result: 'successful', times: 3 }] },
+    ])
+    match(
+      text,
+      /^prober_probe_total\{container="main",namespace="default",pod="web",pod_uid="uid-1",probe_type="Readiness",result="successful"\} 3$/m,
+    )
   })
 })

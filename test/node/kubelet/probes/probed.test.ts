@@ -9,13 +9,19 @@ import { makeContainer, makePod, named } from '../../../support/pod-fixtures.ts'
 
 describe('kubelet / probes / probed', () => {
   const command = ['$(PORT)', '$$(PORT)', '$$', '$(hostname)', '[$(SECRET)]']
-  const env = [{ name: 'PORT', value: '80' }, { name: 'SECRET', valueFrom: { secretKeyRef: { name: 's', key: 'k' } } }]
+  const env = [
+    { name: 'PORT', value: '80' },
+    { name: 'SECRET', valueFrom: { secretKeyRef: { name: 's', key: 'k' } } },
+  ]
   const container = named('main', { env, livenessProbe: { exec: { command } } })
   const commandWith = (annotations: Labels): readonly string[] | undefined =>
-    probedContainers(makePod({ containers: [container] }), [makeContainer({ id: 'c', annotations })], 's0').get('c')?.container.livenessProbe?.exec?.command
+    probedContainers(makePod({ containers: [container] }), [makeContainer({ id: 'c', annotations })], 's0').get('c')
+      ?.container.livenessProbe?.exec?.command
 
-  it('expands variables in commands as Kubernetes does', () => deepEqual(commandWith(specNotes(makePod(), container)), ['80', '$(PORT)', '$', '$(hostname)', '[]']))
-  it('leaves the probes of a container of an earlier release as they were, so that an upgrade fails none', () => deepEqual(commandWith({}), command))
+  it('expands variables in commands as Kubernetes does', () =>
+    deepEqual(commandWith(specNotes(makePod(), container)), ['80', '$(PORT)', '$', '$(hostname)', '[]']))
+  it('leaves the probes of a container of an earlier release as they were, so that an upgrade fails none', () =>
+    deepEqual(commandWith({}), command))
 
   it('a new daemon takes no Pod out of service before its probes have failed', async () => {
     const bench = new KubeletBench()

@@ -5,7 +5,11 @@ import { bytesOfText, textOfBytes } from '../../../../node/kubelet/runtime/byte-
 
 describe('kubelet / runtime / bytes as text', () => {
   it('come back as they were', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => deepEqual([...bytesOfText(textOfBytes(bytes))], [...bytes])))
+    fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) =>
+        deepEqual([...bytesOfText(textOfBytes(bytes))], [...bytes]),
+      ),
+    )
   })
   it('are plain text where they are UTF-8, with a mark at the beginning', () => {
     equal(textOfBytes(Buffer.from('\ufeffgrün 🐟')), '\ufeffgrün 🐟')

@@ -5,7 +5,13 @@ import { createMetrics } from '../../../../node/telemetry/metrics.ts'
 
 describe('kubelet / runtime / call metrics', () => {
   it('names calls as dashboards know them', () => {
-    deepEqual(['RunPodSandbox', 'ListContainers', 'PodSandboxStatus', 'Exec', 'ImageFsInfo'].map(operationType), ['run_podsandbox', 'list_containers', 'podsandbox_status', 'exec', 'image_fs_info'])
+    deepEqual(['RunPodSandbox', 'ListContainers', 'PodSandboxStatus', 'Exec', 'ImageFsInfo'].map(operationType), [
+      'run_podsandbox',
+      'list_containers',
+      'podsandbox_status',
+      'exec',
+      'image_fs_info',
+    ])
   })
   it('counts calls, failures and times', async () => {
     const metrics = createMetrics()

@@ -7,12 +7,23 @@ import { settle } from '../../../support/fake-api.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('kubelet / server / open requests', () => {
-  const question = (CN: string): AccessQuestion => ({ subject: { CN }, authorization: undefined, method: 'GET', kind: 'exec' })
+  const question = (CN: string): AccessQuestion => ({
+    subject: { CN },
+    authorization: undefined,
+    method: 'GET',
+    kind: 'exec',
+  })
 
   it('ends those of a machine that was removed, leaves all others, and looks only while any is open', async () => {
     const clock = new ManualClock()
     const removed = new Set<string>()
-    const open = new OpenRequests({ clock, access: { refusal: ({ subject }) => Promise.resolve(removed.has(String(subject?.CN)) ? { httpStatus: 403, reason: 'gone' } : undefined) } })
+    const open = new OpenRequests({
+      clock,
+      access: {
+        refusal: ({ subject }) =>
+          Promise.resolve(removed.has(String(subject?.CN)) ? { httpStatus: 403, reason: 'gone' } : undefined),
+      },
+    })
     const [ant, bee] = [new PassThrough(), new PassThrough()]
     open.add(ant, question('ant'))
     open.add(bee, question('bee'))

@@ -12,7 +12,12 @@ interface Asked {
     readonly token?: string
     readonly user?: string
     readonly groups?: readonly string[]
-    readonly resourceAttributes?: { readonly verb: string; readonly resource: string; readonly subresource: string; readonly name: string }
+    readonly resourceAttributes?: {
+      readonly verb: string
+      readonly resource: string
+      readonly subresource: string
+      readonly name: string
+    }
   }
 }
 
@@ -30,15 +35,31 @@ describe('kubelet / server / reviewed access', () => {
     const { token, user, groups, resourceAttributes: right } = question.spec
     if (path.endsWith('/tokenreviews')) {
       asked.push(`whose is ${token}`)
-      if (token === 'personal') return { ...question, status: { authenticated: true, user: { username: 'ann', extra: { [kubeconfigFact]: ['1'] } } } }
-      return { ...question, status: token === 'good' ? { authenticated: true, user: { username: 'prometheus', groups: ['monitoring'] } } : { user: {}, error: 'invalid bearer token' } }
+      if (token === 'personal')
+        return {
+          ...question,
+          status: { authenticated: true, user: { username: 'ann', extra: { [kubeconfigFact]: ['1'] } } },
+        }
+      return {
+        ...question,
+        status:
+          token === 'good'
+            ? { authenticated: true, user: { username: 'prometheus', groups: ['monitoring'] } }
+            : { user: {}, error: 'invalid bearer token' },
+      }
     }
     const wanted = `${right?.verb} ${right?.resource}/${right?.subresource} ${right?.name}`
     asked.push(`may ${user} of ${groups?.join()} ${wanted}`)
     return { ...question, status: { allowed: allowed.includes(wanted) } }
   }
   const refusal = async (question: object): Promise<string | undefined> => {
-    const refused = await access.refusal({ subject: undefined, authorization: undefined, method: 'GET', kind: 'metrics', ...question })
+    const refused = await access.refusal({
+      subject: undefined,
+      authorization: undefined,
+      method: 'GET',
+      kind: 'metrics',
+      ...question,
+    })
     return refused && `${refused.httpStatus} ${refused.reason}`
   }
   const holder = { authorization: 'Bearer good' }
@@ -48,16 +69,33 @@ describe('kubelet / server / reviewed access', () => {
     asked = []
     allowed = ['get nodes/metrics n1', 'get nodes/proxy n1']
     isDown = false
-    const send = (request: ApiRequest): Promise<unknown> => (isDown ? Promise.reject(new Error('the API is away')) : Promise.resolve(answer(request)))
-    const client = createClient({ send, watch: () => { throw new Error('unused') } })
-    access = new ReviewedAccess({ client, clock, machineRefusal: ({ commonName, alternativeNames }, kind) => machines[`${commonName} ${alternativeNames} ${kind}`] }, 'n1')
+    const send = (request: ApiRequest): Promise<unknown> =>
+      isDown ? Promise.reject(new Error('the API is away')) : Promise.resolve(answer(request))
+    const client = createClient({
+      send,
+      watch: () => {
+        throw new Error('unused')
+      },
+    })
+    access = new ReviewedAccess(
+      {
+        client,
+        clock,
+        machineRefusal: ({ commonName, alternativeNames }, kind) =>
+          machines[`${commonName} ${alternativeNames} ${kind}`],
+      },
+      'n1',
+    )
   })
 
   it('lets the holder of a token do what its user may do, and asks once', async () => {
     equal(await refusal(holder), undefined)
     equal(await refusal({ authorization: 'bearer good' }), undefined)
     deepEqual(asked, ['whose is good', 'may prometheus of monitoring get nodes/metrics n1'])
-    equal(await refusal({ ...holder, kind: 'statsSummary' }), '403 Forbidden (user=prometheus, verb=get, resource=nodes, subresource(s)=[stats])')
+    equal(
+      await refusal({ ...holder, kind: 'statsSummary' }),
+      '403 Forbidden (user=prometheus, verb=get, resource=nodes, subresource(s)=[stats])',
+    )
   })
   it('asks each time about the token of a personal kubeconfig, which may have been taken back', async () => {
     const person = { authorization: 'Bearer personal' }
@@ -66,28 +104,54 @@ describe('kubelet / server / reviewed access', () => {
   })
   it('is content with either of two rights', async () => {
     equal(await refusal({ ...holder, kind: 'pods' }), undefined)
-    equal(await refusal({ ...holder, kind: 'exec' }), '403 Forbidden (user=prometheus, verb=create, resource=nodes, subresource(s)=[proxy])')
+    equal(
+      await refusal({ ...holder, kind: 'exec' }),
+      '403 Forbidden (user=prometheus, verb=create, resource=nodes, subresource(s)=[proxy])',
+    )
   })
   it('refuses callers without a name, whatever they may', async () => {
-    for (const authorization of [undefined, '', 'Bearer', 'Bearer bad', 'Basic good', 'Bearer good bad']) equal(await refusal({ authorization }), '401 Unauthorized')
+    for (const authorization of [undefined, '', 'Bearer', 'Bearer bad', 'Basic good', 'Bearer good bad'])
+      equal(await refusal({ authorization }), '401 Unauthorized')
   })
   it('knows users by their certificates as well, and asks nobody about machines', async () => {
     equal(await refusal({ subject: { CN: 'jane', O: 'dev' } }), undefined)
     deepEqual(asked, ['may jane of dev,system:authenticated get nodes/metrics n1'])
     isDown = true
     equal(await refusal({ subject: { CN: 'system:node:n2', O: 'system:nodes' }, kind: 'exec' }), undefined)
-    equal(await refusal({ subject: { CN: 'system:node:n3', O: 'system:nodes' }, alternativeNames: 'URI:three', kind: 'exec', ...holder }), '403 Forbidden (n3 has gone)')
+    equal(
+      await refusal({
+        subject: { CN: 'system:node:n3', O: 'system:nodes' },
+        alternativeNames: 'URI:three',
+        kind: 'exec',
+        ...holder,
+      }),
+      '403 Forbidden (n3 has gone)',
+    )
   })
   it('refuses every machine if nobody says which belong to the cluster', async () => {
-    access = new ReviewedAccess({ client: createClient({ send: () => Promise.reject(new Error('unused')), watch: () => { throw new Error('unused') } }), clock }, 'n1')
-    equal(await refusal({ subject: { CN: 'system:node:n2', O: 'system:nodes' }, kind: 'healthz' }), '403 Forbidden (no other machine is known here)')
+    access = new ReviewedAccess(
+      {
+        client: createClient({
+          send: () => Promise.reject(new Error('unused')),
+          watch: () => {
+            throw new Error('unused')
+          },
+        }),
+        clock,
+      },
+      'n1',
+    )
+    equal(
+      await refusal({ subject: { CN: 'system:node:n2', O: 'system:nodes' }, kind: 'healthz' }),
+      '403 Forbidden (no other machine is known here)',
+    )
   })
   it('forgets rights after five minutes, refusals after half a minute, and owners of tokens after two minutes', async () => {
-    equal(await refusal({ ...holder, kind: 'statsSummary' }) === undefined, false)
+    equal((await refusal({ ...holder, kind: 'statsSummary' })) === undefined, false)
     equal(await refusal(holder), undefined)
     allowed = ['get nodes/stats n1']
     clock.advance(29_999)
-    equal(await refusal({ ...holder, kind: 'statsSummary' }) === undefined, false)
+    equal((await refusal({ ...holder, kind: 'statsSummary' })) === undefined, false)
     clock.advance(1)
     equal(await refusal({ ...holder, kind: 'statsSummary' }), undefined)
     clock.advance(90_000)
@@ -95,7 +159,7 @@ describe('kubelet / server / reviewed access', () => {
     equal(await refusal(holder), undefined)
     deepEqual(asked, ['whose is good'])
     clock.advance(180_000)
-    equal(await refusal(holder) === undefined, false)
+    equal((await refusal(holder)) === undefined, false)
   })
   it('remembers no refused token: it may be newer than what this peer knows', async () => {
     await refusal({ authorization: 'Bearer bad' })

@@ -19,15 +19,53 @@ describe('kubelet / server / slow uploads', () => {
     const clock = systemClock()
     let loaded = ''
     const nothing = (): Promise<string> => Promise.resolve('')
-    const server = new KubeletServer({
-      access: { refusal: () => Promise.resolve(undefined) }, runtime: new FakeRuntime(clock), clock, logger: silentLogger, metrics: { text: nothing }, waitEndpointOut: () => Promise.resolve(true), pods: () => [], logFolder: () => '',
-      pastUse: () => ({ spanMs: 0, node: [], pods: {} }), stats: () => ({ nodeName: 'n1', node: { atMs: 0, windowMs: 1, cpuNanos: 0, cpuNanoCores: 0, memoryBytes: 0 }, containers: [] }), containerMetrics: nothing, probeMetrics: () => '', healthMetrics: () => '', volumes: { archive: () => Promise.reject(new TypeError('no volume')), replace: () => Promise.resolve() }, archiveOf: () => Promise.resolve(undefined), packageFile: () => undefined,
-      images: { partOf: () => Promise.resolve(undefined), holdings: () => Promise.resolve({ architecture: '', images: [] }), take: () => Promise.resolve() },
-      loadImage: async (archive) => { loaded = await text(archive) },
-    }, { port: 0, listenAddress: '127.0.0.1', certificates: certificates.server })
+    const server = new KubeletServer(
+      {
+        access: { refusal: () => Promise.resolve(undefined) },
+        runtime: new FakeRuntime(clock),
+        clock,
+        logger: silentLogger,
+        metrics: { text: nothing },
+        waitEndpointOut: () => Promise.resolve(true),
+        pods: () => [],
+        logFolder: () => '',
+        pastUse: () => ({ spanMs: 0, node: [], pods: {} }),
+        stats: () => ({
+          nodeName: 'n1',
+          node: { atMs: 0, windowMs: 1, cpuNanos: 0, cpuNanoCores: 0, memoryBytes: 0 },
+          containers: [],
+        }),
+        containerMetrics: nothing,
+        probeMetrics: () => '',
+        healthMetrics: () => '',
+        volumes: { archive: () => Promise.reject(new TypeError('no volume')), replace: () => Promise.resolve() },
+        archiveOf: () => Promise.resolve(undefined),
+        packageFile: () => undefined,
+        images: {
+          partOf: () => Promise.resolve(undefined),
+          holdings: () => Promise.resolve({ architecture: '', images: [] }),
+          take: () => Promise.resolve(),
+        },
+        loadImage: async (archive) => {
+          loaded = await text(archive)
+        },
+      },
+      { port: 0, listenAddress: '127.0.0.1', certificates: certificates.server },
+    )
     await server.start()
-    const outgoing = request({ host: '127.0.0.1', port: server.port(), method: 'POST', path: '/shoal/images', ...certificates.admin, agent: false })
-    const status = new Promise<number | string>((resolve) => outgoing.on('response', (response) => resolve(response.resume().statusCode ?? 0)).on('error', ({ message }) => resolve(message)))
+    const outgoing = request({
+      host: '127.0.0.1',
+      port: server.port(),
+      method: 'POST',
+      path: '/shoal/images',
+      ...certificates.admin,
+      agent: false,
+    })
+    const status = new Promise<number | string>((resolve) =>
+      outgoing
+        .on('response', (response) => resolve(response.resume().statusCode ?? 0))
+        .on('error', ({ message }) => resolve(message)),
+    )
     Readable.from(slowly('archive')).pipe(outgoing)
     deepEqual([await status, loaded], [200, 'archive'])
     await server.stop()

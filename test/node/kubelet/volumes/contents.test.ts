@@ -1,6 +1,16 @@
 // Archives of volumes, out and in again, on real folders. Needs root, for owners.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -18,7 +28,11 @@ describe('kubelet / volumes / contents', () => {
     bench = new InstantBench(root)
     folder = bench.volumesDirectory
     used = ''
-    contents = new VolumeContents({ isUsed: (path) => path === used, instants: bench.instants, volumesDirectory: folder })
+    contents = new VolumeContents({
+      isUsed: (path) => path === used,
+      instants: bench.instants,
+      volumesDirectory: folder,
+    })
     mkdirSync(join(folder, 'pvc-1'), { mode: 0o777 })
     writeFileSync(join(folder, 'pvc-1/data'), 'good', { mode: 0o640 })
     chownSync(join(folder, 'pvc-1/data'), 999, 998)
@@ -33,7 +47,10 @@ describe('kubelet / volumes / contents', () => {
     writeFileSync(join(folder, 'pvc-1/later'), '')
     await contents.replace('pvc-1', Readable.from([archive]))
     const { uid, gid, mode } = statSync(join(folder, 'pvc-1/data'))
-    deepEqual([readFileSync(join(folder, 'pvc-1/data'), 'utf8'), uid, gid, mode & 0o7777, statSync(join(folder, 'pvc-1')).gid], ['good', 999, 998, 0o640, 998])
+    deepEqual(
+      [readFileSync(join(folder, 'pvc-1/data'), 'utf8'), uid, gid, mode & 0o7777, statSync(join(folder, 'pvc-1')).gid],
+      ['good', 999, 998, 0o640, 998],
+    )
     deepEqual([readdirSync(join(folder, 'pvc-1')), readdirSync(folder)], [['data'], ['.instants', 'pvc-1']])
   })
   it('stay as they are when an archive is cut off, or none at all', async () => {
@@ -49,7 +66,8 @@ describe('kubelet / volumes / contents', () => {
   })
   it('are only those of volumes', async () => {
     await rejects(contents.archive('pvc-2'), /there is no volume pvc-2 on this machine/)
-    for (const name of ['../etc', '.new-pvc-1', '']) await rejects(contents.archive(name), /is not the name of a volume/)
+    for (const name of ['../etc', '.new-pvc-1', ''])
+      await rejects(contents.archive(name), /is not the name of a volume/)
   })
   it('are whole after a daemon was killed at any step', async () => {
     // Unpacked, and the old one moved away.

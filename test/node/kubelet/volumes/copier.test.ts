@@ -18,7 +18,11 @@ describe('kubelet / volumes / copier', () => {
   let bench: InstantBench
   let api: FakeApi
   const copy = (name: string, of: string, more: object = {}): PersistentVolume =>
-    makeVolume(name, { nodeAffinity: onNode('n1') }, { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path', 'shoal.dev/copy-of': of, ...more } })
+    makeVolume(
+      name,
+      { nodeAffinity: onNode('n1') },
+      { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path', 'shoal.dev/copy-of': of, ...more } },
+    )
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'shoal-copier-'))
     bench = new InstantBench(root)
@@ -30,16 +34,25 @@ describe('kubelet / volumes / copier', () => {
   afterEach(() => rmSync(root, { recursive: true }))
   const fill = async (name: string, of = 'v'): Promise<string | undefined> => {
     if (api.get(`${path}/${name}`) === undefined) api.put(path, copy(name, of) as never)
-    await fillVolume({ client: createClient(api), clock: api.clock, instants: bench.instants }, api.get<PersistentVolume>(`${path}/${name}`) ?? copy(name, of), folder)
+    await fillVolume(
+      { client: createClient(api), clock: api.clock, instants: bench.instants },
+      api.get<PersistentVolume>(`${path}/${name}`) ?? copy(name, of),
+      folder,
+    )
     return api.get<PersistentVolume>(`${path}/${name}`)?.metadata.annotations?.['shoal.dev/copied-at']
   }
 
   it('fills those of this peer that are not complete', () => {
-    deepEqual([copy('c', 'v'), copy('c', 'v', { 'shoal.dev/copied-at': 'then' }), makeVolume('v')].map((volume) => isToFill(volume, 'n1')), [true, false, false])
+    deepEqual(
+      [copy('c', 'v'), copy('c', 'v', { 'shoal.dev/copied-at': 'then' }), makeVolume('v')].map((volume) =>
+        isToFill(volume, 'n1'),
+      ),
+      [true, false, false],
+    )
     equal(isToFill(copy('c', 'v'), 'n2'), false)
   })
   it('keeps what was there then, and says when that was', async () => {
-    equal(await fill('c') !== undefined, true)
+    equal((await fill('c')) !== undefined, true)
     writeFileSync(join(folder, 'v/data'), 'two')
     await fill('c')
     equal(readFileSync(join(folder, 'c/data'), 'utf8'), 'one')

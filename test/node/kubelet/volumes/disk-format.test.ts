@@ -16,8 +16,10 @@ describe('kubelet / volumes / disk format', () => {
     truncateSync(disk, 16 * 1024 ** 2)
   })
   afterEach(() => rmSync(folder, { recursive: true }))
-  const ensure = (type = 'ext4', isReadOnly = false): Promise<void> => ensureFileSystem('v', disk, type, isReadOnly, new AbortController().signal)
-  const typeNow = (): string => execFileSync('blkid', ['-p', '-s', 'TYPE', '-o', 'value', disk], { encoding: 'utf8' }).trim()
+  const ensure = (type = 'ext4', isReadOnly = false): Promise<void> =>
+    ensureFileSystem('v', disk, type, isReadOnly, new AbortController().signal)
+  const typeNow = (): string =>
+    execFileSync('blkid', ['-p', '-s', 'TYPE', '-o', 'value', disk], { encoding: 'utf8' }).trim()
 
   it('formats an empty one once, so that no second machine can mount it', async () => {
     await ensure()
@@ -42,5 +44,6 @@ describe('kubelet / volumes / disk format', () => {
     rmSync(disk)
     await rejects(ensure(), /cannot be read/)
   })
-  it('formats nothing for those who may only read', () => rejects(ensure('ext4', true), /it is empty, and the volume is read-only/))
+  it('formats nothing for those who may only read', () =>
+    rejects(ensure('ext4', true), /it is empty, and the volume is read-only/))
 })

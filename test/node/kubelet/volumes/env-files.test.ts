@@ -16,9 +16,19 @@ describe('kubelet / volumes / env files', () => {
   after(() => rmSync(folder, { recursive: true }))
 
   async function valueAt(path: string, key = 'A', optional = false): Promise<string | undefined> {
-    const container = named('main', { env: [{ name: 'X', valueFrom: { fileKeyRef: { volumeName: 'v', path, key, optional } } }] })
+    const container = named('main', {
+      env: [{ name: 'X', valueFrom: { fileKeyRef: { volumeName: 'v', path, key, optional } } }],
+    })
     const file = await readEnvFiles(container, new Map([['v', volume]]))
-    const sources = { file, configMap: () => undefined, secret: () => undefined, services: [], podAddresses: [], hostAddresses: [], allocatable: {} }
+    const sources = {
+      file,
+      configMap: () => undefined,
+      secret: () => undefined,
+      services: [],
+      podAddresses: [],
+      hostAddresses: [],
+      allocatable: {},
+    }
     return environment(makePod(), container, sources)[0]?.value
   }
   function valueIn(text: string | Buffer, key?: string, optional?: boolean): Promise<string | undefined> {
@@ -27,7 +37,8 @@ describe('kubelet / volumes / env files', () => {
   }
 
   it('takes values as they stand in their quotes, however the file was saved', async () => {
-    const text = "A='$B \\n \"ü\" # no comment' # a comment\n\n  # C='hidden'\n\tB='two\nD=\nlines'\nE= # empty\nA='later'\nF=''"
+    const text =
+      "A='$B \\n \"ü\" # no comment' # a comment\n\n  # C='hidden'\n\tB='two\nD=\nlines'\nE= # empty\nA='later'\nF=''"
     for (const saved of [text, `${text}\n`, `\uFEFF${text.replaceAll('\n', '\r\n')}`]) {
       const values = []
       for (const key of 'ABCDEF') values.push(await valueIn(saved, key, true))
@@ -37,10 +48,17 @@ describe('kubelet / volumes / env files', () => {
 
   it('names the line and the mistake, and never the value', async () => {
     const mistakes = [
-      ['A=secret', 'value must be enclosed in single quotes'], ['secret', "missing '='"], ["A ='secret'", "whitespace before '=' is not allowed"],
-      ["='secret'", 'empty variable name'], ["A='secret", 'unclosed single quote'], ["A='secret'#", 'unexpected content after closing quote'],
+      ['A=secret', 'value must be enclosed in single quotes'],
+      ['secret', "missing '='"],
+      ["A ='secret'", "whitespace before '=' is not allowed"],
+      ["='secret'", 'empty variable name'],
+      ["A='secret", 'unclosed single quote'],
+      ["A='secret'#", 'unexpected content after closing quote'],
     ]
-    for (const [line, why] of mistakes) await rejects(valueIn(`# first\n${line}\n`), { message: `invalid environment variable format at line 2 of "env": ${why}` })
+    for (const [line, why] of mistakes)
+      await rejects(valueIn(`# first\n${line}\n`), {
+        message: `invalid environment variable format at line 2 of "env": ${why}`,
+      })
     await rejects(valueIn(Buffer.from("\uFEFFA='x'\n", 'utf16le')), /it is not text in UTF-8/)
     await rejects(valueIn(`${' '.repeat(envFileBytes / 2)}x${' '.repeat(envFileBytes / 4)}`), /missing '='/)
   })

@@ -25,8 +25,19 @@ describe('kubelet / volumes / group ownership', () => {
     symlinkSync(join(folder, 'outside'), join(root, 'link'))
     await giveToGroup(root, 1234, false)
     const seen = (path: string): readonly [number, number] => [lstatSync(path).gid, lstatSync(path).mode & 0o7777]
-    deepEqual([seen(join(root, 'sub', 'file')), seen(join(root, 'sub'))[0], seen(join(root, 'sub'))[1] & 0o2070, lstatSync(join(root, 'link')).gid], [[1234, 0o660], 1234, 0o2070, 1234])
-    deepEqual([statSync(join(folder, 'outside')).gid === 1234, statSync(join(folder, 'outside')).mode & 0o777], [false, 0o600])
+    deepEqual(
+      [
+        seen(join(root, 'sub', 'file')),
+        seen(join(root, 'sub'))[0],
+        seen(join(root, 'sub'))[1] & 0o2070,
+        lstatSync(join(root, 'link')).gid,
+      ],
+      [[1234, 0o660], 1234, 0o2070, 1234],
+    )
+    deepEqual(
+      [statSync(join(folder, 'outside')).gid === 1234, statSync(join(folder, 'outside')).mode & 0o777],
+      [false, 0o600],
+    )
     writeFileSync(join(root, 'later'), 'x', { mode: 0o600 })
     const before = lstatSync(join(root, 'later')).mode
     await giveToGroup(root, 1234, true)
@@ -47,10 +58,14 @@ describe('kubelet / volumes / group ownership', () => {
     for (const name of ['fixed', 'free']) writeFileSync(join(folder, name), '')
     execFileSync('mount', ['--bind', '-o', 'ro', join(folder, 'fixed'), join(folder, 'fixed')])
     const told: string[] = []
-    const ownership = new GroupOwnership({ event: (_about, _type, reason, message) => void told.push(`${reason}: ${message}`) })
+    const ownership = new GroupOwnership({
+      event: (_about, _type, reason, message) => void told.push(`${reason}: ${message}`),
+    })
     await ownership.give(makePod({ securityContext: { fsGroup: 2000 } }), 'v', folder)
     deepEqual([statSync(join(folder, 'free')).gid, statSync(folder).gid], [2000, 2000])
-    deepEqual(told, ['FailedFsGroup: the Pod starts, but not all files of its volume "v" could be given to the group 2000: "./fixed": EROFS'])
+    deepEqual(told, [
+      'FailedFsGroup: the Pod starts, but not all files of its volume "v" could be given to the group 2000: "./fixed": EROFS',
+    ])
   })
 
   it('says what is wrong, and gives up where nobody answers, while this process goes on (FUSE)', async () => {
@@ -58,8 +73,10 @@ describe('kubelet / volumes / group ownership', () => {
     const release = await hungMount(folder)
     try {
       // More than this process has threads for files.
-      const hanging = Array.from({ length: 5 }, () => rejects(giveToGroup(folder, 1234, false, 1_000), /nothing in it has answered for 1 s/))
-      equal(typeof await readFile('/proc/uptime', 'utf8'), 'string')
+      const hanging = Array.from({ length: 5 }, () =>
+        rejects(giveToGroup(folder, 1234, false, 1_000), /nothing in it has answered for 1 s/),
+      )
+      equal(typeof (await readFile('/proc/uptime', 'utf8')), 'string')
       await Promise.all(hanging)
     } finally {
       await release()

@@ -3,7 +3,13 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { makeFile, makeFolders, realPathOf, roomAt, typeOfPath } from '../../../../node/kubelet/volumes/guarded-paths.ts'
+import {
+  makeFile,
+  makeFolders,
+  realPathOf,
+  roomAt,
+  typeOfPath,
+} from '../../../../node/kubelet/volumes/guarded-paths.ts'
 import { removeFolder } from '../../../../node/kubelet/volumes/mount-table.ts'
 import { mountSubPath } from '../../../../node/kubelet/volumes/sub-path.ts'
 import { hungMount } from '../../../support/hung-mount.ts'
@@ -18,8 +24,18 @@ describe('kubelet / volumes / guarded paths', () => {
   it('say what is there, and where it really is', async () => {
     writeFileSync(join(folder, '-file'), '')
     symlinkSync('-file', join(folder, 'link'))
-    deepEqual(await Promise.all([folder, join(folder, 'link'), join(folder, 'none'), join(folder, 'link/below'), '/dev/null'].map((path) => typeOfPath(path))), ['folder', 'file', undefined, undefined, 'character device'])
-    deepEqual(await Promise.all([join(folder, 'link'), join(folder, 'none')].map(realPathOf)), [join(folder, '-file'), undefined])
+    deepEqual(
+      await Promise.all(
+        [folder, join(folder, 'link'), join(folder, 'none'), join(folder, 'link/below'), '/dev/null'].map((path) =>
+          typeOfPath(path),
+        ),
+      ),
+      ['folder', 'file', undefined, undefined, 'character device'],
+    )
+    deepEqual(await Promise.all([join(folder, 'link'), join(folder, 'none')].map(realPathOf)), [
+      join(folder, '-file'),
+      undefined,
+    ])
   })
   it('make what is missing, and say why they cannot', async () => {
     await makeFolders(join(folder, 'a/b'))
@@ -40,8 +56,12 @@ describe('kubelet / volumes / guarded paths', () => {
     try {
       await Promise.all([
         // More than this process has threads for what may hang.
-        ...Array.from({ length: 5 }, () => rejects(typeOfPath(hung, 300), silent)), rejects(roomAt(hung, 300), silent),
-        rejects(mountSubPath(hung, 'part', join(folder, 'target'), { mount: 'v', container: 'main' }, 300), /no answer within 0.3 s/),
+        ...Array.from({ length: 5 }, () => rejects(typeOfPath(hung, 300), silent)),
+        rejects(roomAt(hung, 300), silent),
+        rejects(
+          mountSubPath(hung, 'part', join(folder, 'target'), { mount: 'v', container: 'main' }, 300),
+          /no answer within 0.3 s/,
+        ),
       ])
     } finally {
       await release()

@@ -17,15 +17,27 @@ describe('kubelet / volumes / iscsi', () => {
   let folder: string
   let kind: VolumeKind
   let api: FakeApi
-  const makeKind = (): VolumeKind => iscsiKind({ transport: api, podDirectory: (uid: string) => join(folder, 'pods', uid), folders: { podsDirectory: join(folder, 'pods') } } as never, join(folder, 'sys'))
+  const makeKind = (): VolumeKind =>
+    iscsiKind(
+      {
+        transport: api,
+        podDirectory: (uid: string) => join(folder, 'pods', uid),
+        folders: { podsDirectory: join(folder, 'pods') },
+      } as never,
+      join(folder, 'sys'),
+    )
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-iscsi-'))
     api = new FakeApi()
     kind = makeKind()
     mkdirSync(join(folder, 'bin'))
-    const program = (name: string, script: string): void => writeFileSync(join(folder, 'bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+    const program = (name: string, script: string): void =>
+      writeFileSync(join(folder, 'bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
     // A login brings a session with a disk, and a logout takes it away.
-    program('iscsiadm', `echo "$@" >> ${folder}/said; case "$*" in *--login) mkdir -p ${folder}/sys/session1/device/target1:0:0/1:0:0:1/block/sdx; echo iqn.a > ${folder}/sys/session1/targetname;; *--logout) rm -r ${folder}/sys/session1;; esac`)
+    program(
+      'iscsiadm',
+      `echo "$@" >> ${folder}/said; case "$*" in *--login) mkdir -p ${folder}/sys/session1/device/target1:0:0/1:0:0:1/block/sdx; echo iqn.a > ${folder}/sys/session1/targetname;; *--logout) rm -r ${folder}/sys/session1;; esac`,
+    )
     program('dd', 'exit 0')
     program('fsck', 'exit 0')
     program('blkid', 'echo TYPE=ext4')
@@ -37,14 +49,23 @@ describe('kubelet / volumes / iscsi', () => {
     await removeFolder(folder)
   })
   const said = (): readonly string[] => {
-    const lines = readFileSync(join(folder, 'said'), 'utf8').trim().split('\n').map((line) => line.replace('-m node -p nas:3260 -T iqn.a -I default ', ''))
+    const lines = readFileSync(join(folder, 'said'), 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => line.replace('-m node -p nas:3260 -T iqn.a -I default ', ''))
     rmSync(join(folder, 'said'))
     return lines
   }
-  const setUp = (uid: string, more = {}) => kind.setUp({ pod: makePod({}, { uid }), volume: { name: 'v', iscsi: { ...iscsi, ...more } } }, context)
+  const setUp = (uid: string, more = {}) =>
+    kind.setUp({ pod: makePod({}, { uid }), volume: { name: 'v', iscsi: { ...iscsi, ...more } } }, context)
 
   it('names portals with their ports, each once', () => {
-    deepEqual(diskOf({ ...iscsi, portals: ['nas:3260', '192.0.2.1:3261', '2001:db8::1', '[2001:db8::2]'] }).portals, ['nas:3260', '192.0.2.1:3261', '[2001:db8::1]:3260', '[2001:db8::2]:3260'])
+    deepEqual(diskOf({ ...iscsi, portals: ['nas:3260', '192.0.2.1:3261', '2001:db8::1', '[2001:db8::2]'] }).portals, [
+      'nas:3260',
+      '192.0.2.1:3261',
+      '[2001:db8::1]:3260',
+      '[2001:db8::2]:3260',
+    ])
   })
   it('logs in for the first Pod, and out after the last, also in a later daemon', async () => {
     equal(await setUp('one'), join(folder, 'pods/one/volumes/kubernetes.io~iscsi/v'))
@@ -69,21 +90,40 @@ describe('kubelet / volumes / iscsi', () => {
     equal(existsSync(join(folder, 'said')), false)
   })
   it('hands no program a name that would be an option, a path or a second setting', async () => {
-    for (const more of [{ targetPortal: '-d8' }, { portals: ['nas,1'] }, { iscsiInterface: '../../x' }, { iqn: 'iqn.2000-01.a:../../b' }, { iqn: 'iqn\niqn.2000-01.a:b' }]) {
+    for (const more of [
+      { targetPortal: '-d8' },
+      { portals: ['nas,1'] },
+      { iscsiInterface: '../../x' },
+      { iqn: 'iqn.2000-01.a:../../b' },
+      { iqn: 'iqn\niqn.2000-01.a:b' },
+    ]) {
       await rejects(setUp('one', more), /is not the name of a target, a portal or an interface/)
     }
-    for (const fsType of ['/../../tmp/x', 'ext4,nfs', 'fuse.sh', '-v']) await rejects(setUp('one', { fsType }), /is not the name of a file system/)
+    for (const fsType of ['/../../tmp/x', 'ext4,nfs', 'fuse.sh', '-v'])
+      await rejects(setUp('one', { fsType }), /is not the name of a file system/)
     equal(existsSync(join(folder, 'pods/one')), false)
-    api.put('/api/v1/namespaces/default/secrets', { metadata: { name: 'chap' }, data: { 'node.session.auth.username': btoa('me\nnode.startup = automatic') } })
-    await rejects(setUp('one', { chapAuthSession: true, secretRef: { name: 'chap' } }), /node.session.auth.username in the secret "chap" must be one line/)
+    api.put('/api/v1/namespaces/default/secrets', {
+      metadata: { name: 'chap' },
+      data: { 'node.session.auth.username': btoa('me\nnode.startup = automatic') },
+    })
+    await rejects(
+      setUp('one', { chapAuthSession: true, secretRef: { name: 'chap' } }),
+      /node.session.auth.username in the secret "chap" must be one line/,
+    )
     equal(existsSync(join(folder, 'said')), false)
   })
   it('proves who it is by the Secret', async () => {
     const chap = { chapAuthSession: true, secretRef: { name: 'chap' } }
     await rejects(setUp('one', chap), /secret "chap" not found/)
-    api.put('/api/v1/namespaces/default/secrets', { metadata: { name: 'chap' }, data: { 'node.session.auth.username': btoa('me\n'), other: '' } } as never)
+    api.put('/api/v1/namespaces/default/secrets', {
+      metadata: { name: 'chap' },
+      data: { 'node.session.auth.username': btoa('me\n'), other: '' },
+    } as never)
     await setUp('one', chap)
-    deepEqual(said().slice(2, 4), ['-o update -n node.session.auth.authmethod -v CHAP', '-o update -n node.session.auth.username -v me'])
+    deepEqual(said().slice(2, 4), [
+      '-o update -n node.session.auth.authmethod -v CHAP',
+      '-o update -n node.session.auth.username -v me',
+    ])
   })
   it('says which package is missing', async () => {
     process.env['PATH'] = join(folder, 'none')

@@ -4,7 +4,12 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isMountPoint, removeFolder, removeUnmounted, unmountAll } from '../../../../node/kubelet/volumes/mount-table.ts'
+import {
+  isMountPoint,
+  removeFolder,
+  removeUnmounted,
+  unmountAll,
+} from '../../../../node/kubelet/volumes/mount-table.ts'
 
 describe('kubelet / volumes / mount table', () => {
   let folder: string
@@ -35,7 +40,10 @@ describe('kubelet / volumes / mount table', () => {
     bind(disk, place)
     writeFileSync(join(folder, 'pod', 'beside'), '')
     await rejects(removeUnmounted(join(folder, 'pod')), /still mounted at .*place/)
-    deepEqual([existsSync(join(folder, 'pod', 'beside')), readFileSync(join(place, 'data'), 'utf8')], [true, 'precious'])
+    deepEqual(
+      [existsSync(join(folder, 'pod', 'beside')), readFileSync(join(place, 'data'), 'utf8')],
+      [true, 'precious'],
+    )
   })
   it('is content with a folder that is not there', async () => {
     await removeFolder(join(folder, 'none'))

@@ -14,7 +14,10 @@ import { makeVolume } from '../../../support/volume-fixtures.ts'
 
 const nfs = { server: 'nas', path: '/data' }
 const context = (signal = new AbortController().signal): VolumeContext => ({
-  podAddresses: [], hostAddresses: [], allocatable: {}, signal,
+  podAddresses: [],
+  hostAddresses: [],
+  allocatable: {},
+  signal,
   objects: { configMap: () => undefined, secret: () => undefined, claim: () => undefined, volume: () => undefined },
 })
 
@@ -39,7 +42,10 @@ describe('kubelet / volumes / nfs', () => {
   const volume: Volume = { name: 'v', nfs }
 
   it('writes addresses as mount wants them, of both families', () => {
-    deepEqual(['nas', '192.0.2.1', '2001:db8::1', '[2001:db8::1]'].map((server) => nfsAddress({ ...nfs, server })), ['nas:/data', '192.0.2.1:/data', '[2001:db8::1]:/data', '[2001:db8::1]:/data'])
+    deepEqual(
+      ['nas', '192.0.2.1', '2001:db8::1', '[2001:db8::1]'].map((server) => nfsAddress({ ...nfs, server })),
+      ['nas:/data', '192.0.2.1:/data', '[2001:db8::1]:/data', '[2001:db8::1]:/data'],
+    )
   })
   it('takes the options of the persistent volume, and makes it read-only if the Pod, the claim or the volume says so', () => {
     const claimed = (readOnly: boolean): Volume => ({ name: 'v', persistentVolumeClaim: { claimName: 'c', readOnly } })
@@ -48,8 +54,20 @@ describe('kubelet / volumes / nfs', () => {
     deepEqual(nfsOptions({ pod, volume }), ['retry=0'])
     deepEqual(nfsOptions({ pod, volume: { name: 'v', nfs: { ...nfs, readOnly: true } } }), ['retry=0', 'ro'])
     deepEqual(nfsOptions({ pod, volume: claimed(false), persistent }), ['retry=0', 'nfsvers=4.1', 'hard'])
-    deepEqual(nfsOptions({ pod, volume: claimed(true), persistent: makeVolume('pv', { nfs, mountOptions: ['retry=1'] }) }), ['retry=1', 'ro'])
-    deepEqual(mountOptionsOf(makeVolume('pv', { nfs, mountOptions: ['hard'] }, { annotations: { 'volume.beta.kubernetes.io/mount-options': 'soft,ro' } })), ['soft', 'ro'])
+    deepEqual(
+      nfsOptions({ pod, volume: claimed(true), persistent: makeVolume('pv', { nfs, mountOptions: ['retry=1'] }) }),
+      ['retry=1', 'ro'],
+    )
+    deepEqual(
+      mountOptionsOf(
+        makeVolume(
+          'pv',
+          { nfs, mountOptions: ['hard'] },
+          { annotations: { 'volume.beta.kubernetes.io/mount-options': 'soft,ro' } },
+        ),
+      ),
+      ['soft', 'ro'],
+    )
   })
   it('mounts once for each Pod, and takes down what it finds mounted', async () => {
     mountDoes(`echo "$@" >> ${join(folder, 'said')}; for folder; do :; done; exec /bin/mount -t tmpfs tmpfs "$folder"`)
@@ -63,14 +81,20 @@ describe('kubelet / volumes / nfs', () => {
   it('never hands mount a server that it would read as something else', async () => {
     mountDoes(`touch ${join(folder, 'said')}`)
     for (const server of ['-ofoo', '--bind', 'LABEL=root', '/etc', 'nas,addr=192.0.2.1', 'nas\n']) {
-      await rejects(kind.setUp({ pod: makePod(), volume: { name: 'v', nfs: { server, path: '/x' } } }, context()), /the NFS server ".*" is neither a host name nor an address/)
+      await rejects(
+        kind.setUp({ pod: makePod(), volume: { name: 'v', nfs: { server, path: '/x' } } }, context()),
+        /the NFS server ".*" is neither a host name nor an address/,
+      )
     }
     equal(existsSync(join(folder, 'said')), false)
   })
   it('says why it cannot, and which package is missing', async () => {
     mountDoes('echo "mount.nfs: Connection refused" >&2; exit 32')
     const failed = await Promise.resolve(kind.setUp({ pod: makePod(), volume }, context())).then(() => '', String)
-    match(failed, /MountVolume.SetUp failed for volume "v" : cannot mount nas:\/data: (mount.nfs: Connection refused|this machine has no mount.nfs: install it there \(apt install nfs-common\))$/)
+    match(
+      failed,
+      /MountVolume.SetUp failed for volume "v" : cannot mount nas:\/data: (mount.nfs: Connection refused|this machine has no mount.nfs: install it there \(apt install nfs-common\))$/,
+    )
   })
   it('ends an attempt that hangs when its Pod is deleted', async () => {
     mountDoes('sleep 60')

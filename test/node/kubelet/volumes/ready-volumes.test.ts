@@ -4,8 +4,20 @@ import { pluginOf, ReadyVolumes } from '../../../../node/kubelet/volumes/ready-v
 
 describe('kubelet / volumes / ready volumes', () => {
   it('names kinds as the reference does', () => {
-    deepEqual([{ configMap: { name: 'a' } }, { emptyDir: {} }, { persistentVolumeClaim: { claimName: 'a' } }, { projected: {} }].map((source) => pluginOf({ name: 'v', ...source })),
-      ['kubernetes.io/configmap', 'kubernetes.io/empty-dir', 'kubernetes.io/persistent-claim', 'kubernetes.io/projected'])
+    deepEqual(
+      [
+        { configMap: { name: 'a' } },
+        { emptyDir: {} },
+        { persistentVolumeClaim: { claimName: 'a' } },
+        { projected: {} },
+      ].map((source) => pluginOf({ name: 'v', ...source })),
+      [
+        'kubernetes.io/configmap',
+        'kubernetes.io/empty-dir',
+        'kubernetes.io/persistent-claim',
+        'kubernetes.io/projected',
+      ],
+    )
   })
   it('knows each volume once, until its Pod lets go', () => {
     const volumes = new ReadyVolumes()

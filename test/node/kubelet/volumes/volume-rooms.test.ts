@@ -10,9 +10,18 @@ describe('kubelet / volumes / volume rooms', () => {
     const clock = new ManualClock()
     const rooms = new VolumeRooms(clock)
     const room = (bytes: number): Room => ({ bytes, freeBytes: 0, availableBytes: 0, inodes: 0, freeInodes: 0 })
-    const answers: Promise<Room>[] = [Promise.resolve(room(1)), new Promise(() => undefined), Promise.reject(new Error('gone'))]
+    const answers: Promise<Room>[] = [
+      Promise.resolve(room(1)),
+      new Promise(() => undefined),
+      Promise.reject(new Error('gone')),
+    ]
     let asked = 0
-    const volume: ReadyVolume = { plugin: 'p', path: '/v', claim: undefined, measure: () => answers[asked++] ?? Promise.resolve(undefined) }
+    const volume: ReadyVolume = {
+      plugin: 'p',
+      path: '/v',
+      claim: undefined,
+      measure: () => answers[asked++] ?? Promise.resolve(undefined),
+    }
     const ask = async (): Promise<number | undefined> => {
       const answer = rooms.of(volume)
       clock.advance(1_000)

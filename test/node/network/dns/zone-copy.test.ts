@@ -26,10 +26,11 @@ const slice = {
   endpoints: [{ addresses: ['10.244.0.5'], hostname: 'first' }],
 }
 
-const answersOf = (copy: ZoneCopy): readonly unknown[] => questions.map((question) => {
-  const result = answer(copy, question)
-  return result.kind === 'found' ? result.records[0]?.data : result.kind
-})
+const answersOf = (copy: ZoneCopy): readonly unknown[] =>
+  questions.map((question) => {
+    const result = answer(copy, question)
+    return result.kind === 'found' ? result.records[0]?.data : result.kind
+  })
 
 describe('network / dns / zone copy', () => {
   it('answers the same by changes as by the whole zone, and forgets what is gone', async () => {

@@ -93,7 +93,7 @@ describe('network / edge / supervisor', function () {
     const over = new AbortController()
     const kept = new Agent({ keepAlive: true })
     const visit = async (agent?: Agent): Promise<void> => {
-      while (await serves(agent) && !over.signal.aborted) await sleep(2)
+      while ((await serves(agent)) && !over.signal.aborted) await sleep(2)
     }
     await Promise.all([visit(), visit(kept), work().finally(() => over.abort())]).finally(() => kept.destroy())
   }

@@ -10,10 +10,14 @@ const zone = join(import.meta.dirname, '../../../../node/network')
 
 /** What closes a machine, and how the same program begins anew. */
 const firewalls: { readonly [program: string]: string } = {
-  'ufw and Docker': 'iptables -F; iptables -P INPUT DROP; iptables -P FORWARD DROP; iptables -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT',
-  'a configuration of nftables': 'nft add table inet filter; nft delete table inet filter; nft add table inet filter; nft "add chain inet filter input { type filter hook input priority filter; policy drop; }"',
-  firewalld: 'nft add table inet firewalld; nft delete table inet firewalld; nft "table inet firewalld { chain filter_INPUT { type filter hook input priority filter + 10; policy accept; ct state { established, related } accept; iifname lo accept; reject with icmpx admin-prohibited; }; }"',
-  'the older iptables': 'iptables-legacy -F; iptables-legacy -P FORWARD DROP; iptables-legacy -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT; iptables-legacy -A INPUT -j DROP',
+  'ufw and Docker':
+    'iptables -F; iptables -P INPUT DROP; iptables -P FORWARD DROP; iptables -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT',
+  'a configuration of nftables':
+    'nft add table inet filter; nft delete table inet filter; nft add table inet filter; nft "add chain inet filter input { type filter hook input priority filter; policy drop; }"',
+  firewalld:
+    'nft add table inet firewalld; nft delete table inet firewalld; nft "table inet firewalld { chain filter_INPUT { type filter hook input priority filter + 10; policy accept; ct state { established, related } accept; iifname lo accept; reject with icmpx admin-prohibited; }; }"',
+  'the older iptables':
+    'iptables-legacy -F; iptables-legacy -P FORWARD DROP; iptables-legacy -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT; iptables-legacy -A INPUT -j DROP',
 }
 
 const machine = `
@@ -63,13 +67,30 @@ there ip addr add 10.244.1.9/24 dev eth0; there ip link set eth0 up; there ip ro
 exec "$0" --input-type=module -e "$1" "$2" $pod`
 
 // The kernel shows an ordinary user's machines nothing of the older iptables, and has none of it where it was built so.
-const hasOlder = spawnSync('unshare', ['--net', 'sh', '-c', 'iptables-legacy -S && cat /proc/net/ip_tables_names']).status === 0
+const hasOlder =
+  spawnSync('unshare', ['--net', 'sh', '-c', 'iptables-legacy -S && cat /proc/net/ip_tables_names']).status === 0
 
 describe('network / firewall', () => {
   for (const [program, closes] of Object.entries(firewalls)) {
     if (program === 'the older iptables' && !hasOlder) continue
     it(`Pods resolve names beside ${program}, also after it has begun anew, and reach nothing else there`, () => {
-      const { stdout, stderr } = spawnSync('unshare', ['--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-c', shell, process.execPath, machine, closes], { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL' })
+      const { stdout, stderr } = spawnSync(
+        'unshare',
+        [
+          '--net',
+          '--pid',
+          '--fork',
+          '--kill-child',
+          '--mount-proc',
+          'bash',
+          '-c',
+          shell,
+          process.execPath,
+          machine,
+          closes,
+        ],
+        { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL' },
+      )
       deepEqual(JSON.parse(stdout || JSON.stringify(stderr)), [['first', 'again'], [], 1, 'readable'])
     })
   }
@@ -95,8 +116,21 @@ echo 'add table inet firewalld { flags owner; }; add chain inet firewalld filter
 until nft list table inet firewalld 2> /dev/null | grep -q reject; do sleep 0.05; done; exec "$0" --input-type=module -e "$1"`
     try {
       writeFileSync(join(folder, 'firewall-cmd'), command, { mode: 0o755 })
-      const { stdout, stderr } = spawnSync('unshare', ['--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-c', owner, process.execPath, script], { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL', env: { ...process.env, PATH: `${folder}:${process.env['PATH']}` } })
-      deepEqual(JSON.parse(stdout || JSON.stringify(stderr)), ['--quiet --zone=trusted --add-source=10.244.0.0/16\n', 1, []])
+      const { stdout, stderr } = spawnSync(
+        'unshare',
+        ['--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-c', owner, process.execPath, script],
+        {
+          encoding: 'utf8',
+          timeout: 18_000,
+          killSignal: 'SIGKILL',
+          env: { ...process.env, PATH: `${folder}:${process.env['PATH']}` },
+        },
+      )
+      deepEqual(JSON.parse(stdout || JSON.stringify(stderr)), [
+        '--quiet --zone=trusted --add-source=10.244.0.0/16\n',
+        1,
+        [],
+      ])
     } finally {
       rmSync(folder, { recursive: true })
     }

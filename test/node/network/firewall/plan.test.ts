@@ -1,38 +1,75 @@
 // Which chains of other programs keep Pods' packets, and what opens them.
 import { deepEqual } from 'node:assert/strict'
-import { foreignChains, isClosed, missingIn, missingInLegacy, openingCommand, openings } from '../../../../node/network/firewall/plan.ts'
+import {
+  foreignChains,
+  isClosed,
+  missingIn,
+  missingInLegacy,
+  openingCommand,
+  openings,
+} from '../../../../node/network/firewall/plan.ts'
 
 const wanted = openings({ family: 'IPv4', clusterCidr: '10.244.0.0/16', dnsAddress: '10.96.0.10' }, 'shoal0')
 const input = { family: 'ip', table: 'filter', name: 'INPUT', hook: 'input' } as const
-const chain = (head: string, ...rules: readonly string[]): string => `table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; ${head}\n${rules.map((rule) => `\t\t${rule}\n`).join('')}\t}\n}\n`
+const chain = (head: string, ...rules: readonly string[]): string =>
+  `table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; ${head}\n${rules.map((rule) => `\t\t${rule}\n`).join('')}\t}\n}\n`
 
 describe('network / firewall / plan', () => {
   it('looks at what others let in and forward, and at nothing of its own', () => {
     const listed = `table ip shoal {\n\tchain filter_input {\n\t\ttype filter hook input priority filter; policy accept;\n\t}\n}
 table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; policy drop;\n\t}\n\tchain ufw-user-input {\n\t}\n\tchain OUTPUT {\n\t\ttype filter hook output priority filter; policy accept;\n\t}\n}
 table inet firewalld {\n\tchain nat_PREROUTING {\n\t\ttype nat hook prerouting priority dstnat + 10; policy accept;\n\t}\n\tchain filter_FORWARD {\n\t\ttype filter hook forward priority filter + 10; policy accept;\n\t}\n}\n`
-    deepEqual(foreignChains(listed), [input, { family: 'inet', table: 'firewalld', name: 'filter_FORWARD', hook: 'forward' }])
+    deepEqual(foreignChains(listed), [
+      input,
+      { family: 'inet', table: 'firewalld', name: 'filter_FORWARD', hook: 'forward' },
+    ])
   })
 
   it('a chain is closed by its policy, or by a last rule for everything', () => {
-    deepEqual([
-      chain('policy drop;'), chain('policy accept;', 'ct state established accept', 'reject with icmpx admin-prohibited'), chain('policy accept;', 'log prefix "gone: " counter packets 0 bytes 0 drop'),
-      chain('policy accept;'), chain('policy accept;', 'ip saddr 192.0.2.1 drop'), chain('policy accept;', 'reject', 'jump more'),
-    ].map(isClosed), [true, true, true, false, false, false])
+    deepEqual(
+      [
+        chain('policy drop;'),
+        chain('policy accept;', 'ct state established accept', 'reject with icmpx admin-prohibited'),
+        chain('policy accept;', 'log prefix "gone: " counter packets 0 bytes 0 drop'),
+        chain('policy accept;'),
+        chain('policy accept;', 'ip saddr 192.0.2.1 drop'),
+        chain('policy accept;', 'reject', 'jump more'),
+      ].map(isClosed),
+      [true, true, true, false, false, false],
+    )
   })
 
   it('opens what is closed and not yet open, in whatever order iptables has written it down', () => {
     const [opening] = missingIn(input, chain('policy drop;'), wanted)
-    deepEqual(opening === undefined ? undefined : openingCommand(input, opening), 'insert rule ip filter INPUT iifname "shoal0" ip daddr 10.96.0.10 counter accept')
-    for (const rule of ['iifname "shoal0" ip daddr 10.96.0.10', 'ip daddr 10.96.0.10 iifname "shoal0"']) deepEqual(missingIn(input, chain('policy drop;', `${rule} counter packets 3 bytes 9 accept`), wanted), [])
-    deepEqual(missingIn(input, chain('policy drop;', 'iifname "shoal0" ip daddr 10.96.0.10 tcp dport 53 counter packets 0 bytes 0 accept'), wanted).length, 1)
+    deepEqual(
+      opening === undefined ? undefined : openingCommand(input, opening),
+      'insert rule ip filter INPUT iifname "shoal0" ip daddr 10.96.0.10 counter accept',
+    )
+    for (const rule of ['iifname "shoal0" ip daddr 10.96.0.10', 'ip daddr 10.96.0.10 iifname "shoal0"'])
+      deepEqual(missingIn(input, chain('policy drop;', `${rule} counter packets 3 bytes 9 accept`), wanted), [])
+    deepEqual(
+      missingIn(
+        input,
+        chain('policy drop;', 'iifname "shoal0" ip daddr 10.96.0.10 tcp dport 53 counter packets 0 bytes 0 accept'),
+        wanted,
+      ).length,
+      1,
+    )
     deepEqual(missingIn({ ...input, family: 'ip6' }, chain('policy drop;'), wanted), [])
   })
 
   it('reads the older iptables as well', () => {
     const forward = wanted.filter(({ hook }) => hook === 'forward')
-    deepEqual(missingInLegacy('-P FORWARD DROP\n-A FORWARD -s 10.244.0.0/16 -j ACCEPT\n', forward).map(({ options }) => options.join(' ')), ['-d 10.244.0.0/16'])
-    deepEqual(missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -j REJECT --reject-with icmp-port-unreachable\n', forward).length, 2)
+    deepEqual(
+      missingInLegacy('-P FORWARD DROP\n-A FORWARD -s 10.244.0.0/16 -j ACCEPT\n', forward).map(({ options }) =>
+        options.join(' '),
+      ),
+      ['-d 10.244.0.0/16'],
+    )
+    deepEqual(
+      missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -j REJECT --reject-with icmp-port-unreachable\n', forward).length,
+      2,
+    )
     deepEqual(missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -s 192.0.2.1/32 -j DROP\n', forward), [])
   })
 })

@@ -1,7 +1,10 @@
 // Headers by which a client could pose as the proxy reach no backend, however they are spelt.
 import { deepEqual } from 'node:assert/strict'
 import {
-  type HeaderEdits, pairsOf, requestFields, requestHeaders,
+  type HeaderEdits,
+  pairsOf,
+  requestFields,
+  requestHeaders,
 } from '../../../../node/network/ingress/forwarding.ts'
 
 const client = { address: '192.0.2.1', isEncrypted: false, host: 'app.example.org', port: 80 }
@@ -10,7 +13,11 @@ const client = { address: '192.0.2.1', isEncrypted: false, host: 'app.example.or
 function passed(names: readonly string[], edits: readonly HeaderEdits[] = []): readonly (readonly string[])[] {
   const sent = names.flatMap((name) => [name, 'client'])
   const both = [requestHeaders(sent, client, undefined, edits), requestFields('GET', '/', sent, client, edits)]
-  return both.map((headers) => pairsOf(headers).filter(([, value]) => value === 'client').map(([name]) => name))
+  return both.map((headers) =>
+    pairsOf(headers)
+      .filter(([, value]) => value === 'client')
+      .map(([name]) => name),
+  )
 }
 
 describe('network / ingress / client headers', () => {

@@ -17,15 +17,45 @@ describe('network / ingress / gateway server', () => {
   let backend: Server
 
   const portOf = (server: Server): number => (server.address() as AddressInfo).port
-  const target = (change: object = {}) => ({ service: 'default/web', isHttp2: false, backends: [{ address: '127.0.0.1', port: portOf(backend) }], ...change })
-  const rule = (path: string, ...shares: readonly Partial<Share>[]): GatewayRule =>
-    ({ matches: [{ path, kind: 'prefix', method: undefined, headers: [], parameters: [] }], shares: shares.map((share) => ({ weight: 1, ...share })) })
-  const use = (rules: readonly GatewayRule[], more: readonly { readonly port: number; readonly isEncrypted: boolean }[] = [], certificates: Parameters<IngressServer['use']>[0]['certificates'] = []): void => {
-    const listeners = [{ port: proxy.ports().http, isEncrypted: false }, ...more].map((one) => ({ ...one, host: '', gateway: 'default/g' }))
-    proxy.use({ routes: [], certificates, gateways: { listeners, routes: [{ at: listeners.map(({ port }) => ({ gateway: 'default/g', port, listener: '', hosts: [''] })), rules }] } })
+  const target = (change: object = {}) => ({
+    service: 'default/web',
+    isHttp2: false,
+    backends: [{ address: '127.0.0.1', port: portOf(backend) }],
+    ...change,
+  })
+  const rule = (path: string, ...shares: readonly Partial<Share>[]): GatewayRule => ({
+    matches: [{ path, kind: 'prefix', method: undefined, headers: [], parameters: [] }],
+    shares: shares.map((share) => ({ weight: 1, ...share })),
+  })
+  const use = (
+    rules: readonly GatewayRule[],
+    more: readonly { readonly port: number; readonly isEncrypted: boolean }[] = [],
+    certificates: Parameters<IngressServer['use']>[0]['certificates'] = [],
+  ): void => {
+    const listeners = [{ port: proxy.ports().http, isEncrypted: false }, ...more].map((one) => ({
+      ...one,
+      host: '',
+      gateway: 'default/g',
+    }))
+    proxy.use({
+      routes: [],
+      certificates,
+      gateways: {
+        listeners,
+        routes: [
+          { at: listeners.map(({ port }) => ({ gateway: 'default/g', port, listener: '', hosts: [''] })), rules },
+        ],
+      },
+    })
   }
-  async function ask(path: string, { port = proxy.ports().http, headers = {}, method = 'GET' } = {}): Promise<{ readonly status: number; readonly headers: IncomingMessage['headers']; readonly body: string }> {
-    const [answer] = (await once(request({ host: '127.0.0.1', port, path, method, headers: { host: 'web.test', ...headers }, agent: false }).end(), 'response')) as [IncomingMessage]
+  async function ask(
+    path: string,
+    { port = proxy.ports().http, headers = {}, method = 'GET' } = {},
+  ): Promise<{ readonly status: number; readonly headers: IncomingMessage['headers']; readonly body: string }> {
+    const [answer] = (await once(
+      request({ host: '127.0.0.1', port, path, method, headers: { host: 'web.test', ...headers }, agent: false }).end(),
+      'response',
+    )) as [IncomingMessage]
     let body = ''
     for await (const chunk of answer) body += String(chunk)
     return { status: answer.statusCode ?? 0, headers: answer.headers, body }
@@ -39,7 +69,11 @@ describe('network / ingress / gateway server', () => {
       outgoing.end(JSON.stringify({ url: incoming.url, headers: incoming.headers }))
     }).listen(0, '127.0.0.1')
     await once(backend, 'listening')
-    proxy = new IngressServer(() => undefined, undefined, (port) => closed.push(port))
+    proxy = new IngressServer(
+      () => undefined,
+      undefined,
+      (port) => closed.push(port),
+    )
     await proxy.start({ http: 0, https: 0 })
   })
   after(async () => {
@@ -49,18 +83,52 @@ describe('network / ingress / gateway server', () => {
   })
 
   it('changes headers both ways, host and path, and no framing', async () => {
-    const edits = [{ set: [['Host', 'inner.test'], ['X-Set', 'new'], ['Content-Length', '7']], add: [['X-Add', 'two']], remove: ['x-gone', 'Transfer-Encoding'] }]
-    use([rule('/a', { path: { kind: 'prefix', to: '/b' }, target: target({ edits, answerEdits: [{ set: [['X-New', 'new']], add: [], remove: ['X-Old'] }] }) })])
+    const edits = [
+      {
+        set: [
+          ['Host', 'inner.test'],
+          ['X-Set', 'new'],
+          ['Content-Length', '7'],
+        ],
+        add: [['X-Add', 'two']],
+        remove: ['x-gone', 'Transfer-Encoding'],
+      },
+    ]
+    use([
+      rule('/a', {
+        path: { kind: 'prefix', to: '/b' },
+        target: target({ edits, answerEdits: [{ set: [['X-New', 'new']], add: [], remove: ['X-Old'] }] }),
+      }),
+    ])
     const answer = await ask('/a/c?d', { headers: { 'x-set': 'old', 'x-add': 'one', 'x-gone': 'here' } })
     const seen = JSON.parse(answer.body) as { readonly url: string; readonly headers: IncomingMessage['headers'] }
-    deepEqual([seen.url, seen.headers.host, seen.headers['x-set'], seen.headers['x-add'], seen.headers['x-gone'], seen.headers['content-length'], seen.headers['x-forwarded-host']], ['/b/c?d', 'inner.test', 'new', 'one, two', undefined, undefined, 'web.test'])
+    deepEqual(
+      [
+        seen.url,
+        seen.headers.host,
+        seen.headers['x-set'],
+        seen.headers['x-add'],
+        seen.headers['x-gone'],
+        seen.headers['content-length'],
+        seen.headers['x-forwarded-host'],
+      ],
+      ['/b/c?d', 'inner.test', 'new', 'one, two', undefined, undefined, 'web.test'],
+    )
     deepEqual([answer.headers['x-new'], answer.headers['x-old'], answer.headers['x-kept']], ['new', undefined, 'kept'])
   })
   it('sends clients elsewhere, answers 500 for a backend that is not there, and shares the rest', async () => {
-    use([rule('/', { target: target() }), rule('/old', { redirect: { scheme: 'https', host: undefined, port: undefined, path: undefined, status: 301 } }), rule('/none', { fault: 'There is no Service default/none.' }), rule('/half', { target: target() }, { fault: 'no' })])
+    use([
+      rule('/', { target: target() }),
+      rule('/old', { redirect: { scheme: 'https', host: undefined, port: undefined, path: undefined, status: 301 } }),
+      rule('/none', { fault: 'There is no Service default/none.' }),
+      rule('/half', { target: target() }, { fault: 'no' }),
+    ])
     const moved = await ask('/old?x')
     deepEqual([moved.status, moved.headers.location], [301, 'https://web.test/old?x'])
-    deepEqual([(await ask('/none')).status, (await ask('/none')).body, (await ask('/x')).status], [500, 'There is no Service default/none.\n', 200])
+    deepEqual(
+      [(await ask('/none')).status, (await ask('/none')).body, (await ask('/x')).status],
+      [500, 'There is no Service default/none.\n', 200],
+    )
     const statuses = new Set<number>()
     await eventually('both shares were asked', async () => statuses.add((await ask('/half')).status).size === 2)
     deepEqual([...statuses].sort(), [200, 500])
@@ -68,7 +136,23 @@ describe('network / ingress / gateway server', () => {
   it('answers what browsers ask before they ask, without a body, in either version of HTTP', async () => {
     const { certificate, privateKey: key } = await createAuthority('one', Date.now())
     const { https: port } = proxy.ports()
-    use([rule('/', { target: target(), crossOrigin: { origins: ['*'], withCredentials: false, methods: ['PUT'], headers: [], exposed: [], maxAgeSeconds: 5 } })], [{ port, isEncrypted: true }], [{ hosts: [''], ingress: 'default/g', secret: 'default/pair', certificate, key }])
+    use(
+      [
+        rule('/', {
+          target: target(),
+          crossOrigin: {
+            origins: ['*'],
+            withCredentials: false,
+            methods: ['PUT'],
+            headers: [],
+            exposed: [],
+            maxAgeSeconds: 5,
+          },
+        }),
+      ],
+      [{ port, isEncrypted: true }],
+      [{ hosts: [''], ingress: 'default/g', secret: 'default/pair', certificate, key }],
+    )
     const asked = { origin: 'https://a.test', 'access-control-request-method': 'PUT' }
     const first = await ask('/', { method: 'OPTIONS', headers: asked })
     deepEqual([first.status, first.headers['access-control-allow-methods'], first.body], [204, 'PUT', ''])
@@ -76,7 +160,10 @@ describe('network / ingress / gateway server', () => {
     const stream = session.request({ ':method': 'OPTIONS', ':authority': 'web.test', ...asked }).resume()
     const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders]
     await once(stream, 'close')
-    deepEqual([headers[':status'], headers['access-control-allow-methods'], headers['content-type'], stream.rstCode], [204, 'PUT', undefined, 0])
+    deepEqual(
+      [headers[':status'], headers['access-control-allow-methods'], headers['content-type'], stream.rstCode],
+      [204, 'PUT', undefined, 0],
+    )
     session.close()
   })
   it('sends copies without waiting for them, bodies and all', async () => {
@@ -89,11 +176,21 @@ describe('network / ingress / gateway server', () => {
     }).listen(0, '127.0.0.1')
     await once(second, 'listening')
     const gone = await reservePort()
-    const mirror = (port: number, part = 1) => ({ part, target: { service: 'default/second', isHttp2: false, backends: [{ address: '127.0.0.1', port }] } })
+    const mirror = (port: number, part = 1) => ({
+      part,
+      target: { service: 'default/second', isHttp2: false, backends: [{ address: '127.0.0.1', port }] },
+    })
     use([rule('/', { target: target(), mirrors: [mirror(portOf(second)), mirror(gone), mirror(portOf(second), 0)] })])
     equal((await ask('/a')).status, 200)
     const body = 'x'.repeat(900_000)
-    const sent = request({ host: '127.0.0.1', port: proxy.ports().http, path: '/echo', method: 'POST', headers: { host: 'web.test' }, agent: false })
+    const sent = request({
+      host: '127.0.0.1',
+      port: proxy.ports().http,
+      path: '/echo',
+      method: 'POST',
+      headers: { host: 'web.test' },
+      agent: false,
+    })
     const answered = once(sent, 'response')
     sent.end(body)
     const [answer] = (await answered) as [IncomingMessage]
@@ -112,10 +209,30 @@ describe('network / ingress / gateway server', () => {
   it('listens on further ports while a Gateway wants them, with their own certificate, also for clients that name no host', async () => {
     const [plain, secure] = [await reservePort(), await reservePort()]
     const authority = await createAuthority('one', Date.now())
-    const certificate = { hosts: [''], ingress: 'default/g', secret: 'default/pair', isGateway: true, certificate: authority.certificate, key: authority.privateKey, port: secure }
-    use([rule('/', { target: target() })], [{ port: plain, isEncrypted: false }, { port: secure, isEncrypted: true }], [certificate])
+    const certificate = {
+      hosts: [''],
+      ingress: 'default/g',
+      secret: 'default/pair',
+      isGateway: true,
+      certificate: authority.certificate,
+      key: authority.privateKey,
+      port: secure,
+    }
+    use(
+      [rule('/', { target: target() })],
+      [
+        { port: plain, isEncrypted: false },
+        { port: secure, isEncrypted: true },
+      ],
+      [certificate],
+    )
     const shown = async (port: number, servername?: string): Promise<string> => {
-      const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false, ...(servername === undefined ? {} : { servername }) })
+      const socket = connect({
+        host: '127.0.0.1',
+        port,
+        rejectUnauthorized: false,
+        ...(servername === undefined ? {} : { servername }),
+      })
       try {
         await once(socket, 'secureConnect')
         return socket.getPeerX509Certificate()?.toString().replaceAll(/\s/g, '') ?? ''
@@ -125,11 +242,22 @@ describe('network / ingress / gateway server', () => {
         socket.destroy()
       }
     }
-    await eventually('the port is open', async () => (await ask('/', { port: plain }).catch(() => undefined))?.status === 200)
+    await eventually(
+      'the port is open',
+      async () => (await ask('/', { port: plain }).catch(() => undefined))?.status === 200,
+    )
     const own = authority.certificate.replaceAll(/\s/g, '')
-    deepEqual([await shown(secure), await shown(secure, 'any.test'), await shown(proxy.ports().https, 'any.test')], [own, own, 'refused'])
+    deepEqual(
+      [await shown(secure), await shown(secure, 'any.test'), await shown(proxy.ports().https, 'any.test')],
+      [own, own, 'refused'],
+    )
     use([rule('/', { target: target() })])
-    await eventually('the port is closed', () => ask('/', { port: plain }).then(() => false, () => true))
+    await eventually('the port is closed', () =>
+      ask('/', { port: plain }).then(
+        () => false,
+        () => true,
+      ),
+    )
   })
   it('says which port somebody else has, and serves the others', async () => {
     const taken = createNetServer().listen(0)

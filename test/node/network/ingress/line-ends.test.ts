@@ -12,14 +12,17 @@ describe('network / ingress / line ends', () => {
 
   before(async () => {
     site = await IngressSite.start()
-    await site.add('script', createServer((socket) => {
-      connections++
-      socket.on('error', () => socket.destroy())
-      socket.on('data', (chunk) => {
-        if (chunk.includes(' HTTP/1.1\r\n')) socket.write(answer)
-        if (chunk.includes('Upgrade')) socket.end()
-      })
-    }))
+    await site.add(
+      'script',
+      createServer((socket) => {
+        connections++
+        socket.on('error', () => socket.destroy())
+        socket.on('data', (chunk) => {
+          if (chunk.includes(' HTTP/1.1\r\n')) socket.write(answer)
+          if (chunk.includes('Upgrade')) socket.end()
+        })
+      }),
+    )
     site.use([ingressOf({}, { service: 'script' })])
   })
   after(() => site.stop())

@@ -38,16 +38,41 @@ exec "$0" --input-type=module -e "$1" $pods`
 
 function seen(path = process.env['PATH']): unknown {
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
-  const { stdout, stderr } = spawnSync('unshare', [...user, '--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-c', shell, process.execPath, machine], { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL', env: { ...process.env, PATH: path } })
+  const { stdout, stderr } = spawnSync(
+    'unshare',
+    [
+      ...user,
+      '--net',
+      '--pid',
+      '--fork',
+      '--kill-child',
+      '--mount-proc',
+      'bash',
+      '-c',
+      shell,
+      process.execPath,
+      machine,
+    ],
+    { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL', env: { ...process.env, PATH: path } },
+  )
   return JSON.parse(stdout || JSON.stringify(stderr))
 }
 
 describe('network / overlay / bridged', () => {
   it('nft can read the rules, so that br_netfilter need not stand in for them', () => {
-    const rules = bridgedRules([{ family: 'IPv4', podCidr: '10.244.1.0/24' }, { family: 'IPv6', podCidr: 'fd00::/64' }], '02:00:00:00:00:01')
+    const rules = bridgedRules(
+      [
+        { family: 'IPv4', podCidr: '10.244.1.0/24' },
+        { family: 'IPv6', podCidr: 'fd00::/64' },
+      ],
+      '02:00:00:00:00:01',
+    )
     const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
     // Whoever is not root may be refused by the kernel, which is another matter.
-    doesNotMatch(spawnSync('unshare', [...user, '--net', 'nft', '-c', '-f', '-'], { input: rules, encoding: 'utf8' }).stderr, /parse|syntax/i)
+    doesNotMatch(
+      spawnSync('unshare', [...user, '--net', 'nft', '-c', '-f', '-'], { input: rules, encoding: 'utf8' }).stderr,
+      /parse|syntax/i,
+    )
   })
 
   it('a Service sees the Pod that asks, also one of the same machine', () => {
@@ -58,8 +83,17 @@ describe('network / overlay / bridged', () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-bridged-'))
     try {
       const shown = existsSync('/proc/sys/net/bridge')
-      writeFileSync(join(folder, 'nft'), `#!/bin/bash\nPATH=\${PATH#*:}\nif [ "$*" = "-f -" ]; then text=$(cat); case $text in *'table bridge'*) exit 1 ;; esac; exec nft -f - <<< "$text"; fi\nexec nft "$@"\n`, { mode: 0o755 })
-      deepEqual(seen(`${folder}:${process.env['PATH']}`), [...(shown ? ['10.244.1.2', '10.244.1.3'] : ['10.244.1.1', '10.244.1.1']), '10.244.1.2', '10.244.1.1', shown ? [] : ['Services see this machine in the place of clients that are Pods on it']])
+      writeFileSync(
+        join(folder, 'nft'),
+        `#!/bin/bash\nPATH=\${PATH#*:}\nif [ "$*" = "-f -" ]; then text=$(cat); case $text in *'table bridge'*) exit 1 ;; esac; exec nft -f - <<< "$text"; fi\nexec nft "$@"\n`,
+        { mode: 0o755 },
+      )
+      deepEqual(seen(`${folder}:${process.env['PATH']}`), [
+        ...(shown ? ['10.244.1.2', '10.244.1.3'] : ['10.244.1.1', '10.244.1.1']),
+        '10.244.1.2',
+        '10.244.1.1',
+        shown ? [] : ['Services see this machine in the place of clients that are Pods on it'],
+      ])
     } finally {
       rmSync(folder, { recursive: true })
     }

@@ -41,10 +41,15 @@ const links = () => [...ip('-o', 'link').matchAll(/^\\d+: ([^:@]+)/gm)].map((fou
 function onMachine(script: string): unknown {
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
   const directory = mkdtempSync(join(tmpdir(), 'shoal-overlay-'))
-  const shell = 'ip link set lo up; ip link add lan type veth peer name switch; ip addr add 192.0.2.1/24 dev lan; ip link set lan up; ip link set switch up; exec "$0" --input-type=module -e "$1" "$2"'
+  const shell =
+    'ip link set lo up; ip link add lan type veth peer name switch; ip addr add 192.0.2.1/24 dev lan; ip link set lan up; ip link set switch up; exec "$0" --input-type=module -e "$1" "$2"'
   const text = `${prelude}\nconst answer = (value) => { process.stdout.write(JSON.stringify(value)); process.exit() }\n${script}`
   try {
-    const { stdout, stderr } = spawnSync('unshare', [...user, '--net', 'sh', '-c', shell, process.execPath, text, directory], { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL' })
+    const { stdout, stderr } = spawnSync(
+      'unshare',
+      [...user, '--net', 'sh', '-c', shell, process.execPath, text, directory],
+      { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL' },
+    )
     return JSON.parse(stdout || JSON.stringify(stderr))
   } finally {
     rmSync(directory, { recursive: true })
@@ -62,7 +67,13 @@ describe('network / overlay', () => {
       await until(() => leadsTo().length === 1)
       answer({ before, after: routes(), leadsTo: leadsTo(), forwards: readFileSync('/proc/sys/net/ipv4/ip_forward', 'utf8').trim(), errors })
     `)
-    deepEqual(after, { before: ['10.244.2.0/24 via 10.244.2.0 onlink', '10.244.3.0/24 via 10.244.3.0 onlink'], after: ['10.244.3.0/24 via 10.244.3.0 onlink'], leadsTo: ['192.0.2.3'], forwards: '1', errors: [] })
+    deepEqual(after, {
+      before: ['10.244.2.0/24 via 10.244.2.0 onlink', '10.244.3.0/24 via 10.244.3.0 onlink'],
+      after: ['10.244.3.0/24 via 10.244.3.0 onlink'],
+      leadsTo: ['192.0.2.3'],
+      forwards: '1',
+      errors: [],
+    })
   })
 
   it('a Node that gets another address is followed, and one whose status changes costs nothing', () => {
@@ -108,9 +119,13 @@ describe('network / overlay', () => {
     process.env.PATH = directory + ':' + process.env.PATH
   `
 
-  for (const [kernel, prepared] of [['this', ''], ['an older', olderKernel]]) {
+  for (const [kernel, prepared] of [
+    ['this', ''],
+    ['an older', olderKernel],
+  ]) {
     it(`a bridge of an earlier version takes the new name, and its Pods stay on it, with ${kernel} kernel`, () => {
-      deepEqual(onMachine(`
+      deepEqual(
+        onMachine(`
         ${earlier}${bridge('10.244.1.1/24')}${prepared}
         if (${isIpv6On()}) ip('addr', 'add', 'fd00:10:244:1::1/64', 'dev', 'cni0', 'nodad')
         ip('link', 'add', 'pod', 'type', 'veth', 'peer', 'name', 'eth0')
@@ -119,30 +134,39 @@ describe('network / overlay', () => {
         const before = looks('cni0')
         await begin()
         answer([looks('shoal0') === before, links().includes('cni0'), ip('-o', 'link', 'show', 'dev', 'pod').includes('master shoal0'), ip('route', 'get', '10.244.1.9').includes('dev shoal0'), errors])
-      `), [true, false, true, true, []])
+      `),
+        [true, false, true, true, []],
+      )
     })
   }
 
   it('a bridge of another Kubernetes stays as it is, though Shoal had one of that name', () => {
-    deepEqual(onMachine(`
+    deepEqual(
+      onMachine(`
       ${earlier}${bridge('10.42.0.1/24')}
       await begin()
       answer([ip('-o', '-4', 'addr', 'show', 'dev', 'cni0').includes('10.42.0.1/24'), ip('-o', '-4', 'addr', 'show', 'dev', 'shoal0').includes('10.244.1.1/24')])
-    `), [true, true])
+    `),
+      [true, true],
+    )
   })
 
   it('a machine that joined anew does not keep the address of its former life', () => {
-    deepEqual(onMachine(`
+    deepEqual(
+      onMachine(`
       await begin()
       list = [{ ...node(1), spec: { podCIDR: '10.244.9.0/24' } }]
       changed({ kind: 'added', object: list[0] })
       await until(() => outsides.length > 1)
       answer([...ip('-o', '-4', 'addr', 'show', 'dev', 'shoal0').matchAll(/inet (\\S+)/g)].map((found) => found[1]))
-    `), ['10.244.9.1/24'])
+    `),
+      ['10.244.9.1/24'],
+    )
   })
 
   it('makes the way again that the kernel has removed with the interface below it, and follows the address to another one', () => {
-    deepEqual(onMachine(`
+    deepEqual(
+      onMachine(`
       await begin()
       const before = routes()
       ip('link', 'del', 'lan')
@@ -156,6 +180,8 @@ describe('network / overlay', () => {
       ip('addr', 'add', '192.0.2.1', 'peer', '192.0.2.99', 'dev', 'switch')
       await until(() => outsides.length > 1 && leadsTo().length === 2)
       answer([isGone, after.join() === before.join(), outsides, ip('-d', 'link', 'show', 'dev', 'shoal.vx').includes('dev switch')])
-    `), [true, true, ['lan', 'switch'], true])
+    `),
+      [true, true, ['lan', 'switch'], true],
+    )
   })
 })

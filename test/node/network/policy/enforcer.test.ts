@@ -115,7 +115,16 @@ describe('network / policy / enforcer', () => {
     try {
       writeFileSync(join(folder, 'nft'), `#!/bin/sh\n${nft}\n`, { mode: 0o755 })
       const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
-      const { stdout, stderr } = spawnSync('unshare', [...user, '--net', 'sh', '-c', shell, process.execPath, script, folder], { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL', env: { ...process.env, PATH: `${folder}:${process.env['PATH']}` } })
+      const { stdout, stderr } = spawnSync(
+        'unshare',
+        [...user, '--net', 'sh', '-c', shell, process.execPath, script, folder],
+        {
+          encoding: 'utf8',
+          timeout: 18_000,
+          killSignal: 'SIGKILL',
+          env: { ...process.env, PATH: `${folder}:${process.env['PATH']}` },
+        },
+      )
       return JSON.parse(stdout || JSON.stringify(stderr))
     } finally {
       rmSync(folder, { recursive: true })
@@ -124,15 +133,25 @@ describe('network / policy / enforcer', () => {
 
   it('keeps a Pod waiting while its rules are refused, and nobody else', () => {
     deepEqual(run(waiting, 'echo no room >&2\nexit 1'), [
-      'the Pod network of this machine is not set up yet', 'protected',
-      'nft failed: no room', 'protected',
-      'protected', true,
+      'the Pod network of this machine is not set up yet',
+      'protected',
+      'nft failed: no room',
+      'protected',
+      'protected',
+      true,
       'stopped before the change was in force',
     ])
   })
 
   it('follows only the Pods that the policies of its own name, and admits none until it knows them', () => {
-    deepEqual(run(lazy, 'PATH=${PATH#*:}; exec nft "$@"'), ['protected', [], 'waits', 'protected', ['shop app=buyer'], true])
+    deepEqual(run(lazy, 'PATH=${PATH#*:}; exec nft "$@"'), [
+      'protected',
+      [],
+      'waits',
+      'protected',
+      ['shop app=buyer'],
+      true,
+    ])
   })
 
   it('a list of named Pods that does not come holds a new policy back only for a moment', () => {
@@ -143,11 +162,18 @@ describe('network / policy / enforcer', () => {
     // The kernel of this machine, but for one network.
     const nft = `case "$*" in list*) ;; *) text=$(cat); case $text in *203.0.113.0*) echo '/dev/stdin:3:2-9: Error: Could not process rule: Invalid argument' >&2; exit 1 ;; esac ;; esac
       PATH=\${PATH#*:}; printf '%s\\n' "$text" | nft "$@"`
-    const why = 'the kernel refuses the rules of NetworkPolicy bad (Could not process rule: Invalid argument). Until it takes them, the Pods that it selects get only what other policies allow'
+    const why =
+      'the kernel refuses the rules of NetworkPolicy bad (Could not process rule: Invalid argument). Until it takes them, the Pods that it selects get only what other policies allow'
     const isolated = '10.244.1.8 : jump, 10.244.1.9 : jump, saddr 192.0.2.0/24 return, saddr 198.51.100.7 return'
     deepEqual(run(refused, nft), {
-      answers: [[1_000, why, 'protected', isolated], [2_000, 'protected', 'protected', `${isolated}, saddr 203.0.113.0/24 return`]],
-      events: [`NetworkPolicy bad Warning FailedNetworkPolicy On m1, ${why}`, `Pod till Warning FailedNetworkPolicy Isolated: ${why}`],
+      answers: [
+        [1_000, why, 'protected', isolated],
+        [2_000, 'protected', 'protected', `${isolated}, saddr 203.0.113.0/24 return`],
+      ],
+      events: [
+        `NetworkPolicy bad Warning FailedNetworkPolicy On m1, ${why}`,
+        `Pod till Warning FailedNetworkPolicy Isolated: ${why}`,
+      ],
     })
   })
 })

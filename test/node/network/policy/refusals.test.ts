@@ -4,7 +4,9 @@ import { Refusals, sift } from '../../../../node/network/policy/refusals.ts'
 import type { NetworkPolicy } from '../../../../node/objects/generated/networking-v1.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
-const policy = (name: string, resourceVersion = '1'): NetworkPolicy => ({ metadata: { name, namespace: 'shop', uid: name, resourceVersion } })
+const policy = (name: string, resourceVersion = '1'): NetworkPolicy => ({
+  metadata: { name, namespace: 'shop', uid: name, resourceVersion },
+})
 
 describe('network / policy / refusals', () => {
   it('finds those that are refused by themselves, in few questions', async () => {
@@ -14,13 +16,22 @@ describe('network / policy / refusals', () => {
       asked++
       return some.includes(7) || some.includes(900) ? 'no' : undefined
     })
-    deepEqual([...refused], [[7, 'no'], [900, 'no']])
+    deepEqual(
+      [...refused],
+      [
+        [7, 'no'],
+        [900, 'no'],
+      ],
+    )
     equal(asked < 50, true)
   })
 
   it('where only all together are too much, the last ones are left out', async () => {
-    deepEqual([...(await sift([1, 2, 3, 4, 5], async (some) => (some.length > 3 ? 'too long' : undefined))).keys()], [4, 5])
-    deepEqual([...await sift([], async () => 'no')], [])
+    deepEqual(
+      [...(await sift([1, 2, 3, 4, 5], async (some) => (some.length > 3 ? 'too long' : undefined))).keys()],
+      [4, 5],
+    )
+    deepEqual([...(await sift([], async () => 'no'))], [])
   })
 
   it('waits longer after each refusal, and not at all for a policy that was changed', () => {

@@ -8,7 +8,10 @@ import type { Service } from '../../../../node/objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../../../node/objects/generated/discovery-v1.ts'
 
 const metadata = { name: 'db', namespace: 'shop', labels: { 'shoal.dev/every-port': 'true' } }
-const service: Service = { metadata, spec: { clusterIP: '10.96.0.5', ports: [{ name: 'none', port: 9, nodePort: 30_009 }] } }
+const service: Service = {
+  metadata,
+  spec: { clusterIP: '10.96.0.5', ports: [{ name: 'none', port: 9, nodePort: 30_009 }] },
+}
 
 /** By the last byte of each address, whether it is ready. */
 const sliceOf = (pods: Readonly<Record<number, boolean>>): EndpointSlice => ({
@@ -19,30 +22,45 @@ const sliceOf = (pods: Readonly<Record<number, boolean>>): EndpointSlice => ({
 })
 
 function rulesOf(slice: EndpointSlice, of = service): readonly Rule[] {
-  return new ProxyModel().next({ services: [of], slicesOf: () => [slice], members: [], self: 'a', nodeByAddress: new Map(), hostPorts: [] }, [])
+  return new ProxyModel().next(
+    { services: [of], slicesOf: () => [slice], members: [], self: 'a', nodeByAddress: new Map(), hostPorts: [] },
+    [],
+  )
 }
 
 const state = (pods: Readonly<Record<number, boolean>>): Reachable => reachable(rulesOf(sliceOf(pods)), [sliceOf(pods)])
-const forgotten = (before: Reachable, after: Reachable): readonly string[] => purges(before, after).map((purge) => purgeArguments(purge).join(' '))
+const forgotten = (before: Reachable, after: Reachable): readonly string[] =>
+  purges(before, after).map((purge) => purgeArguments(purge).join(' '))
 
 describe('network / proxy / every port', () => {
   it('leads TCP, UDP and ping at the cluster IP to the ready Pods, and refuses without any', () => {
-    deepEqual([...elementsOf(rulesOf(sliceOf({ 1: true, 2: false }))).get('every_endpoints') ?? []], ['tcp', 1, 'udp'].map((each) => [`10.96.0.5 . ${each} . 0`, '10.244.0.1']))
+    deepEqual(
+      [...(elementsOf(rulesOf(sliceOf({ 1: true, 2: false }))).get('every_endpoints') ?? [])],
+      ['tcp', 1, 'udp'].map((each) => [`10.96.0.5 . ${each} . 0`, '10.244.0.1']),
+    )
     equal(elementsOf(rulesOf(sliceOf({}))).get('refused_addresses')?.size, 3)
-    equal(elementsOf(rulesOf(sliceOf({ 1: true }), { ...service, metadata: { name: 'db' } })).get('every_port')?.size, 0)
+    equal(
+      elementsOf(rulesOf(sliceOf({ 1: true }), { ...service, metadata: { name: 'db' } })).get('every_port')?.size,
+      0,
+    )
   })
 
   it('lets TCP to a Pod that ends go on until the Pod is gone', () => {
-    deepEqual(forgotten(state({ 1: true, 2: true }), state({ 1: false, 2: true })), ['-D -p udp --orig-dst 10.96.0.5 --reply-src 10.244.0.1'])
-    deepEqual(forgotten(state({ 1: false, 2: true }), state({ 2: true })).filter((line) => line.includes('tcp')), [
-      '-D -p tcp --dst-nat 10.244.0.1 --reply-port-src 9',
-      '-D -p tcp --dst-nat 10.244.0.1',
+    deepEqual(forgotten(state({ 1: true, 2: true }), state({ 1: false, 2: true })), [
+      '-D -p udp --orig-dst 10.96.0.5 --reply-src 10.244.0.1',
     ])
+    deepEqual(
+      forgotten(state({ 1: false, 2: true }), state({ 2: true })).filter((line) => line.includes('tcp')),
+      ['-D -p tcp --dst-nat 10.244.0.1 --reply-port-src 9', '-D -p tcp --dst-nat 10.244.0.1'],
+    )
   })
 
   it('keeps connections to ports that no Service lists when the daemon starts again', () => {
     const now = state({ 1: true })
-    const others = [{ protocol: 'tcp', address: '10.244.0.1', port: 5432 }, { protocol: 'tcp', address: '10.244.0.7', port: 5432 }] as const
+    const others = [
+      { protocol: 'tcp', address: '10.244.0.1', port: 5432 },
+      { protocol: 'tcp', address: '10.244.0.7', port: 5432 },
+    ] as const
     deepEqual(forgotten({ ...now, others }, now), ['-D -p tcp --dst-nat 10.244.0.7 --reply-port-src 5432'])
   })
 })

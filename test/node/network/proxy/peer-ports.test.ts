@@ -18,24 +18,57 @@ import { FakeApi } from '../../../support/fake-api.ts'
 import { reservePort } from '../../../support/ports.ts'
 
 const asking = (name: string, year: number, ...ports: readonly number[]): Service => ({
-  metadata: { name, namespace: 'shop', creationTimestamp: `${year}-01-01T00:00:00Z`, annotations: { 'shoal.dev/on-peers': 'true' } },
+  metadata: {
+    name,
+    namespace: 'shop',
+    creationTimestamp: `${year}-01-01T00:00:00Z`,
+    annotations: { 'shoal.dev/on-peers': 'true' },
+  },
   spec: { type: 'LoadBalancer', ports: ports.map((port) => ({ port, protocol: 'TCP' })) },
 })
 
 describe('network / proxy / peer ports', () => {
   it('go to the oldest Service, unless something else has them', () => {
-    const { owners, taken } = planPeerPorts([asking('a-new', 2021, 8080, 8081), asking('old', 2020, 22, 8080)], new Map([['22/tcp', 'sshd'], ['8081/udp', 'another']]))
-    deepEqual([...owners], [['8080/tcp', 'shop/old'], ['8081/tcp', 'shop/a-new']])
-    deepEqual(taken.map(({ service, port, by }) => [service.metadata.name, port, by]), [['old', '22/tcp', 'sshd'], ['a-new', '8080/tcp', 'the Service shop/old']])
+    const { owners, taken } = planPeerPorts(
+      [asking('a-new', 2021, 8080, 8081), asking('old', 2020, 22, 8080)],
+      new Map([
+        ['22/tcp', 'sshd'],
+        ['8081/udp', 'another'],
+      ]),
+    )
+    deepEqual(
+      [...owners],
+      [
+        ['8080/tcp', 'shop/old'],
+        ['8081/tcp', 'shop/a-new'],
+      ],
+    )
+    deepEqual(
+      taken.map(({ service, port, by }) => [service.metadata.name, port, by]),
+      [
+        ['old', '22/tcp', 'sshd'],
+        ['a-new', '8080/tcp', 'the Service shop/old'],
+      ],
+    )
   })
 
   it('are not taken from a program that restarts, nor from the kubelet before it listens', async () => {
     const api = new FakeApi()
     const client = createClient(api)
-    await client.resource(nodes).create({ metadata: { name: 'a' }, status: { daemonEndpoints: { kubeletEndpoint: { Port: 10_250 } } } })
+    await client
+      .resource(nodes)
+      .create({ metadata: { name: 'a' }, status: { daemonEndpoints: { kubeletEndpoint: { Port: 10_250 } } } })
     const informers = new Informers({ client, clock: api.clock, logger: silentLogger })
     const listening = new Set(['22/tcp'])
-    const ports = new PeerPorts({ clock: api.clock, informers, events: { event: () => undefined }, listeningPorts: () => Promise.resolve(listening) }, 'a')
+    const ports = new PeerPorts(
+      {
+        clock: api.clock,
+        informers,
+        events: { event: () => undefined },
+        listeningPorts: () => Promise.resolve(listening),
+      },
+      'a',
+    )
     const { cache } = informers.of(nodes)
     informers.start()
     await eventually('the Node', () => cache.get('a') !== undefined)
@@ -53,9 +86,18 @@ describe('network / proxy / peer ports', () => {
 
   it('have rules only while they are given, also for a Service that has not changed', () => {
     const model = new ProxyModel()
-    const input = { services: [asking('web', 2020, 22, 8080)], slicesOf: () => [], members: [], self: 'a', nodeByAddress: new Map(), hostPorts: [] }
+    const input = {
+      services: [asking('web', 2020, 22, 8080)],
+      slicesOf: () => [],
+      members: [],
+      self: 'a',
+      nodeByAddress: new Map(),
+      hostPorts: [],
+    }
     const open = (...ports: readonly string[]): unknown =>
-      model.next({ ...input, peerPorts: new Map(ports.map((port) => [port, 'shop/web'])) }, []).map(({ frontend }) => `${frontend.address} ${frontend.port}`)
+      model
+        .next({ ...input, peerPorts: new Map(ports.map((port) => [port, 'shop/web'])) }, [])
+        .map(({ frontend }) => `${frontend.address} ${frontend.port}`)
     deepEqual([open('8080/tcp'), open()], [['node 8080'], []])
   })
 
@@ -75,6 +117,12 @@ describe('network / proxy / peer ports', () => {
     await Promise.all(sockets.map((socket) => once(socket, 'listening')))
     const meanwhile = await isTaken()
     await Promise.all(sockets.map((socket) => once(socket.close(), 'close')))
-    deepEqual([meanwhile, await isTaken()], [[true, true], [false, false]])
+    deepEqual(
+      [meanwhile, await isTaken()],
+      [
+        [true, true],
+        [false, false],
+      ],
+    )
   })
 })

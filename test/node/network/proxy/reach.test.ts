@@ -13,12 +13,22 @@ function served(number: number, ready: readonly string[], ending: readonly strin
   const endpoints = [...ready, ...ending].map((address) => ({ addresses: [address] }))
   return {
     rules: [{ frontend: { address: `10.96.0.${number}`, protocol, port: 80 }, backends, stickySeconds: undefined }],
-    slices: [{ metadata: { name: `s${number}` }, addressType: 'IPv4', endpoints, ports: [{ protocol: protocol.toUpperCase(), port: 8080 }] }],
+    slices: [
+      {
+        metadata: { name: `s${number}` },
+        addressType: 'IPv4',
+        endpoints,
+        ports: [{ protocol: protocol.toUpperCase(), port: 8080 }],
+      },
+    ],
   }
 }
 
 const whole = (all: ReadonlyMap<string, Served>): Reachable =>
-  reachable([...all.values()].flatMap(({ rules }) => rules), [...all.values()].flatMap(({ slices }) => slices))
+  reachable(
+    [...all.values()].flatMap(({ rules }) => rules),
+    [...all.values()].flatMap(({ slices }) => slices),
+  )
 
 const texts = (found: readonly Purge[]): readonly string[] => found.map((purge) => JSON.stringify(purge)).sort()
 
@@ -30,7 +40,12 @@ describe('network / proxy / reach', () => {
     const all = new Map<string, Served>()
     for (let turn = 0; turn < 300; turn++) {
       const numbers = [random.integer(6), random.integer(6)]
-      const news = new Map(numbers.map((number) => [`s${number}`, random.integer(6) === 0 ? { rules: [], slices: [] } : served(number, some(), some())]))
+      const news = new Map(
+        numbers.map((number) => [
+          `s${number}`,
+          random.integer(6) === 0 ? { rules: [], slices: [] } : served(number, some(), some()),
+        ]),
+      )
       const before = whole(all)
       for (const [owner, now] of news) all.set(owner, now)
       const after = whole(all)
@@ -42,7 +57,12 @@ describe('network / proxy / reach', () => {
 
   it('of the connections of an earlier life, those to endpoints that are gone are left over', () => {
     const reach = new Reach()
-    reach.change(new Map([['s0', served(0, ['10.244.1.1'], ['10.244.1.2'])], ['s1', served(1, ['10.244.1.4'], [])]]))
+    reach.change(
+      new Map([
+        ['s0', served(0, ['10.244.1.1'], ['10.244.1.2'])],
+        ['s1', served(1, ['10.244.1.4'], [])],
+      ]),
+    )
     const found = [1, 2, 3].map((host) => ({ protocol: 'tcp', address: `10.244.1.${host}`, port: 8080 }) as const)
     deepEqual(reach.leftOver(found), [{ kind: 'target', target: found[2] }])
   })

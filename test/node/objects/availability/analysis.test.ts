@@ -8,10 +8,12 @@ import { analyse, database, ingress, layouts, machine, pod, service, type Stored
 /** `stops: a home; failsOver: b`, with a line by the name of its site. */
 function summary(exposure: Exposure | undefined): string {
   const byEffect = [...Map.groupBy(exposure?.risks ?? [], ({ effect }) => effect)]
-  return byEffect.map(([effect, risks]) => {
-    const names = risks.flatMap(({ machines, lines }) => [...machines, ...lines])
-    return `${effect}: ${names.sort().join(' ')}`
-  }).join('; ')
+  return byEffect
+    .map(([effect, risks]) => {
+      const names = risks.flatMap(({ machines, lines }) => [...machines, ...lines])
+      return `${effect}: ${names.sort().join(' ')}`
+    })
+    .join('; ')
 }
 
 const { server, oneBox, oneHome, twoHomes, lan } = layouts
@@ -39,33 +41,52 @@ const hostRows: readonly Row[] = [
   ['the web service in one of two homes', twoHomes, web('a'), 'stops: server; failsOver: a home', /starts elsewhere/],
   ['replicas', oneHome, web('server', 'a'), 'stops: server; failsOver: a home', /other replicas/],
   [
-    'a fenced database', oneHome, [...web('server'), ...database('server', { [fencingSetting]: 'true' })],
-    'stops: home server', /shop\/db needs a lease/,
+    'a fenced database',
+    oneHome,
+    [...web('server'), ...database('server', { [fencingSetting]: 'true' })],
+    'stops: home server',
+    /shop\/db needs a lease/,
   ],
   [
-    'a volume that comes back', twoServers, [...web('server'), ...database('server', comesBack, 'a')],
-    'failsOver: server server2', /from a copy after 10m/,
+    'a volume that comes back',
+    twoServers,
+    [...web('server'), ...database('server', comesBack, 'a')],
+    'failsOver: server server2',
+    /from a copy after 10m/,
   ],
   ['one without a copy', lan, [...web('a'), ...database('a', comesBack)], 'stops: a; failsOver: b c', /Keep a copy/],
   [
-    'one with its copy behind the same line', [...twoServers, machine('b', 'home', { votes: false })],
-    [...web('server'), ...database('a', comesBack, 'b')], 'stops: home; failsOver: a server server2',
+    'one with its copy behind the same line',
+    [...twoServers, machine('b', 'home', { votes: false })],
+    [...web('server'), ...database('a', comesBack, 'b')],
+    'stops: home; failsOver: a server server2',
   ],
   [
-    'one on the only public machine', oneHome, [...web('server'), ...database('server', comesBack, 'a')],
-    'stops: home server', /behind one line do not take over/,
+    'one on the only public machine',
+    oneHome,
+    [...web('server'), ...database('server', comesBack, 'a')],
+    'stops: home server',
+    /behind one line do not take over/,
   ],
   [
-    'a Pod that only one machine may run', lan,
-    [...web(), pod('web', 'a', { nodeSelector: { 'kubernetes.io/hostname': 'a' } })], 'stops: a; failsOver: b c',
+    'a Pod that only one machine may run',
+    lan,
+    [...web(), pod('web', 'a', { nodeSelector: { 'kubernetes.io/hostname': 'a' } })],
+    'stops: a; failsOver: b c',
   ],
   [
-    'a Pod that is never evicted', lan, [...web(), pod('web', 'a', { tolerations: [{ operator: 'Exists' }] })],
-    'stops: a; failsOver: b c', /is not replaced/,
+    'a Pod that is never evicted',
+    lan,
+    [...web(), pod('web', 'a', { tolerations: [{ operator: 'Exists' }] })],
+    'stops: a; failsOver: b c',
+    /is not replaced/,
   ],
   [
-    'a voter that is dead already', twoHomes.with(2, machine('b', 'flat', { isAlive: false })), onServer,
-    'stops: server; changesStop: a home', /Bring back or replace b/,
+    'a voter that is dead already',
+    twoHomes.with(2, machine('b', 'flat', { isAlive: false })),
+    onServer,
+    'stops: server; changesStop: a home',
+    /Bring back or replace b/,
   ],
   ['a Service that a variable names', twoHomes, calling('sql://me:pw@db.shop.svc:5432/x'), 'stops: a home server'],
   ['a Service that nothing names', twoHomes, calling('db://db@example.org/db'), 'stops: server'],
@@ -105,7 +126,10 @@ describe('objects / availability / analysis', () => {
 
   it('follows the routes of Gateways, and joins hosts with the same risks', () => {
     const metadata = { namespace: 'shop', name: 'gate' }
-    const listeners = [{ name: 'http', port: 80, protocol: 'HTTP' }, { name: 'tcp', port: 5432, protocol: 'TCP' }]
+    const listeners = [
+      { name: 'http', port: 80, protocol: 'HTTP' },
+      { name: 'tcp', port: 5432, protocol: 'TCP' },
+    ]
     const rules = [{ backendRefs: [{ name: 'web' }] }]
     const at = (sectionName: string) => ({ rules, parentRefs: [{ name: 'gate', sectionName }] })
     const { hosts } = analyse(twoHomes, [
@@ -115,7 +139,10 @@ describe('objects / availability / analysis', () => {
       { kind: 'HTTPRoute', metadata, spec: { ...at('http'), hostnames: ['api.test'] } },
       { kind: 'TCPRoute', metadata, spec: at('tcp') },
     ])
-    deepEqual(hosts.map(({ names }) => names), [['*:5432/TCP', 'api.test', 'shop.test']])
+    deepEqual(
+      hosts.map(({ names }) => names),
+      [['*:5432/TCP', 'api.test', 'shop.test']],
+    )
     deepEqual(hosts.map(summary), ['stops: a home server'])
   })
 })

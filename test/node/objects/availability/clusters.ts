@@ -28,8 +28,13 @@ const copy = { id: '0123456789abcdef', round: 1, at: '2026-01-01T00:00:00Z', byt
 const hostname = 'kubernetes.io/hostname'
 
 /** A voter that is alive. Names that begin with `server` are public, and `witness` has no Node. */
-export const machine = (name: string, zone: string, more: Partial<Member> = {}): Member =>
-  ({ name, zone, votes: true, isAlive: true, ...more })
+export const machine = (name: string, zone: string, more: Partial<Member> = {}): Member => ({
+  name,
+  zone,
+  votes: true,
+  isAlive: true,
+  ...more,
+})
 
 /** The layouts of `shoal bench uptime`. */
 export const layouts = {
@@ -42,7 +47,10 @@ export const layouts = {
 
 function nodeOf({ name, zone = '' }: Member): Node {
   const outer = name.startsWith('server') ? '198.51.100.1' : '192.168.1.2'
-  const addresses = [{ type: 'InternalIP', address: '10.9.0.1' }, { type: 'ExternalIP', address: outer }]
+  const addresses = [
+    { type: 'InternalIP', address: '10.9.0.1' },
+    { type: 'ExternalIP', address: outer },
+  ]
   return { metadata: { name, labels: { [zoneLabel]: zone, [hostname]: name } }, status: { addresses } }
 }
 
@@ -59,8 +67,11 @@ export function pod(app: string, nodeName: string, spec: Partial<PodSpec> = {}):
 }
 
 /** A Service, by default of the project. */
-export const service = (name: string, labels: Labels = { [projectLabel]: 'shop' }): Stored =>
-  ({ kind: 'Service', metadata: { namespace, name, labels }, spec: { selector: { app: name } } })
+export const service = (name: string, labels: Labels = { [projectLabel]: 'shop' }): Stored => ({
+  kind: 'Service',
+  metadata: { namespace, name, labels },
+  spec: { selector: { app: name } },
+})
 
 /** An Ingress with one rule. */
 export function ingress(host: string, name: string): Stored {
@@ -69,8 +80,11 @@ export function ingress(host: string, name: string): Stored {
 }
 
 /** The host shop.test with a replica on each of the machines. */
-export const web = (...machines: readonly string[]): readonly Stored[] =>
-  [ingress('shop.test', 'web'), service('web'), ...machines.map((name) => pod('web', name))]
+export const web = (...machines: readonly string[]): readonly Stored[] => [
+  ingress('shop.test', 'web'),
+  service('web'),
+  ...machines.map((name) => pod('web', name)),
+]
 
 /** A database with its volume. With settings on its claim it needs a lease; without, it is tied. */
 export function database(home: string, settings?: Labels, copyAt?: string): readonly Stored[] {

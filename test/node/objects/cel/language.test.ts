@@ -11,7 +11,22 @@ import { parse } from '../../../../node/objects/cel/parse.ts'
 import { CelProblem, dotted } from '../../../../node/objects/cel/syntax.ts'
 import { durationOf, timestampOf } from '../../../../node/objects/cel/times.ts'
 import {
-  boolType, bytesType, doubleType, durationType, dynType, intType, listOf, mapOf, nullType, opaqueType, parameter, showType, stringType, timestampType, typeOf, uintType,
+  boolType,
+  bytesType,
+  doubleType,
+  durationType,
+  dynType,
+  intType,
+  listOf,
+  mapOf,
+  nullType,
+  opaqueType,
+  parameter,
+  showType,
+  stringType,
+  timestampType,
+  typeOf,
+  uintType,
 } from '../../../../node/objects/cel/types.ts'
 import type { Type } from '../../../../node/objects/cel/types.ts'
 import { CelError, MapValue, TypeValue, Uint, isEqualValue, typeOfValue } from '../../../../node/objects/cel/values.ts'
@@ -24,11 +39,21 @@ const messages = /TestAllTypes|google\.protobuf\.(?!Timestamp|Duration)|proto[23
 
 /** Where Kubernetes does otherwise than the language's present release: it raises exponents (×10⁰³), and shows another type for a null. */
 const otherwise = [
-  'string_ext/format/default precision for scientific notation', 'string_ext/format/dyntype support for scientific notation', 'string_ext/format/scientific notation formatting clause',
-  'string_ext/format/scientific notation formatting clause in a string variable', 'type_deductions/legacy_nullable_types/null_assignable_to_abstract_parameter_candidate',
+  'string_ext/format/default precision for scientific notation',
+  'string_ext/format/dyntype support for scientific notation',
+  'string_ext/format/scientific notation formatting clause',
+  'string_ext/format/scientific notation formatting clause in a string variable',
+  'type_deductions/legacy_nullable_types/null_assignable_to_abstract_parameter_candidate',
 ]
 
-const primitives = { BOOL: boolType, INT64: intType, UINT64: uintType, DOUBLE: doubleType, STRING: stringType, BYTES: bytesType }
+const primitives = {
+  BOOL: boolType,
+  INT64: intType,
+  UINT64: uintType,
+  DOUBLE: doubleType,
+  STRING: stringType,
+  BYTES: bytesType,
+}
 const wellKnown = { TIMESTAMP: timestampType, DURATION: durationType, ANY: dynType }
 
 /** Types, values and tests as the data writes them. */
@@ -74,7 +99,11 @@ interface TestData {
   readonly value?: ValueData
   readonly typedResult?: { readonly deducedType?: TypeData; readonly result?: ValueData }
   readonly bindings?: { readonly [name: string]: { readonly value: ValueData } }
-  readonly typeEnv?: readonly { readonly name: string; readonly ident?: { readonly type: TypeData }; readonly function?: { readonly overloads: readonly OverloadData[] } }[]
+  readonly typeEnv?: readonly {
+    readonly name: string
+    readonly ident?: { readonly type: TypeData }
+    readonly function?: { readonly overloads: readonly OverloadData[] }
+  }[]
 }
 
 interface SuiteData {
@@ -89,7 +118,8 @@ function typeFrom(data: TypeData): Type {
   if (data.listType !== undefined) return listOf(typeFrom(data.listType.elemType ?? {}))
   if (data.mapType !== undefined) return mapOf(typeFrom(data.mapType.keyType), typeFrom(data.mapType.valueType))
   if (data.typeParam !== undefined) return parameter(data.typeParam)
-  if (data.abstractType !== undefined) return opaqueType(data.abstractType.name, ...(data.abstractType.parameterTypes ?? []).map(typeFrom))
+  if (data.abstractType !== undefined)
+    return opaqueType(data.abstractType.name, ...(data.abstractType.parameterTypes ?? []).map(typeFrom))
   if (data.type !== undefined) return typeOf(typeFrom(data.type))
   return 'null' in data ? nullType : dynType
 }
@@ -100,9 +130,16 @@ function valueFrom(data: ValueData): Value {
   if (data.doubleValue !== undefined) return Number(data.doubleValue)
   if (data.bytesValue !== undefined) return new Uint8Array(Buffer.from(data.bytesValue, 'base64'))
   if (data.listValue !== undefined) return (data.listValue.values ?? []).map(valueFrom)
-  if (data.mapValue !== undefined) return (data.mapValue.entries ?? []).reduce((map, { key, value }) => map.insert(valueFrom(key), valueFrom(value)), new MapValue())
+  if (data.mapValue !== undefined)
+    return (data.mapValue.entries ?? []).reduce(
+      (map, { key, value }) => map.insert(valueFrom(key), valueFrom(value)),
+      new MapValue(),
+    )
   if (data.typeValue !== undefined) return new TypeValue(typeNames.get(data.typeValue) ?? opaqueType(data.typeValue))
-  if (data.objectValue !== undefined) return data.objectValue['@type'].endsWith('Duration') ? durationOf(data.objectValue.value) : timestampOf(data.objectValue.value)
+  if (data.objectValue !== undefined)
+    return data.objectValue['@type'].endsWith('Duration')
+      ? durationOf(data.objectValue.value)
+      : timestampOf(data.objectValue.value)
   return data.boolValue ?? data.stringValue ?? null
 }
 
@@ -113,7 +150,16 @@ function declarationsOf({ typeEnv = [], bindings = {} }: TestData): Declarations
   for (const { name, ident, function: declared } of typeEnv) {
     if (ident !== undefined) variables.set(name, typeFrom(ident.type))
     for (const { isInstanceFunction = false, params = [], resultType } of declared?.overloads ?? []) {
-      const overload: Overload = { name, isMethod: isInstanceFunction, args: params.map(typeFrom), result: typeFrom(resultType), cost: 'one', call: () => { throw new CelError('no such function here') } }
+      const overload: Overload = {
+        name,
+        isMethod: isInstanceFunction,
+        args: params.map(typeFrom),
+        result: typeFrom(resultType),
+        cost: 'one',
+        call: () => {
+          throw new CelError('no such function here')
+        },
+      }
       functions.set(name, [...(functions.get(name) ?? []), overload])
     }
   }
@@ -122,12 +168,15 @@ function declarationsOf({ typeEnv = [], bindings = {} }: TestData): Declarations
 
 /** Some tests are about what happens at the evaluation of what a check would refuse. */
 const unchecked = ({ functions, variables }: Declarations): Checked => ({
-  problems: [], typeOf: () => dynType,
+  problems: [],
+  typeOf: () => dynType,
   referenceOf: (expression) => {
     const name = expression.kind === 'identifier' ? undefined : dotted(expression)
     return name !== undefined && (variables.has(name) || typeNames.has(name)) ? name : undefined
   },
-  overloadsOf: ({ name, target }) => functions.get(`${target === undefined ? '' : dotted(target)}.${name}`) ?? (functions.get(name) ?? []).filter(({ isMethod }) => isMethod === (target !== undefined)),
+  overloadsOf: ({ name, target }) =>
+    functions.get(`${target === undefined ? '' : dotted(target)}.${name}`) ??
+    (functions.get(name) ?? []).filter(({ isMethod }) => isMethod === (target !== undefined)),
 })
 
 /** What a test finds otherwise than it should be; undefined if nothing. */
@@ -139,15 +188,23 @@ function complaint(test: TestData): string | undefined {
     const checked = test.disableCheck ? unchecked(declarations) : check(tree, test.expr, declarations)
     if (checked.problems.length > 0) return fails ? undefined : checked.problems[0]
     const wantedType = test.typedResult?.deducedType
-    if (wantedType !== undefined && showType(checked.typeOf(tree)) !== showType(typeFrom(wantedType))) return `is of type ${showType(checked.typeOf(tree))}`
+    if (wantedType !== undefined && showType(checked.typeOf(tree)) !== showType(typeFrom(wantedType)))
+      return `is of type ${showType(checked.typeOf(tree))}`
     if (test.checkOnly || (wantedType !== undefined && test.typedResult?.result === undefined)) return undefined
-    const { value } = compile(tree, checked, typeNames)((name) => {
+    const { value } = compile(
+      tree,
+      checked,
+      typeNames,
+    )((name) => {
       const bound = test.bindings?.[name]
       return bound === undefined ? undefined : valueFrom(bound.value)
     })
     if (fails) return 'does not fail'
     const wanted = valueFrom(test.value ?? test.typedResult?.result ?? { boolValue: true })
-    const isSame = Number.isNaN(wanted) ? Number.isNaN(value) : isEqualValue(value, wanted) && (value instanceof TypeValue || typeOfValue(value).kind === typeOfValue(wanted).kind)
+    const isSame = Number.isNaN(wanted)
+      ? Number.isNaN(value)
+      : isEqualValue(value, wanted) &&
+        (value instanceof TypeValue || typeOfValue(value).kind === typeOfValue(wanted).kind)
     return isSame ? undefined : `is ${String(value)}`
   } catch (error) {
     if (!(error instanceof CelError || error instanceof CelProblem)) throw error
@@ -163,7 +220,7 @@ function* testsOf({ suites = [], tests = [] }: SuiteData, path: string): Iterabl
   for (const suite of suites) yield* testsOf(suite, `${path}${suite.name}/`)
 }
 
-describe('objects / cel / the language\'s own tests', () => {
+describe("objects / cel / the language's own tests", () => {
   it('hold', () => {
     const found: { [test: string]: string } = {}
     let count = 0

@@ -5,18 +5,27 @@ import { placingRemedy, whyPod } from '../../../../node/objects/pods/why.ts'
 import { makePod } from '../../../support/pod-fixtures.ts'
 
 function told(waiting: ContainerStateWaiting): readonly string[] {
-  const containerStatuses = [{ name: 'main', image: 'busybox', imageID: '', ready: false, restartCount: 0, state: { waiting } }]
-  return whyPod(makePod({}, {}, { containerStatuses }), []).map(({ level, what }) => `${level}: ${what.split(':', 1)[0]}`)
+  const containerStatuses = [
+    { name: 'main', image: 'busybox', imageID: '', ready: false, restartCount: 0, state: { waiting } },
+  ]
+  return whyPod(makePod({}, {}, { containerStatuses }), []).map(
+    ({ level, what }) => `${level}: ${what.split(':', 1)[0]}`,
+  )
 }
 
 describe('objects / pods / why / features', () => {
   it('names what a Node needs for a feature that none has', () => {
-    for (const feature of ['user namespaces', 'image volumes', 'supplementalGroupsPolicy Strict']) match(placingRemedy(`node(s) didn't support ${feature}`), /containerd 2\./)
+    for (const feature of ['user namespaces', 'image volumes', 'supplementalGroupsPolicy Strict'])
+      match(placingRemedy(`node(s) didn't support ${feature}`), /containerd 2\./)
   })
   it("blames the image of a volume, and not the container's", () => {
-    deepEqual(told({ reason: 'ErrImagePull', message: 'image "site" of volume "pages": not found' }), ['broken: The image site of volume "pages" cannot be had'])
+    deepEqual(told({ reason: 'ErrImagePull', message: 'image "site" of volume "pages": not found' }), [
+      'broken: The image site of volume "pages" cannot be had',
+    ])
   })
   it('takes a restart of all containers for something that passes', () => {
-    deepEqual(told({ reason: 'RestartingAllContainers' }), ['waiting: All its containers are started anew, as a restart rule says'])
+    deepEqual(told({ reason: 'RestartingAllContainers' }), [
+      'waiting: All its containers are started anew, as a restart rule says',
+    ])
   })
 })

@@ -5,7 +5,11 @@ import type { JsonObject } from '../../../../node/objects/json.ts'
 import { type Asked, auditVerdict, readAuditPolicy } from '../../../../node/objects/team/audit-policy.ts'
 import { usualAuditPolicy } from '../../../../node/objects/team/usual-audit-policy.ts'
 
-const policyOf = (...rules: readonly JsonObject[]): JsonObject => ({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules })
+const policyOf = (...rules: readonly JsonObject[]): JsonObject => ({
+  apiVersion: 'audit.k8s.io/v1',
+  kind: 'Policy',
+  rules,
+})
 
 function asking(verb: string, what: string, namespace = 'shop', name = 'web'): Asked {
   if (what.startsWith('/')) return { kind: 'path', verb, path: what }
@@ -38,24 +42,55 @@ describe('objects / team / audit policy', () => {
   })
 
   it('a rule matches by all that it names', () => {
-    const requests = [asking('get', 'pods'), asking('get', 'pods/log'), asking('patch', 'deployments.apps/scale'), asking('list', 'nodes', '', ''), asking('get', '/healthz/ping')]
-    const matched = (rule: JsonObject): string => requests.map((asked) => (levelOf(policyOf({ level: 'Request', ...rule }), asked) === 'Request' ? 'x' : '.')).join('')
-    const cases: readonly (readonly [JsonObject, string])[] = [
-      [{}, 'xxxxx'], [{ users: ['bob'] }, '.....'], [{ userGroups: ['a', 'system:authenticated'], verbs: ['get'] }, 'xx..x'],
-      [{ namespaces: [''] }, '...x.'], [{ resources: [{ group: '' }] }, 'xx.x.'], [{ resources: [{ resources: ['pods'] }] }, 'x....'],
-      [{ resources: [{ resources: ['pods/*'] }] }, 'xx...'], [{ resources: [{ group: '*', resources: ['*/scale'] }] }, '..x..'],
-      [{ resources: [{ resources: ['*'], resourceNames: ['web'] }] }, 'xx...'], [{ nonResourceURLs: ['/healthz*'] }, '....x'], [{ nonResourceURLs: ['/healthz'] }, '.....'],
+    const requests = [
+      asking('get', 'pods'),
+      asking('get', 'pods/log'),
+      asking('patch', 'deployments.apps/scale'),
+      asking('list', 'nodes', '', ''),
+      asking('get', '/healthz/ping'),
     ]
-    deepEqual(cases.map(([rule]) => matched(rule)), cases.map(([, wanted]) => wanted))
+    const matched = (rule: JsonObject): string =>
+      requests
+        .map((asked) => (levelOf(policyOf({ level: 'Request', ...rule }), asked) === 'Request' ? 'x' : '.'))
+        .join('')
+    const cases: readonly (readonly [JsonObject, string])[] = [
+      [{}, 'xxxxx'],
+      [{ users: ['bob'] }, '.....'],
+      [{ userGroups: ['a', 'system:authenticated'], verbs: ['get'] }, 'xx..x'],
+      [{ namespaces: [''] }, '...x.'],
+      [{ resources: [{ group: '' }] }, 'xx.x.'],
+      [{ resources: [{ resources: ['pods'] }] }, 'x....'],
+      [{ resources: [{ resources: ['pods/*'] }] }, 'xx...'],
+      [{ resources: [{ group: '*', resources: ['*/scale'] }] }, '..x..'],
+      [{ resources: [{ resources: ['*'], resourceNames: ['web'] }] }, 'xx...'],
+      [{ nonResourceURLs: ['/healthz*'] }, '....x'],
+      [{ nonResourceURLs: ['/healthz'] }, '.....'],
+    ]
+    deepEqual(
+      cases.map(([rule]) => matched(rule)),
+      cases.map(([, wanted]) => wanted),
+    )
   })
 
   it("the usual policy records people and changes, and not the cluster's hum", () => {
     const usual: JsonObject = JSON.parse(JSON.stringify(load(usualAuditPolicy)))
-    const account = ['system:serviceaccount:a:b', ['system:serviceaccounts', 'system:authenticated']] satisfies [string, string[]]
-    deepEqual([
-      levelOf(usual, asking('delete', 'deployments.apps')), levelOf(usual, asking('list', 'pods')), levelOf(usual, asking('get', '/apis')), levelOf(usual, asking('get', '/apis'), '', []),
-      levelOf(usual, asking('get', 'secrets'), ...account), levelOf(usual, asking('list', 'pods'), ...account), levelOf(usual, asking('update', 'leases.coordination.k8s.io'), ...account),
-      levelOf(usual, asking('patch', 'pods/status'), 'system:node:a', ['system:nodes']), levelOf(usual, asking('create', 'pods'), 'system:kube-controller-manager'),
-    ], ['Request', 'Metadata', 'None', 'Metadata', 'Metadata', 'None', 'None', 'None', 'Metadata'])
+    const account = ['system:serviceaccount:a:b', ['system:serviceaccounts', 'system:authenticated']] satisfies [
+      string,
+      string[],
+    ]
+    deepEqual(
+      [
+        levelOf(usual, asking('delete', 'deployments.apps')),
+        levelOf(usual, asking('list', 'pods')),
+        levelOf(usual, asking('get', '/apis')),
+        levelOf(usual, asking('get', '/apis'), '', []),
+        levelOf(usual, asking('get', 'secrets'), ...account),
+        levelOf(usual, asking('list', 'pods'), ...account),
+        levelOf(usual, asking('update', 'leases.coordination.k8s.io'), ...account),
+        levelOf(usual, asking('patch', 'pods/status'), 'system:node:a', ['system:nodes']),
+        levelOf(usual, asking('create', 'pods'), 'system:kube-controller-manager'),
+      ],
+      ['Request', 'Metadata', 'None', 'Metadata', 'Metadata', 'None', 'None', 'None', 'Metadata'],
+    )
   })
 })

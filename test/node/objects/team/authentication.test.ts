@@ -4,19 +4,23 @@ import type { JsonObject } from '../../../../node/objects/json.ts'
 import { readAuthentication } from '../../../../node/objects/team/authentication.ts'
 import { wrongConfigurations } from '../../../support/team-cases.ts'
 
-const read = (file: JsonObject): ReturnType<typeof readAuthentication> => readAuthentication(file, { ownIssuer: 'https://own', isCertificates: () => false })
+const read = (file: JsonObject): ReturnType<typeof readAuthentication> =>
+  readAuthentication(file, { ownIssuer: 'https://own', isCertificates: () => false })
 const problemsOf = (file: JsonObject): string => {
   const found = read(file)
   return 'problems' in found ? found.problems.join('\n') : ''
 }
 
 const head = { apiVersion: 'apiserver.config.k8s.io/v1beta1', kind: 'AuthenticationConfiguration' }
-const withOne = (url: string, extra: readonly JsonObject[] = []): JsonObject =>
-  ({ ...head, jwt: [{ issuer: { url, audiences: ['a'] }, claimMappings: { username: { claim: 'sub', prefix: '' }, extra } }] })
+const withOne = (url: string, extra: readonly JsonObject[] = []): JsonObject => ({
+  ...head,
+  jwt: [{ issuer: { url, audiences: ['a'] }, claimMappings: { username: { claim: 'sub', prefix: '' }, extra } }],
+})
 
 describe('objects / team / authentication', () => {
   it('refuses what Kubernetes refuses', () => {
-    for (const [file, words] of wrongConfigurations) ok(problemsOf(file).includes(words), `${words}\n${problemsOf(file)}`)
+    for (const [file, words] of wrongConfigurations)
+      ok(problemsOf(file).includes(words), `${words}\n${problemsOf(file)}`)
   })
 
   it("refuses other files, wrong types, and what would pass for the cluster's own", () => {
@@ -37,6 +41,9 @@ describe('objects / team / authentication', () => {
 
   it('says which paths need no credentials', () => {
     const anonymous = [undefined, { enabled: true }, {}, { enabled: true, conditions: [{ path: '/livez' }] }]
-    deepEqual(anonymous.map((one) => read({ ...head, anonymous: one })), [undefined, undefined, [], ['/livez']].map((anonymousPaths) => ({ value: { jwt: [], anonymousPaths } })))
+    deepEqual(
+      anonymous.map((one) => read({ ...head, anonymous: one })),
+      [undefined, undefined, [], ['/livez']].map((anonymousPaths) => ({ value: { jwt: [], anonymousPaths } })),
+    )
   })
 })

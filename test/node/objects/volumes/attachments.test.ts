@@ -1,7 +1,13 @@
 // The names by which a volume of a CSI driver is attached, as drivers' attachers and kubelets of Kubernetes have them.
 import { deepEqual, equal } from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import { attachedName, attachmentName, csiVolumeOf, isAttachable, volumeOfName } from '../../../../node/objects/volumes/attachments.ts'
+import {
+  attachedName,
+  attachmentName,
+  csiVolumeOf,
+  isAttachable,
+  volumeOfName,
+} from '../../../../node/objects/volumes/attachments.ts'
 import { makeVolume } from '../../../support/volume-fixtures.ts'
 
 describe('objects / volumes / attachments', () => {

@@ -20,12 +20,18 @@ const troubles = (objects: readonly Stored[], namespace = '') =>
 describe('objects / why / set aside', () => {
   it('the claim names it however long ago that was, with the choices', () => {
     const answers = troubles([...storage, aside])
-    deepEqual(answers.map(({ subject }) => subject.name), ['data'])
+    deepEqual(
+      answers.map(({ subject }) => subject.name),
+      ['data'],
+    )
     match(JSON.stringify(answers), /set aside 40d ago.*discard old.*old on a .*recover shop\/data --from old/)
   })
 
   it('it is named without its claim too, in the namespace of that', () => {
-    deepEqual(troubles([aside], 'shop').map(({ subject }) => subject.name), ['old'])
+    deepEqual(
+      troubles([aside], 'shop').map(({ subject }) => subject.name),
+      ['old'],
+    )
     doesNotMatch(JSON.stringify(troubles([aside])), /volume recover/)
     deepEqual(troubles([aside], 'other'), [])
   })

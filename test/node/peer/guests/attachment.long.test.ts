@@ -15,7 +15,11 @@ describe('peer / guests / attachment', function () {
   let cluster = new TestCluster({ holders: holders.length })
   after(() => cluster.end())
 
-  const stateAt = (observer: string, name: string): string | undefined => cluster.get(observer).peer.members.members().find((member) => member.name === name)?.state
+  const stateAt = (observer: string, name: string): string | undefined =>
+    cluster
+      .get(observer)
+      .peer.members.members()
+      .find((member) => member.name === name)?.state
   const holderOf = (name: string): string | undefined => {
     const { peer } = cluster.get(name)
     return peer.peers().find((record) => record.peer === peer.status()?.attachment?.holders[0])?.name
@@ -23,7 +27,11 @@ describe('peer / guests / attachment', function () {
   const isServed = (name: string): boolean => {
     const { peer } = cluster.get(name)
     const holder = cluster.peers.get(holderOf(name) ?? '')
-    return peer.lease.valid() && peer.time.isKnown && holder?.peer.status()?.attachment?.machines.includes(peer.peerId) === true
+    return (
+      peer.lease.valid() &&
+      peer.time.isKnown &&
+      holder?.peer.status()?.attachment?.machines.includes(peer.peerId) === true
+    )
   }
 
   it('a guest attaches when the cluster becomes large, and so do followers', async () => {
@@ -40,9 +48,17 @@ describe('peer / guests / attachment', function () {
   it('holders and guests learn that a follower is dead, and that it is back', async () => {
     const observers = [...holders, 'gnu']
     await cluster.kill('fox')
-    await eventually('all know it', () => observers.every((observer) => stateAt(observer, 'fox') === 'dead'), patienceMs)
+    await eventually(
+      'all know it',
+      () => observers.every((observer) => stateAt(observer, 'fox') === 'dead'),
+      patienceMs,
+    )
     await cluster.start('fox')
-    await eventually('it is back', () => isServed('fox') && observers.every((observer) => stateAt(observer, 'fox') === 'alive'), patienceMs)
+    await eventually(
+      'it is back',
+      () => isServed('fox') && observers.every((observer) => stateAt(observer, 'fox') === 'alive'),
+      patienceMs,
+    )
   })
 
   it('a follower whose holder is killed moves to another, and is never dead', async () => {
@@ -51,7 +67,11 @@ describe('peer / guests / attachment', function () {
     const seen = new Set<string | undefined>()
     const stop = cluster.get(other).peer.members.onChange(() => seen.add(stateAt(other, 'eel')))
     await cluster.kill(holder)
-    await eventually('it knows of the death, and is served', () => stateAt('eel', holder) === 'dead' && isServed('eel'), patienceMs)
+    await eventually(
+      'it knows of the death, and is served',
+      () => stateAt('eel', holder) === 'dead' && isServed('eel'),
+      patienceMs,
+    )
     const leaseUntilMs = cluster.get('eel').peer.lease.untilMs()
     await eventually('its lease is renewed', () => cluster.get('eel').peer.lease.untilMs() > leaseUntilMs, patienceMs)
     stop()
@@ -73,7 +93,8 @@ describe('peer / guests / attachment', function () {
     const { incarnation } = cluster.get('eel').peer.identity.file
     for (const name of holders.slice(1)) await cluster.kill(name)
     await cluster.recover('ant')
-    const follows = (name: string): boolean => (cluster.peers.get(name)?.peer.identity.file.incarnation ?? incarnation) !== incarnation && isServed(name)
+    const follows = (name: string): boolean =>
+      (cluster.peers.get(name)?.peer.identity.file.incarnation ?? incarnation) !== incarnation && isServed(name)
     await eventually('all three follow', () => ['gnu', 'eel', 'fox'].every(follows), patienceMs)
   })
 
@@ -85,10 +106,18 @@ describe('peer / guests / attachment', function () {
     for (const name of holders.slice(1)) await cluster.join(name, 'ant')
     await cluster.join('gnu', 'ant', 'guest')
     const invitation = await cluster.invite('ant', { ...oneDay, uses: crowd })
-    await Promise.all(names.map((name) => joinCluster(cluster.directory(name), invitation, { name, addresses: [], hosts: [], zone: '' }, systemClock())))
+    await Promise.all(
+      names.map((name) =>
+        joinCluster(cluster.directory(name), invitation, { name, addresses: [], hosts: [], zone: '' }, systemClock()),
+      ),
+    )
     await Promise.all(names.map((name) => cluster.start(name)))
     await eventually('all are served', () => names.every(isServed), 5 * patienceMs)
-    await eventually('the guest has all as alive', () => names.every((name) => stateAt('gnu', name) === 'alive'), patienceMs)
+    await eventually(
+      'the guest has all as alive',
+      () => names.every((name) => stateAt('gnu', name) === 'alive'),
+      patienceMs,
+    )
     deepEqual(new Set(names.map(holderOf)), new Set(holders))
   })
 })

@@ -7,7 +7,8 @@ import { guestLevel } from '../../../../protocol/message/limits.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { TestCluster, type TestPeer } from '../../../support/peers.ts'
 
-const isSignedBy = (certificate: string, authority: string): boolean => new X509Certificate(certificate).verify(new X509Certificate(authority).publicKey)
+const isSignedBy = (certificate: string, authority: string): boolean =>
+  new X509Certificate(certificate).verify(new X509Certificate(authority).publicKey)
 
 describe('peer / guests / changes', function () {
   this.timeout(60_000)
@@ -19,7 +20,10 @@ describe('peer / guests / changes', function () {
     await cluster.join('cat', 'ant')
     await eventually('the level', () => agreedLevel(ant.store) >= guestLevel)
     await cluster.join('gnu', 'ant', 'guest')
-    await eventually('three voters', () => ant.peer.status()?.configuration.voters.length === 3 && ant.peer.keys.signers().length === 3)
+    await eventually(
+      'three voters',
+      () => ant.peer.status()?.configuration.voters.length === 3 && ant.peer.keys.signers().length === 3,
+    )
   })
   after(() => cluster.end())
 
@@ -27,8 +31,19 @@ describe('peer / guests / changes', function () {
     const { peer } = cluster.get('gnu')
     const { authority } = peer.identity
     await ant.peer.rotation.wish()
-    await eventually('the new authority', () => peer.identity.authority !== authority && ant.peer.rotation.record()?.begunMs !== undefined, 20_000)
-    await eventually('its new certificates', () => [peer.identity.node, peer.identity.serving].every(({ certificate }) => isSignedBy(certificate, peer.identity.authority)), 30_000)
+    await eventually(
+      'the new authority',
+      () => peer.identity.authority !== authority && ant.peer.rotation.record()?.begunMs !== undefined,
+      20_000,
+    )
+    await eventually(
+      'its new certificates',
+      () =>
+        [peer.identity.node, peer.identity.serving].every(({ certificate }) =>
+          isSignedBy(certificate, peer.identity.authority),
+        ),
+      30_000,
+    )
     notEqual(ant.peer.keys.dataKeys()?.earlier, undefined)
     equal(ant.store.get(dataKeyKeyOf(peer.peerId)), undefined)
     equal(new X509Certificate(peer.identity.serving.certificate).subjectAltName, 'DNS:gnu')
@@ -38,11 +53,18 @@ describe('peer / guests / changes', function () {
     await cluster.kill('bee')
     await cluster.kill('cat')
     await eventually('the loss is noticed', () => !ant.peer.agreed.quorum())
-    deepStrictEqual((await ant.peer.survivors.plan()).survivors.map(({ name }) => name), ['ant'])
+    deepStrictEqual(
+      (await ant.peer.survivors.plan()).survivors.map(({ name }) => name),
+      ['ant'],
+    )
     await cluster.recover('ant')
     const { incarnation } = cluster.get('ant').peer.identity.file
     notEqual(incarnation, 1)
-    await eventually('it takes the new incarnation', () => cluster.peers.get('gnu')?.peer.identity.file.incarnation === incarnation, 30_000)
+    await eventually(
+      'it takes the new incarnation',
+      () => cluster.peers.get('gnu')?.peer.identity.file.incarnation === incarnation,
+      30_000,
+    )
     await Promise.all(cluster.restarts)
     await eventually('it has a lease there', () => cluster.get('gnu').peer.lease.valid(), 20_000)
   })

@@ -10,7 +10,8 @@ describe('peer / guests / full peers', () => {
   const asked: string[] = []
   const answers = new Map<string, Promise<Reply>>()
   const peers = new FullPeers({
-    clock, peers: () => ['ant', 'bee', 'cow'],
+    clock,
+    peers: () => ['ant', 'bee', 'cow'],
     ask: (to) => {
       asked.push(to)
       return answers.get(to) ?? Promise.resolve({ why: 'it is away' })

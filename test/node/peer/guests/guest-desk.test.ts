@@ -20,24 +20,51 @@ describe('peer / guests / desk', () => {
     const witness = memoryStore({ clock, metrics: noMetrics })
     const commit = (transaction: Transaction): Promise<TransactionResult> => {
       const index = witness.appliedIndex() + 1
-      witness.apply([thinEntry({ term: 1, index, timeMs: index, body: { kind: 'command', proposal: { peer: 'ant', counter: index }, command: encodeTransaction(transaction) } }, isWitnessed)])
+      witness.apply([
+        thinEntry(
+          {
+            term: 1,
+            index,
+            timeMs: index,
+            body: {
+              kind: 'command',
+              proposal: { peer: 'ant', counter: index },
+              command: encodeTransaction(transaction),
+            },
+          },
+          isWitnessed,
+        ),
+      ])
       return table.commit(withOwnRevision(transaction))
     }
     const record = { peer: 'gnu', name: 'gnu', role: 'guest', addresses: [], zone: '' }
     await commit({ conditions: [], writes: [putJson(peerKeyOf('gnu'), record)] })
     const coming = [...roles]
     const desk = new GuestDesk({
-      store: table.store, clock, leader: () => 'ant', barrier: () => Promise.resolve(), guests: () => [], ask: () => Promise.resolve({ why: 'nobody is asked' }),
+      store: table.store,
+      clock,
+      leader: () => 'ant',
+      barrier: () => Promise.resolve(),
+      guests: () => [],
+      ask: () => Promise.resolve({ why: 'nobody is asked' }),
       commit: async (transaction) => {
         const role = coming.shift()
-        if (role !== undefined) await commit({ conditions: [], writes: [putJson(peerKeyOf('gnu'), { ...record, role }), putJson(dataKeyKeyOf('gnu'), {})] })
+        if (role !== undefined)
+          await commit({
+            conditions: [],
+            writes: [putJson(peerKeyOf('gnu'), { ...record, role }), putJson(dataKeyKeyOf('gnu'), {})],
+          })
         return commit(transaction)
       },
     })
     const moved = { ...record, addresses: ['/ip4/192.0.2.7/tcp/7447'] }
-    const answer = await desk.answer('gnu', writeQuestion(encodeTransaction({ conditions: [], writes: [putJson(peerKeyOf('gnu'), moved)] })))
+    const answer = await desk.answer(
+      'gnu',
+      writeQuestion(encodeTransaction({ conditions: [], writes: [putJson(peerKeyOf('gnu'), moved)] })),
+    )
     equal(readWriteAnswer(answer ?? new Uint8Array()), 'overloaded')
-    for (const store of [table.store, witness]) deepStrictEqual(parseObject(store.get(peerKeyOf('gnu'))?.value), { ...record, role: roles.at(-1) })
+    for (const store of [table.store, witness])
+      deepStrictEqual(parseObject(store.get(peerKeyOf('gnu'))?.value), { ...record, role: roles.at(-1) })
     equal(readPeers(witness).length, 1)
   }
 

@@ -5,7 +5,19 @@ import { answerFrameBytes, questionFrameBytes } from '../../../../node/peer/limi
 import { FullPeers } from '../../../../node/peer/guests/full-peers.ts'
 import { GuestDesk } from '../../../../node/peer/guests/guest-desk.ts'
 import { GuestTable } from '../../../../node/peer/guests/guest-table.ts'
-import { authorityKey, clusterKey, dataKeyKeyOf, isForGuests, parseObject, peerKeyOf, putJson, readPeers, readRemoved, removedKeyOf, upgradeKey } from '../../../../node/peer/records.ts'
+import {
+  authorityKey,
+  clusterKey,
+  dataKeyKeyOf,
+  isForGuests,
+  parseObject,
+  peerKeyOf,
+  putJson,
+  readPeers,
+  readRemoved,
+  removedKeyOf,
+  upgradeKey,
+} from '../../../../node/peer/records.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
 import { maxMembers } from '../../../../protocol/membership/limits.ts'
@@ -16,7 +28,15 @@ const clock = systemClock()
 /** A full peer with a table of its own. */
 class FullPeer {
   readonly table = new AgreedTable()
-  readonly desk = new GuestDesk({ store: this.table.store, leader: () => 'ant', commit: (transaction) => this.table.commit(transaction), barrier: () => Promise.resolve(), clock, guests: () => [], ask: () => assert.fail('nobody is told') })
+  readonly desk = new GuestDesk({
+    store: this.table.store,
+    leader: () => 'ant',
+    commit: (transaction) => this.table.commit(transaction),
+    barrier: () => Promise.resolve(),
+    clock,
+    guests: () => [],
+    ask: () => assert.fail('nobody is told'),
+  })
 
   constructor() {
     this.table.write(putJson(clusterKey, { cluster: 'one', incarnation: 1, createdMs: 0 }))
@@ -32,15 +52,23 @@ describe('peer / guests / table', () => {
   const store = memoryStore({ clock, metrics: noMetrics })
   let changes = 0
   const fullPeers = new FullPeers({
-    clock, peers: () => [...peers.keys()],
+    clock,
+    peers: () => [...peers.keys()],
     ask: async (to, frame) => {
       assert.ok(frame.length <= questionFrameBytes)
-      const answer = await peers.get(to)?.desk.answer('gnu', frame) ?? assert.fail('no answer')
+      const answer = (await peers.get(to)?.desk.answer('gnu', frame)) ?? assert.fail('no answer')
       answers.push(answer.length)
       return { frame: answer }
     },
   })
-  const table = new GuestTable({ store, clock, peers: fullPeers, changed: () => { changes++ } })
+  const table = new GuestTable({
+    store,
+    clock,
+    peers: fullPeers,
+    changed: () => {
+      changes++
+    },
+  })
   const look = async (): Promise<readonly number[]> => {
     answers.length = 0
     ant.desk.changed()
@@ -50,7 +78,8 @@ describe('peer / guests / table', () => {
 
   it('has who belongs to the cluster and who leads, and nothing sealed', async () => {
     ant.table.write(
-      putJson(authorityKey, { certificate: 'of the authority', earlier: [], boxes: { ant: 'sealed' } }), putJson(dataKeyKeyOf('ant'), { box: 'sealed' }),
+      putJson(authorityKey, { certificate: 'of the authority', earlier: [], boxes: { ant: 'sealed' } }),
+      putJson(dataKeyKeyOf('ant'), { box: 'sealed' }),
       { kind: 'put', key: '/registry/core/secrets/default/one', value: Buffer.from('{}'), terminating: false },
     )
     await look()
@@ -58,7 +87,10 @@ describe('peer / guests / table', () => {
     assert.equal(table.leader, 'ant')
     assert.equal(changes, 1)
     assert.deepEqual(parseObject(store.get(authorityKey)?.value), { certificate: 'of the authority', earlier: [] })
-    assert.deepEqual(store.range('/').items.filter(({ key }) => !isForGuests(key)), [])
+    assert.deepEqual(
+      store.range('/').items.filter(({ key }) => !isForGuests(key)),
+      [],
+    )
   })
 
   it('is asked for in a few bytes while nothing changes, and then only for what did', async () => {
@@ -67,13 +99,17 @@ describe('peer / guests / table', () => {
     ant.table.member('bee', 'peer', '192.0.2.3')
     ant.table.write({ kind: 'delete', key: peerKeyOf('gnu') }, putJson(removedKeyOf('gnu'), { name: 'gnu' }))
     assert.ok((await look()).every((bytes) => bytes < 2_000))
-    assert.deepEqual(readPeers(store).map(({ name }) => name), ['ant', 'bee'])
+    assert.deepEqual(
+      readPeers(store).map(({ name }) => name),
+      ['ant', 'bee'],
+    )
     assert.deepEqual(readRemoved(store), ['gnu'])
     assert.equal(changes, 2)
   })
 
   it('comes in several answers for a thousand members, and counts when all are here', async () => {
-    for (let number = 0; number < 1_000; number++) ant.table.member(`member-with-a-name-of-its-own-${number}`, 'guest', '192.0.2.4', '2001:db8::1', '2001:db8::2')
+    for (let number = 0; number < 1_000; number++)
+      ant.table.member(`member-with-a-name-of-its-own-${number}`, 'guest', '192.0.2.4', '2001:db8::1', '2001:db8::2')
     const sizes = await look()
     assert.ok(sizes.length > 2 && sizes.every((bytes) => bytes <= questionFrameBytes), sizes.join())
     assert.equal(changes, 3)
@@ -85,16 +121,25 @@ describe('peer / guests / table', () => {
     const liar = { peer: 'gnu', name: 'gnu', role: 'guest', addresses: [], zone: '', more: '"'.repeat(40_000) }
     ant.table.write(putJson(peerKeyOf('gnu'), liar))
     ant.table.member('fox', 'peer', '192.0.2.6')
-    assert.ok((await look()).every((bytes) => bytes <= questionFrameBytes), answers.join())
+    assert.ok(
+      (await look()).every((bytes) => bytes <= questionFrameBytes),
+      answers.join(),
+    )
     const names = readPeers(store).map(({ name }) => name)
     assert.deepEqual([names.includes('fox'), names.includes('gnu')], [true, false])
   })
 
   it('has the wish of an upgrade, which names all members, however many they are', async () => {
     const id = '12D3KooWEXbmCFSyDf5wEYQFBPkCpPhkNFUmhQHStXFWJYhzX3rH'
-    const wish = { id: 'one', from: Object.fromEntries(Array.from({ length: maxMembers }, (_, i) => [`${id}${i}`, '1.2.3'])) }
+    const wish = {
+      id: 'one',
+      from: Object.fromEntries(Array.from({ length: maxMembers }, (_, i) => [`${id}${i}`, '1.2.3'])),
+    }
     ant.table.write(putJson(upgradeKey, wish))
-    assert.ok((await look()).every((bytes) => bytes <= answerFrameBytes), answers.join())
+    assert.ok(
+      (await look()).every((bytes) => bytes <= answerFrameBytes),
+      answers.join(),
+    )
     assert.deepEqual(parseObject(store.get(upgradeKey)?.value), wish)
   })
 

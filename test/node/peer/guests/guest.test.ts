@@ -13,7 +13,15 @@ import { TestCluster } from '../../../support/peers.ts'
 
 const secret = 'a-word-that-no-guest-ever-hears'
 const put = (name: string): Transaction => ({
-  conditions: [], writes: [{ kind: 'put', key: `/registry/core/secrets/default/${name}`, value: Buffer.from(JSON.stringify({ metadata: {}, secret })), terminating: false }],
+  conditions: [],
+  writes: [
+    {
+      kind: 'put',
+      key: `/registry/core/secrets/default/${name}`,
+      value: Buffer.from(JSON.stringify({ metadata: {}, secret })),
+      terminating: false,
+    },
+  ],
 })
 
 /** Sooner than a guest that hears of nothing asks again. */
@@ -34,9 +42,23 @@ describe('peer / guests / guest', function () {
   it('is alive for the others, and has a lease and the table', async () => {
     const { peer } = cluster.get('gnu')
     await eventually('it has a lease', () => peer.lease.valid())
-    await eventually('it knows everybody', () => peer.peers().map(({ name, role }) => `${name} ${role}`).join() === 'ant peer,bee peer,cow peer,gnu guest')
+    await eventually(
+      'it knows everybody',
+      () =>
+        peer
+          .peers()
+          .map(({ name, role }) => `${name} ${role}`)
+          .join() === 'ant peer,bee peer,cow peer,gnu guest',
+    )
     assert.equal(peer.status()?.role, 'guest')
-    for (const name of ['ant', 'bee', 'cow']) assert.equal(cluster.get(name).peer.members.members().find((member) => member.name === 'gnu')?.state, 'alive')
+    for (const name of ['ant', 'bee', 'cow'])
+      assert.equal(
+        cluster
+          .get(name)
+          .peer.members.members()
+          .find((member) => member.name === 'gnu')?.state,
+        'alive',
+      )
   })
 
   it('holds no object, neither in its store nor on its disk', async () => {
@@ -46,7 +68,12 @@ describe('peer / guests / guest', function () {
     await gnu.store.flush()
     const keys = gnu.store.range('/').items.map(({ key }) => key)
     assert.ok(keys.includes(peerKeyOf(gnu.peer.peerId)))
-    assert.deepEqual(keys.filter((key) => key.startsWith('/registry/') || (key.startsWith('/shoal/keys/') && key !== '/shoal/keys/authority')), [])
+    assert.deepEqual(
+      keys.filter(
+        (key) => key.startsWith('/registry/') || (key.startsWith('/shoal/keys/') && key !== '/shoal/keys/authority'),
+      ),
+      [],
+    )
     assert.equal(parseObject(gnu.store.get('/shoal/keys/authority')?.value)?.['boxes'], undefined)
     assert.equal(existsSync(gnu.directory.log), false)
     assert.deepEqual(filesWith(secret, gnu.directory.path), [])
@@ -56,14 +83,20 @@ describe('peer / guests / guest', function () {
     const { peer, store } = cluster.get('gnu')
     const key = peerKeyOf(peer.peerId)
     const record = parseObject(store.get(key)?.value)
-    assert.equal((await peer.commit({ conditions: [], writes: [putJson(key, { ...record, note: 'moved' })] }, 10_000)).kind, 'applied')
+    assert.equal(
+      (await peer.commit({ conditions: [], writes: [putJson(key, { ...record, note: 'moved' })] }, 10_000)).kind,
+      'applied',
+    )
     // Another full peer may have taken the write.
     await cluster.get('ant').peer.agreed.barrier(10_000)
     assert.equal(parseObject(cluster.get('ant').store.get(key)?.value)?.['note'], 'moved')
     assert.equal(parseObject(store.get(key)?.value)?.['note'], 'moved')
     const refused = (error: unknown): boolean => noAgreement.is(error) && error.details.reason === 'overloaded'
     await assert.rejects(peer.commit(put('of-the-guest'), 10_000), refused)
-    await assert.rejects(peer.commit({ conditions: [], writes: [putJson(key, { ...record, role: 'peer' })] }, 10_000), refused)
+    await assert.rejects(
+      peer.commit({ conditions: [], writes: [putJson(key, { ...record, role: 'peer' })] }, 10_000),
+      refused,
+    )
   })
 
   it('hears at once of a change of the table', async () => {
@@ -72,7 +105,9 @@ describe('peer / guests / guest', function () {
     await peer.commit({ conditions: [], writes: [putJson(levelKeyOf(peer.peerId), highestLevel)] }, 10_000)
     const { peerId } = await createPeerKey()
     const key = peerKeyOf(peerId)
-    await cluster.get('bee').peer.commit({ conditions: [], writes: [putJson(key, { peer: peerId, name: 'emu', role: 'guest' })] }, 10_000)
+    await cluster
+      .get('bee')
+      .peer.commit({ conditions: [], writes: [putJson(key, { peer: peerId, name: 'emu', role: 'guest' })] }, 10_000)
     await eventually('it knows the newcomer', () => store.get(key) !== undefined, heardMs)
     await cluster.get('bee').peer.commit({ conditions: [], writes: [{ kind: 'delete', key }] }, 10_000)
     await eventually('it knows that it left', () => store.get(key) === undefined, heardMs)
@@ -84,14 +119,21 @@ describe('peer / guests / guest', function () {
     await eventually('it knows the leader', () => peer.status()?.leader === old.peer.peerId)
     await cluster.kill(old.name)
     const next = await cluster.leader()
-    await eventually('it has a lease of the next one', () => peer.status()?.leader === next.peer.peerId && peer.lease.valid(), heardMs)
+    await eventually(
+      'it has a lease of the next one',
+      () => peer.status()?.leader === next.peer.peerId && peer.lease.valid(),
+      heardMs,
+    )
     await cluster.start(old.name)
   })
 
   it('starts while all others are away, and knows them', async () => {
     for (const name of ['gnu', 'ant', 'bee', 'cow']) await cluster.kill(name)
     const { peer } = await cluster.start('gnu')
-    assert.deepEqual(peer.peers().map(({ name }) => name), ['ant', 'bee', 'cow', 'gnu'])
+    assert.deepEqual(
+      peer.peers().map(({ name }) => name),
+      ['ant', 'bee', 'cow', 'gnu'],
+    )
     for (const name of ['ant', 'bee', 'cow']) await cluster.start(name)
     await eventually('it has a lease again', () => peer.lease.valid(), 15_000)
   })

@@ -20,7 +20,12 @@ describe('peer / guests / own role', function () {
     await cluster.join('bee', 'ant')
     await cluster.join('cow', 'ant')
     await cluster.join('gnu', 'ant', 'guest')
-    await cluster.get('ant').peer.commit({ conditions: [], writes: [{ kind: 'put', key: object, value: Buffer.from('{}'), terminating: false }] }, 10_000)
+    await cluster
+      .get('ant')
+      .peer.commit(
+        { conditions: [], writes: [{ kind: 'put', key: object, value: Buffer.from('{}'), terminating: false }] },
+        10_000,
+      )
     await eventually('all full peers hold it', () => ['ant', 'bee', 'cow'].every(holds))
   })
   after(() => cluster.end())
@@ -34,7 +39,11 @@ describe('peer / guests / own role', function () {
   it('a full peer that is trusted no more becomes a guest, without log and state', async () => {
     await cluster.trust('cow', false, 'ant')
     await eventually('it runs as a guest', () => roleOf('cow') === 'guest', 15_000)
-    await eventually('it has a lease and the table', () => cluster.get('cow').peer.lease.valid() && cluster.get('cow').peer.peers().length === 4, 15_000)
+    await eventually(
+      'it has a lease and the table',
+      () => cluster.get('cow').peer.lease.valid() && cluster.get('cow').peer.peers().length === 4,
+      15_000,
+    )
     assert.equal(holds('cow'), false)
     assert.equal(existsSync(cluster.directory('cow').log), false)
   })
@@ -51,7 +60,10 @@ describe('peer / guests / own role', function () {
   it('a guest that was removed is refused, and knows it', async () => {
     const { store, peer } = cluster.get('ant')
     const gnu = cluster.get('gnu').peer
-    await removePeer({ store, clock: systemClock(), commit: peer.commit.bind(peer), voters: () => peer.voters() }, 'gnu')
+    await removePeer(
+      { store, clock: systemClock(), commit: peer.commit.bind(peer), voters: () => peer.voters() },
+      'gnu',
+    )
     await eventually('it knows', () => gnu.removed(), 15_000)
     assert.deepEqual(await gnu.askFullPeer(Buffer.from('{"what":"table"}')), { why: 'no full peer answers' })
   })
@@ -61,7 +73,8 @@ describe('peer / guests / own role / doubts', () => {
   it('asks again if the role is doubted while an older answer is under way', async () => {
     const answers = [roleAnswer('peer'), roleAnswer('guest')]
     const changes: string[] = []
-    const ask = async <Answer>(_: Uint8Array, read: (frame: Uint8Array) => Answer) => read(answers.shift() ?? assert.fail('asked too often'))
+    const ask = async <Answer>(_: Uint8Array, read: (frame: Uint8Array) => Answer) =>
+      read(answers.shift() ?? assert.fail('asked too often'))
     const role = new OwnRole({ clock: systemClock(), peers: { ask }, changed: (to) => changes.push(to) }, 'peer')
     await Promise.all([role.doubt(), role.doubt()])
     assert.deepEqual(changes, ['guest'])

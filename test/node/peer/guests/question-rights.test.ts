@@ -4,10 +4,25 @@ import { refusedAnswer, refusedQuestion } from '../../../../node/peer/guests/que
 import { readWriteAnswer } from '../../../../node/peer/guests/write-messages.ts'
 
 const all = [
-  { kind: 'look' }, { kind: 'recover', incarnation: 1 }, { what: 'state' }, { what: 'takeover', node: 'ant' }, { what: 'table' }, { what: 'role' }, { what: 'write' }, { what: 'news' },
-  { what: 'node' }, { what: 'administrator' }, { what: 'front-proxy' }, { what: 'user' }, { what: 'token' }, { what: 'of the daemon' }, {}, { what: 'toString' },
+  { kind: 'look' },
+  { kind: 'recover', incarnation: 1 },
+  { what: 'state' },
+  { what: 'takeover', node: 'ant' },
+  { what: 'table' },
+  { what: 'role' },
+  { what: 'write' },
+  { what: 'news' },
+  { what: 'node' },
+  { what: 'administrator' },
+  { what: 'front-proxy' },
+  { what: 'user' },
+  { what: 'token' },
+  { what: 'of the daemon' },
+  {},
+  { what: 'toString' },
 ]
-const refused = (role: Parameters<typeof refusedQuestion>[1]): readonly string[] => all.flatMap((question) => refusedQuestion(Buffer.from(JSON.stringify(question)), role) ?? [])
+const refused = (role: Parameters<typeof refusedQuestion>[1]): readonly string[] =>
+  all.flatMap((question) => refusedQuestion(Buffer.from(JSON.stringify(question)), role) ?? [])
 
 describe('peer / guests / rights of questions', () => {
   it('are those of the kind of machine that asks', () => {

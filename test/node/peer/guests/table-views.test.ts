@@ -8,7 +8,16 @@ import { GuestTable } from '../../../../node/peer/guests/guest-table.ts'
 import { Guest } from '../../../../node/peer/guests/guest.ts'
 import { tableAnswer, tableQuestion } from '../../../../node/peer/guests/table-messages.ts'
 import { attachedNewsMs, tableAskMovedMs, tableNewsMs } from '../../../../node/peer/limits.ts'
-import { clusterKey, levelKeyOf, levelsPrefix, peerKeyOf, putJson, readPeers, upgradeReportKeyOf, upgradeReportsPrefix } from '../../../../node/peer/records.ts'
+import {
+  clusterKey,
+  levelKeyOf,
+  levelsPrefix,
+  peerKeyOf,
+  putJson,
+  readPeers,
+  upgradeReportKeyOf,
+  upgradeReportsPrefix,
+} from '../../../../node/peer/records.ts'
 import type { Reply } from '../../../../node/peer/writes/asking.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
 import { memberIn } from '../../../../protocol/membership/large/verdicts.ts'
@@ -26,30 +35,49 @@ function made(followers: number) {
   /** Those whom its news does not reach. */
   const deaf = new Set<string>()
   const desk = new GuestDesk({
-    store: table.store, clock, leader: () => 'ant', commit: (transaction) => table.commit(transaction), barrier: () => Promise.resolve(),
-    guests: () => readPeers(table.store).filter(({ role }) => role === 'guest').map(({ peer }) => peer), attached: () => ['f0', 'f1'],
+    store: table.store,
+    clock,
+    leader: () => 'ant',
+    commit: (transaction) => table.commit(transaction),
+    barrier: () => Promise.resolve(),
+    guests: () =>
+      readPeers(table.store)
+        .filter(({ role }) => role === 'guest')
+        .map(({ peer }) => peer),
+    attached: () => ['f0', 'f1'],
     ask: (to) => {
       told.push(to)
       return Promise.resolve(deaf.has(to) ? { why: 'the connection broke' } : { frame: new Uint8Array() })
     },
   })
-  const rowsOf = (peer: string, role = 'follower') => [putJson(peerKeyOf(peer), { peer, name: peer, role, addresses: [], zone: '' }), putJson(levelKeyOf(peer), sizeLevel)]
+  const rowsOf = (peer: string, role = 'follower') => [
+    putJson(peerKeyOf(peer), { peer, name: peer, role, addresses: [], zone: '' }),
+    putJson(levelKeyOf(peer), sizeLevel),
+  ]
   const write = (...writes: readonly Write[]): void => {
     table.write(...writes)
     desk.changed()
   }
   const members = Array.from({ length: followers }, (_, at) => rowsOf(`f${at}`)).flat()
-  table.write(putJson(clusterKey, { cluster: 'one', incarnation: 1, createdMs: 0 }), putJson(featureLevelKey, sizeLevel), ...rowsOf('ant', 'peer'), ...members)
+  table.write(
+    putJson(clusterKey, { cluster: 'one', incarnation: 1, createdMs: 0 }),
+    putJson(featureLevelKey, sizeLevel),
+    ...rowsOf('ant', 'peer'),
+    ...members,
+  )
   /** A machine, which answers how many bytes a look took. It starts anew each time, with what its store has. */
   const machine = (peer: string, isShort: boolean) => {
     const store = memoryStore({ clock, metrics: noMetrics })
     const look = async (): Promise<number> => {
       let bytes = 0
       await new GuestTable({
-        store, clock: { wallMs: () => table.store.appliedTimeMs() }, isShort, changed: () => undefined,
+        store,
+        clock: { wallMs: () => table.store.appliedTimeMs() },
+        isShort,
+        changed: () => undefined,
         peers: {
           ask: async (frame, read) => {
-            const answer = await desk.answer(peer, frame) ?? assert.fail('no answer')
+            const answer = (await desk.answer(peer, frame)) ?? assert.fail('no answer')
             bytes += answer.length
             return read(answer)
           },
@@ -67,8 +95,11 @@ describe('peer / guests / table of a large cluster', () => {
     const { store, look } = made(100).machine('f7', false)
     await look()
     assert.equal(readPeers(store).length, 101)
-    assert.deepEqual(store.range(levelsPrefix).items.map(({ key }) => key), [levelKeyOf('ant'), levelKeyOf('f7')])
-    assert.ok(await look() < 100)
+    assert.deepEqual(
+      store.range(levelsPrefix).items.map(({ key }) => key),
+      [levelKeyOf('ant'), levelKeyOf('f7')],
+    )
+    assert.ok((await look()) < 100)
   })
 
   it('is as short among 100 as among 10 for a follower that needs no addresses, and whole for a guest that asks the same', async () => {
@@ -95,13 +126,19 @@ describe('peer / guests / table of a large cluster', () => {
     const deps = { clock, ask, peers: new FullPeers({ clock, ask, peers: () => ['ant'] }), changed: () => undefined }
     const follower = new Guest({ ...deps, store: present.store }, 'f5')
     const guest = new Guest({ ...deps, store: away.store }, 'f0')
-    const holders = (): readonly string[] => readPeers(away.store).filter(({ role }) => role === 'peer').map(({ name }) => name)
+    const holders = (): readonly string[] =>
+      readPeers(away.store)
+        .filter(({ role }) => role === 'peer')
+        .map(({ name }) => name)
     await guest.look()
     assert.deepEqual(holders(), ['ant'])
     await guest.look()
     assert.deepEqual(holders(), ['bee'])
     // Each has only its own.
-    assert.deepEqual(away.store.range(upgradeReportsPrefix).items.map(({ key }) => key), [upgradeReportKeyOf('f0')])
+    assert.deepEqual(
+      away.store.range(upgradeReportsPrefix).items.map(({ key }) => key),
+      [upgradeReportKeyOf('f0')],
+    )
     assert.notEqual(away.store.get(levelKeyOf('f0')), undefined)
     assert.equal(new Guest({ ...deps, store: present.store, isShort: true }, 'f5').answer(tableQuestion([])), undefined)
   })
@@ -115,7 +152,10 @@ describe('peer / guests / table of a large cluster', () => {
       questions++
       return Promise.resolve({ frame: tableAnswer([], [], { timeMs: clock.wallMs(), leader: 'ant' }) })
     }
-    const guest = new Guest({ clock, ask, store, peers: new FullPeers({ clock, ask, peers: () => ['ant'] }), changed: () => undefined }, 'f0')
+    const guest = new Guest(
+      { clock, ask, store, peers: new FullPeers({ clock, ask, peers: () => ['ant'] }), changed: () => undefined },
+      'f0',
+    )
     const moveTo = async (holder: string): Promise<void> => {
       guest.told({ leader: 'ant', attachment: { holders: [holder], machines: [] }, members: [] })
       await turn()
@@ -179,7 +219,11 @@ describe('peer / guests / table of a large cluster', () => {
     const guest = new Guest({ clock, ask, peers, store: machine('f0', false).store, changed: () => undefined }, 'f0')
     const counts: number[] = []
     for (const state of ['alive', 'suspect', 'dead', 'alive'] as const) {
-      guest.told({ leader: 'ant', attachment: { holders: ['ant'], machines: [] }, members: [memberIn('ant', state, 0)] })
+      guest.told({
+        leader: 'ant',
+        attachment: { holders: ['ant'], machines: [] },
+        members: [memberIn('ant', state, 0)],
+      })
       await turn()
       counts.push(asked)
     }

@@ -22,7 +22,10 @@ import { eventually } from '../../../support/eventually.ts'
 import { oneDay, TestCluster, type TestPeer } from '../../../support/peers.ts'
 
 const clock = systemClock()
-const secret: Transaction = { conditions: [], writes: [{ kind: 'put', key: '/registry/core/secrets/default/one', value: Buffer.from('{}'), terminating: false }] }
+const secret: Transaction = {
+  conditions: [],
+  writes: [{ kind: 'put', key: '/registry/core/secrets/default/one', value: Buffer.from('{}'), terminating: false }],
+}
 
 describe('peer / guests / a thief', function () {
   this.timeout(60_000)
@@ -34,9 +37,18 @@ describe('peer / guests / a thief', function () {
   before(async () => {
     ant = await cluster.init('ant')
     await eventually('the level', () => agreedLevel(ant.store) >= guestLevel)
-    stolen = await joinCluster(cluster.directory('gnu'), await cluster.invite('ant', { ...oneDay, role: 'guest' }), { name: 'gnu', addresses: [], hosts: [], zone: '' }, clock)
+    stolen = await joinCluster(
+      cluster.directory('gnu'),
+      await cluster.invite('ant', { ...oneDay, role: 'guest' }),
+      { name: 'gnu', addresses: [], hosts: [], zone: '' },
+      clock,
+    )
     topic = gossipTopic(stolen.file)
-    host = await Host.create(new Trust(stolen.authority, [ant.peer.peerId], []), { key: stolen.key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic })
+    host = await Host.create(new Trust(stolen.authority, [ant.peer.peerId], []), {
+      key: stolen.key.key,
+      listen: ['/ip4/127.0.0.1/tcp/0'],
+      topic,
+    })
   })
   after(async () => {
     await host.stop()
@@ -44,7 +56,11 @@ describe('peer / guests / a thief', function () {
   })
 
   const ask = async (question: object | Uint8Array): Promise<Uint8Array> => {
-    const conversation = new Conversation(await host.open(ant.peer.peerId, ant.peer.addresses(), questionProtocol), clock, 64 * 1024)
+    const conversation = new Conversation(
+      await host.open(ant.peer.peerId, ant.peer.addresses(), questionProtocol),
+      clock,
+      64 * 1024,
+    )
     await conversation.write(question instanceof Uint8Array ? question : Buffer.from(JSON.stringify(question)), 5_000)
     const answer = await conversation.read(5_000)
     await conversation.close()
@@ -54,11 +70,19 @@ describe('peer / guests / a thief', function () {
   it('is a member, and hears no entry, batch or snapshot', async () => {
     const { cluster: id, incarnation } = stolen.file
     let heard = 0
-    host.gossip.addEventListener('message', () => { heard++ })
+    host.gossip.addEventListener('message', () => {
+      heard++
+    })
     host.gossip.subscribe(topic)
     const stream = await host.open(ant.peer.peerId, ant.peer.addresses(), messageProtocol)
     // He says that he is a full peer, too.
-    stream.send(joinFrames([Buffer.from(JSON.stringify({ version: 1, cluster: id, incarnation, role: 'peer', certificate: stolen.node.certificate }))]))
+    stream.send(
+      joinFrames([
+        Buffer.from(
+          JSON.stringify({ version: 1, cluster: id, incarnation, role: 'peer', certificate: stolen.node.certificate }),
+        ),
+      ]),
+    )
     for (const protocol of ['/shoal/snapshot/1', '/shoal/batch/1']) {
       const refused = await host.open(ant.peer.peerId, [], protocol)
       await eventually('the stream is refused', () => refused.status !== 'open')
@@ -76,7 +100,12 @@ describe('peer / guests / a thief', function () {
   })
 
   it('has nothing signed for others, nothing written but of the guest, and orders nothing', async () => {
-    for (const question of [{ what: 'administrator', csr: '' }, { what: 'token', keyId: '', input: '' }, { what: 'state' }, { kind: 'recover', incarnation: 1 }]) {
+    for (const question of [
+      { what: 'administrator', csr: '' },
+      { what: 'token', keyId: '', input: '' },
+      { what: 'state' },
+      { kind: 'recover', incarnation: 1 },
+    ]) {
       assert.match(String(parseObject(await ask(question))?.['refused']), /gnu may not ask for this/)
     }
     const index = ant.store.appliedIndex()

@@ -10,14 +10,25 @@ interface About extends Partial<Omit<Candidate, 'record'>> {
   readonly host?: string
 }
 
-function machine(name: string, role: StoredRole, { zone = '', sleeps = false, host = '10.0.0.1', ...seen }: About = {}): Candidate {
+function machine(
+  name: string,
+  role: StoredRole,
+  { zone = '', sleeps = false, host = '10.0.0.1', ...seen }: About = {},
+): Candidate {
   const record = { peer: name, name, ...standingOf(role), zone, sleeps, addresses: [`/ip4/${host}/tcp/7447`] }
   return { record, presence: 'alive', isWell: true, memoryBytes: 1, ...seen }
 }
 
 const holder = (name: string, about?: About): Candidate => machine(name, 'peer', about)
 const follower = (name: string, about?: About): Candidate => machine(name, 'follower', about)
-const viewOf = (members: readonly Candidate[], more: Partial<HoldersView> = {}): HoldersView => ({ members, busy: new Set(['a']), limit: 3, isSettled: true, isUpgrading: false, ...more })
+const viewOf = (members: readonly Candidate[], more: Partial<HoldersView> = {}): HoldersView => ({
+  members,
+  busy: new Set(['a']),
+  limit: 3,
+  isSettled: true,
+  isUpgrading: false,
+  ...more,
+})
 
 /** `+promoted -demoted`. */
 function step(members: readonly Candidate[], more?: Partial<HoldersView>): string {
@@ -88,25 +99,37 @@ describe('peer / holders / plan', () => {
 
   it('comes to rest, never with fewer live holders, and touches no guest and no voter', () => {
     const any = fc.record({
-      role: fc.constantFrom<StoredRole>('peer', 'follower', 'guest'), zone: fc.constantFrom('', 'p', 'q', 'r'), sleeps: fc.boolean(),
-      presence: fc.constantFrom<Candidate['presence']>('alive', 'alive', 'alive', 'away', 'lost'), host: fc.constantFrom('10.0.0.1', '8.8.4.4'),
+      role: fc.constantFrom<StoredRole>('peer', 'follower', 'guest'),
+      zone: fc.constantFrom('', 'p', 'q', 'r'),
+      sleeps: fc.boolean(),
+      presence: fc.constantFrom<Candidate['presence']>('alive', 'alive', 'alive', 'away', 'lost'),
+      host: fc.constantFrom('10.0.0.1', '8.8.4.4'),
     })
-    const live = (members: readonly Candidate[]): number => members.filter(({ record, presence }) => record.role === 'peer' && presence === 'alive').length
-    fc.assert(fc.property(fc.array(any, { maxLength: 25, size: 'max' }), fc.integer({ min: 1, max: 8 }), (given, limit) => {
-      let members = [a, ...given.map(({ role, ...about }, at) => machine(`m${at}`, role, about))]
-      for (let steps = 0; ; steps++) {
-        const next = planHolders(viewOf(members, { limit }))
-        if (next === undefined) return
-        ok(steps < 2 * members.length, 'no end of steps')
-        deepEqual([next.promote?.trusted ?? true, next.demote?.role ?? 'peer', next.demote === a.record], [true, 'peer', false])
-        const changed = members.map((member): Candidate => {
-          const { trusted: _trusted, ...record } = member.record
-          if (member.record === next.promote) return { ...member, record: { ...record, role: 'peer' } }
-          return member.record === next.demote ? { ...member, record: { ...record, ...standingOf('follower') } } : member
-        })
-        ok(live(changed) >= live(members))
-        members = changed
-      }
-    }), { seed: 45, numRuns: 150 })
+    const live = (members: readonly Candidate[]): number =>
+      members.filter(({ record, presence }) => record.role === 'peer' && presence === 'alive').length
+    fc.assert(
+      fc.property(fc.array(any, { maxLength: 25, size: 'max' }), fc.integer({ min: 1, max: 8 }), (given, limit) => {
+        let members = [a, ...given.map(({ role, ...about }, at) => machine(`m${at}`, role, about))]
+        for (let steps = 0; ; steps++) {
+          const next = planHolders(viewOf(members, { limit }))
+          if (next === undefined) return
+          ok(steps < 2 * members.length, 'no end of steps')
+          deepEqual(
+            [next.promote?.trusted ?? true, next.demote?.role ?? 'peer', next.demote === a.record],
+            [true, 'peer', false],
+          )
+          const changed = members.map((member): Candidate => {
+            const { trusted: _trusted, ...record } = member.record
+            if (member.record === next.promote) return { ...member, record: { ...record, role: 'peer' } }
+            return member.record === next.demote
+              ? { ...member, record: { ...record, ...standingOf('follower') } }
+              : member
+          })
+          ok(live(changed) >= live(members))
+          members = changed
+        }
+      }),
+      { seed: 45, numRuns: 150 },
+    )
   })
 })

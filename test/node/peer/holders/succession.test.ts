@@ -25,12 +25,20 @@ describe('peer / holders / succession', function () {
   const newcomers = ['bee', 'cat', 'dog']
   after(() => cluster.end())
 
-  const record = (name: string) => required(readPeers(cluster.get('ant').store).find((one) => one.name === name), name)
+  const record = (name: string) =>
+    required(
+      readPeers(cluster.get('ant').store).find((one) => one.name === name),
+      name,
+    )
   const named = (role: StoredRole): readonly string[] => newcomers.filter((name) => storedRole(record(name)) === role)
   const hasKey = (name: string): boolean => cluster.get('ant').store.get(dataKeyKeyOf(record(name).peer)) !== undefined
 
   async function runsAs(name: string, role: StoredRole): Promise<void> {
-    await eventually(`${name} to run as a ${role}`, () => cluster.peers.get(name)?.peer.role.confirmed === role && cluster.restarts.length > 0, 60_000)
+    await eventually(
+      `${name} to run as a ${role}`,
+      () => cluster.peers.get(name)?.peer.role.confirmed === role && cluster.restarts.length > 0,
+      60_000,
+    )
     await Promise.all(cluster.restarts.splice(0))
     equal(storedRole(cluster.get(name).peer.identity.file), role)
   }
@@ -39,8 +47,15 @@ describe('peer / holders / succession', function () {
     const { store } = await cluster.init('ant')
     await eventually('the level', () => agreedLevel(store) >= sizeLevel)
     const text = await cluster.invite('ant')
-    const joined = await Promise.all(newcomers.map((name) => joinCluster(cluster.directory(name), text, { name, addresses: [], hosts: [], zone: '' }, clock)))
-    deepEqual(joined.map(({ file }) => storedRole(file)), newcomers.map((name) => storedRole(record(name))))
+    const joined = await Promise.all(
+      newcomers.map((name) =>
+        joinCluster(cluster.directory(name), text, { name, addresses: [], hosts: [], zone: '' }, clock),
+      ),
+    )
+    deepEqual(
+      joined.map(({ file }) => storedRole(file)),
+      newcomers.map((name) => storedRole(record(name))),
+    )
     equal(named('follower').length, 1)
     deepEqual(newcomers.filter(hasKey), named('peer'))
   })
@@ -66,14 +81,23 @@ describe('peer / holders / succession', function () {
     const [lost = '', successor = ''] = [named('peer')[0], named('follower')[0]]
     const { store, peer } = cluster.get('ant')
     for (const name of named('peer')) await cluster.start(name)
-    await eventually('all to have the state', () => named('peer').every((name) => cluster.get(name).peer.keys.dataKey() !== undefined))
+    await eventually('all to have the state', () =>
+      named('peer').every((name) => cluster.get(name).peer.keys.dataKey() !== undefined),
+    )
     await cluster.kill(lost)
     const fitness = () => ({ isWell: true, memoryBytes: 1 })
-    const succession = new Succession({ store, peer, clock, logger: silentLogger, fitness }, { holders, holderLostSeconds: 0 })
-    await eventually('the step', async () => {
-      await succession.look()
-      return record(successor).role === 'peer'
-    }, 60_000)
+    const succession = new Succession(
+      { store, peer, clock, logger: silentLogger, fitness },
+      { holders, holderLostSeconds: 0 },
+    )
+    await eventually(
+      'the step',
+      async () => {
+        await succession.look()
+        return record(successor).role === 'peer'
+      },
+      60_000,
+    )
     deepEqual([named('follower'), formerHolders(store), hasKey(lost)], [[lost], [lost], false])
     await runsAs(successor, 'peer')
     await eventually('the key of Secrets', () => cluster.get(successor).peer.keys.dataKey() !== undefined, 30_000)

@@ -10,15 +10,29 @@ import { eventually } from '../../../support/eventually.ts'
 import { TestCluster } from '../../../support/peers.ts'
 
 const put = (name: string): Transaction => ({
-  conditions: [], writes: [{ kind: 'put', key: `/registry/core/configmaps/default/${name}`, value: Buffer.from('{"metadata":{}}'), terminating: false }],
+  conditions: [],
+  writes: [
+    {
+      kind: 'put',
+      key: `/registry/core/configmaps/default/${name}`,
+      value: Buffer.from('{"metadata":{}}'),
+      terminating: false,
+    },
+  ],
 })
 
 describe('peer / joining / a copied key', function () {
   this.timeout(60_000)
   const said: string[] = []
   const logger: Logger = {
-    ...silentLogger, child: () => logger,
-    warn: (message, fields) => { said.push(`${message} ${JSON.stringify(fields)}`) }, error: (message, fields) => { said.push(`${message} ${JSON.stringify(fields)}`) },
+    ...silentLogger,
+    child: () => logger,
+    warn: (message, fields) => {
+      said.push(`${message} ${JSON.stringify(fields)}`)
+    },
+    error: (message, fields) => {
+      said.push(`${message} ${JSON.stringify(fields)}`)
+    },
   }
   const cluster = new TestCluster({ logger })
   const heard = (words: RegExp): boolean => said.some((line) => words.test(line))
@@ -42,21 +56,47 @@ describe('peer / joining / a copied key', function () {
   const lives = async (): Promise<void> => {
     const { peer } = cluster.get('cat')
     assert.equal((await peer.agreed.commit(put(`by-cat-${Math.random()}`), 10_000)).kind, 'applied')
-    assert.deepEqual(cluster.get('ant').peer.peers().filter(({ name }) => name === 'cat').map((record) => record.peer), [id])
+    assert.deepEqual(
+      cluster
+        .get('ant')
+        .peer.peers()
+        .filter(({ name }) => name === 'cat')
+        .map((record) => record.peer),
+      [id],
+    )
     assert.equal(peer.removed(), false)
   }
 
   it('the second machine ends with the reason, the others name both addresses, and the first goes on', async () => {
     await cluster.start('copy')
-    await eventually('it ends', () => heard(/^failed .*another machine, at 127\.0\.0\.1, lives with the key of this peer, so (ant|bee) refused this one/), 20_000)
+    await eventually(
+      'it ends',
+      () =>
+        heard(
+          /^failed .*another machine, at 127\.0\.0\.1, lives with the key of this peer, so (ant|bee) refused this one/,
+        ),
+      20_000,
+    )
     await cluster.abandon('copy')
-    assert.ok(heard(/^a machine showed the key of a peer that lives elsewhere .*"address":"127\.0\.0\.1","kept":"127\.0\.0\.1"/))
+    assert.ok(
+      heard(
+        /^a machine showed the key of a peer that lives elsewhere .*"address":"127\.0\.0\.1","kept":"127\.0\.0\.1"/,
+      ),
+    )
     assert.ok(['ant', 'bee'].some((name) => cluster.get(name).peer.copies.of(id)?.kept === '127.0.0.1'))
     await lives()
   })
 
   it('a copy without a log does not take the place of the first under a new id', async () => {
-    assert.equal(await joinAnew(cluster.directory('empty'), { name: '', addresses: ['/ip4/192.0.2.9/tcp/7447'], hosts: [], zone: '' }, systemClock(), logger), false)
+    assert.equal(
+      await joinAnew(
+        cluster.directory('empty'),
+        { name: '', addresses: ['/ip4/192.0.2.9/tcp/7447'], hosts: [], zone: '' },
+        systemClock(),
+        logger,
+      ),
+      false,
+    )
     assert.ok(heard(/could not join anew.*another machine, at 127\.0\.0\.1, lives with the key of this peer/))
     await lives()
   })

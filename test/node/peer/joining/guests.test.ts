@@ -42,12 +42,28 @@ describe('peer / joining / guests', function () {
     await cluster.join('wit', 'ant', 'witness')
     await eventually('the level', () => agreedLevel(ant.store) >= guestLevel)
     const text = await cluster.invite('ant', { ...oneDay, role: 'guest' })
-    deepStrictEqual(parseInvitation(text).addresses.map((address) => address.split('/p2p/')[1]).sort(), [ant.peer.peerId, cluster.get('bee').peer.peerId].sort())
-    await rejects(joinCluster(cluster.directory('kubernetes'), text, { ...about, name: 'kubernetes' }, clock), (error: unknown) => joinRefused.is(error) && /a guest cannot be named kubernetes/.test(error.message))
+    deepStrictEqual(
+      parseInvitation(text)
+        .addresses.map((address) => address.split('/p2p/')[1])
+        .sort(),
+      [ant.peer.peerId, cluster.get('bee').peer.peerId].sort(),
+    )
+    await rejects(
+      joinCluster(cluster.directory('kubernetes'), text, { ...about, name: 'kubernetes' }, clock),
+      (error: unknown) => joinRefused.is(error) && /a guest cannot be named kubernetes/.test(error.message),
+    )
 
-    const { key, file, serving } = await joinCluster(cluster.directory('gnu'), text, { ...about, name: 'gnu', addresses: ['/ip4/127.0.0.1/tcp/7447'] }, clock)
+    const { key, file, serving } = await joinCluster(
+      cluster.directory('gnu'),
+      text,
+      { ...about, name: 'gnu', addresses: ['/ip4/127.0.0.1/tcp/7447'] },
+      clock,
+    )
     equal(file.role, 'guest')
-    deepStrictEqual(file.peers.map(({ name }) => name), ['ant', 'bee', 'gnu'])
+    deepStrictEqual(
+      file.peers.map(({ name }) => name),
+      ['ant', 'bee', 'gnu'],
+    )
     equal(new X509Certificate(serving.certificate).subjectAltName, 'DNS:gnu')
     equal(ant.store.get(dataKeyKeyOf(key.peerId)), undefined)
     ok(ant.store.get(dataKeyKeyOf(ant.peer.peerId)) !== undefined)
@@ -59,7 +75,11 @@ describe('peer / joining / guests', function () {
     await cluster.kill('cat')
     const directory = cluster.directory('cat')
     const old = directory.read().key.peerId
-    await changeTrust({ store, clock, commit: peer.commit.bind(peer), voters: () => peer.voters(), keys: peer.keys }, 'cat', false)
+    await changeTrust(
+      { store, clock, commit: peer.commit.bind(peer), voters: () => peer.voters(), keys: peer.keys },
+      'cat',
+      false,
+    )
     equal(store.get(dataKeyKeyOf(old)), undefined)
     rmSync(directory.log, { recursive: true })
     equal(await joinAnew(directory, { ...about, name: '' }, clock, silentLogger), true)

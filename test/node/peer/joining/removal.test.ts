@@ -11,11 +11,17 @@ import { AgreedTable } from '../../../support/agreed-table.ts'
 describe('peer / joining / removal', () => {
   let table: AgreedTable
   let deps: RemovalDeps
-  const lost = (): readonly string[] => table.store.range(lostPrefix).items.map(({ key }) => key.slice(lostPrefix.length))
+  const lost = (): readonly string[] =>
+    table.store.range(lostPrefix).items.map(({ key }) => key.slice(lostPrefix.length))
 
   beforeEach(() => {
     table = new AgreedTable()
-    deps = { store: table.store, clock: systemClock(), commit: (transaction) => table.commit(transaction), voters: () => ['ant'] }
+    deps = {
+      store: table.store,
+      clock: systemClock(),
+      commit: (transaction) => table.commit(transaction),
+      voters: () => ['ant'],
+    }
     for (const name of ['ant', 'bee']) table.member(name, 'peer', '192.0.2.1')
     table.member('gnu', 'guest', '192.0.2.3')
   })
@@ -38,15 +44,27 @@ describe('peer / joining / removal', () => {
   })
 
   it('of the peer itself is over when another one says so, since nobody answers it any more', async () => {
-    await rejects(removeSelf({ ...deps, commit: () => Promise.reject(new Error('no majority')) }, 'bee', () => false), /no majority/)
+    await rejects(
+      removeSelf({ ...deps, commit: () => Promise.reject(new Error('no majority')) }, 'bee', () => false),
+      /no majority/,
+    )
     const { promise: answer, reject } = Promise.withResolvers<never>()
     let isRemoved = false
-    const removal = removeSelf({ ...deps, commit: (transaction) => table.commit(transaction).then(() => answer) }, 'bee', () => isRemoved)
-    setTimeout(() => { isRemoved = true }, 60)
+    const removal = removeSelf(
+      { ...deps, commit: (transaction) => table.commit(transaction).then(() => answer) },
+      'bee',
+      () => isRemoved,
+    )
+    setTimeout(() => {
+      isRemoved = true
+    }, 60)
     await removal
     reject(new Error('no answer in time'))
     await removeSelf(deps, 'gnu', () => false)
-    await rejects(removeSelf(deps, 'gnu', () => false), peerUnknown.is)
+    await rejects(
+      removeSelf(deps, 'gnu', () => false),
+      peerUnknown.is,
+    )
   })
 
   it('that a peer leaves undoes no write of its record that comes in between, and brings no removed one back', async () => {

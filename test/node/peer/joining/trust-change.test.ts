@@ -14,11 +14,17 @@ describe('peer / joining / trust', () => {
   let table: AgreedTable
   let voters: readonly string[]
   const deps = (more: Partial<TrustDeps> = {}): TrustDeps => ({
-    store: table.store, clock: systemClock(), commit: (transaction) => table.commit(transaction), voters: () => voters,
-    keys: { dataKeyFor: (peer) => putJson(dataKeyKeyOf(peer), { box: 'sealed' }) }, ...more,
+    store: table.store,
+    clock: systemClock(),
+    commit: (transaction) => table.commit(transaction),
+    voters: () => voters,
+    keys: { dataKeyFor: (peer) => putJson(dataKeyKeyOf(peer), { box: 'sealed' }) },
+    ...more,
   })
-  const roles = (): readonly string[] => readPeers(table.store).map(({ name, role, leaving }) => `${name} ${role}${leaving === true ? ' leaving' : ''}`)
-  const keys = (): readonly string[] => ['ant', 'bee', 'gnu'].filter((name) => table.store.get(dataKeyKeyOf(name)) !== undefined)
+  const roles = (): readonly string[] =>
+    readPeers(table.store).map(({ name, role, leaving }) => `${name} ${role}${leaving === true ? ' leaving' : ''}`)
+  const keys = (): readonly string[] =>
+    ['ant', 'bee', 'gnu'].filter((name) => table.store.get(dataKeyKeyOf(name)) !== undefined)
 
   beforeEach(() => {
     table = new AgreedTable()
@@ -27,7 +33,10 @@ describe('peer / joining / trust', () => {
     table.member('bee', 'peer', '192.0.2.2')
     table.member('gnu', 'guest', '192.0.2.3')
     table.member('wit', 'witness', '192.0.2.4')
-    table.write(putJson(featureLevelKey, guestLevel), ...['ant', 'bee'].map((name) => putJson(dataKeyKeyOf(name), { box: 'sealed' })))
+    table.write(
+      putJson(featureLevelKey, guestLevel),
+      ...['ant', 'bee'].map((name) => putJson(dataKeyKeyOf(name), { box: 'sealed' })),
+    )
   })
 
   it('a guest that is trusted gets the data key with its role, and what else its record says stays', async () => {
@@ -54,12 +63,16 @@ describe('peer / joining / trust', () => {
 
   it('a peer that becomes a guest has others vote in its place first, and its key goes', async () => {
     voters = ['bee']
-    await changeTrust(deps({
-      voters: () => {
-        if (roles().includes('bee peer leaving')) voters = ['ant']
-        return voters
-      },
-    }), 'bee', false)
+    await changeTrust(
+      deps({
+        voters: () => {
+          if (roles().includes('bee peer leaving')) voters = ['ant']
+          return voters
+        },
+      }),
+      'bee',
+      false,
+    )
     deepStrictEqual(roles(), ['ant peer', 'bee guest', 'gnu guest', 'wit witness'])
     deepStrictEqual(keys(), ['ant'])
   })
@@ -69,19 +82,33 @@ describe('peer / joining / trust', () => {
     await rejects(changeTrust(deps(), 'ant', false), lastTrustedPeer.is)
     await changeTrust(deps(), 'bee', true)
     voters = []
-    const both = await Promise.allSettled(['ant', 'bee'].map((name) => changeTrust(deps({ commit: async (transaction) => { await Promise.resolve(); return table.commit(transaction) } }), name, false)))
+    const both = await Promise.allSettled(
+      ['ant', 'bee'].map((name) =>
+        changeTrust(
+          deps({
+            commit: async (transaction) => {
+              await Promise.resolve()
+              return table.commit(transaction)
+            },
+          }),
+          name,
+          false,
+        ),
+      ),
+    )
     deepStrictEqual(both.map(({ status }) => status).sort(), ['fulfilled', 'rejected'])
     ok(both.every((result) => result.status === 'fulfilled' || lastTrustedPeer.is(result.reason)))
     equal(roles().filter((line) => /(ant|bee) peer$/.test(line)).length, 1)
   })
 
   it('ends when the machine is removed meanwhile, and goes on when only the other one is that would have held the state', async () => {
-    const without = (name: string): TrustDeps => deps({
-      commit: (transaction) => {
-        table.write({ kind: 'delete', key: peerKeyOf(name) }, { kind: 'delete', key: dataKeyKeyOf(name) })
-        return table.commit(transaction)
-      },
-    })
+    const without = (name: string): TrustDeps =>
+      deps({
+        commit: (transaction) => {
+          table.write({ kind: 'delete', key: peerKeyOf(name) }, { kind: 'delete', key: dataKeyKeyOf(name) })
+          return table.commit(transaction)
+        },
+      })
     await rejects(changeTrust(without('gnu'), 'gnu', true), peerUnknown.is)
     table.member('cat', 'peer', '192.0.2.6')
     table.write(putJson(dataKeyKeyOf('cat'), {}))
@@ -94,7 +121,9 @@ describe('peer / joining / trust', () => {
     const commit: TrustDeps['commit'] = async (transaction) => {
       // Agreed after the answer was given up, but before anything that is written then.
       if (late !== undefined) void table.commit(late)
-      late = transaction.writes.some(({ kind, key }) => kind === 'delete' && key === dataKeyKeyOf('bee')) ? transaction : undefined
+      late = transaction.writes.some(({ kind, key }) => kind === 'delete' && key === dataKeyKeyOf('bee'))
+        ? transaction
+        : undefined
       return late === undefined ? table.commit(transaction) : Promise.reject(noAgreement.make({ reason: 'maybe' }))
     }
     await rejects(changeTrust(deps({ commit }), 'bee', false), noAgreement.is)

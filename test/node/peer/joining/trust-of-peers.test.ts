@@ -10,14 +10,18 @@ import { TestCluster, type TestPeer } from '../../../support/peers.ts'
 
 const key = '/registry/core/secrets/default/door'
 const secret = 'a-word-that-no-guest-keeps'
-const servesApi = ({ peer }: TestPeer): boolean => new X509Certificate(peer.identity.serving.certificate).checkHost('kubernetes.default.svc') !== undefined
+const servesApi = ({ peer }: TestPeer): boolean =>
+  new X509Certificate(peer.identity.serving.certificate).checkHost('kubernetes.default.svc') !== undefined
 
 describe('peer / joining / trust of running peers', function () {
   this.timeout(60_000)
   const cluster = new TestCluster({ maxVoters: 3 })
   const voters = (): readonly string[] => {
     const { peer } = cluster.get('ant')
-    return peer.peers().filter((record) => peer.voters().includes(record.peer)).map(({ name }) => name)
+    return peer
+      .peers()
+      .filter((record) => peer.voters().includes(record.peer))
+      .map(({ name }) => name)
   }
   /** It has started again as this. */
   const becomes = async (name: string, role: string): Promise<TestPeer> => {
@@ -32,7 +36,13 @@ describe('peer / joining / trust of running peers', function () {
     await cluster.join('cat', 'ant')
     await cluster.join('gnu', 'ant', 'guest')
     await eventually('three voters', () => voters().length === 3, 20_000)
-    await cluster.get('ant').peer.commit({ conditions: [], writes: [{ kind: 'put', key, value: Buffer.from(JSON.stringify({ secret })), terminating: false }] }, 10_000)
+    await cluster.get('ant').peer.commit(
+      {
+        conditions: [],
+        writes: [{ kind: 'put', key, value: Buffer.from(JSON.stringify({ secret })), terminating: false }],
+      },
+      10_000,
+    )
   })
   after(() => cluster.end())
 

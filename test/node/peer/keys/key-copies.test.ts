@@ -10,7 +10,10 @@ describe('peer / keys / key copies', () => {
     assert.equal(new KeyCopies(new ManualClock()).accused('b', others, 'a', false), true)
     assert.equal(new KeyCopies(new ManualClock()).accused('a', others, 'a', true), true)
     const copies = new KeyCopies(new ManualClock())
-    assert.deepEqual(['b', 'b', 'c'].map((by) => copies.accused(by, others, 'a', true)), [false, false, true])
+    assert.deepEqual(
+      ['b', 'b', 'c'].map((by) => copies.accused(by, others, 'a', true)),
+      [false, false, true],
+    )
   })
 
   it('a refused machine is told of for a while', () => {

@@ -24,7 +24,13 @@ describe('peer / recovery / hearsay', function () {
   this.timeout(60_000)
   const metrics = createMetrics()
   const said: string[] = []
-  const logger: Logger = { ...silentLogger, child: () => logger, warn: (message) => { said.push(message) } }
+  const logger: Logger = {
+    ...silentLogger,
+    child: () => logger,
+    warn: (message) => {
+      said.push(message)
+    },
+  }
   const cluster = new TestCluster({ metrics, logger })
   let liar: Host
   const heard: Stream[] = []
@@ -40,21 +46,33 @@ describe('peer / recovery / hearsay', function () {
     await eventually('the level', () => agreedLevel(ant.store) === highestLevel)
     await cluster.stop('wit')
     const { authority, file } = ant.peer.identity
-    liar = await Host.create(new Trust(authority, [ant.peer.peerId], []), { key: wit.key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic: gossipTopic(file) })
-    await liar.handle(messageProtocol, (_from, stream) => { heard.push(stream) })
+    liar = await Host.create(new Trust(authority, [ant.peer.peerId], []), {
+      key: wit.key.key,
+      listen: ['/ip4/127.0.0.1/tcp/0'],
+      topic: gossipTopic(file),
+    })
+    await liar.handle(messageProtocol, (_from, stream) => {
+      heard.push(stream)
+    })
   })
   after(async () => {
     await liar.stop()
     await cluster.end()
   })
 
-  const refused = async (reason: string): Promise<number> => Number(new RegExp(`shoal_peer_refused_total\\{reason="${reason}"\\} (\\d+)`).exec(await metrics.text())?.[1] ?? 0)
+  const refused = async (reason: string): Promise<number> =>
+    Number(new RegExp(`shoal_peer_refused_total\\{reason="${reason}"\\} (\\d+)`).exec(await metrics.text())?.[1] ?? 0)
   const open = (protocol: string): Promise<Stream> => liar.open(ant.peer.peerId, ant.peer.addresses(), protocol)
   const goesOn = async (): Promise<void> => {
     assert.ok(cluster.peers.has('ant'))
     assert.equal(ant.peer.identity.file.incarnation, 1)
     assert.equal(ant.peer.removed(), false)
-    const write = { kind: 'put', key: `/registry/core/configmaps/default/${Math.random()}`, value: Buffer.from('{"metadata":{}}'), terminating: false } as const
+    const write = {
+      kind: 'put',
+      key: `/registry/core/configmaps/default/${Math.random()}`,
+      value: Buffer.from('{"metadata":{}}'),
+      terminating: false,
+    } as const
     assert.equal((await ant.peer.agreed.commit({ conditions: [], writes: [write] }, 10_000)).kind, 'applied')
   }
 
@@ -64,9 +82,15 @@ describe('peer / recovery / hearsay', function () {
     const left = [{ incarnation: 1, leftMs: Date.now() + 86_400_000 }]
     await eventually('it was heard', async () => {
       const stream = await open(messageProtocol)
-      stream.send(joinFrames([Buffer.from(JSON.stringify({ version: 1, cluster: name, incarnation: 2 ** 20 + 7, left, certificate: wit.certificate }))]))
+      stream.send(
+        joinFrames([
+          Buffer.from(
+            JSON.stringify({ version: 1, cluster: name, incarnation: 2 ** 20 + 7, left, certificate: wit.certificate }),
+          ),
+        ]),
+      )
       await eventually('the stream is refused', () => stream.status !== 'open')
-      return await refused('otherIncarnation') > before
+      return (await refused('otherIncarnation')) > before
     })
     await goesOn()
     assert.equal(ant.peer.survivors.sight().refused, undefined)
@@ -75,7 +99,8 @@ describe('peer / recovery / hearsay', function () {
   it('a witness that says "you were removed" ends nothing', async () => {
     await open(messageProtocol)
     await eventually('the peer speaks to it', () => heard.length > 0)
-    for (const stream of heard) if (stream.status === 'open') stream.send(joinFrames([Buffer.from('{"refused":"removed"}')]))
+    for (const stream of heard)
+      if (stream.status === 'open') stream.send(joinFrames([Buffer.from('{"refused":"removed"}')]))
     await eventually('it was heard', () => said.some((line) => line.includes('says that this peer was removed')))
     await goesOn()
   })
@@ -85,7 +110,9 @@ describe('peer / recovery / hearsay', function () {
     await eventually('the loss is noticed', () => !ant.peer.agreed.quorum())
     const stream = await open(questionProtocol)
     const answers: Uint8Array[] = []
-    stream.addEventListener('message', (event) => { answers.push(event.data.subarray()) })
+    stream.addEventListener('message', (event) => {
+      answers.push(event.data.subarray())
+    })
     stream.send(joinFrames([encodeQuestion({ kind: 'recover', incarnation: 1 })]))
     await eventually('an answer', () => answers.length > 0)
     assert.match(Buffer.concat(answers).toString(), /witness/)
@@ -103,7 +130,12 @@ describe('peer / recovery / before the proofs', function () {
     const before = provenLevel - 1
     await initCluster(cluster.directory('ant'), { ...about, name: 'ant' }, systemClock())
     await cluster.start('ant', before)
-    await joinCluster(cluster.directory('bee'), await cluster.invite('ant'), { ...about, name: 'bee', featureLevel: before }, systemClock())
+    await joinCluster(
+      cluster.directory('bee'),
+      await cluster.invite('ant'),
+      { ...about, name: 'bee', featureLevel: before },
+      systemClock(),
+    )
     const bee = await cluster.start('bee', before)
     await bee.peer.agreed.barrier(10_000)
     await eventually('the level before', () => agreedLevel(bee.store) === before)
@@ -112,10 +144,16 @@ describe('peer / recovery / before the proofs', function () {
     await cluster.stop('ant')
     const { file } = cluster.directory('ant').read()
     assert.ok(file.left[0]?.proof !== undefined)
-    cluster.directory('ant').writeClusterFile({ ...file, left: file.left.map(({ incarnation, leftMs }) => ({ incarnation, leftMs })) })
+    cluster
+      .directory('ant')
+      .writeClusterFile({ ...file, left: file.left.map(({ incarnation, leftMs }) => ({ incarnation, leftMs })) })
     await cluster.start('ant')
     await cluster.start('bee')
-    await eventually('it follows', () => cluster.peers.get('bee')?.peer.identity.file.incarnation === file.incarnation, 20_000)
+    await eventually(
+      'it follows',
+      () => cluster.peers.get('bee')?.peer.identity.file.incarnation === file.incarnation,
+      20_000,
+    )
     await Promise.all(cluster.restarts)
   })
 })

@@ -30,7 +30,12 @@ describe('peer / recovery / proof', () => {
     assert.ok(isProven(prove('c', recovered(first, 5_000, 7), dog, authority.privateKey), 1, known))
     const other = await createAuthority('c', Date.now())
     assert.equal(isProven(prove('c', recovered(first, 5_000, 7), dog, other.privateKey), 1, known), false)
-    assert.ok(isProven(prove('c', recovered(first, 5_000, 7), dog, authority.privateKey), 1, { ...known, authority: other.certificate + authority.certificate }))
+    assert.ok(
+      isProven(prove('c', recovered(first, 5_000, 7), dog, authority.privateKey), 1, {
+        ...known,
+        authority: other.certificate + authority.certificate,
+      }),
+    )
   })
 
   it('for another cluster, incarnation, time or peer - does not count', () => {
@@ -40,7 +45,13 @@ describe('peer / recovery / proof', () => {
     assert.equal(isProven(second, 1, { ...known, cluster: 'd' }), false)
     assert.equal(isProven({ ...second, incarnation: second.incarnation + 1 }, 1, known), false)
     assert.equal(isProven({ ...second, left: [{ ...step, leftMs: 6_000 }] }, 1, known), false)
-    assert.equal(isProven({ ...second, left: [{ ...step, proof: { ...step.proof, by: dog.peerId } }] }, 1, { ...known, isFullPeer: () => true }), false)
+    assert.equal(
+      isProven({ ...second, left: [{ ...step, proof: { ...step.proof, by: dog.peerId } }] }, 1, {
+        ...known,
+        isFullPeer: () => true,
+      }),
+      false,
+    )
     assert.equal(isProven(recovered(first, 5_000, 7), 1, known), false)
     assert.equal(isProven(second, 2, known), false)
   })
@@ -56,8 +67,19 @@ describe('peer / recovery / proof', () => {
 
   it('that is no signature at all - does not count', () => {
     const second = recovered(first, 5_000, 7)
-    for (const [by, signature, vouched] of [[ant.peerId, '', ''], ['nobody', 'x', 'x'], [ant.peerId, 'x'.repeat(86), 'MEUCIQ']] as const) {
-      assert.equal(isProven({ ...second, left: [{ incarnation: 1, leftMs: 5_000, proof: { by, signature, authority: vouched } }] }, 1, { ...known, isFullPeer: () => true }), false)
+    for (const [by, signature, vouched] of [
+      [ant.peerId, '', ''],
+      ['nobody', 'x', 'x'],
+      [ant.peerId, 'x'.repeat(86), 'MEUCIQ'],
+    ] as const) {
+      assert.equal(
+        isProven(
+          { ...second, left: [{ incarnation: 1, leftMs: 5_000, proof: { by, signature, authority: vouched } }] },
+          1,
+          { ...known, isFullPeer: () => true },
+        ),
+        false,
+      )
     }
   })
 })

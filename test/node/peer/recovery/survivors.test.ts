@@ -25,28 +25,66 @@ describe('peer / recovery / survivors', () => {
   before(async () => {
     ant = await createPeerKey()
     gnu = await createPeerKey()
-    peers = [{ peer: ant.peerId, name: 'ant', role: 'peer', addresses: [], zone: '' }, { peer: gnu.peerId, name: 'gnu', role: 'guest', addresses: [], zone: '' }]
+    peers = [
+      { peer: ant.peerId, name: 'ant', role: 'peer', addresses: [], zone: '' },
+      { peer: gnu.peerId, name: 'gnu', role: 'guest', addresses: [], zone: '' },
+    ]
   })
 
   const done: string[] = []
-  beforeEach(() => { done.length = 0 })
+  beforeEach(() => {
+    done.length = 0
+  })
 
   /** One machine, which only has a peer's identity and the answers of the other. */
   function machine(key: PeerKey, role: PeerRole, quorum: boolean, more: Partial<SurvivorsDeps> = {}): Survivors {
     const pair = { certificate: '', privateKey: '' }
     const identity: PeerIdentity = {
-      key, authority: '', node: pair, serving: pair,
+      key,
+      authority: '',
+      node: pair,
+      serving: pair,
       file: { cluster: 'c', ...first, name: role, role, zone: '', peers, ran: 1, logged: 0, level: provenLevel },
     }
     const status: EngineStatus = {
-      term: 1, leader: undefined, role: 'mirror', commit: 0, applied: 0, lastIndex: 0, lastTerm: 0, lastTimeMs: Date.now(), configuration: { voters: [], learners: [], witnesses: [] },
-      members: [], assignments: [], progress: [], leaseUntilMs: 0, quorum,
+      term: 1,
+      leader: undefined,
+      role: 'mirror',
+      commit: 0,
+      applied: 0,
+      lastIndex: 0,
+      lastTerm: 0,
+      lastTimeMs: Date.now(),
+      configuration: { voters: [], learners: [], witnesses: [] },
+      members: [],
+      assignments: [],
+      progress: [],
+      leaseUntilMs: 0,
+      quorum,
     }
     return new Survivors({
-      directory: { turn: ({ incarnation }) => { done.push(`turns to ${incarnation}`) } },
-      store: new AgreedTable().store, clock: systemClock(), logger: silentLogger, members: new Members(), version: 'test', identity: () => identity,
-      status: () => status, peers: () => peers, ask: () => Promise.resolve({ why: 'nobody' }), opensKeys: () => false,
-      recover: () => { done.push('recovers') }, left: () => { done.push('starts again') }, ...more,
+      directory: {
+        turn: ({ incarnation }) => {
+          done.push(`turns to ${incarnation}`)
+        },
+      },
+      store: new AgreedTable().store,
+      clock: systemClock(),
+      logger: silentLogger,
+      members: new Members(),
+      version: 'test',
+      identity: () => identity,
+      status: () => status,
+      peers: () => peers,
+      ask: () => Promise.resolve({ why: 'nobody' }),
+      opensKeys: () => false,
+      recover: () => {
+        done.push('recovers')
+      },
+      left: () => {
+        done.push('starts again')
+      },
+      ...more,
     })
   }
 
@@ -61,12 +99,19 @@ describe('peer / recovery / survivors', () => {
 
   it('a guest can neither order a recovery nor be chosen for one', async () => {
     const own = machine(ant, 'peer', false)
-    match(Buffer.from(own.answer(gnu.peerId, encodeQuestion({ kind: 'recover', incarnation: 1 }))).toString(), /neither a witness nor a guest/)
+    match(
+      Buffer.from(own.answer(gnu.peerId, encodeQuestion({ kind: 'recover', incarnation: 1 }))).toString(),
+      /neither a witness nor a guest/,
+    )
     equal(own.isFullPeer(gnu.peerId), false)
     equal(own.answer(ant.peerId, encodeQuestion({ kind: 'recover', incarnation: 1 })).length, 0)
     deepStrictEqual(done, ['recovers'])
     const liar = { ...machine(gnu, 'peer', true).sight(), lastTerm: 99 }
-    equal((await machine(ant, 'peer', false, { ask: () => Promise.resolve({ frame: encodeSight(liar) }) }).plan()).chosen.peer, ant.peerId)
+    equal(
+      (await machine(ant, 'peer', false, { ask: () => Promise.resolve({ frame: encodeSight(liar) }) }).plan()).chosen
+        .peer,
+      ant.peerId,
+    )
     await rejects(machine(gnu, 'guest', false).plan(), recoveryImpossible.is)
   })
 

@@ -9,7 +9,15 @@ describe('peer / tick alarm', () => {
     const startMs = clock.bootMs()
     const rings: number[] = []
     let timers = 0
-    const counting = { ...clock, bootMs: () => clock.bootMs(), wallMs: () => clock.wallMs(), after: (delayMs: number, run: () => void) => { timers++; return clock.after(delayMs, run) } }
+    const counting = {
+      ...clock,
+      bootMs: () => clock.bootMs(),
+      wallMs: () => clock.wallMs(),
+      after: (delayMs: number, run: () => void) => {
+        timers++
+        return clock.after(delayMs, run)
+      },
+    }
     const alarm = new TickAlarm(counting, () => rings.push(clock.bootMs() - startMs))
     return { clock, alarm, rings, timers: () => timers }
   }

@@ -22,14 +22,28 @@ describe('peer / time / set back', () => {
   const make = new EntryMaker()
   const at = (timeMs: number, key: string): Entry => {
     make.timeMs = timeMs
-    return make.writes(put(key, '{}'), { kind: 'put', key: authorKey, value: encodeAuthor({ user: 'ann', agent: 'kubectl' }), terminating: false })
+    return make.writes(put(key, '{}'), {
+      kind: 'put',
+      key: authorKey,
+      value: encodeAuthor({ user: 'ann', agent: 'kubectl' }),
+      terminating: false,
+    })
   }
   const map = (name: string): string => `/registry/core/configmaps/default/${name}`
-  const entries = [at(futureMs, map('a')), at(nowMs, map('b')), at(nowMs + 1, timeKey), at(nowMs, map('c')), at(nowMs + historyMs + 2, map('d'))]
+  const entries = [
+    at(futureMs, map('a')),
+    at(nowMs, map('b')),
+    at(nowMs + 1, timeKey),
+    at(nowMs, map('c')),
+    at(nowMs + historyMs + 2, map('d')),
+  ]
 
   it('only by its own transaction, so that earlier logs are replayed as they were', () => {
     const machine = new StateMachine()
-    assert.deepEqual(entries.map((entry) => machine.apply(entry).timeMs), [futureMs, futureMs, nowMs + 1, nowMs + 1, nowMs + historyMs + 2])
+    assert.deepEqual(
+      entries.map((entry) => machine.apply(entry).timeMs),
+      [futureMs, futureMs, nowMs + 1, nowMs + 1, nowMs + historyMs + 2],
+    )
   })
 
   it('the journal goes on, has nothing twice after a replay, and history forgets as ever', async () => {
@@ -37,7 +51,10 @@ describe('peer / time / set back', () => {
     try {
       for (const state of ['first', 'replayed']) {
         const journal = new Journal(silentLogger, { directory: join(base, 'journal'), mostBytes: 1 << 20 })
-        const store = await openStore({ clock: new ManualClock(), logger: silentLogger, metrics: noMetrics }, { directory: join(base, state), recorder: journal })
+        const store = await openStore(
+          { clock: new ManualClock(), logger: silentLogger, metrics: noMetrics },
+          { directory: join(base, state), recorder: journal },
+        )
         for (const entry of entries) {
           store.apply([entry])
           await journal.flush()

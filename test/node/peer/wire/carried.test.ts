@@ -19,14 +19,19 @@ describe('peer / carried datagrams', function () {
   let client: Host
 
   function dial(): Socket {
-    const socket = connect(portOf(server.host.addresses()[0]), '127.0.0.1').setNoDelay().on('error', () => undefined)
+    const socket = connect(portOf(server.host.addresses()[0]), '127.0.0.1')
+      .setNoDelay()
+      .on('error', () => undefined)
     sockets.push(socket)
     return socket
   }
 
   async function echoed(socket: Socket, ...parts: readonly Uint8Array[]): Promise<string> {
     const came: string[] = []
-    socket.on('data', frameReader((datagram) => came.push(Buffer.from(datagram).toString())))
+    socket.on(
+      'data',
+      frameReader((datagram) => came.push(Buffer.from(datagram).toString())),
+    )
     for (const part of parts) await new Promise((resolve) => socket.write(part, () => setImmediate(resolve)))
     return eventually('the echo', () => came[0])
   }
@@ -35,7 +40,14 @@ describe('peer / carried datagrams', function () {
     await once(echo.bind(0, '127.0.0.1'), 'listening')
     const keys = [await createPeerKey(), await createPeerKey()] as const
     const create = ({ key }: (typeof keys)[0]) =>
-      Host.create(new Trust('', keys.map(({ peerId }) => peerId), []), { key, listen: ['/ip4/127.0.0.1/tcp/0'], topic: undefined, wireGuardPort: echo.address().port })
+      Host.create(
+        new Trust(
+          '',
+          keys.map(({ peerId }) => peerId),
+          [],
+        ),
+        { key, listen: ['/ip4/127.0.0.1/tcp/0'], topic: undefined, wireGuardPort: echo.address().port },
+      )
     server = { host: await create(keys[0]), id: keys[0].peerId }
     client = await create(keys[1])
     await server.host.handle('/test', (_from, stream) => void stream.close())
@@ -48,7 +60,10 @@ describe('peer / carried datagrams', function () {
 
   it('go there and back, also if each byte comes alone', async () => {
     const bytes = Buffer.concat([framesGreeting, Buffer.from('\0\u0002hi')])
-    deepEqual([await echoed(dial(), bytes), await echoed(dial(), ...[...bytes].map((byte) => Uint8Array.of(byte)))], ['hi', 'hi'])
+    deepEqual(
+      [await echoed(dial(), bytes), await echoed(dial(), ...[...bytes].map((byte) => Uint8Array.of(byte)))],
+      ['hi', 'hi'],
+    )
   })
 
   it('another greeting ends the connection', async () => {
@@ -67,7 +82,10 @@ describe('peer / carried datagrams', function () {
       silent.push(socket)
       await once(socket, 'connect')
     }
-    await eventually('the oldest to be ended', () => silent.filter(({ destroyed }) => destroyed).length >= maxPendingInbound)
+    await eventually(
+      'the oldest to be ended',
+      () => silent.filter(({ destroyed }) => destroyed).length >= maxPendingInbound,
+    )
     ok(await client.open(server.id, server.host.addresses(), '/test'))
     equal(await echoed(carrying, Buffer.from('\0\u0001b')), 'b')
   })

@@ -12,7 +12,9 @@ describe('peer / connect limit', () => {
       },
     }
     const { signal } = new AbortController()
-    await rejects(connectLimit(silent as never, 20).dial({} as never, { signal, upgrader: {} as never }), { name: 'AbortError' })
+    await rejects(connectLimit(silent as never, 20).dial({} as never, { signal, upgrader: {} as never }), {
+      name: 'AbortError',
+    })
     ok(!signal.aborted)
   })
 })

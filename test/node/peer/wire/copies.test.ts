@@ -14,7 +14,14 @@ interface Link extends CopiesConnection {
 }
 
 const link = (run: string | undefined, address = '192.0.2.1'): Link => {
-  const made: Link = { run, address, status: 'open', abort: () => { made.status = 'aborted' } }
+  const made: Link = {
+    run,
+    address,
+    status: 'open',
+    abort: () => {
+      made.status = 'aborted'
+    },
+  }
   return made
 }
 
@@ -26,7 +33,13 @@ describe('peer / wire / copies', () => {
     refused = []
     clock = new ManualClock()
     copies = new Copies<Link>({
-      trust: new Trust('', ['ant'], []), clock, runOf: ({ run }) => Promise.resolve(run), addressOf: ({ address }) => address, refused: (_peer, connection, kept) => { refused.push([connection, kept]) },
+      trust: new Trust('', ['ant'], []),
+      clock,
+      runOf: ({ run }) => Promise.resolve(run),
+      addressOf: ({ address }) => address,
+      refused: (_peer, connection, kept) => {
+        refused.push([connection, kept])
+      },
     })
   })
   const loses = (connection: Link): void => {
@@ -98,7 +111,7 @@ describe('peer / wire / copies', () => {
     assert.equal(await copies.admits('ant', link('new')), false)
   })
 
-  it('strangers are nobody\'s copies', () => {
+  it("strangers are nobody's copies", () => {
     for (const run of ['one', 'two']) assert.equal(copies.admits('stranger', link(run)), true)
   })
 })

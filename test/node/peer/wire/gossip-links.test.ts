@@ -37,50 +37,80 @@ describe('peer / gossip between hosts', function () {
 
   async function start(count: number): Promise<readonly Member[]> {
     const keys = await Promise.all(Array.from({ length: count }, () => createPeerKey()))
-    const started = await Promise.all(keys.map(async (key): Promise<Member> => {
-      const trust = new Trust('', keys.map(({ peerId }) => peerId), [])
-      const host = await Host.create(trust, { key: key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic })
-      const got: number[] = []
-      const refusals = new Refusals({ clock, logger: silentLogger, metrics: noMetrics })
-      const gossip = new Gossip({ host, trust, clock, logger: silentLogger, refusals, key, cluster, isPresent: () => true }, (batch) => { got.push(batch.first) })
-      await gossip.start()
-      await host.handle(greeting, (_from, stream) => { void stream.close() })
-      return { key, host, gossip, got }
-    }))
+    const started = await Promise.all(
+      keys.map(async (key): Promise<Member> => {
+        const trust = new Trust(
+          '',
+          keys.map(({ peerId }) => peerId),
+          [],
+        )
+        const host = await Host.create(trust, { key: key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic })
+        const got: number[] = []
+        const refusals = new Refusals({ clock, logger: silentLogger, metrics: noMetrics })
+        const gossip = new Gossip(
+          { host, trust, clock, logger: silentLogger, refusals, key, cluster, isPresent: () => true },
+          (batch) => {
+            got.push(batch.first)
+          },
+        )
+        await gossip.start()
+        await host.handle(greeting, (_from, stream) => {
+          void stream.close()
+        })
+        return { key, host, gossip, got }
+      }),
+    )
     members.push(...started)
     return started
   }
 
   /** Dials until it succeeds, as peers do: a busy machine may be too slow for a dial. */
-  const greet = (from: Member, to: Member): Promise<unknown> => eventually('they are connected', async () => {
-    try {
-      await (await from.host.open(to.key.peerId, to.host.addresses(), greeting)).close()
-      return true
-    } catch {
-      return false
-    }
-  }, 30_000)
+  const greet = (from: Member, to: Member): Promise<unknown> =>
+    eventually(
+      'they are connected',
+      async () => {
+        try {
+          await (await from.host.open(to.key.peerId, to.host.addresses(), greeting)).close()
+          return true
+        } catch {
+          return false
+        }
+      },
+      30_000,
+    )
   /** Every two of them. When `twice`, both dial at once, which makes two connections. */
   const connect = async (among: readonly Member[], twice = false): Promise<void> => {
     for (const [at, from] of among.entries()) {
       for (const to of among.slice(at + 1)) await Promise.all([greet(from, to), ...(twice ? [greet(to, from)] : [])])
     }
   }
-  const hears = (from: Member, to: Member): boolean => from.host.gossip.getSubscribers(topic).some((peer) => peer.toString() === to.key.peerId)
+  const hears = (from: Member, to: Member): boolean =>
+    from.host.gossip.getSubscribers(topic).some((peer) => peer.toString() === to.key.peerId)
   const linked = (among: readonly Member[]): Promise<boolean> =>
     eventually('all know who listens', () => among.every((from) => among.every((to) => from === to || hears(from, to))))
 
   const batchOf = ({ key }: Member, first: number, sizeBytes = 10): GossipBatch => {
     const command = new Uint8Array(sizeBytes).fill(first)
-    const entries: readonly Entry[] = [{ term: 1, index: first, timeMs: 9, body: { kind: 'command', proposal: { peer: key.peerId, counter: first }, command } }]
+    const entries: readonly Entry[] = [
+      {
+        term: 1,
+        index: first,
+        timeMs: 9,
+        body: { kind: 'command', proposal: { peer: key.peerId, counter: first }, command },
+      },
+    ]
     return { cluster, leader: key.peerId, term: 1, first, last: first, chain: chainOf(entries), entries }
   }
   /** Nobody tells anybody what he has: only what is published travels. */
   const withoutOffers = (among: readonly Member[]): void => {
-    for (const { host } of among) Object.assign(Reflect.get(host.gossip, 'opts') as object, { Dlazy: 0, gossipFactor: 0 })
+    for (const { host } of among)
+      Object.assign(Reflect.get(host.gossip, 'opts') as object, { Dlazy: 0, gossipFactor: 0 })
   }
 
-  for (const [size, sizeBytes] of [['small', 10], ['large', 200_000]] as const) {
+  for (const [size, sizeBytes] of [
+    ['small', 10],
+    ['large', 200_000],
+  ] as const) {
     it(`a ${size} batch that is published again - reaches who missed it, and nobody else takes it twice`, async () => {
       const all = await start(7)
       withoutOffers(all)
@@ -108,7 +138,11 @@ describe('peer / gossip between hosts', function () {
     const [leader, ...others] = all
     assert.ok(leader !== undefined)
     await connect(all)
-    await eventually('there is a mesh', () => others.every(({ host }) => (Reflect.get(host.gossip, 'mesh') as Map<string, ReadonlySet<string>>).get(topic)?.size === 2))
+    await eventually('there is a mesh', () =>
+      others.every(
+        ({ host }) => (Reflect.get(host.gossip, 'mesh') as Map<string, ReadonlySet<string>>).get(topic)?.size === 2,
+      ),
+    )
     let said = 0
     for (const { host } of others) Reflect.set(host.gossip, 'sendIDontWants', () => said++)
     assert.equal(typeof Reflect.get(leader.host.gossip, 'sendIDontWants'), 'function')
@@ -124,9 +158,14 @@ describe('peer / gossip between hosts', function () {
     assert.ok(leader !== undefined && between !== undefined && far !== undefined)
     await connect([leader, between])
     await connect([between, far])
-    await eventually('both ends are heard', () => [leader, far].every((end) => hears(between, end) && hears(end, between)))
+    await eventually('both ends are heard', () =>
+      [leader, far].every((end) => hears(between, end) && hears(end, between)),
+    )
     // What is passed on goes to the mesh, which is made with the next beat.
-    await eventually('there is a mesh', () => (Reflect.get(between.host.gossip, 'mesh') as Map<string, ReadonlySet<string>>).get(topic)?.size === 2)
+    await eventually(
+      'there is a mesh',
+      () => (Reflect.get(between.host.gossip, 'mesh') as Map<string, ReadonlySet<string>>).get(topic)?.size === 2,
+    )
     const batch = batchOf(leader, 5)
     leader.gossip.publish(batch)
     await eventually('the next one has it', () => between.got.length === 1)
@@ -146,7 +185,10 @@ describe('peer / gossip between hosts', function () {
     await new Promise((resolve) => setTimeout(resolve, 500))
     // One link after the other, so that no third peer passes anything on.
     for (const [at, from] of all.entries()) {
-      await eventually(`peer ${at} has a stream to everybody`, () => (Reflect.get(from.host.gossip, 'streamsOutbound') as Map<string, unknown>).size === 5)
+      await eventually(
+        `peer ${at} has a stream to everybody`,
+        () => (Reflect.get(from.host.gossip, 'streamsOutbound') as Map<string, unknown>).size === 5,
+      )
     }
     await linked(all)
     for (const [at, from] of all.entries()) from.gossip.publish(batchOf(from, 10 + at))

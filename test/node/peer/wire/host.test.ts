@@ -27,7 +27,14 @@ describe('peer / host', function () {
   async function two() {
     const keys = [await createPeerKey(), await createPeerKey()] as const
     const start = async (key: (typeof keys)[0]) => {
-      const host = await Host.create(new Trust('', keys.map(({ peerId }) => peerId), []), { key: key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic: undefined })
+      const host = await Host.create(
+        new Trust(
+          '',
+          keys.map(({ peerId }) => peerId),
+          [],
+        ),
+        { key: key.key, listen: ['/ip4/127.0.0.1/tcp/0'], topic: undefined },
+      )
       hosts.push(host)
       await host.handle(greeting, (_from, stream) => void stream.close())
       return { host, id: key.peerId }
@@ -48,11 +55,13 @@ describe('peer / host', function () {
 
   it('waits for the handshake of a machine that has taken the connection', async () => {
     const [ant, bee] = await two()
-    const { addresses } = await door((socket) => setTimeout(() => {
-      const far = connect(Number(bee.host.addresses()[0]?.split('/')[4]), '127.0.0.1').on('error', () => undefined)
-      sockets.push(far)
-      socket.pipe(far).pipe(socket)
-    }, addressDialTimeoutMs + 300))
+    const { addresses } = await door((socket) =>
+      setTimeout(() => {
+        const far = connect(Number(bee.host.addresses()[0]?.split('/')[4]), '127.0.0.1').on('error', () => undefined)
+        sockets.push(far)
+        socket.pipe(far).pipe(socket)
+      }, addressDialTimeoutMs + 300),
+    )
     equal((await ant.host.open(bee.id, addresses, greeting)).protocol, greeting)
     equal(sockets.length, 2)
   })
@@ -74,7 +83,8 @@ describe('peer / host', function () {
   it('tells that from a connection that is broken off at once, from nobody, and from another peer', async () => {
     const [ant, bee] = await two()
     const { server, addresses } = await door((socket) => socket.resetAndDestroy())
-    const failure = (at: readonly string[]): Promise<unknown> => ant.host.open(bee.id, at, greeting).catch((error: unknown) => error)
+    const failure = (at: readonly string[]): Promise<unknown> =>
+      ant.host.open(bee.id, at, greeting).catch((error: unknown) => error)
     const [other] = await two()
     equal(isBrokenOff(await failure([...addresses, ...other.host.addresses()])), true)
     await once(server.close(), 'close')
@@ -100,11 +110,17 @@ describe('peer / host', function () {
     await bee.host.handle(question, () => undefined)
     let connections = 0
     ant.host.subscribe({ connected: () => void connections++, disconnected: () => undefined })
-    await Promise.all([ant.host.open(bee.id, bee.host.addresses(), greeting), bee.host.open(ant.id, ant.host.addresses(), greeting)])
+    await Promise.all([
+      ant.host.open(bee.id, bee.host.addresses(), greeting),
+      bee.host.open(ant.id, ant.host.addresses(), greeting),
+    ])
     await eventually('both connections', () => connections === 2)
     const asking = await ant.host.open(bee.id, [], question)
     deepEqual([ant.host.keepOne(bee.id, question), asking.status], ['later', 'open'])
-    deepEqual([ant.host.keepOne(bee.id, '/test/other'), asking.status, ant.host.connected(bee.id)], [undefined, 'aborted', true])
+    deepEqual(
+      [ant.host.keepOne(bee.id, '/test/other'), asking.status, ant.host.connected(bee.id)],
+      [undefined, 'aborted', true],
+    )
   })
 
   it('ends no connection for being silent, at either end', async () => {
@@ -112,7 +128,10 @@ describe('peer / host', function () {
     try {
       const [ant, bee] = await two()
       await ant.host.open(bee.id, bee.host.addresses(), greeting)
-      deepEqual(asked.mock.calls.map((call) => call.arguments[0]), [0, 0])
+      deepEqual(
+        asked.mock.calls.map((call) => call.arguments[0]),
+        [0, 0],
+      )
     } finally {
       asked.mock.restore()
     }

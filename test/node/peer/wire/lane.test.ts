@@ -2,21 +2,42 @@
 import { equal, ok } from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { seededRandom } from '../../../../protocol/base/random.ts'
-import { addressDialTimeoutMs, redialMostMs, redialOverloadedFirstMs, redialOverloadedMostMs } from '../../../../node/peer/limits.ts'
+import {
+  addressDialTimeoutMs,
+  redialMostMs,
+  redialOverloadedFirstMs,
+  redialOverloadedMostMs,
+} from '../../../../node/peer/limits.ts'
 import { Lane } from '../../../../node/peer/wire/lane.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const stepMs = 50
 
 /** A lane whose dials have failed for three minutes, each after `dialMs`; answers when they began. */
-async function failing(dialMs: number, isOverloaded = false): Promise<{ readonly lane: Lane; readonly clock: ManualClock; readonly dialsMs: readonly number[] }> {
+async function failing(
+  dialMs: number,
+  isOverloaded = false,
+): Promise<{ readonly lane: Lane; readonly clock: ManualClock; readonly dialsMs: readonly number[] }> {
   const clock = new ManualClock()
   const dialsMs: number[] = []
-  const open = (): Promise<never> => new Promise((_resolve, reject) => {
-    dialsMs.push(clock.bootMs())
-    clock.after(dialMs, () => reject(new Error('unreachable')))
-  })
-  const lane = new Lane({ clock, random: seededRandom(1), open, hello: () => Uint8Array.of(), lost: () => undefined, isOverloaded: () => isOverloaded, drop: () => undefined, answered: () => undefined }, true)
+  const open = (): Promise<never> =>
+    new Promise((_resolve, reject) => {
+      dialsMs.push(clock.bootMs())
+      clock.after(dialMs, () => reject(new Error('unreachable')))
+    })
+  const lane = new Lane(
+    {
+      clock,
+      random: seededRandom(1),
+      open,
+      hello: () => Uint8Array.of(),
+      lost: () => undefined,
+      isOverloaded: () => isOverloaded,
+      drop: () => undefined,
+      answered: () => undefined,
+    },
+    true,
+  )
   for (let passedMs = 0; passedMs < 180_000; passedMs += stepMs) {
     clock.advance(stepMs)
     await setImmediate()
@@ -37,7 +58,19 @@ describe('peer / lane', () => {
       const clock = new ManualClock()
       let dials = 0
       const open = (): Promise<never> => new Promise(() => dials++)
-      const lane = new Lane({ clock, random: seededRandom(1), open, hello: () => Uint8Array.of(), lost: () => undefined, drop: () => undefined, answered: () => undefined }, true, 1_000)
+      const lane = new Lane(
+        {
+          clock,
+          random: seededRandom(1),
+          open,
+          hello: () => Uint8Array.of(),
+          lost: () => undefined,
+          drop: () => undefined,
+          answered: () => undefined,
+        },
+        true,
+        1_000,
+      )
       clock.advance(999)
       equal(dials, 0)
       occur(lane, clock)
@@ -64,7 +97,11 @@ describe('peer / lane', () => {
 
   it('dials that fail at once are far apart in the end, until the lane starts over', async () => {
     const { lane, clock, dialsMs } = await failing(0)
-    ok(pausesOf(dialsMs).slice(-5).every((pauseMs) => pauseMs >= redialMostMs))
+    ok(
+      pausesOf(dialsMs)
+        .slice(-5)
+        .every((pauseMs) => pauseMs >= redialMostMs),
+    )
     const before = dialsMs.length
     lane.startOver()
     clock.advance(0)

@@ -32,7 +32,11 @@ describe('peer / lanes', function () {
     machines.clear()
   })
 
-  async function machine({ key, peerId }: PeerKey, members: readonly string[], role: PeerRole = 'peer'): Promise<Machine> {
+  async function machine(
+    { key, peerId }: PeerKey,
+    members: readonly string[],
+    role: PeerRole = 'peer',
+  ): Promise<Machine> {
     let bootMs = 0
     const clock: Clock = { ...systemClock(), bootMs: () => bootMs }
     const trust = new Trust('', members, [])
@@ -45,9 +49,22 @@ describe('peer / lanes', function () {
     const lanes = new Lanes(
       { host, trust, clock, random: seededRandom(machines.size), logger, refusals, addressesOf },
       { self: peerId, cluster: { cluster: 'test', incarnation: 1 }, left: [], certificate: '', role },
-      { frames: (_from, frames) => heard.push(...frames.map(([first = 0]) => first)), lost: ignore, otherIncarnation: ignore, removed: ignore, otherRole: ignore },
+      {
+        frames: (_from, frames) => heard.push(...frames.map(([first = 0]) => first)),
+        lost: ignore,
+        otherIncarnation: ignore,
+        removed: ignore,
+        otherRole: ignore,
+      },
     )
-    const made = { host, lanes, heard, pass: (ms: number): void => { bootMs += ms } }
+    const made = {
+      host,
+      lanes,
+      heard,
+      pass: (ms: number): void => {
+        bootMs += ms
+      },
+    }
     machines.set(peerId, made)
     return made
   }
@@ -57,11 +74,12 @@ describe('peer / lanes', function () {
     const members = [antKey.peerId, beeKey.peerId]
     const [ant, bee] = [await machine(antKey, members), await machine(beeKey, members)]
     await Promise.all([ant.lanes.start(), bee.lanes.start()])
-    const speak = (word: number) => eventually(`both hear ${word}`, () => {
-      ant.lanes.send(beeKey.peerId, Uint8Array.of(word))
-      bee.lanes.send(antKey.peerId, Uint8Array.of(word))
-      return ant.heard.includes(word) && bee.heard.includes(word)
-    })
+    const speak = (word: number) =>
+      eventually(`both hear ${word}`, () => {
+        ant.lanes.send(beeKey.peerId, Uint8Array.of(word))
+        bee.lanes.send(antKey.peerId, Uint8Array.of(word))
+        return ant.heard.includes(word) && bee.heard.includes(word)
+      })
     const isConnectedAfter = (gapMs: number): boolean => {
       ant.pass(gapMs)
       ant.lanes.tick()
@@ -76,7 +94,11 @@ describe('peer / lanes', function () {
   it('of an attached machine lead to its holders only; another is dialled when needed, and let go when that is over', async () => {
     const [antKey, beeKey, gnuKey] = [await createPeerKey(), await createPeerKey(), await createPeerKey()]
     const members = [antKey.peerId, beeKey.peerId, gnuKey.peerId]
-    const [ant, bee, gnu] = [await machine(antKey, members), await machine(beeKey, members), await machine(gnuKey, members, 'guest')]
+    const [ant, bee, gnu] = [
+      await machine(antKey, members),
+      await machine(beeKey, members),
+      await machine(gnuKey, members, 'guest'),
+    ]
     const connected = (): readonly boolean[] => [antKey, beeKey].map(({ peerId }) => gnu.host.connected(peerId))
     for (const { lanes } of [ant, bee]) lanes.keepOnly([])
     gnu.lanes.keepOnly([antKey.peerId])

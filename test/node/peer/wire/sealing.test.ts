@@ -11,8 +11,14 @@ describe('peer / sealing', () => {
     it(`a message of ${sizeBytes} bytes is the same for libp2p's own choice`, () => {
       const plain = randomBytes(sizeBytes)
       const sealed = sealing.chaCha20Poly1305Encrypt(plain, nonce, about, key).subarray()
-      deepEqual(Buffer.from(sealed), Buffer.from(defaultCrypto.chaCha20Poly1305Encrypt(plain, nonce, about, key).subarray()))
-      deepEqual(Buffer.from(sealing.chaCha20Poly1305Decrypt(Uint8Array.from(sealed), nonce, about, key).subarray()), plain)
+      deepEqual(
+        Buffer.from(sealed),
+        Buffer.from(defaultCrypto.chaCha20Poly1305Encrypt(plain, nonce, about, key).subarray()),
+      )
+      deepEqual(
+        Buffer.from(sealing.chaCha20Poly1305Decrypt(Uint8Array.from(sealed), nonce, about, key).subarray()),
+        plain,
+      )
       const changed = Uint8Array.from(sealed, (byte, at) => (at === sealed.length - 1 ? byte ^ 1 : byte))
       throws(() => sealing.chaCha20Poly1305Decrypt(changed, nonce, about, key))
     })

@@ -17,15 +17,33 @@ function verdicts(gaps: readonly (readonly [number, number])[]): (number | undef
 
 describe('peer / waking', () => {
   it('a long gap is a sleep, once', () => {
-    deepEqual(verdicts([[900, 1], [15_000, 0], [20, 0], [900, 0]]), [undefined, 15_000, undefined, undefined])
+    deepEqual(
+      verdicts([
+        [900, 1],
+        [15_000, 0],
+        [20, 0],
+        [900, 0],
+      ]),
+      [undefined, 15_000, undefined, undefined],
+    )
   })
 
   it('short gaps do not add up to one', () => {
-    ok(verdicts(Array.from({ length: 1000 }, (_, at) => [at % 50 === 0 ? 2_000 : 20, 0])).every((verdict) => verdict === undefined))
+    ok(
+      verdicts(Array.from({ length: 1000 }, (_, at) => [at % 50 === 0 ? 2_000 : 20, 0])).every(
+        (verdict) => verdict === undefined,
+      ),
+    )
   })
 
   it('a thread that ran or waited for a processor did not sleep, and that does not hide a later sleep', () => {
-    deepEqual(verdicts([[20_000, 19_000], [4_000, 100]]), [undefined, 3_900])
+    deepEqual(
+      verdicts([
+        [20_000, 19_000],
+        [4_000, 100],
+      ]),
+      [undefined, 3_900],
+    )
   })
 
   it('the work of this thread counts as busy', () => {

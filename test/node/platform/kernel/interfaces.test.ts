@@ -10,7 +10,15 @@ const source = join(import.meta.dirname, '../../../../node/platform/kernel/inter
 /** Runs a script on a machine of its own with one interface, which has an address and no cable yet; what it answers. */
 function onMachine(script: string): unknown {
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
-  const { stdout, stderr } = spawnSync('unshare', [...user, '--net', process.execPath, '--input-type=module', '-e', `
+  const { stdout, stderr } = spawnSync(
+    'unshare',
+    [
+      ...user,
+      '--net',
+      process.execPath,
+      '--input-type=module',
+      '-e',
+      `
     import { execFileSync } from 'node:child_process'
     import os, { networkInterfaces } from 'node:os'
     import { keepInterfaces, keptInterfaces } from '${source}'
@@ -25,19 +33,33 @@ function onMachine(script: string): unknown {
     ip('link set lan up')
     add('192.0.2.7/24')
     ${script}
-  `], { encoding: 'utf8' })
+  `,
+    ],
+    { encoding: 'utf8' },
+  )
   equal(stderr, '')
   return JSON.parse(stdout)
 }
 
 describe('platform / interfaces', () => {
   it('are those that Node knows', () => {
-    const short = (interfaces: Interfaces) => Object.entries(interfaces).map(([name, addresses]) => [name, addresses?.map(({ address, family, cidr, internal, scopeid }) => ({ address, family, cidr, internal, scopeid }))])
+    const short = (interfaces: Interfaces) =>
+      Object.entries(interfaces).map(([name, addresses]) => [
+        name,
+        addresses?.map(({ address, family, cidr, internal, scopeid }) => ({
+          address,
+          family,
+          cidr,
+          internal,
+          scopeid,
+        })),
+      ])
     deepEqual(short(interfacesNow()), short(networkInterfaces()))
   })
 
   it('are asked for after an address has come or gone, and not while Pods come and go', () => {
-    deepEqual(onMachine(`
+    deepEqual(
+      onMachine(`
       ip('link set cable up')
       const now = keptInterfaces(ask)
       const seen = []
@@ -54,11 +76,23 @@ describe('platform / interfaces', () => {
       add('192.0.2.7 peer 192.0.2.9', 'cable')
       look()
       console.log(JSON.stringify([seen, now().cable?.[0]?.address]))
-    `), [[[0, '192.0.2.7'], [1, '192.0.2.7'], [1, '192.0.2.7,203.0.113.80'], [2, '192.0.2.7'], [3, '']], '192.0.2.7'])
+    `),
+      [
+        [
+          [0, '192.0.2.7'],
+          [1, '192.0.2.7'],
+          [1, '192.0.2.7,203.0.113.80'],
+          [2, '192.0.2.7'],
+          [3, ''],
+        ],
+        '192.0.2.7',
+      ],
+    )
   })
 
   it('a cable that is put in changes no address; another process asks then, and says the same as Node', () => {
-    deepEqual(onMachine(`
+    deepEqual(
+      onMachine(`
       const now = keptInterfaces(ask, 0)
       const before = Object.keys(now())
       ip('link set cable up')
@@ -69,13 +103,18 @@ describe('platform / interfaces', () => {
         const short = (interfaces) => Object.entries(interfaces).map(([name, all]) => [name, all.map(({ address, family, cidr, internal, scopeid }) => [address, family, cidr, internal, scopeid]).sort()])
         console.log(JSON.stringify([before, JSON.stringify(short(now())) === JSON.stringify(short(networkInterfaces()))]))
       }, 50)
-    `), [[], true])
+    `),
+      [[], true],
+    )
   })
 
   it('libraries get the same answer', () => {
-    equal(onMachine(`
+    equal(
+      onMachine(`
       keepInterfaces()
       console.log(os.networkInterfaces === networkInterfaces ? 1 : JSON.stringify(Object.keys(os.networkInterfaces()).length))
-    `), 0)
+    `),
+      0,
+    )
   })
 })

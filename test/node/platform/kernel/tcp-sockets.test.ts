@@ -16,11 +16,16 @@ describe('platform / kernel / TCP sockets', () => {
     ['connections wait to be accepted', [row('0050', '0A', 10)], true],
     ['a handshake is under way', [listening, row('0050', '03', 0)], true],
     ['a request is not read', [listening, row('0050', '01', 78)], true],
-    ['the same over IPv6', [row('0050', '0A', 0, '0'.repeat(32)), row('0050', '01', 78, '0000000000000000FFFF00000500F40A')], true],
+    [
+      'the same over IPv6',
+      [row('0050', '0A', 0, '0'.repeat(32)), row('0050', '01', 78, '0000000000000000FFFF00000500F40A')],
+      true,
+    ],
     ['an answer to its own request is not read', [listening, row('9C40', '01', 78)], false],
     ['the client has left', [listening, row('0050', '08', 1)], false],
   ] as const
-  for (const [what, rows, waits] of cases) it(`${what}: ${waits}`, () => equal(hasUnreadIn(head + rows.join('')), waits))
+  for (const [what, rows, waits] of cases)
+    it(`${what}: ${waits}`, () => equal(hasUnreadIn(head + rows.join('')), waits))
 
   it('sees a real request until it is read', () => {
     const program = `
@@ -35,7 +40,21 @@ describe('platform / kernel / TCP sockets', () => {
       await once(socket.resume(), 'data')
       console.log(JSON.stringify([...seen, await hasUnreadConnections(process.pid)]))
       process.exit()`
-    const said = execFileSync('unshare', ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', process.execPath, '--input-type=module', '--eval', program], { stdio: 'pipe' })
+    const said = execFileSync(
+      'unshare',
+      [
+        '--net',
+        'sh',
+        '-c',
+        'ip link set lo up && exec "$@"',
+        'sh',
+        process.execPath,
+        '--input-type=module',
+        '--eval',
+        program,
+      ],
+      { stdio: 'pipe' },
+    )
     deepEqual(JSON.parse(said.toString()), [false, true, false])
   })
 

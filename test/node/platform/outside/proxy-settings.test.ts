@@ -4,14 +4,18 @@ import { badProxy } from '../../../../node/platform/outside/errors.ts'
 import { proxyFor, type Variables } from '../../../../node/platform/outside/proxy-settings.ts'
 
 const proxyOf = (url: string, variables: Variables): string | undefined => proxyFor(new URL(url), variables)?.href
-const isDirect = (url: string, NO_PROXY: string): boolean => proxyOf(url, { HTTPS_PROXY: 'proxy:3128', NO_PROXY }) === undefined
+const isDirect = (url: string, NO_PROXY: string): boolean =>
+  proxyOf(url, { HTTPS_PROXY: 'proxy:3128', NO_PROXY }) === undefined
 
 describe('platform / outside / proxy settings', () => {
   it('each scheme has its variable, in either case, with or without quotes and http://', () => {
     equal(proxyOf('https://a.example', { HTTP_PROXY: 'http://p:1' }), undefined)
     equal(proxyOf('http://a.example', { HTTPS_PROXY: 'http://p:1' }), undefined)
     equal(proxyOf('http://a.example', { http_proxy: 'p:1' }), 'http://p:1/')
-    equal(proxyOf('https://a.example', { HTTPS_PROXY: ' "https://u:p%40@[2001:db8::1]:1/"\r', https_proxy: 'other:2' }), 'https://u:p%40@[2001:db8::1]:1/')
+    equal(
+      proxyOf('https://a.example', { HTTPS_PROXY: ' "https://u:p%40@[2001:db8::1]:1/"\r', https_proxy: 'other:2' }),
+      'https://u:p%40@[2001:db8::1]:1/',
+    )
     equal(proxyOf('https://a.example', { HTTPS_PROXY: '', https_proxy: 'other:2' }), 'http://other:2/')
   })
 
@@ -38,13 +42,31 @@ describe('platform / outside / proxy settings', () => {
   })
 
   it('leaves out the cluster, whatever NO_PROXY forgets', () => {
-    const hosts = ['localhost', '127.0.0.1', '10.96.0.1', '10.244.1.2', '192.168.1.5', '[fd00::1]', 'minio.shop.svc', 'minio.shop.svc.cluster.local']
+    const hosts = [
+      'localhost',
+      '127.0.0.1',
+      '10.96.0.1',
+      '10.244.1.2',
+      '192.168.1.5',
+      '[fd00::1]',
+      'minio.shop.svc',
+      'minio.shop.svc.cluster.local',
+    ]
     for (const host of hosts) equal(isDirect(`https://${host}`, ''), true, host)
   })
 
   it('refuses a proxy that it cannot use, and does not repeat its password', () => {
-    for (const HTTPS_PROXY of ['socks5://u:secret@p:1', 'http://u:secret#1@p:1', 'http://u:1/secret@p:1', 'http://u:secret%@p:1']) {
-      throws(() => proxyOf('https://a.example', { HTTPS_PROXY }), (error) => badProxy.is(error) && !error.message.includes('secret'), HTTPS_PROXY)
+    for (const HTTPS_PROXY of [
+      'socks5://u:secret@p:1',
+      'http://u:secret#1@p:1',
+      'http://u:1/secret@p:1',
+      'http://u:secret%@p:1',
+    ]) {
+      throws(
+        () => proxyOf('https://a.example', { HTTPS_PROXY }),
+        (error) => badProxy.is(error) && !error.message.includes('secret'),
+        HTTPS_PROXY,
+      )
       equal(proxyOf('https://localhost', { HTTPS_PROXY }), undefined)
     }
   })

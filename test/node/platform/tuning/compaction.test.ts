@@ -8,8 +8,16 @@ const tuning = join(import.meta.dirname, '../../../../node/platform/tuning')
 
 describe('platform / tuning / compaction', () => {
   it('holes count if they are more than half of a heap, and more than 64 MiB', () => {
-    const heaps = [[70, 10], [80, 10], [390, 200], [410, 200]] as const
-    deepEqual(heaps.map(([size, used]) => isFragmented(size * 2 ** 20, used * 2 ** 20)), [false, true, false, true])
+    const heaps = [
+      [70, 10],
+      [80, 10],
+      [390, 200],
+      [410, 200],
+    ] as const
+    deepEqual(
+      heaps.map(([size, used]) => isFragmented(size * 2 ** 20, used * 2 ** 20)),
+      [false, true, false, true],
+    )
   })
 
   it('holes stay while it is deferred, and go with the collection at rest', () => {
@@ -27,6 +35,13 @@ describe('platform / tuning / compaction', () => {
       const before = holes()
       collectGarbage()
       console.log(before > 15, holes() < 8, kept.length)`
-    equal(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script], { encoding: 'utf8' }), 'true true 50000\n')
+    equal(
+      execFileSync(
+        process.execPath,
+        ['--expose-gc', '--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script],
+        { encoding: 'utf8' },
+      ),
+      'true true 50000\n',
+    )
   })
 })

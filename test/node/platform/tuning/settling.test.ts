@@ -36,7 +36,11 @@ describe('platform / tuning / settling', () => {
       const grown = bytes() - empty
       collectStart()
       console.log(grown > 500_000, bytes() - empty < grown / 2, run(), cachedDataVersionTag() === flags)`
-    const said = execFileSync(process.execPath, ['--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script], { encoding: 'utf8' })
+    const said = execFileSync(
+      process.execPath,
+      ['--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script],
+      { encoding: 'utf8' },
+    )
     equal(said, 'true true 50500 true\n')
   })
 })

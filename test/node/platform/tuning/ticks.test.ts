@@ -13,8 +13,15 @@ function givesUp(isKept: boolean): boolean {
       gc({ type: 'major', execution: 'sync', flavor: 'last-resort' })
     }
     eval('%DebugPrint(process.nextTick)')`
-  const flags = ['--expose-gc', '--allow-natives-syntax', '--input-type=module', '--disable-warning=ExperimentalWarning']
-  return /DefineKeyedOwnPropertyInLiteral MEGAMORPHIC/.test(execFileSync(process.execPath, [...flags, '-e', script], { encoding: 'utf8' }))
+  const flags = [
+    '--expose-gc',
+    '--allow-natives-syntax',
+    '--input-type=module',
+    '--disable-warning=ExperimentalWarning',
+  ]
+  return /DefineKeyedOwnPropertyInLiteral MEGAMORPHIC/.test(
+    execFileSync(process.execPath, [...flags, '-e', script], { encoding: 'utf8' }),
+  )
 }
 
 describe('platform / tuning / ticks', () => {

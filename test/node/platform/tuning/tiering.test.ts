@@ -8,12 +8,22 @@ function getsTurbofan(isDeferred: boolean, calls: number) {
     import { deferTurbofan } from '${join(import.meta.dirname, '../../../../node/platform/tuning/tiering.ts')}'
     if (${isDeferred}) deferTurbofan({ after: (_, run) => run() })
     Array.from({ length: ${calls} }, function measured(_, at) { return (at * 31 + 7) % 13 })`
-  const flags = ['--trace-opt', '--no-concurrent-recompilation', '--input-type=module', '--disable-warning=ExperimentalWarning']
-  return /JSFunction measured .*TURBOFAN/.test(execFileSync(process.execPath, [...flags, '-e', script], { encoding: 'utf8' }))
+  const flags = [
+    '--trace-opt',
+    '--no-concurrent-recompilation',
+    '--input-type=module',
+    '--disable-warning=ExperimentalWarning',
+  ]
+  return /JSFunction measured .*TURBOFAN/.test(
+    execFileSync(process.execPath, [...flags, '-e', script], { encoding: 'utf8' }),
+  )
 }
 
 describe('platform / tuning / tiering', () => {
   it('leaves to Turbofan only what is called very often', () => {
-    deepEqual([getsTurbofan(false, 20_000), getsTurbofan(true, 20_000), getsTurbofan(true, 400_000)], [true, false, true])
+    deepEqual(
+      [getsTurbofan(false, 20_000), getsTurbofan(true, 20_000), getsTurbofan(true, 400_000)],
+      [true, false, true],
+    )
   })
 })

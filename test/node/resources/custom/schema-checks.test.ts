@@ -14,7 +14,9 @@ describe('resources / custom / schema checks', () => {
   it('a number or text may have a type as well, as the sizes of volume snapshots do', () => {
     deepEqual(wrong({ 'x-kubernetes-int-or-string': true }), [])
     deepEqual(wrong({ 'x-kubernetes-int-or-string': true, type: 'string' }), [])
-    deepEqual(wrong({ 'x-kubernetes-int-or-string': true, type: 'text' }), ['s.properties[size].type FieldValueNotSupported'])
+    deepEqual(wrong({ 'x-kubernetes-int-or-string': true, type: 'text' }), [
+      's.properties[size].type FieldValueNotSupported',
+    ])
     deepEqual(wrong({}), ['s.properties[size].type FieldValueRequired'])
   })
 })

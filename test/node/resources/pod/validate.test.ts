@@ -5,20 +5,25 @@ import type { JsonObject } from '../../../../node/objects/json.ts'
 import { pods } from '../../../../node/resources/pod/pod.ts'
 import { type Judged, judged } from '../../../support/judged.ts'
 
-const made = (spec: JsonObject, container: JsonObject = {}): Judged => judged(pods, {
-  metadata: { name: 'p', namespace: 'n', labels: { track: 'blue' } },
-  spec: { containers: [{ name: 'c', image: 'i', ...container }], ...spec },
-})
+const made = (spec: JsonObject, container: JsonObject = {}): Judged =>
+  judged(pods, {
+    metadata: { name: 'p', namespace: 'n', labels: { track: 'blue' } },
+    spec: { containers: [{ name: 'c', image: 'i', ...container }], ...spec },
+  })
 
 describe('resources / pod / validate', () => {
   it('takes a sleep of no time, but none that outlasts the grace', () => {
-    const sleeping = (seconds: number): readonly string[] => made({}, { lifecycle: { preStop: { sleep: { seconds } } } }).fields
+    const sleeping = (seconds: number): readonly string[] =>
+      made({}, { lifecycle: { preStop: { sleep: { seconds } } } }).fields
     deepEqual([sleeping(0), sleeping(31)], [[], ['spec.containers[0].lifecycle.preStop.sleep']])
   })
 
   it('takes underscores and the root among the domains to search, and any variable without "="', () => {
     deepEqual(made({ dnsConfig: { searches: ['_sip.example.com', '.'] } }, { env: [{ name: '1 a:b' }] }).fields, [])
-    deepEqual(made({ dnsConfig: { searches: ['a b'] } }, { env: [{ name: 'a=b' }] }).fields, ['spec.containers[0].env[0].name', 'spec.dnsConfig.searches[0]'])
+    deepEqual(made({ dnsConfig: { searches: ['a b'] } }, { env: [{ name: 'a=b' }] }).fields, [
+      'spec.containers[0].env[0].name',
+      'spec.dnsConfig.searches[0]',
+    ])
   })
 
   it('refuses addresses with leading zeros', () => {
@@ -26,7 +31,13 @@ describe('resources / pod / validate', () => {
   })
 
   it('merges the labels that a spread names into its selector', () => {
-    const spread = { maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule', labelSelector: {}, matchLabelKeys: ['track'] }
+    const spread = {
+      maxSkew: 1,
+      topologyKey: 'zone',
+      whenUnsatisfiable: 'DoNotSchedule',
+      labelSelector: {},
+      matchLabelKeys: ['track'],
+    }
     const { object, fields } = made({ topologySpreadConstraints: [spread] })
     const labelSelector = { matchExpressions: [{ key: 'track', operator: 'In', values: ['blue'] }] }
     deepEqual([fields, valueIn(object, 'spec', 'topologySpreadConstraints')], [[], [{ ...spread, labelSelector }]])
@@ -41,7 +52,9 @@ describe('resources / pod / validate', () => {
   it('reads variables only from files in an emptyDir', () => {
     const env = [{ name: 'A', valueFrom: { fileKeyRef: { volumeName: 'v', path: 'env', key: 'A' } } }]
     deepEqual(made({ volumes: [{ name: 'v', emptyDir: {} }] }, { env }).fields, [])
-    deepEqual(made({ volumes: [{ name: 'v', hostPath: { path: '/' } }] }, { env }).fields, ['spec.containers[0].env[0].valueFrom.fileKeyRef.volumeName'])
+    deepEqual(made({ volumes: [{ name: 'v', hostPath: { path: '/' } }] }, { env }).fields, [
+      'spec.containers[0].env[0].valueFrom.fileKeyRef.volumeName',
+    ])
   })
 
   it('overrides the hostname only in a network of its own', () => {
@@ -51,7 +64,10 @@ describe('resources / pod / validate', () => {
 
   it('unmasks /proc only for users of its own', () => {
     const container = { securityContext: { procMount: 'Unmasked' } }
-    deepEqual([made({ hostUsers: false }, container).fields, made({}, container).fields], [[], ['spec.containers[0].securityContext.procMount']])
+    deepEqual(
+      [made({ hostUsers: false }, container).fields, made({}, container).fields],
+      [[], ['spec.containers[0].securityContext.procMount']],
+    )
   })
 
   it('gives a Pod with limits the requests of its containers, and holds them to its own', () => {

@@ -20,15 +20,21 @@ function patched(lines: readonly string[], diff: string): readonly string[] {
 describe('resources / shown / changes', () => {
   it('are a diff that makes the new lines of the old', () => {
     const lines = fc.array(fc.nat(30).map(String), { maxLength: 300, size: 'max' })
-    fc.assert(fc.property(lines, lines, fc.nat(300), (old, added, at) => {
-      const now = old.toSpliced(at, 2, ...added).toSpliced(at >> 1, 1)
-      deepEqual(patched(old, unifiedDiff(old, now) ?? ''), now)
-    }), { seed: 1, numRuns: 100 })
+    fc.assert(
+      fc.property(lines, lines, fc.nat(300), (old, added, at) => {
+        const now = old.toSpliced(at, 2, ...added).toSpliced(at >> 1, 1)
+        deepEqual(patched(old, unifiedDiff(old, now) ?? ''), now)
+      }),
+      { seed: 1, numRuns: 100 },
+    )
   })
 
   it('show the field under its name in Go, in its place there', () => {
     const diff = shownChange('PodSpec', { hostNetwork: true }, {}, 'spec') ?? ''
-    match(diff, /^@@ -12,7 \+12,7 @@\n.*\n.*\n {2}"SecurityContext": \{\n- {2}"HostNetwork": false,\n\+ {2}"HostNetwork": true,\n/)
+    match(
+      diff,
+      /^@@ -12,7 \+12,7 @@\n.*\n.*\n {2}"SecurityContext": \{\n- {2}"HostNetwork": false,\n\+ {2}"HostNetwork": true,\n/,
+    )
     equal(shownChange('PodSpec', { hostNetwork: true }, { hostNetwork: true }, 'spec'), undefined)
   })
 
@@ -39,6 +45,12 @@ describe('resources / shown / changes', () => {
 
   it('are not sought without end', () => {
     const old = Array.from({ length: 20_000 }, (_, at) => String(at))
-    equal(unifiedDiff(old, old.map((line, at) => (at % 2 === 0 ? line : 'other'))), undefined)
+    equal(
+      unifiedDiff(
+        old,
+        old.map((line, at) => (at % 2 === 0 ? line : 'other')),
+      ),
+      undefined,
+    )
   })
 })

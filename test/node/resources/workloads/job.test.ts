@@ -16,24 +16,37 @@ function stored(suspend: boolean, status: JsonObject = {}): JsonObject {
 }
 
 function changed(job: JsonObject, more: JsonObject): readonly string[] {
-  const wanted = mapField(job, 'spec', (spec) => mapField(spec, 'template', (template) => mapField(template, 'spec', (pod) => ({ ...pod, ...more }))))
+  const wanted = mapField(job, 'spec', (spec) =>
+    mapField(spec, 'template', (template) => mapField(template, 'spec', (pod) => ({ ...pod, ...more }))),
+  )
   return judged(jobs, wanted, job).fields
 }
 
 describe('resources / workloads / job', () => {
-  const placed = { nodeSelector: { disk: 'ssd' }, containers: [{ ...container, resources: { requests: { cpu: '2' } } }] }
+  const placed = {
+    nodeSelector: { disk: 'ssd' },
+    containers: [{ ...container, resources: { requests: { cpu: '2' } } }],
+  }
 
   it('shares the labels of its template, with the generated ones, unless it has its own', () => {
     const template = { metadata: { labels: { app: 'a' } }, spec: { restartPolicy: 'Never', containers: [container] } }
     const labels = (own?: JsonObject): readonly string[] =>
-      Object.keys(objectIn(judged(jobs, { metadata: { name: 'j', namespace: 'n', labels: own }, spec: { template } }).object, 'metadata', 'labels'))
+      Object.keys(
+        objectIn(
+          judged(jobs, { metadata: { name: 'j', namespace: 'n', labels: own }, spec: { template } }).object,
+          'metadata',
+          'labels',
+        ),
+      )
     deepEqual([labels().includes('job-name'), labels().includes('app'), labels({ app: 'a' })], [true, true, ['app']])
   })
 
   it('lets a suspended Job change where its Pods run and what they need, once none is left', () => {
     deepEqual(changed(stored(true), placed), [])
     deepEqual(changed(stored(true, { startTime, conditions: [condition('Suspended')] }), placed), [])
-    deepEqual(changed(stored(true, { startTime, active: 1, conditions: [condition('Suspended')] }), placed), ['spec.template'])
+    deepEqual(changed(stored(true, { startTime, active: 1, conditions: [condition('Suspended')] }), placed), [
+      'spec.template',
+    ])
   })
 
   it('keeps all else of the template, and all of it while the Job runs', () => {
@@ -42,10 +55,19 @@ describe('resources / workloads / job', () => {
   })
 
   it('is complete only after its criteria are met, and stays so', () => {
-    const reported = (status: JsonObject, before: JsonObject): readonly string[] => judged(jobs, stored(false, status), stored(false, before), 'status').fields
-    const complete = { startTime, completionTime: startTime, succeeded: 1, conditions: [condition('SuccessCriteriaMet'), condition('Complete')] }
+    const reported = (status: JsonObject, before: JsonObject): readonly string[] =>
+      judged(jobs, stored(false, status), stored(false, before), 'status').fields
+    const complete = {
+      startTime,
+      completionTime: startTime,
+      succeeded: 1,
+      conditions: [condition('SuccessCriteriaMet'), condition('Complete')],
+    }
     deepEqual(reported(complete, { startTime }), [])
-    deepEqual(new Set(reported({ ...complete, conditions: [condition('Complete')] }, { startTime })), new Set(['status.conditions']))
+    deepEqual(
+      new Set(reported({ ...complete, conditions: [condition('Complete')] }, { startTime })),
+      new Set(['status.conditions']),
+    )
     deepEqual(reported({ ...complete, succeeded: 0 }, complete), ['status.succeeded'])
   })
 })

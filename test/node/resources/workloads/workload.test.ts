@@ -10,15 +10,28 @@ const metadata = { name: 'a', namespace: 'n' }
 const containers = [{ name: 'a', image: 'busybox' }]
 const workload = (spec: JsonObject = {}, podSpec: JsonObject = {}): JsonObject => ({
   metadata,
-  spec: { selector: { matchLabels: { app: 'a' } }, template: { metadata: { labels: { app: 'a' } }, spec: { containers, ...podSpec } }, ...spec },
+  spec: {
+    selector: { matchLabels: { app: 'a' } },
+    template: { metadata: { labels: { app: 'a' } }, spec: { containers, ...podSpec } },
+    ...spec,
+  },
 })
 const autoscaler = (apiVersion: string, spec: JsonObject = {}): readonly string[] =>
-  judged(horizontalPodAutoscalers, { metadata, spec: { scaleTargetRef: { apiVersion, kind: 'Deployment', name: 'a' }, maxReplicas: 3, ...spec } }).fields
+  judged(horizontalPodAutoscalers, {
+    metadata,
+    spec: { scaleTargetRef: { apiVersion, kind: 'Deployment', name: 'a' }, maxReplicas: 3, ...spec },
+  }).fields
 
 describe('resources / workloads', () => {
   it('wants a size and access modes of the claims of a StatefulSet', () => {
-    const { fields } = judged(statefulSets, workload({ volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }] }))
-    deepEqual(fields, ['spec.volumeClaimTemplates[0].spec.accessModes', 'spec.volumeClaimTemplates[0].spec.resources[storage]'])
+    const { fields } = judged(
+      statefulSets,
+      workload({ volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }] }),
+    )
+    deepEqual(fields, [
+      'spec.volumeClaimTemplates[0].spec.accessModes',
+      'spec.volumeClaimTemplates[0].spec.resources[storage]',
+    ])
   })
 
   it('refuses ephemeral containers in a template', () => {
@@ -28,7 +41,8 @@ describe('resources / workloads', () => {
 
   it('counts terminating Pods from zero', () => {
     const stored = { ...judged(deployments, workload()).object, metadata: { ...metadata, resourceVersion: '1' } }
-    const counted = (terminatingReplicas: number): readonly string[] => judged(deployments, { ...stored, status: { terminatingReplicas } }, stored, 'status').fields
+    const counted = (terminatingReplicas: number): readonly string[] =>
+      judged(deployments, { ...stored, status: { terminatingReplicas } }, stored, 'status').fields
     deepEqual([counted(2), counted(-1)], [[], ['status.terminatingReplicas']])
   })
 
@@ -37,7 +51,8 @@ describe('resources / workloads', () => {
   })
 
   it('takes a tolerance that is not negative', () => {
-    const tolerating = (tolerance: string): readonly string[] => autoscaler('apps/v1', { behavior: { scaleUp: { tolerance } } })
+    const tolerating = (tolerance: string): readonly string[] =>
+      autoscaler('apps/v1', { behavior: { scaleUp: { tolerance } } })
     deepEqual([tolerating('50m'), tolerating('-1')], [[], ['spec.behavior.scaleUp.tolerance']])
   })
 })

@@ -7,7 +7,16 @@ import { claimFinalizer } from '../../../../node/objects/devices/claims.ts'
 import type { Container, Node } from '../../../../node/objects/generated/core-v1.ts'
 import type { ResourceClaim } from '../../../../node/objects/generated/resource-v1.ts'
 import { deviceBindingMostMs } from '../../../../node/scheduler/devices/limits.ts'
-import { devicesPath, gpuClass, gpuDriver, gpus, makeDeviceClaim, makeSlice, request, wanted } from '../../../support/device-fixtures.ts'
+import {
+  devicesPath,
+  gpuClass,
+  gpuDriver,
+  gpus,
+  makeDeviceClaim,
+  makeSlice,
+  request,
+  wanted,
+} from '../../../support/device-fixtures.ts'
 import { claimsPath, DevicePlane, ownClaim, podsPath, sharedClaim } from '../../../support/device-plane.ts'
 
 describe('scheduler / devices / binder', () => {
@@ -25,7 +34,8 @@ describe('scheduler / devices / binder', () => {
     const send = plane.api.send.bind(plane.api)
     plane.api.send = (sent) => around(sent, () => send(sent))
   }
-  const isAllocation = ({ method, path }: ApiRequest): boolean => method === 'PUT' && path.startsWith(claimsPath) && path.endsWith('/status')
+  const isAllocation = ({ method, path }: ApiRequest): boolean =>
+    method === 'PUT' && path.startsWith(claimsPath) && path.endsWith('/status')
   const boundPods = (): number => plane.pods().filter(({ spec }) => spec?.nodeName !== undefined).length
 
   it('says what a Pod waits for, and binds it when that has come', async () => {
@@ -40,7 +50,9 @@ describe('scheduler / devices / binder', () => {
     const [claim] = plane.claims()
     deepEqual(claim?.metadata.finalizers, [claimFinalizer])
     deepEqual(claim.status?.reservedFor, [{ resource: 'pods', name: 'p', uid: plane.pod('p')?.metadata.uid }])
-    deepEqual(claim.status.allocation?.devices?.results, [{ request: 'gpu', driver: gpuDriver, pool: 'b', device: 'gpu-0' }])
+    deepEqual(claim.status.allocation?.devices?.results, [
+      { request: 'gpu', driver: gpuDriver, pool: 'b', device: 'gpu-0' },
+    ])
   })
 
   it('warns no Pod whose claim is made in a moment, and tells one whose template is missing', async () => {
@@ -56,7 +68,10 @@ describe('scheduler / devices / binder', () => {
     await plane.run()
     await plane.run()
     equal(boundPods(), 2)
-    deepEqual(plane.events().filter((event) => event.includes('"default/q"')), [])
+    deepEqual(
+      plane.events().filter((event) => event.includes('"default/q"')),
+      [],
+    )
     plane.addPod('r', { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'missing' }] })
     await plane.waits('r', 'pod "default/r": ResourceClaim not created yet')
   })
@@ -72,7 +87,10 @@ describe('scheduler / devices / binder', () => {
     asked.length = 0
     plane.addPod('p', {})
     await plane.bound('p')
-    deepEqual(asked.filter((path) => path.startsWith(devicesPath)), [])
+    deepEqual(
+      asked.filter((path) => path.startsWith(devicesPath)),
+      [],
+    )
   })
 
   it('gives a burst of Pods each their own device, and a freed one to one that waits', async () => {
@@ -82,7 +100,9 @@ describe('scheduler / devices / binder', () => {
     for (const name of 'pqrs') plane.addPod(name, ownClaim)
     await plane.until('three are bound', () => boundPods() === 3)
     deepEqual(plane.allocated(), ['a/gpu-0', 'a/gpu-1', 'b/gpu-0'])
-    const [waiting, onB] = [undefined, 'b'].map((node) => plane.pods().find(({ spec }) => spec?.nodeName === node)?.metadata.name ?? '')
+    const [waiting, onB] = [undefined, 'b'].map(
+      (node) => plane.pods().find(({ spec }) => spec?.nodeName === node)?.metadata.name ?? '',
+    )
     await plane.waits(waiting ?? '', 'cannot allocate all claims')
     plane.api.remove(`${podsPath}/${onB}`)
     equal(await plane.bound(waiting ?? ''), 'b')
@@ -101,7 +121,18 @@ describe('scheduler / devices / binder', () => {
     plane.addClassAndTemplate()
     plane.addSlice(makeSlice('a', gpus(1)))
     plane.addSlice(makeSlice('b', gpus(2)))
-    plane.api.put(claimsPath, makeDeviceClaim('c', [{ name: 'x', firstAvailable: [{ name: 'two', ...wanted({ count: 2 }) }, { name: 'one', ...wanted() }] }]))
+    plane.api.put(
+      claimsPath,
+      makeDeviceClaim('c', [
+        {
+          name: 'x',
+          firstAvailable: [
+            { name: 'two', ...wanted({ count: 2 }) },
+            { name: 'one', ...wanted() },
+          ],
+        },
+      ]),
+    )
     plane.addPod('load', { nodeName: 'b', containers: [{ name: 'main', resources: { requests: { cpu: '100m' } } }] })
     plane.addPod('p', sharedClaim('c'))
     equal(await plane.bound('p'), 'b')
@@ -150,9 +181,15 @@ describe('scheduler / devices / binder', () => {
     const claim = makeDeviceClaim('c')
     const allocation = {
       devices: { results: [{ request: 'gpu', driver: gpuDriver, pool: 'gone', device: 'gpu-0' }] },
-      nodeSelector: { nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['gone'] }] }] },
+      nodeSelector: {
+        nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['gone'] }] }],
+      },
     }
-    plane.api.put(claimsPath, { ...claim, metadata: { ...claim.metadata, finalizers: [claimFinalizer] }, status: { allocation } })
+    plane.api.put(claimsPath, {
+      ...claim,
+      metadata: { ...claim.metadata, finalizers: [claimFinalizer] },
+      status: { allocation },
+    })
     plane.addPod('p', sharedClaim('c'))
     deepEqual([await plane.bound('p'), plane.allocated()], ['b', ['b/gpu-0']])
   })
@@ -160,16 +197,28 @@ describe('scheduler / devices / binder', () => {
   describe('binding conditions', () => {
     beforeEach(async () => {
       plane.addClassAndTemplate()
-      plane.addSlice(makeSlice('a', gpus(1, () => ({ bindingConditions: ['Attached'], bindingFailureConditions: ['Failed'] }))))
+      plane.addSlice(
+        makeSlice(
+          'a',
+          gpus(1, () => ({ bindingConditions: ['Attached'], bindingFailureConditions: ['Failed'] })),
+        ),
+      )
       plane.api.put(claimsPath, makeDeviceClaim('c', [request('gpu')]))
       plane.addPod('p', sharedClaim('c'))
-      await plane.until('the wait', () => plane.events().includes('BindingConditionsPending waiting for binding conditions for device on node a'))
+      await plane.until('the wait', () =>
+        plane.events().includes('BindingConditionsPending waiting for binding conditions for device on node a'),
+      )
     })
 
     function driverSays(type: string): void {
-      const conditions = [{ type, status: 'True', reason: 'Cable', message: 'loose', lastTransitionTime: '2026-01-01T00:00:00Z' }]
+      const conditions = [
+        { type, status: 'True', reason: 'Cable', message: 'loose', lastTransitionTime: '2026-01-01T00:00:00Z' },
+      ]
       const devices = [{ driver: gpuDriver, pool: 'a', device: 'gpu-0', conditions }]
-      plane.api.change(`${claimsPath}/c`, (claim: ResourceClaim) => ({ ...claim, status: { ...claim.status, devices } }))
+      plane.api.change(`${claimsPath}/c`, (claim: ResourceClaim) => ({
+        ...claim,
+        status: { ...claim.status, devices },
+      }))
     }
 
     it('hold a Pod back until its driver is done, also across a move of the work', async () => {
@@ -183,7 +232,10 @@ describe('scheduler / devices / binder', () => {
     it('give a device back that fails, and try anew', async () => {
       driverSays('Failed')
       await plane.waits('p', 'device binding failed: claim=c, reason=Cable, message="loose"')
-      await plane.until('another try', () => plane.allocated().length === 1 && plane.claims()[0]?.status?.devices === undefined)
+      await plane.until(
+        'another try',
+        () => plane.allocated().length === 1 && plane.claims()[0]?.status?.devices === undefined,
+      )
     })
 
     it('have an end', async () => {
@@ -198,7 +250,10 @@ describe('scheduler / devices / binder', () => {
   })
 
   describe('extended resources', () => {
-    const wanting = (name: string, count: number, resource = 'example.com/gpu'): Container => ({ name, resources: { requests: { [resource]: String(count) } } })
+    const wanting = (name: string, count: number, resource = 'example.com/gpu'): Container => ({
+      name,
+      resources: { requests: { [resource]: String(count) } },
+    })
     beforeEach(() => plane.addClassAndTemplate())
 
     it('come by a claim, of which init containers use what later containers get', async () => {
@@ -206,9 +261,14 @@ describe('scheduler / devices / binder', () => {
       plane.addPod('p', { initContainers: [wanting('first', 3)], containers: [wanting('main', 2)] })
       equal(await plane.bound('p'), 'b')
       const { resourceClaimName, requestMappings = [] } = plane.pod('p')?.status?.extendedResourceClaimStatus ?? {}
-      deepEqual([plane.claims().map(({ metadata }) => metadata.name), plane.allocated().length], [[resourceClaimName], 3])
-      deepEqual(requestMappings.map(({ containerName, requestName }) => `${containerName} ${requestName}`),
-        ['main container-1-request-0', 'first container-1-request-0', 'first container-0-request-0'])
+      deepEqual(
+        [plane.claims().map(({ metadata }) => metadata.name), plane.allocated().length],
+        [[resourceClaimName], 3],
+      )
+      deepEqual(
+        requestMappings.map(({ containerName, requestName }) => `${containerName} ${requestName}`),
+        ['main container-1-request-0', 'first container-1-request-0', 'first container-0-request-0'],
+      )
       plane.api.remove(`${podsPath}/p`)
       await plane.until('the claim is gone', () => plane.claims().length === 0)
     })
@@ -220,7 +280,10 @@ describe('scheduler / devices / binder', () => {
     })
 
     it('come from a device plugin where the Node has one', async () => {
-      plane.api.change('/api/v1/nodes/a', (node: Node) => ({ ...node, status: { ...node.status, allocatable: { ...node.status?.allocatable, 'example.com/gpu': '1' } } }))
+      plane.api.change('/api/v1/nodes/a', (node: Node) => ({
+        ...node,
+        status: { ...node.status, allocatable: { ...node.status?.allocatable, 'example.com/gpu': '1' } },
+      }))
       plane.addPod('p', { containers: [wanting('main', 1)] })
       deepEqual([await plane.bound('p'), plane.claims()], ['a', []])
       plane.addPod('q', { containers: [wanting('main', 1)] })
@@ -230,7 +293,11 @@ describe('scheduler / devices / binder', () => {
     it('leave no claim behind of an attempt that failed', async () => {
       plane.addSlice(makeSlice('b', gpus(1)))
       let bindings = 0
-      intercept((sent, send) => (sent.path.endsWith('/binding') && bindings++ === 0 ? Promise.reject(failure(500, 'InternalError', 'broken')) : send()))
+      intercept((sent, send) =>
+        sent.path.endsWith('/binding') && bindings++ === 0
+          ? Promise.reject(failure(500, 'InternalError', 'broken'))
+          : send(),
+      )
       plane.addPod('p', { containers: [wanting('main', 1)] })
       await plane.bound('p')
       await plane.until('one claim is left', () => plane.claims().length === 1)

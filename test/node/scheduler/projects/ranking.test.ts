@@ -41,7 +41,10 @@ describe('scheduler / projects / ranking', () => {
       await fillServer()
       await plane.addDatabase(reserving('2Gi'))
       await plane.addService('web')
-      deepEqual(plane.placesOf('web'), plane.placesOf('db').filter((name) => name !== 'server'))
+      deepEqual(
+        plane.placesOf('web'),
+        plane.placesOf('db').filter((name) => name !== 'server'),
+      )
     })
 
     it('stays in the site of the volume if its machine is full', async () => {

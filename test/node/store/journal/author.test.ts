@@ -5,7 +5,13 @@ import { decodeAuthor, encodeAuthor } from '../../../../node/store/journal/autho
 describe('store / journal / author', () => {
   it('tells apart authors that follow each other and differ in one field', () => {
     const ann = { user: 'ann', agent: 'kubectl', command: 'kubectl apply', session: 'one' }
-    const others = [{ ...ann, user: 'bob' }, { ...ann, agent: 'helm' }, { ...ann, command: 'kubectl edit' }, { ...ann, session: 'two' }, { user: 'ann', agent: 'kubectl' }]
+    const others = [
+      { ...ann, user: 'bob' },
+      { ...ann, agent: 'helm' },
+      { ...ann, command: 'kubectl edit' },
+      { ...ann, session: 'two' },
+      { user: 'ann', agent: 'kubectl' },
+    ]
     const authors = others.flatMap((other) => [ann, ann, other])
     deepEqual(authors.map(encodeAuthor).map(decodeAuthor), authors)
   })

@@ -1,7 +1,18 @@
 // The journal keeps what people did, across restarts and torn ends, and never takes more than its bound.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../../node/base/logger.ts'
@@ -19,8 +30,14 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 
 const maps = '/registry/core/configmaps/default/'
 /** Text that hardly becomes shorter. */
-const noise = (seed: number): string => Array.from({ length: 8 }, (_, part) => createHash('sha256').update(`${seed}/${part}`).digest('base64')).join('')
-const by = (user: string): Write => ({ kind: 'put', key: authorKey, value: encodeAuthor({ user, agent: 'kubectl' }), terminating: false })
+const noise = (seed: number): string =>
+  Array.from({ length: 8 }, (_, part) => createHash('sha256').update(`${seed}/${part}`).digest('base64')).join('')
+const by = (user: string): Write => ({
+  kind: 'put',
+  key: authorKey,
+  value: encodeAuthor({ user, agent: 'kubectl' }),
+  terminating: false,
+})
 
 describe('store / journal', () => {
   let base: string
@@ -31,16 +48,28 @@ describe('store / journal', () => {
 
   const open = async (mostBytes = 1 << 20): Promise<void> => {
     journal = new Journal(silentLogger, { directory: join(base, 'journal'), mostBytes })
-    store = await openStore({ clock, logger: silentLogger, metrics: noMetrics }, { directory: join(base, 'state'), recorder: journal })
+    store = await openStore(
+      { clock, logger: silentLogger, metrics: noMetrics },
+      { directory: join(base, 'state'), recorder: journal },
+    )
   }
   const all = async (sinceMs = 0): Promise<readonly JournalEntry[]> => {
     const entries: JournalEntry[] = []
     for await (const entry of journal.entries(sinceMs)) entries.push(entry)
     return entries
   }
-  const shown = async (): Promise<readonly string[]> => (await all()).flatMap((entry) => entry.events.map((event) =>
-    `${entry.by?.user ?? '-'} ${keyOf(event).split('/').at(-1)}: ${text(event.previous?.value) ?? ''} > ${event.kind === 'put' ? text(event.value.value) : ''}`))
-  const files = (): readonly string[] => readdirSync(join(base, 'journal')).filter((name) => name.endsWith('.journal')).sort().map((name) => join(base, 'journal', name))
+  const shown = async (): Promise<readonly string[]> =>
+    (await all()).flatMap((entry) =>
+      entry.events.map(
+        (event) =>
+          `${entry.by?.user ?? '-'} ${keyOf(event).split('/').at(-1)}: ${text(event.previous?.value) ?? ''} > ${event.kind === 'put' ? text(event.value.value) : ''}`,
+      ),
+    )
+  const files = (): readonly string[] =>
+    readdirSync(join(base, 'journal'))
+      .filter((name) => name.endsWith('.journal'))
+      .sort()
+      .map((name) => join(base, 'journal', name))
 
   beforeEach(async () => {
     base = mkdtempSync(join(tmpdir(), 'shoal-journal-'))
@@ -55,7 +84,10 @@ describe('store / journal', () => {
 
   it('keeps what somebody wrote with what was before, and what the cluster deletes', async () => {
     store.apply([
-      make.writes(put(`${maps}a`, '1'), by('ann')), make.put(`${maps}a`, '2'), make.writes(put(`${maps}a`, '3'), by('ben')), make.del(`${maps}a`),
+      make.writes(put(`${maps}a`, '1'), by('ann')),
+      make.put(`${maps}a`, '2'),
+      make.writes(put(`${maps}a`, '3'), by('ben')),
+      make.del(`${maps}a`),
       make.writes(put('/registry/coordination.k8s.io/leases/x/y', '1'), by('ann')),
     ])
     deepEqual(await shown(), ['ann a:  > 1', 'ben a: 2 > 3', '- a: 3 > '])
@@ -63,10 +95,19 @@ describe('store / journal', () => {
 
   it('leaves out Pods that their controllers remove, and keeps the beginning of an end', async () => {
     const pods = '/registry/core/pods/default/'
-    const ends = (key: string): Write => ({ kind: 'put', key, value: new TextEncoder().encode('ends'), terminating: true })
+    const ends = (key: string): Write => ({
+      kind: 'put',
+      key,
+      value: new TextEncoder().encode('ends'),
+      terminating: true,
+    })
     store.apply([
-      make.put(`${pods}managed`, '{"metadata":{"ownerReferences":[{"controller":true}]}}'), make.put(`${pods}bare`, '{}'), make.del(`${pods}managed`),
-      make.writes(ends(`${pods}bare`)), make.writes(ends(`${pods}bare`)), make.del(`${pods}bare`),
+      make.put(`${pods}managed`, '{"metadata":{"ownerReferences":[{"controller":true}]}}'),
+      make.put(`${pods}bare`, '{}'),
+      make.del(`${pods}managed`),
+      make.writes(ends(`${pods}bare`)),
+      make.writes(ends(`${pods}bare`)),
+      make.del(`${pods}bare`),
     ])
     deepEqual(await shown(), ['- bare: {} > ends', '- bare: ends > '])
   })
@@ -76,7 +117,19 @@ describe('store / journal', () => {
     cpSync(join(import.meta.dirname, 'format-1.journal'), join(base, 'journal/0000000001.journal'))
     await open()
     deepEqual(await shown(), ['ann a: {"data":{"a":"1"}} > {"data":{"a":"2"}}', '- a: {"data":{"a":"2"}} > '])
-    deepEqual((await all()).map(({ index, timeMs, revision, by: author, missedSinceMs }) => [index, timeMs, revision, author?.command, missedSinceMs]), [[7, 1_700_000_000_000, 2, 'kubectl apply', undefined], [9, 1_700_000_001_000, 3, undefined, 1_699_999_999_000]])
+    deepEqual(
+      (await all()).map(({ index, timeMs, revision, by: author, missedSinceMs }) => [
+        index,
+        timeMs,
+        revision,
+        author?.command,
+        missedSinceMs,
+      ]),
+      [
+        [7, 1_700_000_000_000, 2, 'kubectl apply', undefined],
+        [9, 1_700_000_001_000, 3, undefined, 1_699_999_999_000],
+      ],
+    )
   })
 
   it('is there after a kill, and knows what is applied again', async () => {
@@ -143,7 +196,10 @@ describe('store / journal', () => {
 
   it('says what it missed when a state came from another peer', async () => {
     store.apply([make.writes(put(`${maps}a`, '1'), by('ann'))])
-    const source = await openStore({ clock, logger: silentLogger, metrics: noMetrics }, { directory: join(base, 'source') })
+    const source = await openStore(
+      { clock, logger: silentLogger, metrics: noMetrics },
+      { directory: join(base, 'source') },
+    )
     const other = new EntryMaker()
     other.timeMs = 9_000
     source.apply([other.put(`${maps}a`, '1'), other.put(`${maps}a`, '2')])
@@ -152,12 +208,21 @@ describe('store / journal', () => {
     for (let number = 0; number < snapshot.chunks; number++) await sink.add(number, await snapshot.chunk(number))
     await sink.finish()
     await source.close()
-    deepEqual((await all()).map(({ timeMs, missedSinceMs }) => [timeMs, missedSinceMs]), [[5_000, undefined], [9_000, 5_000]])
+    deepEqual(
+      (await all()).map(({ timeMs, missedSinceMs }) => [timeMs, missedSinceMs]),
+      [
+        [5_000, undefined],
+        [9_000, 5_000],
+      ],
+    )
   })
 
   it('changes rows where they lie', async () => {
     store.apply([make.writes(put(`${maps}a`, 'old'), by('ann')), make.writes(put(`${maps}a`, 'new'), by('ann'))])
-    await journal.rewrite((row) => ({ ...row, value: new TextEncoder().encode(text(row.value)?.toUpperCase()) }), 'capitals')
+    await journal.rewrite(
+      (row) => ({ ...row, value: new TextEncoder().encode(text(row.value)?.toUpperCase()) }),
+      'capitals',
+    )
     equal(await journal.rewrittenFor(), 'capitals')
     deepEqual(await shown(), ['ann a:  > OLD', 'ann a: OLD > NEW'])
   })

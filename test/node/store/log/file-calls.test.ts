@@ -8,12 +8,22 @@ import { realFileCalls } from '../../../../node/store/log/file-calls.ts'
 describe('store / log / file calls', () => {
   const megabyte = 1024 * 1024
   let directory: string
-  before(() => { directory = mkdtempSync(join(tmpdir(), 'shoal-files-')) })
+  before(() => {
+    directory = mkdtempSync(join(tmpdir(), 'shoal-files-'))
+  })
   after(() => rmSync(directory, { recursive: true }))
 
   it('read all that was written, and little more', () => {
     const path = join(directory, 'segment')
-    for (const written of [[], [0], [7], [0, megabyte], [3 * megabyte, 4 * megabyte - 1], [262_143, 262_144, 2 * megabyte], [5 * megabyte - 1]]) {
+    for (const written of [
+      [],
+      [0],
+      [7],
+      [0, megabyte],
+      [3 * megabyte, 4 * megabyte - 1],
+      [262_143, 262_144, 2 * megabyte],
+      [5 * megabyte - 1],
+    ]) {
       const whole = Buffer.alloc(5 * megabyte)
       for (const at of written) whole[at] = 1 + (at % 250)
       writeFileSync(path, whole)

@@ -19,9 +19,15 @@ import { SingleAgreed } from '../../../support/single-agreed.ts'
 const names = ['a', 'b', 'c']
 const build = { id: 'old', version: 'old', level: 8, processor: 'x64' }
 const station: StationView = {
-  build, packageFile: () => undefined, attempt: () => Promise.resolve(undefined),
-  begin: () => Promise.resolve(), tidy: () => Promise.resolve(), fetch: () => Promise.resolve(false),
-  keep: () => Promise.reject(new Error('no package is sent')), describe: () => Promise.resolve(build), release: () => undefined,
+  build,
+  packageFile: () => undefined,
+  attempt: () => Promise.resolve(undefined),
+  begin: () => Promise.resolve(),
+  tidy: () => Promise.resolve(),
+  fetch: () => Promise.resolve(false),
+  keep: () => Promise.reject(new Error('no package is sent')),
+  describe: () => Promise.resolve(build),
+  release: () => undefined,
 }
 
 class Fleet {
@@ -37,9 +43,15 @@ class Fleet {
   refusal: string | undefined
 
   constructor(level: number) {
-    void this.agreed.commit({ conditions: [], writes: [putJson(featureLevelKey, level), ...names.map((name) => putJson(peerKeyOf(name), { peer: name, name }))] })
+    void this.agreed.commit({
+      conditions: [],
+      writes: [putJson(featureLevelKey, level), ...names.map((name) => putJson(peerKeyOf(name), { peer: name, name }))],
+    })
     for (const name of names) {
-      this.api.put('/api/v1/nodes', { metadata: { name }, status: { conditions: [{ type: 'Ready', status: 'True' }] } } as Node)
+      this.api.put('/api/v1/nodes', {
+        metadata: { name },
+        status: { conditions: [{ type: 'Ready', status: 'True' }] },
+      } as Node)
       this.#boot(name)
     }
   }
@@ -58,7 +70,8 @@ class Fleet {
       watch: this.api.watch.bind(this.api),
       send: (request) => {
         // The fake knows no selectors of fields.
-        if (request.query?.['fieldSelector']?.endsWith('=b') === false) return Promise.resolve({ metadata: {}, items: [] })
+        if (request.query?.['fieldSelector']?.endsWith('=b') === false)
+          return Promise.resolve({ metadata: {}, items: [] })
         if (!request.path.endsWith('/eviction')) return this.api.send(request)
         this.happened.push(`evict from ${this.tainted().join()}`)
         return this.api.send({ method: 'DELETE', path: request.path.replace('/eviction', ''), body: {} })
@@ -71,12 +84,30 @@ class Fleet {
     }
     const system = { bootId: `${name} ${clock.bootMs()}`, wantsReboot: () => this.asking.has(name), reboot }
     const leader = (): string | undefined => names.find((each) => !this.down.has(each))
-    this.upgraders.set(name, new Upgrader({
-      store: agreed.store, clock, logger: silentLogger, commit: (transaction) => agreed.commit(transaction), self: name, isPartial: false,
-      members: () => names.map((each) => ({ peer: each, name: each, leads: each === leader(), votes: true, state: this.down.has(each) ? 'gone' : 'alive', ready: !this.down.has(each) })),
-      station: () => Promise.resolve(station), fetch: () => Promise.resolve(false),
-      ownReboot: new OwnReboot({ clock, logger: silentLogger, system }, []), client: createClient(transport),
-    }))
+    this.upgraders.set(
+      name,
+      new Upgrader({
+        store: agreed.store,
+        clock,
+        logger: silentLogger,
+        commit: (transaction) => agreed.commit(transaction),
+        self: name,
+        isPartial: false,
+        members: () =>
+          names.map((each) => ({
+            peer: each,
+            name: each,
+            leads: each === leader(),
+            votes: true,
+            state: this.down.has(each) ? 'gone' : 'alive',
+            ready: !this.down.has(each),
+          })),
+        station: () => Promise.resolve(station),
+        fetch: () => Promise.resolve(false),
+        ownReboot: new OwnReboot({ clock, logger: silentLogger, system }, []),
+        client: createClient(transport),
+      }),
+    )
   }
 
   async run(looks: number): Promise<void> {
@@ -99,10 +130,20 @@ class Fleet {
 
   /** A ready Pod on b under a budget. */
   guard(disruptionsAllowed: number, isOwned: boolean): void {
-    const ownerReferences = isOwned ? [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'db', uid: 'set', controller: true }] : []
+    const ownerReferences = isOwned
+      ? [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'db', uid: 'set', controller: true }]
+      : []
     const labels = { app: 'db' }
-    const pod = { metadata: { name: 'db', labels, ownerReferences }, spec: { nodeName: 'b', containers: [] }, status: { conditions: [{ type: 'Ready', status: 'True' }] } }
-    const budget = { metadata: { name: 'db' }, spec: { selector: { matchLabels: labels } }, status: { disruptionsAllowed } }
+    const pod = {
+      metadata: { name: 'db', labels, ownerReferences },
+      spec: { nodeName: 'b', containers: [] },
+      status: { conditions: [{ type: 'Ready', status: 'True' }] },
+    }
+    const budget = {
+      metadata: { name: 'db' },
+      spec: { selector: { matchLabels: labels } },
+      status: { disruptionsAllowed },
+    }
     this.api.put('/api/v1/namespaces/default/pods', pod)
     this.api.put('/apis/policy/v1/namespaces/default/poddisruptionbudgets', budget)
   }
@@ -155,10 +196,18 @@ describe('upgrade / reboots / conductor', () => {
   it('nobody reboots beside older versions, or during an upgrade', async () => {
     const [mixed, upgraded] = [new Fleet(7), new Fleet(8)]
     await upgraded.run(1)
-    const wish = newWish({ ...build, id: 'new' }, { hash: 'cd'.repeat(32), sizeBytes: 9 }, upgraded.upgraders.get('a')?.machines() ?? [], upgraded.clock.wallMs())
+    const wish = newWish(
+      { ...build, id: 'new' },
+      { hash: 'cd'.repeat(32), sizeBytes: 9 },
+      upgraded.upgraders.get('a')?.machines() ?? [],
+      upgraded.clock.wallMs(),
+    )
     await upgraded.agreed.commit({ conditions: [], writes: [putJson(upgradeKey, wish)] })
     for (const fleet of [mixed, upgraded]) await fleet.run(5)
-    deepEqual([mixed.happened, mixed.notes['b']], [[], 'it waits to reboot: not all machines run a version that takes turns'])
+    deepEqual(
+      [mixed.happened, mixed.notes['b']],
+      [[], 'it waits to reboot: not all machines run a version that takes turns'],
+    )
     deepEqual([upgraded.happened, upgraded.notes['b']], [[], 'it waits to reboot: an upgrade is under way'])
   })
 
@@ -166,14 +215,20 @@ describe('upgrade / reboots / conductor', () => {
     const fleet = new Fleet(8)
     await fleet.run(4)
     const leader = fleet.upgraders.get('a')
-    const wish = newWish({ ...build, id: 'new' }, { hash: 'cd'.repeat(32), sizeBytes: 9 }, leader?.machines() ?? [], fleet.clock.wallMs())
+    const wish = newWish(
+      { ...build, id: 'new' },
+      { hash: 'cd'.repeat(32), sizeBytes: 9 },
+      leader?.machines() ?? [],
+      fleet.clock.wallMs(),
+    )
     await fleet.agreed.commit({ conditions: [], writes: [putJson(upgradeKey, wish)] })
     equal(leader?.status()?.waitsFor, 'the reboot of b')
   })
 
   it('reads the record of version 1', async () => {
     const fleet = new Fleet(8)
-    const stored = '{"version":1,"turn":{"peer":"b","bootId":"x","stage":"rebooting","sinceMs":5},"leaderNextMs":4,"past":{"c":{"endedMs":3,"failure":"no"}},"notes":{"b":"it reboots"}}'
+    const stored =
+      '{"version":1,"turn":{"peer":"b","bootId":"x","stage":"rebooting","sinceMs":5},"leaderNextMs":4,"past":{"c":{"endedMs":3,"failure":"no"}},"notes":{"b":"it reboots"}}'
     await fleet.agreed.commit({ conditions: [], writes: [putJson('/shoal/upgrade/reboots', JSON.parse(stored))] })
     deepEqual(readReboots(fleet.agreed.store), JSON.parse(stored))
   })

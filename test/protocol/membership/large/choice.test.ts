@@ -3,11 +3,21 @@ import { strict as assert } from 'node:assert'
 import { type Placed, rankHolders } from '../../../../protocol/membership/large/choice.ts'
 
 function cluster(machines: number, holders: number, zoneOf: (index: number) => string = () => ''): readonly Placed[] {
-  return Array.from({ length: machines }, (_, index) => ({ peer: `m${index}`, role: index < holders ? 'peer' : 'guest', zone: zoneOf(index) }))
+  return Array.from({ length: machines }, (_, index) => ({
+    peer: `m${index}`,
+    role: index < holders ? 'peer' : 'guest',
+    zone: zoneOf(index),
+  }))
 }
 
-const firstChoices = (members: readonly Placed[]): readonly (string | undefined)[] => members.filter(({ role }) => role === 'guest').map(({ peer }) => rankHolders(peer, members)[0])
-const mostOnOne = (members: readonly Placed[]): number => Math.max(...Map.groupBy(firstChoices(members), (holder) => holder).values().map(({ length }) => length))
+const firstChoices = (members: readonly Placed[]): readonly (string | undefined)[] =>
+  members.filter(({ role }) => role === 'guest').map(({ peer }) => rankHolders(peer, members)[0])
+const mostOnOne = (members: readonly Placed[]): number =>
+  Math.max(
+    ...Map.groupBy(firstChoices(members), (holder) => holder)
+      .values()
+      .map(({ length }) => length),
+  )
 
 describe('protocol / membership / choice of holders', () => {
   it('spreads machines evenly, and moves only those of a holder that goes', () => {

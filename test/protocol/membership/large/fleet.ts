@@ -134,10 +134,19 @@ export class Fleet {
   constructor({ machines, holders, seed = 1, loss = 0, sites, isLarge = true }: FleetOptions) {
     this.world = new World(seed, false)
     const latencies = { leastLatencyUs: roundTripUs / 2, meanLatencyUs: 500 }
-    this.network = new Network(this.world, machines, { ...latencies, loss, duplication: 0, ordered: true, ...(sites === undefined ? {} : { sites }) })
+    this.network = new Network(this.world, machines, {
+      ...latencies,
+      loss,
+      duplication: 0,
+      ordered: true,
+      ...(sites === undefined ? {} : { sites }),
+    })
     this.isLarge = isLarge
     this.records = Array.from({ length: machines }, (_, index): Listed => ({
-      peer: `m${index}`, role: index < holders ? 'peer' : 'guest', zone: String(sites?.of[index] ?? ''), addresses: [],
+      peer: `m${index}`,
+      role: index < holders ? 'peer' : 'guest',
+      zone: String(sites?.of[index] ?? ''),
+      addresses: [],
     }))
     this.machines = this.records.map(({ peer }, index) => new Machine(this, peer, index))
     this.#byId = new Map(this.machines.map((machine) => [machine.id, machine]))
@@ -150,7 +159,7 @@ export class Fleet {
 
   /** By its id or its number. */
   get(which: PeerId | number | undefined): Machine {
-    const machine = this.#byId.get(typeof which === 'number' ? `m${which}` : which ?? '')
+    const machine = this.#byId.get(typeof which === 'number' ? `m${which}` : (which ?? ''))
     if (machine === undefined) throw new Error(`no machine ${which}`)
     return machine
   }
@@ -166,7 +175,8 @@ export class Fleet {
   /** How long it takes until all that run see all of `those` in this state; Infinity if that is more than a minute. */
   untilAllSee(those: readonly Machine[], state: MemberState): number {
     const startMs = this.nowMs
-    const sees = (machine: Machine): boolean => those.every(({ id }) => id === machine.id || (machine.misses.get(id) ?? 'alive') === state)
+    const sees = (machine: Machine): boolean =>
+      those.every(({ id }) => id === machine.id || (machine.misses.get(id) ?? 'alive') === state)
     for (; this.nowMs - startMs <= 60_000; this.run(50)) if (this.running().every(sees)) return this.nowMs - startMs
     return Infinity
   }
@@ -176,7 +186,8 @@ export class Fleet {
     machine.vanish()
     for (const other of this.machines) {
       if (!other.partners.has(machine.id)) continue
-      for (const loss of ['lost', 'refused'] as const) this.send(machine, other.id, (tiers, nowMs) => tiers.connectionLost(machine.id, loss, nowMs))
+      for (const loss of ['lost', 'refused'] as const)
+        this.send(machine, other.id, (tiers, nowMs) => tiers.connectionLost(machine.id, loss, nowMs))
     }
   }
 
@@ -196,7 +207,9 @@ export class Fleet {
     this.records = records
     this.isLarge = isLarge
     for (const machine of this.machines) {
-      this.world.after(this.world.random.integer(withinMs) * 1_000, () => machine.input((tiers, nowMs) => tiers.agreed(records, gone, isLarge, nowMs)))
+      this.world.after(this.world.random.integer(withinMs) * 1_000, () =>
+        machine.input((tiers, nowMs) => tiers.agreed(records, gone, isLarge, nowMs)),
+      )
     }
   }
 
@@ -206,6 +219,7 @@ export class Fleet {
   }
 
   noticed(by: Machine, peer: PeerId, state: MemberState): void {
-    if ((state === 'suspect' || state === 'dead') && peer !== by.id && this.get(peer).tiers !== undefined) this.wrong[state]++
+    if ((state === 'suspect' || state === 'dead') && peer !== by.id && this.get(peer).tiers !== undefined)
+      this.wrong[state]++
   }
 }

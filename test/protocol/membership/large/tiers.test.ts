@@ -14,7 +14,8 @@ function settled(options: Partial<FleetOptions> = {}): Fleet {
 }
 
 const holderOf = (fleet: Fleet, machine: Machine): Machine => fleet.get(machine.tiers?.holders?.[0])
-const without = (fleet: Fleet, some: readonly Machine[]): readonly Machine[] => fleet.machines.filter((machine) => !some.includes(machine))
+const without = (fleet: Fleet, some: readonly Machine[]): readonly Machine[] =>
+  fleet.machines.filter((machine) => !some.includes(machine))
 
 describe('protocol / membership / large clusters', () => {
   it('a machine sends as much among 100 as among 10, and to one holder only', () => {
@@ -22,7 +23,9 @@ describe('protocol / membership / large clusters', () => {
       const fleet = settled({ machines })
       fleet.run(10_000)
       const attached = fleet.machines.slice(5)
-      assert.ok(attached.every(({ partners, tiers }) => partners.size === 1 && tiers?.holders?.length === attachedHolders))
+      assert.ok(
+        attached.every(({ partners, tiers }) => partners.size === 1 && tiers?.holders?.length === attachedHolders),
+      )
       assert.deepEqual(fleet.wrong, nothingWrong)
       return Math.max(...attached.map(({ sent }) => sent))
     })
@@ -109,7 +112,9 @@ describe('protocol / membership / large clusters', () => {
     fleet.cut([holder], others.slice(0, 4))
     for (let second = 0; second < 15; second++) {
       fleet.run(1_000)
-      assert.ok(others.every(({ misses }) => [...misses].every(([peer, state]) => peer === holder.id || state !== 'dead')))
+      assert.ok(
+        others.every(({ misses }) => [...misses].every(([peer, state]) => peer === holder.id || state !== 'dead')),
+      )
     }
     assert.ok(others.every(({ misses }) => [...misses.keys()].join() === holder.id))
   })
@@ -145,17 +150,26 @@ describe('protocol / membership / large clusters', () => {
   })
 
   it('a site that is cut off suspects all beyond it and nobody in it, until the line is back', () => {
-    const fleet = settled({ sites: { of: Array.from({ length: 30 }, (_, index) => (index < 27 ? 0 : 1)), roundTripUs: 10_000, packetLoss: 0 } })
+    const fleet = settled({
+      sites: { of: Array.from({ length: 30 }, (_, index) => (index < 27 ? 0 : 1)), roundTripUs: 10_000, packetLoss: 0 },
+    })
     const site = fleet.machines.slice(27)
     fleet.cut(site, without(fleet, site))
     fleet.run(10_000)
-    for (const { misses } of site) assert.deepEqual(new Set(misses.keys()), new Set(without(fleet, site).map(({ id }) => id)))
+    for (const { misses } of site)
+      assert.deepEqual(new Set(misses.keys()), new Set(without(fleet, site).map(({ id }) => id)))
     fleet.network.heal()
     assert.ok(fleet.untilAllSee(fleet.machines, 'alive') <= 2_000)
   })
 
   it('nobody is suspected across a slow line that loses packets, or by a holder that stood still', () => {
-    const fleet = settled({ sites: { of: Array.from({ length: 30 }, (_, index) => (index < 5 ? 0 : 1)), roundTripUs: 300_000, packetLoss: 0.02 } })
+    const fleet = settled({
+      sites: {
+        of: Array.from({ length: 30 }, (_, index) => (index < 5 ? 0 : 1)),
+        roundTripUs: 300_000,
+        packetLoss: 0.02,
+      },
+    })
     fleet.run(60_000)
     for (const machine of fleet.machines) machine.standStill(5_000)
     fleet.run(15_000)
@@ -198,8 +212,15 @@ describe('protocol / membership / large clusters', () => {
     const [dead, next] = [fleet.get(1), fleet.get(20)]
     dead.vanish()
     fleet.untilAllSee([dead], 'dead')
-    const roles = new Map([[dead.id, 'guest'], [next.id, 'peer']] as const)
-    fleet.agree(fleet.records.map((record) => ({ ...record, role: roles.get(record.peer) ?? record.role })), true, 100)
+    const roles = new Map([
+      [dead.id, 'guest'],
+      [next.id, 'peer'],
+    ] as const)
+    fleet.agree(
+      fleet.records.map((record) => ({ ...record, role: roles.get(record.peer) ?? record.role })),
+      true,
+      100,
+    )
     next.start()
     fleet.run(10_000)
     assert.equal(fleet.untilAllSee(without(fleet, [dead]), 'alive'), 0)
@@ -216,7 +237,18 @@ describe('protocol / membership / large clusters', () => {
       fleet.send(liar, id, (tiers, nowMs) => {
         const lists = [liar.id, 'm0'].map((holder) => ({ holder, version: 2 ** 50, heard: [dead.id], left: [] }))
         tiers.step(liar.id, { kind: 'heardLists', lists, isComplete: true }, nowMs)
-        tiers.step(liar.id, { kind: 'memberStates', sequence: 2 ** 50, isCutOff: false, from: 0, to: 1, states: [{ peer: 'm1', state: 'dead' }] }, nowMs)
+        tiers.step(
+          liar.id,
+          {
+            kind: 'memberStates',
+            sequence: 2 ** 50,
+            isCutOff: false,
+            from: 0,
+            to: 1,
+            states: [{ peer: 'm1', state: 'dead' }],
+          },
+          nowMs,
+        )
       })
     }
     fleet.run(500)

@@ -8,7 +8,14 @@ const root = '/sys/fs/cgroup'
 
 const versions = [
   { hierarchy: '', control: 'cgroup.freeze', frozen: '1', thawed: '0', state: 'cgroup.events', isDone: /^frozen 1$/m },
-  { hierarchy: 'freezer', control: 'freezer.state', frozen: 'FROZEN', thawed: 'THAWED', state: 'freezer.state', isDone: /^FROZEN$/m },
+  {
+    hierarchy: 'freezer',
+    control: 'freezer.state',
+    frozen: 'FROZEN',
+    thawed: 'THAWED',
+    state: 'freezer.state',
+    isDone: /^FROZEN$/m,
+  },
 ] as const
 
 /** A step towards a freeze; it answers whether all stands still, and is repeated until then. */

@@ -39,7 +39,8 @@ interface Freeze {
   readonly over: Promise<void>
 }
 
-const has = (pods: readonly RunningPod[], containerId: string): boolean => pods.some(({ containers }) => containers.some(({ id }) => id === containerId))
+const has = (pods: readonly RunningPod[], containerId: string): boolean =>
+  pods.some(({ containers }) => containers.some(({ id }) => id === containerId))
 
 export class Freezer {
   readonly #clock: Pick<Clock, 'wallMs' | 'bootMs'>
@@ -108,14 +109,17 @@ export class Freezer {
     const patience = AbortSignal.any([signal, AbortSignal.timeout(startsPatienceMs)])
     await unlessAborted(Promise.allSettled(this.#starts), patience)
     signal.throwIfAborted()
-    if (patience.aborted) throw noInstant.make({ volume, obstacle: 'other', reason: 'a container on its machine is still being started' })
+    if (patience.aborted)
+      throw noInstant.make({ volume, obstacle: 'other', reason: 'a container on its machine is still being started' })
   }
 
   async #hold({ pods, interruption }: Freeze, { volume, run, signal: given }: FrozenWork): Promise<Standstill> {
     const late = AbortSignal.timeout(this.#mostMs)
     const signal = AbortSignal.any([given, interruption.signal, late])
     const thawedEarly = (cause?: unknown): Error => {
-      const reason = late.aborted ? `its Pods were thawed after ${this.#mostMs / 1000} s, before it was done: keep so large a volume on btrfs` : 'its Pods had to be thawed before it was done'
+      const reason = late.aborted
+        ? `its Pods were thawed after ${this.#mostMs / 1000} s, before it was done: keep so large a volume on btrfs`
+        : 'its Pods had to be thawed before it was done'
       return noInstant.make({ volume, obstacle: late.aborted ? 'time' : 'other', reason }, cause)
     }
     let [startMs, atMs] = [0, 0]
@@ -143,6 +147,12 @@ export class Freezer {
 
   #stepOf({ group, containers }: RunningPod): FreezeStep {
     const byGroup = group === undefined ? undefined : groupFreezer(group, this.#note)
-    return byGroup ?? signalFreezer(containers.map(({ pid }) => pid), this.#note)
+    return (
+      byGroup ??
+      signalFreezer(
+        containers.map(({ pid }) => pid),
+        this.#note,
+      )
+    )
   }
 }

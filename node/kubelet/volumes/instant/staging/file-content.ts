@@ -24,12 +24,15 @@ function withOpen<T>(descriptor: number, use: (descriptor: number) => T): T {
 /** Lends `use` a path that leads to the very file that was listed. False if another file has its name now, or none. */
 export function withListedFile(path: string, listed: Entry, use: (pinned: string) => void): boolean {
   const descriptor = unlessMoved(() => openSync(bytesOf(path), pathOnly | constants.O_NOFOLLOW))
-  return descriptor !== undefined && withOpen(descriptor, () => {
-    const found = fstatSync(descriptor)
-    const isSame = isFile(found) && found.ino === listed.ino && found.dev === listed.dev
-    if (isSame) use(`/proc/self/fd/${descriptor}`)
-    return isSame
-  })
+  return (
+    descriptor !== undefined &&
+    withOpen(descriptor, () => {
+      const found = fstatSync(descriptor)
+      const isSame = isFile(found) && found.ino === listed.ino && found.dev === listed.dev
+      if (isSame) use(`/proc/self/fd/${descriptor}`)
+      return isSame
+    })
+  )
 }
 
 /** Makes a new file that shares the blocks of the original (a reflink); false if the file system does not do that for this one. */
@@ -65,15 +68,17 @@ function writeDifferingPages(descriptor: number, length: number, position: numbe
 
 /** Makes the copy equal to the first `size` bytes of the original. One that is equal already is not touched, and holes stay holes. */
 export function patch(original: string, copy: string, size: number): void {
-  withOpen(openSync(original, 'r'), (from) => withOpen(openSync(bytesOf(copy), constants.O_RDWR | constants.O_CREAT, 0o600), (to) => {
-    const sizeBefore = fstatSync(to).size
-    if (sizeBefore !== size) ftruncateSync(to, size)
-    for (let position = 0; position < size; position += chunkBytes) {
-      const length = Math.min(chunkBytes, size - position)
-      readChunk(from, wanted, length, position)
-      if (position < sizeBefore) readChunk(to, present, length, position)
-      else present.fill(0, 0, length)
-      if (wanted.compare(present, 0, length, 0, length) !== 0) writeDifferingPages(to, length, position)
-    }
-  }))
+  withOpen(openSync(original, 'r'), (from) =>
+    withOpen(openSync(bytesOf(copy), constants.O_RDWR | constants.O_CREAT, 0o600), (to) => {
+      const sizeBefore = fstatSync(to).size
+      if (sizeBefore !== size) ftruncateSync(to, size)
+      for (let position = 0; position < size; position += chunkBytes) {
+        const length = Math.min(chunkBytes, size - position)
+        readChunk(from, wanted, length, position)
+        if (position < sizeBefore) readChunk(to, present, length, position)
+        else present.fill(0, 0, length)
+        if (wanted.compare(present, 0, length, 0, length) !== 0) writeDifferingPages(to, length, position)
+      }
+    }),
+  )
 }

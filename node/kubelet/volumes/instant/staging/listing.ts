@@ -16,7 +16,8 @@ export function unlessMoved<T>(act: () => T): T | undefined {
 }
 
 /** Undefined if nothing is there. */
-export const entryAt = (path: string): Entry | undefined => unlessMoved(() => lstatSync(bytesOf(path), { throwIfNoEntry: false }))
+export const entryAt = (path: string): Entry | undefined =>
+  unlessMoved(() => lstatSync(bytesOf(path), { throwIfNoEntry: false }))
 
 /** The folder `top` in `parent` with all that is in it, by paths that begin with `top`. It follows no link. */
 export function list(parent: string, top: string): Listing {

@@ -10,7 +10,18 @@ import { bytesOf, entryAt, list } from './listing.ts'
 import { readNotes, voidNotes, writeNotes } from './notes.ts'
 import { instantFolders, instantNotes, instantStamps } from './places.ts'
 import {
-  allowance, type Entry, fingerprint, fragmented, isFile, isFolder, isLinked, isQuiet, looksAlike, type PassPlan, planPass, unsettled,
+  allowance,
+  type Entry,
+  fingerprint,
+  fragmented,
+  isFile,
+  isFolder,
+  isLinked,
+  isQuiet,
+  looksAlike,
+  type PassPlan,
+  planPass,
+  unsettled,
 } from './plan.ts'
 
 /** What came of a pass while Pods write. */
@@ -29,7 +40,16 @@ type Changes = PassPlan['changed']
 const tmpfsType = 0x01021994
 const [blockBytes, mebibyte] = [512, 1024 * 1024]
 /** By `--size-only` it leaves alone the content that is there already. */
-const rsyncOptions = ['-aHAX', '--sparse', '--numeric-ids', '--size-only', '--modify-window=-1', '--ignore-missing-args', '--from0', '--files-from=-']
+const rsyncOptions = [
+  '-aHAX',
+  '--sparse',
+  '--numeric-ids',
+  '--size-only',
+  '--modify-window=-1',
+  '--ignore-missing-args',
+  '--from0',
+  '--files-from=-',
+]
 /** Of rsync: some files were gone. */
 const vanishedStatus = 24
 
@@ -50,8 +70,13 @@ function remove(path: string): void {
 function copyRest(changes: Changes): string | undefined {
   if (changes.length === 0) return undefined
   const input = bytesOf(changes.map(([path]) => `${path}\0`).join(''))
-  const { status, stderr, error } = spawnSync('rsync', [...rsyncOptions, '.', instantFolders], { input, maxBuffer: Infinity })
-  return status === 0 || status === vanishedStatus ? undefined : error?.message ?? stderr.toString().trim().slice(0, saidMostChars)
+  const { status, stderr, error } = spawnSync('rsync', [...rsyncOptions, '.', instantFolders], {
+    input,
+    maxBuffer: Infinity,
+  })
+  return status === 0 || status === vanishedStatus
+    ? undefined
+    : (error?.message ?? stderr.toString().trim().slice(0, saidMostChars))
 }
 
 export class Passes {
@@ -86,7 +111,8 @@ export class Passes {
     const quiet = new Set(plan.changed.filter(([, entry]) => isQuiet(entry, listed)).map(([path]) => path))
     const flushMs = quiet.size === 0 ? 0 : this.#flush()
     // What is compared ceases to share blocks, in the end all of them.
-    const isToCompare = (path: string, { size }: Entry): boolean => !quiet.has(path) && this.#staged.get(path) === fragmented && size <= allowedBytes()
+    const isToCompare = (path: string, { size }: Entry): boolean =>
+      !quiet.has(path) && this.#staged.get(path) === fragmented && size <= allowedBytes()
     const settling = this.#copyContent(plan, isToCompare).filter(([path]) => quiet.has(path))
     // rsync fails in many ways for files that move. A failure that stays is told by the last pass.
     if (copyRest(settling) === undefined && this.#canSettle) this.#settle(settling)
@@ -97,7 +123,8 @@ export class Passes {
   last(): void {
     const plan = this.#plan()
     const copied = this.#copyContent(plan, (path, { size }) => size < cloneLeastBytes || this.#compared.has(path))
-    if (copied.length < plan.changed.length) throw this.#refusal('other', 'something other than its Pods moves files in it')
+    if (copied.length < plan.changed.length)
+      throw this.#refusal('other', 'something other than its Pods moves files in it')
     const failure = copyRest(copied)
     if (failure !== undefined) throw this.#refusal('other', `rsync failed: ${failure}`)
   }
@@ -148,7 +175,8 @@ export class Passes {
       remove(copyOf(path))
       this.#staged.delete(path)
     }
-    const isToClone = (path: string, entry: Entry): boolean => this.#canClone && isPlainFile(entry) && !isToCompare(path, entry)
+    const isToClone = (path: string, entry: Entry): boolean =>
+      this.#canClone && isPlainFile(entry) && !isToCompare(path, entry)
     this.#checkRoom(changed.filter(([path, entry]) => !isToClone(path, entry)))
     return changed.filter(([path, entry]) => this.#copyOne(path, entry, isToClone(path, entry)))
   }
@@ -156,16 +184,21 @@ export class Passes {
   #copyOne(path: string, entry: Entry, isToClone: boolean): boolean {
     const copy = copyOf(path)
     const before = entryAt(copy)
-    const isKept = before !== undefined && (isFolder(entry) ? isFolder(before) : isPlainFile(entry) && isPlainFile(before) && !isToClone)
+    const isKept =
+      before !== undefined &&
+      (isFolder(entry) ? isFolder(before) : isPlainFile(entry) && isPlainFile(before) && !isToClone)
     if (!isKept || this.#staged.get(path) !== fragmented) this.#staged.set(path, unsettled)
     if (!isKept) remove(copy)
     if (!isKept && isFolder(entry)) mkdirSync(bytesOf(copy), 0o700)
-    return !isPlainFile(entry) || withListedFile(path, entry, (original) => {
-      if (isToClone && this.#clone(original, path, entry)) return
-      if (isToClone) this.#checkRoom([[path, entry]])
-      patch(original, copy, entry.size)
-      if (this.#canClone) this.#compared.add(path)
-    })
+    return (
+      !isPlainFile(entry) ||
+      withListedFile(path, entry, (original) => {
+        if (isToClone && this.#clone(original, path, entry)) return
+        if (isToClone) this.#checkRoom([[path, entry]])
+        patch(original, copy, entry.size)
+        if (this.#canClone) this.#compared.add(path)
+      })
+    )
   }
 
   #clone(original: string, path: string, { size }: Entry): boolean {
@@ -189,11 +222,19 @@ export class Passes {
     if (bytes > allowedBytes()) {
       const [needed, free] = [Math.ceil(bytes / mebibyte), Math.floor((bavail * bsize) / mebibyte)]
       const reason = `its staging folder needs ${needed} MiB more, the disk has ${free} MiB, and ${remedy}`
-      throw noInstant.make({ volume: this.#volume, obstacle: 'room', reason, lackingBytes: bytes - (bavail - blocks * spareDiskShare) * bsize })
+      throw noInstant.make({
+        volume: this.#volume,
+        obstacle: 'room',
+        reason,
+        lackingBytes: bytes - (bavail - blocks * spareDiskShare) * bsize,
+      })
     }
     // btrfs counts none.
     if (files > 0 && inodes > allowance(ffree, files)) {
-      throw this.#refusal('room', `its staging folder needs ${Math.ceil(inodes)} inodes more, the disk has ${ffree}, and ${remedy}`)
+      throw this.#refusal(
+        'room',
+        `its staging folder needs ${Math.ceil(inodes)} inodes more, the disk has ${ffree}, and ${remedy}`,
+      )
     }
   }
 

@@ -65,11 +65,17 @@ export interface Span {
 }
 
 /** Whether the file was quiet when it was listed. A ctime in the future is of a clock that has been set back since. */
-export const isQuiet = ({ ctimeMs }: Entry, listed: Span): boolean => ctimeMs < listed.fromMs - settleMs || ctimeMs > listed.toMs + settleMs
+export const isQuiet = ({ ctimeMs }: Entry, listed: Span): boolean =>
+  ctimeMs < listed.fromMs - settleMs || ctimeMs > listed.toMs + settleMs
 
 /** Whether a copy has the size, owner, mode and mtime of its original. */
 export const looksAlike = (one: Entry, other: Entry): boolean =>
-  one.mode === other.mode && one.uid === other.uid && one.gid === other.gid && one.mtimeMs === other.mtimeMs && (isFolder(one) || one.size === other.size)
+  one.mode === other.mode &&
+  one.uid === other.uid &&
+  one.gid === other.gid &&
+  one.mtimeMs === other.mtimeMs &&
+  (isFolder(one) || one.size === other.size)
 
 /** How much of a disk a pass may take, in bytes or in inodes. */
-export const allowance = (free: number, total: number): number => Math.max(free - total * spareDiskShare, free * triflingFreeShare)
+export const allowance = (free: number, total: number): number =>
+  Math.max(free - total * spareDiskShare, free * triflingFreeShare)

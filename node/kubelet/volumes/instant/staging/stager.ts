@@ -27,8 +27,11 @@ function answer(step: string): Answer {
     return {}
   } catch (error) {
     if (noInstant.is(error)) return { refusal: error.details }
-    return { refusal: { volume, obstacle: failureCode(error) === 'ENOSPC' ? 'room' : 'other', reason: messageOf(error) } }
+    return {
+      refusal: { volume, obstacle: failureCode(error) === 'ENOSPC' ? 'room' : 'other', reason: messageOf(error) },
+    }
   }
 }
 
-for await (const step of createInterface({ input: process.stdin })) process.stdout.write(`\n${JSON.stringify(answer(step))}\nanswered.\n`)
+for await (const step of createInterface({ input: process.stdin }))
+  process.stdout.write(`\n${JSON.stringify(answer(step))}\nanswered.\n`)

@@ -30,7 +30,12 @@ exec flock "${instantStamps}/$volume" "$@" "$volume"
 /** Rejects with noInstant unless this machine has what staging needs. */
 export async function checkRsync(volume: string): Promise<void> {
   const { status } = await runCommand('rsync', ['--version'])
-  if (status !== 0) throw noInstant.make({ volume, obstacle: 'program', reason: 'this machine has no rsync: install it there (apt install rsync)' })
+  if (status !== 0)
+    throw noInstant.make({
+      volume,
+      obstacle: 'program',
+      reason: 'this machine has no rsync: install it there (apt install rsync)',
+    })
 }
 
 /** All methods reject with noInstant. */
@@ -40,7 +45,19 @@ export class Staging {
 
   constructor(volumesDirectory: string, volume: string) {
     this.#volume = volume
-    const args = ['--mount', '--propagation', 'slave', 'sh', '-c', withoutLinks, 'sh', volumesDirectory, volume, process.execPath, stager]
+    const args = [
+      '--mount',
+      '--propagation',
+      'slave',
+      'sh',
+      '-c',
+      withoutLinks,
+      'sh',
+      volumesDirectory,
+      volume,
+      process.execPath,
+      stager,
+    ]
     this.#program = new Dialogue({ file: 'unshare', args, mark: /\nanswered\.\n$/ })
   }
 
@@ -78,7 +95,8 @@ export class Staging {
 
   async #ask(step: Step, signal: AbortSignal): Promise<Answer> {
     const { kind, text } = await this.#program.ask(`${step}\n`, undefined, signal)
-    if (kind !== 'answer') throw this.#refusal('other', text.trim().slice(-saidMostChars) || 'the program that copies it was ended')
+    if (kind !== 'answer')
+      throw this.#refusal('other', text.trim().slice(-saidMostChars) || 'the program that copies it was ended')
     const answer: Answer = JSON.parse(text.slice(text.lastIndexOf('\n')))
     if (answer.refusal !== undefined) throw noInstant.make(answer.refusal)
     return answer

@@ -46,7 +46,10 @@ export interface Use {
 
 function useOf(pid: number): Use {
   const residentKiB = Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
-  return { processorMs: timeUsed(readFileSync(`/proc/${pid}/stat`, 'utf8')).ownTicks * tickMs, memoryMiB: residentKiB / 1024 }
+  return {
+    processorMs: timeUsed(readFileSync(`/proc/${pid}/stat`, 'utf8')).ownTicks * tickMs,
+    memoryMiB: residentKiB / 1024,
+  }
 }
 
 /** See the head of this file. */
@@ -98,13 +101,25 @@ export class HollowCluster {
   /** Starts the processes that so many machines need. */
   async #makeRoom(machines: number): Promise<void> {
     const yard = required(yardPid(this.peers.home), 'the yard')
-    required(await this.peers.inNetworkAt(yard, 'ip', 'route', 'replace', 'local', hollowNetwork, 'dev', 'lo'), 'the route to the hollow machines')
+    required(
+      await this.peers.inNetworkAt(yard, 'ip', 'route', 'replace', 'local', hollowNetwork, 'dev', 'lo'),
+      'the route to the hollow machines',
+    )
     const log = openSync(this.logFile, 'a')
     const program = [process.execPath, ...process.execArgv, join(import.meta.dirname, 'host.ts')]
-    const command = ['nsenter', '-t', String(yard), ...(rootless ? ['-U', '--preserve-credentials'] : []), '-n', ...program]
+    const command = [
+      'nsenter',
+      '-t',
+      String(yard),
+      ...(rootless ? ['-U', '--preserve-credentials'] : []),
+      '-n',
+      ...program,
+    ]
     // A session for each, as the peers have: Linux shares the processors between sessions first. They end when this process does.
     while (this.#hosts.length < Math.min(hostsMost, machines / machinesPerHost)) {
-      this.#hosts.push(spawn('sh', ['-c', asDaemon, 'sh', ...command], { stdio: ['ignore', log, log, 'ipc'], detached: true }))
+      this.#hosts.push(
+        spawn('sh', ['-c', asDaemon, 'sh', ...command], { stdio: ['ignore', log, log, 'ipc'], detached: true }),
+      )
     }
   }
 
@@ -113,9 +128,16 @@ export class HollowCluster {
     await this.#makeRoom(machines)
     const numbers = Array.from({ length: machines }, (_, number) => number)
     const body = { ttlSeconds: 3_600, uses: machines, role: 'peer' }
-    const { invitation } = await controlRequest<{ readonly invitation: string }>(this.socket, { method: 'POST', path: '/tokens', body })
+    const { invitation } = await controlRequest<{ readonly invitation: string }>(this.socket, {
+      method: 'POST',
+      path: '/tokens',
+      body,
+    })
     const common = { kind: 'add', invitation, root: this.#root, machines } as const
-    await this.#order((host) => ({ ...common, numbers: numbers.filter((number) => number % this.#hosts.length === host) }))
+    await this.#order((host) => ({
+      ...common,
+      numbers: numbers.filter((number) => number % this.#hosts.length === host),
+    }))
   }
 
   /** Has all hollow machines do it; answers for all together. */
@@ -131,16 +153,21 @@ export class HollowCluster {
   }
 
   #order(orderOf: (host: number) => HostOrder): Promise<readonly HostAnswer[]> {
-    return Promise.all(this.#hosts.map((host, number) => new Promise<HostAnswer>((resolve, reject) => {
-      const ended = (): void => reject(new Error('a process of hollow machines has ended'))
-      if (!host.connected) return ended()
-      host.once('exit', ended)
-      host.once('message', (answer: HostAnswer) => {
-        host.off('exit', ended)
-        resolve(answer)
-      })
-      host.send(orderOf(number))
-    })))
+    return Promise.all(
+      this.#hosts.map(
+        (host, number) =>
+          new Promise<HostAnswer>((resolve, reject) => {
+            const ended = (): void => reject(new Error('a process of hollow machines has ended'))
+            if (!host.connected) return ended()
+            host.once('exit', ended)
+            host.once('message', (answer: HostAnswer) => {
+              host.off('exit', ended)
+              resolve(answer)
+            })
+            host.send(orderOf(number))
+          }),
+      ),
+    )
   }
 
   /** Of each peer's daemon, and of each process of hollow machines. */

@@ -7,7 +7,13 @@ import { type Received, watchNetwork } from './watches.ts'
 
 export type HostOrder =
   /** These join and start; the cluster then has so many `machines`. */
-  | { readonly kind: 'add'; readonly invitation: string; readonly root: string; readonly numbers: readonly number[]; readonly machines: number }
+  | {
+      readonly kind: 'add'
+      readonly invitation: string
+      readonly root: string
+      readonly numbers: readonly number[]
+      readonly machines: number
+    }
   | { readonly kind: 'watch' }
   | { readonly kind: 'tell' }
 
@@ -33,7 +39,10 @@ async function add(machine: HollowMachine, invitation: string, machines: number)
 }
 
 async function carryOut(order: HostOrder): Promise<void> {
-  if (order.kind === 'add') await forEach(order.numbers, (number) => add(new HollowMachine(number, order.root, logger), order.invitation, order.machines))
+  if (order.kind === 'add')
+    await forEach(order.numbers, (number) =>
+      add(new HollowMachine(number, order.root, logger), order.invitation, order.machines),
+    )
   if (order.kind === 'watch') await forEach(ways, (way) => watchNetwork(way, received))
   process.send?.({ ...received, failures } satisfies HostAnswer)
 }

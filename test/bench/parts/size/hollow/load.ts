@@ -7,7 +7,15 @@ import { Slots } from '../../../../../node/base/slots.ts'
 import type { Client } from '../../../../../node/client/client.ts'
 import { ApiError, ifAlreadyExists } from '../../../../../node/client/errors.ts'
 import { Informer } from '../../../../../node/client/informer.ts'
-import { configMaps, deployments, leases, namespaces, nodes, pods, services } from '../../../../../node/client/resource-types.ts'
+import {
+  configMaps,
+  deployments,
+  leases,
+  namespaces,
+  nodes,
+  pods,
+  services,
+} from '../../../../../node/client/resource-types.ts'
 import { isPodReady } from '../../../../../node/objects/pods/lifecycle.ts'
 import { systemClock } from '../../../../../node/platform/clock.ts'
 import { secondsUntil } from '../../../cluster.ts'
@@ -28,7 +36,8 @@ const writesPerSecond = 10
 const patienceSeconds = 30
 
 const range = (length: number): readonly number[] => Array.from({ length }, (_, number) => number)
-const turnOf = (clients: readonly Client[], number: number): Client => required(clients[number % clients.length], 'a client')
+const turnOf = (clients: readonly Client[], number: number): Client =>
+  required(clients[number % clients.length], 'a client')
 const namespaceOf = (pod: number): string => `filled-${Math.floor(pod / podsPerNamespace)}`
 const appOf = (pod: number): string => `app-${Math.floor(pod / podsPerApp)}`
 
@@ -48,16 +57,29 @@ async function insist(create: () => Promise<unknown>): Promise<void> {
 
 /** Makes Pods that name their Nodes, which takes a fifth of the writes of a Deployment's. Resolves before they run. */
 export async function createPods(clients: readonly Client[], count: number, machines: number): Promise<void> {
-  for (const name of new Set(range(count).map(namespaceOf))) await insist(() => turnOf(clients, 0).resource(namespaces).create({ metadata: { name } }))
+  for (const name of new Set(range(count).map(namespaceOf)))
+    await insist(() => turnOf(clients, 0).resource(namespaces).create({ metadata: { name } }))
   const slots = new Slots(createsAtOnce)
   const startMs = performance.now()
-  const pending = new Informer({ client: turnOf(clients, 0), clock: systemClock(), logger: silentLogger }, pods, { narrow: { fieldSelector: 'status.phase=Pending' } })
+  const pending = new Informer({ client: turnOf(clients, 0), clock: systemClock(), logger: silentLogger }, pods, {
+    narrow: { fieldSelector: 'status.phase=Pending' },
+  })
   const create = async (number: number): Promise<void> => {
     const hasRoom = (): Promise<boolean> => Promise.resolve(pending.cache.size < pendingMost)
-    if (Number.isNaN(await secondsUntil(performance.now(), 4 * patienceSeconds, hasRoom, pendingLookMs))) throw new Error('the hollow machines report no Pods any more')
-    const metadata = { name: `${appOf(number)}-${number}`, namespace: namespaceOf(number), labels: { app: appOf(number) } }
-    await insist(() => turnOf(clients, number).resource(pods).create({ metadata, spec: { ...podSpec, nodeName: hollowName(number % machines) } }))
-    if ((number + 1) % podsPerNamespace === 0) process.stderr.write(`${number + 1} Pods after ${Math.round((performance.now() - startMs) / 1_000)} s\n`)
+    if (Number.isNaN(await secondsUntil(performance.now(), 4 * patienceSeconds, hasRoom, pendingLookMs)))
+      throw new Error('the hollow machines report no Pods any more')
+    const metadata = {
+      name: `${appOf(number)}-${number}`,
+      namespace: namespaceOf(number),
+      labels: { app: appOf(number) },
+    }
+    await insist(() =>
+      turnOf(clients, number)
+        .resource(pods)
+        .create({ metadata, spec: { ...podSpec, nodeName: hollowName(number % machines) } }),
+    )
+    if ((number + 1) % podsPerNamespace === 0)
+      process.stderr.write(`${number + 1} Pods after ${Math.round((performance.now() - startMs) / 1_000)} s\n`)
   }
   pending.start()
   await pending.whenSynced()
@@ -68,17 +90,26 @@ export async function createPods(clients: readonly Client[], count: number, mach
 export async function createServices(client: Client, podCount: number): Promise<number> {
   const slots = new Slots(4)
   const firsts = range(Math.ceil(podCount / podsPerApp)).map((app) => app * podsPerApp)
-  await Promise.all(firsts.map((pod) => slots.run(() => insist(() => client.resource(services).create(serviceOf(appOf(pod), namespaceOf(pod)))))))
+  await Promise.all(
+    firsts.map((pod) =>
+      slots.run(() => insist(() => client.resource(services).create(serviceOf(appOf(pod), namespaceOf(pod))))),
+    ),
+  )
   return firsts.length
 }
 
 /** Counts the changes of Nodes and of their Leases, until the answer is called. */
 export async function countHeartbeats(client: Client): Promise<() => Promise<number>> {
   const deps = { client, clock: systemClock(), logger: silentLogger }
-  const informers = [new Informer(deps, nodes), new Informer(deps, leases, { narrow: { namespace: 'kube-node-lease' } })]
+  const informers = [
+    new Informer(deps, nodes),
+    new Informer(deps, leases, { narrow: { namespace: 'kube-node-lease' } }),
+  ]
   let changes = 0
   for (const informer of informers) {
-    informer.onChange(({ kind }) => { changes += Number(kind === 'updated') })
+    informer.onChange(({ kind }) => {
+      changes += Number(kind === 'updated')
+    })
     informer.start()
     await informer.whenSynced()
   }
@@ -101,14 +132,24 @@ export async function measureLoad(clients: readonly Client[], seconds: number, n
   const timed = (write: Promise<unknown>): void => {
     const number = writesMs.push(Number.POSITIVE_INFINITY) - 1
     const startMs = performance.now()
-    writes.push(write.then(() => { writesMs[number] = performance.now() - startMs }, (error: unknown) => process.stderr.write(`a write failed: ${String(error)}\n`)))
+    writes.push(
+      write.then(
+        () => {
+          writesMs[number] = performance.now() - startMs
+        },
+        (error: unknown) => process.stderr.write(`a write failed: ${String(error)}\n`),
+      ),
+    )
   }
   const askedMs = new Map<string | undefined, number>()
   const startsMs = new Map<string | undefined, number>()
-  const informer = new Informer({ client: turnOf(clients, 0), clock: systemClock(), logger: silentLogger }, pods, { narrow: { namespace } })
+  const informer = new Informer({ client: turnOf(clients, 0), clock: systemClock(), logger: silentLogger }, pods, {
+    narrow: { namespace },
+  })
   informer.onChange(({ object }) => {
     const { uid, labels } = object.metadata
-    if (isPodReady(object) && !startsMs.has(uid)) startsMs.set(uid, performance.now() - required(askedMs.get(labels?.['app']), 'the Deployment of a Pod'))
+    if (isPodReady(object) && !startsMs.has(uid))
+      startsMs.set(uid, performance.now() - required(askedMs.get(labels?.['app']), 'the Deployment of a Pod'))
   })
   informer.start()
   await informer.whenSynced()
@@ -116,7 +157,11 @@ export async function measureLoad(clients: readonly Client[], seconds: number, n
   for (const number of range(seconds * writesPerSecond)) {
     await sleep(Math.max(0, beginMs + (number * 1_000) / writesPerSecond - performance.now()))
     const client = turnOf(clients, number)
-    timed(client.resource(configMaps).create({ metadata: { name: `written-${number}`, namespace }, data: { text: 'x'.repeat(1_024) } }))
+    timed(
+      client
+        .resource(configMaps)
+        .create({ metadata: { name: `written-${number}`, namespace }, data: { text: 'x'.repeat(1_024) } }),
+    )
     if (number % writesPerSecond !== 0) continue
     const app = `new-${number / writesPerSecond}`
     askedMs.set(app, performance.now())
@@ -126,5 +171,8 @@ export async function measureLoad(clients: readonly Client[], seconds: number, n
   const wanted = seconds * podsPerSecond
   await secondsUntil(performance.now(), patienceSeconds, () => Promise.resolve(startsMs.size >= wanted))
   await Promise.all([...writes, informer.stop()])
-  return { writesMs, startsMs: [...startsMs.values(), ...range(Math.max(0, wanted - startsMs.size)).map(() => Number.POSITIVE_INFINITY)] }
+  return {
+    writesMs,
+    startsMs: [...startsMs.values(), ...range(Math.max(0, wanted - startsMs.size)).map(() => Number.POSITIVE_INFINITY)],
+  }
 }

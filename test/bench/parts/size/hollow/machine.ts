@@ -43,17 +43,30 @@ const clock = systemClock()
 const waitedMs = ownThreadWait()
 
 const hardware: Machine = {
-  processors: 16, memoryBytes: 64 * 2 ** 30, processes: 4_194_304, swapBytes: 0, architecture: 'amd64', kernel: '6.12.0', osImage: 'hollow',
-  machineId: '', bootId: '', systemUuid: '', cgroups: { isUnified: true, controllers: new Set(['cpu', 'memory', 'pids']) },
+  processors: 16,
+  memoryBytes: 64 * 2 ** 30,
+  processes: 4_194_304,
+  swapBytes: 0,
+  architecture: 'amd64',
+  kernel: '6.12.0',
+  osImage: 'hollow',
+  machineId: '',
+  bootId: '',
+  systemUuid: '',
+  cgroups: { isUnified: true, controllers: new Set(['cpu', 'memory', 'pids']) },
 }
 
 /** What a kubelet finds on a machine on which all is well. */
 const well: Omit<AgentDeps, 'client' | 'clock' | 'logger'> = {
   runtime: {
-    status: () => Promise.resolve({ runtimeReady: true, networkReady: true, message: '', handlers: [], hasGroupsPolicy: true }),
+    status: () =>
+      Promise.resolve({ runtimeReady: true, networkReady: true, message: '', handlers: [], hasGroupsPolicy: true }),
     version: () => Promise.resolve({ name: 'hollow', version: '1' }),
   },
-  images: { list: () => Promise.resolve([{ id: 'web', tags: [image], digests: [], sizeBytes: 50_000_000, uid: undefined, username: '' }]) },
+  images: {
+    list: () =>
+      Promise.resolve([{ id: 'web', tags: [image], digests: [], sizeBytes: 50_000_000, uid: undefined, username: '' }]),
+  },
   networkReady: () => true,
   runtimeHealthy: () => true,
   devices: () => ({ capacity: {}, allocatable: {} }),
@@ -82,7 +95,12 @@ export class HollowMachine {
   /** Tries again as a person would if no peer answers: saturated peers take no connections. */
   async join(invitation: string, attempts = joinAttempts): Promise<void> {
     try {
-      await joinCluster(this.#directory, invitation, { name: this.name, addresses: this.#multiaddrs, hosts: [this.#address], zone: '' }, clock)
+      await joinCluster(
+        this.#directory,
+        invitation,
+        { name: this.name, addresses: this.#multiaddrs, hosts: [this.#address], zone: '' },
+        clock,
+      )
     } catch (error) {
       if (!joinUnreachable.is(error) || attempts === 1) throw error
       this.#logger.warn('no peer answered, and the machine tries to join again')
@@ -101,15 +119,23 @@ export class HollowMachine {
       servers: () => fullPeerHosts(peer, (bound) => random.integer(bound)).map(apiAt),
       attached: () => attachedHosts(peer).map(apiAt),
       credentials: () => ({
-        ca: peer.identity.authority, certificate: peer.identity.node.certificate, key: peer.identity.node.privateKey,
+        ca: peer.identity.authority,
+        certificate: peer.identity.node.certificate,
+        key: peer.identity.node.privateKey,
         dial: (target, refuse) => dialMachine(target, clock, refuse),
       }),
     }
     const logger = this.#logger
     const client = createClient(remoteTransport({ ...way, logger, cacheDirectory: this.#directory.answers }))
-    const own = new Informer({ client, clock, logger }, nodes, { narrow: { fieldSelector: `metadata.name=${this.name}` }, fromLocalCopy: true })
+    const own = new Informer({ client, clock, logger }, nodes, {
+      narrow: { fieldSelector: `metadata.name=${this.name}` },
+      fromLocalCopy: true,
+    })
     const node = () => own.cache.get(this.name)
-    const agent = new NodeAgent({ ...well, client, clock, logger, node, machines: () => machines }, this.#nodeOptions(store))
+    const agent = new NodeAgent(
+      { ...well, client, clock, logger, node, machines: () => machines },
+      this.#nodeOptions(store),
+    )
     agent.start(hardware, kubeletPort)
     const ready = Promise.withResolvers<void>()
     own.onChange(({ object }) => (isNodeReady(object) ? ready.resolve() : agent.hurry()))
@@ -122,24 +148,51 @@ export class HollowMachine {
   #peerOn(store: StateStore, failed: (why: string) => void): Peer {
     const common = { clock, logger: this.#logger.child('peer'), metrics: noMetrics }
     const thread = startInline({
-      ...common, createEngine, createGuestEngine, soon: atEndOfTurn, mainWaitedMs: waitedMs, waitedMs, abort: failed,
+      ...common,
+      createEngine,
+      createGuestEngine,
+      soon: atEndOfTurn,
+      mainWaitedMs: waitedMs,
+      waitedMs,
+      abort: failed,
       openLog: () => Promise.reject(new Error('a hollow machine has no log')),
     })
     return new Peer(
       {
-        ...common, store, thread, directory: this.#directory,
-        failed: (error) => failed(error.message), recover: () => failed('it is to recover the cluster'), roleChanged: () => failed('it is to hold the state'),
+        ...common,
+        store,
+        thread,
+        directory: this.#directory,
+        failed: (error) => failed(error.message),
+        recover: () => failed('it is to recover the cluster'),
+        roleChanged: () => failed('it is to hold the state'),
       },
-      { listen: this.#multiaddrs, advertise: this.#multiaddrs, maxVoters: 5, works: ['controllers', 'scheduler'], seed: this.#number, version },
+      {
+        listen: this.#multiaddrs,
+        advertise: this.#multiaddrs,
+        maxVoters: 5,
+        works: ['controllers', 'scheduler'],
+        seed: this.#number,
+        version,
+      },
     )
   }
 
   #nodeOptions(store: StateStore): NodeOptions {
     const release = agreedRelease(store)
     return {
-      nodeName: this.name, addresses: [this.#address], labels: { [hollowLabel]: 'true', [followerLabel]: 'true' }, capacity: {}, rootless: false,
-      volumesDirectory: '/var/lib/shoal/volumes', systemReserved: [], evictionHard: [], podMaxPids: 0,
-      get version() { return gitVersionOf(release()) },
+      nodeName: this.name,
+      addresses: [this.#address],
+      labels: { [hollowLabel]: 'true', [followerLabel]: 'true' },
+      capacity: {},
+      rootless: false,
+      volumesDirectory: '/var/lib/shoal/volumes',
+      systemReserved: [],
+      evictionHard: [],
+      podMaxPids: 0,
+      get version() {
+        return gitVersionOf(release())
+      },
     }
   }
 }

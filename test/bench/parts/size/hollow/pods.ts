@@ -25,7 +25,11 @@ export interface PodsDeps {
 
 /** As a kubelet: all Pods at once, each with its own back-off. */
 const queueLimits = { capacity: 1_000, concurrency: 110, backoffBaseMs: 200, backoffMostMs: syncBackOffMostMs }
-const told = [['Pulled', `Container image "${image}" already present on machine`], ['Created', 'Container created'], ['Started', 'Container started']] as const
+const told = [
+  ['Pulled', `Container image "${image}" already present on machine`],
+  ['Created', 'Container created'],
+  ['Started', 'Container started'],
+] as const
 
 /** Follows the Pods of this Node from now on. Those without an owner only fill the cluster: of them it writes the last status alone. */
 export function reportPods(deps: PodsDeps, nodeName: string, hostIP: string): void {
@@ -46,7 +50,8 @@ export function reportPods(deps: PodsDeps, nodeName: string, hostIP: string): vo
     if (isNew) hosts.set(uid, hosts.size + 2)
     if (isNew && ownerReferences !== undefined) {
       await write(pod, startingStatus(hostIP, timestamp(clock.wallMs())))
-      for (const [reason, message] of told) events.event(referenceTo(pods, pod, 'spec.containers{main}'), 'Normal', reason, message)
+      for (const [reason, message] of told)
+        events.event(referenceTo(pods, pod, 'spec.containers{main}'), 'Normal', reason, message)
     }
     const podIP = range.replace(/\d+\/\d+$/, String(hosts.get(uid)))
     own.assume(await write(pod, runningStatus(hostIP, podIP, timestamp(clock.wallMs()))))

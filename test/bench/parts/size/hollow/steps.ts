@@ -28,11 +28,13 @@ export const lookEveryMs = 2_000
 export const sum = (uses: readonly Use[], part: keyof Use): number => uses.reduce((total, use) => total + use[part], 0)
 
 async function until(what: string, probe: () => Promise<boolean>): Promise<void> {
-  if (Number.isNaN(await secondsUntil(performance.now(), stepMostSeconds, probe, lookEveryMs))) throw new Error(`waited in vain until ${what}`)
+  if (Number.isNaN(await secondsUntil(performance.now(), stepMostSeconds, probe, lookEveryMs)))
+    throw new Error(`waited in vain until ${what}`)
 }
 
 /** As the first of the three peers sees it. */
-export const statusOf = ({ socket }: HollowCluster): Promise<ClusterStatus> => controlRequest(socket, { path: '/status', timeoutMs: 30_000 })
+export const statusOf = ({ socket }: HollowCluster): Promise<ClusterStatus> =>
+  controlRequest(socket, { path: '/status', timeoutMs: 30_000 })
 
 /** What a step answered, how long it took, and how many cores the daemons and the hollow machines used meanwhile. */
 interface Step<Result> {
@@ -43,14 +45,25 @@ interface Step<Result> {
 }
 
 /** A run takes minutes, so each step tells what it took. */
-export async function step<Result>(cluster: HollowCluster, name: string, act: () => Promise<Result>): Promise<Step<Result>> {
+export async function step<Result>(
+  cluster: HollowCluster,
+  name: string,
+  act: () => Promise<Result>,
+): Promise<Step<Result>> {
   const [before, startMs] = [await cluster.use(), performance.now()]
   const result = await act()
   const [after, tookMs] = [await cluster.use(), performance.now() - startMs]
   const usedMs = (who: keyof typeof after): number => sum(after[who], 'processorMs') - sum(before[who], 'processorMs')
   const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`
-  process.stderr.write(`${name}: ${seconds(tookMs)}; processor time of the peers ${seconds(usedMs('daemons'))}, of the hollow machines ${seconds(usedMs('hosts'))}\n`)
-  return { result, seconds: tookMs / 1_000, daemonCores: usedMs('daemons') / tookMs, hollowCores: usedMs('hosts') / tookMs }
+  process.stderr.write(
+    `${name}: ${seconds(tookMs)}; processor time of the peers ${seconds(usedMs('daemons'))}, of the hollow machines ${seconds(usedMs('hosts'))}\n`,
+  )
+  return {
+    result,
+    seconds: tookMs / 1_000,
+    daemonCores: usedMs('daemons') / tookMs,
+    hollowCores: usedMs('hosts') / tookMs,
+  }
 }
 
 /** How many hollow machines have a Node that is Ready. */
@@ -68,9 +81,16 @@ export async function grow(cluster: HollowCluster, client: Client, machines: num
   const filling = await step(cluster, `${podCount} Pods are made`, async () => {
     await createPods(cluster.clients, podCount, machines)
     // For `!=Running` the peer would decode all Pods.
-    await until('all Pods run', async () => (await client.resource(pods).list({ fieldSelector: 'status.phase=Pending', limit: 1 })).items.length === 0)
+    await until(
+      'all Pods run',
+      async () =>
+        (await client.resource(pods).list({ fieldSelector: 'status.phase=Pending', limit: 1 })).items.length === 0,
+    )
     const services = await createServices(client, podCount)
-    await until('all Services have endpoints', async () => (await client.resource(endpointSlices).list()).items.length >= services)
+    await until(
+      'all Services have endpoints',
+      async () => (await client.resource(endpointSlices).list()).items.length >= services,
+    )
   })
   const last = await versionOf(client)
   await step(cluster, 'the machines begin to watch', () => cluster.order({ kind: 'watch' }))

@@ -8,7 +8,13 @@ import { outlinesParameter } from '../../../../../node/client/remote/outlines.ts
 import { Servers, type ServersDeps } from '../../../../../node/client/remote/servers.ts'
 import type { Session } from '../../../../../node/client/remote/session.ts'
 
-const paths = ['/api/v1/nodes', '/api/v1/services', '/api/v1/namespaces', '/api/v1/persistentvolumes', '/apis/discovery.k8s.io/v1/endpointslices']
+const paths = [
+  '/api/v1/nodes',
+  '/api/v1/services',
+  '/api/v1/namespaces',
+  '/api/v1/persistentvolumes',
+  '/apis/discovery.k8s.io/v1/endpointslices',
+]
 const againMs = 1_000
 
 /** What the watches of many machines have got. */
@@ -45,15 +51,20 @@ export async function watchNetwork(way: ServersDeps, received: Received): Promis
 /** From the present version on, and all on one connection, for those on another would be left. Undefined if it is lost or refused. */
 async function begin(session: Session): Promise<readonly AsyncIterable<Uint8Array>[] | undefined> {
   try {
-    const list = await session.send({ method: 'GET', path: '/api/v1/namespaces', query: { limit: '1', resourceVersion: '0' } }, undefined)
+    const list = await session.send(
+      { method: 'GET', path: '/api/v1/namespaces', query: { limit: '1', resourceVersion: '0' } },
+      undefined,
+    )
     const resourceVersion = /"resourceVersion":"(\d+)"/.exec(list.text)?.[1]
     if (list.code !== 200 || resourceVersion === undefined) return undefined
     const query = { watch: 'true', allowWatchBookmarks: 'true', resourceVersion, [outlinesParameter]: 'true' }
-    return await Promise.all(paths.map(async (path) => {
-      const { code, body } = await session.watch({ method: 'GET', path, query }, new AbortController().signal)
-      if (code !== 200) throw refusalOf(code, await textOf(body))
-      return body
-    }))
+    return await Promise.all(
+      paths.map(async (path) => {
+        const { code, body } = await session.watch({ method: 'GET', path, query }, new AbortController().signal)
+        if (code !== 200) throw refusalOf(code, await textOf(body))
+        return body
+      }),
+    )
   } catch (error) {
     if (!connectionLost.is(error) && !(error instanceof ApiError)) throw error
     session.end()

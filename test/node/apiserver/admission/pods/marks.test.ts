@@ -14,7 +14,9 @@ const namespace = '/api/v1/namespaces/default'
 
 describe('apiserver / admission / marks of Pods', () => {
   let fixture: ApiFixture
-  beforeEach(async () => { fixture = await ApiFixture.start() })
+  beforeEach(async () => {
+    fixture = await ApiFixture.start()
+  })
   afterEach(() => fixture.stop())
 
   const podsAs = (user: User) => createClient(fixture.server.transport(user)).resource(pods)

@@ -22,12 +22,29 @@ describe('cli / verbs / replacing', () => {
   let isRemoved = false
 
   async function begin(workload?: Workload): Promise<void> {
-    [world, command, table, hasLeft] = [await World.of(['b', 'c'], workload), new TestCommand(), new AgreedTable(), false]
+    ;[world, command, table, hasLeft] = [
+      await World.of(['b', 'c'], workload),
+      new TestCommand(),
+      new AgreedTable(),
+      false,
+    ]
     isRemoved = false
     for (const name of ['a', 'b', 'c']) table.member(name, 'peer')
     table.write(putJson(featureLevelKey, 8))
-    const parts = { client: createClient(world.plane.api), clock: world.plane.clock, store: table.store, name: 'a', peer: { removed: () => isRemoved } }
-    await command.serve({ ...volumeRoutes(parts), ...replacingRoutes(parts), 'POST /leave': async () => { hasLeft = true } })
+    const parts = {
+      client: createClient(world.plane.api),
+      clock: world.plane.clock,
+      store: table.store,
+      name: 'a',
+      peer: { removed: () => isRemoved },
+    }
+    await command.serve({
+      ...volumeRoutes(parts),
+      ...replacingRoutes(parts),
+      'POST /leave': async () => {
+        hasLeft = true
+      },
+    })
   }
 
   /** Runs the command while the world goes on. */
@@ -54,12 +71,20 @@ describe('cli / verbs / replacing', () => {
     await world.step({ ms: 200_000 })
     const unasked = await shoal('volume', 'recover', claim)
     deepEqual([unasked.status, world.progress()], [2, undefined])
-    match(unasked.said, new RegExp(`on a \\(gone\\)[^]*The copy ${id} was taken 3m\\d+s ago [^]* also needs default/log-db-0, which comes back too`))
+    match(
+      unasked.said,
+      new RegExp(
+        `on a \\(gone\\)[^]*The copy ${id} was taken 3m\\d+s ago [^]* also needs default/log-db-0, which comes back too`,
+      ),
+    )
     const { status, said } = await shoal('volume', 'recover', claim, '--yes')
     deepEqual([status, homeOf(world.volume()), homeOf(world.volume('log'))], [0, 'b', 'b'], said)
     await world.steps(2)
     match((await shoal('volume', 'copies', claim)).said, new RegExp(`${id} .* of ${old}[^]*SET ASIDE[^]*${old} `))
-    match((await shoal('volume', 'discard', world.volume().metadata.name ?? '', '--yes')).said, /is no volume that is set aside/)
+    match(
+      (await shoal('volume', 'discard', world.volume().metadata.name ?? '', '--yes')).said,
+      /is no volume that is set aside/,
+    )
     equal((await shoal('volume', 'discard', old, '--yes')).status, 0)
     equal((await shoal('volume', 'list')).said.includes(old), false)
   })
@@ -90,9 +115,15 @@ describe('cli / verbs / replacing', () => {
   it('leave does not wait for a claim that only names a volume of the peer', async () => {
     await begin()
     const stray = makeClaim({ volumeName: 'released' }, { name: 'stray', uid: undefined, resourceVersion: undefined })
-    const { metadata: { annotations }, spec } = world.volume()
+    const {
+      metadata: { annotations },
+      spec,
+    } = world.volume()
     const claimRef = { namespace: 'default', name: 'stray', uid: 'earlier' }
-    world.plane.api.put('/api/v1/persistentvolumes', { metadata: { name: 'released', annotations }, spec: { ...spec, claimRef, persistentVolumeReclaimPolicy: 'Retain' } })
+    world.plane.api.put('/api/v1/persistentvolumes', {
+      metadata: { name: 'released', annotations },
+      spec: { ...spec, claimRef, persistentVolumeReclaimPolicy: 'Retain' },
+    })
     world.plane.api.put('/api/v1/namespaces/default/persistentvolumeclaims', stray)
     deepEqual([(await shoal('leave')).status, hasLeft], [0, true])
   })
@@ -102,7 +133,10 @@ describe('cli / verbs / replacing', () => {
     for (const name of ['b', 'c']) world.full.add(name)
     const refused = await shoal('leave')
     deepEqual([refused.status, hasLeft], [1, false])
-    match(refused.said, /the peer stays in the cluster[^]*default\/data-db-0: The volume stays on a: . gets no copy of it \(its disk is full\)/)
+    match(
+      refused.said,
+      /the peer stays in the cluster[^]*default\/data-db-0: The volume stays on a: . gets no copy of it \(its disk is full\)/,
+    )
     world.full.clear()
     deepEqual([(await shoal('leave')).status, hasLeft, homeOf(world.volume()) === 'a'], [0, true, false])
   })

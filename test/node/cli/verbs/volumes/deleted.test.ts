@@ -3,8 +3,15 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import type { DeletedVolumeStatus } from '../../../../../node/base/volume-status.ts'
 import { TestCommand } from '../../../../support/command.ts'
 
-const kept = (claim: string, volume: string, peer = 'amber'): DeletedVolumeStatus =>
-  ({ claim, volume, peer, sizeBytes: 2e9, ageMs: 900_000, isPeerAway: peer === 'basil', key: `${volume}@1` })
+const kept = (claim: string, volume: string, peer = 'amber'): DeletedVolumeStatus => ({
+  claim,
+  volume,
+  peer,
+  sizeBytes: 2e9,
+  ageMs: 900_000,
+  isPeerAway: peer === 'basil',
+  key: `${volume}@1`,
+})
 
 describe('cli / verbs / volumes / deleted', () => {
   let command: TestCommand
@@ -13,7 +20,10 @@ describe('cli / verbs / volumes / deleted', () => {
     command = new TestCommand()
     asked = []
     await command.serve({
-      'GET /volumes/deleted': () => Promise.resolve({ deleted: [kept('shop/data', 'a'), kept('shop/cache', 'b', 'basil'), kept('shopping/data', 'c')] }),
+      'GET /volumes/deleted': () =>
+        Promise.resolve({
+          deleted: [kept('shop/data', 'a'), kept('shop/cache', 'b', 'basil'), kept('shopping/data', 'c')],
+        }),
       'POST /volumes/purge': async ({ body }) => void asked.push(await body()),
     })
   })
@@ -29,12 +39,16 @@ describe('cli / verbs / volumes / deleted', () => {
 
   it('purges a namespace and no other, and says when a peer that is away does it', async () => {
     const { out } = await command.ask('volume', 'purge', 'shop/', '--yes')
-    deepEqual(asked, [{ peer: 'amber', keys: ['a@1'] }, { peer: 'basil', keys: ['b@1'] }])
+    deepEqual(asked, [
+      { peer: 'amber', keys: ['a@1'] },
+      { peer: 'basil', keys: ['b@1'] },
+    ])
     match(out.at(-1) ?? '', /basil deletes 1 volume \(2.0 GB\) as soon as it is back/)
   })
 
   it('purges nothing unless it is told what', async () => {
-    for (const words of [[], ['shop'], ['shop/data', '--all']]) equal((await command.ask('volume', 'purge', ...words, '--yes')).status, 2, words.join(' '))
+    for (const words of [[], ['shop'], ['shop/data', '--all']])
+      equal((await command.ask('volume', 'purge', ...words, '--yes')).status, 2, words.join(' '))
     deepEqual(asked, [])
   })
 })

@@ -17,14 +17,30 @@ describe('cli / verbs / web / ingress', function () {
     writeFileSync(join(command.directory, name), content)
     return join(command.directory, name)
   }
-  const ingress = (...words: readonly string[]) => command.run('ingress', ...words, '--kubeconfig', file('kubeconfig', api.kubeconfig(api.admin)))
+  const ingress = (...words: readonly string[]) =>
+    command.run('ingress', ...words, '--kubeconfig', file('kubeconfig', api.kubeconfig(api.admin)))
   const warningsOf = ({ headers }: HttpAnswer): string => String(headers['warning'] ?? '')
   const annotateClass = (annotations: object): Promise<HttpAnswer> =>
-    api.http('PATCH', `${root}/ingressclasses/shoal`, { body: JSON.stringify({ metadata: { annotations } }), headers: { 'content-type': 'application/merge-patch+json' } })
-  async function create(name: string, annotations: { readonly [name: string]: string }, rule: Rule = {}): Promise<string> {
+    api.http('PATCH', `${root}/ingressclasses/shoal`, {
+      body: JSON.stringify({ metadata: { annotations } }),
+      headers: { 'content-type': 'application/merge-patch+json' },
+    })
+  async function create(
+    name: string,
+    annotations: { readonly [name: string]: string },
+    rule: Rule = {},
+  ): Promise<string> {
     const { metadata, spec } = ingressOf(annotations, { host: `${name}.test`, ...rule })
-    const body = JSON.stringify({ apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata: { name, annotations: metadata.annotations }, spec })
-    const answer = await api.http('POST', `${root}/namespaces/default/ingresses`, { body, headers: { 'content-type': 'application/json' } })
+    const body = JSON.stringify({
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'Ingress',
+      metadata: { name, annotations: metadata.annotations },
+      spec,
+    })
+    const answer = await api.http('POST', `${root}/namespaces/default/ingresses`, {
+      body,
+      headers: { 'content-type': 'application/json' },
+    })
     equal(answer.status, 201, answer.text)
     return warningsOf(answer)
   }
@@ -36,28 +52,58 @@ describe('cli / verbs / web / ingress', function () {
   after(() => Promise.all([api.stop(), command.end()]))
 
   it('a write warns of what closes and of what has no effect, but not for the Ingress of another proxy', async () => {
-    match(await create('admin', { 'auth-type': 'basic', 'auth-secret': 'admins' }), /Secret admins, which does not exist.*503/)
-    match(await create('tuned', { 'proxy-buffer-size': '8k' }), /proxy-buffer-size is not supported\. The Ingress is served without it/)
-    match(await create('ahead', { 'use-regex': 'true' }, { path: '/€/(?!x)', pathType: 'ImplementationSpecific' }), /no regular expression of RE2/)
-    deepEqual([await create('fine', { 'rewrite-target': '/x' }), await create('old', { 'server-snippet': 'x' }, { className: 'nginx' })], ['', ''])
+    match(
+      await create('admin', { 'auth-type': 'basic', 'auth-secret': 'admins' }),
+      /Secret admins, which does not exist.*503/,
+    )
+    match(
+      await create('tuned', { 'proxy-buffer-size': '8k' }),
+      /proxy-buffer-size is not supported\. The Ingress is served without it/,
+    )
+    match(
+      await create('ahead', { 'use-regex': 'true' }, { path: '/€/(?!x)', pathType: 'ImplementationSpecific' }),
+      /no regular expression of RE2/,
+    )
+    deepEqual(
+      [
+        await create('fine', { 'rewrite-target': '/x' }),
+        await create('old', { 'server-snippet': 'x' }, { className: 'nginx' }),
+      ],
+      ['', ''],
+    )
   })
 
   it('names them, and what taking over a class would close', async () => {
     const now = (await ingress()).out.join('\n')
     match(now, /Ingress default\/admin \(admin\.test\)\n {2}The annotation .*auth-secret/)
     match(now, /Ingresses: 4, with routes that answer 503: 2\.$/)
-    match((await ingress('--also-serve', 'nginx', '--dry-run')).out.join('\n'), /default\/old[^]*503: 3\. Nothing was changed\.$/)
+    match(
+      (await ingress('--also-serve', 'nginx', '--dry-run')).out.join('\n'),
+      /default\/old[^]*503: 3\. Nothing was changed\.$/,
+    )
     doesNotMatch((await ingress()).out.join('\n'), /default\/old/)
     await ingress('--also-serve', 'nginx')
     match((await ingress()).out.join('\n'), /also serves +nginx[^]*default\/old/)
   })
 
   it('sets trusted proxies, and neither it nor the API takes what cannot be read', async () => {
-    deepEqual([(await ingress('--proxy-protocol', 'on')).status, (await ingress('--trusted-proxies', 'lb.test')).status], [2, 2])
+    deepEqual(
+      [(await ingress('--proxy-protocol', 'on')).status, (await ingress('--trusted-proxies', 'lb.test')).status],
+      [2, 2],
+    )
     equal((await annotateClass({ 'shoal.dev/trusted-proxies': '10.0.0.0/33' })).status, 422)
-    match((await ingress('--trusted-proxies', '10.0.0.0/8', '--proxy-protocol', 'on')).out.join('\n'), /10\.0\.0\.0\/8\nPROXY protocol +on/)
-    match((await ingress('--trusted-proxies', 'none', '--proxy-protocol', 'off')).out.join('\n'), /none\nPROXY protocol +off/)
-    match(warningsOf(await annotateClass({ 'nginx.ingress.kubernetes.io/proxy-buffering': 'on' })), /For every Ingress of this class/)
+    match(
+      (await ingress('--trusted-proxies', '10.0.0.0/8', '--proxy-protocol', 'on')).out.join('\n'),
+      /10\.0\.0\.0\/8\nPROXY protocol +on/,
+    )
+    match(
+      (await ingress('--trusted-proxies', 'none', '--proxy-protocol', 'off')).out.join('\n'),
+      /none\nPROXY protocol +off/,
+    )
+    match(
+      warningsOf(await annotateClass({ 'nginx.ingress.kubernetes.io/proxy-buffering': 'on' })),
+      /For every Ingress of this class/,
+    )
   })
 
   it('an upgrade names closed routes before it sends anything', async () => {

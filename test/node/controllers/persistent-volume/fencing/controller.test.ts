@@ -12,8 +12,9 @@ import { atHome, onInternet } from '../../../../support/volume-fixtures.ts'
 import { type Workload, World } from '../replacing/world.ts'
 
 const comesBack = { 'shoal.dev/copies': '2', 'shoal.dev/come-back-after': '10s' }
-const tolerating = (tolerationSeconds: number): Workload =>
-  ({ pod: { tolerations: [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists', tolerationSeconds }] } })
+const tolerating = (tolerationSeconds: number): Workload => ({
+  pod: { tolerations: [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists', tolerationSeconds }] },
+})
 
 describe('controllers / persistent volume / fencing', () => {
   let world: World
@@ -36,7 +37,8 @@ describe('controllers / persistent volume / fencing', () => {
     await world.steps(4, 60_000)
   }
   const tied = (): boolean => world.plane.pods().some(isTied)
-  const stays = (): boolean => world.pod()?.metadata.uid === uid && world.pod()?.metadata.deletionTimestamp === undefined
+  const stays = (): boolean =>
+    world.pod()?.metadata.uid === uid && world.pod()?.metadata.deletionTimestamp === undefined
   const deletePod = () => createClient(world.plane.api).resource(pods).delete('db-0', 'default')
 
   it('a tied Pod waits on its unreachable node, and is not ready', async () => {
@@ -59,7 +61,10 @@ describe('controllers / persistent volume / fencing', () => {
 
   it('it stays ready however long only the daemon is down, and until the machine falls silent', async () => {
     await begin()
-    const reached = { addresses: [{ type: 'InternalIP', address: '10.0.0.1' }], daemonEndpoints: { kubeletEndpoint: { Port: 1 } } }
+    const reached = {
+      addresses: [{ type: 'InternalIP', address: '10.0.0.1' }],
+      daemonEndpoints: { kubeletEndpoint: { Port: 1 } },
+    }
     world.changeNode('a', (node) => ({ ...node, status: { ...node.status, ...reached } }))
     world.plane.refusing.add('10.0.0.1')
     await world.step()
@@ -81,7 +86,7 @@ describe('controllers / persistent volume / fencing', () => {
     await begin()
     await loseA()
     const taint = { key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }
-    world.changeNode('a', (node) => ({ ...node, spec: { taints: [...node.spec?.taints ?? [], taint] } }))
+    world.changeNode('a', (node) => ({ ...node, spec: { taints: [...(node.spec?.taints ?? []), taint] } }))
     await world.until('it is replaced', () => world.pod()?.metadata.uid !== uid)
   })
 
@@ -118,7 +123,10 @@ describe('controllers / persistent volume / fencing', () => {
     await loseA()
     await world.until('it has come back', () => world.runsOn() === 'b')
     const replaced = world.plane.api.all<Event>('/api/v1/events').filter(({ reason }) => reason === 'VolumeReplaced')
-    deepEqual(replaced.map(({ type }) => type), ['Warning'])
+    deepEqual(
+      replaced.map(({ type }) => type),
+      ['Warning'],
+    )
   })
 
   it('nothing is tied while a peer runs an older build', async () => {

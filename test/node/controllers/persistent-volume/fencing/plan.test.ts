@@ -5,7 +5,14 @@ import type { Volume } from '../../../../../node/objects/generated/core-v1.ts'
 import { grantedTie, isTied, tieAnnotation } from '../../../../../node/objects/pods/tie.ts'
 import { lonePublicMachine } from '../../../../../node/objects/node-address.ts'
 import {
-  atHome, makeClaim, makeClass, makeNode, makeUser, makeVolume, onInternet, onNode,
+  atHome,
+  makeClaim,
+  makeClass,
+  makeNode,
+  makeUser,
+  makeVolume,
+  onInternet,
+  onNode,
 } from '../../../../support/volume-fixtures.ts'
 
 const own = { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path' } }
@@ -16,8 +23,11 @@ const local = (annotations = {}, ofClass = {}): Storage => ({
   volume: makeVolume('local', { nodeAffinity: onNode('a') }, own),
   storageClass: makeClass({ metadata: { annotations: ofClass } }),
 })
-const remote = (mode: string): Storage =>
-  ({ claim: makeClaim({ accessModes: [mode] }), volume: makeVolume('remote'), storageClass: undefined })
+const remote = (mode: string): Storage => ({
+  claim: makeClaim({ accessModes: [mode] }),
+  volume: makeVolume('remote'),
+  storageClass: undefined,
+})
 
 function ties(storages: readonly (Storage | undefined)[], server?: string): boolean {
   const volumes = storages.map((_, at): Volume => ({ name: `v${at}`, persistentVolumeClaim: { claimName: `${at}` } }))
@@ -35,7 +45,11 @@ describe('controllers / persistent volume / fencing / plan', () => {
     ['a local and a shared volume', [local(), remote('ReadWriteMany')], true],
     ['a volume that another machine could attach', [local(), remote('ReadWriteOnce')], false],
     ['a claim that asks for fencing', [local(), local({ 'shoal.dev/fencing': 'true' })], false],
-    ['a claim that overrides its class', [local({ 'shoal.dev/fencing': 'false' }, { 'shoal.dev/fencing': 'true' })], true],
+    [
+      'a claim that overrides its class',
+      [local({ 'shoal.dev/fencing': 'false' }, { 'shoal.dev/fencing': 'true' })],
+      true,
+    ],
     ['a claim that comes back by itself', [local({ ...comesBack, 'shoal.dev/fencing': 'false' })], false],
     ['such a claim and one that keeps it there', [local(comesBack), local()], true],
     ['a claim that begins empty by itself', [recreated], false],
@@ -54,16 +68,28 @@ describe('controllers / persistent volume / fencing / plan', () => {
 
   it('a tie counts only for the Pod that got it', () => {
     const annotations = { [tieAnnotation]: grantedTie({ metadata: { uid: 'one' } }) }
-    deepEqual(['one', 'copy'].map((uid) => isTied({ metadata: { uid, annotations } })), [true, false])
+    deepEqual(
+      ['one', 'copy'].map((uid) => isTied({ metadata: { uid, annotations } })),
+      [true, false],
+    )
   })
 
   it('a public machine is alone unless there is a second one, or a second line', () => {
     const server = onInternet(makeNode('server'))
     const box = (site: string) => atHome(makeNode('box'), site)
     const guest = onInternet({ metadata: { labels: { 'shoal.dev/guest': 'true' } } })
-    const alone = [[server], [box('x'), server, box('x')], [server, box('x'), guest], [server, box('x'), makeNode('new')]]
+    const alone = [
+      [server],
+      [box('x'), server, box('x')],
+      [server, box('x'), guest],
+      [server, box('x'), makeNode('new')],
+    ]
     for (const nodes of alone) equal(lonePublicMachine(nodes), 'server')
-    const others = [[box('x'), box('x')], [server, box('x'), box('y')], [server, onInternet(makeNode('two')), box('x')]]
+    const others = [
+      [box('x'), box('x')],
+      [server, box('x'), box('y')],
+      [server, onInternet(makeNode('two')), box('x')],
+    ]
     for (const nodes of others) equal(lonePublicMachine(nodes), undefined)
   })
 })

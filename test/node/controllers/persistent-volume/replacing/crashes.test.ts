@@ -47,7 +47,13 @@ describe('controllers / persistent volume / replacing / crashes', () => {
         await world.settled()
         assert.notEqual(world.claim().spec?.volumeName, old)
         assert.equal(world.starts.at(-1)?.found, isMove ? last : world.copies.get(id))
-        assert.deepEqual(world.volumes().filter(isSetAside).map(({ metadata }) => world.folders.get(metadata.name ?? '')), isMove ? [] : [last])
+        assert.deepEqual(
+          world
+            .volumes()
+            .filter(isSetAside)
+            .map(({ metadata }) => world.folders.get(metadata.name ?? '')),
+          isMove ? [] : [last],
+        )
         await world.until('nothing else is left', () => world.volumes().length === (isMove ? 1 : 2))
       } finally {
         await world.plane.stop()

@@ -15,27 +15,41 @@ import { World } from './world.ts'
 describe('controllers / persistent volume / replacing / move', () => {
   let world: World
   const isClosed = (): boolean => world.volume().metadata.annotations?.[replacedBy] !== undefined
-  const cordon = (unschedulable: boolean): void => world.changeNode('a', (node) => ({ ...node, spec: { ...node.spec, unschedulable } }))
-  const drain = (): Promise<void> => world.annotate(asking({ volume: world.volume().metadata.name ?? '', source: 'current', because: 'drain' }))
+  const cordon = (unschedulable: boolean): void =>
+    world.changeNode('a', (node) => ({ ...node, spec: { ...node.spec, unschedulable } }))
+  const drain = (): Promise<void> =>
+    world.annotate(asking({ volume: world.volume().metadata.name ?? '', source: 'current', because: 'drain' }))
   afterEach(() => world.plane.stop())
 
   it('the Pod runs during the first pass, and finds its last write on the other peer; older copies stay within reach', async () => {
     world = await World.of(['b', 'c'])
     const older = await world.copy(['c'])
     await world.ask('current', { peer: 'b' })
-    await world.until('the first pass has arrived', () => world.folders.size === 2 && ![...world.folders.values()].includes(Number.NaN))
+    await world.until(
+      'the first pass has arrived',
+      () => world.folders.size === 2 && ![...world.folders.values()].includes(Number.NaN),
+    )
     assert.equal(world.runsOn(), 'a')
     await world.until('the Pod has stopped', () => world.runsOn() === undefined)
     const last = world.written
     await world.settled()
-    assert.deepEqual([world.starts.at(-1), world.volumes().map(homeOf), world.folders.size], [{ node: 'b', found: last }, ['b'], 1])
-    assert.deepEqual(claimInstants(world.claim(), world.volumes()).map(({ id }) => id), [older])
+    assert.deepEqual(
+      [world.starts.at(-1), world.volumes().map(homeOf), world.folders.size],
+      [{ node: 'b', found: last }, ['b'], 1],
+    )
+    assert.deepEqual(
+      claimInstants(world.claim(), world.volumes()).map(({ id }) => id),
+      [older],
+    )
   })
 
   it('a Pod is not stopped for a move whose first pass fails, or that has no place', async () => {
     world = await World.of([])
     await world.ask('current')
-    assert.match((await world.settled())?.message ?? '', /The volume stays on a: no peer can take it .*had the volume already/)
+    assert.match(
+      (await world.settled())?.message ?? '',
+      /The volume stays on a: no peer can take it .*had the volume already/,
+    )
     world.plane.addNode('b')
     world.full.add('b')
     await world.ask('current')
@@ -85,7 +99,10 @@ describe('controllers / persistent volume / replacing / move', () => {
     world = await World.of(['b'], { claims: ['data', 'log'] })
     for (const claim of ['data', 'log']) await world.ask('current', { claim })
     const lastOfLog = () => answersTo(world.volume('log'), moveRequestOf(world.volume('log')) ?? { by: '', id: '' })
-    await world.until('the last copy is taken', () => moveRequestOf(world.volume('log'))?.isLast === true && lastOfLog().length > 0)
+    await world.until(
+      'the last copy is taken',
+      () => moveRequestOf(world.volume('log'))?.isLast === true && lastOfLog().length > 0,
+    )
     for (const { id } of lastOfLog()) world.unreadable.add(id)
     await world.until('the Pod runs again', () => world.starts.length === 2)
     assert.deepEqual([homeOf(world.volume()), homeOf(world.volume('log'))], ['a', 'a'])
@@ -112,7 +129,9 @@ describe('controllers / persistent volume / replacing / move', () => {
     await drain()
     await world.until('the eviction may pass', isClosed)
     const client = createClient(world.plane.api)
-    await client.resource(persistentVolumeClaims).patch('data-db-0', 'default', { metadata: { finalizers: ['kubernetes.io/pvc-protection'] } })
+    await client
+      .resource(persistentVolumeClaims)
+      .patch('data-db-0', 'default', { metadata: { finalizers: ['kubernetes.io/pvc-protection'] } })
     await client.resource(persistentVolumeClaims).delete('data-db-0', 'default')
     await world.until('the Pod is free to go', () => world.pod()?.metadata.finalizers?.length === 0)
   })
@@ -138,19 +157,34 @@ describe('controllers / persistent volume / replacing / move', () => {
   it('a Pod that was sent to the old peer at the last moment is replaced', async () => {
     world = await World.of(['b'])
     await world.ask('current')
-    await world.until('the Pod has stopped', () => world.runsOn() === undefined && world.pod()?.spec?.nodeName === undefined)
+    await world.until(
+      'the Pod has stopped',
+      () => world.runsOn() === undefined && world.pod()?.spec?.nodeName === undefined,
+    )
     await world.step()
-    world.plane.api.change('/api/v1/namespaces/default/pods/db-0', (pod: Pod) => ({ ...pod, spec: { ...pod.spec, nodeName: 'a' } }))
+    world.plane.api.change('/api/v1/namespaces/default/pods/db-0', (pod: Pod) => ({
+      ...pod,
+      spec: { ...pod.spec, nodeName: 'a' },
+    }))
     await world.settled()
-    assert.deepEqual(world.starts.map(({ node }) => node), ['a', 'b'])
+    assert.deepEqual(
+      world.starts.map(({ node }) => node),
+      ['a', 'b'],
+    )
   })
 
   it('a Pod whose template names its peer is not stopped: it would be made anew there for ever', async () => {
     world = await World.of(['b'])
     const managedFields = [{ manager: 'controller', operation: 'Update', fieldsV1: { 'f:spec': { 'f:nodeName': {} } } }]
-    world.plane.api.change('/api/v1/namespaces/default/pods/db-0', (pod: Pod) => ({ ...pod, metadata: { ...pod.metadata, managedFields } }))
+    world.plane.api.change('/api/v1/namespaces/default/pods/db-0', (pod: Pod) => ({
+      ...pod,
+      metadata: { ...pod.metadata, managedFields },
+    }))
     await world.ask('current')
-    assert.match((await world.settled())?.message ?? '', /The volume stays on a: the template of its Pod db-0 names a peer/)
+    assert.match(
+      (await world.settled())?.message ?? '',
+      /The volume stays on a: the template of its Pod db-0 names a peer/,
+    )
     assert.equal(world.starts.length, 1)
   })
 

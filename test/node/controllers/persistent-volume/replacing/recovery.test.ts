@@ -13,7 +13,10 @@ const tolerations = [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists'
 describe('controllers / persistent volume / replacing / recovery', () => {
   let world: World
   const aside = () => world.volumes().filter(isSetAside)
-  const recreate = () => createClient(world.plane.api).resource(storageClasses).patch('local-path', undefined, { metadata: { annotations: { 'shoal.dev/on-peer-loss': 'recreate' } } })
+  const recreate = () =>
+    createClient(world.plane.api)
+      .resource(storageClasses)
+      .patch('local-path', undefined, { metadata: { annotations: { 'shoal.dev/on-peer-loss': 'recreate' } } })
   afterEach(() => world.plane.stop())
 
   it('a Pod waits and names the command; then it starts on a holder from the newest copy, and the old volume is set aside', async () => {
@@ -26,30 +29,58 @@ describe('controllers / persistent volume / replacing / recovery', () => {
     world.kill('a')
     await world.steps(4, 600_000)
     assert.equal(world.runsOn(), undefined)
-    assert.match(world.told('WaitingForPeer').join(), /The Pod waits until it is back\. .* shoal volume recover default\/data-db-0/)
+    assert.match(
+      world.told('WaitingForPeer').join(),
+      /The Pod waits until it is back\. .* shoal volume recover default\/data-db-0/,
+    )
     await world.ask('newest')
     assert.equal((await world.settled())?.state, 'done')
-    assert.deepEqual([world.starts.at(-1), world.claim().metadata.uid], [{ node: 'c', found: world.copies.get(id) }, uid])
+    assert.deepEqual(
+      [world.starts.at(-1), world.claim().metadata.uid],
+      [{ node: 'c', found: world.copies.get(id) }, uid],
+    )
     world.revive('a')
     await world.steps(4, 60_000)
-    assert.deepEqual(aside().map(({ metadata, status }) => [metadata.name, status?.phase]), [[old, 'Released']])
+    assert.deepEqual(
+      aside().map(({ metadata, status }) => [metadata.name, status?.phase]),
+      [[old, 'Released']],
+    )
     assert.deepEqual([world.folders.get(old), world.runsOn()], [newer, 'c'])
 
     await world.ask(old)
     await world.settled()
-    assert.deepEqual([world.starts.at(-1), aside().map(homeOf), world.volume().status?.phase], [{ node: 'a', found: newer }, ['c'], 'Bound'])
-    await createClient(world.plane.api).resource(persistentVolumes).delete(aside()[0]?.metadata.name ?? '')
-    await world.until('only the claim\'s volume is left', () => world.volumes().length === 1 && world.folders.size === 1)
+    assert.deepEqual(
+      [world.starts.at(-1), aside().map(homeOf), world.volume().status?.phase],
+      [{ node: 'a', found: newer }, ['c'], 'Bound'],
+    )
+    await createClient(world.plane.api)
+      .resource(persistentVolumes)
+      .delete(aside()[0]?.metadata.name ?? '')
+    await world.until("only the claim's volume is left", () => world.volumes().length === 1 && world.folders.size === 1)
   })
 
   it('the place fits the Pod before it is a holder, and is no guest unless that is named', async () => {
-    const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'NotIn', values: ['b'] }] }] } } }
+    const affinity = {
+      nodeAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: {
+          nodeSelectorTerms: [
+            { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'NotIn', values: ['b'] }] },
+          ],
+        },
+      },
+    }
     world = await World.of(['b', 'c'], { pod: { affinity } })
-    world.changeNode('c', (node) => ({ ...node, metadata: { ...node.metadata, labels: { ...node.metadata.labels, 'shoal.dev/guest': 'true' } } }))
+    world.changeNode('c', (node) => ({
+      ...node,
+      metadata: { ...node.metadata, labels: { ...node.metadata.labels, 'shoal.dev/guest': 'true' } },
+    }))
     await world.copy(['b', 'c'])
     world.kill('a')
     await world.ask('newest')
-    assert.match((await world.settled())?.message ?? '', /no peer can take it and its Pods: .*node affinity.*were guests/)
+    assert.match(
+      (await world.settled())?.message ?? '',
+      /no peer can take it and its Pods: .*node affinity.*were guests/,
+    )
     await world.ask('newest', { peer: 'c' })
     await world.settled()
     assert.equal(world.runsOn(), 'c')
@@ -74,7 +105,10 @@ describe('controllers / persistent volume / replacing / recovery', () => {
     world.unreadable.add(id)
     world.plane.membership.set('c', 'suspect')
     await world.ask('newest')
-    assert.match((await world.settled())?.message ?? '', /the copy cannot be read .* choose an older one: shoal volume copies default\/data-db-0/)
+    assert.match(
+      (await world.settled())?.message ?? '',
+      /the copy cannot be read .* choose an older one: shoal volume copies default\/data-db-0/,
+    )
     assert.deepEqual([world.starts.length, world.volumes().length], [1, 1])
     world.plane.membership.set('c', 'alive')
     await world.ask('newest')
@@ -153,7 +187,10 @@ describe('controllers / persistent volume / replacing / recovery', () => {
     await world.copy(['c'], 'log')
     world.kill('a')
     await world.until('they have come back', () => world.starts.length === 2, 10_000)
-    assert.deepEqual([world.starts.at(-1)?.found, homeOf(world.volume('log'))], [world.copies.get(id), homeOf(world.volume())])
+    assert.deepEqual(
+      [world.starts.at(-1)?.found, homeOf(world.volume('log'))],
+      [world.copies.get(id), homeOf(world.volume())],
+    )
   })
 
   it('a claim that begins empty keeps its copies, and can go back to one', async () => {

@@ -4,7 +4,13 @@ import assert from 'node:assert/strict'
 import { timestamp } from '../../../../../node/base/clock.ts'
 import { createClient } from '../../../../../node/client/client.ts'
 import { persistentVolumeClaims, persistentVolumes, pods } from '../../../../../node/client/resource-types.ts'
-import type { Event, Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../../node/objects/generated/core-v1.ts'
+import type {
+  Event,
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+} from '../../../../../node/objects/generated/core-v1.ts'
 import { tieOf } from '../../../../../node/objects/pods/tie.ts'
 import { claimsOf } from '../../../../../node/objects/volumes/claims.ts'
 import { assignmentAnnotation } from '../../../../../node/objects/volumes/copies/assignment.ts'
@@ -56,9 +62,16 @@ export class World {
     plane.addNode('a')
     await plane.start()
     const template = { metadata: { labels: { app: 'db' } }, spec: { containers: [{ name: 'c', image: 'i' }], ...pod } }
-    const claimSpec = { accessModes: ['ReadWriteOnce'], storageClassName: 'local-path', resources: { requests: { storage: '1Gi' } } }
+    const claimSpec = {
+      accessModes: ['ReadWriteOnce'],
+      storageClassName: 'local-path',
+      resources: { requests: { storage: '1Gi' } },
+    }
     const volumeClaimTemplates = claims.map((name) => ({ metadata: { name, annotations }, spec: claimSpec }))
-    const set = { metadata: { name: 'db' }, spec: { replicas: 1, selector: { matchLabels: { app: 'db' } }, template, volumeClaimTemplates } }
+    const set = {
+      metadata: { name: 'db' },
+      spec: { replicas: 1, selector: { matchLabels: { app: 'db' } }, template, volumeClaimTemplates },
+    }
     plane.api.put('/apis/apps/v1/namespaces/default/statefulsets', set)
     await world.until('the Pod runs', () => world.written > 0)
     for (const name of nodes) plane.addNode(name)
@@ -96,10 +109,16 @@ export class World {
   }
 
   told(reason: string): readonly string[] {
-    return this.plane.api.all<Event>('/api/v1/events').filter((event) => event.reason === reason).map(({ message = '' }) => message)
+    return this.plane.api
+      .all<Event>('/api/v1/events')
+      .filter((event) => event.reason === reason)
+      .map(({ message = '' }) => message)
   }
 
-  ask(source: string, { peer, claim = 'data' }: { readonly peer?: string; readonly claim?: string } = {}): Promise<void> {
+  ask(
+    source: string,
+    { peer, claim = 'data' }: { readonly peer?: string; readonly claim?: string } = {},
+  ): Promise<void> {
     return this.annotate(requestPatch(this.claim(claim), source, peer).metadata.annotations, claim)
   }
 
@@ -125,7 +144,10 @@ export class World {
   revive(name: string): void {
     this.plane.takeover.over.delete(name)
     this.plane.membership.set(name, 'alive')
-    this.changeNode(name, (node) => ({ ...node, status: { ...node.status, conditions: [{ type: 'Ready', status: 'True' }] } }))
+    this.changeNode(name, (node) => ({
+      ...node,
+      status: { ...node.status, conditions: [{ type: 'Ready', status: 'True' }] },
+    }))
   }
 
   /** Takes a round of copies of a claim's volume; answers the id of the first. */
@@ -135,7 +157,10 @@ export class World {
   }
 
   /** One step of all kubelets, and then of the controllers, which may die after so many writes. */
-  async step({ ms = 250, diesAfter }: { readonly ms?: number; readonly diesAfter?: number | undefined } = {}): Promise<void> {
+  async step({
+    ms = 250,
+    diesAfter,
+  }: { readonly ms?: number; readonly diesAfter?: number | undefined } = {}): Promise<void> {
     const { plane } = this
     if (diesAfter !== undefined) await plane.stop()
     await this.#kubelets()
@@ -171,7 +196,8 @@ export class World {
   async #kubelets(): Promise<void> {
     for (const pod of this.plane.pods()) if (this.#isAlive(pod.spec?.nodeName)) await this.#tendPod(pod)
     for (const [uid, { node, volumes }] of this.#running) {
-      if (this.#isAlive(node) && !this.plane.pods().some(({ metadata }) => metadata.uid === uid)) this.#running.delete(uid)
+      if (this.#isAlive(node) && !this.plane.pods().some(({ metadata }) => metadata.uid === uid))
+        this.#running.delete(uid)
       else for (const name of volumes) this.folders.set(name, (this.folders.get(name) ?? 0) + 1)
       this.written = this.folders.get(volumes[0] ?? '') ?? 0
     }
@@ -192,7 +218,10 @@ export class World {
     if (this.#running.has(uid) || isClosed || volumes.some((volume) => homeOf(volume) !== node)) return
     const names = volumes.map(({ metadata }) => metadata.name ?? '')
     assert.equal(this.#running.size, 0, 'nothing runs twice')
-    assert.ok(names.every((one) => !Number.isNaN(this.folders.get(one))), 'no Pod gets a folder that is half filled')
+    assert.ok(
+      names.every((one) => !Number.isNaN(this.folders.get(one))),
+      'no Pod gets a folder that is half filled',
+    )
     this.#running.set(uid, { node, volumes: names })
     this.starts.push({ node, found: this.folders.get(names[0] ?? '') ?? 0 })
     const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] }
@@ -204,9 +233,13 @@ export class World {
     if (deletionTimestamp !== undefined) {
       if (volume.status?.phase === 'Bound' || volume.spec?.persistentVolumeReclaimPolicy !== 'Delete') return
       this.folders.delete(name)
-      await this.#client.resource(persistentVolumes).patch(name, undefined, { metadata: { finalizers: finalizers.filter((one) => one !== 'shoal.dev/local-path') } })
+      await this.#client.resource(persistentVolumes).patch(name, undefined, {
+        metadata: { finalizers: finalizers.filter((one) => one !== 'shoal.dev/local-path') },
+      })
     } else if (isToBeFilled(volume)) await this.#fill(volume)
-    else for (const request of requestsOf(volume)) if (answersTo(volume, request).length === 0) await this.#round(volume, [request.to ?? ''], [tagOf(request)])
+    else
+      for (const request of requestsOf(volume))
+        if (answersTo(volume, request).length === 0) await this.#round(volume, [request.to ?? ''], [tagOf(request)])
   }
 
   /** In two steps, between which the folder is not whole. */
@@ -215,12 +248,20 @@ export class World {
     const state = fillingOf(volume)?.state
     if (sourcesOf(volume).length === 0 || state === 'filled' || state === 'failed') return
     const copy = sourcesOf(volume).find(({ id, holder }) => this.#isAlive(holder) && !this.unreadable.has(id))
-    const outcome: Filling = copy === undefined ? { state: 'failed', message: 'no copy reads' } : { state: 'filled', copy }
-    this.folders.set(name, state === undefined ? Number.NaN : this.copies.get(copy?.id ?? '') ?? Number.NaN)
-    await this.#write(name, fillingAnnotation(volume, state === undefined ? { state: 'working', message: 'unpacks' } : outcome))
+    const outcome: Filling =
+      copy === undefined ? { state: 'failed', message: 'no copy reads' } : { state: 'filled', copy }
+    this.folders.set(name, state === undefined ? Number.NaN : (this.copies.get(copy?.id ?? '') ?? Number.NaN))
+    await this.#write(
+      name,
+      fillingAnnotation(volume, state === undefined ? { state: 'working', message: 'unpacks' } : outcome),
+    )
   }
 
-  async #round(volume: PersistentVolume, holders: readonly string[], tags: readonly string[]): Promise<readonly string[]> {
+  async #round(
+    volume: PersistentVolume,
+    holders: readonly string[],
+    tags: readonly string[],
+  ): Promise<readonly string[]> {
     const { name = '' } = volume.metadata
     const key = this.#keys.get(name) ?? hex(this.#keys.size + 1, 16)
     this.#keys.set(name, key)
@@ -228,14 +269,25 @@ export class World {
     const round = before.round + 1
     const isStill = requestsOf(volume).some((request) => request.isStill === true && request.isLast === true)
     const lack = this.lack === 'instant' && isStill ? undefined : this.lack
-    const why = lack === undefined ? { reason: 'its disk is full', kind: 'full' } : { reason: `no ${lack}`, kind: 'volume', lacksInstant: lack === 'instant' }
+    const why =
+      lack === undefined
+        ? { reason: 'its disk is full', kind: 'full' }
+        : { reason: `no ${lack}`, kind: 'volume', lacksInstant: lack === 'instant' }
     const fails = (holder: string): boolean => lack !== undefined || this.full.has(holder)
-    const failures = holders.filter(fails).map((holder) => ({ holder, ...why, tags, tries: (before.failures[0]?.tries ?? 0) + 1 }))
-    const made = holders.filter((holder) => !fails(holder)).map((holder) => {
-      const id = hex(this.copies.size + 1, 12)
-      this.copies.set(id, this.folders.get(name) ?? 0)
-      return { holder, name: `${key}-${round}`, snapshots: [{ id, round, at: timestamp(this.plane.clock.wallMs()), bytes: 1, tags }] }
-    })
+    const failures = holders
+      .filter(fails)
+      .map((holder) => ({ holder, ...why, tags, tries: (before.failures[0]?.tries ?? 0) + 1 }))
+    const made = holders
+      .filter((holder) => !fails(holder))
+      .map((holder) => {
+        const id = hex(this.copies.size + 1, 12)
+        this.copies.set(id, this.folders.get(name) ?? 0)
+        return {
+          holder,
+          name: `${key}-${round}`,
+          snapshots: [{ id, round, at: timestamp(this.plane.clock.wallMs()), bytes: 1, tags }],
+        }
+      })
     await this.#write(name, {
       [assignmentAnnotation]: storedText({ key, holders, everyMs: 300_000 }),
       [recordAnnotation]: storedText({ round, failures, repositories: [...before.repositories, ...made] }),

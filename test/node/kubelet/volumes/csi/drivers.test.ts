@@ -14,9 +14,14 @@ describe('kubelet / volumes / csi / drivers', () => {
 
   it('are in the CSINode and the Node while they serve, with their limits and where the machine is', async () => {
     bench = await CsiBench.start({ volumesMost: 16, topology: { 'test.csi/zone': 'east' } })
-    deepEqual(entries(), [{ name: 'test.csi', nodeID: 'node-1', topologyKeys: ['test.csi/zone'], allocatable: { count: 16 } }])
+    deepEqual(entries(), [
+      { name: 'test.csi', nodeID: 'node-1', topologyKeys: ['test.csi/zone'], allocatable: { count: 16 } },
+    ])
     const { metadata } = bench.node ?? {}
-    deepEqual([metadata?.labels?.['test.csi/zone'], metadata?.annotations?.['csi.volume.kubernetes.io/nodeid']], ['east', '{"test.csi":"node-1"}'])
+    deepEqual(
+      [metadata?.labels?.['test.csi/zone'], metadata?.annotations?.['csi.volume.kubernetes.io/nodeid']],
+      ['east', '{"test.csi":"node-1"}'],
+    )
     equal(bench.api.get<CSINode>(path)?.metadata.ownerReferences?.[0]?.uid, metadata?.uid)
     bench.driver.stop()
     await eventually('its entry is gone', () => entries()?.length === 0)
@@ -31,7 +36,10 @@ describe('kubelet / volumes / csi / drivers', () => {
 
   it('get a new entry when they call the machine otherwise, since the API lets none change so', async () => {
     bench = await CsiBench.start()
-    bench.api.change(path, (node: CSINode) => ({ ...node, spec: { drivers: [{ name: 'test.csi', nodeID: 'earlier' }] } }))
+    bench.api.change(path, (node: CSINode) => ({
+      ...node,
+      spec: { drivers: [{ name: 'test.csi', nodeID: 'earlier' }] },
+    }))
     const before = bench.api.writes.length
     await bench.restart()
     await eventually('the entry is the new one', () => entries()?.[0]?.nodeID === 'node-1')
@@ -47,21 +55,40 @@ describe('kubelet / volumes / csi / drivers', () => {
     bench.api.remove('/api/v1/nodes/n1')
     bench.api.put('/api/v1/nodes', { metadata: { name: 'n1' }, status: {} } as never)
     await bench.storage.look()
-    await eventually('the CSINode belongs to the new Node', () => bench.api.get<CSINode>(path)?.metadata.ownerReferences?.[0]?.uid === bench.node?.metadata.uid)
-    deepEqual(entries()?.map(({ name }) => name), ['test.csi'])
+    await eventually(
+      'the CSINode belongs to the new Node',
+      () => bench.api.get<CSINode>(path)?.metadata.ownerReferences?.[0]?.uid === bench.node?.metadata.uid,
+    )
+    deepEqual(
+      entries()?.map(({ name }) => name),
+      ['test.csi'],
+    )
   })
 
   it('are refused if they speak another version, or say that the machine is where it is not', async () => {
     bench = await CsiBench.start({ topology: { zone: 'east' } })
     const refused = async (options: object): Promise<string> => {
-      const driver = await CsiDriver.start({ name: 'bad.csi', nodeId: 'x', data: `${bench.folder}/bad`, socket: `${bench.folder}/bad.sock`, registration: `${bench.folder}/kubelet/plugins_registry/bad.sock`, ...options })
+      const driver = await CsiDriver.start({
+        name: 'bad.csi',
+        nodeId: 'x',
+        data: `${bench.folder}/bad`,
+        socket: `${bench.folder}/bad.sock`,
+        registration: `${bench.folder}/kubelet/plugins_registry/bad.sock`,
+        ...options,
+      })
       const heard = await eventually('it is refused', () => driver.refusal)
       driver.stop()
       return heard
     }
-    match(await refused({ versions: ['0.3.0'] }), /bad\.csi is not registered: it speaks CSI 0\.3\.0, and this kubelet 1\.x/)
+    match(
+      await refused({ versions: ['0.3.0'] }),
+      /bad\.csi is not registered: it speaks CSI 0\.3\.0, and this kubelet 1\.x/,
+    )
     match(await refused({ topology: { zone: 'west' } }), /in zone=west, but the Node's label says east/)
     match(await refused({ nodeId: '' }), /does not say how it calls this machine/)
-    deepEqual(entries()?.map(({ name }) => name), ['test.csi'])
+    deepEqual(
+      entries()?.map(({ name }) => name),
+      ['test.csi'],
+    )
   })
 })

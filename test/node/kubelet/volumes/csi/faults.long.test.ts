@@ -13,13 +13,21 @@ describe('kubelet / volumes / csi / faults', () => {
     bench.addVolume('v1')
   })
   afterEach(() => bench.stop())
-  const isClean = (): boolean => readdirSync(join(bench.folder, 'kubelet/pods')).length === 0 && !readFileSync('/proc/self/mounts', 'utf8').includes(bench.folder)
+  const isClean = (): boolean =>
+    readdirSync(join(bench.folder, 'kubelet/pods')).length === 0 &&
+    !readFileSync('/proc/self/mounts', 'utf8').includes(bench.folder)
 
   it('a call that fails is told, and made again', async () => {
     const pod = bench.podOf('a', 'v1')
     bench.driver.store.order('NodeStageVolume', { kind: 'fail', times: 1 })
-    const refusal = /MountVolume\.SetUp failed for volume "v1" : test\.csi refused NodeStageVolume: NodeStageVolume fails as ordered/
-    await eventually('the refusal', () => bench.look(pod).then(() => false, (error: unknown) => refusal.test(String(error))))
+    const refusal =
+      /MountVolume\.SetUp failed for volume "v1" : test\.csi refused NodeStageVolume: NodeStageVolume fails as ordered/
+    await eventually('the refusal', () =>
+      bench.look(pod).then(
+        () => false,
+        (error: unknown) => refusal.test(String(error)),
+      ),
+    )
     await bench.setUp(pod)
     bench.driver.store.order('NodeUnpublishVolume', { kind: 'fail', times: 1 })
     await rejects(bench.delete(pod), /refused NodeUnpublishVolume/)
@@ -27,7 +35,7 @@ describe('kubelet / volumes / csi / faults', () => {
     ok(isClean())
   })
 
-  it('a driver that hangs holds up neither its Pod\'s worker nor other volumes, and a Pod that is deleted does not wait for it', async () => {
+  it("a driver that hangs holds up neither its Pod's worker nor other volumes, and a Pod that is deleted does not wait for it", async () => {
     bench.addVolume('v2')
     const [a, b] = [bench.podOf('a', 'v1'), bench.podOf('b', 'v2')]
     bench.driver.store.order('NodeStageVolume', { kind: 'hang', times: 1 })
@@ -47,7 +55,10 @@ describe('kubelet / volumes / csi / faults', () => {
     const pod = bench.pod('a', [claimed('one', 'v1'), claimed('two', 'v2'), claimed('same', 'v1')])
     const paths = await bench.setUp(pod)
     deepEqual([[...paths.keys()], paths.get('same')], [['one', 'two', 'same'], paths.get('one')])
-    const calls = bench.driver.store.calls().filter(({ method }) => method === 'NodeStageVolume' || method === 'NodePublishVolume').map(({ method }) => method)
+    const calls = bench.driver.store
+      .calls()
+      .filter(({ method }) => method === 'NodeStageVolume' || method === 'NodePublishVolume')
+      .map(({ method }) => method)
     deepEqual(calls, ['NodeStageVolume', 'NodeStageVolume', 'NodePublishVolume', 'NodePublishVolume'])
     await bench.delete(pod)
     ok(isClean())
@@ -62,7 +73,12 @@ describe('kubelet / volumes / csi / faults', () => {
     deepEqual(bench.calls, ['NodeStageVolume', 'NodePublishVolume'])
   })
 
-  for (const [method, kind] of [['NodeStageVolume', 'die'], ['NodeStageVolume', 'die-after'], ['NodePublishVolume', 'die'], ['NodePublishVolume', 'die-after']] as const) {
+  for (const [method, kind] of [
+    ['NodeStageVolume', 'die'],
+    ['NodeStageVolume', 'die-after'],
+    ['NodePublishVolume', 'die'],
+    ['NodePublishVolume', 'die-after'],
+  ] as const) {
     it(`a driver that dies ${kind === 'die' ? 'before' : 'after'} the work of ${method} is asked again when it is back`, async () => {
       const pod = bench.podOf('a', 'v1')
       bench.driver.store.order(method, { kind, times: 1 })
@@ -106,12 +122,20 @@ describe('kubelet / volumes / csi / faults', () => {
     mkdirSync(foreign, { recursive: true })
     const [a, b] = [bench.podOf('a', 'v1'), bench.podOf('b', 'v1')]
     await bench.setUp(b)
-    for (const [method, kind] of [['NodePublishVolume', 'hang'], ['NodePublishVolume', 'slow']] as const) {
+    for (const [method, kind] of [
+      ['NodePublishVolume', 'hang'],
+      ['NodePublishVolume', 'slow'],
+    ] as const) {
       bench.driver.store.order(method, { kind, ms: 1_200, times: 1 })
       await rejects(bench.look(a), /has not answered/)
       await bench.restart()
       // The driver may still be at work for the daemon that was killed, and refuses until it is done.
-      await eventually('its volumes are taken down', () => bench.delete(a).then(() => true, () => false))
+      await eventually('its volumes are taken down', () =>
+        bench.delete(a).then(
+          () => true,
+          () => false,
+        ),
+      )
       equal(existsSync(join(bench.folder, 'kubelet/pods/a')), false)
     }
     equal(bench.driver.store.calls('NodeUnstageVolume').length, 0)
@@ -140,7 +164,8 @@ describe('kubelet / volumes / csi / faults', () => {
     const path = (await bench.setUp(pod)).get('v1') ?? ''
     await unmountAll(bench.folder)
     const [home = ''] = readdirSync(join(bench.folder, 'kubelet/plugins/kubernetes.io/csi/test.csi'))
-    for (const folder of [join(path, '..'), join(bench.folder, 'kubelet/plugins/kubernetes.io/csi/test.csi', home)]) writeFileSync(join(folder, 'vol_data.json'), '')
+    for (const folder of [join(path, '..'), join(bench.folder, 'kubelet/plugins/kubernetes.io/csi/test.csi', home)])
+      writeFileSync(join(folder, 'vol_data.json'), '')
     await bench.restart()
     await bench.setUp(pod)
     await bench.delete(pod)
@@ -150,7 +175,10 @@ describe('kubelet / volumes / csi / faults', () => {
   it('a driver whose mounts nobody else sees is found out', async () => {
     bench.driver.store.order('NodePublishVolume', { kind: 'lie' })
     const pod = bench.podOf('a', 'v1')
-    await rejects(bench.look(pod), /says that the volume is ready, but nothing is mounted at .*mountPropagation Bidirectional/)
+    await rejects(
+      bench.look(pod),
+      /says that the volume is ready, but nothing is mounted at .*mountPropagation Bidirectional/,
+    )
     await bench.delete(pod)
     match(bench.calls.join(), /NodeUnpublishVolume/)
   })

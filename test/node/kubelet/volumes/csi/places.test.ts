@@ -14,7 +14,14 @@ describe('kubelet / volumes / csi / places', () => {
     places = new CsiPlaces({ pods: join(folder, 'pods'), plugins: join(folder, 'plugins') }, 'n1', 'this life')
   })
   afterEach(() => rmSync(folder, { recursive: true }))
-  const volume = (podUid: string, isDevice: boolean): PlacedVolume => ({ podUid, name: 'pv', driver: 'd.csi', handle: 'h', isDevice, attachedAs: 'kubernetes.io/csi/d.csi^h' })
+  const volume = (podUid: string, isDevice: boolean): PlacedVolume => ({
+    podUid,
+    name: 'pv',
+    driver: 'd.csi',
+    handle: 'h',
+    isDevice,
+    attachedAs: 'kubernetes.io/csi/d.csi^h',
+  })
   const end = async (one: PlacedVolume): Promise<boolean> => {
     const isLast = await places.endUse(one)
     if (isLast) await places.removeHome(one)
@@ -32,8 +39,15 @@ describe('kubelet / volumes / csi / places', () => {
       deepEqual([await places.ofPod('a'), await places.attached()], [[a], ['kubernetes.io/csi/d.csi^h']])
       await places.noteStaged(a, 'done')
       await places.notePublished(a, 'begun')
-      deepEqual([await places.staged(b), await places.published(a), await places.published(b)], ['done', 'begun', 'none'])
-      const later = new CsiPlaces({ pods: join(folder, 'pods'), plugins: join(folder, 'plugins') }, 'n1', 'another life')
+      deepEqual(
+        [await places.staged(b), await places.published(a), await places.published(b)],
+        ['done', 'begun', 'none'],
+      )
+      const later = new CsiPlaces(
+        { pods: join(folder, 'pods'), plugins: join(folder, 'plugins') },
+        'n1',
+        'another life',
+      )
       equal(await later.staged(b), 'begun')
       deepEqual([await end(a), await places.ofPod('a'), await end(b), await places.attached()], [false, [], true, []])
       equal(existsSync(join(folder, 'plugins/kubernetes.io/csi/volumeDevices/pv')), false)
@@ -42,11 +56,17 @@ describe('kubelet / volumes / csi / places', () => {
     it(`a ${what} of which only a part was written is taken down like any other`, async () => {
       const one = volume('a', isDevice)
       await places.begin(one)
-      const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => !entry.isDirectory()).map((entry) => join(entry.parentPath, entry.name))
+      const files = readdirSync(folder, { recursive: true, withFileTypes: true })
+        .filter((entry) => !entry.isDirectory())
+        .map((entry) => join(entry.parentPath, entry.name))
       equal(files.length, 3)
       cpSync(folder, `${folder}.whole`, { recursive: true, verbatimSymlinks: true })
       // In the order in which they were written, the Pod's mark first.
-      files.sort((left, right) => Number(right.includes('/pods/')) - Number(left.includes('/pods/')) || Number(left.includes('/users/')) - Number(right.includes('/users/')))
+      files.sort(
+        (left, right) =>
+          Number(right.includes('/pods/')) - Number(left.includes('/pods/')) ||
+          Number(left.includes('/users/')) - Number(right.includes('/users/')),
+      )
       for (const written of [1, 2, 3]) {
         for (const file of files.slice(written)) rmSync(file)
         for (const known of await places.ofPod('a')) await end(known)

@@ -28,7 +28,13 @@ describe('kubelet / volumes / csi / volumes', () => {
     await bench.delete(b)
     await bench.delete(b)
     deepEqual(bench.calls.slice(3), ['NodeUnpublishVolume', 'NodeUnpublishVolume', 'NodeUnstageVolume'])
-    deepEqual([readdirSync(join(bench.folder, 'kubelet/pods')), readdirSync(join(bench.folder, 'kubelet/plugins/kubernetes.io/csi/test.csi'))], [[], []])
+    deepEqual(
+      [
+        readdirSync(join(bench.folder, 'kubelet/pods')),
+        readdirSync(join(bench.folder, 'kubelet/plugins/kubernetes.io/csi/test.csi')),
+      ],
+      [[], []],
+    )
     equal(readFileSync(join(bench.driver.store.content('v1'), 'page'), 'utf8'), 'kept')
   })
 
@@ -57,32 +63,67 @@ describe('kubelet / volumes / csi / volumes', () => {
   it('says in words that the driver is missing, or does not serve such volumes', async () => {
     bench = await CsiBench.start()
     bench.addVolume('v1', {}, { driver: 'other.csi' })
-    await rejects(bench.look(bench.podOf('a', 'v1')), /driver name other\.csi not found in the list of registered CSI drivers/)
+    await rejects(
+      bench.look(bench.podOf('a', 'v1')),
+      /driver name other\.csi not found in the list of registered CSI drivers/,
+    )
     const inline = bench.pod('b', [{ name: 'x', csi: { driver: 'test.csi' } }])
-    await rejects(bench.look(inline), /volume mode "Ephemeral" not supported by driver test\.csi \(only supports \["Persistent"\]\)/)
+    await rejects(
+      bench.look(inline),
+      /volume mode "Ephemeral" not supported by driver test\.csi \(only supports \["Persistent"\]\)/,
+    )
     deepEqual(bench.calls, [])
     await bench.delete(inline)
   })
 
   it('makes inline volumes for one Pod, and tells the driver for whom, with tokens', async () => {
-    bench = await CsiBench.start({}, { volumeLifecycleModes: ['Ephemeral'], podInfoOnMount: true, tokenRequests: [{ audience: 'bank', expirationSeconds: 3600 }] })
-    bench.api.put('/api/v1/namespaces/default/secrets', { metadata: { name: 'login' }, data: { user: Buffer.from('me').toString('base64') } } as never)
-    const pod = bench.pod('a', [{ name: 'x', csi: { driver: 'test.csi', volumeAttributes: { size: '1' }, nodePublishSecretRef: { name: 'login' } } }])
+    bench = await CsiBench.start(
+      {},
+      {
+        volumeLifecycleModes: ['Ephemeral'],
+        podInfoOnMount: true,
+        tokenRequests: [{ audience: 'bank', expirationSeconds: 3600 }],
+      },
+    )
+    bench.api.put('/api/v1/namespaces/default/secrets', {
+      metadata: { name: 'login' },
+      data: { user: Buffer.from('me').toString('base64') },
+    } as never)
+    const pod = bench.pod('a', [
+      {
+        name: 'x',
+        csi: { driver: 'test.csi', volumeAttributes: { size: '1' }, nodePublishSecretRef: { name: 'login' } },
+      },
+    ])
     await bench.setUp(pod)
     const request = bench.driver.store.calls('NodePublishVolume')[0]?.request
     const context = request?.['volumeContext'] as { [name: string]: string }
     const tokens = JSON.parse(context['csi.storage.k8s.io/serviceAccount.tokens'] ?? '{}')
-    deepEqual([request?.['secrets'], Object.keys(tokens), Object.keys(tokens.bank)], [{ user: 'me' }, ['bank'], ['token', 'expirationTimestamp']])
-    deepEqual({ ...context, 'csi.storage.k8s.io/serviceAccount.tokens': '' }, {
-      size: '1', 'csi.storage.k8s.io/pod.name': 'pod-a', 'csi.storage.k8s.io/pod.namespace': 'default', 'csi.storage.k8s.io/pod.uid': 'a',
-      'csi.storage.k8s.io/serviceAccount.name': 'web', 'csi.storage.k8s.io/ephemeral': 'true', 'csi.storage.k8s.io/serviceAccount.tokens': '',
-    })
+    deepEqual(
+      [request?.['secrets'], Object.keys(tokens), Object.keys(tokens.bank)],
+      [{ user: 'me' }, ['bank'], ['token', 'expirationTimestamp']],
+    )
+    deepEqual(
+      { ...context, 'csi.storage.k8s.io/serviceAccount.tokens': '' },
+      {
+        size: '1',
+        'csi.storage.k8s.io/pod.name': 'pod-a',
+        'csi.storage.k8s.io/pod.namespace': 'default',
+        'csi.storage.k8s.io/pod.uid': 'a',
+        'csi.storage.k8s.io/serviceAccount.name': 'web',
+        'csi.storage.k8s.io/ephemeral': 'true',
+        'csi.storage.k8s.io/serviceAccount.tokens': '',
+      },
+    )
     await bench.delete(pod)
     deepEqual([bench.calls, bench.driver.store.volumes()], [['NodePublishVolume', 'NodeUnpublishVolume'], []])
   })
 
   it('hands tokens over as secrets to a driver that asks for that', async () => {
-    bench = await CsiBench.start({}, { attachRequired: false, tokenRequests: [{ audience: 'bank' }], serviceAccountTokenInSecrets: true })
+    bench = await CsiBench.start(
+      {},
+      { attachRequired: false, tokenRequests: [{ audience: 'bank' }], serviceAccountTokenInSecrets: true },
+    )
     bench.addVolume('v1')
     await bench.setUp(bench.podOf('a', 'v1'))
     const request = bench.driver.store.calls('NodePublishVolume')[0]?.request
@@ -95,7 +136,11 @@ describe('kubelet / volumes / csi / volumes', () => {
     bench.addVolume('v1')
     const name = 'csi-' + createHash('sha256').update('v1test.csin1').digest('hex')
     const status = { attached: false, attachError: { message: 'no slot', errorCode: 8 } }
-    bench.api.put('/apis/storage.k8s.io/v1/volumeattachments', { metadata: { name }, spec: { attacher: 'test.csi', nodeName: 'n1', source: {} }, status })
+    bench.api.put('/apis/storage.k8s.io/v1/volumeattachments', {
+      metadata: { name },
+      spec: { attacher: 'test.csi', nodeName: 'n1', source: {} },
+      status,
+    })
     await rejects(bench.look(bench.podOf('a', 'v1')))
     await eventually('the Pod is refused', () => bench.refused.includes('a VolumeAttachmentLimitExceeded'))
   })
@@ -107,19 +152,31 @@ describe('kubelet / volumes / csi / volumes', () => {
     await bench.setUp(pod)
     const path = '/api/v1/namespaces/default/persistentvolumeclaims/v1'
     bench.driver.store.order('NodeExpandVolume', { kind: 'fail', code: 11, times: 9 })
-    bench.api.change('/api/v1/persistentvolumes/pv-v1', (volume: { spec: object }) => ({ ...volume, spec: { ...volume.spec, capacity: { storage: '16Mi' } } }))
-    bench.api.change(path, (one: { status: object }) => ({ ...one, status: { ...one.status, allocatedResourceStatuses: { storage: 'NodeResizePending' } } }))
+    bench.api.change('/api/v1/persistentvolumes/pv-v1', (volume: { spec: object }) => ({
+      ...volume,
+      spec: { ...volume.spec, capacity: { storage: '16Mi' } },
+    }))
+    bench.api.change(path, (one: { status: object }) => ({
+      ...one,
+      status: { ...one.status, allocatedResourceStatuses: { storage: 'NodeResizePending' } },
+    }))
     const claim = await eventually('the claim says so', async () => {
       await bench.look(pod)
       const found = bench.api.get<PersistentVolumeClaim>(path)
       return found?.status?.allocatedResourceStatuses?.['storage'] === 'NodeResizeInfeasible' ? found : undefined
     })
-    deepEqual(claim.status?.conditions?.map(({ type }) => type), ['NodeResizeError'])
+    deepEqual(
+      claim.status?.conditions?.map(({ type }) => type),
+      ['NodeResizeError'],
+    )
     equal(sizeToGrowTo(claim, bench.api.get('/api/v1/persistentvolumes/pv-v1')), undefined)
   })
 
   it('publishes a volume again and again for drivers that want new tokens, without waiting for them', async () => {
-    bench = await CsiBench.start({}, { attachRequired: false, requiresRepublish: true, tokenRequests: [{ audience: '' }] })
+    bench = await CsiBench.start(
+      {},
+      { attachRequired: false, requiresRepublish: true, tokenRequests: [{ audience: '' }] },
+    )
     bench.addVolume('v1')
     const pod = bench.podOf('a', 'v1')
     const path = (await bench.setUp(pod)).get('v1')
@@ -137,7 +194,10 @@ describe('kubelet / volumes / csi / volumes', () => {
       await look()
       return published() > before
     })
-    match(JSON.stringify(bench.driver.store.calls('NodePublishVolume').at(-1)?.request['volumeContext']), /serviceAccount\.tokens.*expirationTimestamp/)
+    match(
+      JSON.stringify(bench.driver.store.calls('NodePublishVolume').at(-1)?.request['volumeContext']),
+      /serviceAccount\.tokens.*expirationTimestamp/,
+    )
     await bench.delete(pod)
   })
 
@@ -148,11 +208,21 @@ describe('kubelet / volumes / csi / volumes', () => {
     await rejects(bench.look(pod), /the volume is not attached to this machine yet/)
     deepEqual(bench.node?.status?.volumesInUse, ['kubernetes.io/csi/test.csi^v1'])
     const name = 'csi-' + createHash('sha256').update('v1test.csin1').digest('hex')
-    bench.api.put('/apis/storage.k8s.io/v1/volumeattachments', { metadata: { name }, spec: { attacher: 'test.csi', nodeName: 'n1', source: {} }, status: { attached: false, attachError: { message: 'no slot' } } } as never)
+    bench.api.put('/apis/storage.k8s.io/v1/volumeattachments', {
+      metadata: { name },
+      spec: { attacher: 'test.csi', nodeName: 'n1', source: {} },
+      status: { attached: false, attachError: { message: 'no slot' } },
+    } as never)
     await rejects(bench.look(pod), /cannot be attached to this machine: no slot/)
     bench.driver.store.attach('v1', 'node-1', true)
-    bench.api.change(`/apis/storage.k8s.io/v1/volumeattachments/${name}`, (one: object) => ({ ...one, status: { attached: true, attachmentMetadata: { attachedTo: 'node-1' } } }))
-    bench.api.change('/api/v1/nodes/n1', (node: { status: object }) => ({ ...node, status: { ...node.status, volumesAttached: [{ name: 'kubernetes.io/csi/test.csi^v1', devicePath: '' }] } }))
+    bench.api.change(`/apis/storage.k8s.io/v1/volumeattachments/${name}`, (one: object) => ({
+      ...one,
+      status: { attached: true, attachmentMetadata: { attachedTo: 'node-1' } },
+    }))
+    bench.api.change('/api/v1/nodes/n1', (node: { status: object }) => ({
+      ...node,
+      status: { ...node.status, volumesAttached: [{ name: 'kubernetes.io/csi/test.csi^v1', devicePath: '' }] },
+    }))
     await eventually('the Pod is told that the volume is there', () => bench.woken.includes('a'))
     await bench.look(pod)
     await bench.restart()
@@ -162,13 +232,21 @@ describe('kubelet / volumes / csi / volumes', () => {
     deepEqual([bench.node?.status?.volumesInUse ?? [], bench.calls.at(-1)], [[], 'NodeUnstageVolume'])
   })
 
-  it('gives the volume to the Pod\'s group as the driver has declared, or leaves that to it', async () => {
-    const groupOf = async (declared: string | undefined, nodeCapabilities: readonly number[] = [], fsType = 'ext4'): Promise<readonly unknown[]> => {
+  it("gives the volume to the Pod's group as the driver has declared, or leaves that to it", async () => {
+    const groupOf = async (
+      declared: string | undefined,
+      nodeCapabilities: readonly number[] = [],
+      fsType = 'ext4',
+    ): Promise<readonly unknown[]> => {
       bench = await CsiBench.start({ nodeCapabilities }, { attachRequired: false, fsGroupPolicy: declared })
       bench.addVolume('v1', {}, { fsType })
-      const pod = bench.pod('a', [{ name: 'v1', persistentVolumeClaim: { claimName: 'v1' } }], { securityContext: { fsGroup: 1234 } })
+      const pod = bench.pod('a', [{ name: 'v1', persistentVolumeClaim: { claimName: 'v1' } }], {
+        securityContext: { fsGroup: 1234 },
+      })
       const { gid } = statSync((await bench.setUp(pod)).get('v1') ?? '')
-      const capability = bench.driver.store.calls('NodePublishVolume')[0]?.request['volumeCapability'] as { readonly mount: { readonly volumeMountGroup: string } }
+      const capability = bench.driver.store.calls('NodePublishVolume')[0]?.request['volumeCapability'] as {
+        readonly mount: { readonly volumeMountGroup: string }
+      }
       await bench.stop()
       return [gid, capability.mount.volumeMountGroup]
     }
@@ -185,7 +263,10 @@ describe('kubelet / volumes / csi / volumes', () => {
     bench.addVolume('v1')
     await bench.setUp(bench.podOf('a', 'v1'))
     const [stats] = await new VolumeRooms(systemClock()).ofAll(bench.volumes.ready())
-    deepEqual([stats?.podUid, stats?.name, stats?.claim, stats?.room.bytes, stats?.room.availableBytes], ['a', 'v1', { namespace: 'default', name: 'v1' }, 8 * 1024 * 1024, 8 * 1024 * 1024 - 4096])
+    deepEqual(
+      [stats?.podUid, stats?.name, stats?.claim, stats?.room.bytes, stats?.room.availableBytes],
+      ['a', 'v1', { namespace: 'default', name: 'v1' }, 8 * 1024 * 1024, 8 * 1024 * 1024 - 4096],
+    )
   })
 
   it('has the file system grow when its claim says so', async () => {
@@ -194,8 +275,14 @@ describe('kubelet / volumes / csi / volumes', () => {
     const pod = bench.podOf('a', 'v1')
     await bench.setUp(pod)
     const claim = '/api/v1/namespaces/default/persistentvolumeclaims/v1'
-    bench.api.change('/api/v1/persistentvolumes/pv-v1', (volume: { spec: object }) => ({ ...volume, spec: { ...volume.spec, capacity: { storage: '16Mi' } } }))
-    bench.api.change(claim, (one: { status: object }) => ({ ...one, status: { ...one.status, conditions: [{ type: 'FileSystemResizePending', status: 'True' }] } }))
+    bench.api.change('/api/v1/persistentvolumes/pv-v1', (volume: { spec: object }) => ({
+      ...volume,
+      spec: { ...volume.spec, capacity: { storage: '16Mi' } },
+    }))
+    bench.api.change(claim, (one: { status: object }) => ({
+      ...one,
+      status: { ...one.status, conditions: [{ type: 'FileSystemResizePending', status: 'True' }] },
+    }))
     await bench.look(pod)
     const { status } = await eventually('the claim has grown', () => {
       const found = bench.api.get<{ metadata: object; status: { capacity: { storage: string } } }>(claim)
@@ -203,6 +290,9 @@ describe('kubelet / volumes / csi / volumes', () => {
     })
     deepEqual(status, { phase: 'Bound', capacity: { storage: '16Mi' }, conditions: [] })
     match(bench.events.join(), /Normal FileSystemResizeSuccessful/)
-    deepEqual(bench.driver.store.calls('NodeExpandVolume')[0]?.request['capacityRange'], { requiredBytes: 16 * 1024 * 1024, limitBytes: 0 })
+    deepEqual(bench.driver.store.calls('NodeExpandVolume')[0]?.request['capacityRange'], {
+      requiredBytes: 16 * 1024 * 1024,
+      limitBytes: 0,
+    })
   })
 })

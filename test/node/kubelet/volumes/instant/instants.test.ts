@@ -2,7 +2,17 @@
 // test/e2e/unattended/instant-disks.long.test.ts has the other file systems, control groups, and random changes.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -38,24 +48,36 @@ describe('kubelet / volumes / instant / instants', () => {
   })
   const seen = <T>(look: (instant: string) => T, wish: InstantWish = { isRepeated: true }): Promise<T> =>
     bench.instants.use('v', wish, (instant) => Promise.resolve(look(instant.folder)))
-  const kept = (): readonly string[] => readdirSync(join(bench.volumesDirectory, '.instants'), { recursive: true, encoding: 'utf8' }).filter((path) => path.includes('/'))
+  const kept = (): readonly string[] =>
+    readdirSync(join(bench.volumesDirectory, '.instants'), { recursive: true, encoding: 'utf8' }).filter((path) =>
+      path.includes('/'),
+    )
 
   it('are of one instant while a Pod writes, also one that a new daemon knows only by its claim', async () => {
     await bench.run('writer', 'v', writer)
     const first = await seen(agreedCount)
     bench.restart()
-    bench.api.put('/api/v1/namespaces/default/persistentvolumeclaims', { metadata: { name: 'v', namespace: 'default' }, spec: { volumeName: 'v' } })
-    ok(await seen(agreedCount) > first, 'the writer goes on')
+    bench.api.put('/api/v1/namespaces/default/persistentvolumeclaims', {
+      metadata: { name: 'v', namespace: 'default' },
+      spec: { volumeName: 'v' },
+    })
+    ok((await seen(agreedCount)) > first, 'the writer goes on')
   })
 
   it('hold files of all kinds and names, and leave alone those that are the same', async () => {
     const script = `echo 1 > same; echo 1 > "$(printf 'caf\\351')"; echo 1 > ./--delete; echo 1 > '#new
 line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 sub/owned; ln sub/owned linked; ln -s /etc link; mkfifo pipe; truncate -s 8M holes`
     execFileSync('sh', ['-ec', script], { cwd: volume })
-    const identity = (instant: string): readonly number[] => [statSync(join(instant, 'same')).ino, statSync(join(instant, 'same')).ctimeMs, statSync(join(instant, 'holes')).blocks]
+    const identity = (instant: string): readonly number[] => [
+      statSync(join(instant, 'same')).ino,
+      statSync(join(instant, 'same')).ctimeMs,
+      statSync(join(instant, 'holes')).blocks,
+    ]
     const [digest, before] = await seen((instant) => [digestOf(instant), identity(instant)] as const)
     deepEqual([digest, before[2]], [digestOf(volume), 0])
-    execFileSync('sh', ['-ec', 'rm link pipe linked; mkdir link; echo 2 > link/passwd; mv sub pipe; ln -s pipe sub'], { cwd: volume })
+    execFileSync('sh', ['-ec', 'rm link pipe linked; mkdir link; echo 2 > link/passwd; mv sub pipe; ln -s pipe sub'], {
+      cwd: volume,
+    })
     deepEqual(await seen((instant) => [digestOf(instant), identity(instant)]), [digestOf(volume), before])
   })
 
@@ -83,10 +105,17 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
       return Promise.resolve({ exitCode: 0, stdout: Buffer.of(), stderr: Buffer.of() })
     }
     equal(await seen((instant) => readFileSync(join(instant, 'dumped'), 'utf8'), { hook }), 'dump')
-    await rejects(seen(namesIn, { hook: { ...hook, container: 'other' } }), /its hook is for the container other, which none of its Pods has/)
+    await rejects(
+      seen(namesIn, { hook: { ...hook, container: 'other' } }),
+      /its hook is for the container other, which none of its Pods has/,
+    )
     bench.exec = () => Promise.resolve({ exitCode: 2, stdout: Buffer.of(), stderr: Buffer.from('no such role\n') })
-    await rejects(seen(namesIn, { hook }), /its hook in the container main of the Pod db-0 ended with status 2: no such role$/)
-    bench.exec = () => Promise.reject(runtimeError.make({ call: 'ExecSync', notFound: false, reason: 'timeout', isLate: true }))
+    await rejects(
+      seen(namesIn, { hook }),
+      /its hook in the container main of the Pod db-0 ended with status 2: no such role$/,
+    )
+    bench.exec = () =>
+      Promise.reject(runtimeError.make({ call: 'ExecSync', notFound: false, reason: 'timeout', isLate: true }))
     await rejects(seen(namesIn, { hook }), /its hook .* did not end within 3 s/)
   })
 
@@ -94,7 +123,10 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=10m', 'tmpfs', bench.volumesDirectory])
     mkdirSync(volume)
     writeFileSync(join(volume, 'large'), Buffer.alloc(4.5 * 1024 * 1024, 1))
-    await rejects(seen(namesIn), /its staging folder needs 5 MiB more, the disk has 5 MiB, and 15 % of it stay free: make room/)
+    await rejects(
+      seen(namesIn),
+      /its staging folder needs 5 MiB more, the disk has 5 MiB, and 15 % of it stay free: make room/,
+    )
     deepEqual(kept(), [])
     equal(await seen((instant) => instant, { acceptsLive: true }), volume)
     match(bench.events.join(), /^NotOneInstant: its files are read one after the other, .* needs 5 MiB more/)
@@ -107,7 +139,11 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
     for (const file of [join(volume, 'large'), deleted]) writeFileSync(file, Buffer.alloc(3 * 1024 * 1024, 1))
     bench.makeRoom = () => rm(deleted).then(() => true)
     const keeping = (bytes: number): Node => {
-      const report = folderReportText({ sizes: new Map([['old', bytes]]), deleted: [{ volume: 'old', claim: 'default/old', deletedMs: 1 }], journalSinceMs: undefined })
+      const report = folderReportText({
+        sizes: new Map([['old', bytes]]),
+        deleted: [{ volume: 'old', claim: 'default/old', deletedMs: 1 }],
+        journalSinceMs: undefined,
+      })
       return { metadata: { annotations: { [folderReportAnnotation]: report ?? '' } } }
     }
     bench.node = keeping(4096)
@@ -139,7 +175,11 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
 
   it('are only of folders of volumes', async () => {
     symlinkSync(volume, join(bench.volumesDirectory, 'link'))
-    await rejects(bench.instants.use('link', {}, () => Promise.resolve()), /it is no folder/)
-    for (const name of ['../v', '.instants', '', '-v']) await rejects(bench.instants.copyTo(name, join(folder, 'copy')), /not the name of a volume/)
+    await rejects(
+      bench.instants.use('link', {}, () => Promise.resolve()),
+      /it is no folder/,
+    )
+    for (const name of ['../v', '.instants', '', '-v'])
+      await rejects(bench.instants.copyTo(name, join(folder, 'copy')), /not the name of a volume/)
   })
 })

@@ -19,12 +19,18 @@ import { makeVolume, onNode, reportingNode } from '../../../../support/volume-fi
 
 const mebibyte = 2 ** 20
 
-const volumeNamed = (name: string, metadata: PersistentVolume['metadata'] = {}): PersistentVolume => makeVolume(
-  name, { nodeAffinity: onNode('n1'), claimRef: { namespace: 'shop', name: `of-${name}` } },
-  { ...metadata, annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path', ...metadata.annotations } },
-)
+const volumeNamed = (name: string, metadata: PersistentVolume['metadata'] = {}): PersistentVolume =>
+  makeVolume(
+    name,
+    { nodeAffinity: onNode('n1'), claimRef: { namespace: 'shop', name: `of-${name}` } },
+    {
+      ...metadata,
+      annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path', ...metadata.annotations },
+    },
+  )
 
-const undeleted = (name: string): PersistentVolume => volumeNamed(name, { annotations: { 'shoal.dev/undeleted': 'true' } })
+const undeleted = (name: string): PersistentVolume =>
+  volumeNamed(name, { annotations: { 'shoal.dev/undeleted': 'true' } })
 
 describe('kubelet / volumes / kept / folder keeper', () => {
   let folder: string
@@ -39,11 +45,19 @@ describe('kubelet / volumes / kept / folder keeper', () => {
   const listed = (): readonly string[] => keptOn(node()).map(({ volume }) => volume)
   const there = (...names: readonly string[]): readonly boolean[] => names.map((name) => existsSync(join(folder, name)))
   const isGone = (name: string): boolean => !existsSync(join(folder, name))
-  const makeKeeper = (): FolderKeeper => new FolderKeeper({
-    client: createClient(api), logger: silentLogger, journalSinceMs: () => journalSinceMs, isUsed: (volume) => used.includes(volume),
-    clock: { wallMs: () => nowMs, bootMs: () => nowMs, after: (ms, run) => api.clock.after(ms, run) },
-    nodes: () => [node()].flatMap((own) => own ?? []), volumes: { get: (name) => volumes.get(name), list: () => [...volumes.values()] },
-  }, { nodeName: 'n1', volumesDirectory: folder })
+  const makeKeeper = (): FolderKeeper =>
+    new FolderKeeper(
+      {
+        client: createClient(api),
+        logger: silentLogger,
+        journalSinceMs: () => journalSinceMs,
+        isUsed: (volume) => used.includes(volume),
+        clock: { wallMs: () => nowMs, bootMs: () => nowMs, after: (ms, run) => api.clock.after(ms, run) },
+        nodes: () => [node()].flatMap((own) => own ?? []),
+        volumes: { get: (name) => volumes.get(name), list: () => [...volumes.values()] },
+      },
+      { nodeName: 'n1', volumesDirectory: folder },
+    )
   const fill = (name: string, bytes = 1): void => {
     mkdirSync(join(folder, name), { recursive: true })
     writeFileSync(join(folder, name, 'file'), Buffer.alloc(bytes, 1))
@@ -53,10 +67,11 @@ describe('kubelet / volumes / kept / folder keeper', () => {
     nowMs += 1000
     equal(await keeper.keep(volumeNamed(name)), true)
   }
-  const lookUntil = (what: string, holds: () => boolean): Promise<unknown> => eventually(what, () => {
-    keeper.look()
-    return holds()
-  })
+  const lookUntil = (what: string, holds: () => boolean): Promise<unknown> =>
+    eventually(what, () => {
+      keeper.look()
+      return holds()
+    })
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-kept-'))
@@ -82,12 +97,21 @@ describe('kubelet / volumes / kept / folder keeper', () => {
     await keeper.stop()
     keeper = makeKeeper()
     await deleted('b')
-    deepEqual([listed(), there('a', 'b')], [['a', 'b'], [true, true]])
+    deepEqual(
+      [listed(), there('a', 'b')],
+      [
+        ['a', 'b'],
+        [true, true],
+      ],
+    )
   })
 
   it('reads the notes of version 1, and leaves the folder of a damaged one alone', async () => {
     for (const name of ['a', 'torn', '.deleted']) fill(name)
-    writeFileSync(join(folder, '.deleted/a.json'), `{"version":1,"volume":"a","uid":"u","claim":"shop/data","deletedMs":${nowMs}}`)
+    writeFileSync(
+      join(folder, '.deleted/a.json'),
+      `{"version":1,"volume":"a","uid":"u","claim":"shop/data","deletedMs":${nowMs}}`,
+    )
     writeFileSync(join(folder, '.deleted/torn.json'), '{"vers')
     await lookUntil('it is listed', () => listed().length > 0)
     deepEqual([listed(), there('torn')], [['a'], [true]])
@@ -95,7 +119,11 @@ describe('kubelet / volumes / kept / folder keeper', () => {
 
   it('keeps nothing of snapshots, of claims that go with their Pod, and of volumes that were never used', async () => {
     for (const name of ['snapshot', 'scratch']) fill(name)
-    const unkept = [makeVolume('snapshot'), volumeNamed('scratch', { annotations: { 'shoal.dev/not-kept': 'true' } }), volumeNamed('unused')]
+    const unkept = [
+      makeVolume('snapshot'),
+      volumeNamed('scratch', { annotations: { 'shoal.dev/not-kept': 'true' } }),
+      volumeNamed('unused'),
+    ]
     for (const volume of unkept) equal(await keeper.keep(volume), false, volume.metadata.name)
   })
 
@@ -163,10 +191,10 @@ describe('kubelet / volumes / kept / folder keeper', () => {
     await deleted('a')
     await keeper.stop()
     ok(await beginRemoval(folder, 'a'))
-    match(await takeBack(folder, undeleted('a')) ?? '', /its data was removed/)
+    match((await takeBack(folder, undeleted('a'))) ?? '', /its data was removed/)
     keeper = makeKeeper()
     await lookUntil('it is gone', () => listed().length === 0 && isGone('a'))
-    match(await takeBack(folder, undeleted('a')) ?? '', /shoal volume abandon shop\/of-a --force/)
+    match((await takeBack(folder, undeleted('a'))) ?? '', /shoal volume abandon shop\/of-a --force/)
     deepEqual([there('a'), await takeBack(folder, volumeNamed('a'))], [[false], undefined])
   })
 
@@ -194,7 +222,11 @@ describe('kubelet / volumes / kept / folder keeper', () => {
 
 describe('kubelet / volumes / kept / plan', () => {
   const nowMs = 100 * keptLeastMs
-  const kept = [10, 50, 99.5].map((hours) => ({ volume: `v${hours}`, claim: 'shop/data', deletedMs: hours * keptLeastMs }))
+  const kept = [10, 50, 99.5].map((hours) => ({
+    volume: `v${hours}`,
+    claim: 'shop/data',
+    deletedMs: hours * keptLeastMs,
+  }))
   const going = (...journals: readonly number[]): readonly string[] => {
     const nodes = journals.map((hours) => reportingNode('full', { journalSinceMs: hours * keptLeastMs }))
     return unwanted({ kept, own: reportingNode('guest', {}), nodes, nowMs }).map(({ volume }) => volume)
@@ -209,7 +241,11 @@ describe('kubelet / volumes / kept / plan', () => {
   })
 
   it('keeps only the newest of very many', () => {
-    const many = Array.from({ length: keptMost + 1 }, (_, i) => ({ volume: `v${i}`, claim: 'shop/data', deletedMs: nowMs }))
+    const many = Array.from({ length: keptMost + 1 }, (_, i) => ({
+      volume: `v${i}`,
+      claim: 'shop/data',
+      deletedMs: nowMs,
+    }))
     deepEqual(unwanted({ kept: many, own: reportingNode('n1', {}), nodes: [], nowMs }), many.slice(0, 1))
   })
 

@@ -16,36 +16,61 @@ const line = Buffer.from('PROXY TCP4 192.0.2.7 192.0.2.1 5000 80\r\n')
 
 /** What a client of TLS sends first. */
 function helloFor(servername: string): Promise<Buffer> {
-  return new Promise((resolve) => void connectTls({ servername, socket: new Duplex({ read: () => undefined, write: resolve }) }))
+  return new Promise(
+    (resolve) => void connectTls({ servername, socket: new Duplex({ read: () => undefined, write: resolve }) }),
+  )
 }
 
 describe('network / ingress / doors / clients', () => {
   let site: IngressSite
-  before(async () => { site = await IngressSite.start() })
+  before(async () => {
+    site = await IngressSite.start()
+  })
   after(() => site.stop())
 
-  const trusting = (more = {}) => ({ classes: [classOf({ 'shoal.dev/trusted-proxies': '127.0.0.1, 10.0.0.0/8', ...more })] })
+  const trusting = (more = {}) => ({
+    classes: [classOf({ 'shoal.dev/trusted-proxies': '127.0.0.1, 10.0.0.0/8', ...more })],
+  })
   async function raw(first: Buffer, localAddress = '127.0.0.1'): Promise<string> {
     const socket = connect({ host: '127.0.0.1', port: site.proxy.ports().http, localAddress })
     let answer = ''
     socket.on('data', (chunk: Buffer) => (answer += chunk.toString())).on('error', () => socket.destroy())
-    socket.write(Buffer.concat([first, Buffer.from('GET / HTTP/1.1\r\nHost: web.test\r\nX-Forwarded-For: 203.0.113.9\r\nConnection: close\r\n\r\n')]))
+    socket.write(
+      Buffer.concat([
+        first,
+        Buffer.from('GET / HTTP/1.1\r\nHost: web.test\r\nX-Forwarded-For: 203.0.113.9\r\nConnection: close\r\n\r\n'),
+      ]),
+    )
     await new Promise((resolve) => socket.once('close', resolve))
     return answer
   }
 
   it('believes the headers of trusted proxies, back to the first stranger', async () => {
     site.use([ingressOf({})], trusting())
-    const seen = async (chain: string, from = '127.0.0.1') => (await site.echo('/', { from, headers: { 'x-forwarded-for': chain } })).headers['x-real-ip']
+    const seen = async (chain: string, from = '127.0.0.1') =>
+      (await site.echo('/', { from, headers: { 'x-forwarded-for': chain } })).headers['x-real-ip']
     const chains = ['203.0.113.9, 192.0.2.7, 10.1.1.1', '[2001:DB8::1]:4711', '192.0.2.7:80', '192.0.2.7, hidden']
-    deepEqual(await Promise.all(chains.map((chain) => seen(chain))), ['192.0.2.7', '2001:db8::1', '192.0.2.7', 'unknown'])
+    deepEqual(await Promise.all(chains.map((chain) => seen(chain))), [
+      '192.0.2.7',
+      '2001:db8::1',
+      '192.0.2.7',
+      'unknown',
+    ])
     equal(await seen('192.0.2.7', '127.0.0.2'), '127.0.0.2')
   })
 
   it('guards and redirects by what they say', async () => {
     site.use([ingressOf({ 'force-ssl-redirect': 'true', 'denylist-source-range': '192.0.2.7' })], trusting())
-    const asked = (address: string, from = '127.0.0.1') => ({ from, headers: { 'x-forwarded-for': address, 'x-forwarded-proto': 'https' } })
-    deepEqual(await Promise.all([asked('192.0.2.7'), asked('hidden'), asked('192.0.2.8', '127.0.0.2')].map((one) => site.status('/', one))), [403, 403, 308])
+    const asked = (address: string, from = '127.0.0.1') => ({
+      from,
+      headers: { 'x-forwarded-for': address, 'x-forwarded-proto': 'https' },
+    })
+    deepEqual(
+      await Promise.all(
+        [asked('192.0.2.7'), asked('hidden'), asked('192.0.2.8', '127.0.0.2')].map((one) => site.status('/', one)),
+      ),
+      [403, 403, 308],
+    )
     const { headers } = await site.echo('/', asked('192.0.2.8'))
     deepEqual([headers['x-forwarded-proto'], headers['x-forwarded-port']], ['https', '443'])
   })
@@ -77,9 +102,15 @@ describe('network / ingress / doors / clients', () => {
     ]
     for (const [header, value] of headers) {
       deepEqual(readProxyHeader(Buffer.concat([header, Buffer.from('GET')])), { value, usedBytes: header.length })
-      for (let length = 1; length < header.length; length++) equal(readProxyHeader(header.subarray(0, length)), 'incomplete')
+      for (let length = 1; length < header.length; length++)
+        equal(readProxyHeader(header.subarray(0, length)), 'incomplete')
     }
-    const wrong = [Buffer.from('PROXY TCP4 nobody 192.0.2.1 1 2\r\n'), Buffer.from(`PROXY ${'x'.repeat(200)}`), binary('31 11 0000'), binary('21 11 0002 0000')]
+    const wrong = [
+      Buffer.from('PROXY TCP4 nobody 192.0.2.1 1 2\r\n'),
+      Buffer.from(`PROXY ${'x'.repeat(200)}`),
+      binary('31 11 0000'),
+      binary('21 11 0002 0000'),
+    ]
     for (const header of wrong) equal(readProxyHeader(header), 'invalid')
   })
 
@@ -93,14 +124,26 @@ describe('network / ingress / doors / clients', () => {
 
   it('reads the name in a hello, also across records, and survives any damage to it', async () => {
     const hello = await helloFor('a.example.test')
-    const record = (part: Buffer): Buffer => Buffer.concat([Buffer.from([22, 3, 1, part.length >> 8, part.length & 255]), part])
-    for (const bytes of [hello, Buffer.concat([record(hello.subarray(5, 7)), record(hello.subarray(7))])]) deepEqual(readServerName(bytes), { value: 'a.example.test', usedBytes: 0 })
-    deepEqual([readServerName(hello.subarray(0, -1)), readServerName(Buffer.from('GET / HTTP/1.1')), readServerName(await helloFor(''))], ['incomplete', 'invalid', { value: '', usedBytes: 0 }])
-    fc.assert(fc.property(fc.array(fc.tuple(fc.nat(250), fc.nat(255)), { maxLength: 4 }), (changes) => {
-      const damaged = Buffer.from(hello)
-      for (const [at, byte] of changes) damaged[at] = byte
-      const read = readServerName(damaged)
-      ok(typeof read === 'string' || read.usedBytes === 0)
-    }), { seed: 42, numRuns: 1_000 })
+    const record = (part: Buffer): Buffer =>
+      Buffer.concat([Buffer.from([22, 3, 1, part.length >> 8, part.length & 255]), part])
+    for (const bytes of [hello, Buffer.concat([record(hello.subarray(5, 7)), record(hello.subarray(7))])])
+      deepEqual(readServerName(bytes), { value: 'a.example.test', usedBytes: 0 })
+    deepEqual(
+      [
+        readServerName(hello.subarray(0, -1)),
+        readServerName(Buffer.from('GET / HTTP/1.1')),
+        readServerName(await helloFor('')),
+      ],
+      ['incomplete', 'invalid', { value: '', usedBytes: 0 }],
+    )
+    fc.assert(
+      fc.property(fc.array(fc.tuple(fc.nat(250), fc.nat(255)), { maxLength: 4 }), (changes) => {
+        const damaged = Buffer.from(hello)
+        for (const [at, byte] of changes) damaged[at] = byte
+        const read = readServerName(damaged)
+        ok(typeof read === 'string' || read.usedBytes === 0)
+      }),
+      { seed: 42, numRuns: 1_000 },
+    )
   })
 })

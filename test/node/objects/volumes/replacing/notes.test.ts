@@ -9,18 +9,43 @@ import { makeClaim, makeVolume, onNode } from '../../../../support/volume-fixtur
 const at = '2026-01-01T00:00:00Z'
 const copy = { id: 'abcdef012345', round: 1, at, bytes: 1, holder: 'b', repository: '0123456789abcdef-1' }
 const running = (progress: string) =>
-  runningOf(makeClaim({ volumeName: 'v' }, { annotations: { 'shoal.dev/replace-volume': 'v', 'shoal.dev/replace-progress': progress } }))
+  runningOf(
+    makeClaim(
+      { volumeName: 'v' },
+      { annotations: { 'shoal.dev/replace-volume': 'v', 'shoal.dev/replace-progress': progress } },
+    ),
+  )
 
 describe('objects / volumes / replacing', () => {
   it('reads the progress and the answer of version 1', () => {
     const progress = `{"version":1,"state":"running","message":"m","at":"${at}","request":"v newest","attempt":"7","from":"a","place":"b","noPlace":"","only":"","preferred":["a","b"]}`
-    deepEqual(running(progress), { state: 'running', message: 'm', at, request: 'v newest', attempt: '7', from: 'a', place: 'b', noPlace: '', only: '', preferred: ['a', 'b'] })
-    const annotations = { ...fillingFrom([copy]), 'shoal.dev/filling': '{"version":1,"order":"abcdef012345","state":"filled","copy":"abcdef012345"}' }
+    deepEqual(running(progress), {
+      state: 'running',
+      message: 'm',
+      at,
+      request: 'v newest',
+      attempt: '7',
+      from: 'a',
+      place: 'b',
+      noPlace: '',
+      only: '',
+      preferred: ['a', 'b'],
+    })
+    const annotations = {
+      ...fillingFrom([copy]),
+      'shoal.dev/filling': '{"version":1,"order":"abcdef012345","state":"filled","copy":"abcdef012345"}',
+    }
     equal(fillingOf(makeVolume('v', {}, { annotations }))?.state, 'filled')
   })
 
   it('what people have spoilt counts as absent, and names no volume', () => {
-    for (const text of ['{', 'null', '{"version":2}', '{"version":1,"state":"running","request":"v newest","attempt":"x/../y"}']) equal(running(text), undefined)
+    for (const text of [
+      '{',
+      'null',
+      '{"version":2}',
+      '{"version":1,"state":"running","request":"v newest","attempt":"x/../y"}',
+    ])
+      equal(running(text), undefined)
   })
 
   it('the newest copy is a whole one, and people are told of a newer one that is not', () => {

@@ -13,7 +13,8 @@ import { eventually } from '../../../../../support/eventually.ts'
 
 const room = join(import.meta.dirname, '../../../../../../node/kubelet/volumes/instant/freezing')
 const isStopped = (pid: number): boolean => /^State:\tT/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))
-const untilAborted = async (signal: AbortSignal): Promise<void> => void (signal.aborted || await once(signal, 'abort'))
+const untilAborted = async (signal: AbortSignal): Promise<void> =>
+  void (signal.aborted || (await once(signal, 'abort')))
 
 describe('kubelet / volumes / instant / freezing / freezer', () => {
   let folder: string
@@ -37,10 +38,13 @@ describe('kubelet / volumes / instant / freezing / freezer', () => {
     for (const { pid } of started) if (pid !== undefined) killGroup(pid)
     rmSync(folder, { recursive: true })
   })
-  const frozen = (run: FrozenWork['run']): Promise<unknown> => freezer.whileFrozen({
-    volume: 'v', run, signal: new AbortController().signal,
-    pods: () => Promise.resolve([{ uid: 'pod', group: undefined, containers: [{ id: 'main', pid: pids[0] }] }]),
-  })
+  const frozen = (run: FrozenWork['run']): Promise<unknown> =>
+    freezer.whileFrozen({
+      volume: 'v',
+      run,
+      signal: new AbortController().signal,
+      pods: () => Promise.resolve([{ uid: 'pod', group: undefined, containers: [{ id: 'main', pid: pids[0] }] }]),
+    })
   const stopped = (): readonly boolean[] => pids.map(isStopped)
 
   it('stops all processes for the work, and leaves stopped what was', async () => {
@@ -48,32 +52,56 @@ describe('kubelet / volumes / instant / freezing / freezer', () => {
     deepEqual(stopped(), [false, false])
     process.kill(pids[1], 'SIGSTOP')
     await eventually('the child to stop', () => isStopped(pids[1]))
-    await rejects(frozen(() => Promise.reject(new TypeError('the disk broke'))), /the disk broke/)
+    await rejects(
+      frozen(() => Promise.reject(new TypeError('the disk broke'))),
+      /the disk broke/,
+    )
     deepEqual(stopped(), [false, true])
   })
 
   it('gives up when the time is over, when a Pod has to stop, and when somebody else has thawed it', async () => {
-    await rejects(frozen((signal) => {
-      freezer.release('pod')
-      return untilAborted(signal)
-    }), /its Pods had to be thawed before it was done/)
-    await rejects(frozen(() => Promise.resolve(void execFileSync(join(room, 'thaw.sh'), [join(folder, 'frozen')]))), /had to be thawed/)
+    await rejects(
+      frozen((signal) => {
+        freezer.release('pod')
+        return untilAborted(signal)
+      }),
+      /its Pods had to be thawed before it was done/,
+    )
+    await rejects(
+      frozen(() => Promise.resolve(void execFileSync(join(room, 'thaw.sh'), [join(folder, 'frozen')]))),
+      /had to be thawed/,
+    )
     freezer = new Freezer(systemClock(), folder, 100)
     await rejects(frozen(untilAborted), /its Pods were thawed after 0.1 s/)
     deepEqual(stopped(), [false, false])
   })
 
-  for (const [fate, signal, mostMs] of [['is killed', 'SIGKILL', 1e6], ['hangs', 'SIGSTOP', 1_000]] as const) {
+  for (const [fate, signal, mostMs] of [
+    ['is killed', 'SIGKILL', 1e6],
+    ['hangs', 'SIGSTOP', 1_000],
+  ] as const) {
     it(`thaws when the daemon ${fate}`, async () => {
-      const daemon = start(process.execPath, '--input-type=module', '-e', `
+      const daemon = start(
+        process.execPath,
+        '--input-type=module',
+        '-e',
+        `
         import { FreezeNote } from '${room}/freeze-note.ts'
         const note = new FreezeNote('${folder}')
         await note.open(${mostMs})
         note.addProcess(${pids[0]})
         process.kill(${pids[0]}, 'SIGSTOP')
-        process.kill(process.pid, '${signal}')`)
-      await eventually('the daemon to meet its fate', () => daemon.signalCode === signal || isStopped(daemon.pid ?? 0), 30_000)
-      await eventually('the thaw', () => readFileSync(join(folder, 'frozen'), 'utf8').includes('thawed') && !isStopped(pids[0]))
+        process.kill(process.pid, '${signal}')`,
+      )
+      await eventually(
+        'the daemon to meet its fate',
+        () => daemon.signalCode === signal || isStopped(daemon.pid ?? 0),
+        30_000,
+      )
+      await eventually(
+        'the thaw',
+        () => readFileSync(join(folder, 'frozen'), 'utf8').includes('thawed') && !isStopped(pids[0]),
+      )
     })
   }
 
