@@ -208,7 +208,8 @@ export class UniqueGuard {
     const fenced = node === undefined ? [] : fencedPods(node).map(({ uid }) => uid)
     // The Node lists neither Pods of the host's network nor those that were deleted by force.
     const deleted = pod.status?.phase === 'Running' ? [] : await this.#deletedIn(identityOf(pod).namespace)
-    const replaced = [...fenced, ...deleted].filter((uid) => uid !== pod.metadata.uid && !this.#unique.has(uid))
+    // Guarded ones count too: a machine that catches up may learn that a tie was revoked just before the deletion.
+    const replaced = [...fenced, ...deleted].filter((uid) => uid !== pod.metadata.uid)
     const containers = await Promise.all(replaced.map((uid) => this.#deps.runtime.listContainers(uid)))
     return containers.flat().some(({ state }) => state === 'running')
   }

@@ -102,6 +102,8 @@ describe('e2e / unattended / tied Pods', function () {
     equal(status, 0, stderr)
     match(stdout, /set aside, not deleted. If peer-3 is only cut off, its Pods may still be writing/)
     await until('it runs elsewhere', 'db-0', (pod) => isPodReady(pod) && pod.spec?.nodeName !== home)
+    // Only a new Pod has to wait for the old db-0.
+    await until('its neighbour is replaced', 'db-1', (pod) => pod.spec?.nodeName === undefined)
     await cluster.local.setLink(home, true)
     await until('its neighbour runs again', 'db-1', isPodReady)
     const last = count('db-0', 'beat')

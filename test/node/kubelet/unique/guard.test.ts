@@ -247,6 +247,17 @@ describe('kubelet / unique / guard', () => {
       deepEqual(running(), [])
     })
 
+    it('holds up Pods with claims after it was replaced, also if its tie was revoked before', async () => {
+      await annotate(`${tie} revoked`)
+      await confirmed()
+      const annotations = { 'shoal.dev/fenced-pods': `${(await bench.pod('db-0'))?.metadata.uid}=10.244.0.2` }
+      const body = { metadata: { annotations } }
+      await bench.api.send({ method: 'PATCH', path: '/api/v1/nodes/n1', body, contentType: 'application/merge-patch+json' })
+      await createWaitingSuccessor()
+      await bench.delete('db-0', 0)
+      await bench.ready('new')
+    })
+
     it('stays fenced when a new daemon finds a state from before the confirmation', async () => {
       await annotate(`${tie} revoked`)
       await confirmed()
