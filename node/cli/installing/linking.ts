@@ -1,10 +1,10 @@
 // Links 1,800 modules, the sources and their packages, into what loads faster and takes less memory. Each thread of a daemon becomes one
 // script, which platform/linked/script.ts runs. The command becomes modules, of which each run loads some. The sources remain what
 // counts: platform/linked-program.ts tells when the result is out of date, and the program then runs from them. Nothing but the form
-// changes: types go, names and lines stay for stack traces.
+// changes: types, comments and white space go; names stay for stack traces.
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { isBuiltin, SourceMap, type SourceMapPayload } from 'node:module'
+import { isBuiltin } from 'node:module'
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { BuildOptions, BuildResult, Plugin } from 'esbuild'
@@ -17,7 +17,8 @@ import {
   linkedProgram,
   stateOf,
 } from '../../platform/linked-program.ts'
-import { lineBytes, sourceNames } from '../../platform/source-positions.ts'
+import { sourceNames } from '../../platform/source-positions.ts'
+import { positionTable } from './position-table.ts'
 
 /** Scripts, by name: the threads of every daemon, and its edge process. */
 const scripts = {
@@ -126,19 +127,6 @@ const places = (project: string): Plugin => ({
   },
 })
 
-/** Which line of which source each line of a linked file is; `numberOf` numbers the sources. */
-function linesOf(text: string, map: SourceMap, numberOf: (source: string) => number): Buffer {
-  const lines = text.split('\n')
-  const table = Buffer.alloc(lines.length * lineBytes, 0xff)
-  for (const [i, line] of lines.entries()) {
-    const entry = map.findEntry(i, line.search(/\S|$/))
-    if (!('originalSource' in entry) || entry.generatedLine !== i) continue
-    table.writeUInt32LE(numberOf(entry.originalSource), i * lineBytes)
-    table.writeUInt32LE(entry.originalLine + 1, i * lineBytes + 4)
-  }
-  return table
-}
-
 /** The file of a package that is loaded late. */
 const lateFile = (name: string): string => name.replaceAll(/\W+/g, '-').replace(/^-/, '')
 
@@ -178,6 +166,10 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
     // Native parts are files of their own, and programs too.
     external: ['classic-level/binding.js', 'msgpackr-extract', 'koffi', 'esbuild'],
     legalComments: 'none',
+    // The whole text of a script stays in a daemon's memory.
+    minifyWhitespace: true,
+    // Node prints the line at which an uncaught exception was thrown.
+    lineLimit: 500,
     sourcemap: 'external',
     sourcesContent: false,
     metafile: true,
@@ -215,30 +207,6 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
   ]
 }
 
-/**
- * Without the letters beyond ASCII that esbuild leaves in comments: a single one makes V8 take two bytes for each letter of the file.
- * In texts it writes them as \\u....
- */
-const plain = (text: string): string =>
-  text.replaceAll(/^\s*(?:\*|\/[*/]).*$/gm, (comment) => comment.replaceAll(/[^\0-\x7f]/g, '?'))
-
-/**
- * Without indentation, a seventh of the text, all of which stays in a daemon's memory. A line loses it only if the source map has moved on
- * at its first letter: any other may lie inside a text.
- */
-function unindented(text: string, map: SourceMap): string {
-  const originOf = (line: number, column: number): string => {
-    const entry = map.findEntry(line, column)
-    return 'originalLine' in entry ? `${entry.originalLine}:${entry.originalColumn}` : ''
-  }
-  const lines = text.split('\n').map((line, at) => {
-    const column = line.search(/\S|$/)
-    const isCode = column > 0 && originOf(at, column) !== originOf(at - 1, Infinity)
-    return isCode ? line.slice(column) : line
-  })
-  return lines.join('\n')
-}
-
 /** Fills the folder `fresh` and gives it its name, which is answered. */
 function write(project: string, fresh: string, results: readonly Linked[]): string {
   const top = join(project, linkedFolder)
@@ -261,11 +229,9 @@ function write(project: string, fresh: string, results: readonly Linked[]): stri
   }
   for (const [name, text] of texts) {
     if (name.endsWith('.map')) continue
-    const map = name.endsWith('.cjs')
-      ? undefined
-      : new SourceMap(JSON.parse(texts.get(`${name}.map`) ?? '{}') as SourceMapPayload)
-    writeFileSync(join(fresh, name), plain(map === undefined ? text : unindented(text, map)))
-    if (map !== undefined) writeFileSync(join(fresh, `${name}.lines`), linesOf(text, map, numberOf))
+    writeFileSync(join(fresh, name), text)
+    const map = texts.get(`${name}.map`)
+    if (map !== undefined) writeFileSync(join(fresh, `${name}.lines`), positionTable(JSON.parse(map), numberOf))
   }
   writeFileSync(join(fresh, sourceNames), JSON.stringify(sources))
   writeFileSync(join(fresh, 'package.json'), '{"type":"module"}')

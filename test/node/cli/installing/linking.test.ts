@@ -110,7 +110,7 @@ describe('cli / installing / linking', () => {
     deepEqual(run(project, 'daemon'), ['12'])
     match(
       readFileSync(join(project, linkedFolder, linkedProgram(project)?.folder ?? '', 'daemon.js'), 'utf8'),
-      /^console\.log/m,
+      /\{console\.log/,
     )
   })
 
