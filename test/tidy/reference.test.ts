@@ -1,5 +1,5 @@
 // The reference pages say what the code declares: commands, options, errors and metrics. The README is short
-// and leads to every page, every benchmark is documented, and what pages link to or name as a path of the repository exists.
+// and its index leads to every page, every benchmark is documented, and what pages link to or name as a path of the repository exists.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -15,7 +15,7 @@ const proseOf = (page: string): string => textOf(page).replaceAll(/^( *)```.*?^\
 /** Pages under a folder, without those below it. */
 const pagesIn = (folder: string): readonly string[] => readdirSync(join(root, folder)).filter((name) => name.endsWith('.md')).map((name) => join(folder, name))
 
-const pages = ['.', 'docs', 'docs/internals', 'protocol'].flatMap(pagesIn)
+const pages = ['.', 'docs', 'docs/unattended', 'docs/internals', 'protocol'].flatMap(pagesIn)
 
 /** Links of a page to files of the repository, each with the heading that it names, if any. */
 function linksOf(page: string): readonly { readonly file: string; readonly heading: string | undefined }[] {
@@ -44,9 +44,12 @@ describe('tidy / reference', () => {
     }
   })
 
-  it('the README leads to every page for users, ARCHITECTURE.md to every page on internals', () => {
+  it('the README leads to the index, the index to every page for users, ARCHITECTURE.md to every page on internals', () => {
     const leadsTo = (from: string): readonly string[] => linksOf(from).map(({ file }) => file)
-    deepEqual(pagesIn('docs').filter((page) => !leadsTo('README.md').includes(page)), [])
+    const index = 'docs/README.md'
+    const userPages = ['docs', 'docs/unattended'].flatMap(pagesIn).filter((page) => page !== index)
+    ok(leadsTo('README.md').includes(index))
+    deepEqual(userPages.filter((page) => !leadsTo(index).includes(page)), [])
     deepEqual(pagesIn('docs/internals').filter((page) => !leadsTo('ARCHITECTURE.md').includes(page)), [])
   })
 
