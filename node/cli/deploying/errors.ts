@@ -35,3 +35,9 @@ export const hostMoves = defineError<{
   remedy:
     'Deploy the new service under another host first, and give its Ingress these annotations. Or remove them from the old one.',
 })
+
+export const projectNotNamed = defineError<{ readonly folder: string }>({
+  code: 'SHOAL_PROJECT_NOT_NAMED',
+  message: ({ folder }) => `no project is named, and ${folder} has neither a compose file nor a Dockerfile`,
+  remedy: 'Run the command in the folder of your application, or name the project with -p.',
+})

@@ -11,6 +11,13 @@ const fileFlags = [
   ['--env-file <file>', 'variables for the compose files, in place of .env; may be repeated'],
 ] as const
 
+/** The flags by which a command finds a deployed project and its cluster. */
+export const projectFlags = [
+  ['-p, --project-name <name>', 'the project (default: the one of this folder)'],
+  ...fileFlags,
+  ...clusterFlags,
+] as const
+
 export const deployVerb: Verb = {
   usage: 'deploy [image]',
   summary: 'run the compose file or the Dockerfile of this folder, or an image, in the cluster',

@@ -93,6 +93,12 @@ export class Loader {
     return last === undefined ? undefined : this.#replaceVariables(last, 'name').text || undefined
   }
 
+  /** The keys of `services` in the files. */
+  serviceNames(paths: readonly string[], scope: Scope): readonly string[] {
+    const found = paths.flatMap((path) => this.#parse(path, scope)).map(({ entries }) => entries.get('services'))
+    return found.flatMap((section) => (section?.kind === 'mapping' ? [...section.entries.keys()] : []))
+  }
+
   /** The files as one tree. `including` are the files on the way to them. */
   load(paths: readonly string[], scope: Scope, including: readonly string[] = []): Tree {
     let merged: Tree | undefined

@@ -10,7 +10,7 @@ import { Loader } from './loader.ts'
 import { readResources } from './resources.ts'
 import type { Reading } from './service/reading.ts'
 import { readServices } from './service/service.ts'
-import type { Located, Tree } from './tree.ts'
+import type { Located, Scope, Tree } from './tree.ts'
 import type { Project, ReadOptions } from './types.ts'
 import { reportUnread } from './unread.ts'
 
@@ -31,7 +31,7 @@ function listed(text: string | undefined, separator: string): readonly string[] 
 }
 
 /** A name as Docker Compose makes it from that of a folder. */
-function projectName(text: string): string {
+export function projectName(text: string): string {
   const name = text
     .toLowerCase()
     .replaceAll(/[^a-z0-9_-]/g, '')
@@ -127,19 +127,25 @@ function composePaths({ folder, files = [] }: ReadOptions, variables: ReadonlyMa
   return main === undefined ? [] : [main, findFile(folder, overrideNames) ?? []].flat()
 }
 
-/** Reads the project of a folder. Throws noProject and invalidProject. */
-export function readProject(options: ReadOptions): Project {
-  const findings = new Findings()
-  const loader = new Loader(options.folder, findings)
+/** The compose files of a project, and what is needed to load them. */
+interface ComposeFiles extends Scope {
+  readonly name: string
+  readonly paths: readonly string[]
+}
+
+const envFilesOf = ({ folder, envFiles = [] }: ReadOptions): readonly string[] =>
+  envFiles.map((file) => resolve(folder, file))
+
+function findComposeFiles(options: ReadOptions, loader: Loader): ComposeFiles | undefined {
   const shell = new Map(
     Object.entries(options.environment).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
   )
-  const envFiles = (options.envFiles ?? []).map((file) => resolve(options.folder, file))
+  const envFiles = envFilesOf(options)
   const isNamed = (options.files ?? []).length > 0
   const here = isNamed ? shell : loader.variables(shell, options.folder, envFiles)
   const paths = composePaths(options, here)
   const [first] = paths
-  if (first === undefined) return dockerfileProject(options, envFiles, { folder: options.folder, loader, findings })
+  if (first === undefined) return undefined
 
   const folder = dirname(first)
   const variables = loader.variables(here, folder, envFiles)
@@ -149,6 +155,28 @@ export function readProject(options: ReadOptions): Project {
       loader.name(paths, { folder, variables }) ||
       basename(folder),
   )
+  return { name, paths, folder, variables }
+}
+
+/** The names of a folder's project and of the services in its own compose files, without loading the services. */
+export function outlineProject(
+  options: ReadOptions,
+): { readonly name: string; readonly services: readonly string[] } | undefined {
+  const loader = new Loader(options.folder, new Findings())
+  const found = findComposeFiles(options, loader)
+  if (found !== undefined) return { name: found.name, services: loader.serviceNames(found.paths, found) }
+  if (findFile(options.folder, dockerfileNames) === undefined) return undefined
+  return { name: projectName(options.name ?? basename(options.folder)), services: [] }
+}
+
+/** Reads the project of a folder. Throws noProject and invalidProject. */
+export function readProject(options: ReadOptions): Project {
+  const findings = new Findings()
+  const loader = new Loader(options.folder, findings)
+  const found = findComposeFiles(options, loader)
+  if (found === undefined)
+    return dockerfileProject(options, envFilesOf(options), { folder: options.folder, loader, findings })
+  const { name, paths, folder, variables } = found
   const tree = loader.load(paths, { folder, variables: new Map([...variables, ['COMPOSE_PROJECT_NAME', name]]) })
   const chosen = options.profiles ?? []
   const profiles = chosen.length > 0 ? chosen : listed(variables.get('COMPOSE_PROFILES'), ',')
