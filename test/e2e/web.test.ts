@@ -8,6 +8,7 @@ import type { Node, Pod, Service } from '../../node/objects/generated/core-v1.ts
 import { isIpv6On } from '../../node/platform/ipv6.ts'
 import { report, TestCluster } from '../support/cluster.ts'
 import { eventually } from '../support/eventually.ts'
+import { skipBecause } from '../runner/skip.ts'
 
 const examples = join(import.meta.dirname, '../../docs/examples')
 const page = /Welcome to nginx/
@@ -350,7 +351,7 @@ describe('e2e / web example', function () {
   })
 
   it('a Service of two families answers over IPv6: by name, on every peer, and at an address that outlives the machine which has it', async function () {
-    if (!isIpv6On()) this.skip()
+    if (!isIpv6On()) skipBecause(this, 'IPv6 is off')
     this.timeout(120_000)
     const spec = { type: 'LoadBalancer', ipFamilyPolicy: 'PreferDualStack', selector: { app: 'web-svr' }, ports: [{ port: 80 }] }
     await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'Service', metadata: { name: 'both' }, spec }))

@@ -29,8 +29,8 @@ packages=(
 
 tools() {
   command -v qemu-system-x86_64 > /dev/null && command -v mmdebstrap > /dev/null && command -v ssh > /dev/null && return
-  apt-get update -qq > /dev/null
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends qemu-system-x86 mmdebstrap openssh-client e2fsprogs iproute2 > /dev/null
+  echo "qemu, mmdebstrap or ssh is missing; this installs them: npm test -- machine-image" >&2
+  exit 1
 }
 
 # It warns of a missing /proc, which it does not need for this.

@@ -14,6 +14,14 @@ export interface Job {
   readonly after?: readonly string[]
   /** Jobs that name the same lock run one after the other. */
   readonly lock?: string
+  /** Why it cannot run on this machine, or for this user. */
+  readonly obstacle?: string | undefined
+}
+
+/** A job that a run has left out. */
+export interface NotRun {
+  readonly name: string
+  readonly reason: string
 }
 
 /** How a job ended. */

@@ -1,10 +1,14 @@
 // All jobs of the test runner, and the parts that name groups of them. CONTRIBUTING.md says which part runs when.
-import { existsSync, readdirSync } from 'node:fs'
+// packages.ts has the Debian packages of each job, and ci.ts the jobs of CI.
+import { readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
+import { inCi } from './ci.ts'
+import { kubernetes132Commit, whyUnavailable } from './commits.ts'
 import type { Job } from './job.ts'
+import { hasProgram, isRoot } from './machine.ts'
 
-const isRoot = process.getuid?.() === 0
+const needsRoot = (job: Job): Job => (isRoot ? job : { ...job, obstacle: 'needs root' })
 
 /** Units make mounts and networks of their own: an ordinary user is root of a user namespace for them. */
 const asRoot = isRoot ? '' : 'unshare --user --map-root-user --map-auto --mount'
@@ -34,13 +38,18 @@ const images: Job = { name: 'images', command: 'node test/runner/images.ts', cor
 
 /** The most that the unit tests use: beyond that, the longest files decide. */
 const unitCores = Math.min(availableParallelism(), 4)
-const unit: Job = {
-  name: 'unit',
-  command: `${asRoot} test/runner/unit.sh ${unitCores + 1} $(id -u)`,
+const withoutCluster = (name: string): Job => ({
+  name,
+  command: `${asRoot} test/runner/unit.sh ${name} ${unitCores + 1} $(id -u)`,
   cores: unitCores,
   after: [images.name],
-}
+})
+/** unit-files.ts says which file belongs to which of these two. */
+const unit = withoutCluster('unit')
+const integration = withoutCluster('integration')
+
 const sim: Job = { name: 'sim', command: 'mocha test/sim/seeds.test.ts', cores: 0 }
+const simSample: Job = { ...sim, name: 'sim-sample', command: `${sim.command} --fail-zero --fgrep 'seeds 1 to 30 '` }
 
 const kubeletTest = 'test/integration/kubelet-containerd.test.ts'
 const containerd: Job = {
@@ -128,14 +137,17 @@ const apartClusters = clusterJobs('test/e2e/apart', [
 ])
   .map(withCoresItNeeds)
   .map(afterItsImage)
+  .map((job) => (job.name === 'e2e-packaged-machines' ? needsRoot(job) : job))
 const packaged = named(apartClusters, 'e2e-packaged-machines')
 /** Only root can have routers and tunnels between machines, and links on the host. */
-const rootClusters = clusterJobs('test/e2e/root', ['overlay', 'moving-machines', 'anywhere']).map(withCoresItNeeds)
+const rootClusters = clusterJobs('test/e2e/root', ['overlay', 'moving-machines', 'anywhere'])
+  .map(withCoresItNeeds)
+  .map(needsRoot)
 const apart = [
   containerd2,
   waiting,
   ...apartClusters.filter((job) => !packaged.includes(job)),
-  ...(isRoot ? named(rootClusters, 'e2e-anywhere', 'e2e-nats') : []),
+  ...named(rootClusters, 'e2e-anywhere', 'e2e-nats'),
 ]
 
 const sitePrograms: Job = {
@@ -144,39 +156,40 @@ const sitePrograms: Job = {
   cores: clusterCores,
   after: [images.name],
 }
-const condaPrograms: Job = { name: 'conda-programs', command: 'test/conda-programs.sh', cores: clusterCores }
-const needsConda = ({ name }: Job): boolean => name.startsWith('e2e-conda-')
-
-/** From an application to HTTPS: deploying, images, certificates, Ingress. Builders and sshd need a real root. */
-const allSites = clusterJobs('test/e2e/sites', ['deploy', 'start'])
-  .map(withCoresItNeeds)
-  .map((job): Job => ({ ...job, after: [needsConda(job) ? condaPrograms.name : sitePrograms.name] }))
-
-/** Whether the tests against programs of conda-forge can be run. */
-const hasMicromamba = (process.env['PATH'] ?? '').split(':').some((folder) => existsSync(join(folder, 'micromamba')))
-const sites = allSites.filter((job) => isRoot && (hasMicromamba || !needsConda(job)))
+const condaPrograms: Job = {
+  name: 'conda-programs',
+  command: 'test/conda-programs.sh',
+  cores: clusterCores,
+  obstacle: hasProgram('micromamba') ? undefined : 'needs micromamba',
+}
 
 const afterDownloads = (job: Job): Job => ({
   ...job,
-  after: [sitePrograms.name, ...(needsConda(job) ? [condaPrograms.name] : [])],
+  after: [sitePrograms.name, ...(job.name.startsWith('e2e-conda-') ? [condaPrograms.name] : [])],
 })
-const canRun = (job: Job): boolean => isRoot && (hasMicromamba || !needsConda(job))
+
+/** From an application to HTTPS: deploying, images, certificates, Ingress. Builders and sshd need a real root. */
+const sites = clusterJobs('test/e2e/sites', ['deploy', 'start'])
+  .map(withCoresItNeeds)
+  .map(afterDownloads)
+  .map(needsRoot)
 
 /** Today's Kubernetes, held against its own programs and those of strangers. */
-const allKubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers']).map(afterDownloads)
-const kubernetes = allKubernetes.filter(canRun)
+const kubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers'])
+  .map((job) => (job.name === 'e2e-upgrade.long' ? { ...job, obstacle: whyUnavailable(kubernetes132Commit) } : job))
+  .map(afterDownloads)
+  .map(needsRoot)
 
 /** A cluster that is left alone: lost disks, pressure, reboots, wrong clocks, proxies. */
-const allUnattended = clusterJobs('test/e2e/unattended', []).map(afterDownloads)
-const unattended = allUnattended.filter(canRun)
+const unattended = clusterJobs('test/e2e/unattended', []).map(afterDownloads).map(needsRoot)
 
 /** `shoal add` against sshd and sudo, which need a real root. */
-const addSample: Job = {
+const addSample = needsRoot({
   name: 'add-sample',
   command: 'mocha test/e2e/adding/sample.test.ts',
   cores: 2 * clusterCores,
   after: [images.name],
-}
+})
 const add: Job = {
   ...addSample,
   name: 'add',
@@ -185,18 +198,12 @@ const add: Job = {
 
 /** Where it matters most who makes the machines, root or an ordinary user. */
 const rootless = [...named(apartClusters, 'e2e-machine', 'e2e-pods'), containerd, containerd2]
-const asUser: Job = {
+const asUser = needsRoot({
   name: 'as-user',
   command: 'test/runner/as-user.sh rootless',
   cores: 3 * clusterCores,
   after: [containerd2.name],
-}
-const asUserSample: Job = {
-  name: 'as-user-sample',
-  command: 'test/runner/as-user.sh e2e-machine',
-  cores: clusterCores,
-  after: [containerd2.name],
-}
+})
 
 const browser: Job = {
   name: 'browser',
@@ -206,7 +213,7 @@ const browser: Job = {
 const browserSample: Job = {
   ...browser,
   name: 'browser-sample',
-  command: 'mocha --timeout 60000 test/browser/pages.test.ts test/browser/sign-in.test.ts',
+  command: 'mocha --timeout 60000 test/browser/sign-in.test.ts',
 }
 
 const mutants: Job = { name: 'mutants', command: 'node test/mutants/main.ts --jobs 2', cores: 0 }
@@ -219,87 +226,58 @@ const chaos: Job = {
   after: [images.name],
 }
 
-const compose: Job = {
+const compose = needsRoot({
   name: 'compose',
   command: "test/compose.sh --parallel --jobs 2 'test/e2e/compose/*.test.ts'",
   cores: 3 * clusterCores,
   lock: hostNetwork,
-}
+})
 
 /** Whole machines are emulated, and need all of two cores. They share one folder and one network namespace. */
 const machineImage: Job = { name: 'machine-image', command: 'test/machines/machines.sh image', cores: clusterCores }
 const onWholeMachines = { cores: 2, after: [machineImage.name], lock: 'whole machines' }
 /** A job for each file: together they may take longer than one job is given. */
-const machines = testsIn('test/machines').map((name): Job => ({
-  name: `machines-${name}`,
-  command: `mocha --timeout 1800000 test/machines/${name}.test.ts`,
-  ...onWholeMachines,
-}))
+const machines = testsIn('test/machines').map((name) =>
+  needsRoot({
+    name: `machines-${name}`,
+    command: `mocha --timeout 1800000 test/machines/${name}.test.ts`,
+    ...onWholeMachines,
+  }),
+)
 
-const ifRoot = (...jobs: readonly Job[]): readonly Job[] => (isRoot ? jobs : [])
+const npmTest = [types, simSample, ...named(cluster, 'e2e-web'), unit]
 
-const npmTest = [types, sim, unit, ...cluster]
-/** Every test that this user can run, once. */
+/** Jobs that run some of the tests of another job. */
+const samples = [simSample, mutantsSample, browserSample]
+
+/** Every test, once. */
 const all = [
   ...new Set([
-    ...npmTest,
+    types,
+    sim,
+    unit,
+    integration,
+    ...cluster,
     mutants,
     membershipScale,
-    ...ifRoot(browser),
+    browser,
     ...sites,
     ...kubernetes,
     ...unattended,
     ...apart,
     crowd,
     chaos,
-    ...ifRoot(...packaged, ...rootClusters, asUser, addSample, add, compose, ...machines),
+    ...packaged,
+    ...rootClusters,
+    asUser,
+    addSample,
+    add,
+    compose,
+    ...machines,
   ]),
 ]
 
-/**
- * What CI runs beside `npm test`, in this order: the long jobs first, so that none runs alone at the end. Together they fill its time on
- * slow cores, so whoever adds a job here takes another out.
- */
-export const inCi: readonly string[] = [
-  'e2e-uptime',
-  'mutants-sample',
-  'containerd-2',
-  'waiting',
-  'as-user-sample',
-  'browser-sample',
-  'e2e-policies',
-  'e2e-volumes',
-  'e2e-disks',
-  'e2e-conda-strangers',
-  'e2e-guests',
-  'e2e-anywhere',
-  'e2e-machines-doors',
-  'e2e-conda-same-answer',
-  'e2e-holders',
-  'e2e-pods',
-  'e2e-start',
-  'e2e-copies',
-  'e2e-services',
-  'e2e-conda-proxy',
-  'e2e-autoscaling',
-  'e2e-debian-package',
-  'e2e-certificates',
-  'e2e-csi',
-  'e2e-backup',
-  'e2e-shutdown',
-  'e2e-witness',
-  'e2e-conda-team',
-  'e2e-conda-scheduler',
-  'e2e-conda-documents',
-  'e2e-conda-stories',
-  'e2e-conda-policies',
-  'e2e-tied-pods',
-  'e2e-conda-compose',
-  'e2e-conda-gateway',
-  'e2e-conda-ingress',
-]
-const samples = [mutantsSample, ...ifRoot(asUserSample, browserSample)]
-const ci = [...npmTest, ...inCi.flatMap((name) => named([...all, ...samples], name))]
+const ci = [...npmTest.filter((job) => job !== simSample), ...inCi.flatMap((name) => named([...all, ...samples], name))]
 
 /** Groups of jobs, in the order in which they start. The name of a job is a part as well. */
 export const parts: { readonly [name: string]: readonly Job[] } = {
@@ -318,27 +296,15 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
   all,
 }
 
-/** Every job, also those that only root can run. */
+/** Every job, with the samples and those that only prepare others. */
 export const allJobs: readonly Job[] = [
-  ...new Set([
-    images,
-    ...Object.values(parts).flat(),
-    ...rootClusters,
-    asUser,
-    asUserSample,
-    browser,
-    browserSample,
-    compose,
-    machineImage,
-    add,
-    addSample,
-    sitePrograms,
-    condaPrograms,
-    prometheusImage,
-    ...allSites,
-    ...allKubernetes,
-    ...allUnattended,
-  ]),
+  ...all,
+  ...samples,
+  images,
+  machineImage,
+  sitePrograms,
+  condaPrograms,
+  prometheusImage,
 ]
 
 /** The jobs of a part, or the job of that name; undefined if there is neither. */

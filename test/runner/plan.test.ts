@@ -1,7 +1,7 @@
 // Which jobs of a test run start: by room on the machine, prerequisites and locks.
 import { deepEqual, throws } from 'node:assert/strict'
 import type { Job } from './job.ts'
-import { jobsToStart, withPrerequisites } from './plan.ts'
+import { jobsToStart, splitByObstacles, withPrerequisites } from './plan.ts'
 
 const job = (name: string, cores: number, more: Partial<Job> = {}): Job => ({ name, command: 'true', cores, ...more })
 const names = (jobs: readonly Job[]) => jobs.map(({ name }) => name)
@@ -27,6 +27,16 @@ describe('runner / plan', () => {
     ]
     deepEqual(starting(waiting), ['a', 'c'])
     deepEqual(starting(waiting, [job('holder', 0.5, { lock: 'l' })], ['first']), ['later', 'c'])
+  })
+  it('leaves out a job that has an obstacle, or whose prerequisite has one', () => {
+    const download = job('download', 1, { obstacle: 'needs micromamba' })
+    const wanted = [job('a', 1), job('b', 1, { after: ['download'] }), job('c', 1, { obstacle: 'needs root' })]
+    const { runnable, blocked } = splitByObstacles(wanted, [download], ({ obstacle }) => obstacle)
+    deepEqual(names(runnable), ['a'])
+    deepEqual(blocked, [
+      { name: 'b', reason: 'needs micromamba' },
+      { name: 'c', reason: 'needs root' },
+    ])
   })
   it('adds prerequisites once, ahead of who needs them', () => {
     const [first, second] = [job('first', 1), job('second', 1, { after: ['first'] })]

@@ -1,6 +1,6 @@
 // Decides which jobs of a test run there are, and which of them start next. Pure: main.ts starts them.
 import { required } from '../../protocol/base/assert.ts'
-import type { Job } from './job.ts'
+import type { Job, NotRun } from './job.ts'
 
 /** Where a run stands. */
 export interface Progress {
@@ -20,6 +20,23 @@ export function withPrerequisites(wanted: readonly Job[], known: readonly Job[])
     )
   const chain = (job: Job): readonly Job[] => [...(job.after ?? []).map(named).flatMap(chain), job]
   return [...new Set(wanted.flatMap(chain))]
+}
+
+/** Splits the wanted jobs into those that can run and those that cannot, themselves or because of a prerequisite. */
+export function splitByObstacles(
+  wanted: readonly Job[],
+  known: readonly Job[],
+  obstacleOf: (job: Job) => string | undefined,
+): { readonly runnable: readonly Job[]; readonly blocked: readonly NotRun[] } {
+  const runnable: Job[] = []
+  const blocked: NotRun[] = []
+  for (const job of wanted) {
+    const obstacles = withPrerequisites([job], known).map(obstacleOf)
+    const reason = obstacles.findLast((obstacle) => obstacle !== undefined)
+    if (reason === undefined) runnable.push(job)
+    else blocked.push({ name: job.name, reason })
+  }
+  return { runnable, blocked }
 }
 
 /** The jobs that start now on a machine with so many cores. */

@@ -1,6 +1,6 @@
 // The end of a test run, from jobs that really ran: what passed, what failed in or outside of a test, and what was slow.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runJob } from './process.ts'
@@ -24,7 +24,7 @@ describe('runner / summary', () => {
       { ...bad, seconds: 20 },
       { ...broken, seconds: 1 },
     ]
-    deepEqual(summary(outcomes, [{ name: 'later', command: '', cores: 1 }], 21), [
+    deepEqual(summary(outcomes, [{ name: 'later', reason: 'needs root' }], 21), [
       'The slowest jobs:',
       '    20 s  bad',
       '     8 s  good',
@@ -37,9 +37,27 @@ describe('runner / summary', () => {
       '    Error: 4 is not 5',
       'FAILED: broken',
       '    no such file',
-      'NOT RUN: later',
-      '3 jobs in 21 s',
-      '3 passed, 4 failed',
+      'NOT RUN: 1 job (later): needs root',
+      '3 jobs in 21 s, 1 not run',
+      '3 passed, 4 failed, 0 skipped',
+    ])
+  })
+
+  it('counts the tests that mocha has skipped, by their reasons', async () => {
+    const file = join(folder, 'skipping.test.mjs')
+    const lines = [
+      `import { skipBecause } from '${join(import.meta.dirname, 'skip.ts')}'`,
+      `for (const title of ['one', 'two']) it(title, function () { skipBecause(this, 'IPv6 is off') })`,
+      `it('has no body')`,
+      `it('passes', () => {})`,
+    ]
+    writeFileSync(file, lines.join('\n'))
+    const outcome = await run('some', `${process.execPath} node_modules/.bin/mocha --parallel --jobs 2 ${file}`)
+    deepEqual(summary([outcome], [], 1).slice(-4), [
+      'SKIPPED: 2 tests (some): IPv6 is off',
+      'SKIPPED: 1 test (some): no reason given',
+      '1 job in 1 s, 0 not run',
+      '1 passed, 0 failed, 3 skipped',
     ])
   })
 

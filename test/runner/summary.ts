@@ -1,10 +1,12 @@
-// The last lines of a test run: the slowest jobs and tests, what failed, and the sum. Pure.
-import type { Job, Outcome } from './job.ts'
+// The last lines of a test run: the slowest jobs and tests, what failed, what was not run, and the sum. Pure.
+import type { NotRun, Outcome } from './job.ts'
 
 const slowestShown = 10
 /** Of each failed job. Logs of CI are often cut to their end, so the cause stands there. */
 const causeLines = 7
 const causeColumns = 160
+/** Of the jobs that were left out for one reason. */
+const namesShown = 5
 
 interface Timed {
   readonly name: string
@@ -24,7 +26,7 @@ function slowest(what: string, all: readonly Timed[]): readonly string[] {
 }
 
 /** The sum of mocha's lines such as `12 passing`. */
-function counted(output: string, word: 'passing' | 'failing'): number {
+function counted(output: string, word: 'passing' | 'failing' | 'pending'): number {
   const lines = [...output.matchAll(new RegExp(`^  (\\d+) ${word}`, 'gm'))]
   return lines.reduce((sum, [, count]) => sum + Number(count), 0)
 }
@@ -38,11 +40,30 @@ function causeOf(output: string): readonly string[] {
   return shown.map((line) => `    ${line.slice(0, causeColumns)}`)
 }
 
-/** `notRun` are the jobs whose prerequisites failed. A job that fails outside of a test counts as one failed test. */
-export function summary(outcomes: readonly Outcome[], notRun: readonly Job[], seconds: number): readonly string[] {
+const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
+
+/** For each skipped test its job, and the reason that skip.ts has added to its title. */
+function skippedTests({ job, output }: Outcome): readonly NotRun[] {
+  const reasons = [...output.matchAll(/^ +- .* \(skipped: (.*)\)$/gm)].map(([, reason]) => reason)
+  const length = Math.max(reasons.length, counted(output, 'pending'))
+  return Array.from({ length }, (_, index) => ({ name: job.name, reason: reasons[index] ?? 'no reason given' }))
+}
+
+/** A line for each reason, with the count and the first names. */
+function byReason(label: string, noun: string, all: readonly NotRun[]): readonly string[] {
+  return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, group]) => {
+    const names = [...new Set(group.map(({ name }) => name))]
+    const shown = names.length > namesShown ? [...names.slice(0, namesShown), '…'] : names
+    return `${label}: ${plural(group.length, noun)} (${shown.join(', ')}): ${reason}`
+  })
+}
+
+/** A job that fails outside of a test counts as one failed test. */
+export function summary(outcomes: readonly Outcome[], notRun: readonly NotRun[], seconds: number): readonly string[] {
   const failures = outcomes.filter(({ passed }) => !passed)
   const passedTests = outcomes.reduce((sum, { output }) => sum + counted(output, 'passing'), 0)
   const failedTests = failures.reduce((sum, { output }) => sum + Math.max(1, counted(output, 'failing')), 0)
+  const skipped = outcomes.flatMap(skippedTests)
   return [
     ...slowest(
       'jobs',
@@ -50,8 +71,9 @@ export function summary(outcomes: readonly Outcome[], notRun: readonly Job[], se
     ),
     ...slowest('tests', outcomes.flatMap(timedTests)),
     ...failures.flatMap(({ job, output }) => [`FAILED: ${job.name}`, ...causeOf(output)]),
-    ...notRun.map(({ name }) => `NOT RUN: ${name}`),
-    `${outcomes.length} jobs in ${seconds.toFixed(0)} s`,
-    `${passedTests} passed, ${failedTests} failed`,
+    ...byReason('NOT RUN', 'job', notRun),
+    ...byReason('SKIPPED', 'test', skipped),
+    `${plural(outcomes.length, 'job')} in ${seconds.toFixed(0)} s, ${notRun.length} not run`,
+    `${passedTests} passed, ${failedTests} failed, ${skipped.length} skipped`,
   ]
 }

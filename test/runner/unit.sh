@@ -1,19 +1,26 @@
 #!/bin/sh
-# unit.sh JOBS UID: all tests that need no cluster and do not wait for long, so many files at a time. UID is that of who asked for them:
-# an ordinary user runs this as root of a user namespace.
+# unit.sh JOB WORKERS UID: runs the files of the job `unit` or `integration`, so many at a time.
+# UID is that of the user who asked for them: an ordinary user runs this as root of a user namespace.
 set -eu
-jobs=$1 uid=$2
-set -- 'test/{tidy,protocol,contract,compare,generate,golden,integration,bench,mutants,chaos,runner,node,sim}/**/*.test.ts' \
-  --ignore test/sim/seeds.test.ts --ignore test/integration/kubelet-containerd.test.ts --ignore 'test/node/**/*.long.test.ts'
-if [ "$uid" != 0 ]; then
-  # A user namespace has no cgroups, neither for tests nor for Pods.
-  set -- "$@" --ignore test/node/platform/cgroups.test.ts --ignore test/node/kubelet/pod-cgroups.test.ts --ignore test/node/kubelet/runtime/cri-cgroups.test.ts
-  # Where no udev runs, that device is root's alone.
-  if ! [ -w /dev/fuse ]; then
-    echo "the tests of mounts that hang are left to root: this user may not open /dev/fuse"
-    set -- "$@" --invert --fgrep '(FUSE)'
-  fi
-fi
-# Many tests start programs from the sources: with this Node removes the types of each file once.
+job=$1 workers=$2 uid=$3
+# With this Node removes the types of each file once, for all workers and the programs that tests start.
 export NODE_COMPILE_CACHE="$PWD/.cache/compile"
-exec mocha --parallel --jobs "$jobs" "$@"
+files=$(node test/runner/unit-files.ts "$job")
+set --
+for file in $files; do
+  if [ "$uid" != 0 ]; then
+    case $file in
+      */cgroups.test.ts | */pod-cgroups.test.ts | */cri-cgroups.test.ts)
+        echo "  - $file (skipped: a user namespace has no cgroups)"
+        continue
+        ;;
+    esac
+  fi
+  set -- "$@" "$file"
+done
+# Where no udev runs, only root may open that device.
+if [ "$uid" != 0 ] && ! [ -w /dev/fuse ]; then
+  grep -H '(FUSE)' "$@" | sed 's|^\([^:]*\):.*|  - a test of \1 (skipped: this user may not open /dev/fuse)|'
+  set -- "$@" --invert --fgrep '(FUSE)'
+fi
+exec mocha --parallel --jobs "$workers" "$@"

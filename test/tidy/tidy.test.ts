@@ -137,6 +137,10 @@ describe('tidy / dialect', () => {
     deepEqual(all.filter((s) => s.path !== 'test/tidy/tidy.test.ts' && /@ts-(ignore|expect-error|nocheck)/.test(s.text)).map((s) => s.path), [])
   })
   it('no skipped or lonely test', () => deepEqual(lines(all, /\b(it|describe)\.(skip|only)\b|\bx(it|describe)\(/), []))
+  it('a test that the machine cannot run says why, by skipBecause', () => {
+    const tests = all.filter(({ path }) => path.startsWith('test/'))
+    deepEqual(lines(tests, /\bthis\.skip\(/), [])
+  })
 })
 
 describe('tidy / errors and logs', () => {

@@ -12,9 +12,9 @@ import { isTied } from '../../../node/objects/pods/tie.ts'
 import { levelSettleMs } from '../../../node/peer/limits.ts'
 import { freshHome, TestCluster } from '../../support/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
+import { kubernetes132Commit } from '../../runner/commits.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const releasedCommit = '04671f07ea81'
 const parts = ['shoal', 'package.json', 'package-lock.json', 'node', 'protocol']
 const workloads = readFileSync(join(import.meta.dirname, 'upgrade-workloads.yaml'), 'utf8')
 /** A Job's selector is made by the server, and its manifest alone is no whole Job. */
@@ -78,7 +78,7 @@ describe('kubernetes / upgrade from the released build', function () {
 
   before(async () => {
     execFileSync('tar', ['-x', '-C', folder], {
-      input: execFileSync('git', ['archive', releasedCommit, ...parts], { cwd: root, maxBuffer: 1 << 28 }),
+      input: execFileSync('git', ['archive', kubernetes132Commit, ...parts], { cwd: root, maxBuffer: 1 << 28 }),
     })
     symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
     // Or the launcher would install the packages of then, into those of now.

@@ -5,12 +5,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isIpv6On } from '../../../node/platform/ipv6.ts'
+import { skipBecause } from '../../runner/skip.ts'
 
 const source = join(import.meta.dirname, '../../../node/network/ipv6.ts')
 
 describe('network / ipv6', () => {
   it('a machine that forwards still listens to routers where it did before, and nowhere else', function () {
-    if (!isIpv6On()) this.skip()
+    if (!isIpv6On()) skipBecause(this, 'IPv6 is off')
     const script = `import { forwardIpv6, hasIpv6 } from '${source}'; console.log(await hasIpv6()); forwardIpv6(); forwardIpv6()`
     const shell = `ip link add name lan type veth peer name wan; cd /proc/sys/net/ipv6/conf; echo 1 > lan/accept_ra; echo 0 > wan/accept_ra
 "$0" --input-type=module -e "$1"; cat lan/accept_ra wan/accept_ra all/forwarding`

@@ -12,6 +12,7 @@ import { isIpv6On } from '../../../../node/platform/ipv6.ts'
 import { ingressResetBurst, ingressStreams } from '../../../../node/network/limits.ts'
 import { ingressTimes } from '../../../../node/network/ingress/times.ts'
 import { delayedAckMs, leastGapMs } from '../../../support/answers-in-parts.ts'
+import { skipBecause } from '../../../runner/skip.ts'
 
 const times = { ...ingressTimes, headersMs: 200, requestMs: 600, idleMs: 600, checkEveryMs: 20 }
 type Headers = IncomingHttpHeaders & IncomingHttpStatusHeader
@@ -155,7 +156,7 @@ describe('network / ingress / doors', () => {
   })
 
   it('is there over IPv6 as well, and names such a client', async function () {
-    if (!isIpv6On('lo')) this.skip()
+    if (!isIpv6On('lo')) skipBecause(this, 'IPv6 is off')
     const outgoing = request({ host: '::1', port: proxy.ports().http, headers: { host: 'web.test' } }).end()
     const [incoming] = (await once(outgoing, 'response')) as [AsyncIterable<Buffer>]
     const chunks: Buffer[] = []

@@ -10,6 +10,7 @@ import { Pools } from '../../../../node/network/ingress/pools.ts'
 import { ingressTimes } from '../../../../node/network/ingress/times.ts'
 import type { BackendAnswer, BackendFailure } from '../../../../node/network/ingress/types.ts'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
+import { skipBecause } from '../../../runner/skip.ts'
 
 interface Told {
   answer?: BackendAnswer
@@ -92,7 +93,7 @@ describe('network / ingress / pools', () => {
   })
 
   it('finds a backend over IPv6', async function () {
-    if (!isIpv6On('lo')) this.skip()
+    if (!isIpv6On('lo')) skipBecause(this, 'IPv6 is off')
     equal((await ask(await backend((socket) => socket.write(plain), '::1'))).body, 'hi')
   })
 

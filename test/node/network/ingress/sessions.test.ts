@@ -11,6 +11,7 @@ import { createCsr, issueCertificate, servingRequest } from '../../../../node/id
 import { IngressServer } from '../../../../node/network/ingress/server.ts'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
 import { reservePort } from '../../../support/ports.ts'
+import { skipBecause } from '../../../runner/skip.ts'
 
 const bytes = (text: string): Buffer => Buffer.from(text)
 const asIs = (value: Buffer): Buffer => value
@@ -93,7 +94,7 @@ describe('network / ingress / sessions', () => {
   })
 
   it('a call to an endpoint over IPv6', async function () {
-    if (!isIpv6On('lo')) this.skip()
+    if (!isIpv6On('lo')) skipBecause(this, 'IPv6 is off')
     use([await bind('[::1]')], true, '::1')
     equal((await say('hello')).text, 'heard hello')
   })

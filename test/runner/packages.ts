@@ -1,0 +1,59 @@
+// The Debian packages that each job needs. The runner installs those that are missing before it starts any job.
+// `./shoal prepare` has already installed what Shoal itself cannot run without, such as containerd and nftables.
+import type { Job } from './job.ts'
+
+const everyJob = ['curl', 'openssl', 'procps']
+
+/** The launcher goes on without these if apt is slow, and an ordinary user has them unpacked or does not need them. */
+export const packagesOfRoot = [
+  'iptables',
+  'miniupnpc',
+  'natpmpc',
+  'restic',
+  'rsync',
+  'uidmap',
+  'wireguard-go',
+  'wireguard-tools',
+]
+
+const builder = ['buildah', 'busybox-static']
+const sshServer = ['openssh-client', 'openssh-server', 'sudo']
+const fileSystems = ['btrfs-progs', 'xfsprogs']
+const emulator = ['e2fsprogs', 'mmdebstrap', 'openssh-client', 'qemu-system-x86']
+
+/** A key is a job's name, or a folder: then it stands for all jobs whose command names a file in it. */
+export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
+  'test/browser/': ['chromium'],
+  'test/e2e/adding/': sshServer,
+  'test/e2e/apart/': ['e2fsprogs'],
+  'test/e2e/compose/': ['debootstrap', 'docker-compose', 'docker.io'],
+  'test/e2e/root/': ['iputils-ping'],
+  'test/e2e/sites/': builder,
+  'test/e2e/unattended/': ['e2fsprogs', 'iputils-ping'],
+  'test/machines/': emulator,
+  'as-user': ['e2fsprogs'],
+  integration: ['e2fsprogs', 'git', 'iptables', 'openssh-client'],
+  'e2e-anywhere': ['tcpdump'],
+  'e2e-builders': ['docker.io', 'podman'],
+  'e2e-clocks': ['faketime'],
+  'e2e-clocks.long': ['faketime'],
+  'e2e-conda-ingress': ['haproxy'],
+  'e2e-conda-proxy': ['sudo', 'tinyproxy-bin'],
+  'e2e-conda-strangers': ['tmux'],
+  'e2e-copies-faults.long': [...fileSystems, 'python3'],
+  'e2e-instant-disks.long': fileSystems,
+  'e2e-mapped-port': ['miniupnpd-nftables'],
+  'e2e-packed': ['git'],
+  'e2e-start': sshServer,
+}
+
+/** Whether a key of {@link declaredPackages} stands for this job. */
+export function appliesTo(key: string, { name, command }: Job): boolean {
+  return key.endsWith('/') ? command.includes(key) : key === name
+}
+
+/** The packages that a job needs. */
+export function packagesOf(job: Job): readonly string[] {
+  const own = Object.entries(declaredPackages).flatMap(([key, packages]) => (appliesTo(key, job) ? packages : []))
+  return [...new Set([...everyJob, ...own])]
+}
