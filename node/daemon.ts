@@ -17,17 +17,17 @@ import type { Logger } from './base/logger.ts'
 import type { Metrics } from './base/metrics.ts'
 import { withOptionsFile } from './config/options-file.ts'
 import { readOptions } from './config/read.ts'
-import { type ControlRoutes, ControlServer } from './daemon/control/control-server.ts'
-import { freshRoutes } from './daemon/control/fresh-routes.ts'
-import { DiskWatch } from './daemon/disk-watch.ts'
-import { Meeting } from './daemon/meeting/meeting.ts'
+import { type ControlRoutes, ControlServer } from './control/control-server.ts'
+import { freshRoutes } from './control/fresh-routes.ts'
+import { DiskWatch } from './peer/disk-watch.ts'
+import { Meeting } from './peer/meeting/meeting.ts'
 import { catchUpTimeoutMs, farewellMs, firstStateTimeoutMs, timeKnownMs } from './daemon/limits.ts'
-import { Location } from './daemon/location.ts'
+import { Location } from './tunnel/member/location.ts'
 import type { MemberDeps } from './daemon/machine.ts'
 import type { Member } from './daemon/member.ts'
-import { AddressWatch } from './daemon/address-watch.ts'
+import { AddressWatch } from './network/address/address-watch.ts'
 import { internalErrors } from './daemon/metrics.ts'
-import { addressesNow, interfaceOf, ownAddress } from './daemon/own-address.ts'
+import { addressesNow, interfaceOf, ownAddress } from './network/address/own-address.ts'
 import { type Settings, settingSpecs, version } from './daemon/settings.ts'
 import { nameSuffix } from './daemon/suffix.ts'
 import { movedTo } from './peer/addresses.ts'
@@ -191,7 +191,7 @@ class Daemon {
   }
 
   async #init(given?: unknown): Promise<void> {
-    const { newNetwork } = await import('./daemon/tunnelling/admission.ts')
+    const { newNetwork } = await import('./tunnel/member/admission.ts')
     await initCluster(this.#directory, { ...this.#newcomer(), network: await newNetwork(this.#options, given) }, this.#ground.clock)
   }
 
@@ -202,7 +202,7 @@ class Daemon {
 
   async #joinAs(invitation: string, name: string): Promise<void> {
     // Joining dials with a host of its own, which a member never needs.
-    const [{ joinCluster }, { checkJoiner }] = await Promise.all([import('./peer/joining/join.ts'), import('./daemon/tunnelling/admission.ts')])
+    const [{ joinCluster }, { checkJoiner }] = await Promise.all([import('./peer/joining/join.ts'), import('./tunnel/member/admission.ts')])
     const check = (network: ClusterNetwork): Promise<void> => checkJoiner(network, this.#options)
     const waits = (why: string): void => {
       if (this.#waitsFor !== why) this.#ground.logger.child('daemon').info('waiting to be let in', { reason: why })

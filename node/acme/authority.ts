@@ -2,7 +2,7 @@
 // library lacks. Each method is one step and waits for nothing, so that whoever calls can note where it stands in between.
 import type { Client, Order } from 'acme-client'
 import { isTrue, objectIn, stringIn } from '../objects/access.ts'
-import type { AccountSettings } from '../objects/acme/account.ts'
+import type { AccountSettings } from './model/account.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { authorityFailed } from './errors.ts'
 import type { RenewalWindow } from './renewal.ts'

@@ -7,8 +7,8 @@ import { type IncomingMessage, request } from 'node:http'
 import { request as requestByTls } from 'node:https'
 import { isIP, SocketAddress } from 'node:net'
 import { messageOf } from '../base/errors.ts'
-import type { AccountSettings } from '../objects/acme/account.ts'
-import { challengePrefix } from '../objects/acme/challenges.ts'
+import type { AccountSettings } from './model/account.ts'
+import { challengePrefix } from './model/challenges.ts'
 import { lookupTimeoutMs, mostAddresses, probeTimeoutMs } from './limits.ts'
 import {
   type Finding,

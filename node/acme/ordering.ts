@@ -1,7 +1,7 @@
 // Takes the steps of one certificate that need the authority, and answers the record as it is after each. The key is kept before the
 // order is made and the order before it is answered, so at whichever point a peer dies, no second certificate is issued.
 import type { Order } from 'acme-client'
-import type { CertificateRecord, IssuedCertificate, PendingOrder } from '../objects/acme/records.ts'
+import type { CertificateRecord, IssuedCertificate, PendingOrder } from './model/records.ts'
 import { type Authority, detailOf, newKey } from './authority.ts'
 import { factsOf } from './certificate-facts.ts'
 import { type AuthorityFault, authorityFailed } from './errors.ts'

@@ -1,9 +1,9 @@
 // What is done next for one certificate, and how its record changes with what happened. All that it needs to know is in the record, so a
 // peer that takes over goes on where the last one stopped, and keeps its waits. Pure.
 import { timestamp } from '../base/clock.ts'
-import type { Problem } from '../objects/acme/account.ts'
-import type { CertificateRecord, IssuedCertificate, PendingOrder } from '../objects/acme/records.ts'
-import type { WantedCertificate } from '../objects/acme/wanted.ts'
+import type { Problem } from './model/account.ts'
+import type { CertificateRecord, IssuedCertificate, PendingOrder } from './model/records.ts'
+import type { WantedCertificate } from './model/wanted.ts'
 import type { AuthorityFault } from './errors.ts'
 import {
   checkLeastMs,

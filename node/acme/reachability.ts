@@ -1,7 +1,7 @@
 // Whether a name leads to the cluster, judged by what DNS and each of its addresses answered, and what people are told if it does not.
 // The authority may pick any of the addresses, IPv6 first, so one wrong address is enough to wait. Pure.
 import { BlockList, isIPv6 } from 'node:net'
-import type { Problem } from '../objects/acme/account.ts'
+import type { Problem } from './model/account.ts'
 
 /** What one address did with a challenge. */
 export type Probe =

@@ -1,7 +1,7 @@
 // When a certificate is renewed: within the window that its authority suggests (RFC 9773), else after two thirds of its lifetime.
 // All of it is in parts of the lifetime, so it holds for ninety days and for six. Pure.
 import { timestamp } from '../base/clock.ts'
-import type { IssuedCertificate } from '../objects/acme/records.ts'
+import type { IssuedCertificate } from './model/records.ts'
 import { fnv32a } from '../objects/pods/fnv.ts'
 import { renewalAskLeastMs, renewalAskMostMs, renewalAskUsualMs } from './limits.ts'
 import { clamp, retryAfterMs } from './waits.ts'

@@ -14,11 +14,11 @@ import {
   readAccountStatus,
   readSettings,
   statusConfigMap,
-} from '../objects/acme/account.ts'
-import type { AccountSettings, AccountStatus } from '../objects/acme/account.ts'
-import { type Issued, isOwnSecret, withCertificate } from '../objects/acme/own-secrets.ts'
-import { type CertificateRecord, readRecord, recordConfigMap, recordName } from '../objects/acme/records.ts'
-import { dataOf, textIn } from '../objects/acme/secret-data.ts'
+} from './model/account.ts'
+import type { AccountSettings, AccountStatus } from './model/account.ts'
+import { type Issued, isOwnSecret, withCertificate } from './model/own-secrets.ts'
+import { type CertificateRecord, readRecord, recordConfigMap, recordName } from './model/records.ts'
+import { dataOf, textIn } from './model/secret-data.ts'
 import type { ConfigMap, Secret } from '../objects/generated/core-v1.ts'
 
 /** A TLS Secret, by its names. */

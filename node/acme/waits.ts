@@ -1,7 +1,7 @@
 // How long the authority is left alone after a failure, and what people are told of it. Pure.
 import { backOffMs } from '../base/back-off.ts'
 import { timestamp } from '../base/clock.ts'
-import type { Problem } from '../objects/acme/account.ts'
+import type { Problem } from './model/account.ts'
 import type { AuthorityFault } from './errors.ts'
 import {
   afterOutage,

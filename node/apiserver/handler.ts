@@ -4,7 +4,7 @@ import type { TokenReader } from '../identity/authentication.ts'
 import type { Tokens } from '../identity/tokens.ts'
 import { mastersGroup, nodeOf } from '../identity/users.ts'
 import type { User } from '../identity/users.ts'
-import { imagesResource } from '../objects/images/upload.ts'
+import { imagesResource } from '../images/model/upload.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { hasResource } from '../objects/releases/changes.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
@@ -40,7 +40,7 @@ import { measuredKinds } from './usage/kinds.ts'
 import type { KubeletUsage } from './usage/kubelet-usage.ts'
 import { watchObjects } from './verbs/watching.ts'
 
-/** Answers requests for the resource `images`, see node/objects/images/upload.ts. They have been allowed, and have a namespace. */
+/** Answers requests for the resource `images`, see node/images/model/upload.ts. They have been allowed, and have a namespace. */
 export type ImageUploads = (call: Call, info: ResourceRequest) => Promise<Answer>
 
 export interface HandlerDeps {

@@ -1,7 +1,7 @@
 // Sizes of volumes and ages of their copies in words, as `shoal status` and `shoal doctor` print them. Pure.
 import type { CopyStatus, VolumesStatus, VolumeStatus } from '../base/volume-status.ts'
 import { shortDuration } from '../objects/times.ts'
-import { copyFindings } from '../objects/volumes/overview.ts'
+import { copyFindings } from '../why/volumes/overview.ts'
 import { sizeText } from './sizes.ts'
 import { table } from './table.ts'
 

@@ -1,6 +1,6 @@
 // All objects of Gateway API that Shoal decides by, for the proxy and the controllers. Most clusters have no Gateway, so most kinds are
 // followed only from the first own Gateway on, and ConfigMaps only once something may name one. It decides nothing.
-import { ownGateways } from '../objects/gateway/listeners.ts'
+import { ownGateways } from '../ingress/model/gateway/listeners.ts'
 import type {
   AnyRoute,
   BackendTlsPolicy,
@@ -11,7 +11,7 @@ import type {
   ListenerSet,
   ReferenceGrant,
   TransportRoute,
-} from '../objects/gateway/types.ts'
+} from '../ingress/model/gateway/types.ts'
 import type { ConfigMap } from '../objects/generated/core-v1.ts'
 import type { Labels } from '../objects/selector.ts'
 import { wantsTheSame } from '../objects/services/ingress-class.ts'

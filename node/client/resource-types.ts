@@ -21,7 +21,7 @@ import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '../obje
 import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttachment, VolumeAttributesClass } from '../objects/generated/storage-v1.ts'
 import type { VolumeSnapshot, VolumeSnapshotClass, VolumeSnapshotContent } from '../objects/volumes/snapshots.ts'
 import type { AddressPool } from '../objects/services/address-pool.ts'
-import type { BackendTlsPolicy, Gateway, GatewayClass, GrpcRoute, HttpRoute, ListenerSet, ReferenceGrant, TransportRoute } from '../objects/gateway/types.ts'
+import type { BackendTlsPolicy, Gateway, GatewayClass, GrpcRoute, HttpRoute, ListenerSet, ReferenceGrant, TransportRoute } from '../ingress/model/gateway/types.ts'
 import type { ApiObject } from './types.ts'
 
 /** Where a kind is found in the API. `T` is the type of its objects. */

@@ -1,7 +1,7 @@
 // How pages get the answers of `shoal why`. The code that gives them is larger than all the rest, so no page waits for it.
 import { useEffect, useState } from 'preact/hooks'
-import type { ListName } from '../objects/why/for-pages.ts'
-import type { World } from '../objects/why/world.ts'
+import type { ListName } from '../why/for-pages.ts'
+import type { World } from '../why/world.ts'
 import type * as explaining from './explaining.ts'
 import type { Health } from './health.ts'
 import type { Item, Kind } from './objects.ts'

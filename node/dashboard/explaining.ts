@@ -1,15 +1,15 @@
-// The explanations of `shoal why`, kept up to date for the page. They ask for objects as they go (objects/why/world.ts); each question
+// The explanations of `shoal why`, kept up to date for the page. They ask for objects as they go (why/world.ts); each question
 // becomes a live collection here, and the explanation is made again when one changes. It is loaded after the page is drawn.
-import { fullResource, World } from '../objects/why/for-pages.ts'
-import type { Item, Kind } from '../objects/why/kinds.ts'
-import type { Query, Source } from '../objects/why/world.ts'
+import { fullResource, World } from '../why/for-pages.ts'
+import type { Item, Kind } from '../why/kinds.ts'
+import type { Query, Source } from '../why/world.ts'
 import { clusterNow } from './api.ts'
 import { wholeCollection } from './collection.ts'
 import { readKinds } from './discovery.ts'
 import { selectedPath } from './objects.ts'
 import type { Item as Listed } from './objects.ts'
 
-export { claimDataOf, sitesIn, troublesOf, volumeRows, why, whyAll } from '../objects/why/for-pages.ts'
+export { claimDataOf, sitesIn, troublesOf, volumeRows, why, whyAll } from '../why/for-pages.ts'
 
 /** Changes within this time are explained together. */
 const gatherMs = 500

@@ -3,7 +3,7 @@
 import type { Startable } from '../base/lifecycle.ts'
 import type { Family } from '../objects/services/ip-families.ts'
 import { isIpv6On } from '../platform/ipv6.ts'
-import { Ingress, type IngressDeps } from './ingress/ingress.ts'
+import { Ingress, type IngressDeps } from '../ingress/proxy/ingress.ts'
 import { AddressHolder, type HolderDeps } from './loadbalancer/holder.ts'
 
 export class Entrances implements Startable {

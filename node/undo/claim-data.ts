@@ -8,12 +8,18 @@ import { asNew } from '../objects/returning/as-new.ts'
 import { released } from '../objects/returning/volumes.ts'
 import { folderFinalizer, volumeProtection } from '../objects/volumes/annotations.ts'
 import { isOwnVolume } from '../objects/volumes/classes.ts'
-import { type Copy, copiesOf, newestCopy } from '../objects/volumes/copies/copies.ts'
-import { stateOfUnused } from '../objects/volumes/copies/expiry.ts'
-import { keyOfRepository, keySecretName, placeSecretOf } from '../objects/volumes/copies/names.ts'
+import {
+  copiesOf,
+  type Copy,
+  instantOf,
+  keyOfRepository,
+  keySecretName,
+  newestCopy,
+  placeSecretOf,
+  stateOfUnused,
+} from '../copies/api.ts'
 import { folderReportOf, keptOn, notKeptAnnotation, undeletedAnnotation } from '../objects/volumes/deleted.ts'
 import { homeOf } from '../objects/volumes/matching.ts'
-import { instantOf } from '../objects/volumes/replacing/choices.ts'
 
 /** What is known of volumes and their peers. */
 export interface VolumeWorld {

@@ -8,7 +8,7 @@ import { differences, takeBack, type FieldDifference } from '../objects/patch/ta
 import { kindOf } from '../objects/returning/as-new.ts'
 import { planReturn, inOrder, type Return, type ReturnPlan } from '../objects/returning/plan.ts'
 import { undeletedAnnotation } from '../objects/volumes/deleted.ts'
-import { awaitedBy, restoringFrom, unnamedPlaceholder } from '../objects/volumes/restoring.ts'
+import { awaitedBy, restoringFrom, unnamedPlaceholder } from '../copies/api.ts'
 import { type ClaimData, type CopiedData, dataOf, type KeptData, typed, type VolumeWorld } from './claim-data.ts'
 
 /** One object that the changes touched, as it was before them, after them, and as it is. */

@@ -5,7 +5,7 @@ import type { ProxyPorts } from '../acme/name-check.ts'
 import type { Metrics } from '../base/metrics.ts'
 import { secrets } from '../client/resource-types.ts'
 import { type ControllerFactory, type KeySink, settled } from '../controllers/controller.ts'
-import { accountName, acmeNamespace } from '../objects/acme/account.ts'
+import { accountName, acmeNamespace } from '../acme/model/account.ts'
 
 const loadKey = 'load'
 

@@ -1,7 +1,7 @@
 // Keeps what every cluster begins with, and the endpoints of the API's own Services: the peers whose Nodes are known, without guests, followers and those that shut down. It is a
 // controller like the others, from the composition root, because it joins the API server's plan with the controllers' loop.
 import { bootstrapCluster, makeApiBalancer, planApiEndpoints } from '../apiserver/bootstrap.ts'
-import { bootstrapGatewayApi, upgradeGatewayApi } from '../apiserver/gateway/bootstrap.ts'
+import { bootstrapGatewayApi, upgradeGatewayApi } from '../ingress/definitions/bootstrap.ts'
 import { bootstrapSnapshots } from '../apiserver/snapshots/bootstrap.ts'
 import { newestRelease, releaseAt } from '../base/releases.ts'
 import { isNotFound } from '../client/errors.ts'

@@ -6,7 +6,7 @@ import { constants, setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { LoadOptions, LoadResult } from './load.ts'
 import type { PeerAnswer, PeerReport, PeerRequest, PeerStart } from './peer-process.ts'
-import { reservePort } from '../support/ports.ts'
+import { reservePort } from '../support/network/ports.ts'
 
 const script = join(import.meta.dirname, 'peer-process.ts')
 const pollMs = 20

@@ -13,8 +13,8 @@ import { yardLayout } from '../../node/cli/machines/layout.ts'
 import { openTunnel } from '../../node/cli/machines/tunnel.ts'
 import type { Pod } from '../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
-import { freshHome, rootless, run, shoal } from '../support/cluster.ts'
-import { crashesOf, failOnCrashes } from '../support/crashes.ts'
+import { freshHome, rootless, run, shoal } from '../support/clusters/cluster.ts'
+import { crashesOf, failOnCrashes } from '../support/clusters/crashes.ts'
 import { kubeconfigAccess } from './kubeconfig-access.ts'
 
 const apiPort = 6443

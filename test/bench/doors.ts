@@ -8,7 +8,7 @@ import type { Readable, Writable } from 'node:stream'
 import { ingresses, services } from '../../node/client/resource-types.ts'
 import type { Client } from '../../node/client/client.ts'
 import { yardPid } from '../../node/cli/machines/yard-process.ts'
-import { rootless } from '../support/cluster.ts'
+import { rootless } from '../support/clusters/cluster.ts'
 import type { BenchCluster } from './cluster.ts'
 import type { KnockOrder, KnockReport } from './parts/knock.ts'
 

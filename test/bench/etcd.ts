@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path'
 import type { EtcdLoad } from './etcd-client.ts'
 import { type LoadResult } from './load.ts'
 import { timeUsed } from './parts/processor-time.ts'
-import { reservePort } from '../support/ports.ts'
+import { reservePort } from '../support/network/ports.ts'
 
 const startMs = 20_000
 const msPerTick = 10

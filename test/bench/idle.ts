@@ -1,8 +1,8 @@
 // What a peer costs that has nothing to do: memory and processor time of the daemon's process with all its threads and of the edge process, and what
 // it sends to each other peer, counted by the kernel's own counters in the machine's network.
 import { readFileSync } from 'node:fs'
-import { run } from '../support/cluster.ts'
-import { edgePids } from '../support/edge-processes.ts'
+import { run } from '../support/clusters/cluster.ts'
+import { edgePids } from '../support/clusters/edge-processes.ts'
 import { BenchCluster, describeLoad } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, ratio, shown } from './figures.ts'
 import { timeUsed } from './parts/processor-time.ts'

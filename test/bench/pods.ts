@@ -4,7 +4,7 @@
 import type { Client } from '../../node/client/client.ts'
 import { ifNotFound } from '../../node/client/errors.ts'
 import { deployments, pods } from '../../node/client/resource-types.ts'
-import { run } from '../support/cluster.ts'
+import { run } from '../support/clusters/cluster.ts'
 import { BenchCluster, describeLoad, secondsUntil } from './cluster.ts'
 import { answer, benchOptions } from './figures.ts'
 import { makeBarePods } from './parts/bare-pods.ts'

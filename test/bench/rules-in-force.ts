@@ -2,7 +2,7 @@
 // that is started for every look takes the processor from the daemons that change the rules, and is late itself.
 import type { Pod } from '../../node/objects/generated/core-v1.ts'
 import { Dialogue } from '../../node/platform/dialogue.ts'
-import { rootless } from '../support/cluster.ts'
+import { rootless } from '../support/clusters/cluster.ts'
 import { type BenchCluster, secondsUntil } from './cluster.ts'
 
 /** Answered by nft without the kernel, after everything that was asked before. */

@@ -1,7 +1,7 @@
 // shoal bench uptime: what faults cost the visitors of a deployed web service with PostgreSQL, in five layouts of
 // machines. While the machine that serves the site is well, no request may fail and no row may be lost.
 import { seededRandom } from '../../protocol/base/random.ts'
-import { rootless } from '../support/cluster.ts'
+import { rootless } from '../support/clusters/cluster.ts'
 import { describeLoad } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, shown, timer } from './figures.ts'
 import { type Layout, layouts, oneHome } from './parts/uptime/layouts.ts'

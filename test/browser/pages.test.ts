@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core'
 import { BrowserCluster } from '../support/browser/cluster.ts'
 import { openPage, startBrowser } from '../support/browser/page.ts'
 import type { WatchedPage } from '../support/browser/page.ts'
-import { establish } from '../support/custom-resources.ts'
+import { establish } from '../support/api/custom-resources.ts'
 import { eventually } from '../support/eventually.ts'
 
 describe('browser / pages', () => {

@@ -2,8 +2,8 @@
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { openPage, startBrowser, type WatchedPage } from '../support/browser/page.ts'
-import { TestProvider } from '../support/oidc-provider.ts'
-import { TeamBench } from '../support/team.ts'
+import { TestProvider } from '../support/identity/oidc-provider.ts'
+import { TeamBench } from '../support/identity/team.ts'
 
 describe('browser / sign-in', () => {
   let bench: TeamBench

@@ -2,7 +2,7 @@
 // the victim's may turn NotReady, and no endpoint that lives may leave its Service.
 import { hasEnded } from '../../node/platform/process-table.ts'
 import { eventually } from '../support/eventually.ts'
-import type { TestCluster } from '../support/cluster.ts'
+import type { TestCluster } from '../support/clusters/cluster.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { PeerApi } from './api.ts'
 import type { Verdict } from './checks.ts'

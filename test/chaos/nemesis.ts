@@ -3,7 +3,7 @@
 // daemon whose clock is wrong is one that was started so; that clocks jump while it runs is the simulator's. One peer has a small
 // disk, which can be full, and is lost with its machine: that machine is not killed.
 import type { Random } from '../../protocol/base/random.ts'
-import type { TestCluster } from '../support/cluster.ts'
+import type { TestCluster } from '../support/clusters/cluster.ts'
 
 const kinds = ['kill daemon', 'kill machine', 'pause', 'link down', 'deaf', 'mute', 'full disk', 'wrong clock'] as const
 

@@ -2,7 +2,7 @@
 // and the golden tests play them to Shoal, where no real server is needed.
 import { stringIn } from '../../node/objects/access.ts'
 import type { JsonObject } from '../../node/objects/json.ts'
-import { widgets } from '../support/custom-resources.ts'
+import { widgets } from '../support/api/custom-resources.ts'
 import { normalise } from './normalise.ts'
 import type { Answer, Request, Server } from './server.ts'
 import { Side } from './side.ts'

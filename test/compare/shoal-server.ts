@@ -11,8 +11,8 @@ import { flowSchemaController } from '../../node/controllers/flow-schema/control
 import { discoveredCatalog } from '../../node/controllers/resource-catalog.ts'
 import { systemClock } from '../../node/platform/clock.ts'
 import { seededRandom } from '../../protocol/base/random.ts'
-import { ApiFixture } from '../support/api-fixture.ts'
-import { HandMembership, HandTakeover } from '../support/control-plane.ts'
+import { ApiFixture } from '../support/api/api-fixture.ts'
+import { HandMembership, HandTakeover } from '../support/controllers/control-plane.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { Server } from './server.ts'
 

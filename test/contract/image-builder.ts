@@ -10,8 +10,8 @@ import type { ImageBuild, ImageSender, SentImage } from '../../node/deploy/image
 import { ownArchitecture } from '../../node/kubelet/images/uploaded.ts'
 import { objectIn } from '../../node/objects/access.ts'
 import type { JsonObject } from '../../node/objects/json.ts'
-import { writeWebProject } from '../support/builds.ts'
-import { ImageCluster } from '../support/image-peers.ts'
+import { writeWebProject } from '../support/images/builds.ts'
+import { ImageCluster } from '../support/images/image-peers.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 
 /** A builder under test. */

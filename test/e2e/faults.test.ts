@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ConfigMap, Node, Pod, Service } from '../../node/objects/generated/core-v1.ts'
 import { ranked } from '../../node/objects/services/announcer.ts'
-import { isCreated, report, TestCluster } from '../support/cluster.ts'
+import { isCreated, report, TestCluster } from '../support/clusters/cluster.ts'
 import { eventually } from '../support/eventually.ts'
 
 const examples = join(import.meta.dirname, '../../docs/examples')

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import type { Deployment, ReplicaSet } from '../../node/objects/generated/apps-v1.ts'
 import type { Node, Pod, Service } from '../../node/objects/generated/core-v1.ts'
 import { isIpv6On } from '../../node/platform/ipv6.ts'
-import { report, TestCluster } from '../support/cluster.ts'
+import { report, TestCluster } from '../support/clusters/cluster.ts'
 import { eventually } from '../support/eventually.ts'
 import { skipBecause } from '../runner/skip.ts'
 

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { revealing } from '../../node/peer/keys/secrets-at-rest.ts'
 import type { TransactionResult } from '../../protocol/message/transaction.ts'
-import { TestCluster, type TestPeer } from '../support/peers.ts'
+import { TestCluster, type TestPeer } from '../support/peer/peers.ts'
 
 const folder = join(import.meta.dirname, 'formats')
 const registry = '/registry/'

@@ -8,8 +8,8 @@ import { isLoaded } from '../../node/kubelet/images/names.ts'
 import { criRuntime } from '../../node/kubelet/runtime/cri.ts'
 import type { Runtime } from '../../node/kubelet/runtime/types.ts'
 import { systemClock } from '../../node/platform/clock.ts'
-import { startContainerd } from '../support/containerd.ts'
-import type { TestContainerd } from '../support/containerd.ts'
+import { startContainerd } from '../support/kubelet/containerd.ts'
+import type { TestContainerd } from '../support/kubelet/containerd.ts'
 
 const busybox = 'docker.io/library/busybox:latest'
 

@@ -21,11 +21,11 @@ import type { Kubelet } from '../../node/kubelet/types.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
 import { systemClock } from '../../node/platform/clock.ts'
 import { seededRandom } from '../../protocol/base/random.ts'
-import { ApiFixture } from '../support/api-fixture.ts'
-import { HandLease, HandTakeover } from '../support/control-plane.ts'
+import { ApiFixture } from '../support/api/api-fixture.ts'
+import { HandLease, HandTakeover } from '../support/controllers/control-plane.ts'
 import { eventually } from '../support/eventually.ts'
-import { FakeRuntime } from '../support/fake-runtime.ts'
-import { testOptions } from '../support/kubelet-bench.ts'
+import { FakeRuntime } from '../support/kubelet/fake-runtime.ts'
+import { testOptions } from '../support/kubelet/kubelet-bench.ts'
 
 describe('integration / a kubelet has what it needs from the rights of a node', function () {
   this.timeout(60_000)

@@ -1,7 +1,7 @@
 // The edge process under the real systemd: it outlives every way in which the daemon's unit ends or starts.
 import { equal } from 'node:assert/strict'
 import { eventually } from '../support/eventually.ts'
-import { visitedSite, Visits } from '../support/visited-site.ts'
+import { visitedSite, Visits } from '../support/clusters/visited-site.ts'
 import { WholeMachines } from './whole-machines.ts'
 
 const patienceMs = 900_000

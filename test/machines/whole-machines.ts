@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildImage, busyboxRecipe, type ImageRecipe } from '../../node/cli/machines/images.ts'
-import { crashesIn, failOnCrashes } from '../support/crashes.ts'
+import { crashesIn, failOnCrashes } from '../support/clusters/crashes.ts'
 import { kubectlPath } from '../support/kubectl.ts'
 
 const project = join(import.meta.dirname, '../..')

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { noAddress } from '../../node/daemon/errors.ts'
+import { noAddress } from '../../node/network/address/errors.ts'
 
 const main = join(import.meta.dirname, '../../node/main.ts')
 

@@ -2,7 +2,7 @@
 // namespaces that reach nothing.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { postgresAndNodeImage, postgresImage } from '../support/postgres-image.ts'
+import { postgresAndNodeImage, postgresImage } from '../support/images/postgres-image.ts'
 
 for (const name of ['pebble', 'containerd', 'restic'])
   execFileSync(join(import.meta.dirname, '../later-package.sh'), ['forky', name], { stdio: 'inherit' })

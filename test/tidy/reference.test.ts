@@ -3,8 +3,8 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { recipeSteps } from '../support/recipes.ts'
-import { referencePages } from '../support/reference-pages.ts'
+import { recipeSteps } from '../support/docs/recipes.ts'
+import { referencePages } from '../support/docs/reference-pages.ts'
 import { root, sources } from './sources.ts'
 
 const textOf = (file: string): string => readFileSync(join(root, file), 'utf8')

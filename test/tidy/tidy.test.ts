@@ -1,7 +1,7 @@
 // The house rules as tests. Each names the file and the fix.
 import { ok, deepEqual } from 'node:assert/strict'
 import { dirname } from 'node:path'
-import { mayImport, nodeModuleExceptions, packages, zonesWithoutNodeModules } from './imports.ts'
+import { daemonFiles, mayImport, nodeModuleExceptions, packages, pureZones, startersOfCopies, zonesWithoutNodeModules } from './imports.ts'
 import { type Source, sources, zoneOf } from './sources.ts'
 
 const product = sources(['protocol', 'node', 'sim'])
@@ -22,7 +22,7 @@ function forbidden(source: Source): string[] {
   if (allowed.includes('*')) return []
   return source.imports.flatMap((specifier) => {
     if (specifier.startsWith('node:')) {
-      const banned = zonesWithoutNodeModules.some((zone) => source.path.startsWith(`${zone}/`)) && !nodeModuleExceptions.includes(source.path)
+      const banned = zonesWithoutNodeModules.some((zone) => `${source.path}/`.startsWith(`${zone}/`)) && !nodeModuleExceptions.includes(source.path)
       return banned ? [`${source.path} imports ${specifier}`] : []
     }
     if (!isProject(specifier)) {
@@ -65,7 +65,7 @@ function cycles(files: readonly Source[]): string[][] {
  * put the rooms together, or declare what all of them use.
  */
 function rooms(files: readonly Source[]): Source[] {
-  const roomOf = (path: string): string | undefined => /^(?:node\/[^/]+|sim)\/[^/]+(?=\/)/.exec(path)?.[0]
+  const roomOf = (path: string): string | undefined => /^(?:node\/ingress\/(?:model|controllers)|node\/[^/]+|sim)\/[^/]+(?=\/)/.exec(path)?.[0]
   return [...Map.groupBy(files, (file) => roomOf(file.path))].flatMap(([path, members]) =>
     path === undefined ? [] : [{ path, text: '', code: '', imports: members.flatMap((file) => file.imports.flatMap((to) => roomOf(to) ?? []).filter((to) => to !== path)) }])
 }
@@ -80,6 +80,19 @@ describe('tidy / imports', () => {
   it('only what the table allows', () => deepEqual(product.flatMap(forbidden), []))
   it('no cycles, types included', () => deepEqual(cycles(product), []))
   it('no cycles among rooms', () => deepEqual(cycles(rooms(product)), []))
+  it('every file lies in a zone', () => deepEqual(product.map((s) => s.path).filter((path) => zoneOf(path) === ''), []))
+  it('copies of volumes are imported through node/copies/api.ts', () => {
+    const isInside = (path: string): boolean => path.startsWith('node/copies/')
+    const bypasses = product.filter((s) => !isInside(s.path)).flatMap(({ path, imports }) => {
+      const allowed = ['node/copies/api.ts', startersOfCopies[path]]
+      return imports.filter((to) => isInside(to) && !allowed.includes(to)).map((to) => `${path} imports ${to}`)
+    })
+    deepEqual(bypasses, [])
+  })
+  it('node/daemon only puts parts together: a feature is imported from a room of its own', () => {
+    const imported = new Set(product.flatMap((s) => s.imports).filter((to) => to.startsWith('node/daemon/')))
+    deepEqual([...imported].sort(), daemonFiles.toSorted())
+  })
   it('nothing imports tests', () => deepEqual(product.filter((s) => s.imports.some((i) => i.startsWith('test/'))).map((s) => s.path), []))
 })
 
@@ -89,7 +102,7 @@ describe('tidy / protocol', () => {
     deepEqual(lines(product.filter((s) => isProtocol(s.path)), pattern), [])
   })
   it('controllers, scheduler and objects take time and chance as arguments', () => {
-    const middle = product.filter((s) => /^node\/(controllers|scheduler|objects|resources|client)\//.test(s.path) && !nodeModuleExceptions.includes(s.path))
+    const middle = product.filter((s) => pureZones.includes(zoneOf(s.path)) && !nodeModuleExceptions.includes(s.path))
     deepEqual(lines(middle, /\bDate\.now|new Date\(\)|Math\.random|\bsetTimeout|\bsetInterval/), [])
   })
 })

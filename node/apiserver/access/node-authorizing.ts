@@ -12,9 +12,14 @@ import type { ResourceSlice } from '../../objects/generated/resource-v1.ts'
 import type { VolumeAttachment } from '../../objects/generated/storage-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
-import { assignmentOf } from '../../objects/volumes/copies/assignment.ts'
-import { isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import { copiesNamespace, keyOfRepository, keyOfSecret } from '../../objects/volumes/copies/names.ts'
+import {
+  assignmentOf,
+  copiesNamespace,
+  isToBeFilled,
+  keyOfRepository,
+  keyOfSecret,
+  sourcesOf,
+} from '../../copies/api.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 
 /** The objects that decide what concerns a node, as this peer has them now. */

@@ -1,20 +1,15 @@
 // What expressions about requests may name, and their values. It brings the language with it, so it is loaded with the first expression.
 // Source: Kubernetes documentation, "Validating Admission Policy", validation expression.
 import { stringIn } from '../../objects/access.ts'
-import { CostExceeded } from '../../objects/cel/compile.ts'
-import { compileExpression } from '../../objects/cel/expression.ts'
-import type { Compiled } from '../../objects/cel/expression.ts'
-import {
-  authorizerOf,
-  authorizerType,
-  resourceCheckOf,
-  resourceCheckType,
-} from '../../objects/cel/library/authorizer.ts'
-import type { Authorize } from '../../objects/cel/library/authorizer.ts'
-import { callCostMost } from '../../objects/cel/limits.ts'
-import { dynType } from '../../objects/cel/types.ts'
-import { CelError, CelMap } from '../../objects/cel/values.ts'
-import type { Key, Value } from '../../objects/cel/values.ts'
+import { CostExceeded } from '../../cel/compile.ts'
+import { compileExpression } from '../../cel/expression.ts'
+import type { Compiled } from '../../cel/expression.ts'
+import { authorizerOf, authorizerType, resourceCheckOf, resourceCheckType } from '../../cel/library/authorizer.ts'
+import type { Authorize } from '../../cel/library/authorizer.ts'
+import { callCostMost } from '../../cel/limits.ts'
+import { dynType } from '../../cel/types.ts'
+import { CelError, CelMap } from '../../cel/values.ts'
+import type { Key, Value } from '../../cel/values.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { patternsMost } from '../../resources/custom/limits.ts'
 import { patchDeclarations } from '../../resources/admission/expression-types.ts'

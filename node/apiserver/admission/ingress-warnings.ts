@@ -2,8 +2,8 @@
 // It refuses nothing: a Secret may come later, and a chart must stay installable while its values are put right.
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import type { Ingress, IngressClass } from '../../objects/generated/networking-v1.ts'
-import { objectionsTo, objectionText } from '../../objects/ingress/objections.ts'
-import { patternFaults } from '../../objects/ingress/pattern-faults.ts'
+import { objectionsTo, objectionText } from '../../ingress/model/ingress/objections.ts'
+import { patternFaults } from '../../ingress/model/ingress/pattern-faults.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { isOwnIngress, ownIngressController } from '../../objects/services/ingress-class.ts'
 import type { AdmissionPlugin, AdmissionWorld } from './types.ts'

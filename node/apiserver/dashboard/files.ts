@@ -23,8 +23,8 @@ interface Library {
   readonly file: () => string
 }
 
-/** A file of node/objects, from whichever folder of the page it is imported. */
-const shared = (path: string): Library => ({ name: `(?:\\.\\./)+objects/${path}`, file: () => join(pages, '../objects', path) })
+/** A file below node/, from whichever folder of the page it is imported. */
+const shared = (path: string): Library => ({ name: `(?:\\.\\./)+${path}`, file: () => join(pages, '..', path) })
 
 /**
  * Modules from outside of the folder, packages' and our own with all that they import: the address below `lib/`, the name by which they are imported,
@@ -38,8 +38,8 @@ const libraries: { readonly [address: string]: Library } = {
   'why.js': shared('why/for-pages.ts'),
   'answer.js': shared('why/answer.ts'),
   'near-labels.js': shared('why/near-labels.ts'),
-  'back-off.js': { name: '(?:\\.\\./)+base/back-off.ts', file: () => join(pages, '../base/back-off.ts') },
-  'no-quorum.js': shared('no-quorum.ts'),
+  'back-off.js': shared('base/back-off.ts'),
+  'no-quorum.js': shared('objects/no-quorum.ts'),
   'yaml.js': { name: 'js-yaml', file: () => join(dirname(resolve('js-yaml')), 'browser/js-yaml.esm.min.mjs') },
 }
 

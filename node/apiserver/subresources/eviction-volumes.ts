@@ -1,11 +1,10 @@
 // The part of an eviction that has the volumes of a drained Node moved: it asks for their moves, and holds the eviction back as a disruption
-// budget does, so that `kubectl drain` tries again. What is decided stands in objects/volumes/replacing/draining.ts.
+// budget does, so that `kubectl drain` tries again. What is decided stands in copies/model/replacing/draining.ts.
 import { objectIn, withFields } from '../../objects/access.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
-import { type BoundClaim, planDraining } from '../../objects/volumes/replacing/draining.ts'
-import { asking, current } from '../../objects/volumes/replacing/request.ts'
+import { asking, type BoundClaim, current, planDraining } from '../../copies/api.ts'
 import { persistentVolumeClaims } from '../../resources/storage/persistent-volume-claim.ts'
 import type { Call } from '../call.ts'
 import { findObject, type Rest, withMetadata } from '../rest.ts'

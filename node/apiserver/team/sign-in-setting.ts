@@ -4,7 +4,7 @@ import { Providers, type ProvidersDeps } from '../../identity/oidc/providers.ts'
 import { tokenIssuer } from '../../identity/tokens.ts'
 import { stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { type Authentication, readAuthentication } from '../../objects/team/authentication.ts'
+import { type Authentication, readAuthentication } from '../../identity/model/authentication.ts'
 import { authenticationSetting, type Read } from '../../objects/team/settings.ts'
 import { fileIn } from './setting-data.ts'
 

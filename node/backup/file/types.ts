@@ -1,6 +1,6 @@
 // What a backup of a cluster consists of: a head that anybody can read, and entries. docs/internals/backup.md describes the file.
 import type { JsonObject } from '../../objects/json.ts'
-import type { Copy } from '../../objects/volumes/copies/copies.ts'
+import type { Copy } from '../../copies/api.ts'
 
 /** The newest format; this version reads every earlier one. A backup without volumes is written in the first, which all releases read. */
 export const formatVersion = 2

@@ -3,9 +3,7 @@
 import { isAhead } from '../../base/ahead.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
-import { assignmentOf } from '../../objects/volumes/copies/assignment.ts'
-import { type Copy, isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import { bucketHolder, placeSecretOf } from '../../objects/volumes/copies/names.ts'
+import { assignmentOf, bucketHolder, type Copy, isToBeFilled, placeSecretOf, sourcesOf } from '../../copies/api.ts'
 
 /** What a restore has found for a claim whose data the backup was to have. */
 export type Data =

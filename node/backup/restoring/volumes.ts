@@ -6,19 +6,22 @@ import type { JsonObject } from '../../objects/json.ts'
 import { returnClaim } from '../../objects/returning/volumes.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { selectedNode } from '../../objects/volumes/annotations.ts'
-import { assignmentAnnotation } from '../../objects/volumes/copies/assignment.ts'
-import { type Copy, fillingFrom, isToBeFilled } from '../../objects/volumes/copies/copies.ts'
-import { recordAnnotation } from '../../objects/volumes/copies/record.ts'
-import { requestAnnotation, requestsOf } from '../../objects/volumes/copies/requests.ts'
+import {
+  assignmentAnnotation,
+  awaitedBy,
+  type Copy,
+  fillIfMissing,
+  fillingFrom,
+  isPlaceholder,
+  isToBeFilled,
+  placeholderFor,
+  recordAnnotation,
+  requestAnnotation,
+  requestsOf,
+  restoringFrom,
+} from '../../copies/api.ts'
 import { undeletedAnnotation } from '../../objects/volumes/deleted.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
-import {
-  awaitedBy,
-  fillIfMissing,
-  isPlaceholder,
-  placeholderFor,
-  restoringFrom,
-} from '../../objects/volumes/restoring.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
 import type { Data } from './data.ts'
 import type { Outcome } from './types.ts'

@@ -2,14 +2,7 @@
 // schedule that the backup itself has. restoring/data.ts says which copy is taken.
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
-import type { Copy } from '../../objects/volumes/copies/copies.ts'
-import {
-  isRepositoryName,
-  keyField,
-  keyOfRepository,
-  keySecretName,
-  placeHolder,
-} from '../../objects/volumes/copies/names.ts'
+import { type Copy, isRepositoryName, keyField, keyOfRepository, keySecretName, placeHolder } from '../../copies/api.ts'
 import { keyClosed } from '../errors.ts'
 import type { BackupVolume } from '../file/types.ts'
 import { repositoriesFolder, snapshotsAt } from '../places/marks.ts'

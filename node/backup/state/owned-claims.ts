@@ -5,7 +5,7 @@ import { ifNotFound } from '../../client/errors.ts'
 import { persistentVolumeClaims } from '../../client/resource-types.ts'
 import { mapField, objectsIn, stringIn, withFields } from '../../objects/access.ts'
 import { withOwners } from '../../objects/returning/as-new.ts'
-import { restoringFrom } from '../../objects/volumes/restoring.ts'
+import { restoringFrom } from '../../copies/api.ts'
 import type { Candidate } from '../restoring/order.ts'
 import { claimsPrefix } from './objects.ts'
 

@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import type { Client } from '../../client/client.ts'
 import { isAlreadyExists } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
-import { copiesNamespace } from '../../objects/volumes/copies/names.ts'
+import { copiesNamespace } from '../../copies/api.ts'
 import { isBucket } from '../places/place.ts'
 
 /** The address of a place as `to`, with the variables that open it. */

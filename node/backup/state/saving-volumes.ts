@@ -6,9 +6,17 @@ import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
-import { copiesOf, type Copy, isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import { placeSecretOf } from '../../objects/volumes/copies/names.ts'
-import { type CopyRequest, requestAnnotation, requesting, requestsOf } from '../../objects/volumes/copies/requests.ts'
+import {
+  copiesOf,
+  type Copy,
+  type CopyRequest,
+  isToBeFilled,
+  placeSecretOf,
+  requestAnnotation,
+  requesting,
+  requestsOf,
+  sourcesOf,
+} from '../../copies/api.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import type { StateReader } from '../../store/types.ts'
 import type { BackupVolume } from '../file/types.ts'

@@ -3,11 +3,19 @@
 import { ifNotFound } from '../../client/errors.ts'
 import { persistentVolumeClaims, persistentVolumes, secrets } from '../../client/resource-types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
-import { repositoriesOf, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import { copiesNamespace, placeHolder, placeSecretOf } from '../../objects/volumes/copies/names.ts'
-import { requestsOf } from '../../objects/volumes/copies/requests.ts'
+import {
+  awaitedBy,
+  copiesNamespace,
+  isPlaceholder,
+  placeHolder,
+  placeholderPrefix,
+  placeSecretOf,
+  repositoriesOf,
+  requestsOf,
+  restoringFrom,
+  sourcesOf,
+} from '../../copies/api.ts'
 import { isBound } from '../../objects/volumes/matching.ts'
-import { awaitedBy, isPlaceholder, placeholderPrefix, restoringFrom } from '../../objects/volumes/restoring.ts'
 import { isOfBackup, scheduleAsker } from '../volumes/saving.ts'
 import { claimNamed, systemSecretsPrefix, volumesNamed } from './objects.ts'
 import { placeSecretPrefix } from './place-secrets.ts'

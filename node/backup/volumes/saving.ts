@@ -2,10 +2,8 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
-import { answersTo, type Copy, failureOf, isToBeFilled } from '../../objects/volumes/copies/copies.ts'
-import type { CopyRequest } from '../../objects/volumes/copies/requests.ts'
+import { answersTo, awaitedBy, type Copy, type CopyRequest, failureOf, isToBeFilled } from '../../copies/api.ts'
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
-import { awaitedBy } from '../../objects/volumes/restoring.ts'
 import type { BackupVolume } from '../file/types.ts'
 
 /** Who asks volumes for the copies of the schedule. Single backups have a word for each place behind it. */

@@ -11,8 +11,8 @@ import {
   revisionOf,
   settingsSecret,
   termsNotAgreed,
-} from '../../objects/acme/account.ts'
-import type { AccountSettings, AccountStatus } from '../../objects/acme/account.ts'
+} from '../../acme/model/account.ts'
+import type { AccountSettings, AccountStatus } from '../../acme/model/account.ts'
 import { confirmed } from '../confirming.ts'
 import { poll } from '../polling.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'

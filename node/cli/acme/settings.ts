@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { messageOf } from '../../base/errors.ts'
-import { type AccountSettings, letsEncrypt, readSettings } from '../../objects/acme/account.ts'
+import { type AccountSettings, letsEncrypt, readSettings } from '../../acme/model/account.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 

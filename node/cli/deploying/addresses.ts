@@ -1,6 +1,6 @@
 // The last lines of a deployment: where the project is reached, and what is left to do for that. Pure.
 import type { PublishedPort } from '../../deploy/convert/types.ts'
-import type { Certificate } from '../../objects/why/certificate.ts'
+import type { Certificate } from '../../why/certificate.ts'
 
 /** A host that the project serves. */
 export interface Site {

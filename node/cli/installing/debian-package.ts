@@ -17,6 +17,7 @@ import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import type { Progress } from '../progress.ts'
 import { defaults, fillProgram, logindConfig, logindFile, place, runtimeConfig, units } from './machine-files.ts'
+import { unitFile } from './units.ts'
 
 export interface DebianPackageOptions {
   /** The project's folder. */
@@ -93,7 +94,7 @@ export async function makeDebianPackage(
     put('etc/shoal/containerd.toml', runtimeConfig('/usr/lib/cni'))
     put(`usr/lib/${logindFile}`, logindConfig)
     mkdirSync(join(root, 'usr/lib/systemd/system'), { recursive: true })
-    for (const unit of units) copyFileSync(join(project, 'docs', unit), join(root, 'usr/lib/systemd/system', unit))
+    for (const unit of units) copyFileSync(unitFile(project, unit), join(root, 'usr/lib/systemd/system', unit))
     mkdirSync(join(root, 'usr/bin'))
     symlinkSync(join(place, 'shoal'), join(root, 'usr/bin/shoal'))
     progress.step('the project, its packages and Node are copied')

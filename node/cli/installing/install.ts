@@ -16,6 +16,7 @@ import type { Progress } from '../progress.ts'
 import { comesBack } from './coming-back.ts'
 import { makeDebianPackage } from './debian-package.ts'
 import { defaults, fillProgram, logindConfig, logindFile, place, runtimeConfig, units } from './machine-files.ts'
+import { unitFile } from './units.ts'
 import { type ProxySources, takeAuthorities, takeProxy } from './proxy.ts'
 import { removeCopy, replaceCopy } from './replacing.ts'
 
@@ -133,7 +134,7 @@ const failed = (target: string): string => `${target}.failed`
 function placeUnits(under: (path: string) => string): void {
   mkdirSync(under('/etc/systemd/system'), { recursive: true })
   // A version that is brought back may lack one, which then finds nothing to start.
-  const source = (unit: string): string => join(under(place), 'docs', unit)
+  const source = (unit: string): string => unitFile(under(place), unit)
   for (const unit of units.filter((each) => existsSync(source(each)))) copyFileSync(source(unit), under(`/etc/systemd/system/${unit}`))
 }
 

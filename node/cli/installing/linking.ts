@@ -31,7 +31,7 @@ const scripts = {
 const modules = {
   start: 'node/start.ts',
   trim: 'node/platform/tuning/trim-worker.ts',
-  passwords: 'node/network/ingress/annotated/password-worker.ts',
+  passwords: 'node/ingress/proxy/annotated/password-worker.ts',
 } as const
 
 /** Where processes and threads begin. */

@@ -5,11 +5,12 @@ import { join } from 'node:path'
 import { containerdConfig } from '../machines/containerd-config.ts'
 import { buildImage, pauseRecipe } from '../machines/images.ts'
 import { copyTree } from './tree.ts'
+import { linkForEarlierVersions } from './units.ts'
 
 /** Where the program lies. */
 export const place = '/opt/shoal'
 
-/** The systemd units, whose files are in docs/. */
+/** The systemd units, whose files are in systemd/. */
 export const units = [
   'shoal-containerd.service',
   'shoal-warden.service',
@@ -51,6 +52,7 @@ export const runtimeConfig = (cniPlugins: string): string =>
 /** Fills a folder with the program, its packages and Node, and the images that came with the project; that of sandboxes is always there. */
 export async function fillProgram(project: string, node: string, folder: string): Promise<void> {
   await copyTree(project, folder, node)
+  for (const unit of units) linkForEarlierVersions(folder, unit)
   const images = join(folder, 'images')
   mkdirSync(images)
   // An installed copy has them elsewhere than an archive.

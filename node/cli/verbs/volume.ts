@@ -1,7 +1,7 @@
 // The verbs about volumes: which claims have their data where, and giving up a volume whose peer is gone for good, so that the
 // claim is made anew, empty, elsewhere. It shows what is lost and asks; the cluster's controllers do it.
 import { cutOffWarning } from '../../objects/volumes/fencing.ts'
-import type { ListedVolume, SetAsideSummary } from '../../objects/volumes/replacing/reports.ts'
+import type { ListedVolume, SetAsideSummary } from '../../copies/api.ts'
 import { confirmed } from '../confirming.ts'
 import { requestRefused } from '../errors.ts'
 import { pollUntil } from '../polling.ts'

@@ -24,7 +24,7 @@ async function aboutUrl(target: string, namespace: string | undefined): Promise<
 async function aboutObject(target: string, namespace: string): Promise<Question> {
   const [{ whyLines }, { isNamespaced, kindNamed }] = await Promise.all([
     import('../why/lines.ts'),
-    import('../../objects/why/subjects.ts'),
+    import('../../why/subjects.ts'),
   ])
   const [first = '', second] = target.split('/')
   const [word, name] = second === undefined ? ['pod', first] : [first, second]

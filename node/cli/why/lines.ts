@@ -1,11 +1,11 @@
 // The lines that `shoal why` prints: each cause, and further in what lies behind it. Commands that waited for something in vain print
-// them too. What is said is decided in node/objects/why; only the ends of logs are added here.
+// them too. What is said is decided in node/why; only the ends of logs are added here.
 import type { Client } from '../../client/client.ts'
-import { isWell } from '../../objects/why/answer.ts'
-import type { Answer, Cause, Subject as Asked } from '../../objects/why/answer.ts'
-import { whyAll } from '../../objects/why/namespace.ts'
-import { isNamespaced, kindNamed, why } from '../../objects/why/subjects.ts'
-import { listed } from '../../objects/why/words.ts'
+import { isWell } from '../../why/answer.ts'
+import type { Answer, Cause, Subject as Asked } from '../../why/answer.ts'
+import { whyAll } from '../../why/namespace.ts'
+import { isNamespaced, kindNamed, why } from '../../why/subjects.ts'
+import { listed } from '../../why/words.ts'
 import { badArgument, requestRefused } from '../errors.ts'
 import { causeLines, plainLine } from '../pod-words.ts'
 import { explained, resourceOf } from './reading.ts'

@@ -5,7 +5,7 @@ import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
 import { TLSSocket } from 'node:tls'
-import type { Attempt } from '../../objects/why/url.ts'
+import type { Attempt } from '../../why/url.ts'
 import { failureCode } from '../../platform/failures.ts'
 
 /** How long each address has to answer. */

@@ -5,7 +5,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../object
 import { boundByController, folderFinalizer, provisionedBy, volumeProtection } from '../../objects/volumes/annotations.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
-import { isSetAside } from '../../objects/volumes/replacing/annotations.ts'
+import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import { claimNotedOn } from './loss.ts'
 import { type VolumePlan, warn } from './types.ts'
 

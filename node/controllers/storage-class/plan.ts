@@ -4,7 +4,7 @@
 import type { Namespace } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { defaultClassAnnotation, isDefaultClass, ownProvisioner, ownStorageClass } from '../../objects/volumes/classes.ts'
-import { copiedStorageClass, copiesLevel, copiesSetting } from '../../objects/volumes/copies/settings.ts'
+import { copiedStorageClass, copiesLevel, copiesSetting } from '../../copies/api.ts'
 
 /** The namespace that carries the marks. */
 export const markedNamespace = 'kube-system'

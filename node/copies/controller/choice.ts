@@ -6,7 +6,7 @@ import { zoneLabel } from '../../objects/node-address.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { quantity, quantityUnits } from '../../objects/quantity.ts'
 import { timeMs } from '../../objects/times.ts'
-import type { CopyFailure } from '../../objects/volumes/copies/record.ts'
+import type { CopyFailure } from '../model/record.ts'
 import { holderPatienceMs, holderPatienceTries } from '../limits.ts'
 
 export interface ChoiceView {

@@ -15,18 +15,11 @@ import {
 import { type ControllerFactory, type KeySink, settled } from '../../controllers/controller.ts'
 import { levelLookMs } from '../../controllers/limits.ts'
 import type { Node, PersistentVolume, Secret } from '../../objects/generated/core-v1.ts'
-import { assignmentAnnotation, assignmentOf, receiversOf } from '../../objects/volumes/copies/assignment.ts'
-import { isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import {
-  bucketHolder,
-  copiesNamespace,
-  keyField,
-  keySecretName,
-  keySecretType,
-  placeSecretOf,
-} from '../../objects/volumes/copies/names.ts'
-import { recordOf } from '../../objects/volumes/copies/record.ts'
-import { copiesLevel } from '../../objects/volumes/copies/settings.ts'
+import { assignmentAnnotation, assignmentOf, receiversOf } from '../model/assignment.ts'
+import { isToBeFilled, sourcesOf } from '../model/copies.ts'
+import { bucketHolder, copiesNamespace, keyField, keySecretName, keySecretType, placeSecretOf } from '../model/names.ts'
+import { recordOf } from '../model/record.ts'
+import { copiesLevel } from '../model/settings.ts'
 import { sweepEveryMs } from '../limits.ts'
 import { planAssignment } from './plan.ts'
 import { keyClusterAnnotation, keyFinalizer, keyVolumeAnnotation, type SweepView } from './sweep-plan.ts'

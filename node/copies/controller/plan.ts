@@ -5,25 +5,13 @@ import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { timeMs } from '../../objects/times.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
-import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../../objects/volumes/copies/assignment.ts'
-import {
-  type Copy,
-  fillAnnotation,
-  isToBeFilled,
-  newestCopy,
-  ownCopiesOf,
-} from '../../objects/volumes/copies/copies.ts'
-import { bucketHolder, keyOfRepository } from '../../objects/volumes/copies/names.ts'
-import { recordAnnotation, recordOf } from '../../objects/volumes/copies/record.ts'
-import { requestsOf } from '../../objects/volumes/copies/requests.ts'
-import {
-  type CopySettings,
-  hookIn,
-  settingNames,
-  settingsIn,
-  type WrittenSettings,
-} from '../../objects/volumes/copies/settings.ts'
-import { storedText } from '../../objects/volumes/copies/stored.ts'
+import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../model/assignment.ts'
+import { type Copy, fillAnnotation, isToBeFilled, newestCopy, ownCopiesOf } from '../model/copies.ts'
+import { bucketHolder, keyOfRepository } from '../model/names.ts'
+import { recordAnnotation, recordOf } from '../model/record.ts'
+import { requestsOf } from '../model/requests.ts'
+import { type CopySettings, hookIn, settingNames, settingsIn, type WrittenSettings } from '../model/settings.ts'
+import { storedText } from '../model/stored.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
 import { avoidedMs, keptSourcesMs } from '../limits.ts'

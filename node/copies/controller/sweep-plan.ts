@@ -1,11 +1,11 @@
 // Which repositories nobody needs any more, and which keys. A key's Secret remembers since when no volume has used it; its repositories go
 // some days after that, and the Secret last. Pure.
 import type { Node, PersistentVolume, Secret } from '../../objects/generated/core-v1.ts'
-import { assignmentOf, receiversOf } from '../../objects/volumes/copies/assignment.ts'
-import { repositoriesOf, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import { stateOfUnused } from '../../objects/volumes/copies/expiry.ts'
-import { firstRoundOf, keyOfRepository, keyOfSecret, placeSecretOf } from '../../objects/volumes/copies/names.ts'
-import { recordOf } from '../../objects/volumes/copies/record.ts'
+import { assignmentOf, receiversOf } from '../model/assignment.ts'
+import { repositoriesOf, sourcesOf } from '../model/copies.ts'
+import { stateOfUnused } from '../model/expiry.ts'
+import { firstRoundOf, keyOfRepository, keyOfSecret, placeSecretOf } from '../model/names.ts'
+import { recordOf } from '../model/record.ts'
 import { isKeptForUndo } from '../../objects/volumes/deleted.ts'
 
 /** On a key's Secret: the volume and the cluster that it was made for. */

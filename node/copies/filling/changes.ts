@@ -1,7 +1,7 @@
 // What turns a folder that holds one snapshot into one that holds another, from the output of `restic diff --json --metadata`. Restic before
 // 0.17 restores only whole files and deletes nothing, so what differs is removed and then restored. Pure.
 import { stringIn } from '../../objects/access.ts'
-import { jsonIn } from '../../objects/volumes/copies/stored.ts'
+import { jsonIn } from '../model/stored.ts'
 
 /** Restic compares each path with each pattern: beyond so many, restoring everything is quicker. */
 const changesMost = 2000

@@ -2,7 +2,7 @@
 import { mkdir, realpath, rename, rm, statfs } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
-import type { Copy } from '../../objects/volumes/copies/copies.ts'
+import type { Copy } from '../model/copies.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { notCopied } from '../errors.ts'

@@ -2,9 +2,9 @@
 // It goes by what the controllers have written, never by the record, which the guest writes itself. Pure.
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { quantity, quantityUnits } from '../../objects/quantity.ts'
-import { assignmentOf, receiversOf } from '../../objects/volumes/copies/assignment.ts'
-import { isToBeFilled, sourcesOf } from '../../objects/volumes/copies/copies.ts'
-import { keyOfRepository } from '../../objects/volumes/copies/names.ts'
+import { assignmentOf, receiversOf } from '../model/assignment.ts'
+import { isToBeFilled, sourcesOf } from '../model/copies.ts'
+import { keyOfRepository } from '../model/names.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { guestExtraBytes, guestSizeFactor } from '../limits.ts'
 

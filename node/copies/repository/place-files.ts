@@ -3,7 +3,7 @@
 import type { Readable } from 'node:stream'
 import { marksAt, repositoriesFolder } from '../../backup/places/marks.ts'
 import type { Place } from '../../backup/places/types.ts'
-import { isRepositoryName } from '../../objects/volumes/copies/names.ts'
+import { isRepositoryName } from '../model/names.ts'
 import { type ByteRange, type FileKind, type FileName, type ListedFile, pathOf, type RepositoryFiles } from './files.ts'
 
 /** The repositories of a place. Its functions throw SHOAL_BACKUP_PLACE_FAILED. */

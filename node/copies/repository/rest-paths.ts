@@ -1,6 +1,6 @@
 // The paths of restic's REST protocol, which restic speaks to its own peer, and peers to each other. Pure.
 // Source: restic's documentation, "REST Backend".
-import { isRepositoryName } from '../../objects/volumes/copies/names.ts'
+import { isRepositoryName } from '../model/names.ts'
 import { type ByteRange, type FileKind, fileKinds, type FileName } from './files.ts'
 
 /** What a path below a holder names. */

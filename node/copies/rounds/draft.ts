@@ -2,8 +2,8 @@
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import { noInstant } from '../../kubelet/volumes/instant/errors.ts'
-import { repositoriesOf } from '../../objects/volumes/copies/copies.ts'
-import { holderWords } from '../../objects/volumes/copies/names.ts'
+import { repositoriesOf } from '../model/copies.ts'
+import { holderWords } from '../model/names.ts'
 import {
   type CopyFailure,
   type CopyRecord,
@@ -11,8 +11,8 @@ import {
   recordOf,
   type Repository,
   type Snapshot,
-} from '../../objects/volumes/copies/record.ts'
-import { storedText } from '../../objects/volumes/copies/stored.ts'
+} from '../model/record.ts'
+import { storedText } from '../model/stored.ts'
 import { holderFull, notCopied, resticFailed } from '../errors.ts'
 import { reasonChars } from '../limits.ts'
 import type { RepositoryAddress } from '../repositories.ts'

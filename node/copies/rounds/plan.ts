@@ -2,9 +2,9 @@
 import { backOffMs } from '../../base/back-off.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
-import { type CopyAssignment, receiversOf } from '../../objects/volumes/copies/assignment.ts'
-import { answersTo, failureAt, repositoriesOf } from '../../objects/volumes/copies/copies.ts'
-import { tagOf } from '../../objects/volumes/copies/requests.ts'
+import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
+import { answersTo, failureAt, repositoriesOf } from '../model/copies.ts'
+import { tagOf } from '../model/requests.ts'
 import { retryFirstMs, retryFullMostMs, retryMostMs } from '../limits.ts'
 import { currentAt, wasTried } from './records.ts'
 

@@ -1,9 +1,9 @@
 // How the record of a volume's copies changes with what a round has done and found. Pure.
 import { timestamp } from '../../base/clock.ts'
 import { timeMs } from '../../objects/times.ts'
-import { type CopyAssignment, receiversOf } from '../../objects/volumes/copies/assignment.ts'
-import { keptUnusedMs } from '../../objects/volumes/copies/expiry.ts'
-import type { CopyFailure, CopyRecord, Repository, Snapshot } from '../../objects/volumes/copies/record.ts'
+import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
+import { keptUnusedMs } from '../model/expiry.ts'
+import type { CopyFailure, CopyRecord, Repository, Snapshot } from '../model/record.ts'
 import { keptDamaged, reasonChars } from '../limits.ts'
 import type { RepositoryAddress } from '../repositories.ts'
 import { thinned } from './thinning.ts'

@@ -1,8 +1,8 @@
 // Which snapshots of a repository are kept. It counts periods that have a copy, and goes by the order of rounds, so neither a long pause nor a
 // clock that jumps takes them all. Pure.
 import { timeMs } from '../../objects/times.ts'
-import type { CopyAssignment } from '../../objects/volumes/copies/assignment.ts'
-import type { Snapshot } from '../../objects/volumes/copies/record.ts'
+import type { CopyAssignment } from '../model/assignment.ts'
+import type { Snapshot } from '../model/record.ts'
 import { cutBackSnapshots, keptBeforeShrinkingMs, keptLast, keptPeriods } from '../limits.ts'
 
 const atMs = ({ at }: Snapshot): number => timeMs(at) ?? 0

@@ -3,7 +3,7 @@
 import { timestamp } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { timeMs } from '../../objects/times.ts'
-import { holderWords } from '../../objects/volumes/copies/names.ts'
+import { holderWords } from '../model/names.ts'
 import { copyDamaged, holderFull } from '../errors.ts'
 import { checkEveryMs, pruneAtSnapshots, unreadableChecks } from '../limits.ts'
 import { type Draft, kindOf } from './draft.ts'

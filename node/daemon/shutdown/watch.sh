@@ -1,5 +1,5 @@
 #!/bin/sh
-# Has the daemon stop the Pods before the machine goes down (docs/shoal-shutdown.service runs it).
+# Has the daemon stop the Pods before the machine goes down (node/cli/installing/systemd/shoal-shutdown.service runs it).
 #   watch.sh watch    holds logind's delay lock, so that Pods stop while everything else still runs, and takes a cancelled shutdown back
 #   watch.sh stop     when the unit stops: does the same if the machine goes down, for shutdowns that logind has not announced
 # It does nothing when only the daemon or this unit is stopped or started anew.

@@ -2,7 +2,7 @@
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import type { VolumeRow } from '../../objects/why/claim-data.ts'
+import type { VolumeRow } from '../../why/claim-data.ts'
 import { askDeleteAll, askRestartAll } from '../actions.ts'
 import type { Subject } from '../actions.ts'
 import { useCollection } from '../collection.ts'

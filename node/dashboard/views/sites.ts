@@ -1,9 +1,9 @@
 // The page of sites: each host that the cluster serves, with its certificate and what stands in its way.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { levelOf, rootCause } from '../../objects/why/answer.ts'
-import type { Certificate } from '../../objects/why/certificate.ts'
-import type { Site } from '../../objects/why/sites.ts'
+import { levelOf, rootCause } from '../../why/answer.ts'
+import type { Certificate } from '../../why/certificate.ts'
+import type { Site } from '../../why/sites.ts'
 import { useCollection } from '../collection.ts'
 import { useExplained } from '../explained.ts'
 import type { Health } from '../health.ts'

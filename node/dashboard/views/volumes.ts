@@ -1,9 +1,9 @@
 // The data of claims: sizes and the ages of copies in their list, and on the page of one its copies and what is set aside, from each of
-// which it can start. All of it is decided in objects/why/claim-data.ts.
+// which it can start. All of it is decided in why/claim-data.ts.
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { ClaimData, Start, VolumeRow } from '../../objects/why/claim-data.ts'
+import type { ClaimData, Start, VolumeRow } from '../../why/claim-data.ts'
 import { send } from '../api.ts'
 import { useExplained } from '../explained.ts'
 import { duration } from '../health.ts'

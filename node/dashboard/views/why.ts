@@ -1,8 +1,8 @@
 // Draws the answer of `shoal why` for one object: each cause with its numbers and its remedy, and further in the objects behind it.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { isWell, levelOf } from '../../objects/why/answer.ts'
-import type { Answer, Cause, Subject } from '../../objects/why/answer.ts'
+import { isWell, levelOf } from '../../why/answer.ts'
+import type { Answer, Cause, Subject } from '../../why/answer.ts'
 import { useExplained } from '../explained.ts'
 import { anyPageOf, kinds, pageOf } from '../objects.ts'
 import { card, link, podLink } from '../parts/pieces.ts'

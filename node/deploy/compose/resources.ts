@@ -7,7 +7,7 @@ import {
   fencingSetting,
   oneLineSetting,
   settingRefusal,
-} from '../../objects/volumes/copies/settings.ts'
+} from '../../copies/api.ts'
 import { readBound } from './disk.ts'
 import type { Field } from './field.ts'
 import { maxBoundBytes } from './limits.ts'

@@ -1,4 +1,4 @@
-// Sends an image through the API: the user's side of node/objects/images/upload.ts. After any failure that may pass it offers the image
+// Sends an image through the API: the user's side of node/images/model/upload.ts. After any failure that may pass it offers the image
 // again, and the answer says where to go on.
 import { open } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -9,7 +9,7 @@ import { retryWaitMs } from '../../base/back-off.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ApiError, unreachableServers } from '../../client/errors.ts'
 import type { ApiRequest } from '../../client/types.ts'
-import { layerPieceBytes } from '../../objects/images/limits.ts'
+import { layerPieceBytes } from '../../images/model/limits.ts'
 import {
   imagesPath,
   type MissingLayer,
@@ -17,7 +17,7 @@ import {
   type OfferAnswer,
   type Platforms,
   platformsName,
-} from '../../objects/images/upload.ts'
+} from '../../images/model/upload.ts'
 import { mayNotUpload, takesNoImages, uploadFailed } from './errors.ts'
 import { uploadProgressMs, uploadRetries } from './limits.ts'
 import type { PackedImage } from './packing.ts'

@@ -1,11 +1,11 @@
 // Makes a user of the claims of a token whose signature holds, or says why it stands for nobody. Pure.
 // Source: OpenID Connect Core 1.0, 3.1.3.7; Kubernetes API reference, JWTAuthenticator.
 import { stringIn } from '../../objects/access.ts'
-import type { Compiled } from '../../objects/cel/expression.ts'
-import { CelError, type Value } from '../../objects/cel/values.ts'
+import type { Compiled } from '../../cel/expression.ts'
+import { CelError, type Value } from '../../cel/values.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
-import type { Condition, JwtAuthenticator, Mapping } from '../../objects/team/authentication.ts'
-import { evaluatorOf } from '../../objects/team/claim-expressions.ts'
+import type { Condition, JwtAuthenticator, Mapping } from '../model/authentication.ts'
+import { evaluatorOf } from '../model/claim-expressions.ts'
 import { credentialFact, type User } from '../users.ts'
 import { earlyMs } from './limits.ts'
 

@@ -1,7 +1,7 @@
 // Names of images as the registry's reference grammar completes them: `nginx` is `docker.io/library/nginx:latest`. Pure.
 // Source: the grammar of the distribution project's references, which runtimes and kubelets share.
 import { objectsIn, stringIn } from '../../objects/access.ts'
-import { isUploaded } from '../../objects/images/reference.ts'
+import { isUploaded } from '../../images/model/reference.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { RuntimeImage } from '../runtime/types.ts'

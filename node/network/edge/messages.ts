@@ -6,7 +6,7 @@ import { deserialize, serialize } from 'node:v8'
 import type { LogFields } from '../../base/logger.ts'
 import type { Program } from '../../platform/detached/program.ts'
 import type { ZoneNews } from '../dns/zone-copy.ts'
-import type { IngressOrder, IngressReport } from '../ingress/host.ts'
+import type { IngressOrder, IngressReport } from '../../ingress/proxy/host.ts'
 
 /** The version of the messages that pass between versions of Shoal. */
 export const edgeProtocol = 1

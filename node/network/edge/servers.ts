@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { systemClock } from '../../platform/clock.ts'
 import { DnsServer } from '../dns/server.ts'
 import { ZoneCopy, type ZoneNews } from '../dns/zone-copy.ts'
-import type { IngressHost, IngressOrder } from '../ingress/host.ts'
+import type { IngressHost, IngressOrder } from '../../ingress/proxy/host.ts'
 import type { Listeners } from '../listeners.ts'
 import type { EdgeReport, EdgeSettings } from './messages.ts'
 import type { EdgeTelemetry } from './telemetry.ts'
@@ -86,7 +86,7 @@ export class EdgeServers {
   async useIngress(order: IngressOrder): Promise<void> {
     if (order.kind === 'table' && this.#ingress === undefined) {
       // A cluster without Ingresses and Gateways never loads the proxy.
-      const { IngressHost } = await import('../ingress/host.ts')
+      const { IngressHost } = await import('../../ingress/proxy/host.ts')
       this.#ingress = new IngressHost((report) => this.#deps.report({ kind: 'proxy', report }), this.#deps.listeners)
     }
     await this.#ingress?.apply(order)

@@ -14,7 +14,7 @@ import { type Program, programAt, startDetached } from '../../platform/detached/
 import { expecting, ifMissing } from '../../platform/failures.ts'
 import { commandLine, hasEnded, killProcess, processorWaitMs } from '../../platform/process-table.ts'
 import { edgeFailed } from '../errors.ts'
-import type { IngressProxy, IngressReport } from '../ingress/host.ts'
+import type { IngressProxy, IngressReport } from '../../ingress/proxy/host.ts'
 import { dnsAnswers, edgeFailures } from '../metrics.ts'
 import { currentPid, edgeTitle, errorFileIn, socketOf } from './files.ts'
 import {

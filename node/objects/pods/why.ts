@@ -1,5 +1,5 @@
 // Why a Pod is not well, in words for people, each with what to do, as far as the Pod itself and its events tell it. What takes other
-// objects, such as the room on Nodes, is added in node/objects/why. Pure.
+// objects, such as the room on Nodes, is added in node/why. Pure.
 // Source of the reasons: Kubernetes' kubelet, scheduler and controllers.
 import type { Container, Probe } from '../generated/core-v1.ts'
 

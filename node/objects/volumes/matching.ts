@@ -6,7 +6,7 @@ import { meetsNodeSelector } from '../pods/node-match.ts'
 import { selects } from '../pods/label-match.ts'
 import { compareQuantities, quantity } from '../quantity.ts'
 import { bindCompleted, hostnameLabel, selectedNode } from './annotations.ts'
-import { isSetAside } from './replacing/annotations.ts'
+import { isSetAside } from './set-aside.ts'
 
 /** The name of the class that a claim or a volume belongs to; empty for none. */
 export const classNameOf = (object: { readonly spec?: { readonly storageClassName?: string | undefined } | undefined }): string => object.spec?.storageClassName ?? ''

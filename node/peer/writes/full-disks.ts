@@ -1,6 +1,6 @@
 // Whose disk is full, and which writes are refused for that. A peer with a full disk goes on from its reserve (store/reserve.ts), so only where
 // the voters with room are no majority anything is refused: all that would add to the state. Peers tell each other directly, since
-// a full disk may keep them from agreeing on anything. It measures nothing; daemon/disk-watch.ts does.
+// a full disk may keep them from agreeing on anything. It measures nothing; peer/disk-watch.ts does.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { EngineStatus } from '../../../protocol/engine/types.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'

@@ -1,11 +1,11 @@
 // What the expressions of webhooks and policies may name, with its types. They are checked when they are written down, so that their
 // author hears of mistakes, and not who is judged by them. Source: Kubernetes documentation, "Validating Admission Policy".
-import type { Declarations } from '../../objects/cel/check.ts'
-import { compileExpression } from '../../objects/cel/expression.ts'
-import { functionsOf } from '../../objects/cel/functions.ts'
-import { authorizerType, resourceCheckType } from '../../objects/cel/library/authorizer.ts'
-import { kubernetesFunctions } from '../../objects/cel/library/kubernetes.ts'
-import { patchFunctions, patchType } from '../../objects/cel/library/patches.ts'
+import type { Declarations } from '../../cel/check.ts'
+import { compileExpression } from '../../cel/expression.ts'
+import { functionsOf } from '../../cel/functions.ts'
+import { authorizerType, resourceCheckType } from '../../cel/library/authorizer.ts'
+import { kubernetesFunctions } from '../../cel/library/kubernetes.ts'
+import { patchFunctions, patchType } from '../../cel/library/patches.ts'
 import {
   boolType,
   dynType,
@@ -17,8 +17,8 @@ import {
   showType,
   stringType,
   timestampType,
-} from '../../objects/cel/types.ts'
-import type { Type } from '../../objects/cel/types.ts'
+} from '../../cel/types.ts'
+import type { Type } from '../../cel/types.ts'
 import type { FieldErrors } from '../field-errors.ts'
 
 function struct(name: string, fields: { readonly [field: string]: Type }): Type {

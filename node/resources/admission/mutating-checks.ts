@@ -1,7 +1,7 @@
 // Checks mutating policies and their bindings. Source: Kubernetes API reference, MutatingAdmissionPolicy; messages are the reference's.
 import { has, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
-import { configurationType, jsonPatchType } from '../../objects/cel/library/patches.ts'
-import { listOf } from '../../objects/cel/types.ts'
+import { configurationType, jsonPatchType } from '../../cel/library/patches.ts'
+import { listOf } from '../../cel/types.ts'
 import type {
   MatchResources,
   MutatingAdmissionPolicy,

@@ -1,8 +1,8 @@
 // Checks which requests a webhook or a policy is for: rules, selectors and conditions. Messages are the reference's.
 // Source: Kubernetes API reference, RuleWithOperations, MatchResources and MatchCondition.
 import { objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
-import { boolType } from '../../objects/cel/types.ts'
-import type { Type } from '../../objects/cel/types.ts'
+import { boolType } from '../../cel/types.ts'
+import type { Type } from '../../cel/types.ts'
 import type {
   MatchCondition,
   MatchResources,

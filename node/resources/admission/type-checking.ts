@@ -1,6 +1,6 @@
 // Checks the expressions of a validating policy against the schemas of the kinds that it names, so that a misspelt field is found before a
 // request meets it. What is found only warns. Pure. Source: Kubernetes documentation, "Validating Admission Policy", type checking.
-import { compileExpression } from '../../objects/cel/expression.ts'
+import { compileExpression } from '../../cel/expression.ts'
 import {
   boolType,
   bytesType,
@@ -12,8 +12,8 @@ import {
   objectType,
   stringType,
   timestampType,
-} from '../../objects/cel/types.ts'
-import type { Type } from '../../objects/cel/types.ts'
+} from '../../cel/types.ts'
+import type { Type } from '../../cel/types.ts'
 import type { ExpressionWarning, ValidatingAdmissionPolicy } from '../../objects/generated/admissionregistration-v1.ts'
 import type { CustomResourceDefinition } from '../../objects/generated/apiextensions-v1.ts'
 import { rootShape } from '../../objects/patch/shape.ts'

@@ -2,8 +2,8 @@
 // The numbers must be the reference's: definitions are taken or refused by them.
 // Source: Kubernetes documentation, "CustomResourceDefinitions", validation rules, "Resource use by validation functions".
 import { listIn, numberIn } from '../../objects/access.ts'
-import { requestBytesMost } from '../../objects/cel/limits.ts'
-import type { SizeAt } from '../../objects/cel/estimate.ts'
+import { requestBytesMost } from '../../cel/limits.ts'
+import type { SizeAt } from '../../cel/estimate.ts'
 import {
   boolType,
   bytesType,
@@ -16,8 +16,8 @@ import {
   objectType,
   stringType,
   timestampType,
-} from '../../objects/cel/types.ts'
-import type { Type } from '../../objects/cel/types.ts'
+} from '../../cel/types.ts'
+import type { Type } from '../../cel/types.ts'
 import { readSchema, required } from './schema.ts'
 import type { Schema } from './schema.ts'
 

@@ -2,9 +2,9 @@
 // Source: Kubernetes documentation, "CustomResourceDefinitions", validation rules.
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
-import { durationOf, timestampOf } from '../../objects/cel/times.ts'
-import { CelError, CelMap, isEqualValue, keyed } from '../../objects/cel/values.ts'
-import type { Key, Keyed, List, Value } from '../../objects/cel/values.ts'
+import { durationOf, timestampOf } from '../../cel/times.ts'
+import { CelError, CelMap, isEqualValue, keyed } from '../../cel/values.ts'
+import type { Key, Keyed, List, Value } from '../../cel/values.ts'
 import { escapeName } from './rule-types.ts'
 import type { Schema } from './schema.ts'
 

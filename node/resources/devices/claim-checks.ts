@@ -3,7 +3,7 @@
 import { has, isEqual, numberIn, objectIn, objectsIn, stringIn, stringsIn, valueIn } from '../../objects/access.ts'
 import { isExtendedResource } from '../../objects/devices/extended-resources.ts'
 import { alternativesMost, claimItemsMost, textMostBytes } from '../../objects/devices/limits.ts'
-import { isTooCostly, readSelector } from '../../objects/devices/selectors.ts'
+import { isTooCostly, readSelector } from '../../cel/device-selectors.ts'
 import type {
   DeviceClass,
   DeviceClassSpec,

@@ -3,7 +3,7 @@
 import { has, mapField, objectIn, stringIn, withDefaults } from '../../objects/access.ts'
 import type { TypedLocalObjectReference } from '../../objects/generated/core-v1.ts'
 import type { IngressClass, IngressClassParametersReference } from '../../objects/generated/networking-v1.ts'
-import { proxyMistakes } from '../../objects/ingress/trusted-proxies.ts'
+import { proxyMistakes } from '../../ingress/model/ingress/trusted-proxies.ts'
 import { dnsLabel, dnsSubdomain, pathSegment } from '../../objects/names.ts'
 import { ownIngressController } from '../../objects/services/ingress-class.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'

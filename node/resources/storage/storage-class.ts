@@ -3,7 +3,7 @@
 import { isTrue, listIn, objectIn, objectsIn, stringIn, stringsIn, withDefaults } from '../../objects/access.ts'
 import { qualifiedName } from '../../objects/names.ts'
 import { isDefaultClass, ownProvisioner } from '../../objects/volumes/classes.ts'
-import { copiesSetting, settingNames } from '../../objects/volumes/copies/settings.ts'
+import { copiesSetting, settingNames } from '../../copies/api.ts'
 import { age, name } from '../cells.ts'
 import { labelDeprecation } from '../deprecated-labels.ts'
 import { checkWord, repetitions } from '../field-checks.ts'

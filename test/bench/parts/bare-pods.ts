@@ -2,7 +2,7 @@
 // container runtime makes them, side by side on all machines. No cluster on the same machines can be faster.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { rootless, run } from '../../support/cluster.ts'
+import { rootless, run } from '../../support/clusters/cluster.ts'
 import type { BenchCluster } from '../cluster.ts'
 
 const atATime = 2

@@ -5,10 +5,10 @@ import { once } from 'node:events'
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { testCertificates } from '../../support/test-certificates.ts'
+import { testCertificates } from '../../support/identity/test-certificates.ts'
 import { Etcd, findProgram } from '../etcd.ts'
 import type { Address } from './raw-client.ts'
-import { reservePort } from '../../support/ports.ts'
+import { reservePort } from '../../support/network/ports.ts'
 
 const host = '127.0.0.1'
 const loopPrograms = ['kube-controller-manager', 'kube-scheduler'] as const

@@ -24,7 +24,7 @@ import type { Entry } from '../../../protocol/message/entry.ts'
 import type { RowEvent } from '../../../protocol/state/rows.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 
 /** Pods of one application: a Deployment behind a Service. */
 export const podsPerApp = 10

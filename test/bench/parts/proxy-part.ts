@@ -9,9 +9,9 @@ import { join } from 'node:path'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { DnsServer } from '../../../node/network/dns/server.ts'
-import { IngressServer } from '../../../node/network/ingress/server.ts'
+import { IngressServer } from '../../../node/ingress/proxy/server.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
-import { reservePort } from '../../support/ports.ts'
+import { reservePort } from '../../support/network/ports.ts'
 
 const here = '127.0.0.1'
 const [role = '', backendPort = '0', certificateFolder] = process.argv.slice(2)

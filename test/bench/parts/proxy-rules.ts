@@ -19,7 +19,7 @@ import { NftDriver } from '../../../node/network/proxy/nft-driver.ts'
 import { Proxy } from '../../../node/network/proxy/proxy.ts'
 import { elementsOf, wholeTable } from '../../../node/network/proxy/rules.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
-import { ToldApi } from '../../support/told-api.ts'
+import { ToldApi } from '../../support/api/told-api.ts'
 import { median } from '../figures.ts'
 import { besideReference, type Referenced } from './reference.ts'
 

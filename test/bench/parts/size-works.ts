@@ -14,7 +14,7 @@ import { plugins } from '../../../node/scheduler/plugins/registry.ts'
 import { Snapshot } from '../../../node/scheduler/snapshot.ts'
 import { openStore } from '../../../node/store/level-store.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
-import { noVolumes } from '../../support/volume-fixtures.ts'
+import { noVolumes } from '../../support/volumes/volume-fixtures.ts'
 import { median } from '../figures.ts'
 import { LargeCluster, podsPerApp } from './large-cluster.ts'
 

@@ -1,7 +1,7 @@
 // What Pods use, and the autoscaler that follows it, on the web example.
 import { match } from 'node:assert/strict'
 import { join } from 'node:path'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const examples = join(import.meta.dirname, '../../../docs/examples')

@@ -4,7 +4,7 @@ import { equal, match } from 'node:assert/strict'
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { Kubectl } from '../../support/kubectl.ts'
 

@@ -6,7 +6,7 @@ import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { bundleFailed } from '../../../node/cli/errors.ts'
 import { control, makeDebianPackage, packageVersion } from '../../../node/cli/installing/debian-package.ts'
-import { smallProject, textOf, type SmallProject } from '../../support/small-project.ts'
+import { smallProject, textOf, type SmallProject } from '../../support/cli/small-project.ts'
 
 /** A root of its own for dpkg in a mount namespace; then the steps, each followed by the list of files. */
 const machine = `set -e

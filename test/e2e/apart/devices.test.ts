@@ -2,8 +2,8 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Node, Pod, ResourceQuota } from '../../../node/objects/generated/core-v1.ts'
-import { TestCluster, report } from '../../support/cluster.ts'
-import { TestDevicePlugin } from '../../support/device-plugin.ts'
+import { TestCluster, report } from '../../support/clusters/cluster.ts'
+import { TestDevicePlugin } from '../../support/devices/device-plugin.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const gpu = 'example.com/gpu'

@@ -4,7 +4,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { isCreated, freshHome, report, TestCluster } from '../../support/cluster.ts'
+import { isCreated, freshHome, report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 /** One Pod on one peer, which stays while that peer is away. */

@@ -2,7 +2,7 @@
 // nothing, cut off it goes on even after a restart, and its disk holds no Secret but those of its own Pods. When it dies others take its Pods over.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { Node, Pod, Service } from '../../../node/objects/generated/core-v1.ts'
-import { report, run, TestCluster } from '../../support/cluster.ts'
+import { report, run, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const guest = 'peer-4'

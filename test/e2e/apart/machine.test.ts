@@ -8,10 +8,10 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { yardId } from '../../../node/cli/machines/yard-process.ts'
 import { childrenOf, killProcess } from '../../../node/platform/process-table.ts'
-import { isCreated, freshHome, report, rootless, run, shoal, TestCluster } from '../../support/cluster.ts'
+import { isCreated, freshHome, report, rootless, run, shoal, TestCluster } from '../../support/clusters/cluster.ts'
 import { required } from '../../../protocol/base/assert.ts'
 import { eventually } from '../../support/eventually.ts'
-import { makeVolume, onNode } from '../../support/volume-fixtures.ts'
+import { makeVolume, onNode } from '../../support/volumes/volume-fixtures.ts'
 
 /** Processes, mounts, interfaces, cgroups and tables of a home that are there now. */
 async function leftOf(home: string): Promise<readonly string[]> {

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { yardLayout } from '../../../node/cli/machines/layout.ts'
 import { openTunnel } from '../../../node/cli/machines/tunnel.ts'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const pod = (name: string, node: string, image: string, more = '', mounts = ''): string => `

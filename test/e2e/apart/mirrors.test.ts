@@ -8,7 +8,7 @@ import { fencedPodsAnnotation } from '../../../node/objects/pods/fence.ts'
 import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
 import { leaseMs, leaseStopMs } from '../../../protocol/ownership/limits.ts'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 /** Pods that write what time it is, many times a second, into a folder of their machine: all machines share one clock. */

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PersistentVolume, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { report, TestCluster } from '../../support/clusters/cluster.ts'
 import { ClusterStorage, diskClass } from '../../support/csi/cluster-storage.ts'
 import { eventually } from '../../support/eventually.ts'
 

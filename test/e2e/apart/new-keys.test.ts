@@ -3,7 +3,7 @@
 import { equal, match } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CommandResult, report, TestCluster } from '../../support/cluster.ts'
+import { type CommandResult, report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const pod = `

@@ -5,10 +5,10 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildIn } from '../../../node/platform/build.ts'
-import { type CommandResult, report, run, type TestCluster } from '../../support/cluster.ts'
+import { type CommandResult, report, run, type TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { installedMachines } from '../../support/installed-machines.ts'
-import { steadyPods } from '../../support/steady-pods.ts'
+import { installedMachines } from '../../support/clusters/installed-machines.ts'
+import { steadyPods } from '../../support/clusters/steady-pods.ts'
 
 const root = join(import.meta.dirname, '../../..')
 

@@ -4,7 +4,7 @@ import { equal, match } from 'node:assert/strict'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freshHome, report, run } from '../../support/cluster.ts'
+import { freshHome, report, run } from '../../support/clusters/cluster.ts'
 
 const root = join(import.meta.dirname, '../../..')
 

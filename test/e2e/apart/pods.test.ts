@@ -3,7 +3,7 @@
 // Deployments: Jobs, StatefulSets, DaemonSets.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { Event, Pod } from '../../../node/objects/generated/core-v1.ts'
-import { report, rootless, TestCluster } from '../../support/cluster.ts'
+import { report, rootless, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const inputs = `

@@ -3,10 +3,10 @@
 import { deepEqual, equal, match, notEqual } from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
-import { report, TestCluster } from '../../support/cluster.ts'
-import { dashboardQuestions } from '../../support/dashboard-questions.ts'
+import { report, TestCluster } from '../../support/clusters/cluster.ts'
+import { dashboardQuestions } from '../../support/monitoring/dashboard-questions.ts'
 import { eventually } from '../../support/eventually.ts'
-import { passerBy, prometheusArchive, prometheusObjects, prometheusPort, wantedTargets } from '../../support/monitoring.ts'
+import { passerBy, prometheusArchive, prometheusObjects, prometheusPort, wantedTargets } from '../../support/monitoring/monitoring.ts'
 
 const pod = (name: string, node: string, labels: string, command: string): string => `
 apiVersion: v1

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { recipeSteps, recipeTests } from '../../support/recipes.ts'
+import { recipeSteps, recipeTests } from '../../support/docs/recipes.ts'
 import { root } from '../../tidy/sources.ts'
 
 describe('e2e / recipes', () => {

@@ -4,7 +4,7 @@ import { equal, match, ok } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { cpSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 describe('e2e / signing', function () {

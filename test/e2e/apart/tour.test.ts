@@ -3,8 +3,8 @@
 import { deepEqual, ok } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freshHome, report, shoal } from '../../support/cluster.ts'
-import { missingLines, pageBlocks, PageReader } from '../../support/start-page.ts'
+import { freshHome, report, shoal } from '../../support/clusters/cluster.ts'
+import { missingLines, pageBlocks, PageReader } from '../../support/docs/start-page.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/tour.md'), 'utf8')
 

@@ -3,7 +3,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { PeerStatus } from '../../../node/base/control.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const full = 'peer-1'

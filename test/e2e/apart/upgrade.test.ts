@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { highestLevel, levelSettleMs } from '../../../node/peer/limits.ts'
 import { kubeconfigAccess } from '../../bench/kubeconfig-access.ts'
 import { PeerApi } from '../../chaos/api.ts'
-import { freshHome, report, TestCluster } from '../../support/cluster.ts'
+import { freshHome, report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { steadyPods } from '../../support/steady-pods.ts'
+import { steadyPods } from '../../support/clusters/steady-pods.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const newer = highestLevel + 1

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { PersistentVolumeClaim, Pod } from '../../../node/objects/generated/core-v1.ts'
-import { report, TestCluster } from '../../support/cluster.ts'
+import { report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const claimOf = (name: string, more = ''): string => `

@@ -1,7 +1,7 @@
 // A witness on real machines: the third of two. It votes and keeps a log, but holds no state, runs no Pods and serves no API;
 // with it the cluster goes on when either of the two machines dies.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { isCreated, report, TestCluster } from '../../support/cluster.ts'
+import { isCreated, report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 describe('e2e / witness', function () {

@@ -1,7 +1,7 @@
 // The same compose file with version 2 of docker-compose, which names containers otherwise and replaces them in another way: a
 // cluster, more peers, new containers for all, and the end.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { report } from '../../support/cluster.ts'
+import { report } from '../../support/clusters/cluster.ts'
 import { ComposeCluster, todaysClient } from '../../support/compose/cluster.ts'
 import { tryDocker } from '../../support/compose/docker.ts'
 

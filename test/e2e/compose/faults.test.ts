@@ -2,7 +2,7 @@
 // somebody sees who keeps using the other peers, and how long it takes until the page and writes are back.
 import { equal, match, notEqual, ok } from 'node:assert/strict'
 import { join } from 'node:path'
-import { report } from '../../support/cluster.ts'
+import { report } from '../../support/clusters/cluster.ts'
 import { ComposeCluster } from '../../support/compose/cluster.ts'
 import { docker } from '../../support/compose/docker.ts'
 import { eventually } from '../../support/eventually.ts'

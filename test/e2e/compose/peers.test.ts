@@ -3,7 +3,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { request } from 'node:https'
 import { join } from 'node:path'
-import { report } from '../../support/cluster.ts'
+import { report } from '../../support/clusters/cluster.ts'
 import { ComposeCluster, isReady } from '../../support/compose/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 

@@ -3,7 +3,7 @@
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { report } from '../../support/cluster.ts'
+import { report } from '../../support/clusters/cluster.ts'
 import { ComposeCluster, peerContainer } from '../../support/compose/cluster.ts'
 import { docker, tryDocker } from '../../support/compose/docker.ts'
 import { imageName } from '../../support/compose/image.ts'

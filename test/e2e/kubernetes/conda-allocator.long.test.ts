@@ -37,8 +37,8 @@ import {
   request,
   selecting,
   wanted,
-} from '../../support/device-fixtures.ts'
-import { claimsPath, podsPath } from '../../support/device-plane.ts'
+} from '../../support/devices/device-fixtures.ts'
+import { claimsPath, podsPath } from '../../support/devices/device-plane.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const caseCount = 300

@@ -10,7 +10,7 @@ import { startRealServer } from '../../compare/real-server.ts'
 import type { RealServer } from '../../compare/real-server.ts'
 import { Server } from '../../compare/server.ts'
 import { rows } from '../../generate/facts.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 import { eventually } from '../../support/eventually.ts'
 
 /** Places at which the two differ on purpose, or because 1.35 or 1.36 changed something. */

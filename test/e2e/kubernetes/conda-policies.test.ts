@@ -7,7 +7,7 @@ import {
   type PolicyServer,
   prepareCase,
   untilInForce,
-} from '../../support/policy-cases.ts'
+} from '../../support/api/policy-cases.ts'
 
 describe('e2e / kubernetes / admission policies on the real server', function () {
   this.timeout(240_000)

@@ -1,7 +1,7 @@
 // Programs that nobody here wrote, against one real cluster, each in a Pod where that is its place. They lie in strangers/;
 // conda-scheduler.test.ts has the real scheduler.
 import { deepEqual } from 'node:assert/strict'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { testClient } from './strangers/client.ts'
 import { testControllerManager } from './strangers/controller-manager.ts'
 import { testHelm } from './strangers/helm.ts'

@@ -10,13 +10,13 @@ import { readKubeconfig } from '../../../node/cli/kubeconfig.ts'
 import { objectIn, objectsIn, stringIn } from '../../../node/objects/access.ts'
 import type { Json, JsonObject } from '../../../node/objects/json.ts'
 import { type ControlPlane, startControlPlane } from '../../bench/parts/control-plane.ts'
-import { run } from '../../support/cluster.ts'
+import { run } from '../../support/clusters/cluster.ts'
 import { condaProgram } from '../../support/conda.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestProvider } from '../../support/oidc-provider.ts'
-import { reservePort } from '../../support/ports.ts'
-import { TeamBench } from '../../support/team.ts'
-import { tokenCases, wrongConfigurations } from '../../support/team-cases.ts'
+import { TestProvider } from '../../support/identity/oidc-provider.ts'
+import { reservePort } from '../../support/network/ports.ts'
+import { TeamBench } from '../../support/identity/team.ts'
+import { tokenCases, wrongConfigurations } from '../../support/identity/team-cases.ts'
 
 interface Request {
   readonly method?: string

@@ -1,8 +1,8 @@
 // Services in a real cluster: out of a further range, by a name that begins with a digit, and with endpoints on the client's own machine.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { PodEach, podPort } from '../../support/pod-each.ts'
+import { PodEach, podPort } from '../../support/clusters/pod-each.ts'
 
 const objects = `
 apiVersion: networking.k8s.io/v1

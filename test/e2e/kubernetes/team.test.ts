@@ -8,10 +8,10 @@ import { join } from 'node:path'
 import { yardHost } from '../../../node/cli/machines/networks.ts'
 import { yardPid } from '../../../node/cli/machines/yard-process.ts'
 import { objectIn, objectsIn } from '../../../node/objects/access.ts'
-import { type CommandResult, rootless, run, TestCluster } from '../../support/cluster.ts'
+import { type CommandResult, rootless, run, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestProvider } from '../../support/oidc-provider.ts'
-import { reservePort } from '../../support/ports.ts'
+import { TestProvider } from '../../support/identity/oidc-provider.ts'
+import { reservePort } from '../../support/network/ports.ts'
 
 const root = join(import.meta.dirname, '../../..')
 

@@ -10,7 +10,7 @@ import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../../node/objects/generated/meta-v1.ts'
 import { isTied } from '../../../node/objects/pods/tie.ts'
 import { levelSettleMs } from '../../../node/peer/limits.ts'
-import { freshHome, TestCluster } from '../../support/cluster.ts'
+import { freshHome, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { kubernetes132Commit } from '../../runner/commits.ts'
 

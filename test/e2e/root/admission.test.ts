@@ -4,10 +4,10 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseInvitation } from '../../../node/identity/invitation.ts'
-import type { TestCluster } from '../../support/cluster.ts'
+import type { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { Homes } from '../../support/homes.ts'
-import { pathsBecome } from '../../support/paths.ts'
+import { Homes } from '../../support/clusters/homes.ts'
+import { pathsBecome } from '../../support/clusters/paths.ts'
 
 const [server, home, clone] = ['peer-1', 'peer-2', 'peer-3']
 const name = 'server.example.test'

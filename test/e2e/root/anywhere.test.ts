@@ -7,11 +7,11 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { goodLine } from '../../../node/cli/machines/line-quality.ts'
 import type { Node, Service } from '../../../node/objects/generated/core-v1.ts'
-import { report, type TestCluster } from '../../support/cluster.ts'
+import { report, type TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { Homes, internet } from '../../support/homes.ts'
-import { pairsOf, pathsBecome } from '../../support/paths.ts'
-import { largeBytes, marker, PodEach, podPort } from '../../support/pod-each.ts'
+import { Homes, internet } from '../../support/clusters/homes.ts'
+import { pairsOf, pathsBecome } from '../../support/clusters/paths.ts'
+import { largeBytes, marker, PodEach, podPort } from '../../support/clusters/pod-each.ts'
 
 const [server, home, otherHome, guest] = ['peer-1', 'peer-2', 'peer-3', 'peer-4']
 

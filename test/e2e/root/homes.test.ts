@@ -6,9 +6,9 @@ import { get } from 'node:http'
 import { yardLayout } from '../../../node/cli/machines/layout.ts'
 import { goodLine } from '../../../node/cli/machines/line-quality.ts'
 import { required } from '../../../protocol/base/assert.ts'
-import { run } from '../../support/cluster.ts'
+import { run } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { Homes, internet, type Where } from '../../support/homes.ts'
+import { Homes, internet, type Where } from '../../support/clusters/homes.ts'
 import { type Endpoint, UdpSocket } from './udp-socket.ts'
 
 const [server, cone, restricted, neighbour, careless, symmetric, noUdp] = [

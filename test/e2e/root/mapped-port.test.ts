@@ -1,8 +1,8 @@
 // Two homes behind symmetric NATs need a relay, until one router maps a port: Debian's miniupnpd, by NAT-PMP and by UPnP.
 import { equal, match } from 'node:assert/strict'
 import { eventually } from '../../support/eventually.ts'
-import { Homes } from '../../support/homes.ts'
-import { pathsBecome } from '../../support/paths.ts'
+import { Homes } from '../../support/clusters/homes.ts'
+import { pathsBecome } from '../../support/clusters/paths.ts'
 
 const home = 'peer-2'
 /** miniupnpd serves no router whose address is of a documentation range, so the test's own Internet routes one more network. */

@@ -3,11 +3,11 @@
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { goodLine } from '../../../node/cli/machines/line-quality.ts'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
-import type { TestCluster } from '../../support/cluster.ts'
+import type { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { Homes } from '../../support/homes.ts'
-import { pairsOf, pathsBecome } from '../../support/paths.ts'
-import { PodEach } from '../../support/pod-each.ts'
+import { Homes } from '../../support/clusters/homes.ts'
+import { pairsOf, pathsBecome } from '../../support/clusters/paths.ts'
+import { PodEach } from '../../support/clusters/pod-each.ts'
 
 const [server, laptop, box] = ['peer-1', 'peer-2', 'peer-3']
 

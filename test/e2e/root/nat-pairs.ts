@@ -2,9 +2,9 @@
 import { equal, match } from 'node:assert/strict'
 import type { Placement } from '../../../node/cli/machines/networks.ts'
 import { eventually } from '../../support/eventually.ts'
-import { Homes } from '../../support/homes.ts'
-import { pathsBecome } from '../../support/paths.ts'
-import { largeBytes, PodEach } from '../../support/pod-each.ts'
+import { Homes } from '../../support/clusters/homes.ts'
+import { pathsBecome } from '../../support/clusters/paths.ts'
+import { largeBytes, PodEach } from '../../support/clusters/pod-each.ts'
 
 /** The public machines share a network. */
 function best(a: Placement, b: Placement): string {

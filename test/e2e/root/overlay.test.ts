@@ -2,9 +2,9 @@
 // It has ranges of its own, which Pods, Services, names and node ports must follow.
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import type { Node, Service } from '../../../node/objects/generated/core-v1.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { PodEach, podPort } from '../../support/pod-each.ts'
+import { PodEach, podPort } from '../../support/clusters/pod-each.ts'
 
 describe('e2e / moving onto the tunnel', function () {
   this.timeout(240_000)

@@ -4,7 +4,7 @@ import { deepEqual, equal, match, notEqual } from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { controlRequest } from '../../../node/cli/control-client.ts'
 import { claimSubnet, unlinkHost } from '../../../node/cli/machines/host-link.ts'
-import { freshHome, run, shoal, TestCluster } from '../../support/cluster.ts'
+import { freshHome, run, shoal, TestCluster } from '../../support/clusters/cluster.ts'
 
 const forwardSetting = '/proc/sys/net/ipv4/ip_forward'
 const forwards = (): boolean => readFileSync(forwardSetting, 'utf8').trim() === '1'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Writable } from 'node:stream'
 import { eventually } from '../../support/eventually.ts'
-import type { Homes, Where } from '../../support/homes.ts'
+import type { Homes, Where } from '../../support/clusters/homes.ts'
 
 export interface Endpoint {
   readonly address: string

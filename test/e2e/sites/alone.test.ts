@@ -4,7 +4,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { daemonRestarts } from '../../bench/parts/uptime/faults.ts'
 import { oneHome } from '../../bench/parts/uptime/layouts.ts'
 import { Site, until } from '../../bench/parts/uptime/site.ts'
-import { shutDown } from '../../support/shutting-down.ts'
+import { shutDown } from '../../support/clusters/shutting-down.ts'
 
 const nodePort = 30_080
 

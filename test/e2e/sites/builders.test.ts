@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { imageBuilderContract } from '../../contract/image-builder.ts'
-import { buildahIn } from '../../support/builds.ts'
-import { run } from '../../support/cluster.ts'
+import { buildahIn } from '../../support/images/builds.ts'
+import { run } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 describe('e2e / sites / builders', () => {

@@ -3,12 +3,12 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { Client } from '../../../node/client/client.ts'
 import { configMaps, gateways, httpRoutes, ingresses } from '../../../node/client/resource-types.ts'
-import { acmeLabel, acmeNamespace } from '../../../node/objects/acme/account.ts'
-import { type CertificateRecord, readRecord } from '../../../node/objects/acme/records.ts'
-import { gatewayOf, ingressOf } from '../../node/objects/acme/fixtures.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { acmeLabel, acmeNamespace } from '../../../node/acme/model/account.ts'
+import { type CertificateRecord, readRecord } from '../../../node/acme/model/records.ts'
+import { gatewayOf, ingressOf } from '../../node/acme/model/fixtures.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { Pebble } from '../../support/pebble.ts'
+import { Pebble } from '../../support/ingress/pebble.ts'
 
 const application = `
 apiVersion: apps/v1

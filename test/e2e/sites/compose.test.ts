@@ -4,7 +4,7 @@ import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { readProject } from '../../../node/deploy/compose/project.ts'
 import { convert } from '../../../node/deploy/convert/convert.ts'
 import { serviceLabel } from '../../../node/deploy/convert/types.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { projectFolder } from '../../support/projects/folders.ts'
 

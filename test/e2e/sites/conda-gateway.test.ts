@@ -5,12 +5,12 @@ import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Server, status } from '@grpc/grpc-js'
-import { run } from '../../support/cluster.ts'
+import { run } from '../../support/clusters/cluster.ts'
 import { condaProgram } from '../../support/conda.ts'
 import { eventually } from '../../support/eventually.ts'
-import { GatewaySite, issue, newAuthority } from '../../support/gateway-site.ts'
-import { refuse, serve } from '../../support/grpc-server.ts'
-import { reservePort } from '../../support/ports.ts'
+import { GatewaySite, issue, newAuthority } from '../../support/ingress/gateway-site.ts'
+import { refuse, serve } from '../../support/kubelet/grpc-server.ts'
+import { reservePort } from '../../support/network/ports.ts'
 
 const description = `syntax = "proto3";
 package shop;

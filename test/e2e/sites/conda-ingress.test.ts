@@ -7,12 +7,20 @@ import { createServer as createHttpsServer } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Server, ServerCredentials, type ServerDuplexStream, status } from '@grpc/grpc-js'
-import { run } from '../../support/cluster.ts'
+import { run } from '../../support/clusters/cluster.ts'
 import { condaProgram } from '../../support/conda.ts'
 import { eventually } from '../../support/eventually.ts'
-import { basic, classOf, type Echo, echoing, ingressOf, IngressSite, secretOf } from '../../support/ingress-site.ts'
-import { reservePort } from '../../support/ports.ts'
-import { testCertificates } from '../../support/test-certificates.ts'
+import {
+  basic,
+  classOf,
+  type Echo,
+  echoing,
+  ingressOf,
+  IngressSite,
+  secretOf,
+} from '../../support/ingress/ingress-site.ts'
+import { reservePort } from '../../support/network/ports.ts'
+import { testCertificates } from '../../support/identity/test-certificates.ts'
 
 const definition =
   'syntax = "proto3"; package test; message Word { string text = 1; } service Talk { rpc Echo(stream Word) returns (stream Word); }'

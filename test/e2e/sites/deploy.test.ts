@@ -6,9 +6,9 @@ import { get } from 'node:http'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
-import { type CommandResult, run, TestCluster } from '../../support/cluster.ts'
+import { type CommandResult, run, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { postgresImage, startDatabase } from '../../support/postgres-image.ts'
+import { postgresImage, startDatabase } from '../../support/images/postgres-image.ts'
 
 const launcher = join(import.meta.dirname, '../../../shoal')
 const host = 'shop.example.test'

@@ -2,10 +2,10 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { required } from '../../../protocol/base/assert.ts'
 import { hasEnded } from '../../../node/platform/process-table.ts'
-import { TestCluster } from '../../support/cluster.ts'
-import { edgePids } from '../../support/edge-processes.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
+import { edgePids } from '../../support/clusters/edge-processes.ts'
 import { eventually } from '../../support/eventually.ts'
-import { visitedSite, Visits } from '../../support/visited-site.ts'
+import { visitedSite, Visits } from '../../support/clusters/visited-site.ts'
 
 const [server, guest] = ['peer-1', 'peer-2']
 const patienceMs = 120_000

@@ -12,8 +12,8 @@ import { mayNotUpload } from '../../../node/deploy/images/errors.ts'
 import { imageSender } from '../../../node/deploy/images/sender.ts'
 import type { ImageBuild, SentImage } from '../../../node/deploy/images/types.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
-import { buildahIn, writeWebProject } from '../../support/builds.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { buildahIn, writeWebProject } from '../../support/images/builds.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const fullPeers = ['peer-1', 'peer-2', 'peer-3']

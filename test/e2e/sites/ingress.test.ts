@@ -2,7 +2,7 @@
 // peer, also as one of the class nginx.
 import { equal, match } from 'node:assert/strict'
 import { hashSync } from 'bcryptjs'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const objects = `

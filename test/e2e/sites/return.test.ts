@@ -7,7 +7,7 @@ import { oneHome } from '../../bench/parts/uptime/layouts.ts'
 import { Site, until } from '../../bench/parts/uptime/site.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
-import { shutDown } from '../../support/shutting-down.ts'
+import { shutDown } from '../../support/clusters/shutting-down.ts'
 
 describe('e2e / sites / return', function () {
   this.timeout(400_000)

@@ -3,11 +3,11 @@
 import { deepEqual } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { report } from '../../support/cluster.ts'
-import { testImage } from '../../support/containerd.ts'
-import { Pebble } from '../../support/pebble.ts'
-import { type SshMachine, SshMachines } from '../../support/ssh-machines.ts'
-import { missingLines, pageBlocks, type Shell } from '../../support/start-page.ts'
+import { report } from '../../support/clusters/cluster.ts'
+import { testImage } from '../../support/kubelet/containerd.ts'
+import { Pebble } from '../../support/ingress/pebble.ts'
+import { type SshMachine, SshMachines } from '../../support/clusters/ssh-machines.ts'
+import { missingLines, pageBlocks, type Shell } from '../../support/docs/start-page.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/start.md'), 'utf8')
 

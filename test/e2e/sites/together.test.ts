@@ -11,7 +11,7 @@ import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
 import { serviceLabel } from '../../../node/objects/pods/projects.ts'
 import { until } from '../../bench/parts/uptime/site.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 
 const server = 'peer-1'
 const patienceMs = 180_000

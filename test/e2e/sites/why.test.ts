@@ -2,7 +2,7 @@
 // that the real proxy answers.
 import { doesNotMatch, equal, match } from 'node:assert/strict'
 import { saysSoon } from '../../node/cli/why/small-cluster.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 
 const pod = (name: string, container: string, spec = ''): string =>
   `---\n{apiVersion: v1, kind: Pod, metadata: {name: ${name}, labels: {app: ${name}}}, spec: {terminationGracePeriodSeconds: 1, containers: [{name: c, imagePullPolicy: IfNotPresent, ${container}}], ${spec}}}\n`

@@ -5,7 +5,7 @@ import { keptWriteDelayMs } from '../../../node/client/limits.ts'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
 import { followerLabel, guestLabel } from '../../../node/objects/guest-nodes.ts'
 import { isTied } from '../../../node/objects/pods/tie.ts'
-import { freshHome, TestCluster } from '../../support/cluster.ts'
+import { freshHome, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const patienceMs = 120_000

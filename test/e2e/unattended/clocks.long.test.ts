@@ -1,7 +1,7 @@
 // Clusters that were made at another time than the true one, and start at the true one: 14 months later, or 100 days earlier.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Event } from '../../../node/objects/generated/core-v1.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import {
   hasGoodToken,
@@ -10,7 +10,7 @@ import {
   stampDaysOff,
   withClocksOff,
   withOwnClocks,
-} from '../../support/faked-clocks.ts'
+} from '../../support/clusters/faked-clocks.ts'
 
 const patienceMs = 180_000
 const dayMs = 86_400_000

@@ -3,9 +3,9 @@ import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { podOn, setClock, stampDaysOff, withOwnClocks } from '../../support/faked-clocks.ts'
+import { podOn, setClock, stampDaysOff, withOwnClocks } from '../../support/clusters/faked-clocks.ts'
 
 const dayMs = 86_400_000
 const patienceMs = 120_000

@@ -9,7 +9,7 @@ import { inKeeper, printed, shoalWith, startKeeper } from '../../support/buckets
 import { Seaweed } from '../../support/buckets/seaweed.ts'
 import { bucketSuite, bytesOf } from '../../support/buckets/suite.ts'
 import { openWithin } from '../../support/buckets/within-machines.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 
 describe('e2e / backups in SeaweedFS', function () {
   this.timeout(400_000)

@@ -11,15 +11,15 @@ import { createServer, type Server } from 'node:tls'
 import { ingresses } from '../../../node/client/resource-types.ts'
 import { createAuthority, createPrivateKeyPem } from '../../../node/identity/ca.ts'
 import { createCsr, issueCertificate, servingRequest } from '../../../node/identity/certificates.ts'
-import { ingressOf } from '../../node/objects/acme/fixtures.ts'
-import { type CommandResult, freshHome, run, TestCluster } from '../../support/cluster.ts'
-import { testImage } from '../../support/containerd.ts'
+import { ingressOf } from '../../node/acme/model/fixtures.ts'
+import { type CommandResult, freshHome, run, TestCluster } from '../../support/clusters/cluster.ts'
+import { testImage } from '../../support/kubelet/containerd.ts'
 import { eventually } from '../../support/eventually.ts'
-import { clientId, TestProvider } from '../../support/oidc-provider.ts'
-import { Pebble } from '../../support/pebble.ts'
-import { reservePort } from '../../support/ports.ts'
+import { clientId, TestProvider } from '../../support/identity/oidc-provider.ts'
+import { Pebble } from '../../support/ingress/pebble.ts'
+import { reservePort } from '../../support/network/ports.ts'
 import { Seaweed } from '../../support/buckets/seaweed.ts'
-import { Tinyproxy } from '../../support/tinyproxy.ts'
+import { Tinyproxy } from '../../support/network/tinyproxy.ts'
 
 const launcher = join(import.meta.dirname, '../../../shoal')
 const proxyAddress = '203.0.113.1'
@@ -85,7 +85,7 @@ describe('unattended / proxy', function () {
     const port = await reservePort()
     registry = spawn(
       process.execPath,
-      ['test/support/registry.ts', await testImage('busybox'), String(port), 'jo', 'word'],
+      ['test/support/images/registry.ts', await testImage('busybox'), String(port), 'jo', 'word'],
       { stdio: 'ignore' },
     )
     provider = await TestProvider.start(undefined, [], outside)

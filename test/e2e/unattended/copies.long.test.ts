@@ -3,12 +3,12 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import type { Secret } from '../../../node/objects/generated/core-v1.ts'
-import { assignmentOf } from '../../../node/objects/volumes/copies/assignment.ts'
-import { copyHealthOf } from '../../../node/objects/volumes/copies/health.ts'
-import { bucketHolder, keyField, keyOfRepository, keySecretName } from '../../../node/objects/volumes/copies/names.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { assignmentOf } from '../../../node/copies/model/assignment.ts'
+import { copyHealthOf } from '../../../node/why/volumes/copy-health.ts'
+import { bucketHolder, keyField, keyOfRepository, keySecretName } from '../../../node/copies/model/names.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { claimWithPod, CopiedClaim, folderOf } from '../../support/copies/cluster.ts'
-import { filesWith } from '../../support/disk-search.ts'
+import { filesWith } from '../../support/clusters/disk-search.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const [guest, otherGuest] = ['peer-4', 'peer-5']

@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterStatus } from '../../../node/base/control.ts'
 import type { CopyStatus } from '../../../node/base/volume-status.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const guest = 'peer-4'

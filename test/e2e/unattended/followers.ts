@@ -1,7 +1,7 @@
 // A small cluster that plays a large one: three of its five machines hold the state, and two follow.
 import { equal } from 'node:assert/strict'
 import type { PeerStatus } from '../../../node/base/control.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 /** The daemons find them in the environment of `shoal up`. A holder that starts slowly on a busy machine must not count as lost. */

@@ -2,7 +2,7 @@
 // also in a daemon that starts on the full disk, and that all goes on by itself once there is room.
 import { equal, match, ok } from 'node:assert/strict'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
-import { isCreated, freshHome, TestCluster } from '../../support/cluster.ts'
+import { isCreated, freshHome, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const patienceMs = 90_000

@@ -7,10 +7,10 @@ import type { Node } from '../../../node/objects/generated/core-v1.ts'
 import { highestLevel } from '../../../node/peer/limits.ts'
 import { buildIn } from '../../../node/platform/build.ts'
 import { rebootTaint } from '../../../node/upgrade/reboots/conductor.ts'
-import { run, type TestCluster } from '../../support/cluster.ts'
+import { run, type TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { installedMachines } from '../../support/installed-machines.ts'
-import { steadyPods } from '../../support/steady-pods.ts'
+import { installedMachines } from '../../support/clusters/installed-machines.ts'
+import { steadyPods } from '../../support/clusters/steady-pods.ts'
 import { named, servesAs } from './followers.ts'
 
 const root = join(import.meta.dirname, '../../..')

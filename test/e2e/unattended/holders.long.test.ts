@@ -2,7 +2,7 @@
 import { deepEqual, match, notEqual, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import { controlRequest } from '../../../node/cli/control-client.ts'
-import { isCreated, type TestCluster } from '../../support/cluster.ts'
+import { isCreated, type TestCluster } from '../../support/clusters/cluster.ts'
 import { claimWithPod, CopiedClaim } from '../../support/copies/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { named, pageOn, servesAs, shoalOn, upWithFollowers } from './followers.ts'

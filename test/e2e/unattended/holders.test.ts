@@ -3,7 +3,7 @@ import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Node, Pod, Service } from '../../../node/objects/generated/core-v1.ts'
-import type { TestCluster } from '../../support/cluster.ts'
+import type { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { named, pageOn, servesAs, shoalOn, upWithFollowers } from './followers.ts'
 

@@ -9,7 +9,7 @@ import { unpack } from '../../../node/copies/filling/unpacking.ts'
 import { FolderFiles } from '../../../node/copies/repository/folder-files.ts'
 import { Restic } from '../../../node/copies/restic/restic.ts'
 import { makeVolumeFolder, removeVolumeFolder } from '../../../node/kubelet/volumes/instant/subvolumes.ts'
-import type { Copy } from '../../../node/objects/volumes/copies/copies.ts'
+import type { Copy } from '../../../node/copies/model/copies.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
 const repository = '0123456789abcdef-1'

@@ -1,5 +1,5 @@
 // Once what lost-database.long.test.ts does twenty times.
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { LostDatabase } from './lost-database.ts'
 
 describe('e2e / unattended / a lost database', function () {

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { isUnfenced } from '../../../node/objects/volumes/fencing.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const patienceMs = 180_000

@@ -1,6 +1,6 @@
 // What followers and guests say of the quorum: they pass on the answers of a full peer.
 import { equal, match } from 'node:assert/strict'
-import type { TestCluster } from '../../support/cluster.ts'
+import type { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { named, upWithFollowers } from './followers.ts'
 

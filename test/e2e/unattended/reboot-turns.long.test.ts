@@ -8,10 +8,10 @@ import type { Node, Pod, Service } from '../../../node/objects/generated/core-v1
 import { isPodActive, isPodReady } from '../../../node/objects/pods/lifecycle.ts'
 import { isNodeReady } from '../../../node/objects/pods/shutdown.ts'
 import { rebootTaint } from '../../../node/upgrade/reboots/conductor.ts'
-import type { TestCluster } from '../../support/cluster.ts'
+import type { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { installedMachines } from '../../support/installed-machines.ts'
-import { shutDown } from '../../support/shutting-down.ts'
+import { installedMachines } from '../../support/clusters/installed-machines.ts'
+import { shutDown } from '../../support/clusters/shutting-down.ts'
 
 const patienceMs = 300_000
 const replicas = 4

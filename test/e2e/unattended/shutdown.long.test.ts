@@ -1,8 +1,8 @@
 // Shutdowns where no third machine helps: of the one that votes in a cluster of two, of a guest with a local volume, and of a cluster of one.
 import { deepEqual, equal } from 'node:assert/strict'
-import { freshHome, TestCluster } from '../../support/cluster.ts'
+import { freshHome, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { shutDown, webOn } from '../../support/shutting-down.ts'
+import { shutDown, webOn } from '../../support/clusters/shutting-down.ts'
 
 const patienceMs = 90_000
 

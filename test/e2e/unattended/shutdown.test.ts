@@ -4,9 +4,9 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Node, Pod, Service } from '../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
-import { shutDown, webOn } from '../../support/shutting-down.ts'
+import { shutDown, webOn } from '../../support/clusters/shutting-down.ts'
 
 const examples = join(import.meta.dirname, '../../../docs/examples')
 const patienceMs = 90_000

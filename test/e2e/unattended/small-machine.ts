@@ -16,8 +16,8 @@ import { hasUnifiedCgroups } from '../../../node/platform/cgroups.ts'
 import { expecting } from '../../../node/platform/failures.ts'
 import { GroupFiles } from '../../../node/platform/kernel/headroom.ts'
 import { childrenOf } from '../../../node/platform/process-table.ts'
-import { freshHome, shoal, TestCluster } from '../../support/cluster.ts'
-import { failOnCrashes } from '../../support/crashes.ts'
+import { freshHome, shoal, TestCluster } from '../../support/clusters/cluster.ts'
+import { failOnCrashes } from '../../support/clusters/crashes.ts'
 import { eventually } from '../../support/eventually.ts'
 
 export const mebi = 1024 ** 2

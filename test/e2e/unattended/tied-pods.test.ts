@@ -6,7 +6,7 @@ import type { Node, PersistentVolumeClaim, Pod } from '../../../node/objects/gen
 import { fencedPods } from '../../../node/objects/pods/fence.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
 import { isTied } from '../../../node/objects/pods/tie.ts'
-import { TestCluster } from '../../support/cluster.ts'
+import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const patienceMs = 90_000

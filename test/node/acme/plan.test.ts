@@ -15,8 +15,8 @@ import { type Finding, obstacleIn, triedByAuthority } from '../../../node/acme/r
 import { issuedFrom, withWindow } from '../../../node/acme/renewal.ts'
 import { retryAfterMs, validationFailed } from '../../../node/acme/waits.ts'
 import { timestamp } from '../../../node/base/clock.ts'
-import { letsEncrypt } from '../../../node/objects/acme/account.ts'
-import type { CertificateRecord, IssuedCertificate } from '../../../node/objects/acme/records.ts'
+import { letsEncrypt } from '../../../node/acme/model/account.ts'
+import type { CertificateRecord, IssuedCertificate } from '../../../node/acme/model/records.ts'
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000]
 const startMs = Date.UTC(2026, 0, 1)

@@ -1,10 +1,10 @@
 // The answers of the reference server to some two hundred requests that go wrong, or just do not: paths, methods, bodies,
 // options, preconditions, rights. Each is played against a server over a memory store; what differs is listed by name.
 import { deepStrictEqual } from 'node:assert/strict'
-import { ApiFixture } from '../../support/api-fixture.ts'
-import { establish, widgets } from '../../support/custom-resources.ts'
-import { difference, readRecordings, sendRecorded } from '../../support/api-recordings.ts'
-import type { RecordedRequest, RecordedUsers, Recording } from '../../support/api-recordings.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
+import { establish, widgets } from '../../support/api/custom-resources.ts'
+import { difference, readRecordings, sendRecorded } from '../../support/api/api-recordings.ts'
+import type { RecordedRequest, RecordedUsers, Recording } from '../../support/api/api-recordings.ts'
 
 /** Recorded answers that ours differ from, each with the reason. */
 const gaps: { readonly [id: string]: string } = {

@@ -3,7 +3,7 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { bootstrapCluster, bootstrapObjects, collectionPath, makeApiBalancer, planApiEndpoints } from '../../../node/apiserver/bootstrap.ts'
 import { apiBalancer, apiService } from '../../../node/objects/api-services.ts'
 import type { Service } from '../../../node/objects/generated/core-v1.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 
 describe('apiserver / bootstrap', () => {
   it('a second run finds everything and changes nothing', async () => {

@@ -3,9 +3,9 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { objectIn, objectsIn, stringIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
-import type { HttpAnswer } from '../../support/api-fixture.ts'
-import { establish, widgets } from '../../support/custom-resources.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
+import type { HttpAnswer } from '../../support/api/api-fixture.ts'
+import { establish, widgets } from '../../support/api/custom-resources.ts'
 
 const root = '/apis/facts.example.com/v1/namespaces/patches/widgets'
 

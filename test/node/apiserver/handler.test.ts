@@ -1,6 +1,6 @@
 // How far rights carry: those in one namespace not beyond it, and those to change not to creating.
 import { deepStrictEqual, equal, rejects } from 'node:assert/strict'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 import { ApiError } from '../../../node/client/errors.ts'
 import type { ApiRequest, Transport } from '../../../node/client/types.ts'
 import type { KeyedCertificate } from '../../../node/identity/ca.ts'

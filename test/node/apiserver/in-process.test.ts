@@ -1,7 +1,7 @@
 // The API without HTTP: shared frozen objects, fences, what happens without a majority, and watches that neither lose nor
 // repeat. PITFALLS of the reference that are tested here: stale writers (P24), watches back in time (P22).
 import { deepStrictEqual, match, ok, rejects, strictEqual } from 'node:assert/strict'
-import { ApiFixture, administrator } from '../../support/api-fixture.ts'
+import { ApiFixture, administrator } from '../../support/api/api-fixture.ts'
 import { required } from '../../../protocol/base/assert.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { ApiError } from '../../../node/client/errors.ts'

@@ -3,7 +3,7 @@
 import { match, ok, strictEqual } from 'node:assert/strict'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 import type { Kubectl } from '../../support/kubectl.ts'
 
 const deployment = (image: string): string => `

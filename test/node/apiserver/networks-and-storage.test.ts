@@ -4,7 +4,7 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { defaultNetwork } from '../../../node/base/cluster-network.ts'
 import { stringIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 
 const cidrs = '/apis/networking.k8s.io/v1/servicecidrs'
 const services = '/api/v1/namespaces/default/services'

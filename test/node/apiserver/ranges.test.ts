@@ -5,7 +5,7 @@ import { numberIn, objectsIn, stringIn, stringsIn } from '../../../node/objects/
 import type { JsonObject } from '../../../node/objects/json.ts'
 import { apiAddressOf, dnsAddressOf } from '../../../node/objects/services/fixed-addresses.ts'
 import { endOfTurn } from '../../../node/platform/turn.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 
 const ranges = { pods: '172.24.4.0/22', services: '172.20.9.0/24', nodePorts: { first: 20_000, last: 20_009 } }
 const [services, nodes] = ['/api/v1/namespaces/default/services', '/api/v1/nodes']

@@ -4,7 +4,7 @@ import { deepEqual, rejects } from 'node:assert/strict'
 import type { ApiObject, ApiRequest } from '../../../node/client/types.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
 import type { VolumeAttachment } from '../../../node/objects/generated/storage-v1.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 
 const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
 const volumes = '/api/v1/persistentvolumes'

@@ -5,7 +5,7 @@ import { Storage } from '../../../node/apiserver/storage.ts'
 import { encodeObject } from '../../../node/objects/encoding.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { pods } from '../../../node/resources/pod/pod.ts'
-import { SingleAgreed } from '../../support/single-agreed.ts'
+import { SingleAgreed } from '../../support/api/single-agreed.ts'
 
 /** Rounds that end when the test says so. */
 class HeldRounds extends SingleAgreed {

@@ -10,8 +10,8 @@ import { resourceByName } from '../../../node/resources/registry.ts'
 import { required } from '../../../protocol/base/assert.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../support/peers.ts'
-import { restOver } from '../../support/rest.ts'
+import { TestCluster, type TestPeer } from '../../support/peer/peers.ts'
+import { restOver } from '../../support/api/rest.ts'
 
 const configMaps = required(resourceByName('', 'v1', 'configmaps'), 'the kind ConfigMap')
 const keyOf = (name: string): string => `/registry/core/configmaps/default/${name}`

@@ -1,7 +1,7 @@
 // Changes become runs: one for a burst, one more for what came meanwhile, none lost, and again after a failure.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { CoalescedRun } from '../../../node/base/coalesced-run.ts'
-import { settle } from '../../support/fake-api.ts'
+import { settle } from '../../support/api/fake-api.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
 describe('base / coalesced run', () => {

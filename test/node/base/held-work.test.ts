@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { HeldWork } from '../../../node/base/held-work.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
-import { settle } from '../../support/fake-api.ts'
+import { settle } from '../../support/api/fake-api.ts'
 
 describe('base / held work', () => {
   let epoch: number | undefined

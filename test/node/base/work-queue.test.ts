@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { WorkQueue, type WorkQueueDeps, type WorkQueueOptions } from '../../../node/base/work-queue.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { settle } from '../../support/fake-api.ts'
+import { settle } from '../../support/api/fake-api.ts'
 
 const options: WorkQueueOptions = { capacity: 100, concurrency: 4, backoffBaseMs: 10, backoffMostMs: 1_000 }
 

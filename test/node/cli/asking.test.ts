@@ -8,8 +8,8 @@ import { text } from 'node:stream/consumers'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { askAny } from '../../../node/cli/asking.ts'
 import { daemonUnreachable, requestRefused } from '../../../node/cli/errors.ts'
-import { type ControlCall, ControlServer } from '../../../node/daemon/control/control-server.ts'
-import { guestOnly, memberStarts, peerLives } from '../../../node/daemon/errors.ts'
+import { type ControlCall, ControlServer } from '../../../node/control/control-server.ts'
+import { guestOnly, memberStarts, peerLives } from '../../../node/control/errors.ts'
 
 describe('cli / asking', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-asking-'))

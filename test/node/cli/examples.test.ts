@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { createClient } from '../../../node/client/client.ts'
 import { deployWebExample, removeWebExample } from '../../../node/cli/examples.ts'
-import { FakeApi } from '../../support/fake-api.ts'
+import { FakeApi } from '../../support/api/fake-api.ts'
 
 describe('cli / examples', () => {
   it('makes a Deployment, two Services and an Ingress, and again changes nothing', async () => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { badKubeconfig } from '../../../node/cli/errors.ts'
 import { readKubeconfig, readKubeconfigs } from '../../../node/cli/kubeconfig.ts'
-import { kubeconfig } from '../../../node/daemon/kubeconfig.ts'
+import { kubeconfig } from '../../../node/control/kubeconfig.ts'
 
 describe('cli / kubeconfig', () => {
   let folder: string

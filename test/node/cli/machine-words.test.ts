@@ -1,9 +1,9 @@
 // What `status`, `doctor` and `upgrade` print of a thousand machines fits on a screen or two.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { DoctorReport, UpgradeStatus } from '../../../node/base/control.ts'
-import { clusterStatus } from '../../../node/daemon/control/status.ts'
+import { clusterStatus } from '../../../node/control/status.ts'
 import { chooseExamined } from '../../../node/peer/recovery/examined.ts'
-import { TestCommand } from '../../support/command.ts'
+import { TestCommand } from '../../support/cli/command.ts'
 import { largeStatus } from '../../support/fleet/large-status.ts'
 import { matchesGolden } from '../../support/golden.ts'
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { badKubeconfig } from '../../../node/cli/errors.ts'
 import { readKubeconfig } from '../../../node/cli/kubeconfig.ts'
 import { mergeKubeconfig, ownKubeconfig } from '../../../node/cli/merging.ts'
-import { kubeconfig } from '../../../node/daemon/kubeconfig.ts'
+import { kubeconfig } from '../../../node/control/kubeconfig.ts'
 
 const textOf = (cluster: string, server: string): string =>
   kubeconfig({ cluster, server, authority: 'CA', certificate: 'CERT', privateKey: 'KEY' })

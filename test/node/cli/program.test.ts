@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { defaultHome, describeError } from '../../../node/cli/program.ts'
 import { notUp } from '../../../node/cli/errors.ts'
 import { verbs } from '../../../node/cli/verbs/registry.ts'
-import { TestCommand } from '../../support/command.ts'
+import { TestCommand } from '../../support/cli/command.ts'
 import { matchesGolden } from '../../support/golden.ts'
 
 describe('cli / program', () => {

@@ -7,8 +7,8 @@ import { mock } from 'node:test'
 import { daemonUnreachable, requestRefused } from '../../../node/cli/errors.ts'
 import { machineLayout, yardLayout } from '../../../node/cli/machines/layout.ts'
 import { askDaemon, sayWhileWaiting, sockets } from '../../../node/cli/target.ts'
-import { alreadyMember, memberStarts } from '../../../node/daemon/errors.ts'
-import { TestCommand } from '../../support/command.ts'
+import { alreadyMember, memberStarts } from '../../../node/control/errors.ts'
+import { TestCommand } from '../../support/cli/command.ts'
 
 describe('cli / target', () => {
   let command: TestCommand

@@ -8,7 +8,7 @@ import { createEventRecorder, type EventRecorder } from '../../../node/client/ev
 import { eventBatchMost, eventGatherLookMs, eventGatherMs } from '../../../node/client/limits.ts'
 import type { Event } from '../../../node/objects/generated/core-v1.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
-import { FakeApi, settle } from '../../support/fake-api.ts'
+import { FakeApi, settle } from '../../support/api/fake-api.ts'
 
 const pod = { kind: 'Pod', apiVersion: 'v1', namespace: 'default', name: 'p', uid: 'u' }
 

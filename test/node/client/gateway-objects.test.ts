@@ -5,7 +5,7 @@ import { createClient } from '../../../node/client/client.ts'
 import { GatewayObjects } from '../../../node/client/gateway-objects.ts'
 import { Informers } from '../../../node/client/informers.ts'
 import type { Transport } from '../../../node/client/types.ts'
-import { FakeApi, settle } from '../../support/fake-api.ts'
+import { FakeApi, settle } from '../../support/api/fake-api.ts'
 
 const root = '/apis/gateway.networking.k8s.io/v1'
 

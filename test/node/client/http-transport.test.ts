@@ -9,7 +9,7 @@ import { createClient } from '../../../node/client/client.ts'
 import { type HttpTransport, httpTransport } from '../../../node/client/http-transport.ts'
 import { httpConnectMs } from '../../../node/client/limits.ts'
 import { configMaps } from '../../../node/client/resource-types.ts'
-import { testCertificates } from '../../support/test-certificates.ts'
+import { testCertificates } from '../../support/identity/test-certificates.ts'
 
 describe('client / http transport', () => {
   let server: Server

@@ -9,7 +9,7 @@ import { configMaps } from '../../../node/client/resource-types.ts'
 import { SharedObjects } from '../../../node/client/shared-objects.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { ConfigMap } from '../../../node/objects/generated/core-v1.ts'
-import { FakeApi, settle } from '../../support/fake-api.ts'
+import { FakeApi, settle } from '../../support/api/fake-api.ts'
 
 const path = '/api/v1/namespaces/default/configmaps'
 

@@ -17,8 +17,8 @@ import type { KeyedCertificate } from '../../../node/identity/ca.ts'
 import { createCsr, issueCertificate } from '../../../node/identity/certificates.ts'
 import type { ConfigMap } from '../../../node/objects/generated/core-v1.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
-import { Cable } from '../../support/cable.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
+import { Cable } from '../../support/network/cable.ts'
 import { eventually } from '../../support/eventually.ts'
 
 const clock = systemClock()

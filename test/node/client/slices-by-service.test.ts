@@ -5,7 +5,7 @@ import { createClient } from '../../../node/client/client.ts'
 import { Informers } from '../../../node/client/informers.ts'
 import { endpointSlices } from '../../../node/client/resource-types.ts'
 import { slicesByService } from '../../../node/client/slices-by-service.ts'
-import { FakeApi } from '../../support/fake-api.ts'
+import { FakeApi } from '../../support/api/fake-api.ts'
 
 describe('client / slices by service', () => {
   it('finds them whoever asked first, and none of nobody', () => {

@@ -5,7 +5,7 @@ import type { ReplicaSet } from '../../../node/objects/generated/apps-v1.ts'
 import type { ConfigMap, Endpoints, Namespace, Node, Pod } from '../../../node/objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../../node/objects/generated/discovery-v1.ts'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
-import { ControlPlane } from '../../support/control-plane.ts'
+import { ControlPlane } from '../../support/controllers/control-plane.ts'
 
 const sets = (plane: ControlPlane): ReplicaSet[] => plane.api.all<ReplicaSet>('/apis/apps/v1/replicasets')
 const slices = (plane: ControlPlane): EndpointSlice[] => plane.api.all<EndpointSlice>('/apis/discovery.k8s.io/v1/endpointslices')

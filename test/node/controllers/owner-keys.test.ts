@@ -7,7 +7,7 @@ import { pods, replicaSets } from '../../../node/client/resource-types.ts'
 import { ownerKeys, ownersIn, watchChildren } from '../../../node/controllers/owner-keys.ts'
 import type { ReplicaSet } from '../../../node/objects/generated/apps-v1.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
-import { FakeApi, settle } from '../../support/fake-api.ts'
+import { FakeApi, settle } from '../../support/api/fake-api.ts'
 
 const setsPath = '/apis/apps/v1/namespaces/default/replicasets'
 const podsPath = '/api/v1/namespaces/default/pods'

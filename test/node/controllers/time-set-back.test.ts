@@ -6,7 +6,7 @@ import { TaintTimes } from '../../../node/controllers/node-lifecycle/taint-times
 import type { Job } from '../../../node/objects/generated/batch-v1.ts'
 import { isPodAvailable } from '../../../node/objects/pods/lifecycle.ts'
 import { nextStep } from '../../../node/peer/keys/rotation.ts'
-import { ControlPlane } from '../../support/control-plane.ts'
+import { ControlPlane } from '../../support/controllers/control-plane.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
 const minute = 60_000

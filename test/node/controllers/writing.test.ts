@@ -7,7 +7,7 @@ import { Informer } from '../../../node/client/informer.ts'
 import { pods as podType } from '../../../node/client/resource-types.ts'
 import { deleteObject, patchStatus } from '../../../node/controllers/writing.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
-import { FakeApi } from '../../support/fake-api.ts'
+import { FakeApi } from '../../support/api/fake-api.ts'
 
 const path = '/api/v1/namespaces/default/pods'
 

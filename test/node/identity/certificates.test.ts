@@ -7,7 +7,7 @@ import {
 } from '../../../node/identity/certificates.ts'
 import { certificateRefused, nodeNameInvalid } from '../../../node/identity/errors.ts'
 import { createPeerKey } from '../../../node/identity/peer-key.ts'
-import { issueAdministrator } from '../../support/test-certificates.ts'
+import { issueAdministrator } from '../../support/identity/test-certificates.ts'
 
 const nowMs = Date.parse('2026-11-23T12:00:00Z')
 const dayMs = 86_400_000

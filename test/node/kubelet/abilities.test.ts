@@ -2,10 +2,10 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { declaredFeatures, lackOf, type Platform, usableHandlers } from '../../../node/kubelet/abilities.ts'
 import type { Pod, PodSpec } from '../../../node/objects/generated/core-v1.ts'
-import { inabilityCauses } from '../../../node/objects/why/pod-wishes.ts'
+import { inabilityCauses } from '../../../node/why/pod-wishes.ts'
 import { eventually } from '../../support/eventually.ts'
-import { KubeletBench } from '../../support/kubelet-bench.ts'
-import { makePod, named } from '../../support/pod-fixtures.ts'
+import { KubeletBench } from '../../support/kubelet/kubelet-bench.ts'
+import { makePod, named } from '../../support/kubelet/pod-fixtures.ts'
 
 const handlers = [{ name: '', features: { recursiveReadOnlyMounts: true, userNamespaces: true } }]
 const able: Platform = {

@@ -1,7 +1,7 @@
 // Waits after crashes: Kubernetes documentation, Pod Lifecycle, Container restarts (10 s, 20 s, 40 s … 300 s).
 import { deepEqual, equal } from 'node:assert/strict'
 import { backOffMs, ranLong, restartDelayMs } from '../../../node/kubelet/back-off.ts'
-import { ended } from '../../support/pod-fixtures.ts'
+import { ended } from '../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / back-off', () => {
   it('starts at once after the first crash, then doubles up to five minutes', () => {

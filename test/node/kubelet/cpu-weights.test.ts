@@ -3,9 +3,9 @@ import { deepEqual } from 'node:assert/strict'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { CpuWeights, planWeights } from '../../../node/kubelet/cpu-weights.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
-import { settle } from '../../support/fake-api.ts'
+import { settle } from '../../support/api/fake-api.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { makePod, named } from '../../support/pod-fixtures.ts'
+import { makePod, named } from '../../support/kubelet/pod-fixtures.ts'
 
 const asking = (uid: string, cpu?: string, status?: Pod['status']): Pod =>
   makePod({ containers: [named('main', cpu === undefined ? {} : { resources: { requests: { cpu } } })] }, { uid }, status)

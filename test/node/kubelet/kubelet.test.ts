@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../support/eventually.ts'
-import { settle } from '../../support/fake-api.ts'
-import { KubeletBench } from '../../support/kubelet-bench.ts'
+import { settle } from '../../support/api/fake-api.ts'
+import { KubeletBench } from '../../support/kubelet/kubelet-bench.ts'
 
 describe('kubelet', () => {
   let bench: KubeletBench

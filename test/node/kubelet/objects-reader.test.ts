@@ -2,8 +2,8 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { readPodObjects, readServices } from '../../../node/kubelet/objects-reader.ts'
 import type { ApiRequest, Transport } from '../../../node/client/types.ts'
-import { FakeApi } from '../../support/fake-api.ts'
-import { makePod, named } from '../../support/pod-fixtures.ts'
+import { FakeApi } from '../../support/api/fake-api.ts'
+import { makePod, named } from '../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / objects reader', () => {
   const api = new FakeApi()

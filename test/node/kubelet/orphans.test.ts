@@ -1,9 +1,9 @@
 // Ending what runs of Pods that the API no longer has, and nothing else.
 import { deepEqual, equal } from 'node:assert/strict'
 import { removeOrphan } from '../../../node/kubelet/orphans.ts'
-import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { makeContainer, makeSandbox } from '../../support/pod-fixtures.ts'
+import { makeContainer, makeSandbox } from '../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / orphans', () => {
   it('stops and removes everything of that Pod and nothing else', async () => {

@@ -7,7 +7,7 @@ import { PodCgroups } from '../../../node/kubelet/pod-cgroups.ts'
 import type { CgroupDriver } from '../../../node/kubelet/runtime/types.ts'
 import { removeCgroup } from '../../../node/platform/cgroups.ts'
 import { GroupFiles } from '../../../node/platform/kernel/headroom.ts'
-import { makePod } from '../../support/pod-fixtures.ts'
+import { makePod } from '../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod cgroups', () => {
   const hierarchy = existsSync('/sys/fs/cgroup/cpu') ? '/sys/fs/cgroup/cpu' : '/sys/fs/cgroup'

@@ -4,9 +4,9 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { relistEmptyMs } from '../../../node/kubelet/limits.ts'
 import { Relist } from '../../../node/kubelet/relist.ts'
-import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { makeContainer, makeSandbox } from '../../support/pod-fixtures.ts'
+import { makeContainer, makeSandbox } from '../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / relist', () => {
   const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))

@@ -1,7 +1,7 @@
 // Views of Pods: which sandbox counts, in which order containers start.
 import { deepEqual, equal, throws } from 'node:assert/strict'
 import { containersOf, identityOf, newestContainer, nothingRuns, readySandbox } from '../../../node/kubelet/view.ts'
-import { makeContainer, makePod, makeSandbox, makeView, named } from '../../support/pod-fixtures.ts'
+import { makeContainer, makePod, makeSandbox, makeView, named } from '../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / view', () => {
   it('orders init containers, sidecars, containers and ephemeral ones', () => {

@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { createServer } from 'node:net'
 import { findings, isTaken, waysFrom } from '../../../node/network/examination.ts'
-import { reservePort } from '../../support/ports.ts'
+import { reservePort } from '../../support/network/ports.ts'
 
 const node = (name: string, number: number, status = 'True'): Parameters<typeof waysFrom>[1][number] => ({
   metadata: { name },

@@ -15,9 +15,9 @@ import type { Rule } from '../../../node/network/proxy/model.ts'
 import { NftDriver } from '../../../node/network/proxy/nft-driver.ts'
 import { Proxy } from '../../../node/network/proxy/proxy.ts'
 import { fencedPodsAnnotation } from '../../../node/objects/pods/fence.ts'
-import { settle } from '../../support/fake-api.ts'
+import { settle } from '../../support/api/fake-api.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { podsPerMachine, ServedCluster } from '../../support/served-cluster.ts'
+import { podsPerMachine, ServedCluster } from '../../support/network/served-cluster.ts'
 
 /** Notes what it is told, and tells no kernel. */
 class NotingDriver extends NftDriver {

@@ -14,7 +14,7 @@ import { nodes } from '${root}/node/client/resource-types.ts'
 import { Network } from '${root}/node/network/network.ts'
 import { systemClock } from '${root}/node/platform/clock.ts'
 import { createMetrics } from '${root}/node/telemetry/metrics.ts'
-import { FakeApi } from '${root}/test/support/fake-api.ts'
+import { FakeApi } from '${root}/test/support/api/fake-api.ts'
 const [, directory, delay] = process.argv
 const logger = { error: () => {}, warn: () => {}, info: () => {}, debug: () => {}, child: () => logger }
 const clock = systemClock()

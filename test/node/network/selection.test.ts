@@ -9,9 +9,9 @@ import type { Transport } from '../../../node/client/types.ts'
 import { fewWatches, Selection } from '../../../node/network/selection.ts'
 import type { ConfigMap } from '../../../node/objects/generated/core-v1.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
-import { ApiFixture } from '../../support/api-fixture.ts'
+import { ApiFixture } from '../../support/api/api-fixture.ts'
 import { eventually } from '../../support/eventually.ts'
-import { FakeApi, settle } from '../../support/fake-api.ts'
+import { FakeApi, settle } from '../../support/api/fake-api.ts'
 
 const waitMs = 30_000
 

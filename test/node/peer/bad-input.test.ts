@@ -17,7 +17,7 @@ import { seededRandom } from '../../../protocol/base/random.ts'
 import { encodeMessage } from '../../../protocol/message/codec.ts'
 import type { Message } from '../../../protocol/message/message.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestCluster } from '../../support/peers.ts'
+import { TestCluster } from '../../support/peer/peers.ts'
 
 describe('peer / bad input', function () {
   this.timeout(60_000)

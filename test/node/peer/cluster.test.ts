@@ -10,7 +10,7 @@ import { removePeer, removeSelf } from '../../../node/peer/joining/removal.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { createMetrics } from '../../../node/telemetry/metrics.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../support/peer/peers.ts'
 
 const put = (name: string): Transaction => ({
   conditions: [], writes: [{ kind: 'put', key: `/registry/core/configmaps/default/${name}`, value: Buffer.from('{"metadata":{}}'), terminating: false }],

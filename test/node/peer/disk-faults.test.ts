@@ -8,7 +8,7 @@ import type { Logger } from '../../../node/base/logger.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestCluster } from '../../support/peers.ts'
+import { TestCluster } from '../../support/peer/peers.ts'
 
 const put = (name: string): Transaction => ({
   conditions: [], writes: [{ kind: 'put', key: `/registry/core/configmaps/default/${name}`, value: Buffer.from('{"metadata":{}}'), terminating: false }],

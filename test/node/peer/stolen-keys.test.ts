@@ -12,11 +12,11 @@ import { writeQuestion } from '../../../node/peer/guests/write-messages.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
-import { filesWith } from '../../support/disk-search.ts'
+import { filesWith } from '../../support/clusters/disk-search.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../support/peers.ts'
-import { thefts, type Deed, type Extent, type Kind } from '../../support/thefts.ts'
-import { Thief } from '../../support/thief.ts'
+import { TestCluster, type TestPeer } from '../../support/peer/peers.ts'
+import { thefts, type Deed, type Extent, type Kind } from '../../support/identity/thefts.ts'
+import { Thief } from '../../support/identity/thief.ts'
 
 const clock = systemClock()
 /** Whatever peers do for each other takes a fraction of this. */

@@ -7,7 +7,7 @@ import { required } from '../../../protocol/base/assert.ts'
 import { parentOf } from '../../../protocol/engine/tree.ts'
 import { sizeLevel } from '../../../protocol/message/limits.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../support/peer/peers.ts'
 
 const patienceMs = 60_000
 

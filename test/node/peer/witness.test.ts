@@ -3,7 +3,7 @@
 import { strict as assert } from 'node:assert'
 import { rmSync } from 'node:fs'
 import { silentLogger } from '../../../node/base/logger.ts'
-import { witnessOnly } from '../../../node/daemon/errors.ts'
+import { witnessOnly } from '../../../node/control/errors.ts'
 import { witnessRoutes } from '../../../node/daemon/witness.ts'
 import { createPrivateKeyPem } from '../../../node/identity/ca.ts'
 import { createCsr } from '../../../node/identity/certificates.ts'
@@ -12,9 +12,9 @@ import { joinAnew } from '../../../node/peer/joining/join-anew.ts'
 import { parseObject, peerKeyOf, putJson } from '../../../node/peer/records.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
-import { ask } from '../../support/control-call.ts'
+import { ask } from '../../support/cli/control-call.ts'
 import { eventually } from '../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../support/peer/peers.ts'
 
 const put = (name: string): Transaction => ({
   conditions: [], writes: [{ kind: 'put', key: `/registry/core/secrets/default/${name}`, value: Buffer.from('{"metadata":{}}'), terminating: false }],

@@ -2,7 +2,7 @@
 import { equal } from 'node:assert/strict'
 import { connect } from 'node:tls'
 import { Listener } from '../../../node/apiserver/http/listener.ts'
-import { testCertificates } from '../../support/test-certificates.ts'
+import { testCertificates } from '../../support/identity/test-certificates.ts'
 
 /** The group by which a client that begins with the first of these agrees with a server. */
 const agreed = (port: number, groups: string): Promise<string> =>

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url'
 import { join } from 'node:path'
 import { once } from 'node:events'
 import { putBehind } from '../../../node/platform/priority.ts'
-import { isRoot } from '../../support/containerd.ts'
+import { isRoot } from '../../support/kubelet/containerd.ts'
 
 const priority = pathToFileURL(join(import.meta.dirname, '../../../node/platform/priority.ts')).href
 

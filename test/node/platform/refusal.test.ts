@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { refuses } from '../../../node/platform/refusal.ts'
-import { reservePort } from '../../support/ports.ts'
+import { reservePort } from '../../support/network/ports.ts'
 
 describe('platform / refusal', () => {
   it('hears a refusal also where the process was busy for longer than it would wait', async () => {

@@ -7,7 +7,7 @@ import { plugins } from '../../../node/scheduler/plugins/registry.ts'
 import { Snapshot } from '../../../node/scheduler/snapshot.ts'
 import type { Plugin } from '../../../node/scheduler/types.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
-import { noVolumes } from '../../support/volume-fixtures.ts'
+import { noVolumes } from '../../support/volumes/volume-fixtures.ts'
 
 const node = (name: string, spec: Node['spec'] = {}, labels: { [key: string]: string } = {}, amounts: { [key: string]: string } = { cpu: '2', memory: '4Gi', pods: '10' }): Node => ({
   metadata: { name, labels: { 'kubernetes.io/hostname': name, ...labels } }, spec, status: { allocatable: amounts },

@@ -9,7 +9,7 @@ import { ineligible, planPreemption } from '../../../node/scheduler/preemption.t
 import { Snapshot } from '../../../node/scheduler/snapshot.ts'
 import type { ClusterState, Plugin } from '../../../node/scheduler/types.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
-import { makeClaim, makeVolume, noVolumes } from '../../support/volume-fixtures.ts'
+import { makeClaim, makeVolume, noVolumes } from '../../support/volumes/volume-fixtures.ts'
 
 interface Traits { readonly priority?: number; readonly cpu?: string; readonly startTime?: string; readonly app?: string; readonly ending?: boolean }
 const pod = (name: string, { priority = 0, cpu = '1', startTime = '2026-01-01T00:00:00Z', app = name, ending = false }: Traits = {}): Pod => ({

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import type { Event, Node, PersistentVolumeClaim, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { bindingsInFlightMost, volumeBindingTellMs } from '../../../node/scheduler/limits.ts'
-import { ControlPlane } from '../../support/control-plane.ts'
-import { makeClaim, makeClass } from '../../support/volume-fixtures.ts'
+import { ControlPlane } from '../../support/controllers/control-plane.ts'
+import { makeClaim, makeClass } from '../../support/volumes/volume-fixtures.ts'
 
 const path = '/api/v1/namespaces/default/pods'
 

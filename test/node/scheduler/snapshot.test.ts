@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { Snapshot, without } from '../../../node/scheduler/snapshot.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
-import { noVolumes } from '../../support/volume-fixtures.ts'
+import { noVolumes } from '../../support/volumes/volume-fixtures.ts'
 
 const pod = (uid: string, nodeName: string | undefined, cpu = '100m', phase = 'Running'): Pod => ({
   metadata: { name: uid, uid, namespace: 'n' }, spec: { nodeName, containers: [{ name: 'c', resources: { requests: { cpu } } }] }, status: { phase },

@@ -6,8 +6,8 @@ import { Informers } from '../../../node/client/informers.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
 import { volumeBindingMostMs, volumeBindingTellMs } from '../../../node/scheduler/limits.ts'
 import { VolumeBinder } from '../../../node/scheduler/volume-binder.ts'
-import { FakeApi, settle } from '../../support/fake-api.ts'
-import { makeClaim, makeClass, makeNode, makeUser, makeVolume } from '../../support/volume-fixtures.ts'
+import { FakeApi, settle } from '../../support/api/fake-api.ts'
+import { makeClaim, makeClass, makeNode, makeUser, makeVolume } from '../../support/volumes/volume-fixtures.ts'
 
 const claimPath = '/api/v1/namespaces/default/persistentvolumeclaims'
 

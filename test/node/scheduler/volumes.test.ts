@@ -8,7 +8,7 @@ import { volumeRestrictions } from '../../../node/scheduler/plugins/volume-restr
 import { volumeZone } from '../../../node/scheduler/plugins/volume-zone.ts'
 import type { NodeState, Plugin } from '../../../node/scheduler/types.ts'
 import { assignVolumes, type VolumeState } from '../../../node/scheduler/volumes.ts'
-import { makeClaim, makeClass, makeNode, makeUser, makeVolume, noVolumes, onNode } from '../../support/volume-fixtures.ts'
+import { makeClaim, makeClass, makeNode, makeUser, makeVolume, noVolumes, onNode } from '../../support/volumes/volume-fixtures.ts'
 
 const world = (claims: readonly PersistentVolumeClaim[], volumes: readonly PersistentVolume[] = [], storageClass: StorageClass = makeClass()): VolumeState => ({
   ...noVolumes,

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { KeptRanges } from '../../../node/store/kept-ranges.ts'
 import { keptRangesBytes } from '../../../node/store/limits.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { SingleAgreed } from '../../support/single-agreed.ts'
+import { SingleAgreed } from '../../support/api/single-agreed.ts'
 
 const keys = [
   '/registry/core/pods/a/x',

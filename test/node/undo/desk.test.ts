@@ -18,9 +18,9 @@ import type { JsonObject } from '../../../node/objects/json.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { resources } from '../../../node/resources/registry.ts'
 import { Journal } from '../../../node/store/journal/journal.ts'
-import { administrator, ApiFixture } from '../../support/api-fixture.ts'
+import { administrator, ApiFixture } from '../../support/api/api-fixture.ts'
 import { eventually } from '../../support/eventually.ts'
-import { startControllers } from '../../support/fixture-controllers.ts'
+import { startControllers } from '../../support/controllers/fixture-controllers.ts'
 
 const everything: Wish = { what: undefined, namespace: undefined, sinceMs: undefined }
 const words = ({ objects }: ChangeView): readonly string[] =>

@@ -13,7 +13,7 @@ import { Journal } from '../../../node/store/journal/journal.ts'
 import type { StoredValue } from '../../../node/store/types.ts'
 import { put } from '../../contract/store.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { SingleAgreed } from '../../support/single-agreed.ts'
+import { SingleAgreed } from '../../support/api/single-agreed.ts'
 
 describe('undo / journal secrets', () => {
   it('are encrypted anew once, and readable all the time', async () => {

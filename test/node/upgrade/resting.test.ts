@@ -3,11 +3,11 @@ import { deepEqual } from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { fewMachines } from '../../../node/base/many.ts'
-import { newWish } from '../../../node/daemon/upgrading/routes.ts'
+import { newWish } from '../../../node/control/upgrade-routes.ts'
 import { looksWithoutWish, upgradeLookMs } from '../../../node/upgrade/limits.ts'
 import { wishWrites } from '../../../node/upgrade/records.ts'
 import { Upgrader } from '../../../node/upgrade/upgrader.ts'
-import { AgreedTable } from '../../support/agreed-table.ts'
+import { AgreedTable } from '../../support/peer/agreed-table.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
 /** Of a cluster that has grown to so many machines since it was upgraded one at a time. */

@@ -6,7 +6,7 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import type { Machine } from '../../../node/upgrade/machines.ts'
 import { type Attempt, readWish, type Wish } from '../../../node/upgrade/records.ts'
-import { newWish } from '../../../node/daemon/upgrading/routes.ts'
+import { newWish } from '../../../node/control/upgrade-routes.ts'
 import type { StationView } from '../../../node/upgrade/station.ts'
 import { Upgrader } from '../../../node/upgrade/upgrader.ts'
 import { isUpgrading, isWitnessed, peerKeyOf, putJson, upgradeKey } from '../../../node/peer/records.ts'
@@ -16,7 +16,7 @@ import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import { type Random, seededRandom } from '../../../protocol/base/random.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { SingleAgreed } from '../../support/single-agreed.ts'
+import { SingleAgreed } from '../../support/api/single-agreed.ts'
 
 const build = (id: string, processor = 'x64') => ({ id, version: id, level: 2, processor })
 const wanted = { hash: 'cd'.repeat(32), sizeBytes: 9 }

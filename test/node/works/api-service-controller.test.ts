@@ -8,8 +8,8 @@ import { createControllers } from '../../../node/controllers/manager.ts'
 import { apiServiceController } from '../../../node/works/api-service-controller.ts'
 import type { Endpoints, Node, Service } from '../../../node/objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../../node/objects/generated/discovery-v1.ts'
-import { HandMembership, HandTakeover, HandWorks } from '../../support/control-plane.ts'
-import { FakeApi, settle } from '../../support/fake-api.ts'
+import { HandMembership, HandTakeover, HandWorks } from '../../support/controllers/control-plane.ts'
+import { FakeApi, settle } from '../../support/api/fake-api.ts'
 
 describe('works / api service controller', () => {
   let api: FakeApi

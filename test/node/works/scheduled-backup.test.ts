@@ -5,10 +5,10 @@ import type { Controller, ControllerDeps } from '../../../node/controllers/contr
 import { backupStatus } from '../../../node/backup/state/scheduled.ts'
 import { scheduledBackup, type ScheduledParts } from '../../../node/works/scheduled-backup.ts'
 import { concealing } from '../../../node/peer/keys/secrets-at-rest.ts'
-import { BucketServer } from '../../support/bucket-server.ts'
+import { BucketServer } from '../../support/buckets/bucket-server.ts'
 import { BucketProxy } from '../../support/buckets/proxy.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
-import { SingleAgreed } from '../../support/single-agreed.ts'
+import { SingleAgreed } from '../../support/api/single-agreed.ts'
 
 const dataKey = Buffer.alloc(32, 7)
 const hour = 3_600_000

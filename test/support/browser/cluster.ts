@@ -7,13 +7,13 @@ import type { Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { KubeletEndpoint } from '../../../node/apiserver/kubelets/kubelet-connection.ts'
-import { dashboardToken } from '../../../node/daemon/control/dashboard-access.ts'
+import { dashboardToken } from '../../../node/control/dashboard-access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
 import { createPrivateKeyPem } from '../../../node/identity/ca.ts'
 import { createCsr, issueCertificate } from '../../../node/identity/certificates.ts'
-import { recordConfigMap } from '../../../node/objects/acme/records.ts'
-import { ApiFixture } from '../api-fixture.ts'
-import { SpdyStandIn } from '../spdy-stand-in.ts'
+import { recordConfigMap } from '../../../node/acme/model/records.ts'
+import { ApiFixture } from '../api/api-fixture.ts'
+import { SpdyStandIn } from '../api/spdy-stand-in.ts'
 
 const names = ['amber', 'basil', 'coral', 'delta', 'ember']
 

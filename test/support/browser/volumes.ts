@@ -3,7 +3,7 @@
 import { timestamp } from '../../../node/base/clock.ts'
 import { stringIn } from '../../../node/objects/access.ts'
 import { folderReportAnnotation, folderReportText } from '../../../node/objects/volumes/deleted.ts'
-import { type ShownVolume, shownVolume } from '../shown-volumes.ts'
+import { type ShownVolume, shownVolume } from '../volumes/shown-volumes.ts'
 import type { BrowserCluster } from './cluster.ts'
 
 const claims: readonly ShownVolume[] = [

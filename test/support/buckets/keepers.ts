@@ -1,7 +1,7 @@
 // Workloads for tests of backups with volumes: each keeps a file in a claim, and notes whenever it starts without that file.
 import { equal } from 'node:assert/strict'
 import { join } from 'node:path'
-import { type CommandResult, run, type TestCluster } from '../cluster.ts'
+import { type CommandResult, run, type TestCluster } from '../clusters/cluster.ts'
 
 /** A Deployment and its claim of this name, in the namespace `shop`. */
 export const keeper = (name: string, annotations: { readonly [name: string]: string } = {}): string => `

@@ -9,7 +9,7 @@ import {
   type ServerResponse,
 } from 'node:http'
 import { buffer } from 'node:stream/consumers'
-import { reservePort } from '../ports.ts'
+import { reservePort } from '../network/ports.ts'
 
 /** A request, whole. */
 export interface Asked {

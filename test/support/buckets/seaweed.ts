@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { AwsClient } from 'aws4fetch'
 import { condaProgram } from '../conda.ts'
 import { eventually } from '../eventually.ts'
-import { reservePort } from '../ports.ts'
+import { reservePort } from '../network/ports.ts'
 
 type Environment = { readonly [name: string]: string }
 

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
-import type { TestCluster } from '../cluster.ts'
+import type { TestCluster } from '../clusters/cluster.ts'
 
 const forwarder = `
 const net = require('node:net')

@@ -3,7 +3,7 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { run, type CommandResult } from '../cluster.ts'
+import { run, type CommandResult } from '../clusters/cluster.ts'
 import { eventually } from '../eventually.ts'
 
 const forwarding = '/proc/sys/net/ipv4/ip_forward'

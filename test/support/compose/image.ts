@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildImage as buildFromPackages, nginxRecipe } from '../../../node/cli/machines/images.ts'
-import { report } from '../cluster.ts'
+import { report } from '../clusters/cluster.ts'
 import { docker, must, tryDocker } from './docker.ts'
 
 const root = join(import.meta.dirname, '../../..')

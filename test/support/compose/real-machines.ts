@@ -2,8 +2,8 @@
 // systemd would change of the kernel that they share with this machine is masked.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CommandResult } from '../cluster.ts'
-import { crashesIn, failOnCrashes } from '../crashes.ts'
+import type { CommandResult } from '../clusters/cluster.ts'
+import { crashesIn, failOnCrashes } from '../clusters/crashes.ts'
 import { eventually } from '../eventually.ts'
 import { Kubectl } from '../kubectl.ts'
 import { peerContainer } from './cluster.ts'

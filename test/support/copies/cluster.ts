@@ -1,8 +1,8 @@
 // Claims with copies in a real cluster: a Pod that has one, and what is known of its copies.
 import { join } from 'node:path'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
-import { type Copy, ownCopiesOf } from '../../../node/objects/volumes/copies/copies.ts'
-import type { TestCluster } from '../cluster.ts'
+import { type Copy, ownCopiesOf } from '../../../node/copies/model/copies.ts'
+import type { TestCluster } from '../clusters/cluster.ts'
 import { eventually } from '../eventually.ts'
 
 /** A claim, and a Deployment whose Pod begins on this peer and has it at /data. */

@@ -3,15 +3,10 @@ import { timestamp } from '../../../node/base/clock.ts'
 import type { PersistentVolume } from '../../../node/objects/generated/core-v1.ts'
 import { provisionedBy } from '../../../node/objects/volumes/annotations.ts'
 import { ownProvisioner } from '../../../node/objects/volumes/classes.ts'
-import { assignmentAnnotation, type CopyAssignment } from '../../../node/objects/volumes/copies/assignment.ts'
-import {
-  type CopyRecord,
-  recordAnnotation,
-  type Repository,
-  type Snapshot,
-} from '../../../node/objects/volumes/copies/record.ts'
-import { storedText } from '../../../node/objects/volumes/copies/stored.ts'
-import { makeVolume, onNode } from '../volume-fixtures.ts'
+import { assignmentAnnotation, type CopyAssignment } from '../../../node/copies/model/assignment.ts'
+import { type CopyRecord, recordAnnotation, type Repository, type Snapshot } from '../../../node/copies/model/record.ts'
+import { storedText } from '../../../node/copies/model/stored.ts'
+import { makeVolume, onNode } from '../volumes/volume-fixtures.ts'
 
 export const minuteMs = 60_000
 export const hourMs = 60 * minuteMs

@@ -16,8 +16,8 @@ import type { Node, PersistentVolumeSpec, Pod, PodSpec } from '../../../node/obj
 import type { CSIDriverSpec } from '../../../node/objects/generated/storage-v1.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { eventually } from '../eventually.ts'
-import { FakeApi } from '../fake-api.ts'
-import { makeClaim, makeVolume } from '../volume-fixtures.ts'
+import { FakeApi } from '../api/fake-api.ts'
+import { makeClaim, makeVolume } from '../volumes/volume-fixtures.ts'
 import { CsiDriver } from './driver.ts'
 import type { CsiDriverOptions } from './driver.ts'
 

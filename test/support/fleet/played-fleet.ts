@@ -3,7 +3,7 @@
 import { silentLogger } from '../../../node/base/logger.ts'
 import { createClient } from '../../../node/client/client.ts'
 import type { Transport } from '../../../node/client/types.ts'
-import { newWish } from '../../../node/daemon/upgrading/routes.ts'
+import { newWish } from '../../../node/control/upgrade-routes.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { tableRowBytes } from '../../../node/peer/limits.ts'
 import { isForGuests, peerKeyOf, putJson, upgradeKey, upgradeReportKeyOf } from '../../../node/peer/records.ts'
@@ -16,9 +16,9 @@ import type { StationView } from '../../../node/upgrade/station.ts'
 import { Upgrader } from '../../../node/upgrade/upgrader.ts'
 import { sizeLevel } from '../../../protocol/message/limits.ts'
 import { featureLevelKey } from '../../../protocol/state/rows.ts'
-import { FakeApi } from '../fake-api.ts'
+import { FakeApi } from '../api/fake-api.ts'
 import { ManualClock } from '../manual-clock.ts'
-import { SingleAgreed } from '../single-agreed.ts'
+import { SingleAgreed } from '../api/single-agreed.ts'
 
 const build = (id: string) => ({ id, version: id, level: sizeLevel, processor: 'x64' })
 const wanted = { hash: 'cd'.repeat(32), sizeBytes: 9 }

@@ -11,8 +11,8 @@ import { ReadyVolumes } from '../../../node/kubelet/volumes/ready-volumes.ts'
 import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { killGroup } from '../../../node/platform/dialogue.ts'
-import { FakeApi } from '../fake-api.ts'
-import { makePod } from '../pod-fixtures.ts'
+import { FakeApi } from '../api/fake-api.ts'
+import { makePod } from '../kubelet/pod-fixtures.ts'
 
 interface BenchPod {
   readonly pod: Pod

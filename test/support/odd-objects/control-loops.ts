@@ -5,9 +5,9 @@ import { noMetrics } from '../../../node/base/metrics.ts'
 import { createControllers } from '../../../node/controllers/manager.ts'
 import { createScheduler } from '../../../node/scheduler/scheduler.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
-import type { ApiFixture } from '../api-fixture.ts'
-import { HandMembership, HandTakeover, HandWorks } from '../control-plane.ts'
-import { settle } from '../fake-api.ts'
+import type { ApiFixture } from '../api/api-fixture.ts'
+import { HandMembership, HandTakeover, HandWorks } from '../controllers/control-plane.ts'
+import { settle } from '../api/fake-api.ts'
 import { ManualClock } from '../manual-clock.ts'
 
 /** Runs them during `work`, which can let time pass. */

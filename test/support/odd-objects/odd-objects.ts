@@ -1,7 +1,7 @@
 // Fills a real API with odd objects of every kind. Each begins as a valid one and takes random changes; a change stays
 // if the API accepts it. Its status is then changed in the same way.
 import { join } from 'node:path'
-import { bootstrapGatewayApi, upgradeGatewayApi } from '../../../node/apiserver/gateway/bootstrap.ts'
+import { bootstrapGatewayApi, upgradeGatewayApi } from '../../../node/ingress/definitions/bootstrap.ts'
 import { addDefinition } from '../../../node/apiserver/bundled-kinds.ts'
 import { snapshotDefinitions } from '../../../node/apiserver/snapshots/definitions.ts'
 import { ApiError } from '../../../node/client/errors.ts'
@@ -14,7 +14,7 @@ import { type Random, seededRandom } from '../../../protocol/base/random.ts'
 import { rootOf, type ServedKind, servedKind } from '../../compare/schema.ts'
 import { readObjects, readShapes } from '../../compare/shapes.ts'
 import { hasNullZero } from '../../generate/nulls.ts'
-import type { ApiFixture } from '../api-fixture.ts'
+import type { ApiFixture } from '../api/api-fixture.ts'
 import { eventually } from '../eventually.ts'
 import { isPromised, typeViolations } from './declared-types.ts'
 import { omissions, varied } from './variation.ts'

@@ -2,9 +2,9 @@
 // policies alike. Source: Kubernetes documentation, "Validating Admission Policy"; messages are those of the reference.
 import { messageOf } from '../../../base/errors.ts'
 import { has, objectIn, objectsIn, stringIn } from '../../../objects/access.ts'
-import { CostExceeded } from '../../../objects/cel/compile.ts'
-import { CelError } from '../../../objects/cel/values.ts'
-import type { Value } from '../../../objects/cel/values.ts'
+import { CostExceeded } from '../../../cel/compile.ts'
+import { CelError } from '../../../cel/values.ts'
+import type { Value } from '../../../cel/values.ts'
 import type { JsonObject } from '../../../objects/json.ts'
 import { matchesLabels, selectorOf } from '../../../objects/selector.ts'
 import type { ResourceDefinition } from '../../../resources/types.ts'

@@ -1,9 +1,9 @@
 // One mutation of a policy: the value of its expression is an apply configuration or a JSON patch, which is applied to the object. Pure.
 // Source: Kubernetes documentation, "Mutating Admission Policy"; messages are those of the reference.
 import { objectsIn, stringIn } from '../../../objects/access.ts'
-import { configurationType, jsonOf, misnamedParts } from '../../../objects/cel/library/patches.ts'
-import { StructValue, isList } from '../../../objects/cel/values.ts'
-import type { Value } from '../../../objects/cel/values.ts'
+import { configurationType, jsonOf, misnamedParts } from '../../../cel/library/patches.ts'
+import { StructValue, isList } from '../../../cel/values.ts'
+import type { Value } from '../../../cel/values.ts'
 import { isObject } from '../../../objects/encoding.ts'
 import type { Form } from '../../../objects/form.ts'
 import type { Json, JsonObject } from '../../../objects/json.ts'

@@ -2,8 +2,8 @@
 // Source: Kubernetes documentation, "Validating Admission Policy"; messages are those of the reference.
 import { messageOf } from '../../../base/errors.ts'
 import { objectsIn, stringIn, stringsIn } from '../../../objects/access.ts'
-import { policyCostMost } from '../../../objects/cel/limits.ts'
-import { typeOfValue } from '../../../objects/cel/values.ts'
+import { policyCostMost } from '../../../cel/limits.ts'
+import { typeOfValue } from '../../../cel/values.ts'
 import type { JsonObject } from '../../../objects/json.ts'
 import { annotateAudit, annotateForOther } from '../../audit/annotations.ts'
 import { forbidden } from '../../status.ts'

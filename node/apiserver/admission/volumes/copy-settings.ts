@@ -4,21 +4,23 @@ import { authorize } from '../../../identity/rbac.ts'
 import { objectsIn, stringIn } from '../../../objects/access.ts'
 import type { JsonObject } from '../../../objects/json.ts'
 import { onPeerLossAnnotation, ownProvisioner } from '../../../objects/volumes/classes.ts'
-import { bucketHolder, copiesNamespace, placeSecretOf } from '../../../objects/volumes/copies/names.ts'
 import {
+  bucketHolder,
   bucketSetting,
   comeBackSetting,
   copiesLevel,
+  copiesNamespace,
   copiesSetting,
   fencingSetting,
   hookContainerSetting,
   hookSetting,
   oneLineSetting,
+  placeSecretOf,
   settingNames,
   settingRefusal,
   settingsIn,
   type WrittenSettings,
-} from '../../../objects/volumes/copies/settings.ts'
+} from '../../../copies/api.ts'
 import { forbidden, invalid } from '../../status.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from '../types.ts'
 import { oneLineWarningIn, textsIn } from './one-line.ts'

@@ -4,10 +4,7 @@ import { isEqual, objectIn, stringsIn, withFields } from '../../../objects/acces
 import { isTerminating } from '../../../objects/encoding.ts'
 import type { JsonObject } from '../../../objects/json.ts'
 import { folderFinalizer } from '../../../objects/volumes/annotations.ts'
-import { assignmentAnnotation } from '../../../objects/volumes/copies/assignment.ts'
-import { fillAnnotation } from '../../../objects/volumes/copies/copies.ts'
-import { recordAnnotation } from '../../../objects/volumes/copies/record.ts'
-import { filling, replaces } from '../../../objects/volumes/replacing/annotations.ts'
+import { assignmentAnnotation, fillAnnotation, filling, recordAnnotation, replaces } from '../../../copies/api.ts'
 import { copiedAt, copyOf } from '../../../objects/volumes/snapshots.ts'
 
 /** The annotations that the guest may change in a volume that is so. */

@@ -2,7 +2,7 @@
 import { objectIn, objectsIn, stringIn } from '../../../objects/access.ts'
 import type { Node } from '../../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../../objects/json.ts'
-import { oneLineSetting } from '../../../objects/volumes/copies/settings.ts'
+import { oneLineSetting } from '../../../copies/api.ts'
 import { lonePublicMachine } from '../../../objects/node-address.ts'
 import { oneLineWarning } from '../../../objects/volumes/fencing.ts'
 import type { AdmissionWorld } from '../types.ts'

@@ -2,8 +2,7 @@
 // it would never see. It also keeps whoever may change a claim from giving it a volume that was not made for it.
 import { objectIn, stringIn } from '../../../objects/access.ts'
 import type { JsonObject } from '../../../objects/json.ts'
-import { copiesLevel } from '../../../objects/volumes/copies/settings.ts'
-import { replaceOn, replaceVolume, replaceWith } from '../../../objects/volumes/replacing/annotations.ts'
+import { copiesLevel, replaceOn, replaceVolume, replaceWith } from '../../../copies/api.ts'
 import { noEffect } from '../../../resources/no-effect.ts'
 import { forbidden } from '../../status.ts'
 import type { AdmissionPlugin } from '../types.ts'

@@ -1,8 +1,6 @@
 // How the command follows volumes that come back or move: it says each step once, until all have ended. The controllers go on without it.
 import { keyOf } from '../../../client/object-cache.ts'
-import { progressOf } from '../../../objects/volumes/replacing/progress.ts'
-import type { ClaimReport, MovesReport } from '../../../objects/volumes/replacing/reports.ts'
-import { requestOf } from '../../../objects/volumes/replacing/request.ts'
+import { type ClaimReport, type MovesReport, progressOf, requestOf } from '../../../copies/api.ts'
 import { badArgument, requestRefused } from '../../errors.ts'
 import { poll } from '../../polling.ts'
 import { lineProgress } from '../../progress.ts'

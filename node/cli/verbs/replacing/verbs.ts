@@ -7,11 +7,13 @@ import {
   choiceOf,
   choiceWords,
   claimInstants,
+  type ClaimReport,
+  current,
+  newest,
   setAsideAt,
   setAsideOf,
-} from '../../../objects/volumes/replacing/choices.ts'
-import type { ClaimReport, SetAsideSummary } from '../../../objects/volumes/replacing/reports.ts'
-import { current, newest } from '../../../objects/volumes/replacing/request.ts'
+  type SetAsideSummary,
+} from '../../../copies/api.ts'
 import { confirmed } from '../../confirming.ts'
 import { askDaemon, targetFlags } from '../../target.ts'
 import type { CliContext, Flags, Verb } from '../../verb.ts'

@@ -5,12 +5,13 @@ import { homeOf } from '../../../objects/volumes/matching.ts'
 import {
   ageWords,
   claimInstants,
+  type ClaimReport,
   holdersWords,
   type Instant,
   setAsideAt,
   setAsideOf,
-} from '../../../objects/volumes/replacing/choices.ts'
-import type { ClaimReport, SetAsideSummary } from '../../../objects/volumes/replacing/reports.ts'
+  type SetAsideSummary,
+} from '../../../copies/api.ts'
 import { sizeText } from '../../sizes.ts'
 import { table } from '../../table.ts'
 import { sizeCell } from '../../volume-words.ts'

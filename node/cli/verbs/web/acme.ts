@@ -1,8 +1,8 @@
 // The verbs of certificates by ACME: make the cluster's account, show it with its certificates, try again, remove it.
 import { ifNotFound } from '../../../client/errors.ts'
 import { configMaps, secrets } from '../../../client/resource-types.ts'
-import { accountName, acmeLabel, acmeNamespace, readAccountStatus } from '../../../objects/acme/account.ts'
-import { type HostCertificate, hostCertificates, problemText } from '../../../objects/acme/records.ts'
+import { accountName, acmeLabel, acmeNamespace, readAccountStatus } from '../../../acme/model/account.ts'
+import { type HostCertificate, hostCertificates, problemText } from '../../../acme/model/records.ts'
 import { anew, settingsIn, setUpAccount, writeSettings } from '../../acme/account.ts'
 import { noAccount } from '../../acme/errors.ts'
 import { accountFlags, authorityFlags } from '../../acme/settings.ts'

@@ -5,16 +5,16 @@ import { ifNotFound } from '../../../client/errors.ts'
 import { httpTransport } from '../../../client/http-transport.ts'
 import { ingressClasses, ingresses, secrets } from '../../../client/resource-types.ts'
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
-import { objectionsTo, objectionText, secretsOfAnnotations } from '../../../objects/ingress/objections.ts'
-import { patternFaults } from '../../../objects/ingress/pattern-faults.ts'
-import { hostsOf } from '../../../objects/ingress/rules.ts'
+import { objectionsTo, objectionText, secretsOfAnnotations } from '../../../ingress/model/ingress/objections.ts'
+import { patternFaults } from '../../../ingress/model/ingress/pattern-faults.ts'
+import { hostsOf } from '../../../ingress/model/ingress/rules.ts'
 import {
   proxyMistakes,
   proxyProtocolAnnotation,
   trustedProxies,
   trustedProxiesAnnotation,
-} from '../../../objects/ingress/trusted-proxies.ts'
-import { addresses } from '../../../objects/ingress/values.ts'
+} from '../../../ingress/model/ingress/trusted-proxies.ts'
+import { addresses } from '../../../ingress/model/ingress/values.ts'
 import { alsoServesAnnotation, isOwnIngress, ownIngressClass } from '../../../objects/services/ingress-class.ts'
 import { badArgument } from '../../errors.ts'
 import { clusterFlags, transportOptionsOf, withClient } from '../../kube-client.ts'

@@ -9,7 +9,7 @@ import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { hasOneWriter } from '../../../objects/unique-pods.ts'
 import { claimsOf } from '../../../objects/volumes/claims.ts'
 import { isOwnVolume, onPeerLossAnnotation } from '../../../objects/volumes/classes.ts'
-import { copySettingsOf, fencingSetting, isOn, oneLineSetting } from '../../../objects/volumes/copies/settings.ts'
+import { copySettingsOf, fencingSetting, isOn, oneLineSetting } from '../../../copies/api.ts'
 import { isUnfenced } from '../../../objects/volumes/fencing.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 

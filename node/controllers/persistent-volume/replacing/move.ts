@@ -1,13 +1,20 @@
 // Moving a volume off a peer that lives, in two passes: the new volume is filled from a copy that is taken while the Pods run, and gets
 // what has changed from a last one, which is asked for only when they have stopped. Pure.
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
-import { answersTo, failureOf, fillingFrom, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
-import { type CopyRequest, requesting, requestsOf } from '../../../objects/volumes/copies/requests.ts'
+import {
+  answersTo,
+  type CopyRequest,
+  failureOf,
+  fillingFrom,
+  fillingOf,
+  instantsOf,
+  replacedBy,
+  requesting,
+  requestsOf,
+  runningOf,
+  sourcesOf,
+} from '../../../copies/api.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
-import { replacedBy } from '../../../objects/volumes/replacing/annotations.ts'
-import { instantsOf } from '../../../objects/volumes/replacing/choices.ts'
-import { fillingOf } from '../../../objects/volumes/replacing/filling.ts'
-import { runningOf } from '../../../objects/volumes/replacing/progress.ts'
 import { creating, failing, stopping, successorOf, switching, waiting } from './steps.ts'
 import type { Attempt, ReplacingPlan, Sibling } from './types.ts'
 

@@ -7,19 +7,25 @@ import { controllerOf } from '../../../objects/pods/owners.ts'
 import { namesItsNode } from '../../../objects/pods/pinned.ts'
 import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { isOwnVolume } from '../../../objects/volumes/classes.ts'
-import { copiesOf, isToBeFilled } from '../../../objects/volumes/copies/copies.ts'
-import { copiesLevel } from '../../../objects/volumes/copies/settings.ts'
-import { homeOf } from '../../../objects/volumes/matching.ts'
-import { replacedBy, replaces, setAside } from '../../../objects/volumes/replacing/annotations.ts'
-import { type Choice, choiceOf } from '../../../objects/volumes/replacing/choices.ts'
 import {
+  type Choice,
+  choiceOf,
+  copiesLevel,
+  copiesOf,
+  current,
+  isToBeFilled,
   type Progress,
   progressAnnotation,
   progressOf,
+  replacedBy,
+  replaces,
+  type Request,
+  requestOf,
   requestText,
   runningOf,
-} from '../../../objects/volumes/replacing/progress.ts'
-import { current, type Request, requestOf } from '../../../objects/volumes/replacing/request.ts'
+} from '../../../copies/api.ts'
+import { setAside } from '../../../objects/volumes/set-aside.ts'
+import { homeOf } from '../../../objects/volumes/matching.ts'
 import { goneHome } from '../loss.ts'
 import { planMove } from './move.ts'
 import { noChoice, planRecovery } from './recovery.ts'

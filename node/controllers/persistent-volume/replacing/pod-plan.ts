@@ -1,8 +1,6 @@
 // What a replacement leaves to do about a Pod. Pure.
 import type { PersistentVolumeClaim, Pod } from '../../../objects/generated/core-v1.ts'
-import { moveFinalizer } from '../../../objects/volumes/replacing/annotations.ts'
-import { progressOf } from '../../../objects/volumes/replacing/progress.ts'
-import { requestOf } from '../../../objects/volumes/replacing/request.ts'
+import { moveFinalizer, progressOf, requestOf } from '../../../copies/api.ts'
 
 /** `release`: no move is left that its drain waits for. `end`: it was sent to the peer of a volume that its claim has no more, and would wait for ever. */
 export function planPod(pod: Pod, claims: readonly PersistentVolumeClaim[]): 'release' | 'end' | undefined {

@@ -2,11 +2,17 @@
 // can, until the new one is complete. Pure.
 import { keyOf } from '../../../client/object-cache.ts'
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
-import { type Copy, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
+import {
+  type Choice,
+  choiceOf,
+  type Copy,
+  fillingOf,
+  instantOf,
+  instantsOf,
+  newest,
+  sourcesOf,
+} from '../../../copies/api.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
-import { type Choice, choiceOf, instantOf, instantsOf } from '../../../objects/volumes/replacing/choices.ts'
-import { fillingOf } from '../../../objects/volumes/replacing/filling.ts'
-import { newest } from '../../../objects/volumes/replacing/request.ts'
 import { creating, failing, stopping, successorOf, switching, waiting } from './steps.ts'
 import type { Attempt, ReplacingPlan, ReplacingView } from './types.ts'
 

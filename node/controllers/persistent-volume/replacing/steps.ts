@@ -4,16 +4,20 @@ import { timestamp } from '../../../base/clock.ts'
 import type { PersistentVolume, Pod } from '../../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../../objects/pods/lifecycle.ts'
 import { ownProvisioner } from '../../../objects/volumes/classes.ts'
-import { type Copy, fillingFrom } from '../../../objects/volumes/copies/copies.ts'
 import {
+  type Copy,
+  current,
+  fillingFrom,
   moveFinalizer,
   moving,
+  notAsking,
   previousVolume,
+  progressAnnotation,
   replacedBy,
   replaces,
-} from '../../../objects/volumes/replacing/annotations.ts'
-import { progressAnnotation, runningOf, successorName } from '../../../objects/volumes/replacing/progress.ts'
-import { current, notAsking } from '../../../objects/volumes/replacing/request.ts'
+  runningOf,
+  successorName,
+} from '../../../copies/api.ts'
 import { volumeFor } from '../provisioning.ts'
 import { warn } from '../types.ts'
 import type { Attempt, ReplacingPlan, Sibling } from './types.ts'

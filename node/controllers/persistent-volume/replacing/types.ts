@@ -1,7 +1,6 @@
 // What the plans for replacing a claim's volume see, and what they answer: one write, and what people are told.
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../objects/generated/core-v1.ts'
-import type { Progress } from '../../../objects/volumes/replacing/progress.ts'
-import type { AnnotationPatch, Request } from '../../../objects/volumes/replacing/request.ts'
+import type { AnnotationPatch, Progress, Request } from '../../../copies/api.ts'
 import type { Tell } from '../types.ts'
 
 export interface ReplacingView {

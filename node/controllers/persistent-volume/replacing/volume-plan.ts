@@ -3,22 +3,25 @@
 import { timestamp } from '../../../base/clock.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { claimToRemake } from '../../../objects/volumes/annotations.ts'
-import { copiesOf, type Copy, fillingFrom, sourcesOf } from '../../../objects/volumes/copies/copies.ts'
-import { requestAnnotation } from '../../../objects/volumes/copies/requests.ts'
-import { homeOf } from '../../../objects/volumes/matching.ts'
 import {
+  type AnnotationPatch,
+  copiesOf,
+  type Copy,
   filling,
-  isSetAside,
+  fillingFrom,
+  fillingOf,
+  instantOf,
   moving,
   previousVolume,
   replacedBy,
   replaces,
-  setAside,
-} from '../../../objects/volumes/replacing/annotations.ts'
-import { instantOf } from '../../../objects/volumes/replacing/choices.ts'
-import { fillingOf } from '../../../objects/volumes/replacing/filling.ts'
-import { runningOf, successorName } from '../../../objects/volumes/replacing/progress.ts'
-import type { AnnotationPatch } from '../../../objects/volumes/replacing/request.ts'
+  requestAnnotation,
+  runningOf,
+  sourcesOf,
+  successorName,
+} from '../../../copies/api.ts'
+import { isSetAside, setAside } from '../../../objects/volumes/set-aside.ts'
+import { homeOf } from '../../../objects/volumes/matching.ts'
 import { copiedAt } from '../../../objects/volumes/snapshots.ts'
 import { mover, moveRequestOf } from './move.ts'
 import type { ReplacingPlan } from './types.ts'

@@ -1,6 +1,6 @@
 // Named and anonymous volumes, and paths of the machines. Data lies in PersistentVolumeClaims, which outlive every Pod.
 import { required } from '../../../../protocol/base/assert.ts'
-import { comeBackSetting, everySetting, oneLineSetting, settingsIn } from '../../../objects/volumes/copies/settings.ts'
+import { comeBackSetting, everySetting, oneLineSetting, settingsIn } from '../../../copies/api.ts'
 import type { Mount, Origin, Service, Volume } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { objectName, quantityOf } from '../names.ts'

@@ -15,7 +15,7 @@ import { Proxy } from '../../../../node/network/proxy/proxy.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { childrenOf } from '../../../../node/platform/process-table.ts'
 import { keepShells } from '../../../../node/platform/processes.ts'
-import { ServedCluster } from '../../../support/served-cluster.ts'
+import { ServedCluster } from '../../../support/network/served-cluster.ts'
 import { timeUsed } from '../processor-time.ts'
 
 /** Milliseconds for one changed endpoint. */

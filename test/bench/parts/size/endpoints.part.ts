@@ -2,7 +2,7 @@
 // 1,000, in turns. The machines are endpoints-machine.ts.
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { podsPerMachine } from '../../../support/served-cluster.ts'
+import { podsPerMachine } from '../../../support/network/served-cluster.ts'
 import { compared, inTurns, pick } from '../../turns.ts'
 import type { EndpointCost } from './endpoints-machine.ts'
 import { runPart } from './part.ts'

@@ -2,8 +2,8 @@
 // dashboard gets of the peers, and in how many batches the real upgraders bring played machines to another version.
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { machineLines } from '../../../../node/cli/machine-words.ts'
-import { clusterStatus } from '../../../../node/daemon/control/status.ts'
-import { PeerViews } from '../../../../node/daemon/peer-views.ts'
+import { clusterStatus } from '../../../../node/control/status.ts'
+import { PeerViews } from '../../../../node/apiserver/dashboard/peer-views.ts'
 import { chooseExamined } from '../../../../node/peer/recovery/examined.ts'
 import { largeStatus } from '../../../support/fleet/large-status.ts'
 import { PlayedFleet } from '../../../support/fleet/played-fleet.ts'

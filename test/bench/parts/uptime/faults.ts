@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { buildImage, busyboxRecipe } from '../../../../node/cli/machines/images.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { shutDown } from '../../../support/shutting-down.ts'
+import { shutDown } from '../../../support/clusters/shutting-down.ts'
 import { lan } from './layouts.ts'
 import { type Site, until } from './site.ts'
 

@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { build } from 'esbuild'
-import { startDatabase } from '../../../support/postgres-image.ts'
+import { startDatabase } from '../../../support/images/postgres-image.ts'
 
 /** The name under which visitors reach the web service. */
 export const host = 'shop.example.test'

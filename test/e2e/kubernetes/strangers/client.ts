@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
-import type { TestCluster } from '../../../support/cluster.ts'
+import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { logOf, startProgram, webContainer } from './in-pod.ts'
 

@@ -1,6 +1,6 @@
 // The real kube-controller-manager in a Pod, with all its controllers. It may only read, or it would contend with Shoal's own.
 import { deepEqual, ok } from 'node:assert/strict'
-import type { TestCluster } from '../../../support/cluster.ts'
+import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { condaProgram } from '../../../support/conda.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { logOf, reading, startProgram } from './in-pod.ts'

@@ -2,7 +2,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { run, type TestCluster } from '../../../support/cluster.ts'
+import { run, type TestCluster } from '../../../support/clusters/cluster.ts'
 import { condaProgram } from '../../../support/conda.ts'
 
 const definition = `

@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { TestCluster } from '../../../support/cluster.ts'
+import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { condaProgram } from '../../../support/conda.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { webContainer } from './in-pod.ts'

@@ -1,8 +1,8 @@
 // Debian's PostgreSQL in a StatefulSet, whose machine is killed while a client writes, and comes back.
 import { equal, match } from 'node:assert/strict'
-import type { TestCluster } from '../../../support/cluster.ts'
+import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { postgresImage } from '../../../support/postgres-image.ts'
+import { postgresImage } from '../../../support/images/postgres-image.ts'
 
 const image = 'localhost/postgres-base:latest'
 

@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Service } from '../../../../node/objects/generated/core-v1.ts'
 import type { Ingress } from '../../../../node/objects/generated/networking-v1.ts'
-import type { TestCluster } from '../../../support/cluster.ts'
+import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { condaProgram } from '../../../support/conda.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { logOf, reading, startProgram, webContainer } from './in-pod.ts'

@@ -6,8 +6,8 @@ import { stringIn } from '../../../../node/objects/access.ts'
 import { watchQueueEvents } from '../../../../node/store/limits.ts'
 import { maxWrites } from '../../../../protocol/message/limits.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { restOver } from '../../../support/rest.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { restOver } from '../../../support/api/rest.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 describe('apiserver / pods by node', () => {
   const setUp = (): {

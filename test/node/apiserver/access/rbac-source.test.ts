@@ -6,8 +6,8 @@ import { Storage } from '../../../../node/apiserver/storage.ts'
 import { grantedRules, type RbacSource } from '../../../../node/identity/rbac.ts'
 import { serviceAccountUser } from '../../../../node/identity/users.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { restOver } from '../../../support/rest.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { restOver } from '../../../support/api/rest.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 const group = 'rbac.authorization.k8s.io'
 const users = [

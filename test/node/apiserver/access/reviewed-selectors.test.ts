@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { objectIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / access / reviewed selectors', () => {
   let api: ApiFixture

@@ -4,7 +4,7 @@ import { createPrivateKeyPem } from '../../../../node/identity/ca.ts'
 import { createCsr } from '../../../../node/identity/certificates.ts'
 import { objectIn, stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const rbac = '/apis/rbac.authorization.k8s.io/v1'
 const admission = '/apis/admissionregistration.k8s.io/v1'

@@ -3,8 +3,8 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { type SecurityLevel, securityViolations, violationsOf } from '../../../../node/objects/pods/security-levels.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import { podNamespace, write } from '../../../support/api-writes.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import { podNamespace, write } from '../../../support/api/api-writes.ts'
 
 const unrestricted = 'allowPrivilegeEscalation != false (container "c" must set securityContext.allowPrivilegeEscalation=false), unrestricted capabilities (container "c" must set securityContext.capabilities.drop=["ALL"]), '
 const undecided = 'runAsNonRoot != true (pod or container "c" must set securityContext.runAsNonRoot=true), seccompProfile (pod or container "c" must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost")'

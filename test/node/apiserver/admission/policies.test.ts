@@ -1,7 +1,7 @@
 // Validating policies: their refusals as recorded from the reference server, what they may look at, and mistakes in them.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const root = '/apis/admissionregistration.k8s.io/v1'
 const configMaps = '/api/v1/namespaces/default/configmaps'

@@ -2,15 +2,15 @@
 import { match } from 'node:assert/strict'
 import { policyStatusController } from '../../../../node/works/policy-status.ts'
 import { Server } from '../../../compare/server.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import { startControllers } from '../../../support/fixture-controllers.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import { startControllers } from '../../../support/controllers/fixture-controllers.ts'
 import {
   checkCase,
   checkTypeWarnings,
   policyCases,
   type PolicyServer,
   prepareCase,
-} from '../../../support/policy-cases.ts'
+} from '../../../support/api/policy-cases.ts'
 
 describe('apiserver / admission / policies at work', function () {
   this.timeout(60_000)

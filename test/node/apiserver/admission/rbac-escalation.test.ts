@@ -1,7 +1,7 @@
 // Who may write ClusterRoles, and no more, gains nothing by having one gather the rules of others.
 import { deepStrictEqual } from 'node:assert/strict'
 import type { ApiRequest } from '../../../../node/client/types.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const group = 'rbac.authorization.k8s.io'
 const path = `/apis/${group}/v1/clusterroles`

@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { decodeProtobuf, ProtobufError } from '../../../../node/apiserver/bodies/protobuf.ts'
 import { isObject } from '../../../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../../../node/objects/json.ts'
-import { readRecordings } from '../../../support/api-recordings.ts'
+import { readRecordings } from '../../../support/api/api-recordings.ts'
 
 interface Sample { readonly id: string; readonly json: JsonObject; readonly protobuf: string }
 

@@ -4,7 +4,7 @@ import { SharedFrames } from '../../../../node/apiserver/bodies/shared-frames.ts
 import { Storage } from '../../../../node/apiserver/storage.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { resources } from '../../../../node/resources/registry.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 describe('apiserver / bodies / shared frames', () => {
   it('are made once for all who see the same', () => {

@@ -4,7 +4,7 @@ import { deepStrictEqual, match, ok, strictEqual } from 'node:assert/strict'
 import { isObject } from '../../../../node/objects/encoding.ts'
 import { objectIn, objectsIn, stringIn, stringsIn, numberIn } from '../../../../node/objects/access.ts'
 import type { Json, JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 interface Got { readonly status: number; readonly body: JsonObject }
 

@@ -9,7 +9,7 @@ import { isObject } from '../../../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../../../node/objects/json.ts'
 import { objectIn, objectsIn, stringIn } from '../../../../node/objects/access.ts'
 import { conventionsOf } from '../../../../node/resources/conventions.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 interface Lifecycle {
   /** The conformance test. */

@@ -6,7 +6,7 @@ import { createTokenKey } from '../../../../node/identity/ca.ts'
 import { signToken, tokenIssuer, Tokens } from '../../../../node/identity/tokens.ts'
 import { Storage } from '../../../../node/apiserver/storage.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 describe('apiserver / dashboard / codes', () => {
   const coming = { user: { name: 'ann', groups: ['team'] }, seconds: 600 }

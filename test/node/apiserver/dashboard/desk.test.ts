@@ -5,11 +5,11 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { linkedSource } from '../../../../node/apiserver/dashboard/sources.ts'
 import { WebSocket } from 'ws'
-import { dashboardToken } from '../../../../node/daemon/control/dashboard-access.ts'
-import * as explanations from '../../../../node/objects/why/for-pages.ts'
-import type { Source } from '../../../../node/objects/why/world.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import type { HttpAnswer } from '../../../support/api-fixture.ts'
+import { dashboardToken } from '../../../../node/control/dashboard-access.ts'
+import * as explanations from '../../../../node/why/for-pages.ts'
+import type { Source } from '../../../../node/why/world.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import type { HttpAnswer } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / dashboard / desk', () => {
   let fixture: ApiFixture

@@ -1,7 +1,7 @@
 // Discovery of the issuer: whoever reads the documents can check a token of this cluster without it.
 import { equal, match } from 'node:assert/strict'
 import { createLocalJWKSet, jwtVerify } from 'jose'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / issuer', function () {
   this.timeout(30_000)

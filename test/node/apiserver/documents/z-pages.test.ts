@@ -1,7 +1,7 @@
 // `/statusz` and `/flagz` in both forms, and who may read them.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { flagz } from '../../../../node/apiserver/documents/z-pages.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / z-pages', () => {
   let api: ApiFixture

@@ -5,9 +5,9 @@ import { flowOf } from '../../../../node/apiserver/flow/matching.ts'
 import { requestInfo } from '../../../../node/apiserver/request-info.ts'
 import type { RequestInfo } from '../../../../node/apiserver/request-info.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { restOver } from '../../../support/rest.ts'
+import { restOver } from '../../../support/api/rest.ts'
 
 const everything = { verbs: ['*'], apiGroups: ['*'], resources: ['*'], namespaces: ['*'], clusterScope: true }
 const schema = (name: string, level: string, subjects: readonly JsonObject[], more: JsonObject = {}): JsonObject => ({

@@ -6,7 +6,7 @@ import { connect } from 'node:net'
 import type { Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { KeyedCertificate } from '../../../../node/identity/ca.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
 
 const configMaps = '/api/v1/namespaces/default/configmaps'

@@ -5,7 +5,7 @@ import { issueUser } from '../../../../node/identity/user-certificates.ts'
 import { uidAttribute } from '../../../../node/identity/users.ts'
 import { stringsIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / http / impersonation', () => {
   let fixture: ApiFixture

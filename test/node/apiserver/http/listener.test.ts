@@ -3,9 +3,9 @@ import { equal, ok } from 'node:assert/strict'
 import { setTimeout } from 'node:timers/promises'
 import type { Exchange } from '../../../../node/apiserver/exchange.ts'
 import { Listener } from '../../../../node/apiserver/http/listener.ts'
-import { delayedAckMs, leastGapMs } from '../../../support/answers-in-parts.ts'
-import { keptFor } from '../../../support/kept-for.ts'
-import { testCertificates } from '../../../support/test-certificates.ts'
+import { delayedAckMs, leastGapMs } from '../../../support/network/answers-in-parts.ts'
+import { keptFor } from '../../../support/network/kept-for.ts'
+import { testCertificates } from '../../../support/identity/test-certificates.ts'
 
 async function serve(exchange: Exchange) {
   const sink = exchange.begin(200, {})

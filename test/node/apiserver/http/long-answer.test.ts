@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { answerPieceBytes } from '../../../../node/apiserver/limits.ts'
 import { gzipped, pour } from '../../../../node/apiserver/http/long-answer.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 /** A client that goes away after so many pieces. */
 function client(patience = Infinity) {

@@ -2,7 +2,7 @@
 // all forms, and they show the release that the cluster speaks.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { definitionsOf } from '../../../../node/apiserver/openapi/version-2.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / openapi', () => {
   let api: ApiFixture

@@ -7,7 +7,7 @@ import type { ApiObject } from '../../../../node/client/types.ts'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
 import { followerLabel } from '../../../../node/objects/guest-nodes.ts'
 import { folderReportAnnotation, folderReportOf, folderReportText } from '../../../../node/objects/volumes/deleted.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const report = (bytes: number): string =>
   folderReportText({ sizes: new Map([['data', bytes]]), deleted: [], journalSinceMs: 7 }) ?? ''

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { snapshotDefinitions } from '../../../../node/apiserver/snapshots/definitions.ts'
 import { bootstrapSnapshots } from '../../../../node/apiserver/snapshots/bootstrap.ts'
 import { objectIn, stringIn } from '../../../../node/objects/access.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const path = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 

@@ -4,11 +4,11 @@ import { type Client, createClient } from '../../../../node/client/client.ts'
 import { nodes, persistentVolumeClaims, persistentVolumes, pods } from '../../../../node/client/resource-types.ts'
 import { namesItsNode } from '../../../../node/objects/pods/pinned.ts'
 import { bindCompleted } from '../../../../node/objects/volumes/annotations.ts'
-import { assignmentAnnotation } from '../../../../node/objects/volumes/copies/assignment.ts'
-import { storedText } from '../../../../node/objects/volumes/copies/stored.ts'
-import { notAsking, requestOf } from '../../../../node/objects/volumes/replacing/request.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import { makeClaim, makeUser, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { assignmentAnnotation } from '../../../../node/copies/model/assignment.ts'
+import { storedText } from '../../../../node/copies/model/stored.ts'
+import { notAsking, requestOf } from '../../../../node/copies/model/replacing/request.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import { makeClaim, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('apiserver / subresources / eviction of Pods with volumes', () => {
   let fixture: ApiFixture

@@ -4,7 +4,7 @@ import { ApiError } from '../../../../node/client/errors.ts'
 import type { Transport } from '../../../../node/client/types.ts'
 import { numberIn, stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const pod = '/api/v1/namespaces/default/pods/p'
 const budget = '/apis/policy/v1/namespaces/default/poddisruptionbudgets/b'

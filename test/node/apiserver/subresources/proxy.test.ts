@@ -8,9 +8,9 @@ import type { AddressInfo } from 'node:net'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import type { KubeletEndpoint } from '../../../../node/apiserver/kubelets/kubelet-connection.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import type { HttpAnswer } from '../../../support/api-fixture.ts'
-import { testCertificates } from '../../../support/test-certificates.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import type { HttpAnswer } from '../../../support/api/api-fixture.ts'
+import { testCertificates } from '../../../support/identity/test-certificates.ts'
 
 describe('apiserver / subresources / proxy', function () {
   this.timeout(30_000)

@@ -2,7 +2,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { objectIn, stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { TeamBench } from '../../../support/team.ts'
+import { TeamBench } from '../../../support/identity/team.ts'
 
 const place = '/api/v1/namespaces/default'
 const tokenPath = `${place}/serviceaccounts/default/token`

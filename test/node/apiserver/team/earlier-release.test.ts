@@ -6,7 +6,7 @@ import { settingKey } from '../../../../node/objects/team/settings.ts'
 import { peerKeyOf, putJson } from '../../../../node/peer/records.ts'
 import { agreedLevel, FeatureLevels } from '../../../../node/peer/writes/feature-levels.ts'
 import { featureLevelKey } from '../../../../protocol/state/rows.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const files = {

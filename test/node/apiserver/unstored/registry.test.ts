@@ -1,6 +1,6 @@
 // The resources of which nothing is stored, as kubectl and a scheduler use them.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / unstored resources', () => {
   let api: ApiFixture

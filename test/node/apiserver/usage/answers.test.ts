@@ -4,7 +4,7 @@ import { createServer } from 'node:https'
 import type { Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import type { KubeletEndpoint } from '../../../../node/apiserver/kubelets/kubelet-connection.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const time = '2026-01-01T00:00:00Z'
 const figures = (nanoCores: number, bytes: number): object => ({ cpu: { time, usageNanoCores: nanoCores, usageCoreNanoSeconds: 1, windowMs: 5_000 }, memory: { time, workingSetBytes: bytes } })

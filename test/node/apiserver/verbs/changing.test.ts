@@ -1,7 +1,7 @@
 // A request that would change nothing in this peer's copy may still change what the cluster has: the copy may be behind.
 import { equal, match } from 'node:assert/strict'
 import type { Write } from '../../../../protocol/message/transaction.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const maps = '/api/v1/namespaces/default/configmaps'
 const path = `${maps}/door`

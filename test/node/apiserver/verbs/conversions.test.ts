@@ -4,8 +4,8 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { listIn, objectIn, objectsIn, stringIn, withFields } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { storedVersionOf } from '../../../../node/resources/custom/stored-version.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import { JsonServer } from '../../../support/json-server.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import { JsonServer } from '../../../support/api/json-server.ts'
 
 const text = { type: 'string' }
 const schemaOf = (properties: JsonObject): JsonObject => ({ openAPIV3Schema: { type: 'object', properties } })

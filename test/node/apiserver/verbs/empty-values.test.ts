@@ -1,8 +1,8 @@
 // Values that are empty, or become so, and where that is not the same as none.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { objectsIn } from '../../../../node/objects/access.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import { podNamespace, write } from '../../../support/api-writes.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import { podNamespace, write } from '../../../support/api/api-writes.ts'
 
 describe('apiserver / verbs / empty values', () => {
   let api: ApiFixture

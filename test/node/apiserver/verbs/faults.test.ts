@@ -8,9 +8,9 @@ import { systemClock } from '../../../../node/platform/clock.ts'
 import { act } from '../../../../node/undo/acting.ts'
 import type { UndoPlan } from '../../../../node/undo/undo-plan.ts'
 import { type Answer, Server } from '../../../compare/server.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { startControllers } from '../../../support/fixture-controllers.ts'
+import { startControllers } from '../../../support/controllers/fixture-controllers.ts'
 
 const [valid, invalid] = ['wanted-name', 'Wanted_Name']
 const [apps, core] = ['/apis/apps/v1/namespaces/default', '/api/v1/namespaces/default']

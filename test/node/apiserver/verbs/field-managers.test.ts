@@ -5,7 +5,7 @@ import { writeFacts } from '../../../../node/apiserver/verbs/field-managers.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { pods } from '../../../../node/resources/pod/pod.ts'
 import { replicaSets } from '../../../../node/resources/workloads/replica-set.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / field managers', () => {
   const options = { dryRun: false, fieldValidation: 'Warn', fieldManager: 'somebody', force: false } as const

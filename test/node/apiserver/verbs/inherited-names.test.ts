@@ -1,6 +1,6 @@
 // Keys that every object of JavaScript inherits, such as `constructor`, are keys like any other in users' maps.
 import { deepEqual, equal } from 'node:assert/strict'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const maps = '/api/v1/namespaces/default/configmaps'
 

@@ -5,8 +5,8 @@ import { Storage } from '../../../../node/apiserver/storage.ts'
 import { readListOptions, selects, storedSelector } from '../../../../node/apiserver/verbs/list-options.ts'
 import { encodeObject } from '../../../../node/objects/encoding.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { restOver } from '../../../support/rest.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { restOver } from '../../../support/api/rest.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 describe('apiserver / list options', () => {
   const clock = new ManualClock()

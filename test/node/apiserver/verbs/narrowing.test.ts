@@ -6,7 +6,7 @@ import { type Client, createClient, type ListOptions } from '../../../../node/cl
 import { configMaps, pods } from '../../../../node/client/resource-types.ts'
 import { resourceByName } from '../../../../node/resources/registry.ts'
 import { required } from '../../../../protocol/base/assert.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const podKind = required(resourceByName('', 'v1', 'pods'), 'the kind Pod')
 

@@ -12,8 +12,8 @@ import { historyMs } from '../../../../node/store/limits.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import type { Write } from '../../../../protocol/message/transaction.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { restOver } from '../../../support/rest.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { restOver } from '../../../support/api/rest.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 const maybe = <T>(...values: T[]): fc.Arbitrary<T | undefined> => fc.constantFrom(undefined, ...values)
 const amounts = fc.record({ cpu: maybe('100m', '2'), memory: maybe('64Mi', '1G'), 'example.com/gpu': maybe('1') })

@@ -8,10 +8,10 @@ import { ledgerEntry } from '../../../../node/apiserver/verbs/quota-ledger.ts'
 import { endOfTurn } from '../../../../node/platform/turn.ts'
 import { sizeLevel } from '../../../../protocol/message/limits.ts'
 import type { Transaction, Write } from '../../../../protocol/message/transaction.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { restOver } from '../../../support/rest.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { restOver } from '../../../support/api/rest.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 const objects = '/registry/core/pods/a/'
 const step = fc.oneof(

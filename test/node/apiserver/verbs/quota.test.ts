@@ -2,7 +2,7 @@
 // however many peers, no more gets in than there is room for.
 import { equal, match, rejects } from 'node:assert/strict'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const pods = '/api/v1/namespaces/default/pods'
 

@@ -1,7 +1,7 @@
 // Versions that clients bring along from other clusters, where they may be as large as 64 bits allow.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { readVersion } from '../../../../node/apiserver/verbs/list-options.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 describe('apiserver / reading', () => {
   let fixture: ApiFixture

@@ -7,10 +7,10 @@ import { endOfTurn } from '../../../../node/platform/turn.ts'
 import { resourceByName } from '../../../../node/resources/registry.ts'
 import { watchQueueEvents } from '../../../../node/store/limits.ts'
 import { required } from '../../../../protocol/base/assert.ts'
-import { administrator } from '../../../support/api-fixture.ts'
+import { administrator } from '../../../support/api/api-fixture.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { restOver } from '../../../support/rest.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { restOver } from '../../../support/api/rest.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 const configMaps = required(resourceByName('', 'v1', 'configmaps'), 'the kind ConfigMap')
 const lifeMs = lastBookmarkMs + 1_000

@@ -2,16 +2,16 @@
 // tables with columns once, and an expired version as an ERROR event with code 410.
 import { deepStrictEqual, ok, strictEqual } from 'node:assert/strict'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import type { HttpAnswer } from '../../../support/api-fixture.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import type { HttpAnswer } from '../../../support/api/api-fixture.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 import { Storage } from '../../../../node/apiserver/storage.ts'
 import { watchObjects } from '../../../../node/apiserver/verbs/watching.ts'
 import type { Call, WatchFrame } from '../../../../node/apiserver/call.ts'
 import { resourceByName } from '../../../../node/resources/registry.ts'
 import { expired } from '../../../../node/store/errors.ts'
 import { required } from '../../../../protocol/base/assert.ts'
-import { restOver } from '../../../support/rest.ts'
+import { restOver } from '../../../support/api/rest.ts'
 
 interface Line { readonly type: string; readonly object: { readonly kind: string; readonly code?: number; readonly columnDefinitions?: readonly unknown[] | null; readonly metadata: { readonly name?: string; readonly annotations?: object } } }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { badPlace, noBucketAccess } from '../../../../node/backup/errors.ts'
 import { bucketAccess, variablesOf } from '../../../../node/backup/places/access.ts'
 import { type BucketRequest, digestsOf, sign } from '../../../../node/backup/places/s3/signing.ts'
-import { BucketServer } from '../../../support/bucket-server.ts'
+import { BucketServer } from '../../../support/buckets/bucket-server.ts'
 import { bucketSuite } from '../../../support/buckets/suite.ts'
 
 describe('backup / places / bucket', () => {

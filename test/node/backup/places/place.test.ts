@@ -9,7 +9,7 @@ import { bucketAccess } from '../../../../node/backup/places/access.ts'
 import { BucketPlace, inParts } from '../../../../node/backup/places/bucket.ts'
 import { openPlace } from '../../../../node/backup/places/place.ts'
 import type { Place } from '../../../../node/backup/places/types.ts'
-import { BucketServer } from '../../../support/bucket-server.ts'
+import { BucketServer } from '../../../support/buckets/bucket-server.ts'
 
 async function* chunks(...texts: readonly (string | Error)[]): AsyncGenerator<Uint8Array> {
   for (const text of texts) {

@@ -11,7 +11,7 @@ import type { ObjectRanges } from '../../../../node/base/cluster-network.ts'
 import { numberIn, objectIn, objectsIn, stringIn, stringsIn, valueIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const passphrase = 'four words that nobody says'
 

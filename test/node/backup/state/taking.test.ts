@@ -8,7 +8,7 @@ import { systemClock } from '../../../../node/platform/clock.ts'
 import { type Sealed, takeBackup, type TakingParts } from '../../../../node/backup/state/taking.ts'
 import { keysElsewhere } from '../../../../node/backup/errors.ts'
 import { concealing } from '../../../../node/peer/keys/secrets-at-rest.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 const passphrase = 'four words that nobody says'
 const dataKey = Buffer.alloc(32, 7)

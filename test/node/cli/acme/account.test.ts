@@ -3,13 +3,13 @@ import { deepEqual, equal, match, notEqual, rejects } from 'node:assert/strict'
 import { ensureAccount } from '../../../../node/cli/acme/account.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { configMaps, ingresses, nodes, secrets } from '../../../../node/client/resource-types.ts'
-import { accountKeyName, accountName, acmeLabel, acmeNamespace } from '../../../../node/objects/acme/account.ts'
-import { directoryOf } from '../../../../node/objects/acme/own-secrets.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { accountKeyName, accountName, acmeLabel, acmeNamespace } from '../../../../node/acme/model/account.ts'
+import { directoryOf } from '../../../../node/acme/model/own-secrets.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { reservePort } from '../../../support/ports.ts'
+import { reservePort } from '../../../support/network/ports.ts'
 import { refusal, Rig } from '../../acme/rig.ts'
-import { ingressOf } from '../../objects/acme/fixtures.ts'
+import { ingressOf } from '../../acme/model/fixtures.ts'
 
 const hmacKey = Buffer.alloc(32, 5).toString('base64url')
 const binding = ['--eab-key-id', 'customer', '--eab-hmac-key', hmacKey]

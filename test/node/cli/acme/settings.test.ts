@@ -7,12 +7,7 @@ import { join } from 'node:path'
 import { settingsFrom } from '../../../../node/cli/acme/settings.ts'
 import type { Flags } from '../../../../node/cli/verb.ts'
 import { createAuthority } from '../../../../node/identity/ca.ts'
-import {
-  type AccountSettings,
-  letsEncrypt,
-  readSettings,
-  settingsSecret,
-} from '../../../../node/objects/acme/account.ts'
+import { type AccountSettings, letsEncrypt, readSettings, settingsSecret } from '../../../../node/acme/model/account.ts'
 
 const from = (flags: Flags, before?: AccountSettings, environment = {}): AccountSettings =>
   settingsFrom({ environment }, flags, {}, before)

@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { createServer, type Server } from 'node:tls'
 import { type Fetched, fetchKubeconfig } from '../../../../node/cli/adding/fetch-kubeconfig.ts'
 import { badKubeconfig } from '../../../../node/cli/errors.ts'
-import { kubeconfig } from '../../../../node/daemon/kubeconfig.ts'
-import { testCertificates } from '../../../support/test-certificates.ts'
+import { kubeconfig } from '../../../../node/control/kubeconfig.ts'
+import { testCertificates } from '../../../support/identity/test-certificates.ts'
 
 describe('cli / adding / fetch kubeconfig', function () {
   this.timeout(20_000)

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { runCli } from '../../../../node/cli/program.ts'
 import { events, ingresses, nodes, persistentVolumeClaims, services } from '../../../../node/client/resource-types.ts'
-import { TestCommand } from '../../../support/command.ts'
-import { DeployBench } from '../../../support/deploy-bench.ts'
-import { onInternet } from '../../../support/volume-fixtures.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
+import { DeployBench } from '../../../support/projects/deploy-bench.ts'
+import { onInternet } from '../../../support/volumes/volume-fixtures.ts'
 
 const launcher = join(import.meta.dirname, '../../../../shoal')
 

@@ -5,7 +5,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { makeBundle } from '../../../../node/cli/installing/bundle.ts'
 import { bundleFailed } from '../../../../node/cli/errors.ts'
-import { smallProject, type SmallProject } from '../../../support/small-project.ts'
+import { smallProject, type SmallProject } from '../../../support/cli/small-project.ts'
 
 describe('cli / installing / bundle', () => {
   let small: SmallProject

@@ -6,7 +6,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { dirname, join } from 'node:path'
 import { badArgument, installedByApt } from '../../../../node/cli/errors.ts'
 import { install, installByDpkg } from '../../../../node/cli/installing/install.ts'
-import { smallProject, textOf, type SmallProject } from '../../../support/small-project.ts'
+import { smallProject, textOf, type SmallProject } from '../../../support/cli/small-project.ts'
 
 const launcher = join(import.meta.dirname, '../../../../shoal')
 

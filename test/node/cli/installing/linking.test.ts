@@ -54,7 +54,7 @@ describe('cli / installing / linking', () => {
       'node/peer/thread/worker.ts',
       'node/store/log/log-writer.ts',
       'node/network/edge/entry.ts',
-      'node/network/ingress/annotated/password-worker.ts',
+      'node/ingress/proxy/annotated/password-worker.ts',
       'node/platform/tuning/trim-worker.ts',
     ])
       put(thread, 'console.log(1)')

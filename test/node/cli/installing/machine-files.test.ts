@@ -3,7 +3,7 @@ import { deepEqual, match } from 'node:assert/strict'
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fillProgram, runtimeConfig, units } from '../../../../node/cli/installing/machine-files.ts'
-import { smallProject, textOf } from '../../../support/small-project.ts'
+import { smallProject, textOf } from '../../../support/cli/small-project.ts'
 
 describe('cli / installing / machine files', () => {
   it('the program comes with the image that every Pod needs, and each unit has its file', async () => {

@@ -95,9 +95,10 @@ describe('cli / installing / proxy', () => {
   })
 
   it("the runtime's unit names the same places", () => {
-    const lines = readFileSync(join(import.meta.dirname, '../../../../docs/shoal-containerd.service'), 'utf8').split(
-      '\n',
-    )
+    const lines = readFileSync(
+      join(import.meta.dirname, '../../../../node/cli/installing/systemd/shoal-containerd.service'),
+      'utf8',
+    ).split('\n')
     ok(lines.includes(`EnvironmentFile=-${proxyFile}`))
     ok(lines.includes(`Environment=SSL_CERT_DIR=${authorityFolders}`))
   })

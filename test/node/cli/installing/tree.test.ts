@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { copyTree, packageFolders } from '../../../../node/cli/installing/tree.ts'
-import { smallProject, textOf, type SmallProject } from '../../../support/small-project.ts'
+import { smallProject, textOf, type SmallProject } from '../../../support/cli/small-project.ts'
 
 describe('cli / installing / tree', () => {
   let small: SmallProject

@@ -6,7 +6,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Uplink } from '../../../../node/cli/machines/uplink.ts'
-import { reservePort } from '../../../support/ports.ts'
+import { reservePort } from '../../../support/network/ports.ts'
 
 describe('cli / machines / uplink', () => {
   let folder: string

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { nodesGroup } from '../../../../node/identity/users.ts'
 import { numberIn, objectIn, stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { reservePort } from '../../../support/ports.ts'
-import { TeamBench } from '../../../support/team.ts'
+import { reservePort } from '../../../support/network/ports.ts'
+import { TeamBench } from '../../../support/identity/team.ts'
 
 const policyOf = (...rules: readonly JsonObject[]): JsonObject => ({
   apiVersion: 'audit.k8s.io/v1',

@@ -3,9 +3,9 @@ import { deepEqual, doesNotMatch, equal, match, notEqual } from 'node:assert/str
 import { dump } from 'js-yaml'
 import { stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { clientId, TestProvider } from '../../../support/oidc-provider.ts'
-import { reservePort } from '../../../support/ports.ts'
-import { TeamBench } from '../../../support/team.ts'
+import { clientId, TestProvider } from '../../../support/identity/oidc-provider.ts'
+import { reservePort } from '../../../support/network/ports.ts'
+import { TeamBench } from '../../../support/identity/team.ts'
 
 const settings = '/api/v1/namespaces/kube-system/configmaps'
 

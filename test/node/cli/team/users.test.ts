@@ -8,7 +8,7 @@ import { httpTransport } from '../../../../node/client/http-transport.ts'
 import { objectsIn, stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { bearing, TeamBench } from '../../../support/team.ts'
+import { bearing, TeamBench } from '../../../support/identity/team.ts'
 
 const rbac = '/apis/rbac.authorization.k8s.io/v1'
 const maps = (namespace: string): string => `/api/v1/namespaces/${namespace}/configmaps`

@@ -6,8 +6,8 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { writeBackup } from '../../../../node/backup/file/writer.ts'
 import { type BackupStatus, passphraseHeader, type RestoreReport } from '../../../../node/base/control.ts'
-import { BucketServer } from '../../../support/bucket-server.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { BucketServer } from '../../../support/buckets/bucket-server.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 const about = { cluster: 'c-1', revision: 7, objects: 1, made: '2026-01-02T03:04:05Z', newest: '2026-01-02T03:04:04Z' }
 const entry = {

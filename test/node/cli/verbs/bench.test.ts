@@ -1,6 +1,6 @@
 // The verb of benchmarks: only those that exist.
 import { deepEqual, equal } from 'node:assert/strict'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 describe('cli / verbs / bench', () => {
   it('names the benchmarks when it does not know one', async () => {

@@ -3,7 +3,7 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
 import { keepYardConfig } from '../../../../node/cli/machines/yard-process.ts'
 import type { ClusterStatus } from '../../../../node/base/control.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 import { matchesGolden } from '../../../support/golden.ts'
 
 const peer = (name: string, role: 'leader' | 'voter', more: object = {}) => ({

@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { completionScript } from '../../../../node/cli/verbs/completion.ts'
 import { verbs } from '../../../../node/cli/verbs/registry.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 /** What bash offers for the last of these words. */
 function offered(...words: readonly string[]): readonly string[] {

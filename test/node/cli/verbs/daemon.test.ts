@@ -1,6 +1,6 @@
 // The verbs that run the daemon: each with its first step, and the flags as they were given.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 describe('cli / verbs / daemon', () => {
   it('daemon waits, init founds, join joins', async () => {

@@ -2,9 +2,9 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { kubeconfig } from '../../../../node/daemon/kubeconfig.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { kubeconfig } from '../../../../node/control/kubeconfig.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 describe('cli / verbs / dashboard', () => {
   let command: TestCommand

@@ -1,7 +1,7 @@
 // The doctor from the command: sentences, the table of who sees whom, and an exit status.
 import { equal } from 'node:assert/strict'
 import type { DoctorReport } from '../../../../node/base/control.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 import { matchesGolden } from '../../../support/golden.ts'
 
 const views = [{ name: 'ant', answers: true, sees: ['bee'], misses: ['cat'] }, { name: 'bee', answers: true, sees: ['ant', 'cat'], misses: [] }, { name: 'cat', answers: false, sees: [], misses: [] }]

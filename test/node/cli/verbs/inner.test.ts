@@ -2,8 +2,8 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { TestCommand } from '../../../support/command.ts'
-import { busyboxPackage } from '../../../support/small-project.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
+import { busyboxPackage } from '../../../support/cli/small-project.ts'
 
 describe('cli / verbs / inner', () => {
   it('state prints how the running daemon stands', async () => {

@@ -3,8 +3,8 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runCli } from '../../../../node/cli/program.ts'
-import { TestCommand } from '../../../support/command.ts'
-import { smallProject, type SmallProject } from '../../../support/small-project.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
+import { smallProject, type SmallProject } from '../../../support/cli/small-project.ts'
 
 describe('cli / verbs / install', () => {
   let small: SmallProject

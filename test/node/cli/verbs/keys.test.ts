@@ -1,9 +1,9 @@
 // Replacing the keys of a cluster: what has to be made anew is named before anything happens, and the command waits for the end.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { RotationView } from '../../../../node/base/control.ts'
-import { rotationUnderWay, rotationView } from '../../../../node/daemon/control/rotation-routes.ts'
+import { rotationUnderWay, rotationView } from '../../../../node/control/rotation-routes.ts'
 import { rotationOverlapMs } from '../../../../node/peer/limits.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 const year = 365 * 86_400_000
 const invitation = (id: string, usesLeft: number, leftMs: number) => ({

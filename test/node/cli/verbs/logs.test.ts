@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { machineLayout } from '../../../../node/cli/machines/layout.ts'
 import { keepYardConfig } from '../../../../node/cli/machines/yard-process.ts'
 import { describeLine } from '../../../../node/cli/verbs/logs.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 const said = '{"level":40,"time":"2026-12-21T07:20:01.123Z","zone":"peer","peer":"12D3","ms":5,"msg":"a peer is late"}'
 const shown = '2026-12-21 07:20:01.123 warn  peer      a peer is late peer=12D3 ms=5'

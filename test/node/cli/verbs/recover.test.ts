@@ -1,7 +1,7 @@
 // Recovery from the command: what it shows, that it does nothing unasked, and that it waits for the new incarnation.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { RecoveryPreview } from '../../../../node/base/control.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 import { matchesGolden } from '../../../support/golden.ts'
 
 const preview: RecoveryPreview = {

@@ -1,6 +1,6 @@
 // Invitations by the command: what is asked of the daemon and what is printed.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 describe('cli / verbs / token', () => {
   let command: TestCommand

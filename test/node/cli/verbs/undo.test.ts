@@ -1,7 +1,7 @@
 // Changes by the command: how they are told, what is asked of the daemon, and that nothing is taken back without a yes.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { ChangesView, ChangeView, UndoView } from '../../../../node/base/control.ts'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 const deletion: ChangeView = {
   id: '77',

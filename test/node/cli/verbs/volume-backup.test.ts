@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { TestCommand } from '../../../support/command.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 describe('cli / verbs / volume backup', () => {
   let command: TestCommand

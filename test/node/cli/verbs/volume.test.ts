@@ -1,7 +1,7 @@
 // Volumes by the command: what is shown, what is asked of the daemon, and that nothing is given up without a yes.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import type { ListedVolume } from '../../../../node/objects/volumes/replacing/reports.ts'
-import { TestCommand } from '../../../support/command.ts'
+import type { ListedVolume } from '../../../../node/copies/model/replacing/reports.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 
 const summary = (more: Partial<ListedVolume> = {}): ListedVolume => ({
   claim: 'default/data-db-1', uid: 'c1', phase: 'Bound', volume: 'pvc-c1', size: '64Mi', storageClass: 'local-path', reclaimPolicy: 'Delete', age: '3d', peer: 'peer-2', peerState: 'gone', pods: [{ name: 'db-1', node: '' }], ...more,

@@ -1,8 +1,8 @@
 // How `shoal doctor` prints single points of failure.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { availabilityLines } from '../../../../node/cli/why/availability-lines.ts'
-import { TestCommand } from '../../../support/command.ts'
-import { analyse, database, ingress, layouts, machine, pod, service, web } from '../../objects/availability/clusters.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
+import { analyse, database, ingress, layouts, machine, pod, service, web } from '../../why/availability/clusters.ts'
 
 describe('cli / why / availability lines', () => {
   it('are information: doctor finds nothing wrong, and has them in its JSON too', async () => {

@@ -1,7 +1,7 @@
 // What `shoal why` and the API say without a quorum, and that they say nothing of an election.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { Freshness } from '../../../../node/cli/why/freshness.ts'
-import { dashboardToken } from '../../../../node/daemon/control/dashboard-access.ts'
+import { dashboardToken } from '../../../../node/control/dashboard-access.ts'
 import { pod, SmallCluster } from './small-cluster.ts'
 
 const statefulSet = `---

@@ -19,8 +19,8 @@ import {
   managedByLabel,
   serviceNameLabel,
 } from '../../../../node/objects/services/endpoints.ts'
-import { HandLease } from '../../../support/control-plane.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
+import { HandLease } from '../../../support/controllers/control-plane.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
 
 const own = 'spec.nodeName=n1'
 const metadata = { namespace: 'default', name: 'web', uid: 'u1', resourceVersion: '1', labels: { app: 'web' } }

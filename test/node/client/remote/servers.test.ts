@@ -24,7 +24,7 @@ import type { ApiRequest } from '../../../../node/client/types.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { testCertificates, type TestCertificates } from '../../../support/test-certificates.ts'
+import { testCertificates, type TestCertificates } from '../../../support/identity/test-certificates.ts'
 
 type Script = (stream: ServerHttp2Stream, path: string) => void
 

@@ -5,7 +5,7 @@ import { createSecureServer } from 'node:http2'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Session } from '../../../../node/client/remote/session.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { testCertificates } from '../../../support/test-certificates.ts'
+import { testCertificates } from '../../../support/identity/test-certificates.ts'
 
 describe('client / remote / session', () => {
   it('may be given up at any moment while it connects, as when a line comes back just then', async () => {

@@ -9,7 +9,7 @@ import {
   type WantedVolume,
 } from '../../../../node/controllers/attach-detach/plan.ts'
 import { attachedName, attachmentName } from '../../../../node/objects/volumes/attachments.ts'
-import { makeUser, makeVolume } from '../../../support/volume-fixtures.ts'
+import { makeUser, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 const csi = { driver: 'disk.example.com', volumeHandle: 'h1' }
 const [id, name] = [attachmentName(csi, 'n1'), attachedName(csi)]

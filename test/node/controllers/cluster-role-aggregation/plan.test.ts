@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { aggregatedRules } from '../../../../node/controllers/cluster-role-aggregation/plan.ts'
 import type { ClusterRole, PolicyRule } from '../../../../node/objects/generated/rbac-v1.ts'
 import { clusterRoles } from '../../../../node/resources/access/cluster-role.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const rule = (resource: string): PolicyRule => ({ apiGroups: [''], resources: [resource], verbs: ['get'] })
 const role = (name: string, labels: { readonly [key: string]: string }, ...rules: readonly PolicyRule[]): ClusterRole => ({ metadata: { name, labels }, rules })

@@ -5,7 +5,7 @@ import { createClient } from '../../../../node/client/client.ts'
 import { controllerRevisions } from '../../../../node/client/resource-types.ts'
 import { podFor } from '../../../../node/controllers/daemonset/placement.ts'
 import type { DaemonSet } from '../../../../node/objects/generated/apps-v1.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const path = '/apis/apps/v1/namespaces/default/daemonsets'
 const template = (image: string): object => ({ metadata: { labels: { app: 'log' } }, spec: { containers: [{ name: 'c', image }] } })

@@ -9,9 +9,9 @@ import {
   resourceType,
 } from '../../../../node/client/resource-types.ts'
 import type { ApiObject } from '../../../../node/client/types.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { startControllers } from '../../../support/fixture-controllers.ts'
+import { startControllers } from '../../../support/controllers/fixture-controllers.ts'
 
 const flocks = resourceType<ApiObject & { readonly spec: object }>('example.com', 'v1', 'flocks', 'Flock', true)
 const version = {

@@ -3,7 +3,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Endpoints } from '../../../../node/objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../../../node/objects/generated/discovery-v1.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const services = '/api/v1/namespaces/default/services'
 const endpoints = '/api/v1/namespaces/default/endpoints'

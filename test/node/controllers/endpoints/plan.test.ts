@@ -5,7 +5,7 @@ import type { Pod, Service } from '../../../../node/objects/generated/core-v1.ts
 import type { EndpointSlice } from '../../../../node/objects/generated/discovery-v1.ts'
 import { planSlices } from '../../../../node/controllers/endpoints/slices.ts'
 import { planEndpoints } from '../../../../node/controllers/endpoints/subsets.ts'
-import { retained } from '../../../support/retained-pod.ts'
+import { retained } from '../../../support/controllers/retained-pod.ts'
 
 const service = (spec: Partial<Service['spec']> = {}): Service => ({
   metadata: { name: 'web', namespace: 'n', uid: 's', labels: { team: 'x' } },

@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { planEphemeralClaims } from '../../../../node/controllers/ephemeral-claim/plan.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { makeClaim } from '../../../support/volume-fixtures.ts'
+import { makeClaim } from '../../../support/volumes/volume-fixtures.ts'
 
 const pod: Pod = {
   metadata: { name: 'web', namespace: 'default', uid: 'p1' },

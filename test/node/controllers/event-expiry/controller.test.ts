@@ -2,7 +2,7 @@
 // The sweep itself runs on the fake API in virtual time.
 import assert from 'node:assert/strict'
 import { lastSeenMs } from '../../../../node/controllers/event-expiry/controller.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 describe('controllers / event expiry', () => {
   it('takes the latest time that an Event carries', () => {

@@ -1,7 +1,7 @@
 // A flow schema says whether its priority level is there, and takes that back when it comes or goes.
 import { deepEqual } from 'node:assert/strict'
 import type { FlowSchema } from '../../../../node/objects/generated/flowcontrol-v1.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const root = '/apis/flowcontrol.apiserver.k8s.io/v1'
 

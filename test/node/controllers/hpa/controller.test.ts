@@ -12,8 +12,8 @@ import { discoveredCatalog } from '../../../../node/controllers/resource-catalog
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec } from '../../../../node/objects/generated/autoscaling-v2.ts'
 import type { Scale } from '../../../../node/objects/generated/autoscaling-v1.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { HandMembership, HandTakeover } from '../../../support/control-plane.ts'
-import { FakeApi, settle } from '../../../support/fake-api.ts'
+import { HandMembership, HandTakeover } from '../../../support/controllers/control-plane.ts'
+import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 
 const hpaPath = '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers'
 const refusal = (code: number, reason: string, message: string): ApiError => new ApiError({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', reason, message, code })

@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { proposeReplicas } from '../../../../node/controllers/hpa/replicas.ts'
 import type { MetricInput, PodUse, Target } from '../../../../node/controllers/hpa/replicas.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { retained } from '../../../support/retained-pod.ts'
+import { retained } from '../../../support/controllers/retained-pod.ts'
 
 const nowMs = Date.UTC(2026, 0, 1)
 const ago = (ms: number): string => new Date(nowMs - ms).toISOString()

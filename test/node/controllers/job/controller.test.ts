@@ -5,7 +5,7 @@ import type { CronJob, Job, JobSpec } from '../../../../node/objects/generated/b
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { isTracked } from '../../../../node/controllers/job/progress.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const jobsPath = '/apis/batch/v1/namespaces/default/jobs'
 const jobSpec = (spec: Partial<JobSpec>): JobSpec => ({

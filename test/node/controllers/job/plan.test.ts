@@ -8,7 +8,7 @@ import { lifeLeftMs, planJob } from '../../../../node/controllers/job/plan.ts'
 import { podNames, podOf } from '../../../../node/controllers/job/pod.ts'
 import { trackingFinalizer } from '../../../../node/controllers/job/progress.ts'
 import { jobs } from '../../../../node/resources/workloads/job.ts'
-import { judged } from '../../../support/judged.ts'
+import { judged } from '../../../support/api/judged.ts'
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z')
 const then = '2026-01-01T00:00:00Z'

@@ -3,9 +3,9 @@ import { deepEqual, rejects } from 'node:assert/strict'
 import type { Startable } from '../../../../node/base/lifecycle.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { jobs, pods } from '../../../../node/client/resource-types.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { startControllers } from '../../../support/fixture-controllers.ts'
+import { startControllers } from '../../../support/controllers/fixture-controllers.ts'
 
 const podSpec = (cpu: string, pool: string) => ({
   restartPolicy: 'Never',

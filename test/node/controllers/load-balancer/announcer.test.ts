@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Event, Service } from '../../../../node/objects/generated/core-v1.ts'
 import { announcedByAnnotation, ranked } from '../../../../node/objects/services/announcer.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const path = '/api/v1/namespaces/default/services'
 const slices = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices'

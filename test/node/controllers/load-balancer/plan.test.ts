@@ -3,7 +3,7 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import type { AddressPool } from '../../../../node/objects/services/address-pool.ts'
 import type { Event, Service, ServiceSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { overlappedPool, planBalancer } from '../../../../node/controllers/load-balancer/plan.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const pool = (name: string, addresses: readonly string[], autoAssign?: boolean): AddressPool => ({ metadata: { name, creationTimestamp: `2026-01-01T00:00:0${name.length}Z` }, spec: { addresses, autoAssign } })
 const service = (spec: Partial<ServiceSpec>, ip?: string): Service => ({ metadata: { name: 'web', namespace: 'default' }, spec: { type: 'LoadBalancer', ...spec }, status: { loadBalancer: ip === undefined ? {} : { ingress: [{ ip, ipMode: 'VIP' }] } } })

@@ -8,8 +8,8 @@ import { namespaceKindsAtOnce } from '../../../../node/controllers/limits.ts'
 import { namespaceController } from '../../../../node/controllers/namespace/controller.ts'
 import { discoveredCatalog } from '../../../../node/controllers/resource-catalog.ts'
 import type { Namespace } from '../../../../node/objects/generated/core-v1.ts'
-import { HandMembership, HandTakeover } from '../../../support/control-plane.ts'
-import { FakeApi, settle } from '../../../support/fake-api.ts'
+import { HandMembership, HandTakeover } from '../../../support/controllers/control-plane.ts'
+import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 
 /** Counts what is asked, and how much of it at the same time; every answer takes a turn. */
 class CountingApi extends FakeApi {

@@ -5,7 +5,7 @@ import { holdsOthersBack } from '../../../../node/controllers/namespace/plan.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { namespaces } from '../../../../node/client/resource-types.ts'
 import type { Namespace, Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 describe('controllers / namespace / order', () => {
   const plane = new ControlPlane()

@@ -7,9 +7,9 @@ import type { Job } from '../../../../node/objects/generated/batch-v1.ts'
 import type { Node, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
 import { taintNotReady } from '../../../../node/objects/pods/tolerations.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { makeClaim, makeVolume } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 const podPath = '/api/v1/namespaces/default/pods/db-0'
 

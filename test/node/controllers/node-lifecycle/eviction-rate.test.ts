@@ -5,7 +5,7 @@ import { brakeHoldMs, evictionRate, heldReadyMs } from '../../../../node/control
 import { EvictionRate } from '../../../../node/controllers/node-lifecycle/eviction-rate.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const names = (count: number): readonly string[] => Array.from({ length: count }, (_, at) => `n${at}`)
 

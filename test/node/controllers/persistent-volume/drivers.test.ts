@@ -14,10 +14,10 @@ import type {
 } from '../../../../node/objects/generated/core-v1.ts'
 import type { CSINode, VolumeAttachment } from '../../../../node/objects/generated/storage-v1.ts'
 import { attachedName } from '../../../../node/objects/volumes/attachments.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 import { Sidecars } from '../../../support/csi/sidecars.ts'
 import { CsiStore } from '../../../support/csi/store.ts'
-import { makeClaim, makeClass } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeClass } from '../../../support/volumes/volume-fixtures.ts'
 
 const driver = 'disk.example.com'
 const claimPath = '/api/v1/namespaces/default/persistentvolumeclaims/data'

@@ -1,7 +1,7 @@
 // Peers that are gone with their volumes: who waits and what it is told, and when a volume is given up by itself.
 import { equal, match } from 'node:assert/strict'
 import { claimNotedOn, goneHome, planLoss, waitingMessage } from '../../../../node/controllers/persistent-volume/loss.ts'
-import { makeClaim, makeClass, makeNode, makeUser, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeClass, makeNode, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const volume = makeVolume('v', { nodeAffinity: onNode('n1'), claimRef: { namespace: 'default', name: 'data', uid: 'c1' } })
 const recreate = makeClass({ metadata: { name: 'local-path', annotations: { 'shoal.dev/on-peer-loss': 'recreate' } } })

@@ -2,7 +2,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { ClaimView } from '../../../../node/controllers/persistent-volume/plan.ts'
 import { planClaim } from '../../../../node/controllers/persistent-volume/plan.ts'
-import { makeClaim, makeClass, makeNode, makeUser, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeClass, makeNode, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const view = (more: Partial<ClaimView>): ClaimView => ({
   claim: makeClaim(), named: undefined, meant: [], free: [], storageClass: makeClass(), defaultClass: undefined, nodes: [makeNode('n1'), makeNode('n2')], volumesOn: () => 0, users: [], ...more,

@@ -5,7 +5,7 @@ import type { Provisioning } from '../../../../node/controllers/persistent-volum
 import type { Node, PersistentVolumeClaim } from '../../../../node/objects/generated/core-v1.ts'
 import type { StorageClass } from '../../../../node/objects/generated/storage-v1.ts'
 import { homeOf } from '../../../../node/objects/volumes/matching.ts'
-import { makeClaim, makeClass, makeNode } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeClass, makeNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const chosen = (node: string): PersistentVolumeClaim => makeClaim({}, { annotations: { 'volume.kubernetes.io/selected-node': node } })
 const plan = (claim: PersistentVolumeClaim, nodes: readonly Node[], storageClass: StorageClass = makeClass(), volumesOn: (node: string) => number = () => 0): Provisioning =>

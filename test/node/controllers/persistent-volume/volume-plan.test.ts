@@ -3,7 +3,7 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import type { VolumeView } from '../../../../node/controllers/persistent-volume/volume-plan.ts'
 import { planVolume } from '../../../../node/controllers/persistent-volume/volume-plan.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
-import { makeClaim, makeNode, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeNode, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const ofClaim = { namespace: 'default', name: 'data', uid: 'c1' }
 const ours = { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path' }

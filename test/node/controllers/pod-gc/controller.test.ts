@@ -1,7 +1,7 @@
 // Pods of nodes that are no more: collected when the API has no such node, those that must be unique only when nobody can run
 // them any more under the lease of the peer that had the name.
 import { deepEqual, equal } from 'node:assert/strict'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 describe('controllers / pod gc / controller', () => {
   let plane: ControlPlane

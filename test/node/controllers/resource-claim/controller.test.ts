@@ -5,8 +5,8 @@ import { podClaimAnnotation } from '../../../../node/objects/devices/claims.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import type { DeviceToleration, ResourceSlice } from '../../../../node/objects/generated/resource-v1.ts'
 import { podCondition } from '../../../../node/objects/pods/lifecycle.ts'
-import { devicesPath, gpus, makeDeviceClaim, makeSlice, request } from '../../../support/device-fixtures.ts'
-import { claimsPath, DevicePlane, ownClaim, podsPath, sharedClaim } from '../../../support/device-plane.ts'
+import { devicesPath, gpus, makeDeviceClaim, makeSlice, request } from '../../../support/devices/device-fixtures.ts'
+import { claimsPath, DevicePlane, ownClaim, podsPath, sharedClaim } from '../../../support/devices/device-plane.ts'
 
 describe('controllers / resource claim', () => {
   let plane: DevicePlane

@@ -2,7 +2,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { Node, Service } from '../../../../node/objects/generated/core-v1.ts'
 import type { IPAddress, ServiceCIDR } from '../../../../node/objects/generated/networking-v1.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const cidrs = '/apis/networking.k8s.io/v1/servicecidrs'
 const addresses = '/apis/networking.k8s.io/v1/ipaddresses'

@@ -3,7 +3,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { claimNames, claimsFor, isLeaving, ownersToWrite } from '../../../../node/controllers/statefulset/claims.ts'
 import type { StatefulSet } from '../../../../node/objects/generated/apps-v1.ts'
-import { makeClaim, makeUser } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeUser } from '../../../support/volumes/volume-fixtures.ts'
 
 const set = (whenDeleted: string, whenScaled: string): StatefulSet => ({
   metadata: { name: 'db', namespace: 'default', uid: 's1' },

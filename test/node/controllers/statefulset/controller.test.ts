@@ -2,7 +2,7 @@
 // Single decisions are tested beside their plans.
 import assert from 'node:assert/strict'
 import type { ControllerRevision, StatefulSet } from '../../../../node/objects/generated/apps-v1.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const path = '/apis/apps/v1/namespaces/default/statefulsets'
 const template = (image: string): object => ({ metadata: { labels: { app: 'db' } }, spec: { containers: [{ name: 'c', image }] } })

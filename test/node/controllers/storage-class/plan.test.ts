@@ -1,7 +1,7 @@
 // When the cluster's own class is made, and whether it is the default.
 import { deepEqual, equal } from 'node:assert/strict'
 import { planStorageClass } from '../../../../node/controllers/storage-class/plan.ts'
-import { makeClass } from '../../../support/volume-fixtures.ts'
+import { makeClass } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('controllers / storage class / plan', () => {
   it('makes it once, also in clusters that began without it', () => {

@@ -2,8 +2,8 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { Event, PersistentVolumeClaim } from '../../../../node/objects/generated/core-v1.ts'
 import type { VolumeAttributesClass } from '../../../../node/objects/generated/storage-v1.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
-import { makeClaim, makeVolume } from '../../../support/volume-fixtures.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
+import { makeClaim, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 const classes = '/apis/storage.k8s.io/v1/volumeattributesclasses'
 const claims = '/api/v1/namespaces/default/persistentvolumeclaims'

@@ -3,8 +3,8 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../node/objects/generated/core-v1.ts'
 import type { VolumeSnapshot, VolumeSnapshotContent } from '../../../../node/objects/volumes/snapshots.ts'
-import { ControlPlane } from '../../../support/control-plane.ts'
-import { makeClaim, makeUser, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { ControlPlane } from '../../../support/controllers/control-plane.ts'
+import { makeClaim, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const group = '/apis/snapshot.storage.k8s.io/v1'
 const snapshotPath = `${group}/namespaces/default/volumesnapshots`

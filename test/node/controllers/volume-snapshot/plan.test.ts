@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { copyName, planContent } from '../../../../node/controllers/volume-snapshot/plan.ts'
 import type { VolumeSnapshotContent } from '../../../../node/objects/volumes/snapshots.ts'
-import { makeVolume } from '../../../support/volume-fixtures.ts'
+import { makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 const content = (more: Partial<VolumeSnapshotContent> = {}, deletionPolicy = 'Delete'): VolumeSnapshotContent => ({
   metadata: { name: 'c', uid: 'u1', finalizers: ['shoal.dev/volume-snapshot'] },

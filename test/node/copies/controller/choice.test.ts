@@ -3,9 +3,9 @@ import { deepEqual } from 'node:assert/strict'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { type ChoiceView, chooseHolders } from '../../../../node/copies/controller/choice.ts'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
-import type { CopyFailure } from '../../../../node/objects/volumes/copies/record.ts'
+import type { CopyFailure } from '../../../../node/copies/model/record.ts'
 import { minuteMs, startMs } from '../../../support/copies/fixtures.ts'
-import { makeNode } from '../../../support/volume-fixtures.ts'
+import { makeNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const labelled = (name: string, labels: { readonly [name: string]: string }): Node => ({
   ...makeNode(name),

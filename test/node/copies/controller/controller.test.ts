@@ -13,18 +13,14 @@ import { copiesController } from '../../../../node/copies/controller/controller.
 import { holderFailed } from '../../../../node/copies/errors.ts'
 import { FolderFiles } from '../../../../node/copies/repository/folder-files.ts'
 import type { PersistentVolume, Secret } from '../../../../node/objects/generated/core-v1.ts'
-import {
-  assignmentAnnotation,
-  assignmentOf,
-  type CopyAssignment,
-} from '../../../../node/objects/volumes/copies/assignment.ts'
-import { copiesOf, fillingFrom, sourcesOf } from '../../../../node/objects/volumes/copies/copies.ts'
-import { bucketHolder, keySecretName } from '../../../../node/objects/volumes/copies/names.ts'
-import { type CopyRecord, recordAnnotation } from '../../../../node/objects/volumes/copies/record.ts'
-import { requesting } from '../../../../node/objects/volumes/copies/requests.ts'
-import { storedText } from '../../../../node/objects/volumes/copies/stored.ts'
+import { assignmentAnnotation, assignmentOf, type CopyAssignment } from '../../../../node/copies/model/assignment.ts'
+import { copiesOf, fillingFrom, sourcesOf } from '../../../../node/copies/model/copies.ts'
+import { bucketHolder, keySecretName } from '../../../../node/copies/model/names.ts'
+import { type CopyRecord, recordAnnotation } from '../../../../node/copies/model/record.ts'
+import { requesting } from '../../../../node/copies/model/requests.ts'
+import { storedText } from '../../../../node/copies/model/stored.ts'
 import { copiedAt } from '../../../../node/objects/volumes/snapshots.ts'
-import { HandMembership, HandTakeover, HandWorks } from '../../../support/control-plane.ts'
+import { HandMembership, HandTakeover, HandWorks } from '../../../support/controllers/control-plane.ts'
 import { filesWith } from '../../../support/copies/bench.ts'
 import {
   copiedVolume,
@@ -34,8 +30,8 @@ import {
   makeRepository,
   makeSnapshot,
 } from '../../../support/copies/fixtures.ts'
-import { FakeApi, settle } from '../../../support/fake-api.ts'
-import { makeClaim, makeClass, makeNode } from '../../../support/volume-fixtures.ts'
+import { FakeApi, settle } from '../../../support/api/fake-api.ts'
+import { makeClaim, makeClass, makeNode } from '../../../support/volumes/volume-fixtures.ts'
 
 type Annotations = { readonly [name: string]: string | null }
 const volumePath = '/api/v1/persistentvolumes/v'

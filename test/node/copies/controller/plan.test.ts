@@ -3,9 +3,9 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { planAssignment } from '../../../../node/copies/controller/plan.ts'
 import { type SweepView, verdictOn } from '../../../../node/copies/controller/sweep-plan.ts'
-import { assignmentAnnotation, assignmentOf } from '../../../../node/objects/volumes/copies/assignment.ts'
-import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
-import { bucketHolder, keySecretName } from '../../../../node/objects/volumes/copies/names.ts'
+import { assignmentAnnotation, assignmentOf } from '../../../../node/copies/model/assignment.ts'
+import { fillingFrom } from '../../../../node/copies/model/copies.ts'
+import { bucketHolder, keySecretName } from '../../../../node/copies/model/names.ts'
 import {
   copiedVolume,
   dayMs,
@@ -15,7 +15,7 @@ import {
   startMs,
   testKey,
 } from '../../../support/copies/fixtures.ts'
-import { makeClaim, makeNode, reportingNode } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeNode, reportingNode } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('copies / controller / plan', () => {
   it('ends the rounds of a volume whose claim has got another, and keeps its key and its record', () => {

@@ -18,9 +18,9 @@ import { Holders } from '../../../../node/copies/holding/holders.ts'
 import { type FileName, pathOf, type RepositoryFiles } from '../../../../node/copies/repository/files.ts'
 import { machineOf } from '../../../../node/kubelet/server/access.ts'
 import { parseRequest } from '../../../../node/kubelet/server/requests.ts'
-import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
-import { bucketHolder } from '../../../../node/objects/volumes/copies/names.ts'
-import { HandMembership } from '../../../support/control-plane.ts'
+import { fillingFrom } from '../../../../node/copies/model/copies.ts'
+import { bucketHolder } from '../../../../node/copies/model/names.ts'
+import { HandMembership } from '../../../support/controllers/control-plane.ts'
 import {
   copiedVolume,
   makeAssignment,
@@ -28,9 +28,9 @@ import {
   makeSnapshot,
   testKey,
 } from '../../../support/copies/fixtures.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { testCertificates } from '../../../support/test-certificates.ts'
+import { testCertificates } from '../../../support/identity/test-certificates.ts'
 
 const names = ['full', 'other', 'guest', 'visitor']
 const own = `${testKey}-1-0`

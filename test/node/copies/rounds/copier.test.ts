@@ -7,7 +7,7 @@ import type { ApiRequest } from '../../../../node/client/types.ts'
 import { holderFailed } from '../../../../node/copies/errors.ts'
 import { Copier } from '../../../../node/copies/rounds/copier.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
-import { recordOf } from '../../../../node/objects/volumes/copies/record.ts'
+import { recordOf } from '../../../../node/copies/model/record.ts'
 import { CopiesBench, filesWith } from '../../../support/copies/bench.ts'
 import {
   copiedVolume,
@@ -18,7 +18,7 @@ import {
   startMs,
 } from '../../../support/copies/fixtures.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { settle } from '../../../support/fake-api.ts'
+import { settle } from '../../../support/api/fake-api.ts'
 
 describe('copies / rounds / copier', () => {
   let bench: CopiesBench

@@ -1,8 +1,8 @@
 // When the next round of a volume's copies is due, and which holders get a copy in it.
 import { deepEqual } from 'node:assert/strict'
 import { type Attempt, planRound } from '../../../../node/copies/rounds/plan.ts'
-import type { CopyAssignment } from '../../../../node/objects/volumes/copies/assignment.ts'
-import type { CopyRecord } from '../../../../node/objects/volumes/copies/record.ts'
+import type { CopyAssignment } from '../../../../node/copies/model/assignment.ts'
+import type { CopyRecord } from '../../../../node/copies/model/record.ts'
 import {
   copiedVolume,
   dayMs,

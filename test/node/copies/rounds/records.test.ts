@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { tidied, withFailure } from '../../../../node/copies/rounds/records.ts'
-import type { CopyRecord, Repository } from '../../../../node/objects/volumes/copies/record.ts'
+import type { CopyRecord, Repository } from '../../../../node/copies/model/record.ts'
 import {
   dayMs,
   makeAssignment,

@@ -5,10 +5,10 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { fingerprintOf } from '../../../../node/copies/rounds/fingerprint.ts'
-import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
+import { fillingFrom } from '../../../../node/copies/model/copies.ts'
 import { CopiesBench } from '../../../support/copies/bench.ts'
 import { copiedVolume, makeAssignment, makeSnapshot, minuteMs, startMs } from '../../../support/copies/fixtures.ts'
-import { filesWith } from '../../../support/disk-search.ts'
+import { filesWith } from '../../../support/clusters/disk-search.ts'
 
 describe('copies / rounds / round', function () {
   this.timeout(120_000)

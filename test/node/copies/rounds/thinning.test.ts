@@ -1,7 +1,7 @@
 // Which snapshots stay, round after round.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { cutBack, thinned } from '../../../../node/copies/rounds/thinning.ts'
-import type { Snapshot } from '../../../../node/objects/volumes/copies/record.ts'
+import type { Snapshot } from '../../../../node/copies/model/record.ts'
 import { dayMs, hourMs, makeSnapshot, minuteMs, startMs } from '../../../support/copies/fixtures.ts'
 
 /** What is left after so many further rounds, each so long after the one before. */

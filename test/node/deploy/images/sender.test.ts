@@ -10,8 +10,8 @@ import { architecturesFor } from '../../../../node/deploy/images/platforms.ts'
 import { imageSender } from '../../../../node/deploy/images/sender.ts'
 import type { ImageSender, SenderDeps } from '../../../../node/deploy/images/types.ts'
 import type { Json } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
-import { ImageCluster } from '../../../support/image-peers.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import { ImageCluster } from '../../../support/images/image-peers.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('deploy / images / sender', () => {

@@ -13,7 +13,7 @@ import {
 import type { ApiRequest } from '../../../../node/client/types.ts'
 import { clusterSilent } from '../../../../node/deploy/rollout/errors.ts'
 import { undeploy } from '../../../../node/deploy/rollout/undeploy.ts'
-import { DeployBench, hurriedClock, type Trial } from '../../../support/deploy-bench.ts'
+import { DeployBench, hurriedClock, type Trial } from '../../../support/projects/deploy-bench.ts'
 import { eventually } from '../../../support/eventually.ts'
 
 const web = (image: string, more: object = {}): object => ({

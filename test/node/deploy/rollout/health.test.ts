@@ -4,7 +4,7 @@ import type { WorkloadObject } from '../../../../node/deploy/convert/types.ts'
 import { healthOf, type Running } from '../../../../node/deploy/rollout/health.ts'
 import type { Pod, PodStatus } from '../../../../node/objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../../../node/objects/generated/meta-v1.ts'
-import { retained } from '../../../support/retained-pod.ts'
+import { retained } from '../../../support/controllers/retained-pod.ts'
 
 const template = { spec: { containers: [] } }
 const metadata = { name: 'web', uid: 'web', generation: 2 }

@@ -4,7 +4,7 @@ import { unreachableServers } from '../../../../node/client/errors.ts'
 import { refusalOf } from '../../../../node/client/http-answers.ts'
 import type { Transport } from '../../../../node/client/types.ts'
 import { patientTransport } from '../../../../node/deploy/rollout/patient-transport.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('deploy / rollout / patient transport', () => {

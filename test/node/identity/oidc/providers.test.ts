@@ -7,11 +7,11 @@ import { failedPauseMs, fetchPauseMs, keysFreshMs } from '../../../../node/ident
 import { Providers } from '../../../../node/identity/oidc/providers.ts'
 import { objectIn, objectsIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { readAuthentication } from '../../../../node/objects/team/authentication.ts'
+import { readAuthentication } from '../../../../node/identity/model/authentication.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { TestProvider } from '../../../support/oidc-provider.ts'
-import { tokenCases } from '../../../support/team-cases.ts'
+import { TestProvider } from '../../../support/identity/oidc-provider.ts'
+import { tokenCases } from '../../../support/identity/team-cases.ts'
 
 const ann = 'oidc:ann@example.org'
 

@@ -6,10 +6,10 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ContainerConfig } from '../../../../node/kubelet/runtime/types.ts'
 import type { Container, Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { seededRandom } from '../../../../protocol/base/random.ts'
-import { TestDevicePlugin } from '../../../support/device-plugin.ts'
+import { TestDevicePlugin } from '../../../support/devices/device-plugin.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const gpu = 'example.com/gpu'
 

@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { chooseDevices, reusableDevices, wishesOf } from '../../../../node/kubelet/devices/plan.ts'
 import type { Holding } from '../../../../node/kubelet/devices/record.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const wanting = (name: string, count: number) =>
   named(name, { resources: { limits: { 'a.b/gpu': String(count), cpu: '1', 'a.b/other': '1' } } })

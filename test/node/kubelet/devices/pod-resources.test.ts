@@ -3,10 +3,10 @@ import { deepEqual, match } from 'node:assert/strict'
 import { join } from 'node:path'
 import { pluginCallFailed } from '../../../../node/kubelet/errors.ts'
 import { readDefinitions, RpcClient } from '../../../../node/kubelet/rpc.ts'
-import { TestDevicePlugin } from '../../../support/device-plugin.ts'
+import { TestDevicePlugin } from '../../../support/devices/device-plugin.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const proto = (name: string): ReturnType<typeof readDefinitions> =>
   readDefinitions(new URL(`../../../../node/kubelet/devices/${name}.proto`, import.meta.url))

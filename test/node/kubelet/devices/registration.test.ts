@@ -2,10 +2,10 @@
 import { equal } from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { TestDevicePlugin } from '../../../support/device-plugin.ts'
+import { TestDevicePlugin } from '../../../support/devices/device-plugin.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { PluginRegistrar } from '../../../support/plugin-registrar.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { PluginRegistrar } from '../../../support/kubelet/plugin-registrar.ts'
 
 describe('kubelet / devices / registration', () => {
   let bench: KubeletBench

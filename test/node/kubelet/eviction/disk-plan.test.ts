@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import type { PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { chargeOf, hasDiskLimit, overLimit } from '../../../../node/kubelet/eviction/disk-plan.ts'
 import type { DiskUse } from '../../../../node/kubelet/eviction/disk-plan.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const mebi = 1024 ** 2
 const use = (

@@ -9,7 +9,7 @@ import type { Reading } from '../../../../node/kubelet/eviction/signals.ts'
 import { podUidLabel } from '../../../../node/kubelet/spec/configs.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makeContainer, makePod, named } from '../../../support/pod-fixtures.ts'
+import { makeContainer, makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const mebi = 1024 ** 2
 const work = 'a/volumes/kubernetes.io~empty-dir/work'

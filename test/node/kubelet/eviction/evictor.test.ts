@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { Evictor } from '../../../../node/kubelet/eviction/evictor.ts'
 import type { Reading } from '../../../../node/kubelet/eviction/signals.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 /** A disk with a threshold of 100, and Pods that have written so much. */
 class Disk {

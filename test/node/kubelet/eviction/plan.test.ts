@@ -4,7 +4,7 @@ import { firstToGo, pressureMessage, pressureRefusal, type Use } from '../../../
 import type { PressureType, Reading } from '../../../../node/kubelet/eviction/signals.ts'
 import type { Signal } from '../../../../node/kubelet/view.ts'
 import type { PodSpec } from '../../../../node/objects/generated/core-v1.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const mebi = 1024 ** 2
 const short = (signal: Signal, threshold = 100 * mebi): Reading => ({ signal, threshold, capacity: 10 * threshold, available: threshold / 2 })

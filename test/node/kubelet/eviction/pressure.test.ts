@@ -1,7 +1,7 @@
 // A whole kubelet on a machine that counts as short however much it has.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { eventually } from '../../../support/eventually.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
 
 describe('kubelet / eviction / pressure', () => {
   const evictionHard: string[] = []

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { archiveNames, namesIn } from '../../../../node/kubelet/images/archive-names.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { dockerManifest, writeImageArchive } from '../../../support/image-archive.ts'
+import { dockerManifest, writeImageArchive } from '../../../support/images/image-archive.ts'
 
 const index = (...annotations: readonly JsonObject[]): JsonObject => ({
   schemaVersion: 2,

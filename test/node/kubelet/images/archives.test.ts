@@ -10,8 +10,8 @@ import { text } from 'node:stream/consumers'
 import { imageLoadFailed, kubeletRefused } from '../../../../node/kubelet/errors.ts'
 import { Archives } from '../../../../node/kubelet/images/archives.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
-import { dockerManifest, writeImageArchive } from '../../../support/image-archive.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
+import { dockerManifest, writeImageArchive } from '../../../support/images/image-archive.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('kubelet / images / archives', () => {

@@ -9,9 +9,9 @@ import { Images } from '../../../../node/kubelet/images/images.ts'
 import type { ImageResult } from '../../../../node/kubelet/images/images.ts'
 import type { ImageCredentials, Runtime } from '../../../../node/kubelet/runtime/types.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { settle } from '../../../support/fake-api.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
-import { writePeerArchive } from '../../../support/image-archive.ts'
+import { settle } from '../../../support/api/fake-api.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
+import { writePeerArchive } from '../../../support/images/image-archive.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const archivesDirectory = join(tmpdir(), `shoal-archives-${process.pid}`)

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { peerImageRefused } from '../../../../node/kubelet/errors.ts'
 import { keepOneImage } from '../../../../node/kubelet/images/one-image.ts'
-import { blobHash, writeImageArchive, writePeerArchive } from '../../../support/image-archive.ts'
+import { blobHash, writeImageArchive, writePeerArchive } from '../../../support/images/image-archive.ts'
 
 const [app, web] = ['docker.io/library/app:1', 'reg.example:5000/web:2']
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { Images } from '../../../../node/kubelet/images/images.ts'
 import { type PullCredentials, PullRights } from '../../../../node/kubelet/images/pull-rights.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 const image = 'registry.test/team/app:1'

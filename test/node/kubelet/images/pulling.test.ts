@@ -13,8 +13,8 @@ import { isLoaded } from '../../../../node/kubelet/images/names.ts'
 import { criRuntime } from '../../../../node/kubelet/runtime/cri.ts'
 import type { PullCredentials } from '../../../../node/kubelet/images/pull-rights.ts'
 import type { Runtime } from '../../../../node/kubelet/runtime/types.ts'
-import { startContainerd, testImage } from '../../../support/containerd.ts'
-import type { TestContainerd } from '../../../support/containerd.ts'
+import { startContainerd, testImage } from '../../../support/kubelet/containerd.ts'
+import type { TestContainerd } from '../../../support/kubelet/containerd.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
@@ -31,7 +31,7 @@ describe('kubelet / images / pulling', function () {
   let runtime: Runtime
   before(async () => {
     containerd = await startContainerd([])
-    registry = spawn('nsenter', ['-t', String(containerd.initPid), '-n', process.execPath, 'test/support/registry.ts', await testImage('busybox'), '5000', 'jo', password], { stdio: ['ignore', 'pipe', 'inherit'] })
+    registry = spawn('nsenter', ['-t', String(containerd.initPid), '-n', process.execPath, 'test/support/images/registry.ts', await testImage('busybox'), '5000', 'jo', password], { stdio: ['ignore', 'pipe', 'inherit'] })
     if (registry.stdout !== null) await once(registry.stdout, 'data')
     runtime = criRuntime(containerd.endpoint)
   })

@@ -2,9 +2,9 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { ImageRemoval } from '../../../../node/kubelet/images/removal.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makeContainer } from '../../../support/pod-fixtures.ts'
+import { makeContainer } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / images / removal', () => {
   let clock: ManualClock

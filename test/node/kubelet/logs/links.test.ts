@@ -18,7 +18,7 @@ import type { RuntimeContainer } from '../../../../node/kubelet/runtime/types.ts
 import { podNameLabel, podNamespaceLabel, podUidLabel } from '../../../../node/kubelet/spec/configs.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makeContainer } from '../../../support/pod-fixtures.ts'
+import { makeContainer } from '../../../support/kubelet/pod-fixtures.ts'
 
 const container = (name: string, fields: Partial<RuntimeContainer> = {}): RuntimeContainer =>
   makeContainer({

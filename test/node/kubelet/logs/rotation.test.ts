@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { removeLog, rotateLogs, shiftLogs } from '../../../../node/kubelet/logs/rotation.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makeContainer } from '../../../support/pod-fixtures.ts'
+import { makeContainer } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / logs / rotation', () => {
   let folder: string

@@ -3,8 +3,8 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { tooManyRequests } from '../../../../node/apiserver/status.ts'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { settle } from '../../../support/fake-api.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
+import { settle } from '../../../support/api/fake-api.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
 
 describe('kubelet / node / agent', () => {
   let bench: KubeletBench

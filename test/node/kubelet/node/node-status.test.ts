@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import type { NodeStatus } from '../../../../node/objects/generated/core-v1.ts'
 import { nodeLabels, nodeStatus, nodeStatusChanged, nodeStatusPatch, placeMetadata } from '../../../../node/kubelet/node/node-status.ts'
 import type { NodeFacts } from '../../../../node/kubelet/node/node-status.ts'
-import { testOptions } from '../../../support/kubelet-bench.ts'
+import { testOptions } from '../../../support/kubelet/kubelet-bench.ts'
 
 const options = testOptions('/x')
 const facts: NodeFacts = {

@@ -9,7 +9,7 @@ import { PluginWatcher } from '../../../../node/kubelet/plugins/plugin-watcher.t
 import type { Plugin, PluginHandler } from '../../../../node/kubelet/plugins/types.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { PluginRegistrar } from '../../../support/plugin-registrar.ts'
+import { PluginRegistrar } from '../../../support/kubelet/plugin-registrar.ts'
 
 const info = (name: string, more: object = {}) => ({
   type: 'CSIPlugin',

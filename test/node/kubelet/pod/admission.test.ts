@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Node, Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { refusalOf } from '../../../../node/kubelet/pod/admission.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const allocatable = { cpu: '2', memory: '1Gi', 'ephemeral-storage': '10Gi', pods: '3', 'example.com/lamp': '1' }
 const node: Node = { metadata: { name: 'n1', labels: { disk: 'fast' } }, spec: {}, status: { allocatable } }

@@ -2,9 +2,9 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { Node, Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { settle } from '../../../support/fake-api.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { settle } from '../../../support/api/fake-api.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / admitter', () => {
   let bench: KubeletBench

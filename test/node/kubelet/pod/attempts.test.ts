@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { Attempts } from '../../../../node/kubelet/pod/attempts.ts'
 import { planPod } from '../../../../node/kubelet/pod/plan.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makePod, makeSandbox, makeView } from '../../../support/pod-fixtures.ts'
+import { makePod, makeSandbox, makeView } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / attempts', () => {
   const why = { reason: 'ContainerCreating', message: 'full' }

@@ -4,7 +4,7 @@ import type { PodCondition, PodStatus } from '../../../../node/objects/generated
 import { planPod } from '../../../../node/kubelet/pod/plan.ts'
 import { podStatus } from '../../../../node/kubelet/pod/status.ts'
 import type { PodView } from '../../../../node/kubelet/view.ts'
-import { ended, makeContainer, makePod, makeSandbox, makeView, named } from '../../../support/pod-fixtures.ts'
+import { ended, makeContainer, makePod, makeSandbox, makeView, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const conditionsOf = (view: PodView): readonly PodCondition[] => podStatus(view, { plan: planPod(view), hostAddresses: [], messages: new Map() }).conditions ?? []
 const brief = (view: PodView): string => conditionsOf(view).map((each) => `${each.type}=${each.status}${each.reason === undefined ? '' : `(${each.reason})`}`).join(' ')

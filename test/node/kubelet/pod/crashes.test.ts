@@ -1,8 +1,8 @@
 // Containers that do not stay up, through the whole kubelet: however they fail, they back off as in Kubernetes (at once, 10 s, 20 s).
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { ContainerStatus, Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const first = (pod: Pod | undefined): ContainerStatus | undefined =>
   pod?.status?.initContainerStatuses?.[0] ?? pod?.status?.containerStatuses?.[0]

@@ -6,9 +6,9 @@ import type { AddressInfo } from 'node:net'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { Ending } from '../../../../node/kubelet/pod/ending.ts'
 import type { PodView } from '../../../../node/kubelet/view.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makeContainer, makePod, makeSandbox, makeView, named } from '../../../support/pod-fixtures.ts'
+import { makeContainer, makePod, makeSandbox, makeView, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / ending', () => {
   let clock: ManualClock

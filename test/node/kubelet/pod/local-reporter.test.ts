@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
 
 const readinessProbe = { exec: { command: ['check'] }, periodSeconds: 1, failureThreshold: 1 }
 

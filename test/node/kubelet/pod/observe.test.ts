@@ -1,9 +1,9 @@
 // Looking at one Pod in the runtime: what is newest, and what is asked once.
 import { deepEqual, equal } from 'node:assert/strict'
 import { Observer } from '../../../../node/kubelet/pod/observe.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { ended, makeContainer, makeSandbox } from '../../../support/pod-fixtures.ts'
+import { ended, makeContainer, makeSandbox } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / observe', () => {
   it('sorts newest first, and asks for each container once a state and for an address once', async () => {

@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { planPod } from '../../../../node/kubelet/pod/plan.ts'
 import { specImageAnnotation } from '../../../../node/kubelet/spec/container-notes.ts'
 import type { PodView } from '../../../../node/kubelet/view.ts'
-import { ended, makeContainer, makePod, makeSandbox, makeView, named, nowMs } from '../../../support/pod-fixtures.ts'
+import { ended, makeContainer, makePod, makeSandbox, makeView, named, nowMs } from '../../../support/kubelet/pod-fixtures.ts'
 
 const brief = (view: PodView): readonly string[] => planPod(view).actions.map((action) => {
   switch (action.kind) {

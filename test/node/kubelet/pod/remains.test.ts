@@ -3,7 +3,7 @@ import { deepEqual } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { evictedReason } from '../../../../node/kubelet/pod/plan.ts'
 import { Remains } from '../../../../node/kubelet/pod/remains.ts'
-import { makeContainer, makeSandbox, makeView } from '../../../support/pod-fixtures.ts'
+import { makeContainer, makeSandbox, makeView } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / remains', () => {
   let removed: string[]

@@ -3,8 +3,8 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { restartsAfter } from '../../../../node/kubelet/pod/restart-rules.ts'
 import type { Container, ContainerStatus, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const rule = (action: string, operator: string, ...values: readonly number[]): Partial<Container> => ({
   restartPolicy: 'Never',

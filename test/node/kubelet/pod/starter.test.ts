@@ -14,9 +14,9 @@ import { UserRanges } from '../../../../node/kubelet/user-ranges.ts'
 import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
 import { Volumes } from '../../../../node/kubelet/volumes/volumes.ts'
 import { optionalInitAnnotation } from '../../../../node/objects/pods/optional-init.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
-import { ended, makePod, makeSandbox, makeView, named } from '../../../support/pod-fixtures.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
+import { ended, makePod, makeSandbox, makeView, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / starter', () => {
   let folder: string

@@ -6,8 +6,8 @@ import type { ApiRequest, Transport } from '../../../../node/client/types.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { StatusWriter } from '../../../../node/kubelet/pod/status-writer.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { FakeApi, settle } from '../../../support/fake-api.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { FakeApi, settle } from '../../../support/api/fake-api.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / status writer', () => {
   let api: FakeApi

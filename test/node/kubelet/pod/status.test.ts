@@ -5,7 +5,7 @@ import { podRequests } from '../../../../node/objects/pods/requests.ts'
 import { planPod } from '../../../../node/kubelet/pod/plan.ts'
 import { podStatus, sameStatus } from '../../../../node/kubelet/pod/status.ts'
 import type { PodView } from '../../../../node/kubelet/view.ts'
-import { ended, makeContainer, makePod, makeSandbox, makeView, named } from '../../../support/pod-fixtures.ts'
+import { ended, makeContainer, makePod, makeSandbox, makeView, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const statusOf = (view: PodView): PodStatus => podStatus(view, { plan: planPod(view), hostAddresses: ['192.168.1.1'], messages: new Map([['c-main-0', 'bye']]) })
 const sandboxes = [makeSandbox()]

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { terminationMessage } from '../../../../node/kubelet/pod/termination-message.ts'
 import { terminationFileAnnotation } from '../../../../node/kubelet/spec/configs.ts'
-import { ended, makePod, named } from '../../../support/pod-fixtures.ts'
+import { ended, makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / termination message', () => {
   let folder: string

@@ -3,7 +3,7 @@ import { doesNotMatch, match } from 'node:assert/strict'
 import { PodTimes } from '../../../../node/kubelet/pod/times.ts'
 import { createMetrics } from '../../../../node/telemetry/metrics.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / times', () => {
   it('counts the start of a Pod once, and not that of one that ran before', async () => {

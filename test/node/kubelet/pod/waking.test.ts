@@ -5,9 +5,9 @@ import { noMetrics } from '../../../../node/base/metrics.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { PodWorker } from '../../../../node/kubelet/pod/worker.ts'
 import type { WorkerDeps } from '../../../../node/kubelet/pod/worker.ts'
-import { FakeApi, settle } from '../../../support/fake-api.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { FakeApi, settle } from '../../../support/api/fake-api.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / pod / waking', () => {
   it('no wake is lost at the end of a pass', async () => {

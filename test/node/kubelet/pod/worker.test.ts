@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 
 import { join } from 'node:path'
 import type { PodSpec, PodStatus, Probe } from '../../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text)
 const result = (exitCode: number, output = ''): { stdout: Uint8Array; stderr: Uint8Array; exitCode: number } => ({ stdout: encode(output), stderr: encode(''), exitCode })

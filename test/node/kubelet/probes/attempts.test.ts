@@ -5,7 +5,7 @@ import type { Server } from 'node:http'
 import { createServer as createHttp2 } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { grpcAttempt, httpAttempt, portNumber, tcpAttempt } from '../../../../node/kubelet/probes/attempts.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / probes / attempts', () => {
   let server: Server

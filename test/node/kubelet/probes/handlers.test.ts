@@ -5,9 +5,9 @@ import { type AddressInfo, createServer } from 'node:net'
 import { probeAttempt, runHook } from '../../../../node/kubelet/probes/handlers.ts'
 import { runtimeError } from '../../../../node/kubelet/errors.ts'
 import type { RuntimeFailure } from '../../../../node/kubelet/errors.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makeContainer, named } from '../../../support/pod-fixtures.ts'
+import { makeContainer, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / probes / handlers', () => {
   const clock = new ManualClock()

@@ -1,7 +1,7 @@
 // The text of /metrics/probes, for a Pod with a probe that passes.
 import { match } from 'node:assert/strict'
 import { probeMetricsText } from '../../../../node/kubelet/probes/metrics-text.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / probes / metrics text', () => {
   it('names container, Pod and kind of the probe as the reference does', () => {

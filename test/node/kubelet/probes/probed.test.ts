@@ -4,8 +4,8 @@ import { probedContainers } from '../../../../node/kubelet/probes/probed.ts'
 import type { Labels } from '../../../../node/kubelet/runtime/types.ts'
 import { specNotes } from '../../../../node/kubelet/spec/container-notes.ts'
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { makeContainer, makePod, named } from '../../../support/pod-fixtures.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { makeContainer, makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / probes / probed', () => {
   const command = ['$(PORT)', '$$(PORT)', '$$', '$(hostname)', '[$(SECRET)]']

@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import type { Container } from '../../../../node/objects/generated/core-v1.ts'
 import { Prober } from '../../../../node/kubelet/probes/prober.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / probes / prober', () => {
   let clock: ManualClock

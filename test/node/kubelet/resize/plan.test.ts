@@ -5,7 +5,7 @@ import { loweredLimits, planActuation, planAllocations, type Tenant } from '../.
 import { enforcedSize } from '../../../../node/kubelet/resize/size.ts'
 import type { Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { podRequests } from '../../../../node/objects/pods/requests.ts'
-import { makeContainer, makePod, named } from '../../../support/pod-fixtures.ts'
+import { makeContainer, makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 interface Wish {
   readonly priority?: number

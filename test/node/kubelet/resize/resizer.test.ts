@@ -8,10 +8,10 @@ import type {
   ResourceRequirements,
 } from '../../../../node/objects/generated/core-v1.ts'
 import { podCondition } from '../../../../node/objects/pods/lifecycle.ts'
-import { resizeNotes } from '../../../../node/objects/why/pod-wishes.ts'
+import { resizeNotes } from '../../../../node/why/pod-wishes.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const size = (cpu: string, memory = '64Mi'): ResourceRequirements => ({
   requests: { cpu, memory },

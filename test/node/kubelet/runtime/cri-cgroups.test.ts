@@ -3,7 +3,7 @@ import { equal, match } from 'node:assert/strict'
 import { criRuntime } from '../../../../node/kubelet/runtime/cri.ts'
 import { cgroupPath } from '../../../../node/kubelet/spec/cgroup-names.ts'
 import { sandboxConfig } from '../../../contract/runtime.ts'
-import { startContainerd } from '../../../support/containerd.ts'
+import { startContainerd } from '../../../support/kubelet/containerd.ts'
 
 describe('kubelet / runtime / cri on a containerd that leaves control groups to systemd', () => {
   it('says so, and takes the group that follows from it', async () => {

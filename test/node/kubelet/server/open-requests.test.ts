@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { PassThrough } from 'node:stream'
 import type { AccessQuestion } from '../../../../node/kubelet/server/access.ts'
 import { OpenRequests } from '../../../../node/kubelet/server/open-requests.ts'
-import { settle } from '../../../support/fake-api.ts'
+import { settle } from '../../../support/api/fake-api.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('kubelet / server / open requests', () => {

@@ -17,11 +17,11 @@ import type { Access, MachineRefusal } from '../../../../node/kubelet/server/acc
 import { KubeletServer, type ServerDeps } from '../../../../node/kubelet/server/server.ts'
 import type { MachineStats } from '../../../../node/kubelet/stats/summary.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
-import { keptFor } from '../../../support/kept-for.ts'
-import { makeContainer, makePod } from '../../../support/pod-fixtures.ts'
-import { testCertificates } from '../../../support/test-certificates.ts'
-import type { TestCertificates } from '../../../support/test-certificates.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
+import { keptFor } from '../../../support/network/kept-for.ts'
+import { makeContainer, makePod } from '../../../support/kubelet/pod-fixtures.ts'
+import { testCertificates } from '../../../support/identity/test-certificates.ts'
+import type { TestCertificates } from '../../../support/identity/test-certificates.ts'
 
 const portOf = (server: Server): number => {
   const address: AddressInfo | string | null = server.address()

@@ -6,9 +6,9 @@ import { text } from 'node:stream/consumers'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { KubeletServer } from '../../../../node/kubelet/server/server.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
-import { restoreRequests, shortenRequests, slowly } from '../../../support/short-requests.ts'
-import { testCertificates } from '../../../support/test-certificates.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
+import { restoreRequests, shortenRequests, slowly } from '../../../support/network/short-requests.ts'
+import { testCertificates } from '../../../support/identity/test-certificates.ts'
 
 describe('kubelet / server / slow uploads', () => {
   before(shortenRequests)

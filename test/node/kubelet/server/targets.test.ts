@@ -3,9 +3,9 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { ContainerState, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import type { LogOptions } from '../../../../node/kubelet/logs/reader.ts'
 import { Targets } from '../../../../node/kubelet/server/targets.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { ended, makeContainer, makePod } from '../../../support/pod-fixtures.ts'
+import { ended, makeContainer, makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 const options: LogOptions = { follow: false, tailLines: undefined, sinceMs: undefined, timestamps: false, limitBytes: undefined }
 

@@ -1,7 +1,7 @@
 // Configurations for the runtime: what a later daemon recognises containers by, and what they are started with.
 import { deepEqual, equal } from 'node:assert/strict'
 import { containerConfig, containerLogPath, podLogFolder, restartCountAnnotation, sandboxConfig } from '../../../../node/kubelet/spec/configs.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const image = { id: 'sha256:1', tags: [], digests: [], sizeBytes: 0, uid: undefined, username: '' }
 

@@ -2,7 +2,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { hostNetworkHostsFile, hostsFile, parseResolverConfig, podHostname, resolverConfig } from '../../../../node/kubelet/spec/dns.ts'
 import type { PodSpec } from '../../../../node/objects/generated/core-v1.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 const machine = parseResolverConfig('# x\nnameserver 1.1.1.1\nnameserver 8.8.8.8\nsearch office.lan\noptions timeout:1\n')
 const context = { clusterDomain: 'cluster.local', clusterDns: ['10.96.0.10'], machine }

@@ -1,7 +1,7 @@
 // The downward API: Kubernetes documentation, Downward API, available fields.
 import { equal, throws } from 'node:assert/strict'
 import { fieldText, resourceText } from '../../../../node/kubelet/spec/downward.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const context = { podAddresses: ['10.1.1.1', 'fd00::1'], hostAddresses: ['192.168.0.1'], allocatable: { cpu: '4', memory: '8Gi' } }
 const container = named('main', { resources: { requests: { cpu: '250m' }, limits: { memory: '64Mi' } } })

@@ -4,7 +4,7 @@ import type { Service } from '../../../../node/objects/generated/core-v1.ts'
 import { bytesOfText } from '../../../../node/kubelet/runtime/byte-text.ts'
 import { environment, serviceVariables } from '../../../../node/kubelet/spec/environment.ts'
 import type { EnvironmentSources } from '../../../../node/kubelet/spec/environment.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const service = (name: string, namespace: string, clusterIP: string): Service => ({
   metadata: { name, namespace }, spec: { clusterIP, ports: [{ name: 'http', port: 80, protocol: 'TCP' }, { name: 'dns-udp', port: 53, protocol: 'UDP' }] },

@@ -3,7 +3,7 @@ import { deepEqual, equal, throws } from 'node:assert/strict'
 import type { VolumeMount } from '../../../../node/objects/generated/core-v1.ts'
 import { isRecursive, mountStatuses, recursiveMountsNote } from '../../../../node/kubelet/spec/recursive-mounts.ts'
 import type { RuntimeMount } from '../../../../node/kubelet/runtime/types.ts'
-import { named } from '../../../support/pod-fixtures.ts'
+import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const mount = (fields: Partial<VolumeMount>): VolumeMount => ({
   name: 'data',

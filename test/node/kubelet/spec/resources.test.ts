@@ -1,7 +1,7 @@
 // Control group settings and quality of service (Kubernetes documentation, Pod Quality of Service Classes).
 import { deepEqual, equal } from 'node:assert/strict'
 import { containerResources, memoryFolderBytes, oomScore, podBounds, qosClass } from '../../../../node/kubelet/spec/resources.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / spec / resources', () => {
   it('turns CPUs into shares and quota, memory into bytes', () => {

@@ -2,7 +2,7 @@
 import { deepEqual, equal, throws } from 'node:assert/strict'
 import type { RuntimeImage } from '../../../../node/kubelet/runtime/types.ts'
 import { containerSecurity, namespaceOptions, sandboxSecurity } from '../../../../node/kubelet/spec/security.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const image: RuntimeImage = { id: 'i', tags: [], digests: [], sizeBytes: 0, uid: undefined, username: '' }
 

@@ -2,9 +2,9 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { StatsCollector } from '../../../../node/kubelet/stats/collector.ts'
-import { FakeRuntime } from '../../../support/fake-runtime.ts'
+import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makeContainer } from '../../../support/pod-fixtures.ts'
+import { makeContainer } from '../../../support/kubelet/pod-fixtures.ts'
 
 const labels = { 'io.kubernetes.pod.name': 'web', 'io.kubernetes.pod.namespace': 'default', 'io.kubernetes.pod.uid': 'u1', 'io.kubernetes.container.name': 'nginx' }
 

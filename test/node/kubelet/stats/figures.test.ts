@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { recordFigures } from '../../../../node/kubelet/stats/figures.ts'
 import type { ReadyVolume } from '../../../../node/kubelet/volumes/ready-volumes.ts'
 import { createMetrics } from '../../../../node/telemetry/metrics.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
-import { testCertificates } from '../../../support/test-certificates.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
+import { testCertificates } from '../../../support/identity/test-certificates.ts'
 
 describe('kubelet / stats / figures', () => {
   it('tells of the Node, its certificate, volumes, and the disks under claims, as long as they are there', async () => {

@@ -1,7 +1,7 @@
 // A fenced Pod stays fenced while anything of it runs here, and no longer.
 import { deepEqual, equal } from 'node:assert/strict'
 import { fencedPods, fencedPodsAnnotation } from '../../../../node/objects/pods/fence.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
 
 describe('kubelet / unique / fence', () => {
   it('is lifted by a peer that is back, when the Pod has ended there', async () => {

@@ -8,9 +8,9 @@ import { grantedTie, isTied, tieAnnotation } from '../../../../node/objects/pods
 import { claimAnnotation } from '../../../../node/kubelet/unique/guard.ts'
 import { leaseStartMarginMs, uniqueGraceMs } from '../../../../node/kubelet/limits.ts'
 import { readMachine } from '../../../../node/kubelet/machine.ts'
-import { KubeletBench } from '../../../support/kubelet-bench.ts'
-import { makeClaim, makeUser, makeVolume } from '../../../support/volume-fixtures.ts'
-import { settle } from '../../../support/fake-api.ts'
+import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
+import { makeClaim, makeUser, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
+import { settle } from '../../../support/api/fake-api.ts'
 
 const path = '/api/v1/namespaces/default/pods'
 const owner = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid: 'db', controller: true }

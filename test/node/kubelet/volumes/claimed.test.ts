@@ -8,10 +8,10 @@ import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
 import { Volumes } from '../../../../node/kubelet/volumes/volumes.ts'
 import { specOf } from '../../../../node/kubelet/view.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
-import { makeClaim, makeNode, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { fillingFrom } from '../../../../node/copies/model/copies.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
+import { makeClaim, makeNode, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const volume = { name: 'v', persistentVolumeClaim: { claimName: 'data' } }
 const ofClaim = { namespace: 'default', name: 'data', uid: 'c1' }

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { createClient } from '../../../../node/client/client.ts'
 import { fillVolume, isToFill } from '../../../../node/kubelet/volumes/copier.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
 import { InstantBench } from '../../../support/instant/bench.ts'
-import { makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const path = '/api/v1/persistentvolumes'
 

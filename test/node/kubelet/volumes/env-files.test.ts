@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { envFileBytes } from '../../../../node/kubelet/limits.ts'
 import { environment } from '../../../../node/kubelet/spec/environment.ts'
 import { readEnvFiles } from '../../../../node/kubelet/volumes/env-files.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / volumes / env files', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-env-files-'))

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { giveToGroup, GroupOwnership } from '../../../../node/kubelet/volumes/group-ownership.ts'
 import { removeFolder } from '../../../../node/kubelet/volumes/mount-table.ts'
-import { hungMount } from '../../../support/hung-mount.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { hungMount } from '../../../support/volumes/hung-mount.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / volumes / group ownership', () => {
   let folder: string

@@ -12,7 +12,7 @@ import {
 } from '../../../../node/kubelet/volumes/guarded-paths.ts'
 import { removeFolder } from '../../../../node/kubelet/volumes/mount-table.ts'
 import { mountSubPath } from '../../../../node/kubelet/volumes/sub-path.ts'
-import { hungMount } from '../../../support/hung-mount.ts'
+import { hungMount } from '../../../support/volumes/hung-mount.ts'
 
 describe('kubelet / volumes / guarded paths', () => {
   let folder: string

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { diskOf, iscsiKind } from '../../../../node/kubelet/volumes/iscsi.ts'
 import { removeFolder } from '../../../../node/kubelet/volumes/mount-table.ts'
 import type { VolumeContext, VolumeKind } from '../../../../node/kubelet/volumes/types.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 const iscsi = { iqn: 'iqn.a', lun: 1, targetPortal: 'nas' }
 const context = { signal: new AbortController().signal } as VolumeContext

@@ -8,9 +8,9 @@ import { mountOptionsOf } from '../../../../node/kubelet/volumes/mounting.ts'
 import { isMountPoint, removeFolder } from '../../../../node/kubelet/volumes/mount-table.ts'
 import { nfsAddress, nfsKind, nfsOptions } from '../../../../node/kubelet/volumes/nfs.ts'
 import type { VolumeContext, VolumeKind } from '../../../../node/kubelet/volumes/types.ts'
-import { hungMount } from '../../../support/hung-mount.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
-import { makeVolume } from '../../../support/volume-fixtures.ts'
+import { hungMount } from '../../../support/volumes/hung-mount.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
+import { makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 const nfs = { server: 'nas', path: '/data' }
 const context = (signal = new AbortController().signal): VolumeContext => ({

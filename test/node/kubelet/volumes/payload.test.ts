@@ -4,7 +4,7 @@ import type { PodSpec, Volume } from '../../../../node/objects/generated/core-v1
 import { volumeFailed } from '../../../../node/kubelet/errors.ts'
 import { hasPayload, volumePayload } from '../../../../node/kubelet/volumes/payload.ts'
 import type { PayloadSources } from '../../../../node/kubelet/volumes/payload.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 const sources: PayloadSources = {
   podAddresses: [], hostAddresses: [], allocatable: {},

@@ -7,8 +7,8 @@ import { silentLogger } from '../../../../node/base/logger.ts'
 import { isToReclaim, Reclaimer } from '../../../../node/kubelet/volumes/reclaimer.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
-import { makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const path = '/api/v1/persistentvolumes'
 const ending = (name: string, spec: PersistentVolume['spec'] = {}, metadata: PersistentVolume['metadata'] = {}, phase = 'Released'): PersistentVolume =>

@@ -1,8 +1,8 @@
 // Kinds of volumes that nothing here mounts, and the CSI drivers that people are sent to.
 import { equal } from 'node:assert/strict'
 import { refusedKind } from '../../../../node/kubelet/volumes/refused-kinds.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
-import { makeVolume } from '../../../support/volume-fixtures.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
+import { makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('kubelet / volumes / refused kinds', () => {
   const pod = makePod()

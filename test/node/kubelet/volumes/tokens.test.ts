@@ -3,7 +3,7 @@ import { deepEqual, equal, notEqual, rejects } from 'node:assert/strict'
 import type { ApiRequest, Transport } from '../../../../node/client/types.ts'
 import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / volumes / tokens', () => {
   const clock = new ManualClock()

@@ -8,9 +8,9 @@ import { noMetrics } from '../../../../node/base/metrics.ts'
 import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
 import { Volumes } from '../../../../node/kubelet/volumes/volumes.ts'
 import type { VolumeContext } from '../../../../node/kubelet/volumes/types.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
-import { makePod, named } from '../../../support/pod-fixtures.ts'
-import { makeClaim, makeVolume } from '../../../support/volume-fixtures.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
+import { makeClaim, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('kubelet / volumes', () => {
   let folder: string

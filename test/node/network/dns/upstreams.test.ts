@@ -7,7 +7,7 @@ import { createServer, type Server } from 'node:net'
 import packet from 'dns-packet'
 import { DnsUpstreams } from '../../../../node/network/dns/upstreams.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { reservePort } from '../../../support/ports.ts'
+import { reservePort } from '../../../support/network/ports.ts'
 
 // Addresses of the loopback that nothing else uses, so that a port chosen at one is free at the others.
 const [silent, speaking, other] = ['127.0.0.61', '127.0.0.62', '127.0.0.63'] as const

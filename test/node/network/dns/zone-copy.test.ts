@@ -6,7 +6,7 @@ import { Informers } from '../../../../node/client/informers.ts'
 import { FollowedZone } from '../../../../node/network/dns/followed-zone.ts'
 import { ZoneCopy } from '../../../../node/network/dns/zone-copy.ts'
 import { answer } from '../../../../node/network/dns/zone.ts'
-import { FakeApi, settle } from '../../../support/fake-api.ts'
+import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 
 const services = '/api/v1/namespaces/shop/services'
 const slices = '/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices'

@@ -9,7 +9,7 @@ import { Informers } from '../../../../node/client/informers.ts'
 import { services } from '../../../../node/client/resource-types.ts'
 import { HealthPorts } from '../../../../node/network/proxy/health-ports.ts'
 import type { Service } from '../../../../node/objects/generated/core-v1.ts'
-import { FakeApi, settle } from '../../../support/fake-api.ts'
+import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 
 const path = '/api/v1/namespaces/default/services'
 const slices = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices'

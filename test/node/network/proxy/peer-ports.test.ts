@@ -14,8 +14,8 @@ import type { Service } from '../../../../node/objects/generated/core-v1.ts'
 import { isOnPeers } from '../../../../node/objects/services/on-peers.ts'
 import { listeningPorts } from '../../../../node/platform/kernel/listening-ports.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
-import { reservePort } from '../../../support/ports.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { reservePort } from '../../../support/network/ports.ts'
 
 const asking = (name: string, year: number, ...ports: readonly number[]): Service => ({
   metadata: {

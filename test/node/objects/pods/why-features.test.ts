@@ -2,7 +2,7 @@
 import { deepEqual, match } from 'node:assert/strict'
 import type { ContainerStateWaiting } from '../../../../node/objects/generated/core-v1.ts'
 import { placingRemedy, whyPod } from '../../../../node/objects/pods/why.ts'
-import { makePod } from '../../../support/pod-fixtures.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 function told(waiting: ContainerStateWaiting): readonly string[] {
   const containerStatuses = [

@@ -8,7 +8,7 @@ import {
   isAttachable,
   volumeOfName,
 } from '../../../../node/objects/volumes/attachments.ts'
-import { makeVolume } from '../../../support/volume-fixtures.ts'
+import { makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('objects / volumes / attachments', () => {
   const volume = { driver: 'disk.example.com', volumeHandle: 'vol-1' }

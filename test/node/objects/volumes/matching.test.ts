@@ -1,7 +1,7 @@
 // Which volume fulfils which claim, and from where it is reached.
 import { deepEqual, equal } from 'node:assert/strict'
 import { allowsTopology, bestVolume, homeOf, isBound, isDelayed, isMeantFor, mismatch, reaches } from '../../../../node/objects/volumes/matching.ts'
-import { makeClaim, makeClass, makeNode, makeVolume, onNode } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeClass, makeNode, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('objects / volumes / matching', () => {
   it('says what does not fit, in the words of the reference', () => {

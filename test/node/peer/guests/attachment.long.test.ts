@@ -4,7 +4,7 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import { joinCluster } from '../../../../node/peer/joining/join.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { oneDay, TestCluster } from '../../../support/peers.ts'
+import { oneDay, TestCluster } from '../../../support/peer/peers.ts'
 
 const holders = ['ant', 'bee', 'cat']
 const patienceMs = 60_000

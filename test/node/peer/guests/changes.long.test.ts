@@ -5,7 +5,7 @@ import { dataKeyKeyOf } from '../../../../node/peer/records.ts'
 import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
 import { guestLevel } from '../../../../protocol/message/limits.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 const isSignedBy = (certificate: string, authority: string): boolean =>
   new X509Certificate(certificate).verify(new X509Certificate(authority).publicKey)

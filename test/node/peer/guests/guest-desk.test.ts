@@ -10,7 +10,7 @@ import { memoryStore } from '../../../../node/store/memory.ts'
 import { thinEntry } from '../../../../node/store/partial.ts'
 import { encodeTransaction } from '../../../../protocol/message/codec.ts'
 import type { Transaction, TransactionResult } from '../../../../protocol/message/transaction.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 
 describe('peer / guests / desk', () => {
   /** Each of `roles` is agreed just before one more transaction of the desk. The last one must be what stays. */

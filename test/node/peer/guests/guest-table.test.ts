@@ -21,7 +21,7 @@ import {
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
 import { maxMembers } from '../../../../protocol/membership/limits.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 
 const clock = systemClock()
 

@@ -7,9 +7,9 @@ import { createPeerKey } from '../../../../node/identity/peer-key.ts'
 import { noAgreement } from '../../../../node/peer/errors.ts'
 import { highestLevel, tableAskMs } from '../../../../node/peer/limits.ts'
 import { levelKeyOf, parseObject, peerKeyOf, putJson } from '../../../../node/peer/records.ts'
-import { filesWith } from '../../../support/disk-search.ts'
+import { filesWith } from '../../../support/clusters/disk-search.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 const secret = 'a-word-that-no-guest-ever-hears'
 const put = (name: string): Transaction => ({

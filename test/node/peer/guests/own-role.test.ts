@@ -6,7 +6,7 @@ import { OwnRole, roleAnswer } from '../../../../node/peer/guests/own-role.ts'
 import { removePeer } from '../../../../node/peer/joining/removal.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 const object = '/registry/core/secrets/default/one'
 

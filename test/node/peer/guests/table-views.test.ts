@@ -24,7 +24,7 @@ import { memberIn } from '../../../../protocol/membership/large/verdicts.ts'
 import { sizeLevel } from '../../../../protocol/message/limits.ts'
 import type { Write } from '../../../../protocol/message/transaction.ts'
 import { featureLevelKey } from '../../../../protocol/state/rows.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 /** One holder with so many followers, of which `f0` and `f1` are attached to it. It leads. */

@@ -19,7 +19,7 @@ import { encodeTransaction } from '../../../../protocol/message/codec.ts'
 import { guestLevel } from '../../../../protocol/message/limits.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { oneDay, TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { oneDay, TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 const clock = systemClock()
 const secret: Transaction = {

@@ -14,7 +14,7 @@ import { required } from '../../../../protocol/base/assert.ts'
 import { storedRole, type StoredRole } from '../../../../protocol/base/roles.ts'
 import { sizeLevel } from '../../../../protocol/message/limits.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 const clock = systemClock()
 const holders = 3

@@ -7,7 +7,7 @@ import { joinAnew } from '../../../../node/peer/joining/join-anew.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 const put = (name: string): Transaction => ({
   conditions: [],

@@ -14,7 +14,7 @@ import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { guestLevel } from '../../../../protocol/message/limits.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { oneDay, TestCluster } from '../../../support/peers.ts'
+import { oneDay, TestCluster } from '../../../support/peer/peers.ts'
 
 const clock = systemClock()
 const about = { addresses: [], hosts: [], zone: '' }

@@ -14,7 +14,7 @@ import { removePeer } from '../../../../node/peer/joining/removal.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 const clock = systemClock()
 const terms = { name: '', addresses: ['/ip4/127.0.0.1/tcp/1'], hosts: [], zone: '' }

@@ -22,8 +22,8 @@ import { messageProtocol } from '../../../../node/peer/wire/lanes.ts'
 import { Trust } from '../../../../node/peer/wire/trust.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { oneDay, TestCluster } from '../../../support/peers.ts'
-import { reservePort } from '../../../support/ports.ts'
+import { oneDay, TestCluster } from '../../../support/peer/peers.ts'
+import { reservePort } from '../../../support/network/ports.ts'
 
 const clock = systemClock()
 const shifted = (byMs: number): Clock => ({ ...clock, wallMs: () => clock.wallMs() + byMs })

@@ -6,7 +6,7 @@ import { noteLeaving, type RemovalDeps, removePeer, removeSelf } from '../../../
 import { lostPrefix, parseObject, peerKeyOf, putJson, removedKeyOf } from '../../../../node/peer/records.ts'
 import { withOwnRevision } from '../../../../node/peer/writes/own-revision.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 
 describe('peer / joining / removal', () => {
   let table: AgreedTable

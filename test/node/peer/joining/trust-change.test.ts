@@ -8,7 +8,7 @@ import { systemClock } from '../../../../node/platform/clock.ts'
 import { guestLevel } from '../../../../protocol/message/limits.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
 import { featureLevelKey } from '../../../../protocol/state/rows.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 
 describe('peer / joining / trust', () => {
   let table: AgreedTable

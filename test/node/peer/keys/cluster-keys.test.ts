@@ -15,7 +15,7 @@ import { authorityKey, parseObject, tokenKeyKey } from '../../../../node/peer/re
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 const boxesOf = ({ store }: TestPeer, key: string): readonly string[] => Object.keys(Object(parseObject(store.get(key)?.value)?.['boxes'])).sort()
 const tokensOf = ({ peer }: TestPeer): Tokens => new Tokens({

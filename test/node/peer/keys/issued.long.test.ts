@@ -15,9 +15,9 @@ import { expiredAtOnce, issuedMost, rotationOverlapMs } from '../../../../node/p
 import { lostPrefix, putJson, removedKeyOf } from '../../../../node/peer/records.ts'
 import { removePeer } from '../../../../node/peer/joining/removal.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 describe('peer / certificates of people', function () {
   this.timeout(60_000)

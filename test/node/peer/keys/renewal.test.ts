@@ -14,10 +14,10 @@ import { encodeTransaction } from '../../../../protocol/message/codec.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { memoryStore } from '../../../../node/store/memory.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 const dayMs = 86_400_000
 const endOf = ({ peer }: TestPeer): number => Math.min(...[peer.identity.node, peer.identity.serving].map((pair) => validity(pair.certificate).toMs))

@@ -10,7 +10,7 @@ import { nextStep } from '../../../../node/peer/keys/rotation.ts'
 import { rotationOverlapMs } from '../../../../node/peer/limits.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 const secretKey = '/registry/core/secrets/default/door'
 const tokensOf = ({ peer }: TestPeer): Tokens =>

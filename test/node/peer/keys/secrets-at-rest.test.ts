@@ -7,7 +7,7 @@ import { secretUnreadable } from '../../../../node/peer/errors.ts'
 import { collectGarbage } from '../../../../node/platform/tuning/settling.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 const key = '/registry/core/secrets/default/door'
 const other = '/registry/core/configmaps/default/door'

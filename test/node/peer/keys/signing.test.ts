@@ -24,9 +24,9 @@ import { encodeTransaction } from '../../../../protocol/message/codec.ts'
 import type { Write } from '../../../../protocol/message/transaction.ts'
 import { featureLevelKey } from '../../../../protocol/state/rows.ts'
 import { resources } from '../../../../node/resources/registry.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 type Answer = { readonly [part: string]: string }
 

@@ -18,7 +18,7 @@ import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { createMetrics } from '../../../../node/telemetry/metrics.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 describe('peer / recovery / hearsay', function () {
   this.timeout(60_000)

@@ -14,7 +14,7 @@ import { encodeQuestion, encodeSight } from '../../../../node/peer/recovery/sigh
 import { Survivors, type SurvivorsDeps } from '../../../../node/peer/recovery/survivors.ts'
 import { Members } from '../../../../node/peer/views.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 
 const first: Lineage = { incarnation: 1, left: [] }
 

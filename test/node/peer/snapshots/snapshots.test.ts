@@ -23,7 +23,7 @@ import type { Entry } from '../../../../protocol/message/entry.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 const put = (name: string, text = '{"metadata":{}}'): Transaction => ({
   conditions: [], writes: [{ kind: 'put', key: `/registry/core/configmaps/default/${name}`, value: Buffer.from(text), terminating: false }],

@@ -8,7 +8,7 @@ import { judge, StateComparison } from '../../../../node/peer/snapshots/state-co
 import { checkpointEntries } from '../../../../node/store/limits.ts'
 import type { StateCheckpoint } from '../../../../node/store/types.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 const put = (name: string, text: string): Transaction => ({
   conditions: [], writes: [{ kind: 'put', key: `/registry/core/configmaps/default/${name}`, value: Buffer.from(text), terminating: false }],

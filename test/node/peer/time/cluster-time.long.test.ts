@@ -6,9 +6,9 @@ import { createCsr, validity } from '../../../../node/identity/certificates.ts'
 import { Rotation } from '../../../../node/peer/keys/rotation.ts'
 import { putJson, readPeers } from '../../../../node/peer/records.ts'
 import { patienceMs } from '../../../../protocol/time/limits.ts'
-import { datedAuthority } from '../../../support/dated-authority.ts'
+import { datedAuthority } from '../../../support/identity/dated-authority.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster, type TestPeer } from '../../../support/peers.ts'
+import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 
 const day = 86_400_000
 const daysOff = (timeMs: number): number => Math.round((timeMs - Date.now()) / day) + 0

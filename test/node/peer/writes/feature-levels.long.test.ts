@@ -12,8 +12,8 @@ import { joinCluster } from '../../../../node/peer/joining/join.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { TestCluster } from '../../../support/peers.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 const put = (name: string, level = 0): Transaction => ({
   conditions: [{ kind: 'featureLevel', atLeast: level }],

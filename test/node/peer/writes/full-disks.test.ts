@@ -8,7 +8,7 @@ import { diskNewsMs } from '../../../../node/store/limits.ts'
 import type { Write } from '../../../../protocol/message/transaction.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 const voters = ['a', 'b', 'c']
 const full: FullDisk = { directory: '/data', lacks: 'bytes', isStuck: false }

@@ -3,8 +3,8 @@ import { deepStrictEqual, equal } from 'node:assert/strict'
 import { putJson, unchanged } from '../../../../node/peer/records.ts'
 import { withOwnRevision } from '../../../../node/peer/writes/own-revision.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
-import { AgreedTable } from '../../../support/agreed-table.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { AgreedTable } from '../../../support/peer/agreed-table.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 const key = '/shoal/keys/rotation'
 

@@ -6,7 +6,7 @@ import { noAgreement } from '../../../../node/peer/errors.ts'
 import { peerKeyOf, putJson, removedKeyOf } from '../../../../node/peer/records.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { eventually } from '../../../support/eventually.ts'
-import { TestCluster } from '../../../support/peers.ts'
+import { TestCluster } from '../../../support/peer/peers.ts'
 
 describe('peer / takeover', function () {
   this.timeout(60_000)

@@ -14,7 +14,7 @@ import type { User } from '../../../../node/identity/users.ts'
 import { extendedClaimAnnotation } from '../../../../node/objects/devices/claims.ts'
 import type { PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import type { ResourceClaim, ResourceClaimStatus } from '../../../../node/objects/generated/resource-v1.ts'
-import { administrator, ApiFixture } from '../../../support/api-fixture.ts'
+import { administrator, ApiFixture } from '../../../support/api/api-fixture.ts'
 import {
   gpuClass,
   gpuDriver,
@@ -24,7 +24,7 @@ import {
   request,
   selecting,
   wanted,
-} from '../../../support/device-fixtures.ts'
+} from '../../../support/devices/device-fixtures.ts'
 
 const onNode = { nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['a'] }] }] }
 const allocated = (device: string, more: object = {}): ResourceClaimStatus => ({

@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { objectIn, stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../support/api-fixture.ts'
+import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
 const path = '/apis/networking.k8s.io/v1/namespaces/default/ingresses'
 

@@ -3,7 +3,7 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { valueIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { pods } from '../../../../node/resources/pod/pod.ts'
-import { type Judged, judged } from '../../../support/judged.ts'
+import { type Judged, judged } from '../../../support/api/judged.ts'
 
 const containers = [
   { name: 'a', image: 'i' },

@@ -10,7 +10,7 @@ import { deployments } from '../../../../node/resources/workloads/deployment.ts'
 import { horizontalPodAutoscalers } from '../../../../node/resources/workloads/horizontal-pod-autoscaler.ts'
 import { jobs } from '../../../../node/resources/workloads/job.ts'
 import { statefulSets } from '../../../../node/resources/workloads/stateful-set.ts'
-import { judged } from '../../../support/judged.ts'
+import { judged } from '../../../support/api/judged.ts'
 import { Converted, projectOf } from '../../../support/projects/folders.ts'
 import { samples } from '../../../support/projects/samples.ts'
 

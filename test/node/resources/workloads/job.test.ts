@@ -3,7 +3,7 @@ import { deepEqual } from 'node:assert/strict'
 import { mapField, objectIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { jobs } from '../../../../node/resources/workloads/job.ts'
-import { judged } from '../../../support/judged.ts'
+import { judged } from '../../../support/api/judged.ts'
 
 const container = { name: 'a', image: 'i' }
 const startTime = '2026-01-01T00:00:00Z'

@@ -4,7 +4,7 @@ import type { JsonObject } from '../../../../node/objects/json.ts'
 import { deployments } from '../../../../node/resources/workloads/deployment.ts'
 import { horizontalPodAutoscalers } from '../../../../node/resources/workloads/horizontal-pod-autoscaler.ts'
 import { statefulSets } from '../../../../node/resources/workloads/stateful-set.ts'
-import { judged } from '../../../support/judged.ts'
+import { judged } from '../../../support/api/judged.ts'
 
 const metadata = { name: 'a', namespace: 'n' }
 const containers = [{ name: 'a', image: 'busybox' }]

@@ -23,7 +23,7 @@ import {
   request,
   selecting,
   wanted,
-} from '../../../support/device-fixtures.ts'
+} from '../../../support/devices/device-fixtures.ts'
 
 const node: Node = { metadata: { name: 'a', labels: { rack: '1' } } }
 const none = 'cannot allocate all claims'

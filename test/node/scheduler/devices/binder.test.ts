@@ -16,8 +16,8 @@ import {
   makeSlice,
   request,
   wanted,
-} from '../../../support/device-fixtures.ts'
-import { claimsPath, DevicePlane, ownClaim, podsPath, sharedClaim } from '../../../support/device-plane.ts'
+} from '../../../support/devices/device-fixtures.ts'
+import { claimsPath, DevicePlane, ownClaim, podsPath, sharedClaim } from '../../../support/devices/device-plane.ts'
 
 describe('scheduler / devices / binder', () => {
   let plane: DevicePlane

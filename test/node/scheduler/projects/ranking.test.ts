@@ -1,7 +1,7 @@
 // Where the Pods of a deployed project go.
 import { deepEqual } from 'node:assert/strict'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
-import { pinnedTo, ProjectPlane, reserving } from '../../../support/project-plane.ts'
+import { pinnedTo, ProjectPlane, reserving } from '../../../support/controllers/project-plane.ts'
 
 describe('scheduler / projects / ranking', () => {
   let plane: ProjectPlane

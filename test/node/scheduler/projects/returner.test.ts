@@ -5,7 +5,7 @@ import type { Node, Pod, PodSpec } from '../../../../node/objects/generated/core
 import { isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
 import { isReturning, surgeElsewhereAnnotation } from '../../../../node/objects/pods/projects.ts'
 import { isRetained } from '../../../../node/objects/pods/retention.ts'
-import { pinnedTo, ProjectPlane, reserving } from '../../../support/project-plane.ts'
+import { pinnedTo, ProjectPlane, reserving } from '../../../support/controllers/project-plane.ts'
 
 const withHostPort = { containers: [{ name: 'main', image: 'app', ports: [{ containerPort: 53, hostPort: 53 }] }] }
 

@@ -6,7 +6,7 @@ import { controllersUser, mastersGroup, nodesGroup, type User } from '../../../.
 import type { Pod } from '../../../../../node/objects/generated/core-v1.ts'
 import { retainedAnnotation, retainedValue } from '../../../../../node/objects/pods/retention.ts'
 import { grantedTie, isTied, tieAnnotation } from '../../../../../node/objects/pods/tie.ts'
-import { administrator, ApiFixture } from '../../../../support/api-fixture.ts'
+import { administrator, ApiFixture } from '../../../../support/api/api-fixture.ts'
 
 const controller: User = { name: controllersUser, groups: [mastersGroup] }
 const kubelet: User = { name: 'system:node:n1', groups: [nodesGroup] }

@@ -2,8 +2,8 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { numberIn, objectIn, objectsIn, valueIn } from '../../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../../support/api-fixture.ts'
-import { podNamespace, write, type Written } from '../../../../support/api-writes.ts'
+import { ApiFixture } from '../../../../support/api/api-fixture.ts'
+import { podNamespace, write, type Written } from '../../../../support/api/api-writes.ts'
 
 const cpu = (amount: string): JsonObject => ({ requests: { cpu: amount } })
 const running = (resources?: JsonObject): JsonObject => ({

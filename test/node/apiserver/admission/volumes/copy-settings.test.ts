@@ -3,10 +3,10 @@ import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { createClient } from '../../../../../node/client/client.ts'
 import { nodes, persistentVolumeClaims, persistentVolumes, secrets } from '../../../../../node/client/resource-types.ts'
 import type { JsonObject } from '../../../../../node/objects/json.ts'
-import { fillingFrom } from '../../../../../node/objects/volumes/copies/copies.ts'
-import { keySecretName } from '../../../../../node/objects/volumes/copies/names.ts'
-import { ApiFixture } from '../../../../support/api-fixture.ts'
-import { write, type Written } from '../../../../support/api-writes.ts'
+import { fillingFrom } from '../../../../../node/copies/model/copies.ts'
+import { keySecretName } from '../../../../../node/copies/model/names.ts'
+import { ApiFixture } from '../../../../support/api/api-fixture.ts'
+import { write, type Written } from '../../../../support/api/api-writes.ts'
 import {
   type CopiedFields,
   copiedVolume,
@@ -14,7 +14,7 @@ import {
   makeSnapshot,
   testKey,
 } from '../../../../support/copies/fixtures.ts'
-import { onInternet } from '../../../../support/volume-fixtures.ts'
+import { onInternet } from '../../../../support/volumes/volume-fixtures.ts'
 
 const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
 const classes = '/apis/storage.k8s.io/v1/storageclasses'

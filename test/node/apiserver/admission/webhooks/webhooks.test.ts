@@ -3,8 +3,8 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { objectIn, stringIn } from '../../../../../node/objects/access.ts'
 import type { Json, JsonObject } from '../../../../../node/objects/json.ts'
-import { ApiFixture } from '../../../../support/api-fixture.ts'
-import { JsonServer } from '../../../../support/json-server.ts'
+import { ApiFixture } from '../../../../support/api/api-fixture.ts'
+import { JsonServer } from '../../../../support/api/json-server.ts'
 
 const root = '/apis/admissionregistration.k8s.io/v1'
 const configMaps = '/api/v1/namespaces/default/configmaps'

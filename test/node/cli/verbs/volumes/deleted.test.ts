@@ -1,7 +1,7 @@
 // What is kept of deleted volumes, by the command: it is shown, and only what was named is deleted.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { DeletedVolumeStatus } from '../../../../../node/base/volume-status.ts'
-import { TestCommand } from '../../../../support/command.ts'
+import { TestCommand } from '../../../../support/cli/command.ts'
 
 const kept = (claim: string, volume: string, peer = 'amber'): DeletedVolumeStatus => ({
   claim,

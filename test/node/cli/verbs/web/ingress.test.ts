@@ -3,9 +3,9 @@ import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { ApiFixture, type HttpAnswer } from '../../../../support/api-fixture.ts'
-import { TestCommand } from '../../../../support/command.ts'
-import { ingressOf, type Rule } from '../../../../support/ingress-site.ts'
+import { ApiFixture, type HttpAnswer } from '../../../../support/api/api-fixture.ts'
+import { TestCommand } from '../../../../support/cli/command.ts'
+import { ingressOf, type Rule } from '../../../../support/ingress/ingress-site.ts'
 
 const root = '/apis/networking.k8s.io/v1'
 

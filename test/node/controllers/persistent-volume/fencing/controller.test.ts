@@ -8,7 +8,7 @@ import { grantedTie, isTied, tieOf, tiePatch } from '../../../../../node/objects
 import { isUnfenced } from '../../../../../node/objects/volumes/fencing.ts'
 import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
 import { servingLevel } from '../../../../../protocol/message/limits.ts'
-import { atHome, onInternet } from '../../../../support/volume-fixtures.ts'
+import { atHome, onInternet } from '../../../../support/volumes/volume-fixtures.ts'
 import { type Workload, World } from '../replacing/world.ts'
 
 const comesBack = { 'shoal.dev/copies': '2', 'shoal.dev/come-back-after': '10s' }

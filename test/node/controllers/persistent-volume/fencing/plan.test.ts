@@ -13,7 +13,7 @@ import {
   makeVolume,
   onInternet,
   onNode,
-} from '../../../../support/volume-fixtures.ts'
+} from '../../../../support/volumes/volume-fixtures.ts'
 
 const own = { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path' } }
 const comesBack = { 'shoal.dev/copies': '1', 'shoal.dev/come-back-after': '1m' }

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { createClient } from '../../../../../node/client/client.ts'
 import { persistentVolumes, storageClasses } from '../../../../../node/client/resource-types.ts'
 import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
-import { isSetAside } from '../../../../../node/objects/volumes/replacing/annotations.ts'
-import { requestOf } from '../../../../../node/objects/volumes/replacing/request.ts'
+import { isSetAside } from '../../../../../node/objects/volumes/set-aside.ts'
+import { requestOf } from '../../../../../node/copies/model/replacing/request.ts'
 import { World } from './world.ts'
 
 const byItself = { annotations: { 'shoal.dev/copies': '2', 'shoal.dev/come-back-after': '2m' } }

@@ -22,7 +22,7 @@ import { removeFolder } from '../../../../../node/kubelet/volumes/mount-table.ts
 import type { Node } from '../../../../../node/objects/generated/core-v1.ts'
 import { folderReportAnnotation, folderReportText } from '../../../../../node/objects/volumes/deleted.ts'
 import { eventually } from '../../../../support/eventually.ts'
-import { settle } from '../../../../support/fake-api.ts'
+import { settle } from '../../../../support/api/fake-api.ts'
 import { InstantBench } from '../../../../support/instant/bench.ts'
 import { agreedCount, writer } from '../../../../support/instant/counters.ts'
 import { digestOf } from '../../../../support/instant/differences.ts'

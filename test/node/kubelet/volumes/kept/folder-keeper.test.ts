@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../../../node/base/logger.ts'
 import { createClient } from '../../../../../node/client/client.ts'
-import { purgeOn } from '../../../../../node/daemon/volumes/purging.ts'
+import { purgeOn } from '../../../../../node/control/volumes/purging.ts'
 import { FolderKeeper } from '../../../../../node/kubelet/volumes/kept/folder-keeper.ts'
 import { keptLeastMs, keptMost } from '../../../../../node/kubelet/volumes/kept/limits.ts'
 import { beginRemoval, takeBack } from '../../../../../node/kubelet/volumes/kept/notes.ts'
@@ -14,8 +14,8 @@ import { isShort, unwanted } from '../../../../../node/kubelet/volumes/kept/plan
 import type { Node, PersistentVolume } from '../../../../../node/objects/generated/core-v1.ts'
 import { folderReportOf, keptOn, purgeKeyOf, purgeKeysOf } from '../../../../../node/objects/volumes/deleted.ts'
 import { eventually } from '../../../../support/eventually.ts'
-import { FakeApi } from '../../../../support/fake-api.ts'
-import { makeVolume, onNode, reportingNode } from '../../../../support/volume-fixtures.ts'
+import { FakeApi } from '../../../../support/api/fake-api.ts'
+import { makeVolume, onNode, reportingNode } from '../../../../support/volumes/volume-fixtures.ts'
 
 const mebibyte = 2 ** 20
 

@@ -1,0 +1,59 @@
+// What ACME adds to the table of a proxy: the challenges that it answers, and the certificates that no Ingress names. Pure.
+import type { Secret } from '../../objects/generated/core-v1.ts'
+import { accountKeyName, accountName, acmeNamespace, thumbprintKey } from './account.ts'
+import type { Challenges } from './challenges.ts'
+import { hostsIn } from './own-secrets.ts'
+import { textIn } from './secret-data.ts'
+import { type AcmeWorld, hasOwnSecrets, wantedCertificates } from './wanted.ts'
+
+/** A certificate in a Secret whose name Shoal has chosen. */
+export interface DefaultCertificate {
+  readonly hosts: readonly string[]
+  /** `namespace/name` of the oldest Ingress with its host. */
+  readonly ingress: string
+  /** The Secret's name, in the same namespace. */
+  readonly secret: string
+  /** PEM. */
+  readonly certificate: string
+  readonly key: string
+}
+
+/** See the head of this file. */
+export interface AcmeServing {
+  /** Undefined if the cluster has no account. */
+  readonly challenges: Challenges | undefined
+  /** To be shown as if their Ingresses named them. They outlast the account. */
+  readonly certificates: readonly DefaultCertificate[]
+  /** The hosts that have a certificate of Shoal's, in whichever Secret: HTTP can be redirected to HTTPS for them. */
+  readonly secured: ReadonlySet<string>
+  /** The hosts that Shoal orders for and has no certificate for yet: these must not be redirected. */
+  readonly pending: ReadonlySet<string>
+}
+
+type Pair = Pick<DefaultCertificate, 'certificate' | 'key'>
+
+/** Objects do not change, so each Secret is decoded once, and not for each table. */
+const pairs = new WeakMap<Secret, Pair>()
+
+function pairIn(secret: Secret): Pair {
+  const pair = pairs.get(secret) ?? { certificate: textIn(secret, 'tls.crt'), key: textIn(secret, 'tls.key') }
+  pairs.set(secret, pair)
+  return pair
+}
+
+/** What the proxy does for ACME now. It changes with Ingresses, Gateways, claims, and the Secrets that `world.secret` is asked for. */
+export function acmeServing(world: AcmeWorld): AcmeServing {
+  const hasAccount = world.secret(`${acmeNamespace}/${accountName}`) !== undefined
+  const all = hasAccount || hasOwnSecrets(world) ? [...wantedCertificates(world)] : []
+  const wanted = all.map(([key, one]) => ({ ...one, held: world.secret(key) }))
+  const ordered = hasAccount ? wanted.flatMap((one) => one.hosts) : []
+  const secured = new Set(wanted.flatMap((one) => hostsIn(one.held).filter((host) => one.hosts.includes(host))))
+  const certificates = wanted.flatMap(({ isDefault, held, namespace, secret, wishers, hosts: own }) => {
+    if (!isDefault || held === undefined || own.length === 0) return []
+    const ingress = `${namespace}/${wishers[0]?.metadata.name ?? ''}`
+    return [{ hosts: own, ingress, secret, ...pairIn(held) }]
+  })
+  const thumbprint = textIn(world.secret(`${acmeNamespace}/${accountKeyName}`), thumbprintKey)
+  const challenges = hasAccount && thumbprint !== '' ? { thumbprint, hosts: new Set(ordered) } : undefined
+  return { challenges, certificates, secured, pending: new Set(ordered.filter((host) => !secured.has(host))) }
+}

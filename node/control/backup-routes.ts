@@ -1,0 +1,77 @@
+// What the control socket answers about backups.
+import { Readable } from 'node:stream'
+import { scheduleIn, scheduleSecret } from '../backup/schedule.ts'
+import { fillingVolumes } from '../backup/state/filling.ts'
+import type { ListSnapshots } from '../backup/state/finding-data.ts'
+import { restoreCommitMs } from '../backup/state/limits.ts'
+import { type PlaceFields, saveSecret } from '../backup/state/place-secrets.ts'
+import { restoreBackup, type RestoringParts } from '../backup/state/restoring.ts'
+import { checkVolumesLevel } from '../backup/state/saving.ts'
+import { scheduleRecordKey } from '../backup/state/scheduled.ts'
+import { saveSingle } from '../backup/state/single.ts'
+import { type Sealed, takeBackup, type TakingParts } from '../backup/state/taking.ts'
+import { fieldOf, passphraseHeader, placeHeader } from '../base/control.ts'
+import { ifNotFound } from '../client/errors.ts'
+import { secrets } from '../client/resource-types.ts'
+import type { ControlRoutes } from './control-server.ts'
+
+const listSnapshots: ListSnapshots = async (...asked) =>
+  (await import('../copies/restic/place-snapshots.ts')).listSnapshots(...asked)
+
+function fieldsIn(asked: unknown): PlaceFields {
+  const fields = fieldOf(asked, 'fields')
+  return typeof fields === 'object' && fields !== null
+    ? Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]))
+    : {}
+}
+
+function sealedIn(asked: unknown): Sealed | undefined {
+  const passphrase = fieldOf(asked, 'passphrase')
+  return typeof passphrase === 'string' ? { passphrase, withKeys: fieldOf(asked, 'keys') === true } : undefined
+}
+
+/** Routes of `shoal backup` and `shoal restore`. */
+export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnapshots'>): ControlRoutes {
+  return {
+    'POST /backup': async ({ body }) => {
+      const { content } = await takeBackup(parts, sealedIn(await body()))
+      return Readable.from(content, { objectMode: false })
+    },
+    'POST /backup/volumes': async ({ body }) => {
+      const asked = await body()
+      return saveSingle(parts, fieldsIn(asked), sealedIn(asked) ?? { passphrase: '', withKeys: false })
+    },
+    'PUT /backup/schedule': async ({ body }) => {
+      const fields = fieldsIn(await body())
+      if (scheduleIn(fields).withVolumes) checkVolumesLevel(parts.store)
+      await saveSecret(parts.client, scheduleSecret.name, fields)
+      // The first one is due at once, also where there was such a schedule already.
+      await parts.peer.agreed.commit(
+        { conditions: [], writes: [{ kind: 'delete', key: scheduleRecordKey }] },
+        restoreCommitMs,
+      )
+    },
+    'DELETE /backup/schedule': () =>
+      parts.client
+        .resource(secrets)
+        .delete(scheduleSecret.name, scheduleSecret.namespace)
+        .then(() => undefined, ifNotFound(undefined)),
+    'POST /restore': ({ query, headers, stream }) => {
+      const passphrase = headers?.[passphraseHeader]
+      const place = headers?.[placeHeader]
+      return restoreBackup({ ...parts, listSnapshots }, stream, {
+        namespace: query.get('namespace') ?? undefined,
+        selector: query.get('selector') ?? undefined,
+        passphrase: typeof passphrase === 'string' ? decodeURIComponent(passphrase) : undefined,
+        isTrial: query.has('trial'),
+        mayChange: query.has('change'),
+        withoutSecrets: query.has('without-secrets'),
+        takesKeys: query.has('keys'),
+        source: typeof place === 'string' ? Object.fromEntries(new URLSearchParams(place)) : undefined,
+        wantsNewest: query.has('newest'),
+        withoutVolumes: query.has('without-volumes'),
+      })
+    },
+    'GET /restore/volumes': () => fillingVolumes(parts),
+  }
+}

@@ -1,0 +1,179 @@
+// What the control socket of a member answers: everything that the command asks. A fresh daemon's is in fresh-routes.ts.
+import { createReadStream, createWriteStream, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import type { Readable } from 'node:stream'
+import type { Clock } from '../base/clock.ts'
+import type { ObjectRanges } from '../base/cluster-network.ts'
+import type { DoctorReport, RemovalView } from '../base/control.ts'
+import { messageOf } from '../base/errors.ts'
+import type { Client } from '../client/client.ts'
+import { lastPeer } from '../peer/errors.ts'
+import { readHeld } from '../peer/keys/issued.ts'
+import type { Peer } from '../peer/peer.ts'
+import { readPeers } from '../peer/records.ts'
+import { isLastPeer, type RemovalDeps, removePeer } from '../peer/joining/removal.ts'
+import { archiveNames } from '../kubelet/images/archive-names.ts'
+import { lastCopiesAt } from '../copies/api.ts'
+import type { Journal } from '../store/journal/journal.ts'
+import type { StateStore } from '../store/types.ts'
+import { withAvailability } from './availability.ts'
+import { backupRoutes } from './backup-routes.ts'
+import type { ClusterAccess } from './cluster-access.ts'
+import { type ControlRoutes } from './control-server.ts'
+import { fieldOf } from '../base/control.ts'
+import { dashboardToken } from './dashboard-access.ts'
+import { exceptionFindings } from './exception-findings.ts'
+import { alreadyMember, peerHoldsVolumes, peerLives, removesItself } from './errors.ts'
+import { otherPeerFailed } from '../kubelet/remote/errors.ts'
+import { stateOf } from './fresh-routes.ts'
+import { forgetNode } from './leaving.ts'
+import { dashboardTokenSeconds } from './limits.ts'
+import { imageSendTimeoutMs } from '../kubelet/remote/limits.ts'
+import type { Location } from '../tunnel/member/location.ts'
+import { callKubelet } from '../kubelet/remote/other-kubelets.ts'
+import { statusOf } from './status.ts'
+import { pressureFindings } from './pressure-findings.ts'
+import { rebootFindings } from '../upgrade/reboots/findings.ts'
+import { readReboots } from '../upgrade/reboots/records.ts'
+import { rotationRoutes } from './rotation-routes.ts'
+import { type ExamineNetwork, survivorRoutes } from './survivor-routes.ts'
+import { trustRoutes } from './trust-routes.ts'
+import { volumeContentRoutes } from './volumes/volume-content-routes.ts'
+import { claimsAt, volumeRoutes } from './volumes/volume-routes.ts'
+import { replacingRoutes } from './volumes/replacing-routes.ts'
+import { deletedVolumeRoutes } from './volumes/deleted-routes.ts'
+import { peerHoldsLastCopies } from './volumes/errors.ts'
+import { readVolumes, storedVolumes, withVolumes } from './volumes/overview.ts'
+
+/** The parts of a member that the routes use. */
+export interface MemberParts {
+  readonly store: StateStore
+  readonly journal?: Pick<Journal, 'reach'>
+  readonly peer: Peer
+  readonly access: ClusterAccess
+  readonly client: Client
+  readonly clock: Clock
+  readonly name: string
+  /** The name or address under which people reach this machine now. */
+  readonly host: () => string
+  readonly ranges?: ObjectRanges
+  readonly location?: Pick<Location, 'examine' | 'paths'>
+  readonly apiPort: number
+  /** On disk: archives of images on their way. */
+  readonly archivesDirectory: string
+  readonly manage: RemovalDeps
+  /** So many machines hold the state. */
+  readonly holders?: number
+  /** Has other peers take the images that would be lost with this one. Throws SHOAL_PEER_HOLDS_IMAGES. */
+  readonly handOverImages?: () => Promise<void>
+  /** What is wrong between Pods. */
+  readonly examineNetwork?: ExamineNetwork
+  readonly awaitsEdge?: () => boolean
+  /** Drains this peer and takes it out of the cluster, unless others did; the daemon forgets who it was, and ends soon after. */
+  readonly leave: () => Promise<void>
+}
+
+/** Routes of a member. */
+export function memberRoutes(parts: MemberParts): ControlRoutes {
+  const { store, peer, clock, name, access } = parts
+  const refuse = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
+  const ofState = async (asker?: string): Promise<DoctorReport['findings']> => [
+    ...await exceptionFindings(parts.client, clock.wallMs(), asker),
+    ...pressureFindings(access.nodes()),
+    ...rebootFindings(readReboots(store), peer.peers(), clock.wallMs()),
+  ]
+  const examine: ExamineNetwork = async (isExamined) =>
+    [...await ofState(name), ...await parts.examineNetwork?.(isExamined) ?? []]
+  const complete = async (report: DoctorReport): Promise<DoctorReport> =>
+    withAvailability(await withVolumes(report, parts), parts)
+  return {
+    'GET /state': () => Promise.resolve(stateOf(name, 'member', parts.awaitsEdge?.())),
+    'POST /init': refuse,
+    'POST /join': refuse,
+    'GET /status': async () => ({ ...statusOf(parts), volumes: await readVolumes(parts) }),
+    'GET /ready-nodes': () => Promise.resolve({ ready: readyNodes(parts) }),
+    'GET /kubeconfig': ({ query }) => access.adminKubeconfig(query.get('server') ?? access.sharedApi() ?? `https://${parts.host()}:${parts.apiPort}`),
+    ...trustRoutes(parts),
+    'POST /dashboard-token': async ({ body }) => {
+      const { token, expires } = await dashboardToken(parts.client.transport, Number(fieldOf(await body(), 'ttlSeconds') ?? dashboardTokenSeconds))
+      return { token, expires, address: `https://${parts.host()}:${parts.apiPort}` }
+    },
+    'DELETE /peers/*': ({ argument, query }) => remove(parts, argument, { isForced: query.get('force') === 'true', keepsKeys: query.get('keep-keys') === 'true' }),
+    'POST /leave': async ({ body }) => {
+      // It has nothing to hand over any more.
+      if (peer.removed()) return parts.leave()
+      const isForced = fieldOf(await body(), 'force') === true
+      // Asked before the Pods are ended: the last peer has nobody to hand over to.
+      if (isLastPeer(readPeers(store), name)) throw lastPeer.make({ name })
+      const claims = isForced ? [] : await claimsAt(parts.client, name)
+      if (claims.length > 0) throw peerHoldsVolumes.make({ peer: name, claims })
+      if (!isForced) await parts.handOverImages?.()
+      await parts.leave()
+    },
+    ...survivorRoutes(peer, clock, examine, parts.location, complete),
+    // What `shoal doctor` on a follower does not see itself.
+    'GET /findings': async () => complete({ findings: await ofState(), views: [] }),
+    ...volumeRoutes(parts),
+    ...volumeContentRoutes(parts),
+    ...replacingRoutes(parts),
+    ...deletedVolumeRoutes(parts),
+    ...rotationRoutes(parts),
+    ...backupRoutes(parts),
+    'POST /images': ({ stream }) => spreadImage(parts, stream),
+  }
+}
+
+const readyNodes = ({ access }: MemberParts): readonly string[] =>
+  access.nodes()
+    .filter((node) => node.status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') === true)
+    .map((node) => node.metadata.name ?? '')
+
+/**
+ * Takes a peer that is gone out of the API and out of the agreed table, and has the keys replaced that are on its disk. An authority from
+ * before its certificates for people were noted goes on: its end would end them all, so people say when. Throws SHOAL_PEER_UNKNOWN,
+ * SHOAL_PEER_LIVES, SHOAL_REMOVES_ITSELF, SHOAL_PEER_HOLDS_LAST_COPIES.
+ */
+async function remove(parts: MemberParts, name: string, { isForced, keepsKeys }: { readonly isForced: boolean; readonly keepsKeys: boolean }): Promise<RemovalView> {
+  const state = statusOf(parts).peers.find((peer) => peer.name === name)?.state
+  if ((state === 'alive' || state === 'suspect') && !isForced) throw peerLives.make({ peer: name })
+  // Nobody hears a removed peer, so its Node would stay. The last peer is refused for being the last.
+  if (name === parts.name && !isLastPeer(readPeers(parts.store), name)) throw removesItself.make({ peer: name })
+  // One that has left already takes nothing more with it.
+  const claims = isForced || state === undefined ? [] : lastCopiesAt(name, storedVolumes(parts.store), parts.access.nodes())
+  if (claims.length > 0) throw peerHoldsLastCopies.make({ peer: name, claims })
+  const held = readHeld(parts.store)
+  const rotates = await removePeer(parts.manage, name, keepsKeys ? undefined : { newKeys: parts.peer.keys.notesIssued() })
+  await forgetNode(parts.client, name)
+  const askers = new Set(readHeld(parts.store).map(({ askedBy }) => askedBy))
+  return { rotates, ended: held.flatMap(({ askedBy, user }) => (askers.has(askedBy) ? [] : [user])) }
+}
+
+/** Gives an image archive to every peer: kept on disk once, then sent to each. */
+async function spreadImage(parts: MemberParts, archive: Readable): Promise<unknown> {
+  mkdirSync(parts.archivesDirectory, { recursive: true, mode: 0o700 })
+  const folder = mkdtempSync(join(parts.archivesDirectory, 'spread-'))
+  const file = join(folder, 'archive.tar')
+  try {
+    await pipeline(archive, createWriteStream(file))
+    const images = await archiveNames(file, 'that was sent')
+    const loaded: { peer: string; images: readonly string[] }[] = []
+    const failed: { peer: string; error: string }[] = []
+    const targets = parts.peer.peers().filter((record) => record.role === 'peer')
+    await Promise.all(
+      targets.map(async ({ name }) => {
+        try {
+          const at = parts.access.endpoint(name)
+          if (at === undefined) throw otherPeerFailed.make({ peer: name, reason: 'its address is not known' })
+          await callKubelet(name, at, { method: 'POST', path: '/shoal/images', timeoutMs: imageSendTimeoutMs, stream: createReadStream(file) })
+          loaded.push({ peer: name, images })
+        } catch (error) {
+          failed.push({ peer: name, error: messageOf(error) })
+        }
+      }),
+    )
+    return { loaded, failed }
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}

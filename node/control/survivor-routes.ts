@@ -1,0 +1,75 @@
+// What the control socket answers when agreement may be gone: what is wrong, the preview of a recovery, the recovery itself, new
+// keys after one without the old, and taking a newer incarnation. Full peers and witnesses share them; guests can recover nothing.
+import type { PeerId } from '../../protocol/base/ids.ts'
+import type { Clock } from '../base/clock.ts'
+import { timestamp } from '../base/clock.ts'
+import type { DoctorReport, RecoveryPreview } from '../base/control.ts'
+import type { Peer } from '../peer/peer.ts'
+import type { RecoveryPlan } from '../peer/recovery/recovery-plan.ts'
+import { keysNotLost } from './errors.ts'
+import type { Location } from '../tunnel/member/location.ts'
+import { type ControlRoutes } from './control-server.ts'
+import { fieldOf } from '../base/control.ts'
+import { ownExceptionFindings } from './exception-findings.ts'
+
+/** What is wrong beside the peers' own ways, on the ways to the Nodes that are examined; a witness has no Pods. */
+export type ExamineNetwork = (isExamined: (node: string) => boolean) => Promise<DoctorReport['findings']>
+
+/** What is known of the tunnel and the machine's networks. */
+type Located = Pick<Location, 'examine' | 'paths'>
+
+/** Adds what only a full peer knows. */
+type Complete = (report: DoctorReport) => Promise<DoctorReport>
+
+/** The routes of `shoal doctor`, of the paths between machines, and of taking a newer incarnation: every machine has them. */
+export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'agreed'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete): ControlRoutes {
+  return {
+    'GET /doctor': async (): Promise<DoctorReport> => {
+      const names = new Set(survivors.examined().asked.map(({ name }) => name))
+      const [{ findings, ...seen }, more, below] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine()])
+      const disks = agreed.disks.troubles().map((text) => ({ level: 'broken', text }) as const)
+      const exceptions = ownExceptionFindings()
+      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more, ...exceptions], ...seen }
+      const report = await complete?.(own) ?? own
+      return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
+    },
+    'GET /paths': async () => ({ paths: await location?.paths() }),
+    'POST /rejoin': () => {
+      survivors.rejoin()
+      return Promise.resolve()
+    },
+  }
+}
+
+/** The same with those of `shoal recover`. */
+export function survivorRoutes(peer: Pick<Peer, 'survivors' | 'keys' | 'agreed'>, clock: Clock, network?: ExamineNetwork, location?: Located, complete?: Complete): ControlRoutes {
+  const { survivors, keys } = peer
+  return {
+    ...doctorRoutes(peer, network, location, complete),
+    'GET /recovery': async () => preview(await survivors.plan(), keys.signers(), clock.wallMs()),
+    'POST /recovery': async ({ body }) => ({ chosen: (await survivors.recover(Number(fieldOf(await body(), 'incarnation') ?? 0))).name }),
+    'POST /keys': async () => {
+      const signers = keys.signers()
+      // Each is asked: a peer of whom nothing was heard yet, as after a recovery, counts as alive.
+      const present = [survivors.sight(), ...(await survivors.look()).flatMap(({ sight }) => sight ?? [])]
+      const holders = present.filter(({ peer: one }) => signers.includes(one)).map(({ name }) => name)
+      if (holders.length > 0) throw keysNotLost.make({ holders })
+      await keys.replace(clock.wallMs())
+    },
+  }
+}
+
+/** The plan as people read it. `signers` can open the keys that the cluster signs by. */
+export function preview({ chosen, survivors, missing, ahead }: RecoveryPlan & { readonly kind: 'recover' }, signers: readonly PeerId[], nowMs: number): RecoveryPreview {
+  return {
+    incarnation: chosen.lineage.incarnation,
+    chosen: chosen.name,
+    survivors: survivors.map(({ name, role, lastTerm, lastIndex, commit, newestMs }) => ({
+      name, role, term: lastTerm, lastIndex, agreedIndex: commit, newest: timestamp(newestMs), ageMs: Math.max(0, nowMs - newestMs),
+    })),
+    missing: missing.map(({ peer, name }) => ({ name, voter: chosen.voters.includes(peer) })),
+    keysLost: !survivors.some(({ opensKeys }) => opensKeys),
+    keyHolders: missing.filter(({ peer }) => signers.includes(peer)).map(({ name }) => name),
+    ahead: ahead.map(({ name }) => name),
+  }
+}

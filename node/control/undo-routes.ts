@@ -1,0 +1,41 @@
+// What the control socket answers about past changes. Whoever may open that socket is an administrator of the cluster already.
+import type { ControlRoutes } from './control-server.ts'
+import { fieldOf } from '../base/control.ts'
+import type { ChangeDesk, DeskDeps } from '../undo/desk.ts'
+import type { Wish } from '../undo/selecting.ts'
+
+const textOf = (body: unknown, field: string): string | undefined => {
+  const value = fieldOf(body, field)
+  return typeof value === 'string' && value !== '' ? value : undefined
+}
+
+/** With a span such as `10m` the command says what its own clock shows, which may be wrong: the span counts by the cluster's. */
+function wishOf(body: unknown, nowMs: number): Wish {
+  const [sinceMs, until, clockMs] = [fieldOf(body, 'sinceMs'), fieldOf(body, 'until'), fieldOf(body, 'clockMs')]
+  const shiftMs = typeof clockMs === 'number' ? nowMs - clockMs : 0
+  return {
+    what: textOf(body, 'what'),
+    namespace: textOf(body, 'namespace'),
+    sinceMs: typeof sinceMs === 'number' ? sinceMs + shiftMs : undefined,
+    ...(typeof until === 'number' ? { until } : {}),
+  }
+}
+
+/** Routes about changes. What answers them is loaded with the first question: most peers are never asked. */
+export function changeRoutes(deps: DeskDeps): ControlRoutes {
+  let desk: ChangeDesk | undefined
+  const opened = async (): Promise<ChangeDesk> => (desk ??= new (await import('../undo/desk.ts')).ChangeDesk(deps))
+  return {
+    'POST /changes': async ({ body }) => {
+      const asked = await body()
+      return (await opened()).list(wishOf(asked, deps.clock.wallMs()), fieldOf(asked, 'all') === true)
+    },
+    'POST /undo': async ({ body }) => {
+      const asked = await body()
+      return (await opened()).undo(wishOf(asked, deps.clock.wallMs()), {
+        isForced: fieldOf(asked, 'force') === true,
+        isDone: fieldOf(asked, 'do') === true,
+      })
+    },
+  }
+}

@@ -1,0 +1,119 @@
+// What is known of the copies of a volume. Its peer writes that on the PersistentVolume after each round, so it is there when the machine
+// is not. Order comes from the numbers of rounds, never from times: a clock may have been wrong. Pure.
+import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import type { Json } from '../../objects/json.ts'
+import { timeMs } from '../../objects/times.ts'
+import { isRepositoryName } from './names.ts'
+import { storedIn, unlessEmpty } from './stored.ts'
+
+/** On a PersistentVolume. */
+export const recordAnnotation = 'shoal.dev/copy-record'
+
+/** A restic snapshot that is complete on its holder's disk, and was checked. */
+export interface Snapshot {
+  /** The beginning of restic's id. */
+  readonly id: string
+  /** The same on all holders that got this instant. */
+  readonly round: number
+  /** The latest time at which the volume is known to have been so, as a timestamp. */
+  readonly at: string
+  /** Of the files in it. */
+  readonly bytes: number
+  /** The requests that it answers (`tagOf`). */
+  readonly tags?: readonly string[] | undefined
+}
+
+/** A restic repository on one holder. */
+export interface Repository {
+  readonly holder: string
+  readonly name: string
+  /** The oldest first. */
+  readonly snapshots: readonly Snapshot[]
+  /** When a part of its data was last read again, and how often that was done. */
+  readonly checkedAt?: string | undefined
+  readonly checks?: number | undefined
+  /** What a check has found. It gets no further copy; a new repository does. */
+  readonly damage?: string | undefined
+  /** Since when others have taken its place. It is removed some days later. */
+  readonly retiredAt?: string | undefined
+}
+
+/** Why a holder got no copy in the last round that it was to get one. */
+export interface CopyFailure {
+  readonly holder: string
+  readonly reason: string
+  /** Whose fault it is: the volume's own peer could not make the copy, or the holder was not reached, or has no room. */
+  readonly kind: 'volume' | 'holder' | 'full'
+  /** The volume could not be had as of one instant. Only that gets better if its Pods are stopped. */
+  readonly lacksInstant?: boolean | undefined
+  /** When the first of the failures in a row was, as a timestamp. */
+  readonly since?: string | undefined
+  /** How many attempts in a row have failed; a new request begins the count anew. */
+  readonly tries: number
+  /** The requests that wait for it (`tagOf`). */
+  readonly tags?: readonly string[] | undefined
+}
+
+/** The copies that a volume has. */
+export interface CopyRecord {
+  /** The number of the last round. */
+  readonly round: number
+  readonly repositories: readonly Repository[]
+  readonly failures: readonly CopyFailure[]
+}
+
+/** Whether this is the id of a snapshot, and so never an option. */
+export const isSnapshotId = (text: string): boolean => /^[0-9a-f]{8,64}$/.test(text)
+
+/** The snapshot that this JSON says, as a list of one or none. */
+export function snapshotIn(value: Json): readonly Snapshot[] {
+  const id = stringIn(value, 'id')
+  const at = stringIn(value, 'at')
+  const tags = stringsIn(value, 'tags')
+  if (!isSnapshotId(id) || timeMs(at) === undefined) return []
+  return [
+    {
+      id,
+      round: numberIn(value, 'round') ?? 0,
+      at,
+      bytes: numberIn(value, 'bytes') ?? 0,
+      ...(tags.length === 0 ? {} : { tags }),
+    },
+  ]
+}
+
+const repositoryIn = (value: Json): Repository => ({
+  holder: stringIn(value, 'holder'),
+  name: stringIn(value, 'name'),
+  snapshots: objectsIn(value, 'snapshots').flatMap(snapshotIn),
+  checkedAt: unlessEmpty(stringIn(value, 'checkedAt')),
+  checks: numberIn(value, 'checks'),
+  damage: unlessEmpty(stringIn(value, 'damage')),
+  retiredAt: unlessEmpty(stringIn(value, 'retiredAt')),
+})
+
+function failureIn(value: Json): CopyFailure {
+  const kind = stringIn(value, 'kind')
+  return {
+    holder: stringIn(value, 'holder'),
+    reason: stringIn(value, 'reason'),
+    kind: kind === 'holder' || kind === 'full' ? kind : 'volume',
+    lacksInstant: isTrue(value, 'lacksInstant') || undefined,
+    since: unlessEmpty(stringIn(value, 'since')),
+    tries: numberIn(value, 'tries') ?? 1,
+    tags: stringsIn(value, 'tags'),
+  }
+}
+
+/** The record of a volume; an empty one before its first round. */
+export function recordOf(volume: PersistentVolume): CopyRecord {
+  const value = objectIn(storedIn(volume, recordAnnotation))
+  return {
+    round: numberIn(value, 'round') ?? 0,
+    repositories: objectsIn(value, 'repositories')
+      .map(repositoryIn)
+      .filter(({ name }) => isRepositoryName(name)),
+    failures: objectsIn(value, 'failures').map(failureIn),
+  }
+}

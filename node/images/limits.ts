@@ -1,0 +1,20 @@
+// Limits of uploading images and keeping their second copies.
+
+/** How long a peer may be silent when it is asked which images it holds, or for a part of one; then it counts as having none. */
+export const imagePartTimeoutMs = 20_000
+/** So many peers are asked at a time which images they hold. */
+export const holdingsAskedAtOnce = 16
+/** How often a machine looks whether its images have their second copy, and whether anything names them. */
+export const imageLookMs = 300_000
+/** It also looks this long after a full peer came or went: a daemon that restarts is back by then. While a copy is missing, the wait doubles up to imageLookMs. */
+export const imageLookAfterChangeMs = 5_000
+/** So many objects are searched for names of images before other work has a turn. */
+export const namingObjectsAtOnce = 500
+/** An offer of an image is answered after this long at the latest, with the step that it has reached. */
+export const offerAnswerMs = 2_000
+/** Offered images that one peer stores at a time; one more is refused with 429. */
+export const offersAtOnce = 8
+/** Layers that one namespace may have on their way to one peer; an offer with more is refused with 429. */
+export const awaitedLayers = 1_024
+/** What has arrived of a layer is removed when nothing was heard of its upload for this long. */
+export const uploadIdleMs = 3_600_000

@@ -1,0 +1,30 @@
+// Uploads as the API server knows them. It starts before the kubelet that they need, and their code is loaded with the first of them.
+import type { ImageUploads } from '../apiserver/handler.ts'
+import { serviceUnavailable } from '../apiserver/status.ts'
+import type { Startable } from '../base/lifecycle.ts'
+import type { Uploads, UploadsDeps } from './uploads.ts'
+
+export interface UploadsOnDemand extends Startable {
+  readonly answer: ImageUploads
+  /** Until this is called, requests are answered with 503. */
+  open(deps: UploadsDeps): void
+}
+
+/** Loads nothing yet. */
+export function uploadsOnDemand(): UploadsOnDemand {
+  let given: UploadsDeps | undefined
+  let uploads: Promise<Uploads> | undefined
+  return {
+    start: () => Promise.resolve(),
+    stop: async () => (await uploads)?.stop(),
+    open: (deps) => {
+      given = deps
+    },
+    answer: async (call, info) => {
+      const deps = given
+      if (deps === undefined) throw serviceUnavailable('this peer is starting')
+      uploads ??= import('./uploads.ts').then(({ Uploads }) => new Uploads(deps))
+      return (await uploads).answer(call, info)
+    },
+  }
+}

@@ -1,0 +1,139 @@
+// External authentication: asks a server about a request, with its headers and without its body. Sources: nginx documentation,
+// ngx_http_auth_request_module; ingress-nginx documentation, "External Authentication".
+import { lookup } from 'node:dns/promises'
+import { PassThrough } from 'node:stream'
+import { addressRange } from '../../../objects/address-ranges.ts'
+import { expanded, type RequestFacts } from '../../model/ingress/variables.ts'
+import { ingressAuthAnswerMs, ingressRemembered, ingressResolvedMs, ingressTries } from '../../../network/limits.ts'
+import type { Backend } from '../../../network/proxy/model.ts'
+import type { Ask } from '../copying.ts'
+import { isAmong } from '../doors/clients.ts'
+import type { Exchange, Sent } from '../exchange.ts'
+import { valuesOf, without } from '../forwarding.ts'
+import type { BackendAnswer, BackendFailure, BackendTls, Manner, Target } from '../types.ts'
+import type { AuthServer } from './policy.ts'
+import { Recent } from './recent.ts'
+
+/** What the server said. */
+export type AuthAnswer = Pick<BackendAnswer, 'status' | 'headers'>
+
+const rangesOf = (...texts: readonly string[]) => texts.flatMap((text) => addressRange(text) ?? [])
+const ofMachine = rangesOf('127.0.0.0/8', '0.0.0.0/8', '::1', '::')
+const ofLink = rangesOf('169.254.0.0/16', 'fe80::/10')
+
+/** Whoever may write an Ingress may not ask what only the machine can reach. The proxy itself is open to all. */
+export function mayBeAsked({ address, port }: Backend, ownPorts: ReadonlySet<number>): boolean {
+  return !isAmong(ofLink, address) && (!isAmong(ofMachine, address) || ownPorts.has(port))
+}
+
+/** Each question about a question has one more of these. */
+const depthHeader = 'x-shoal-auth-depth'
+/** A server that stands behind its own guard would be asked about itself until the proxy has no connection left. */
+const mostDepth = 4
+
+const ofBodies = /^(content-length|transfer-encoding|trailer)$/
+
+/** The server must learn the true request, also by the names that other proxies use for it. */
+function mannerOf(server: AuthServer, facts: RequestFacts, tls: BackendTls | undefined): Manner {
+  const set = Object.entries({
+    Host: server.port === (server.isEncrypted ? 443 : 80) ? server.host : `${server.host}:${server.port}`,
+    'X-Original-URL': `${facts.scheme}://${facts.authority}${facts.target}`,
+    'X-Original-URI': facts.target,
+    'X-Original-Method': facts.method,
+    'X-Forwarded-Uri': facts.target,
+    'X-Forwarded-Method': facts.method,
+    'X-Scheme': facts.scheme,
+    'X-Auth-Request-Redirect': expanded(server.requestRedirect, facts),
+  })
+  const edits = [{ set, add: [], remove: server.responseHeaders }]
+  return {
+    isHttp2: false,
+    answerMs: ingressAuthAnswerMs,
+    target: expanded(server.target, facts),
+    edits,
+    ...(tls === undefined ? {} : { tls }),
+  }
+}
+
+export class AuthServers {
+  readonly #ask: Ask
+  readonly #ownPorts: () => ReadonlySet<number>
+  readonly #resolved = new Recent<{ readonly untilMs: number; readonly addresses: Promise<readonly string[]> }>(
+    ingressRemembered,
+  )
+  readonly #tls = new WeakMap<AuthServer, BackendTls>()
+  #turn = 0
+
+  constructor(ask: Ask, ownPorts: () => ReadonlySet<number>) {
+    this.#ask = ask
+    this.#ownPorts = ownPorts
+  }
+
+  /** The answer of the server, or of the Service that its name means; undefined if there is none. */
+  async ask(
+    exchange: Exchange,
+    facts: RequestFacts,
+    server: AuthServer,
+    service: Target | undefined,
+  ): Promise<AuthAnswer | undefined> {
+    if (valuesOf(exchange.headers, depthHeader).length >= mostDepth) return undefined
+    const backends = service?.backends ?? (await this.#resolve(server))
+    const manner = mannerOf(server, facts, service === undefined ? this.#tlsOf(server) : service.tls)
+    const headers = [...without(exchange.headers, (name) => ofBodies.test(name)), depthHeader, '1']
+    const sent: Sent = {
+      method: server.method,
+      target: facts.target,
+      headers,
+      client: exchange.client,
+      hasBody: false,
+      body: new PassThrough(),
+      trailers: () => [],
+    }
+    const start = this.#turn++ % Math.max(1, backends.length)
+    for (const backend of [...backends.slice(start), ...backends.slice(0, start)].slice(0, ingressTries)) {
+      if (exchange.isOver) break
+      const result = await this.#askOne(exchange, sent, backend, manner)
+      if (result !== 'refused') return typeof result === 'string' ? undefined : result
+    }
+    return undefined
+  }
+
+  #askOne(exchange: Exchange, sent: Sent, backend: Backend, manner: Manner): Promise<AuthAnswer | BackendFailure> {
+    return new Promise((resolve) => {
+      const answered = (answer: BackendAnswer): void => {
+        answer.drop()
+        resolve(answer)
+      }
+      const cancel = this.#ask(sent, backend, manner, { answered, failed: resolve })
+      exchange.onOver(() => {
+        cancel()
+        resolve('broken')
+      })
+    })
+  }
+
+  /** A server outside of the cluster must prove its name. */
+  #tlsOf(server: AuthServer): BackendTls | undefined {
+    if (!server.isEncrypted) return undefined
+    const name = server.host.replace(/^\[|\]$/g, '')
+    const tls = this.#tls.get(server) ?? { serverName: name, trust: { names: [{ kind: 'dns', value: name }] } }
+    this.#tls.set(server, tls)
+    return tls
+  }
+
+  async #resolve({ host, port }: AuthServer): Promise<readonly Backend[]> {
+    let known = this.#resolved.get(host)
+    if (known === undefined || known.untilMs < performance.now()) {
+      // A name that cannot be resolved has no server, and the client is told that.
+      const addresses = lookup(host.replace(/^\[|\]$/g, ''), { all: true }).then(
+        (all) => all.map(({ address }) => address),
+        () => [],
+      )
+      known = { untilMs: performance.now() + ingressResolvedMs, addresses }
+      this.#resolved.set(host, known)
+    }
+    return (await known.addresses)
+      .map((address) => ({ address, port }))
+      .filter((backend) => mayBeAsked(backend, this.#ownPorts()))
+  }
+}

@@ -1,0 +1,291 @@
+// Requests without a body to backends of HTTP/1.1, which are most of what a site is asked. Each backend has a pool of connections that are
+// kept between requests. They are written and read here (responses.ts) without streams and without a client library, which would
+// take a third of the proxy's time.
+import type { Socket } from 'node:net'
+import type { Writable } from 'node:stream'
+import { ingressBackendConnections, ingressKeptConnections, ingressKeptForBodiesMs, ingressKeptMarginMs, ingressKeptMs } from '../../network/limits.ts'
+import type { Backend } from '../../network/proxy/model.ts'
+import { backendIn, dial, type Dialing, lineKey, whenEstablished } from './dialing.ts'
+import type { Fields } from './exchange.ts'
+import { type ResponseHead, ResponseReader, type ResponseSink } from './responses.ts'
+import type { IngressTimes } from './times.ts'
+import type { Asker, BackendAnswer, BackendFailure, Cancel } from './types.ts'
+
+/** A request without a body. */
+export interface Question {
+  readonly method: string
+  readonly path: string
+  /** Names and values in turn, none of them about this hop. */
+  readonly headers: string[]
+  /** How long the backend may be silent before and within its answer; 0 is for ever. */
+  readonly headersTimeout: number
+  readonly bodyTimeout: number
+}
+
+/** Methods that change nothing, and so may be sent again if a connection broke before their answer. RFC 9110, section 9.2.1. */
+export const repeatable: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS'])
+
+/** Servers want to be told that these have no body. RFC 9110, section 8.6. */
+const withContent: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH'])
+const token = /^[\w!#$%&'*+.^`|~-]+$/
+const target = /^(?:\/[!-~\x80-\xff]*|\*)$/
+const fieldValue = /^[\t -~\x80-\xff]*$/
+
+/** The request as it is sent; undefined if version 1.1 has no way to write it. */
+function written({ method, path, headers }: Question, ownHost: string): string | undefined {
+  if (!token.test(method) || !target.test(path)) return undefined
+  let host = ownHost
+  let hasLength = withContent.has(method)
+  let lines = ''
+  for (let at = 0; at + 1 < headers.length; at += 2) {
+    const name = headers[at] ?? ''
+    const value = headers[at + 1] ?? ''
+    if (!token.test(name) || !fieldValue.test(value)) return undefined
+    // Most names differ in length already.
+    const known = name.length === 4 || name.length === 14 || name.length === 17 ? name.toLowerCase() : ''
+    if (known === 'transfer-encoding') return undefined
+    if (known === 'host') host = value
+    else if (known === 'content-length') hasLength = true
+    else lines += `${name}: ${value}\r\n`
+  }
+  return `${method} ${path} HTTP/1.1\r\nhost: ${host}\r\n${lines}${hasLength ? 'content-length: 0\r\n' : ''}\r\n`
+}
+
+/** All connections are read into this: each is done with its bytes before the next is read. */
+const readBuffer = Buffer.allocUnsafeSlow(65_536)
+
+/** A connection with one request at a time. */
+interface Line {
+  readonly socket: Socket
+  errand: Errand | undefined
+  /** When its last answer ended, and until when it may be asked again; undefined while it is new. */
+  kept: { readonly sinceMs: number; readonly untilMs: number } | undefined
+}
+
+/** The connections to one backend. */
+class Pool {
+  /** For requests that name no host. */
+  readonly host: string
+  readonly #backend: Backend
+  readonly #dialing: Dialing
+  readonly #times: IngressTimes
+  /** Those without a request. The one used last is taken first, so that what is not needed any more ends. */
+  readonly #free: Line[] = []
+  #count = 0
+  #isClosed = false
+  #sweep: NodeJS.Timeout | undefined
+
+  constructor(backend: Backend, dialing: Dialing, times: IngressTimes) {
+    this.host = `${backend.address.includes(':') ? `[${backend.address}]` : backend.address}:${backend.port}`
+    this.#backend = backend
+    this.#dialing = dialing
+    this.#times = times
+  }
+
+  /** A connection that has been idle for less than so long, or else a new one; undefined when there are too many. */
+  take(idleMs: number): Line | undefined {
+    const nowMs = performance.now()
+    for (let line = this.#free.pop(); line !== undefined; line = this.#free.pop()) {
+      const { sinceMs = 0, untilMs = 0 } = line.kept ?? {}
+      if (line.socket.readyState === 'open' && nowMs < untilMs && nowMs - sinceMs < idleMs) return line
+      line.socket.destroy()
+    }
+    return this.open()
+  }
+
+  open(): Line | undefined {
+    if (this.#count >= ingressBackendConnections) return undefined
+    const callback = (length: number): boolean => {
+      if (line.errand === undefined) socket.destroy()
+      else line.errand.read(readBuffer.subarray(0, length))
+      return true
+    }
+    const socket = dial(this.#backend, this.#dialing, this.#times, 'http/1.1', { buffer: readBuffer, callback })
+    const line: Line = { socket, errand: undefined, kept: undefined }
+    this.#count++
+    // What is wrong with a connection is told by its closing.
+    socket.on('error', () => socket.destroy())
+    socket.on('timeout', () => line.errand?.timedOut())
+    socket.once('end', () => line.errand?.ended())
+    socket.once('close', () => {
+      this.#count--
+      line.errand?.closed()
+    })
+    return line
+  }
+
+  /** Takes a connection back whose backend keeps it for so long. */
+  release(line: Line, keptMs: number): void {
+    const forMs = Math.min(keptMs - ingressKeptMarginMs, ingressKeptMs)
+    if (forMs <= 0 || this.#isClosed || this.#free.length >= ingressKeptConnections) return void line.socket.destroy()
+    const sinceMs = performance.now()
+    line.kept = { sinceMs, untilMs: sinceMs + forMs }
+    this.#free.push(line)
+    this.#sweep ??= setTimeout(() => this.#endIdle(), ingressKeptMs).unref()
+  }
+
+  /** Ends each connection as soon as nothing is under way on it. */
+  close(): void {
+    this.#isClosed = true
+    clearTimeout(this.#sweep)
+    for (const { socket } of this.#free.splice(0)) socket.destroy()
+  }
+
+  #endIdle(): void {
+    const nowMs = performance.now()
+    for (const line of this.#free.splice(0)) {
+      if ((line.kept?.untilMs ?? 0) > nowMs) this.#free.push(line)
+      else line.socket.destroy()
+    }
+    this.#sweep = this.#free.length === 0 ? undefined : this.#sweep?.refresh()
+  }
+}
+
+/** One request on its way, and its answer on the way back. */
+class Errand implements ResponseSink {
+  readonly #pool: Pool
+  readonly #question: Question
+  readonly #text: string
+  readonly #asker: Asker
+  readonly #reader: ResponseReader
+  /** Undefined once it is over. */
+  #line: Line | undefined
+  #progress: 'connecting' | 'sent' | 'heard' | 'answered' = 'connecting'
+  #answer: Writable | undefined
+  #whole: ((trailers: Fields) => void) | undefined
+  /** The client has not taken what it was given, so it is not the backend that is waited for. */
+  #isHeld = false
+
+  constructor(pool: Pool, question: Question, text: string, asker: Asker) {
+    this.#pool = pool
+    this.#question = question
+    this.#text = text
+    this.#asker = asker
+    this.#reader = new ResponseReader(this, question.method)
+  }
+
+  send(line: Line | undefined): void {
+    if (line === undefined) return this.#asker.failed('refused')
+    this.#line = line
+    this.#progress = 'connecting'
+    line.errand = this
+    whenEstablished(line.socket, () => {
+      if (this.#line !== line) return
+      this.#progress = 'sent'
+      this.#allowSilence(this.#question.headersTimeout)
+      line.socket.write(this.#text, 'latin1')
+    })
+  }
+
+  cancel(): void {
+    const socket = this.#leave()?.socket
+    if (socket !== undefined) whenEstablished(socket, () => socket.destroy())
+  }
+
+  read(bytes: Buffer): void {
+    if (this.#progress === 'sent') this.#progress = 'heard'
+    const result = this.#reader.read(bytes)
+    if (result === 'malformed') this.#fail('broken')
+    else if (result === 'whole') this.#finish()
+  }
+
+  head({ status, message, headers, whole }: ResponseHead): void {
+    this.#progress = 'answered'
+    this.#allowSilence(this.#question.bodyTimeout)
+    const passTo: BackendAnswer['passTo'] = (answer, onWhole) => {
+      this.#answer = answer
+      this.#whole = onWhole
+      if (whole !== undefined && whole !== '') answer.write(whole, 'latin1')
+    }
+    this.#asker.answered({ status, message, headers, hasBody: true, whole, passTo, drop: ignore })
+  }
+
+  body(part: Buffer): void {
+    const socket = this.#line?.socket
+    if (socket === undefined || this.#answer?.write(Buffer.from(part)) !== false || this.#isHeld) return
+    this.#isHeld = true
+    socket.pause()
+    this.#answer.once('drain', () => {
+      this.#isHeld = false
+      this.#line?.socket.resume().setTimeout(this.#question.bodyTimeout)
+    })
+  }
+
+  timedOut(): void {
+    if (!this.#isHeld) this.#fail(this.#progress === 'answered' ? 'broken' : 'silent')
+  }
+
+  ended(): void {
+    if (this.#reader.endsWithConnection) this.#finish()
+  }
+
+  closed(): void {
+    const wasKept = this.#line?.kept !== undefined
+    if (!wasKept || this.#progress !== 'sent' || !repeatable.has(this.#question.method)) return this.#fail(this.#progress === 'connecting' ? 'refused' : 'broken')
+    // Its other end had closed it meanwhile, and read nothing of this request. A new connection is not kept: this happens once.
+    this.#leave()
+    this.send(this.#pool.open())
+  }
+
+  #allowSilence(ms: number): void {
+    const socket = this.#line?.socket
+    if (socket !== undefined && (socket.timeout ?? 0) !== ms) socket.setTimeout(ms)
+  }
+
+  #leave(): Line | undefined {
+    const line = this.#line
+    this.#line = undefined
+    if (line !== undefined) line.errand = undefined
+    return line
+  }
+
+  #finish(): void {
+    const line = this.#leave()
+    if (line === undefined) return
+    if (this.#isHeld) line.socket.resume()
+    this.#pool.release(line, this.#reader.keptMs)
+    this.#whole?.(this.#reader.trailers)
+  }
+
+  #fail(failure: BackendFailure): void {
+    const line = this.#leave()
+    if (line === undefined) return
+    line.socket.destroy()
+    this.#asker.failed(failure)
+  }
+}
+
+const ignore = (): void => undefined
+
+export class Pools {
+  /** By `lineKey`. */
+  readonly #pools = new Map<string, Pool>()
+  readonly #times: IngressTimes
+
+  constructor(times: IngressTimes) {
+    this.#times = times
+  }
+
+  ask(backend: Backend, question: Question, asker: Asker, dialing: Dialing = {}): Cancel {
+    const key = lineKey(backend, dialing)
+    let pool = this.#pools.get(key)
+    if (pool === undefined) this.#pools.set(key, (pool = new Pool(backend, dialing, this.#times)))
+    const text = written(question, pool.host)
+    if (text === undefined) {
+      asker.failed('unusable')
+      return ignore
+    }
+    const errand = new Errand(pool, question, text, asker)
+    errand.send(pool.take(repeatable.has(question.method) ? ingressKeptMs : ingressKeptForBodiesMs))
+    return () => errand.cancel()
+  }
+
+  /** Lets go of all other backends than these (`address:port`); what is under way goes on. */
+  keepOnly(backends: ReadonlySet<string>): void {
+    for (const [key, pool] of this.#pools) {
+      if (backends.has(backendIn(key))) continue
+      this.#pools.delete(key)
+      pool.close()
+    }
+  }
+}

@@ -1,0 +1,163 @@
+// The reverse proxy of Ingress and Gateways, put together: the doors take requests and connections in, the table says whose they are,
+// the gate applies the annotations of a route that has some, and the relay has a Service answer.
+import type { Socket } from 'node:net'
+import { Gathering } from '../../base/gathering.ts'
+import { challengeAnswer } from '../../acme/model/challenges.ts'
+import { systemClock } from '../../platform/clock.ts'
+import { ingressPromptBackends } from '../../network/limits.ts'
+import { Listeners } from '../../network/listeners.ts'
+import { isAddressAllowed } from './annotated/access.ts'
+import { Gate } from './annotated/gate.ts'
+import { httpsRedirect } from './annotated/rewriting.ts'
+import type { Ask } from './copying.ts'
+import { Doors, type IngressPorts } from './doors.ts'
+import { backendKey, type EndpointNews, Endpoints } from './endpoints.ts'
+import type { Exchange, Fields } from './exchange.ts'
+import { namesTwoHosts, schemeOf } from './forwarding.ts'
+import { Datagrams } from './gateway/datagrams.ts'
+import { shareOf } from './gateway-rules.ts'
+import { refuse, Relay } from './relay.ts'
+import { type CertificateOrigin, hostName, type StreamRoute, type TableNews } from './routing.ts'
+import { joinToBackend } from './streaming.ts'
+import { type IngressTimes, ingressTimes } from './times.ts'
+import type { Target } from './types.ts'
+import { Upstreams } from './upstream.ts'
+import { findWay, type FoundWay, indexWays, type WayIndex } from './ways.ts'
+
+const plainText = ['content-type', 'text/plain', 'x-content-type-options', 'nosniff']
+
+export class IngressServer {
+  readonly #times: IngressTimes
+  readonly #upstreams: Upstreams
+  readonly #relay: Relay
+  readonly #gate: Gate
+  readonly #doors: Doors
+  readonly #datagrams: Datagrams
+  /** Closes what is open to backends that have gone. No request goes there meanwhile. */
+  readonly #closing: Gathering
+  #acme: Pick<TableNews, 'challenges' | 'secured'> = {}
+  #index: WayIndex = indexWays({ routes: [] })
+  #endpoints = new Endpoints({ routes: [] })
+  #usualPorts: ReadonlySet<number> = new Set()
+
+  /** `broken` is told of a certificate that cannot be shown, `closed` of a port of a Gateway that cannot be had. */
+  constructor(
+    broken: (certificate: CertificateOrigin, reason: string) => void,
+    times = ingressTimes,
+    closed: (port: number, reason: string) => void = () => undefined,
+    listeners = new Listeners(),
+  ) {
+    this.#times = times
+    this.#upstreams = new Upstreams(times)
+    const inService = (): ReadonlySet<string> => this.#endpoints.inService()
+    const manyBackends = (): number => (inService().size > ingressPromptBackends ? inService().size : 0)
+    this.#closing = new Gathering(systemClock(), manyBackends, () => this.#upstreams.keepOnly(inService()))
+    const ask: Ask = (sent, backend, manner, asker) => this.#upstreams.ask(sent, backend, manner, asker)
+    this.#relay = new Relay({
+      ask,
+      isInService: (backend) => inService().has(backendKey(backend)),
+      successorOf: (exchange, target) => this.#successorOf(exchange, target),
+    })
+    this.#gate = new Gate({
+      ask,
+      current: (target) => this.#endpoints.current(target),
+      ownPorts: () => this.#usualPorts,
+      deliver: (exchange, delivery) => this.#relay.deliver(exchange, delivery),
+    })
+    this.#datagrams = new Datagrams({ current: (target) => this.#endpoints.current(target), closed, listeners })
+    this.#doors = new Doors({
+      asked: (exchange, raw) => this.#answer(exchange, raw),
+      streamed: (socket, route, address) => this.#stream(socket, route, address),
+      broken, closed,
+    }, times, listeners)
+  }
+
+  /** Rejects when a port is taken. */
+  async start(ports: IngressPorts): Promise<void> {
+    // Clients arrive at the first port while the second is opened.
+    this.#usualPorts = new Set([ports.http, ports.https])
+    await this.#doors.start(ports)
+    const { http, https } = this.#doors.ports()
+    this.#usualPorts = new Set([http, https])
+  }
+
+  /** The ports that it listens on. */
+  ports(): IngressPorts {
+    return this.#doors.ports()
+  }
+
+  /** Gives up its ports, and resolves when the open connections have ended. */
+  async drain(): Promise<void> {
+    this.#datagrams.use([])
+    await this.#doors.drain()
+  }
+
+  async stop(): Promise<void> {
+    this.#closing.cancel()
+    this.#upstreams.stop()
+    this.#datagrams.use([])
+    await Promise.all([this.#doors.stop(), this.#gate.stop()])
+  }
+
+  /** Puts a table into force for what is asked from now on. */
+  use(table: TableNews): void {
+    this.#acme = { challenges: table.challenges, secured: table.secured }
+    this.#index = indexWays(table)
+    if (table.routes.some(({ policy }) => policy?.realm !== undefined)) this.#gate.preparePasswords()
+    this.#doors.use(table)
+    this.#datagrams.use(table.gateways?.datagrams ?? [])
+    this.#endpoints = new Endpoints(table)
+    this.#letOthersGo()
+  }
+
+  /** Puts other backends into force for some Services of the table. */
+  useEndpoints(news: EndpointNews): void {
+    this.#endpoints.change(news)
+    this.#letOthersGo()
+  }
+
+  #letOthersGo(): void {
+    this.#closing.changed()
+    this.#datagrams.review()
+  }
+
+  #way({ method, target, headers, client }: Exchange, host: string, path: string): FoundWay {
+    const { port, isEncrypted, scheme, serverName, clientAuthorities } = client
+    const isUsualPort = this.#usualPorts.has(port)
+    return findWay(this.#index, { method, target, path, headers, host, port, isEncrypted, scheme, serverName, clientAuthorities, isUsualPort }, Math.random)
+  }
+
+  #answer(exchange: Exchange, raw: Fields): void {
+    const { path, target, client } = exchange
+    if (namesTwoHosts(raw)) return refuse(exchange, { status: 400, why: 'The request names more than one host.', headers: [] })
+    if (exchange.method === 'CONNECT') return refuse(exchange, { status: 405, why: 'This proxy opens no tunnels.', headers: [] })
+    // It goes into the URLs of redirects and of external authentication.
+    if (/[/\\?#@\s]/.test(client.host)) return refuse(exchange, { status: 400, why: 'The host of the request is no name.', headers: [] })
+    if (path === undefined) return refuse(exchange, { status: 400, why: 'The path leads above the root, or servers would disagree about it.', headers: [] })
+    const host = hostName(client.host)
+    const proof = challengeAnswer(this.#acme.challenges, host, target)
+    if (proof !== undefined) return void exchange.answerWhole(200, 'OK', [...plainText, 'content-length', String(proof.length)], proof)
+    const way = this.#way(exchange, host, path)
+    if (way.kind === 'answer') {
+      const isSecured = way.status === 404 && this.#acme.secured?.has(host) === true
+      return refuse(exchange, (isSecured ? httpsRedirect({ scheme: schemeOf(client), host, path, target }) : undefined) ?? way)
+    }
+    if (way.route?.policy === undefined) this.#relay.deliver(exchange, { target: this.#endpoints.current(way.target) })
+    else this.#gate.pass(exchange, path, way.route, way.route.policy)
+  }
+
+  /** Behind a gate, only the Service that the request was admitted to may answer, and it is asked in the same way. */
+  #successorOf(exchange: Exchange, failed: Target): Target | undefined {
+    const way = this.#way(exchange, hostName(exchange.client.host), exchange.path ?? '')
+    if (way.kind === 'answer') return undefined
+    if (way.route?.policy === undefined) return this.#endpoints.current(way.target)
+    const same = [way.route, way.route.policy.canary?.target].find((target) => target?.service === failed.service && target.portName === failed.portName)
+    return same === undefined ? undefined : { ...failed, backends: this.#endpoints.current(same).backends }
+  }
+
+  #stream(socket: Socket, route: StreamRoute, address: string): void {
+    const target = isAddressAllowed(route, address) ? shareOf(route, Math.random())?.target : undefined
+    if (target === undefined) socket.destroy()
+    else joinToBackend(socket, this.#relay.inTurn(this.#endpoints.current(target).backends), target, this.#times)
+  }
+}

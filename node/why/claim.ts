@@ -1,0 +1,150 @@
+// Why a volume claim cannot be used: its class, its volume, the Node that has the volume, or the Pods that keep it from going; and
+// what is wrong with its copies. Pure.
+import type { PersistentVolumeClaim, Pod } from '../objects/generated/core-v1.ts'
+import type { StorageClass } from '../objects/generated/storage-v1.ts'
+import { isPodTerminal } from '../objects/pods/lifecycle.ts'
+import { isUnreachable } from '../objects/pods/tolerations.ts'
+import { claimsOf } from '../objects/volumes/claims.ts'
+import { defaultClassOf, ownProvisioner, ownRefusal } from '../objects/volumes/classes.ts'
+import { ageWords, newestCopy, progressOf, requestOf } from '../copies/api.ts'
+import { classNameOf, homeOf, isDelayed, selectedNodeOf } from '../objects/volumes/matching.ts'
+import { copyComplaint, copyStatusOf } from './volumes/overview.ts'
+import { broken, hasLasted, note, subjectOf, waiting } from './answer.ts'
+import type { Answer, Cause } from './answer.ts'
+import { ownVolumeOf } from './claim-data.ts'
+import { finalizerCauses } from './deletion.ts'
+import { kinds } from './kinds.ts'
+import { longestUnreadyMs } from './limits.ts'
+import { whyNode } from './node.ts'
+import { setAsideCauses } from './set-aside.ts'
+import { listed } from './words.ts'
+import { ifThere } from './world.ts'
+import type { World } from './world.ts'
+
+const anew = 'The class of a claim cannot be changed: delete it, and make it anew'
+
+function usersOf({ metadata: { namespace = '', name } }: PersistentVolumeClaim, world: World): readonly Pod[] {
+  return (world.list(kinds.pods, namespace) ?? []).filter(
+    (pod) => !isPodTerminal(pod) && claimsOf(pod).some((used) => used.name === name),
+  )
+}
+
+function missingClass(name: string, classes: readonly StorageClass[] | undefined): Cause {
+  const usual = defaultClassOf(classes ?? [])?.metadata.name
+  const figures =
+    classes === undefined || classes.length === 0
+      ? []
+      : [`The cluster has ${listed(classes.map(({ metadata }) => metadata.name ?? ''))}.`]
+  const remedy = `${anew} without storageClassName${usual === undefined ? '' : `, which gives it ${usual}`}. Or create a StorageClass of that name.`
+  return { ...broken(`Its StorageClass "${name}" does not exist`, remedy), figures }
+}
+
+function pendingCause(claim: PersistentVolumeClaim, world: World): Cause {
+  const name = classNameOf(claim)
+  const wantedVolume = claim.spec?.volumeName ?? ''
+  const said = world.warningOf(claim)?.message
+  if (wantedVolume !== '')
+    return broken(
+      `It is not bound to the PersistentVolume ${wantedVolume} that it names`,
+      said ?? 'Create that volume, with at least the size and the access modes of the claim.',
+    )
+  if (name === '')
+    return broken(
+      'It has no StorageClass, and no free PersistentVolume fits it',
+      'Create a volume with its size and access modes, or make the claim anew with a storageClassName.',
+    )
+  const classes = world.list(kinds.storageClasses)
+  const own = classes?.find(({ metadata }) => metadata.name === name)
+  // Who may not read classes has the word of the controller.
+  const isMissing = classes === undefined ? said?.endsWith(`"${name}" not found`) === true : own === undefined
+  if (isMissing) return missingClass(name, classes)
+  const refusal = own?.provisioner === ownProvisioner ? ownRefusal(claim) : undefined
+  if (refusal !== undefined)
+    return broken(
+      `Its volume cannot be made: ${refusal}`,
+      'That cannot be changed in a claim: delete it, and make it anew.',
+    )
+  if (said !== undefined) return broken(`Its volume has not been made: ${said}`)
+  if ((own === undefined || isDelayed(own)) && selectedNodeOf(claim) === undefined)
+    return note('It gets its volume when a Pod that uses it has a Node')
+  if (!hasLasted(claim.metadata.creationTimestamp, longestUnreadyMs, world.nowMs))
+    return waiting('Its volume is being made')
+  return broken(
+    `The provisioner ${own?.provisioner ?? `of ${name}`} has not made its volume`,
+    `Does that provisioner run? ${anew} if you want another one.`,
+  )
+}
+
+/** A volume that lies on one Node is gone with it. */
+function homeCauses({ metadata, spec }: PersistentVolumeClaim, world: World): readonly Cause[] {
+  const volume = ifThere(world.get(kinds.volumes, '', spec?.volumeName ?? ''))
+  const home = volume === undefined ? undefined : homeOf(volume)
+  if (volume === undefined || home === undefined) return []
+  const node = world.get(kinds.nodes, '', home)
+  if (node === 'hidden' || (node !== 'missing' && !isUnreachable(node))) return []
+  const key = `${metadata.namespace}/${metadata.name}`
+  const copy = newestCopy(volume)
+  const otherwise =
+    copy === undefined
+      ? `To give up the data and begin empty elsewhere: shoal volume abandon ${key}`
+      : `Or start on another one from the copy of ${ageWords(copy.at, world.nowMs)} ago: \`shoal volume recover ${key}\``
+  const remedy = `Bring that machine back. ${otherwise}`
+  return [
+    {
+      ...broken(`Its volume lies on the Node ${home}, which is gone`, remedy),
+      behind: node === 'missing' ? [] : [whyNode(node, world)],
+    },
+  ]
+}
+
+/** Pods run whatever becomes of the copies. */
+function copyCauses(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
+  const volume = ownVolumeOf(claim, world)
+  const copy = volume === undefined ? undefined : copyStatusOf(volume, world.nowMs)
+  const complaint = copyComplaint(copy)
+  if (complaint === undefined)
+    return copy?.lack === undefined ? [] : [note(`It has fewer copies than it asks for: ${copy.lack}`)]
+  const what = complaint.charAt(0).toUpperCase() + complaint.slice(1)
+  const remedy = 'Shoal tries again by itself. `shoal doctor` says whether the machines reach each other.'
+  return [copy?.isOverdue === true ? broken(what, remedy) : waiting(what, remedy)]
+}
+
+function causesOf(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
+  const [held] = finalizerCauses(kinds.claims, claim, world.nowMs)
+  if (held !== undefined) {
+    const users = usersOf(claim, world).map(({ metadata }) => metadata.name ?? '')
+    return [users.length === 0 ? held : { ...held, figures: [`It is used by ${listed(users)}.`] }]
+  }
+  if (claim.status?.phase === 'Lost')
+    return [
+      broken(
+        `Its PersistentVolume ${claim.spec?.volumeName} is gone`,
+        'Restore the volume from a backup, or delete the claim and make it anew, empty.',
+      ),
+    ]
+  if (requestOf(claim) !== undefined)
+    return [
+      {
+        ...waiting('It gets another volume'),
+        figures: [progressOf(claim)?.message ?? 'That has just been asked for.'],
+      },
+    ]
+  return claim.status?.phase === 'Bound' ? homeCauses(claim, world) : [pendingCause(claim, world)]
+}
+
+/** A claim as far as its Pods depend on it. */
+export function whyClaimUnusable(claim: PersistentVolumeClaim, world: World): Answer {
+  const { spec, status } = claim
+  const well =
+    status?.phase === 'Bound'
+      ? `It is bound to the volume ${spec?.volumeName} of ${status.capacity?.['storage'] ?? 'unknown size'}.`
+      : 'Nothing is wrong with it.'
+  return { subject: subjectOf(kinds.claims, claim), causes: causesOf(claim, world), well }
+}
+
+/** A claim by itself. Of a machine that is gone no copies are expected. */
+export function whyClaim(claim: PersistentVolumeClaim, world: World): Answer {
+  const answer = whyClaimUnusable(claim, world)
+  const causes = answer.causes.length > 0 ? answer.causes : copyCauses(claim, world)
+  return { ...answer, causes: [...causes, ...setAsideCauses(claim, world)] }
+}

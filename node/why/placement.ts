@@ -1,0 +1,139 @@
+// Why no Node takes a Pod. The scheduler has decided that, and its words are read here and given their numbers: what the Pod asks for and
+// what is free, which labels, taints and ports are meant. Pure.
+import type { Node, Pod } from '../objects/generated/core-v1.ts'
+import { isPodTerminal } from '../objects/pods/lifecycle.ts'
+import { allowsNode } from '../objects/pods/node-match.ts'
+import { amountsOf, podRequests } from '../objects/pods/requests.ts'
+import { taintNotReady, taintUnreachable, taintUnschedulable, untoleratedTaint } from '../objects/pods/tolerations.ts'
+import { placingRemedy } from '../objects/pods/why.ts'
+import { broken } from './answer.ts'
+import type { Cause } from './answer.ts'
+import { kinds } from './kinds.ts'
+import { amountText, counted, firstLines, labelsText } from './words.ts'
+import { oncePerWorld } from './world.ts'
+import type { World } from './world.ts'
+
+/** Why some Nodes were passed over. */
+interface Rejection {
+  readonly nodes: number
+  readonly reason: string
+}
+
+/** Reads `0/3 nodes are available: 1 node(s) were unschedulable, 2 Insufficient cpu. preemption: …`. */
+function rejectionsIn(message: string): readonly Rejection[] {
+  const [, reasons = ''] = /^0\/\d+ nodes are available: (\d+ .*?)\.(?: preemption: .*)?$/s.exec(message) ?? []
+  return reasons.split(/, (?=\d+ )/).flatMap((part) => {
+    const [, nodes, reason] = /^(\d+) (.*)$/s.exec(part) ?? []
+    return reason === undefined ? [] : [{ nodes: Number(nodes), reason }]
+  })
+}
+
+interface Room {
+  readonly node: string
+  readonly all: number
+  readonly free: number
+}
+
+/** What the Pods on each Node reserve; undefined if they are hidden. */
+const reservedIn = oncePerWorld((world) => {
+  const pods = world.list(kinds.pods)
+  if (pods === undefined) return undefined
+  const reserved = new Map<string, number>()
+  for (const pod of pods.filter((one) => one.spec?.nodeName !== undefined && !isPodTerminal(one))) {
+    for (const [resource, amount] of podRequests(pod)) {
+      const key = `${pod.spec?.nodeName} ${resource}`
+      reserved.set(key, (reserved.get(key) ?? 0) + amount)
+    }
+  }
+  return reserved
+})
+
+/** What is left of a resource on the Nodes that would take the Pod otherwise, the roomiest first; empty if that is hidden. */
+function roomFor(pod: Pod, resource: string, world: World): readonly Room[] {
+  const nodes = world.list(kinds.nodes)
+  const reserved = nodes === undefined ? undefined : reservedIn(world)
+  if (nodes === undefined || reserved === undefined) return []
+  const isOpen = (node: Node): boolean =>
+    node.spec?.unschedulable !== true &&
+    allowsNode(pod, node) &&
+    untoleratedTaint(pod, node.spec?.taints, ['NoSchedule', 'NoExecute']) === undefined
+  const rooms = nodes.filter(isOpen).map(({ metadata: { name = '' }, status }): Room => {
+    const all = amountsOf(status?.allocatable).get(resource) ?? 0
+    const taken = reserved.get(`${name} ${resource}`) ?? 0
+    return { node: name, all, free: Math.max(0, all - taken) }
+  })
+  return rooms.sort((a, b) => b.free - a.free)
+}
+
+function shortage(pod: Pod, resource: string, nodes: number, world: World): Cause {
+  const wanted = podRequests(pod).get(resource) ?? 0
+  const text = (amount: number): string => amountText(resource, amount)
+  const asks = `it asks for ${text(wanted)} ${resource === 'cpu' ? 'CPU' : `of ${resource}`}`
+  const rooms = roomFor(pod, resource, world).filter(({ free }) => free < wanted)
+  const [best] = rooms
+  if (best === undefined)
+    return broken(`${asks}, which is more than is free on ${counted(nodes, 'Node')}`, placingRemedy('Insufficient '))
+  const figures = firstLines(rooms.map(({ node, all, free }) => `${node}: ${text(free)} free of ${text(all)}`))
+  const isTooLarge = rooms.every(({ all }) => all < wanted)
+  const less = best.free === 0 ? 'Do without it' : `Ask for at most ${text(best.free)}`
+  const remedy = `${less} in resources.requests, ${isTooLarge ? 'or add a machine that has that much' : 'stop something else, or add a machine'}.`
+  return { level: 'broken', what: `${asks}, and the most that is free is ${text(best.free)}`, figures, remedy }
+}
+
+const nodesAre = (nodes: number): string => counted(nodes, 'Node is', 'Nodes are')
+const nodesHave = (nodes: number): string => counted(nodes, 'Node has', 'Nodes have')
+
+function labelsWanted({ spec }: Pod): string {
+  const terms = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
+  const choices = terms.map(({ matchExpressions = [], matchFields = [] }) =>
+    [...matchExpressions, ...matchFields]
+      .map(({ key, operator, values = [] }) => `${key} ${operator} ${values.join('|')}`.trim())
+      .join(', '),
+  )
+  return [labelsText(spec?.nodeSelector ?? {}), choices.join(' or ')].filter((part) => part !== '').join(', ')
+}
+
+function causeOf(pod: Pod, { nodes, reason }: Rejection, world: World): Cause {
+  const [, resource] = /^Insufficient (.+)$/.exec(reason) ?? []
+  if (resource !== undefined) return shortage(pod, resource, nodes, world)
+  const [, taint, value = ''] = /untolerated taint \{(.+): (.*)\}/.exec(reason) ?? []
+  if (taint === taintUnreachable || taint === taintNotReady || reason.includes('suspected'))
+    return broken(`${nodesAre(nodes)} not Ready`, '`shoal why` without a name says which, and why.')
+  if (taint === taintUnschedulable || reason.includes('unschedulable'))
+    return broken(`${nodesAre(nodes)} cordoned`, '`kubectl uncordon NAME` opens a Node again.')
+  const remedy = placingRemedy(reason)
+  if (taint !== undefined)
+    return broken(
+      `${nodesHave(nodes)} the taint ${taint}${value === '' ? '' : `=${value}`}, which it does not tolerate`,
+      remedy,
+    )
+  if (reason.includes('node affinity/selector'))
+    return broken(
+      `it wants ${labelsWanted(pod)}, which ${counted(nodes, 'Node lacks', 'Nodes lack')}`,
+      'Change its nodeSelector or affinity, or label a Node.',
+    )
+  if (reason === 'Too many pods') return broken(`${nodesHave(nodes)} as many Pods as a Node may have`, remedy)
+  if (!reason.includes('free ports')) return broken(reason.replace(/^node\(s\)|^node/, counted(nodes, 'Node')), remedy)
+  const ports = (pod.spec?.containers ?? [])
+    .flatMap((container) => container.ports ?? [])
+    .flatMap(({ hostPort }) => hostPort ?? [])
+  return broken(
+    `its host port ${ports.join(' or ')} is taken on ${counted(nodes, 'Node')}`,
+    'Choose another hostPort, do without one, or add a machine.',
+  )
+}
+
+/** A cause for each reason that the scheduler gives. What is short comes first: those Nodes have passed every other test. */
+export function placementCauses(pod: Pod, message: string, world: World): readonly Cause[] {
+  const rejections = rejectionsIn(message)
+  if (rejections.length === 0) {
+    const said = message.replace(/^0\/\d+ nodes are available: /, '').replace(/\.? preemption: .*/s, '')
+    return [broken(`No Node can take it: ${said}`, placingRemedy(said))]
+  }
+  const isShort = ({ reason }: Rejection): number => Number(reason.startsWith('Insufficient'))
+  const causes = rejections.toSorted((a, b) => isShort(b) - isShort(a)).map((one) => causeOf(pod, one, world))
+  return causes.map((cause, at) => ({
+    ...cause,
+    what: `${at === 0 ? 'No Node can take it:' : 'Besides,'} ${cause.what}`,
+  }))
+}

@@ -1,0 +1,234 @@
+// Why a Service does not answer: its address, its selector, its Pods, their ports, and the policies before them. Which endpoints it has is
+// read from its EndpointSlices, as the proxies do. Pure.
+import type { ContainerPort, Pod, PodTemplateSpec, Service, ServicePort } from '../objects/generated/core-v1.ts'
+import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
+import { containsLabels } from '../objects/pods/label-match.ts'
+import { isPodActive, isPodReady } from '../objects/pods/lifecycle.ts'
+import { endpointsIn, serviceNameLabel } from '../objects/services/endpoints.ts'
+import { servesEveryPort } from '../objects/services/every-port.ts'
+import { isOnPeers } from '../objects/services/on-peers.ts'
+import { broken, hasLasted, isWell, leadingTo, note, subjectOf, waiting } from './answer.ts'
+import type { Answer, Cause } from './answer.ts'
+import { finalizerCauses } from './deletion.ts'
+import { kinds } from './kinds.ts'
+import type { Item, Kind } from './kinds.ts'
+import { longestSettlingMs, recentEventMs } from './limits.ts'
+import { missOf } from './near-labels.ts'
+import { whyPods } from './pod.ts'
+import { policyCauses } from './policy.ts'
+import { counted, firstLines, labelsText, listed } from './words.ts'
+import { whyDaemonSet, whyDeployment, whyJob, whyStatefulSet } from './workload.ts'
+import type { World } from './world.ts'
+
+type Labels = { readonly [key: string]: string }
+
+/** What makes Pods. */
+interface Maker extends Item {
+  readonly spec?: { readonly template: PodTemplateSpec } | undefined
+}
+
+/** What is asked of a Service. */
+interface Asked {
+  readonly service: Service
+  /** Those of its ports that matter. */
+  readonly ports: readonly ServicePort[]
+  /** Through an Ingress or a Gateway. */
+  readonly isProxied: boolean
+  /** Undefined if they are hidden. */
+  readonly slices: readonly EndpointSlice[] | undefined
+}
+
+/** How many endpoints take requests for a port, or for a Service that has none. */
+function readyEndpoints(slices: readonly EndpointSlice[], port: ServicePort | undefined): number {
+  const serving = slices.filter(
+    ({ ports }) => port === undefined || (ports ?? []).some(({ name = '' }) => name === (port.name ?? '')),
+  )
+  const ready = serving.flatMap(endpointsIn).filter(({ conditions }) => conditions?.ready !== false)
+  // A Pod of both families is in two slices.
+  return new Set(ready.map(({ targetRef, addresses }) => targetRef?.name ?? addresses[0])).size
+}
+
+function addressCauses(service: Service, world: World): readonly Cause[] {
+  const { metadata, spec, status } = service
+  if (isOnPeers(service)) {
+    const taken = world
+      .eventsOf(service)
+      .filter(
+        ({ reason, lastTimestamp }) => reason === 'PortTaken' && !hasLasted(lastTimestamp, recentEventMs, world.nowMs),
+      )
+    return [...new Set(taken.map(({ message = '' }) => message))].map((message) => broken(message))
+  }
+  if (spec?.type !== 'LoadBalancer' || (status?.loadBalancer?.ingress ?? []).length > 0) return []
+  const what = 'It has no outside address'
+  const said = world.warningOf(service)?.message
+  if (said !== undefined) return [broken(what, said)]
+  if (!hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs)) return [waiting(`${what} yet`)]
+  const balancer = spec.loadBalancerClass
+  return [
+    broken(
+      what,
+      balancer === undefined
+        ? 'Make an AddressPool that has a free address.'
+        : `Does the load balancer of the class ${balancer} run?`,
+    ),
+  ]
+}
+
+/** A selector that chooses nothing is misspelt, or the workload that it means has no Pods. */
+function noPodCause(namespace: string, selector: Labels, world: World): Cause {
+  const what = `No Pod has the labels ${labelsText(selector)}`
+  const makers = <T extends Maker>(kind: Kind<T>, why: (workload: T, world: World) => Answer): readonly Answer[] =>
+    (world.list(kind, namespace) ?? [])
+      .filter(({ spec }) => containsLabels(selector, spec?.template.metadata?.labels))
+      .map((one) => why(one, world))
+  const lasting = [
+    ...makers(kinds.deployments, whyDeployment),
+    ...makers(kinds.statefulSets, whyStatefulSet),
+    ...makers(kinds.daemonSets, whyDaemonSet),
+  ]
+  const behind = [...lasting, ...makers(kinds.jobs, whyJob)]
+  if (!behind.every(isWell)) return leadingTo(what, behind)
+  if (lasting.length > 0) return { ...broken(what, 'Scale its workload up.'), behind }
+  if (behind.length > 0) return { ...note('It has Pods only while its Job runs'), behind }
+  const misses = (world.list(kinds.pods, namespace) ?? [])
+    .filter(isPodActive)
+    .flatMap(({ metadata: { name, labels = {} } }) => {
+      const miss = missOf(selector, labels)
+      return miss === undefined ? [] : [`Pod ${name} ${miss}`]
+    })
+  const remedy =
+    misses.length > 0
+      ? 'Correct the selector of the Service, or the labels in the template of those Pods.'
+      : `Start Pods with these labels in the namespace ${namespace}, or correct the selector.`
+  return { ...broken(what, remedy), figures: firstLines(misses) }
+}
+
+function declaredPorts({ spec }: Pod): readonly ContainerPort[] {
+  const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always')
+  return [...(spec?.containers ?? []), ...sidecars].flatMap(({ ports = [] }) => ports)
+}
+
+const targetOf = ({ targetPort, port }: ServicePort): number | string => targetPort ?? port
+
+/** The declared port of the Pod that a port of the Service leads to. */
+function declaredFor(port: ServicePort, pod: Pod): ContainerPort | undefined {
+  const target = targetOf(port)
+  return declaredPorts(pod).find(
+    ({ name, containerPort, protocol = 'TCP' }) =>
+      protocol === (port.protocol ?? 'TCP') && (name === target || containerPort === target),
+  )
+}
+
+/** A probe that passes has found somebody listening. */
+const isProbed = (target: number | string, pod: Pod): boolean =>
+  (pod.spec?.containers ?? []).some(
+    ({ readinessProbe: probe }) => (probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc)?.port === target,
+  )
+
+function portCauses({ service, ports }: Asked, pods: readonly Pod[]): readonly Cause[] {
+  const declared = pods.flatMap(declaredPorts)
+  const texts = declared.map(
+    ({ name, containerPort, protocol = 'TCP' }) =>
+      `${containerPort}${protocol === 'TCP' ? '' : `/${protocol}`}${name === undefined ? '' : ` (${name})`}`,
+  )
+  const figures = [declared.length === 0 ? 'Its Pods declare no ports.' : `Its Pods declare ${listed(texts)}.`]
+  const number = new Set(texts).size === 1 ? declared[0]?.containerPort : 'the port on which the program listens'
+  const isMet = (port: ServicePort): boolean => pods.some((pod) => declaredFor(port, pod) !== undefined)
+  return ports
+    .filter((port) => !isMet(port))
+    .flatMap((port): readonly Cause[] => {
+      const target = targetOf(port)
+      if (typeof target === 'string') {
+        const remedy = `Set targetPort to ${number}, or give a port of the container the name ${target}.`
+        return [
+          { ...broken(`No Pod has a port named "${target}", to which its port ${port.port} leads`, remedy), figures },
+        ]
+      }
+      // Numbers need not be declared. But Pods that declare others, and none that the Service means, will hardly listen there.
+      if (declared.length === 0 || pods.some((pod) => isProbed(target, pod))) return []
+      const level = (service.spec?.ports ?? []).some(isMet) ? 'note' : 'broken'
+      const remedy = `Set targetPort to ${number}. If the program does listen on ${target}, add that to the ports of its container.`
+      return [{ level, what: `No Pod declares port ${target}, to which its port ${port.port} leads`, figures, remedy }]
+    })
+}
+
+function policiesBefore({ ports, isProxied }: Asked, pod: Pod, world: World): readonly Cause[] {
+  return ports.flatMap((port) => {
+    const target = targetOf(port)
+    const number = typeof target === 'number' ? target : declaredFor(port, pod)?.containerPort
+    return number === undefined ? [] : policyCauses(pod, { number, protocol: port.protocol ?? 'TCP' }, isProxied, world)
+  })
+}
+
+function podCauses({ ports, slices }: Asked, pods: readonly Pod[], world: World): readonly Cause[] {
+  const failing = whyPods(pods, world)
+  const failingCount = failing.reduce((sum, { alike = [] }) => sum + 1 + alike.length, 0)
+  const all = pods.length === 1 ? 'Its only Pod is not well' : `None of its ${pods.length} Pods is well`
+  if (failing.length > 0 && (failingCount === pods.length || !pods.some(isPodReady))) return [leadingTo(all, failing)]
+  const isEmpty = slices !== undefined && readyEndpoints(slices, ports[0]) === 0
+  const some = {
+    ...note(
+      `${failingCount} of its ${pods.length} Pods ${failingCount === 1 ? 'is' : 'are'} not well, and the others get its requests`,
+    ),
+    behind: failing,
+  }
+  return [
+    ...(isEmpty ? [waiting('Its Pods are not yet among its endpoints')] : []),
+    ...(failing.length === 0 ? [] : [some]),
+  ]
+}
+
+function endpointCauses(asked: Asked, world: World): readonly Cause[] {
+  const {
+    service: {
+      metadata: { namespace = '', name },
+      spec,
+    },
+    ports,
+    slices,
+    isProxied,
+  } = asked
+  const { selector = {}, type } = spec ?? {}
+  if (type === 'ExternalName') return []
+  if (Object.keys(selector).length === 0) {
+    if (slices === undefined || readyEndpoints(slices, ports[0]) > 0) return []
+    const remedy = `Give it a selector, or make an EndpointSlice with the label ${serviceNameLabel}=${name}.`
+    return [(isProxied ? broken : note)('It has no selector, and nobody has given it endpoints', remedy)]
+  }
+  const pods = world.labelled(kinds.pods, namespace, selector)?.filter(isPodActive)
+  if (pods === undefined) return [note('You may not read its Pods')]
+  const [first] = pods
+  if (first === undefined) return [noPodCause(namespace, selector, world)]
+  const ofPorts = portCauses(asked, pods)
+  const ofPods = podCauses(asked, pods, world)
+  // Endpoints that lack for a port that no Pod has are not waited for.
+  const told = isWell({ causes: ofPorts }) ? ofPods : ofPods.filter(({ behind }) => behind !== undefined)
+  return [...ofPorts, ...policiesBefore(asked, first, world), ...told]
+}
+
+/** A Service. With `proxiedPort` only that port, for requests through an Ingress or a Gateway. */
+export function whyService(service: Service, world: World, proxiedPort?: ServicePort): Answer {
+  const {
+    metadata: { namespace = '', name = '' },
+    spec,
+  } = service
+  // One that serves every port has to list some all the same, and they need not mean anything.
+  const listedPorts = servesEveryPort(service) ? [] : (spec?.ports ?? [])
+  const ports = proxiedPort === undefined ? listedPorts : [proxiedPort]
+  const slices = world.labelled(kinds.slices, namespace, { [serviceNameLabel]: name })
+  const isProxied = proxiedPort !== undefined
+  const causes = [
+    ...finalizerCauses(kinds.services, service, world.nowMs),
+    ...(isProxied ? [] : addressCauses(service, world)),
+    ...endpointCauses({ service, ports, slices, isProxied }, world),
+  ]
+  const endpoints =
+    slices === undefined
+      ? 'Nothing is known to be wrong with it.'
+      : `It has ${counted(readyEndpoints(slices, ports[0]), 'ready endpoint')}.`
+  return {
+    subject: subjectOf(kinds.services, service),
+    causes,
+    well: spec?.type === 'ExternalName' ? `It is another name for ${spec.externalName}.` : endpoints,
+  }
+}

@@ -1,0 +1,53 @@
+// Names data that was set aside when its claim got another volume, until a person takes it back or discards it. Pure.
+import type { PersistentVolume, PersistentVolumeClaim } from '../objects/generated/core-v1.ts'
+import { homeOf } from '../objects/volumes/matching.ts'
+import { isSetAside } from '../objects/volumes/set-aside.ts'
+import { ageWords, setAsideAt, setAsideOf } from '../copies/api.ts'
+import { subjectOf, waiting } from './answer.ts'
+import type { Answer, Cause } from './answer.ts'
+import { whyAny } from './deletion.ts'
+import { kinds } from './kinds.ts'
+import { ifThere, oncePerWorld } from './world.ts'
+import type { World } from './world.ts'
+
+const isUndecided = (volume: PersistentVolume): boolean =>
+  isSetAside(volume) && volume.metadata.deletionTimestamp === undefined
+
+const undecidedVolumes = oncePerWorld((world) => (world.list(kinds.volumes) ?? []).filter(isUndecided))
+
+/** A claim that was made anew under the same name is another one. */
+function hasClaim({ spec }: PersistentVolume, world: World): boolean {
+  const { namespace = '', name = '', uid } = spec?.claimRef ?? {}
+  const claim = ifThere(world.get(kinds.claims, namespace, name))
+  return claim !== undefined && claim.metadata.uid === uid
+}
+
+function causeOf(volume: PersistentVolume, world: World): Cause {
+  const { name } = volume.metadata
+  const claim = `${volume.spec?.claimRef?.namespace}/${volume.spec?.claimRef?.name}`
+  const age = ageWords(setAsideAt(volume), world.nowMs)
+  const figures = [
+    `The volume ${name} on ${homeOf(volume)} may hold writes that no other volume has.`,
+    ...(hasClaim(volume, world) ? [`To go back to it: \`shoal volume recover ${claim} --from ${name}\``] : []),
+    `To save what is in it: \`shoal volume backup ${name} FILE\``,
+  ]
+  const what = `Data of ${claim} was set aside ${age} ago, and waits for your decision`
+  return { ...waiting(what, `Once you do not need it: \`shoal volume discard ${name}\``), figures }
+}
+
+/** A cause for each volume that the claim has set aside. */
+export const setAsideCauses = (claim: PersistentVolumeClaim, world: World): readonly Cause[] =>
+  setAsideOf(claim, undecidedVolumes(world)).map((volume) => causeOf(volume, world))
+
+/** A PersistentVolume. */
+export function whyVolume(volume: PersistentVolume, world: World): Answer {
+  if (!isUndecided(volume)) return whyAny(kinds.volumes, volume, world)
+  return { subject: subjectOf(kinds.volumes, volume), causes: [causeOf(volume, world)], well: '' }
+}
+
+/** The set-aside volumes of the surveyed namespaces whose claim is gone, and so cannot name them. */
+export function whyOrphanedVolumes(world: World): readonly Answer[] {
+  return undecidedVolumes(world)
+    .filter((volume) => world.surveys(volume.spec?.claimRef?.namespace ?? '') && !hasClaim(volume, world))
+    .map((volume) => whyVolume(volume, world))
+}

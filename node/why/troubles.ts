@@ -1,0 +1,91 @@
+// All that is in trouble in some namespaces. It goes from the bottom up, from Nodes to sites, and tells each cause once: what suffers from
+// one that was told only points to it. Pure.
+import type { Job } from '../objects/generated/batch-v1.ts'
+import type { Pod } from '../objects/generated/core-v1.ts'
+import { controllerOf } from '../objects/pods/owners.ts'
+import { isPodTerminal } from '../objects/pods/lifecycle.ts'
+import { isWell, levelOf } from './answer.ts'
+import type { Answer, Subject } from './answer.ts'
+import { whyClaim } from './claim.ts'
+import { routeKinds, whyGateway, whyRoute } from './gateway.ts'
+import { whyIngress } from './ingress.ts'
+import { kinds } from './kinds.ts'
+import type { Item, Kind } from './kinds.ts'
+import { whyPods } from './pod.ts'
+import { whyService } from './service.ts'
+import { whyOrphanedVolumes } from './set-aside.ts'
+import { podsOf, whyCronJob, whyDaemonSet, whyDeployment, whyJob, whyStatefulSet } from './workload.ts'
+import type { World } from './world.ts'
+
+const keyOf = ({ kind, namespace, name }: Subject): string => `${kind.kind}/${namespace}/${name}`
+
+/** The answers that are not well, the broken ones first, without what an earlier one has told. */
+export function withoutRepeats(answers: readonly Answer[]): readonly Answer[] {
+  const told = new Set<string>()
+  const shortened = (answer: Answer): Answer => {
+    const keys = answer.causes.map(({ what }) => `${keyOf(answer.subject)} ${what}`)
+    if (keys.length > 0 && keys.every((key) => told.has(key))) return { ...answer, isTold: true }
+    for (const one of [answer.subject, ...(answer.alike ?? [])])
+      for (const { what } of answer.causes) told.add(`${keyOf(one)} ${what}`)
+    return {
+      ...answer,
+      causes: answer.causes.map((cause) =>
+        cause.behind === undefined ? cause : { ...cause, behind: cause.behind.map(shortened) },
+      ),
+    }
+  }
+  const isBroken = ({ causes }: Answer): number => Number(levelOf(causes) === 'broken')
+  const sorted = answers.filter((answer) => !isWell(answer)).sort((a, b) => isBroken(b) - isBroken(a))
+  return sorted.map(shortened).filter(({ isTold }) => isTold !== true)
+}
+
+/** Those of the Pods that are not well. Only Pods of one owner are taken for alike. */
+export function whyEachPod(pods: readonly Pod[], world: World): readonly Answer[] {
+  const groups = Map.groupBy(pods, ({ metadata }) => controllerOf(metadata)?.uid ?? metadata.uid)
+  return [...groups.values()].flatMap((group) => whyPods(group, world))
+}
+
+/** Pods that no workload of the survey answers for. */
+function ofOtherPods(world: World): readonly Answer[] {
+  const workloads = [kinds.deployments, kinds.statefulSets, kinds.daemonSets, kinds.jobs].flatMap((kind: Kind) =>
+    world.surveyed(kind),
+  )
+  const covered = new Set(workloads.flatMap((workload) => podsOf(workload, world) ?? []))
+  const others = world
+    .surveyed(kinds.pods)
+    .filter((pod) => !covered.has(pod) && !(isPodTerminal(pod) && controllerOf(pod.metadata) !== undefined))
+  return whyEachPod(others, world)
+}
+
+/** An answer for each object of a kind in the namespaces that the world surveys. */
+export const whyEach = <T extends Item>(
+  kind: Kind<T>,
+  why: (item: T, world: World) => Answer,
+  world: World,
+): readonly Answer[] => world.surveyed(kind).map((item) => why(item, world))
+
+/** The same for all workloads; of Jobs only for these. */
+export const whyWorkloads = (jobs: readonly Job[], world: World): readonly Answer[] => [
+  ...whyEach(kinds.deployments, whyDeployment, world),
+  ...whyEach(kinds.statefulSets, whyStatefulSet, world),
+  ...whyEach(kinds.daemonSets, whyDaemonSet, world),
+  ...whyEach(kinds.cronJobs, whyCronJob, world),
+  ...jobs.map((job) => whyJob(job, world)),
+]
+
+/** The same for everything, well or not. */
+export function answersIn(world: World): readonly Answer[] {
+  // Earlier Jobs of a CronJob are history.
+  const ownJobs = world.surveyed(kinds.jobs).filter(({ metadata }) => controllerOf(metadata)?.kind !== 'CronJob')
+  return [
+    ...whyEach(kinds.claims, whyClaim, world),
+    ...whyOrphanedVolumes(world),
+    ...whyWorkloads(ownJobs, world),
+    ...ofOtherPods(world),
+    ...whyEach(kinds.services, whyService, world),
+    ...whyEach(kinds.gateways, whyGateway, world),
+    ...whyEach(kinds.listenerSets, whyGateway, world),
+    ...routeKinds.flatMap((kind) => whyEach(kind, (route) => whyRoute(kind, route, world), world)),
+    ...whyEach(kinds.ingresses, whyIngress, world),
+  ]
+}

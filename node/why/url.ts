@@ -1,0 +1,322 @@
+// Why a URL does not work. What the command has found by visiting it is laid beside what the cluster's objects say, link by link: name,
+// address, certificate, route, the Service behind it, and the answer. The first broken link ends the chain. Pure.
+import type { Service } from '../objects/generated/core-v1.ts'
+import { readyAddresses } from '../objects/node-address.ts'
+import { isOnPeers } from '../objects/services/on-peers.ts'
+import { broken, isWell, leadingTo, note } from './answer.ts'
+import type { Cause } from './answer.ts'
+import { accountRemedy } from './certificate.ts'
+import { addressesOf } from './ingress.ts'
+import { kinds } from './kinds.ts'
+import { candidatesFor } from './routing.ts'
+import type { Candidate, Request } from './routing.ts'
+import { whyService } from './service.ts'
+import { dayText, listed } from './words.ts'
+import type { World } from './world.ts'
+
+/** What came of asking one address. */
+export interface Attempt {
+  readonly address: string
+  /** Where it went no further, with the system's code: `ECONNREFUSED`, `ETIMEDOUT`. */
+  readonly failure?: { readonly at: 'connection' | 'tls' | 'answer'; readonly code: string } | undefined
+  /** Why this machine does not trust the certificate that it was shown. */
+  readonly distrust?: string | undefined
+  readonly status?: number | undefined
+}
+
+/** What the command found out by itself. */
+export interface Visit {
+  readonly request: Request
+  /** The system's code if the name leads nowhere. */
+  readonly lookupFailure?: string | undefined
+  /** One for each address of the name. */
+  readonly attempts: readonly Attempt[]
+}
+
+/** The links that hold, in words, and what is wrong after them. */
+export interface Chain {
+  readonly passed: readonly string[]
+  readonly causes: readonly Cause[]
+}
+
+/** One link: what to say if it holds, and what is wrong with it. */
+interface Link {
+  readonly holds?: string | undefined
+  readonly causes: readonly Cause[]
+}
+
+const isLoopback = (address: string): boolean => address === '::1' || address.startsWith('127.')
+
+/** The addresses at which sites are served; who may not read Nodes finds them in Ingresses and Gateways. */
+function servingAddresses(world: World): readonly string[] {
+  const nodes = world.list(kinds.nodes)
+  if (nodes !== undefined) return readyAddresses(nodes)
+  const ofGateways = world
+    .surveyed(kinds.gateways)
+    .flatMap(({ status }) => status?.addresses ?? [])
+    .flatMap(({ value }) => value ?? [])
+  return [...new Set([...world.surveyed(kinds.ingresses).flatMap(addressesOf), ...ofGateways])]
+}
+
+const nodeAt = (address: string, world: World): string | undefined =>
+  world.list(kinds.nodes)?.find(({ status }) => status?.addresses?.some((one) => one.address === address))?.metadata
+    .name
+
+/** The Service whose load balancer address, node port or port on the peers is asked for. */
+function serviceAt({ request: { port }, attempts }: Visit, world: World): Service | undefined {
+  return world.surveyed(kinds.services).find((service) => {
+    const { spec, status } = service
+    const hasAddress =
+      isOnPeers(service) ||
+      (status?.loadBalancer?.ingress ?? []).some(({ ip }) => attempts.some(({ address }) => address === ip))
+    const ports = (spec?.ports ?? []).filter(({ protocol = 'TCP' }) => protocol === 'TCP')
+    return ports.some((one) => one.nodePort === port || (hasAddress && one.port === port))
+  })
+}
+
+/** Those addresses of the name that are none of the cluster's. */
+function strangersIn({ attempts }: Visit, world: World): readonly string[] {
+  const serving = servingAddresses(world)
+  const addresses = attempts.map(({ address }) => address)
+  return serving.length === 0
+    ? []
+    : addresses.filter((one) => !isLoopback(one) && !serving.includes(one) && nodeAt(one, world) === undefined)
+}
+
+const recordRemedy = (host: string, world: World): string =>
+  `Have a DNS record for ${host} lead to ${listed(servingAddresses(world)) || 'the addresses of the peers'}.`
+
+function nameLink(visit: Visit, world: World): Link {
+  const {
+    request: { host },
+    lookupFailure,
+    attempts,
+  } = visit
+  if (lookupFailure === 'ENOTFOUND')
+    return {
+      causes: [
+        broken(
+          `The name ${host} has no address in DNS`,
+          `${recordRemedy(host, world)} A new record may take some minutes to be seen.`,
+        ),
+      ],
+    }
+  if (lookupFailure !== undefined)
+    return {
+      causes: [
+        broken(
+          `The name ${host} cannot be looked up (${lookupFailure})`,
+          'Does this machine reach its DNS server, and do the name servers of the domain answer?',
+        ),
+      ],
+    }
+  const addresses = attempts.map(({ address }) => address)
+  return { holds: addresses.includes(host) ? undefined : `${host} leads to ${listed(addresses)}.`, causes: [] }
+}
+
+function unreached({ address, failure }: Attempt, visit: Visit, world: World): Cause {
+  const { host, port } = visit.request
+  const code = failure?.code ?? ''
+  const outcome = code === 'ECONNREFUSED' ? 'refuses connections' : `does not answer (${code})`
+  if (strangersIn(visit, world).includes(address)) {
+    return broken(
+      `${address} ${outcome} on port ${port}, and is not an address of the cluster`,
+      `${recordRemedy(host, world)} If it is a router, have it forward port ${port} there.`,
+    )
+  }
+  const node = nodeAt(address, world)
+  const what = `${address}${node === undefined ? '' : ` (${node})`} ${outcome} on port ${port}`
+  if (code === 'ECONNREFUSED')
+    return broken(
+      what,
+      'Peers open a port while an Ingress, a Gateway or a Service asks for it; guests open none for sites. `shoal doctor` on that machine says more.',
+    )
+  return broken(what, `Is the machine on, and does its firewall, and that of its provider, let port ${port} in?`)
+}
+
+function addressLink(visit: Visit, world: World): Link {
+  const failed = visit.attempts.filter(({ failure }) => failure?.at === 'connection')
+  const reached = visit.attempts.filter((one) => !failed.includes(one)).map(({ address }) => address)
+  const causes = failed.map((attempt) => {
+    // This machine has no way there, as one without IPv6 has none to such addresses.
+    const isOwnLack = reached.length > 0 && ['ENETUNREACH', 'EADDRNOTAVAIL'].includes(attempt.failure?.code ?? '')
+    return isOwnLack
+      ? note(`${attempt.address} was not tried: this machine has no route to it`)
+      : unreached(attempt, visit, world)
+  })
+  return { holds: `Port ${visit.request.port} is open at ${listed(reached)}.`, causes }
+}
+
+/** What is wrong with the certificate of a rule that is asked for by HTTPS. */
+function certificateCauses(host: string, rule: Candidate): readonly Cause[] {
+  const { state, causes } = rule.certificate()
+  // What is a note of a site that is served by HTTP is the broken link of one that is asked for by HTTPS.
+  if (state === 'blocked') return causes.map((cause) => ({ ...cause, level: 'broken' }))
+  if (state !== 'none') return causes
+  return [
+    broken(
+      `There is no certificate for ${host}`,
+      `${accountRemedy} Or name a Secret with one in the tls of the Ingress or the Gateway.`,
+    ),
+  ]
+}
+
+function certificateLink(visit: Visit, rule: Candidate, world: World): Link {
+  const {
+    request: { host, isSecure },
+    attempts,
+  } = visit
+  if (!isSecure) return { causes: [] }
+  const refused = attempts.find(({ failure }) => failure?.at === 'tls')
+  const { state, issuer, notAfterMs } = rule.certificate()
+  const causes = certificateCauses(host, rule)
+  if (refused === undefined && attempts.every(({ distrust }) => distrust === undefined)) {
+    const until = state === 'valid' && notAfterMs !== undefined ? ` until ${dayText(notAfterMs)}` : ''
+    return { holds: `Its certificate is valid${until}.`, causes: causes.filter(({ level }) => level === 'note') }
+  }
+  if (!isWell({ causes })) return { causes }
+  if (refused !== undefined) {
+    const reports = rule.causes().filter(({ level }) => level === 'note')
+    const remedy =
+      strangersIn(visit, world).length > 0
+        ? recordRemedy(host, world)
+        : 'Does the key in the Secret belong to its certificate?'
+    return {
+      causes: [broken(`${refused.address} does not agree on TLS (${refused.failure?.code})`, remedy), ...reports],
+    }
+  }
+  return {
+    holds: state === 'valid' ? `The cluster has a certificate for it${issuer ? ` by ${issuer}` : ''}.` : undefined,
+    causes,
+  }
+}
+
+/** A certificate that only this machine does not trust is told last: those with an authority of their own want the rest of the chain. */
+function trustLink({ attempts }: Visit): Link {
+  const doubted = attempts.find(({ distrust }) => distrust !== undefined)
+  if (doubted === undefined) return { causes: [] }
+  const remedy =
+    'Browsers will warn. Use a certificate of a public authority, with its whole chain in tls.crt, or have the clients trust yours.'
+  return {
+    causes: [
+      broken(`This machine does not trust the certificate that ${doubted.address} shows (${doubted.distrust})`, remedy),
+    ],
+  }
+}
+
+function noRule({ host, path, port }: Request, candidates: readonly Candidate[], world: World): Cause {
+  const [first] = candidates
+  if (first !== undefined) {
+    const remedy = `Add a rule for it to the ${first.owner.kind.kind} ${first.owner.name} in the namespace ${first.owner.namespace}.`
+    return {
+      ...broken(`No rule for ${host} matches the path ${path}`, remedy),
+      figures: [`There are rules for ${listed(candidates.map((one) => one.path))}.`],
+    }
+  }
+  const ofIngresses = world
+    .surveyed(kinds.ingresses)
+    .flatMap(({ spec }) => spec?.rules ?? [])
+    .flatMap((rule) => rule.host ?? [])
+  const hosts = [...ofIngresses, ...world.surveyed(kinds.httpRoutes).flatMap(({ spec }) => spec.hostnames ?? [])]
+  const what = `No Ingress and no route is for ${host}${hosts.includes(host) ? ` on port ${port}` : ''}`
+  const remedy = `Make one, as \`shoal deploy --host ${host}\` does, or correct the host in the one that you have.`
+  return { ...broken(what, remedy), figures: hosts.length === 0 ? [] : [`There are some for ${listed(hosts)}.`] }
+}
+
+function routeLink(rule: Candidate): Link {
+  const { owner, path, services } = rule
+  const causes = rule.causes()
+  const to = services.length === 0 ? '' : ` to the Service ${listed(services)}, which is well`
+  if (isWell({ causes }))
+    return { holds: `The ${owner.kind.kind} ${owner.namespace}/${owner.name} has the rule ${path}${to}.`, causes }
+  return {
+    causes: [leadingTo(`It leads to the ${owner.kind.kind} ${owner.name}`, [{ subject: owner, causes, well: '' }])],
+  }
+}
+
+/** What an answer means when all before it is well. */
+function statusCause(status: number, path: string): Cause | undefined {
+  if (status === 404)
+    return broken(
+      'It answers 404, though a rule matches',
+      `The program itself has nothing at ${path}, or expects the path rewritten.`,
+    )
+  if (status === 502)
+    return broken(
+      'It answers 502: its Pods are Ready, but refuse the connection or do not speak HTTP',
+      'Does the program listen on the targetPort of the Service, and on 0.0.0.0 rather than localhost?',
+    )
+  if (status === 504) return broken('It answers 504: its Pods take too long', 'Their logs may say why.')
+  return status >= 500
+    ? broken(`It answers ${status}`, 'Nothing is wrong on the way there, so the logs of its Pods should say why.')
+    : undefined
+}
+
+function answerLink(visit: Visit, isOwnAddress: boolean, world: World): Link {
+  const {
+    request: { host, path },
+    attempts,
+  } = visit
+  const causes = attempts.flatMap(({ address, failure, status }) => {
+    if (failure?.at === 'answer')
+      return [
+        broken(
+          `${address} takes the connection, but gives no answer (${failure.code})`,
+          'Does the program speak HTTP there? Its log may say more.',
+        ),
+      ]
+    return status === undefined ? [] : (statusCause(status, path) ?? [])
+  })
+  const strangers = isOwnAddress ? [] : strangersIn(visit, world)
+  const doubt = `${listed(strangers)} is not an address of the cluster: unless it forwards requests there, this answer is somebody else's`
+  const doubts = strangers.length === 0 ? [] : [note(doubt, recordRemedy(host, world))]
+  return {
+    holds: `It answers ${listed(attempts.flatMap(({ status }) => status ?? []))}.`,
+    causes: [...causes.slice(0, 1), ...doubts],
+  }
+}
+
+/** The links in their order, each made only when the one before it holds. */
+function* linksOf(visit: Visit, world: World): Generator<Link> {
+  yield nameLink(visit, world)
+  const service = serviceAt(visit, world)
+  if (service !== undefined) {
+    // A Service without endpoints refuses connections, so it is looked at first.
+    const answer = whyService(service, world)
+    const leads = `It leads to the Service ${answer.subject.namespace}/${answer.subject.name}`
+    yield { holds: `${leads}, which is well.`, causes: isWell(answer) ? [] : [leadingTo(leads, [answer])] }
+    yield addressLink(visit, world)
+    yield answerLink(visit, !isOnPeers(service), world)
+    yield trustLink(visit)
+    return
+  }
+  const candidates = candidatesFor(visit.request, world)
+  const rule = candidates.find(({ fitsPath }) => fitsPath)
+  const address = addressLink(visit, world)
+  // Peers open no port that nothing asks for, so what refuses there is explained by what should have asked.
+  const isUnopened =
+    visit.attempts.every(({ failure }) => failure?.code === 'ECONNREFUSED') && strangersIn(visit, world).length === 0
+  if (!isUnopened) yield address
+  if (rule === undefined) return yield { causes: [noRule(visit.request, candidates, world)] }
+  if (isUnopened) {
+    if (visit.request.isSecure) yield { causes: certificateCauses(visit.request.host, rule) }
+    yield { causes: routeLink(rule).causes }
+    yield address
+  }
+  yield certificateLink(visit, rule, world)
+  yield routeLink(rule)
+  yield answerLink(visit, false, world)
+  yield trustLink(visit)
+}
+
+/** Follows the chain of a URL, in the namespaces that the world surveys. */
+export function whyUrl(visit: Visit, world: World): Chain {
+  const passed: string[] = []
+  const notes: Cause[] = []
+  for (const { holds, causes } of linksOf(visit, world)) {
+    if (!isWell({ causes })) return { passed, causes: [...causes, ...notes] }
+    if (holds !== undefined) passed.push(holds)
+    notes.push(...causes)
+  }
+  return { passed, causes: notes }
+}

@@ -1,0 +1,114 @@
+// The size of each volume that Shoal made and how its copies stand, for `status`, `doctor`, metrics and the dashboard, which so say the
+// same. Pure.
+import type { CopyStatus, DeletedVolumeStatus, VolumesStatus, VolumeStatus } from '../../base/volume-status.ts'
+import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
+import { isUnreachable } from '../../objects/pods/tolerations.ts'
+import { shortDuration } from '../../objects/times.ts'
+import { isOwnVolume } from '../../objects/volumes/classes.ts'
+import { copyHealthOf } from './copy-health.ts'
+import { holderWords } from '../../copies/api.ts'
+import { folderReportOf, keptOn, purgeKeyOf } from '../../objects/volumes/deleted.ts'
+import { homeOf } from '../../objects/volumes/matching.ts'
+import { isSetAside } from '../../objects/volumes/set-aside.ts'
+
+/** How the copies of a volume stand; undefined if it is to have none. */
+export function copyStatusOf(volume: PersistentVolume, nowMs: number): CopyStatus | undefined {
+  const health = copyHealthOf(volume, nowMs)
+  if (health === undefined) return undefined
+  const { everyMs, holders, ageMs, isOverdue, problems, lack } = health
+  return { everyMs, holders: holders.map(holderWords), ageMs, isOverdue, problems, lack }
+}
+
+/** One volume. Only its own peer is believed about its size. */
+export function volumeStatusOf(volume: PersistentVolume, nodes: readonly Node[], nowMs: number): VolumeStatus {
+  const { name = '' } = volume.metadata
+  const { namespace, name: claim } = volume.spec?.claimRef ?? {}
+  const peer = homeOf(volume) ?? ''
+  const report = folderReportOf(nodes.find(({ metadata }) => metadata.name === peer))
+  return {
+    claim: `${namespace}/${claim}`,
+    volume: name,
+    peer,
+    sizeBytes: report?.sizes.get(name),
+    copy: copyStatusOf(volume, nowMs),
+  }
+}
+
+/** What is wrong with the copies, as a phrase; undefined if nothing is. */
+export function copyComplaint(copy: CopyStatus | undefined): string | undefined {
+  if (copy === undefined) return undefined
+  const { isOverdue, ageMs, everyMs, problems } = copy
+  const state = ageMs === undefined ? 'there is none yet' : `the newest is ${shortDuration(ageMs)} old`
+  const overdue = isOverdue ? [`its copy is overdue: ${state}, and one is due every ${shortDuration(everyMs)}`] : []
+  const phrases = [...overdue, ...problems]
+  return phrases.length === 0 ? undefined : phrases.join('; ')
+}
+
+function troubleRank({ copy }: VolumeStatus): number {
+  if (copy?.isOverdue === true) return 2
+  return copyComplaint(copy) === undefined ? 0 : 1
+}
+
+const worstFirst = (a: VolumeStatus, b: VolumeStatus): number =>
+  troubleRank(b) - troubleRank(a) || (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0) || a.claim.localeCompare(b.claim)
+
+function deletedOn(node: Node, nowMs: number): readonly DeletedVolumeStatus[] {
+  return keptOn(node).map((one) => ({
+    claim: one.claim,
+    volume: one.volume,
+    peer: node.metadata.name ?? '',
+    sizeBytes: folderReportOf(node)?.sizes.get(one.volume),
+    ageMs: Math.max(0, nowMs - one.deletedMs),
+    isPeerAway: isUnreachable(node),
+    key: purgeKeyOf(one),
+  }))
+}
+
+/** All data that lies on the peers. */
+export function volumesStatusOf(
+  volumes: readonly PersistentVolume[],
+  nodes: readonly Node[],
+  nowMs: number,
+): VolumesStatus {
+  const claimed = volumes.filter((volume) => isOwnVolume(volume) && volume.spec?.claimRef !== undefined)
+  const bound = claimed.filter((volume) => volume.status?.phase === 'Bound' && !isSetAside(volume))
+  // For a moment after a move a claim has two.
+  const used = new Map(bound.map((volume) => [volume.spec?.claimRef?.uid, volume]))
+  const shown = (some: readonly PersistentVolume[]): readonly VolumeStatus[] =>
+    some.map((volume) => volumeStatusOf(volume, nodes, nowMs)).sort(worstFirst)
+  const living = new Set(
+    volumes.filter(({ metadata }) => metadata.deletionTimestamp === undefined).map(({ metadata }) => metadata.name),
+  )
+  // A peer that is away still lists a folder that has come back since.
+  const deleted = nodes.flatMap((node) => deletedOn(node, nowMs)).filter(({ volume }) => !living.has(volume))
+  return {
+    used: shown([...used.values()]),
+    setAside: shown(claimed.filter((volume) => isSetAside(volume) && living.has(volume.metadata.name))),
+    deleted: deleted.sort((a, b) => a.ageMs - b.ageMs),
+  }
+}
+
+/** Something that `shoal doctor` says. */
+export interface CopyFinding {
+  readonly level: 'broken' | 'warning'
+  readonly text: string
+}
+
+/** So many volumes are named one by one; the rest is counted. */
+const namedMost = 5
+
+/** What is wrong with copies, in a few sentences however many volumes there are. */
+export function copyFindings({ used }: Pick<VolumesStatus, 'used'>): readonly CopyFinding[] {
+  const findings = used.flatMap(({ claim, peer, copy }): readonly CopyFinding[] => {
+    const complaint = copyComplaint(copy)
+    if (complaint === undefined) return []
+    return [
+      { level: copy?.isOverdue === true ? 'broken' : 'warning', text: `the volume ${claim} on ${peer}: ${complaint}` },
+    ]
+  })
+  if (findings.length <= namedMost + 1) return findings
+  const rest = findings.slice(namedMost)
+  const overdue = rest.filter(({ level }) => level === 'broken').length
+  const text = `the copies of ${rest.length} more volumes are in trouble, ${overdue} of them overdue: shoal volume list`
+  return [...findings.slice(0, namedMost), { level: overdue > 0 ? 'broken' : 'warning', text }]
+}

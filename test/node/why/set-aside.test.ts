@@ -1,0 +1,49 @@
+// What `why` says about data that needs a person: volumes that are set aside, or lie on a machine that is gone.
+import { deepEqual, doesNotMatch, match } from 'node:assert/strict'
+import { setAside } from '../../../node/objects/volumes/set-aside.ts'
+import { whyAll } from '../../../node/why/namespace.ts'
+import { whyPod } from '../../../node/why/pod.ts'
+import { database, pod, type Stored, worldOf } from './availability/clusters.ts'
+
+const since = '2026-01-01T00:00:00Z'
+const storage = database('a').filter(({ kind }) => kind.startsWith('PersistentVolume'))
+const node = { kind: 'Node', metadata: { name: 'a' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } }
+const aside = {
+  kind: 'PersistentVolume',
+  metadata: { name: 'old', annotations: { [setAside]: since } },
+  spec: { ...storage.at(-1)?.spec, claimRef: { namespace: 'shop', name: 'data', uid: 'claim' } },
+}
+
+const troubles = (objects: readonly Stored[], namespace = '') =>
+  whyAll([namespace], worldOf([node, ...objects], Date.parse(since) + 40 * 86_400_000))
+
+describe('objects / why / set aside', () => {
+  it('the claim names it however long ago that was, with the choices', () => {
+    const answers = troubles([...storage, aside])
+    deepEqual(
+      answers.map(({ subject }) => subject.name),
+      ['data'],
+    )
+    match(JSON.stringify(answers), /set aside 40d ago.*discard old.*old on a .*recover shop\/data --from old/)
+  })
+
+  it('it is named without its claim too, in the namespace of that', () => {
+    deepEqual(
+      troubles([aside], 'shop').map(({ subject }) => subject.name),
+      ['old'],
+    )
+    doesNotMatch(JSON.stringify(troubles([aside])), /volume recover/)
+    deepEqual(troubles([aside], 'other'), [])
+  })
+
+  it('it is not named once it is discarded', () => {
+    deepEqual(troubles([...storage, { ...aside, metadata: { ...aside.metadata, deletionTimestamp: since } }]), [])
+  })
+
+  it('a Pod that stays on a machine that is gone leads to the choices for its volume', () => {
+    const taints = [{ key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' }]
+    const world = worldOf([...storage, { ...node, spec: { taints }, status: {} }])
+    const tied = pod('db', 'a', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] })
+    match(JSON.stringify(whyPod({ ...tied, status: { phase: 'Running' } }, world)), /shoal volume abandon shop\/data/)
+  })
+})
