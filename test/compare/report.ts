@@ -3,7 +3,7 @@
 import { isOfVerdict } from './differences.ts'
 import type { Difference, DifferenceSort } from './differences.ts'
 import { explanationOf, knownDifferences } from './known-differences.ts'
-import type { KnownDifference } from './known-differences.ts'
+import type { KnownDifference } from './known/types.ts'
 import type { Outcome } from './run.ts'
 
 /** Of how many requests the answers agree. */

@@ -2,7 +2,6 @@
 // and written, many objects in one transaction. What is written is what was stored, so no rule of today refuses what was good then. Each
 // write has the state that was planned for as its condition; what others change meanwhile is planned anew. Safe to repeat.
 import { randomUUID } from 'node:crypto'
-import { required } from '../../../protocol/base/assert.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { readBackup } from '../file/reader.ts'
 import type { Backup, ReadEntry } from '../file/types.ts'
@@ -20,7 +19,7 @@ import { isAlreadyExists } from '../../client/errors.ts'
 import { stringIn, valueIn } from '../../objects/access.ts'
 import { decodeObject, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { type LabelSelector, matchesLabels, parseLabelSelector } from '../../objects/selector.ts'
+import { type LabelSelector, matchesLabels } from '../../objects/selector.ts'
 import { unlessEmpty } from '../../copies/api.ts'
 import { keptOn } from '../../objects/volumes/deleted.ts'
 import { noAgreement } from '../../peer/errors.ts'
@@ -28,7 +27,7 @@ import type { Peer } from '../../peer/peer.ts'
 import { allocationExhausted } from '../../resources/errors.ts'
 import { authorWrite } from '../../store/journal/author.ts'
 import type { StateReader } from '../../store/types.ts'
-import { badSelector, dataMissing, noKeysInside, restoreBrokeOff, secretsClosed } from '../errors.ts'
+import { dataMissing, noKeysInside, restoreBrokeOff, secretsClosed } from '../errors.ts'
 import {
   restoreAttempts,
   restoreCommitMs,
@@ -44,11 +43,12 @@ import { concealing, openSealed, revealing } from '../../peer/keys/secrets-at-re
 import type { ListSnapshots } from './finding-data.ts'
 import { nodeNamed, nodesPrefix, volumesPrefix } from './objects.ts'
 import { disowned, giveOwnersBack, isOwnedClaim } from './owned-claims.ts'
-import type { PlaceFields } from './place-secrets.ts'
 import { isForData, RestoredData } from './restoring-data.ts'
 import { checkVolumesLevel } from './saving.ts'
 import { scheduleSecretKey } from './scheduled.ts'
-import { namespaceKey, type Prepared, prepare } from './writes.ts'
+import { namespaceKey, prepare, type Prepared } from './writes.ts'
+import { mayNeed, type RestoreWish, selectorIn } from './restore-wish.ts'
+import { Returning } from './returning.ts'
 
 export interface RestoringParts {
   readonly store: StateReader
@@ -60,28 +60,6 @@ export interface RestoringParts {
   readonly listSnapshots: ListSnapshots
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
-}
-
-/** What is to be restored, and how. */
-export interface RestoreWish {
-  /** Only what is in this namespace, with the namespace itself and the volumes of its claims. */
-  readonly namespace?: string | undefined
-  /** Only objects with these labels. */
-  readonly selector?: string | undefined
-  readonly passphrase?: string | undefined
-  /** Only says what would happen. */
-  readonly isTrial: boolean
-  /** Objects that are there may be set back; otherwise it does nothing if there are such, and says so. */
-  readonly mayChange: boolean
-  readonly withoutSecrets: boolean
-  /** The cluster goes on to sign by the keys in the file. */
-  readonly takesKeys: boolean
-  /** The folder or bucket that the file is from, which has the data of its volumes. */
-  readonly source?: PlaceFields | undefined
-  /** No file was named: copies that claims have kept there since the backup are taken, too. */
-  readonly wantsNewest?: boolean | undefined
-  /** Claims whose data is not found begin empty; otherwise nothing is done if there are such. */
-  readonly withoutVolumes?: boolean | undefined
 }
 
 /** Restores a file. Throws the errors of `readBackup`, SHOAL_SECRETS_CLOSED, SHOAL_BAD_SELECTOR, SHOAL_VOLUME_DATA_MISSING, and SHOAL_RESTORE_BROKE_OFF. */
@@ -111,17 +89,6 @@ export async function restoreBackup(
   }
 }
 
-/** What is in another namespace does not matter. */
-const mayNeed = ({ namespace }: Place, wish: RestoreWish): boolean =>
-  wish.namespace === undefined || namespace === '' || namespace === wish.namespace
-
-function selectorIn({ selector }: RestoreWish): LabelSelector | undefined {
-  if (selector === undefined) return undefined
-  const parsed = parseLabelSelector(selector)
-  if (!parsed.ok) throw badSelector.make({ selector, why: parsed.message })
-  return parsed.value
-}
-
 /** Only what people are told: an object is planned again before it is written, so that not all of them are in memory. */
 interface Planned {
   readonly candidate: Candidate
@@ -131,30 +98,6 @@ interface Planned {
 
 const podResource = 'core/pods'
 const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid')
-
-/** A candidate whose object stays in the text of the backup until it is wanted. */
-class Returning implements Candidate {
-  readonly place: Place
-  readonly uid: string
-  readonly owners: readonly string[]
-  readonly #entry: ReadEntry
-
-  constructor(entry: ReadEntry, place: Place, object: JsonObject) {
-    this.#entry = entry
-    this.place = place
-    const { uid, owners } = kinshipOf(object)
-    this.uid = uid
-    this.owners = owners
-  }
-
-  get key(): string {
-    return this.#entry.key
-  }
-
-  get object(): JsonObject {
-    return required(this.#entry.object, 'an object that was there before')
-  }
-}
 
 class Restorer {
   readonly #parts: RestoringParts

@@ -17,53 +17,12 @@ import { systemClock } from '../../../node/platform/clock.ts'
 import { ApiFixture } from '../../support/api/api-fixture.ts'
 import type { HttpAnswer } from '../../support/api/api-fixture.ts'
 import { eventually } from '../../support/eventually.ts'
+import { createObjects, podOn, volumeOn } from './guest-objects.ts'
 
 const merge = 'application/merge-patch+json'
 const jsonPatch = 'application/json-patch+json'
 const table = 'application/json;as=Table;g=meta.k8s.io;v=v1'
 const metadataOnly = (list: string): string => `application/json;as=PartialObjectMetadata${list};g=meta.k8s.io;v=v1`
-
-/** A Pod in which each kind of place has a secret word: that of the Pod itself on the guest, `hidden` on others. */
-const podOn = (node: string, name: string, word: string): JsonObject => ({
-  metadata: { name, labels: { app: name }, annotations: { note: word }, finalizers: [`example.com/${word}`] },
-  spec: {
-    nodeName: node,
-    restartPolicy: 'Never',
-    schedulerName: word,
-    volumes: [
-      { name: 'v', secret: { secretName: word } },
-      { name: 'c', configMap: { name: word } },
-    ],
-    nodeSelector: { word },
-    initContainers: [
-      { name: 'side', image: word, restartPolicy: 'Always', ports: [{ name: 'side', containerPort: 81 }] },
-    ],
-    containers: [
-      {
-        name: 'main',
-        image: word,
-        command: [word],
-        env: [{ name: 'WORD', value: word }],
-        ports: [{ name: 'web', containerPort: 80, hostPort: 8080, hostIP: '127.0.0.1' }],
-      },
-    ],
-  },
-})
-
-const volumeOn = (node: string, name: string, word: string): JsonObject => ({
-  metadata: { name, annotations: { note: word }, finalizers: ['shoal.dev/local-path', 'example.com/other'] },
-  spec: {
-    capacity: { storage: '1Gi' },
-    accessModes: ['ReadWriteOnce'],
-    local: { path: `/volumes/${word}` },
-    persistentVolumeReclaimPolicy: 'Delete',
-    nodeAffinity: {
-      required: {
-        nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }] }],
-      },
-    },
-  },
-})
 
 /** The guest, for what runs on it. */
 const ant = { name: 'system:node:ant', groups: ['system:nodes', 'system:authenticated'] }
@@ -80,51 +39,7 @@ describe('apiserver / guests', () => {
     admin = fixture.transport()
     guest = await fixture.user('system:node:ant', ['system:nodes'])
     trusted = await fixture.user('system:node:cat', ['system:nodes'])
-    const make = (path: string, body: JsonObject): Promise<unknown> => admin.send({ method: 'POST', path, body })
-    for (const name of ['ant', 'bee']) await make('/api/v1/nodes', { metadata: { name } })
-    for (const name of ['near', 'hidden']) {
-      await make('/api/v1/namespaces/default/secrets', { metadata: { name }, stringData: { word: name } })
-      await make('/api/v1/namespaces/default/configmaps', { metadata: { name }, data: { word: name } })
-    }
-    for (const [node, name, word] of [
-      ['ant', 'near', 'near'],
-      ['bee', 'far', 'hidden'],
-      ['', 'new', 'hidden'],
-    ] as const) {
-      await make('/api/v1/namespaces/default/pods', podOn(node, name, word))
-      const address = name === 'near' ? '10.244.0.2' : '10.244.1.2'
-      if (node !== '')
-        await admin.send({
-          method: 'PATCH',
-          path: `/api/v1/namespaces/default/pods/${name}/status`,
-          contentType: merge,
-          body: {
-            status: {
-              phase: 'Running',
-              podIP: address,
-              podIPs: [{ ip: address }],
-              message: word,
-              conditions: [{ type: 'Ready', status: 'True', message: word }],
-            },
-          },
-        })
-    }
-    for (const [node, name, word] of [
-      ['ant', 'volume-near', 'near'],
-      ['bee', 'volume-far', 'hidden'],
-      ['ant', 'volume-old', 'near'],
-    ] as const)
-      await make('/api/v1/persistentvolumes', volumeOn(node, name, word))
-    await admin.send({ method: 'DELETE', path: '/api/v1/persistentvolumes/volume-old' })
-    await make('/apis/networking.k8s.io/v1/namespaces/default/networkpolicies', {
-      metadata: { name: 'policy' },
-      spec: {
-        podSelector: { matchLabels: { app: 'near' } },
-        policyTypes: ['Ingress', 'Egress'],
-        ingress: [{ from: [{ podSelector: { matchLabels: { app: 'far' } } }], ports: [{ port: 'web' }] }],
-        egress: [{ to: [{ podSelector: {} }], ports: [{ port: 'web' }, { port: 'side' }] }],
-      },
-    })
+    await createObjects(admin)
   })
 
   after(() => fixture.stop())

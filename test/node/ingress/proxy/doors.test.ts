@@ -10,8 +10,8 @@ import { createAuthority } from '../../../../node/identity/ca.ts'
 import { IngressServer } from '../../../../node/ingress/proxy/server.ts'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
 import { ingressResetBurst, ingressStreams } from '../../../../node/network/limits.ts'
-import { ingressTimes } from '../../../../node/network/ingress/times.ts'
-import { delayedAckMs, leastGapMs } from '../../../support/answers-in-parts.ts'
+import { ingressTimes } from '../../../../node/ingress/proxy/times.ts'
+import { delayedAckMs, leastGapMs } from '../../../support/network/answers-in-parts.ts'
 import { skipBecause } from '../../../runner/skip.ts'
 
 const times = { ...ingressTimes, headersMs: 200, requestMs: 600, idleMs: 600, checkEveryMs: 20 }

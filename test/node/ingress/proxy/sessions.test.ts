@@ -10,7 +10,7 @@ import { createAuthority, createPrivateKeyPem } from '../../../../node/identity/
 import { createCsr, issueCertificate, servingRequest } from '../../../../node/identity/certificates.ts'
 import { IngressServer } from '../../../../node/ingress/proxy/server.ts'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
-import { reservePort } from '../../../support/ports.ts'
+import { reservePort } from '../../../support/network/ports.ts'
 import { skipBecause } from '../../../runner/skip.ts'
 
 const bytes = (text: string): Buffer => Buffer.from(text)

@@ -1,7 +1,8 @@
 // What is said of Pods that use the newer features: where no Node has one, and where a volume's image or a restart rule holds them up.
 import { deepEqual, match } from 'node:assert/strict'
 import type { ContainerStateWaiting } from '../../../../node/objects/generated/core-v1.ts'
-import { placingRemedy, whyPod } from '../../../../node/objects/pods/why.ts'
+import { placingRemedy } from '../../../../node/objects/pods/placing-remedies.ts'
+import { whyPod } from '../../../../node/objects/pods/why.ts'
 import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
 
 function told(waiting: ContainerStateWaiting): readonly string[] {

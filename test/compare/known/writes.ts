@@ -1,0 +1,191 @@
+// Known differences from the real server in answers to writes in general.
+import type { KnownDifference } from './types.ts'
+
+/** Of all kinds, and of those that have few entries. */
+export const ofWrites: readonly KnownDifference[] = [
+  {
+    because: 'meant',
+    inRecordings: true,
+    reason:
+      'A patch that leaves no object of the kind is refused with what is wrong, and without a copy of the whole object.',
+    sorts: ['cause'],
+    where: /^patch$/,
+    real: /^Invalid value: "(\{|map\[)/,
+    ours: /^Invalid value: [a-z]/,
+  },
+  {
+    because: 'meant',
+    reason: 'A schema that says too much at its root is not printed whole in the refusal.',
+    sorts: ['cause'],
+    real: /^Invalid value: \{"ID":.*: only \[Description/,
+    ours: /^Invalid value: only \[Description/,
+  },
+  {
+    because: 'meant',
+    reason: 'Where the real server panics and hangs up, Shoal answers.',
+    id: /^CustomResourceDefinition/,
+    sorts: ['code', 'accepted'],
+    real: /^500 socket hang up$/,
+  },
+  {
+    because: 'unmended',
+    inRecordings: true,
+    reason: 'A custom resource with a status of the wrong type, which is dropped, has managers as any other.',
+    id: /^create Widget:status$/,
+    where: /^metadata\.managedFields$/,
+  },
+  {
+    because: 'unmended',
+    inRecordings: true,
+    reason: 'A custom resource of another version is refused without warnings about its fields.',
+    id: /^create Widget:apiVersion$/,
+    sorts: ['warning'],
+  },
+  {
+    because: 'meant',
+    reason: 'An Ingress that takes up a further host notes since when it has it.',
+    where: /^metadata\.annotations/,
+    ours: /shoal\.dev\/hosts-since/,
+  },
+  {
+    because: 'unmended',
+    reason:
+      'Of the syntax errors of an expression Shoal names the first, in the words of its own parser; the real one goes on.',
+    sorts: ['cause'],
+    real: /Syntax error/,
+    ours: /Syntax error/,
+  },
+  {
+    because: 'newer',
+    reason: "1.34 names the namespace of a webhook's Service if its name is missing, and the other way round.",
+    id: /clientConfig\.service\.name(space)? = /,
+    sorts: ['cause'],
+    where: /[cC]lientConfig\.service\.name(space)?$/,
+  },
+  {
+    because: 'unmended',
+    reason:
+      'Some causes are listed less often than in Kubernetes, which finds them several times. The message is the same.',
+    sorts: ['repeated'],
+  },
+  {
+    because: 'meant',
+    reason: 'A field that has no effect in Shoal gets a warning.',
+    sorts: ['warning'],
+    real: /^$/,
+    ours: /(has no effect|is not supported) in Shoal/,
+  },
+  {
+    because: 'unmended',
+    reason: 'A patch that names another `uid` is a conflict (409), as an update is, and not invalid (422).',
+    id: / metadata\.uid = |uid/,
+    sorts: ['code'],
+    real: /^422 .*metadata\.uid: .*field is immutable/,
+    ours: /^409 .*UID in precondition/,
+  },
+  {
+    because: 'unmended',
+    reason: 'An empty list or map is the same as none: a refusal shows it as `null`.',
+    sorts: ['cause', 'object'],
+    alike: (text) => text.replaceAll(/\[\]|\{\}/g, 'null'),
+  },
+  {
+    because: 'unmended',
+    reason: 'An empty list is the same as none: nobody owns it.',
+    id: / = (empty|absent)$|^(csinode|endpointslice-bare)$/,
+    where: /^metadata\.managedFields/,
+    real: /^\{\}$|"f:(drivers|currentMetrics|devices|endpoints|rules|limits)":\{\}/,
+    ours: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'An object with an item that lacks its key keeps its managers. Kubernetes drops them all.',
+    sorts: ['object'],
+    where: /^metadata\.managedFields$/,
+    real: /^$/,
+    id: /secrets|imagePullSecrets|conditions|\[null\]$/,
+  },
+  {
+    because: 'meant',
+    reason: 'The faults of an applied configuration come in its order; in Kubernetes, in any.',
+    sorts: ['message'],
+    real: /^failed to create typed patch object/,
+    alike: (text) => text.split('\n').toSorted().join(),
+  },
+  {
+    because: 'meant',
+    reason:
+      'An applied value that cannot be read is a bad request (400), and no error of the server (500) or a number that wraps around.',
+    id: / apply/,
+    sorts: ['code', 'refused'],
+    ours: /^400 .*(cannot unmarshal|parsing time|quantit|base64)/,
+  },
+  {
+    because: 'meant',
+    reason: 'An apply cannot create an object that is being deleted.',
+    id: / apply-new metadata\.deletion/,
+    where: /^metadata\.deletion(Timestamp|GracePeriodSeconds)$/,
+  },
+  {
+    because: 'unmended',
+    reason: 'A conflict of uids names the key of the object by its resource; some have other keys in etcd.',
+    sorts: ['message'],
+    real: /UID in precondition/,
+    alike: (text) => text.replace(/^.*(?=Precondition failed)/, ''),
+  },
+  {
+    because: 'unmended',
+    reason: 'An apply to a scale meets the owner of the replicas under the name `before-first-apply`.',
+    id: /^Scale.* apply\/scale|^apply.*scale/,
+    sorts: ['cause'],
+    ours: /before-first-apply/,
+  },
+  {
+    because: 'meant',
+    reason:
+      'The status of a TokenReview is never the one that was sent, and a token with a space in front is wrong, not anonymous.',
+    id: /^TokenReview\/ create (status|spec\.token = " a")/,
+    where: /^status/,
+  },
+  {
+    because: 'unmended',
+    reason: 'A label selector in an access review is not read, since no rule weighs it.',
+    id: /Review.*labelSelector/,
+    where: /^status\.evaluationError$/,
+  },
+  {
+    because: 'meant',
+    reason: 'Tokens are for the audience that kubeadm sets, and last a year at most.',
+    id: /^TokenRequest\/.* spec(\.audiences.*|\.expirationSeconds)? = /,
+    sorts: ['object', 'warning'],
+    ours: /cluster\.local|31536000/,
+  },
+  {
+    because: 'meant',
+    reason: 'A custom resource of the wrong type is not also told that its replicas cannot be read.',
+    id: /^Widget.* = wrong type$/,
+    sorts: ['cause'],
+    real: /accessor error|must be an object for an array/,
+    ours: /^$/,
+  },
+  {
+    because: 'meant',
+    reason: 'The faults in the status of a custom resource have their whole path.',
+    id: /^Widget\/\S+ \w+\/status /,
+    sorts: ['cause'],
+    alike: (text) => text.replace(/: status\.?(?=\S* in body)/, ': '),
+  },
+  {
+    because: 'meant',
+    reason: 'Conflicts with several managers come in the order of the message; in Kubernetes, in any.',
+    id: /apply/,
+    sorts: ['order'],
+    real: /^\./,
+  },
+  {
+    because: 'newer',
+    reason: 'The formats `k8s-short-name` and `k8s-long-name` are checked.',
+    id: /^Widget.* spec\.(short|long)Name = /,
+    sorts: ['refused', 'cause'],
+  },
+]
