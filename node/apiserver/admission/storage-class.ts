@@ -46,7 +46,6 @@ function wishOf(spec: JsonObject): Parameters<typeof ownRefusal>[0] {
     spec: {
       accessModes: stringsIn(spec, 'accessModes'),
       volumeMode: stringIn(spec, 'volumeMode'),
-      volumeAttributesClassName: stringIn(spec, 'volumeAttributesClassName'),
       selector: has(spec, 'selector') ? {} : undefined,
       dataSource: kind === '' ? undefined : { kind, name: '' },
     },
@@ -64,7 +63,8 @@ export const claimWarnings: AdmissionPlugin = {
     if (stringIn(spec, 'volumeName') === '') {
       const refusal = ownRefusal(wishOf(spec))
       if (refusal !== undefined) warn(unsupported('this claim', refusal))
-    } else if (stringIn(spec, 'volumeAttributesClassName') !== '') {
+    }
+    if (stringIn(spec, 'volumeAttributesClassName') !== '') {
       warn(noEffect('spec.volumeAttributesClassName', `a volume of ${ownProvisioner} is a folder, which has no attributes`))
     }
     return object

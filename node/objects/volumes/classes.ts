@@ -40,12 +40,11 @@ export const isOwnVolume = (volume: PersistentVolume): boolean => volume.metadat
 
 /** Why the own maker can never fulfil the claim, or undefined. */
 export function ownRefusal(claim: Pick<PersistentVolumeClaim, 'spec'>): string | undefined {
-  const { accessModes = [], volumeMode, selector, dataSource, dataSourceRef, volumeAttributesClassName = '' } = claim.spec ?? {}
+  const { accessModes = [], volumeMode, selector, dataSource, dataSourceRef } = claim.spec ?? {}
   const wide = accessModes.find((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany')
   if (wide !== undefined) return `a volume of ${ownProvisioner} lies on one peer and cannot be ${wide}: ask for ReadWriteOnce`
   if (volumeMode === 'Block') return `a volume of ${ownProvisioner} is a folder and not a block device: ask for volumeMode Filesystem`
   if (selector !== undefined) return `${ownProvisioner} cannot make a volume that a selector chooses: remove spec.selector`
-  if (volumeAttributesClassName !== '') return `a volume of ${ownProvisioner} is a folder, which has no attributes: remove spec.volumeAttributesClassName`
   const source = dataSource ?? dataSourceRef
   if (source !== undefined && source.kind !== 'VolumeSnapshot') return `${ownProvisioner} fills a volume only from a VolumeSnapshot, and not from a ${source.kind}: change or remove spec.dataSource`
   return undefined

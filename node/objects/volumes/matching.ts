@@ -6,6 +6,7 @@ import { meetsNodeSelector } from '../pods/node-match.ts'
 import { selects } from '../pods/label-match.ts'
 import { compareQuantities, quantity } from '../quantity.ts'
 import { bindCompleted, hostnameLabel, selectedNode } from './annotations.ts'
+import { isOwnVolume } from './classes.ts'
 import { isSetAside } from './set-aside.ts'
 
 /** The name of the class that a claim or a volume belongs to; empty for none. */
@@ -51,7 +52,9 @@ const sizeOf = (amounts: { readonly [name: string]: string } | undefined): strin
 export function mismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (compareQuantities(quantity(sizeOf(volume.spec?.capacity)), quantity(sizeOf(claim.spec?.resources?.requests))) < 0) return 'requested PV is too small'
   if (classNameOf(volume) !== classNameOf(claim)) return 'storageClassName does not match'
-  if (attributesClassOf(volume) !== attributesClassOf(claim)) return 'volumeAttributesClassName does not match'
+  // A local-path volume has no attributes, so the class that its claim names has no effect.
+  const attributesMatch = isOwnVolume(volume) || attributesClassOf(volume) === attributesClassOf(claim)
+  if (!attributesMatch) return 'volumeAttributesClassName does not match'
   if ((volume.spec?.volumeMode ?? 'Filesystem') !== (claim.spec?.volumeMode ?? 'Filesystem')) return 'incompatible volumeMode'
   const modes = volume.spec?.accessModes ?? []
   return (claim.spec?.accessModes ?? []).every((mode) => modes.includes(mode)) ? undefined : 'incompatible accessMode'

@@ -143,6 +143,7 @@ describe('apiserver / networks and storage', () => {
         parameters: { a: 'b' },
       }),
       'this claim': await claim({ storageClassName: 'folders', accessModes: ['ReadWriteMany'] }),
+      'spec.volumeAttributesClassName': await claim({ storageClassName: 'folders', volumeAttributesClassName: 'fast' }),
       lendablePercent: await create('/apis/flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations', {
         spec: level,
       }),

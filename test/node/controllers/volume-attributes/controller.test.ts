@@ -1,7 +1,8 @@
 // VolumeAttributesClasses as the controllers treat them: in binding, in a claim's status, and when one is deleted.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import type { Event, PersistentVolumeClaim } from '../../../../node/objects/generated/core-v1.ts'
+import type { Event, Node, PersistentVolumeClaim } from '../../../../node/objects/generated/core-v1.ts'
 import type { VolumeAttributesClass } from '../../../../node/objects/generated/storage-v1.ts'
+import { volumesDirectory } from '../../../../node/objects/volumes/annotations.ts'
 import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 import { makeClaim, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
@@ -42,14 +43,20 @@ describe('controllers / volume attributes', () => {
     equal(plane.api.get(`${classes}/gold`), undefined)
   })
 
-  it('says that a folder has no attributes', async () => {
+  it('gives a local-path claim its volume, and warns that the class has no effect', async () => {
+    plane.addNode('a')
+    plane.api.change('/api/v1/nodes/a', (node: Node) => ({
+      ...node,
+      metadata: { ...node.metadata, annotations: { [volumesDirectory]: '/volumes' } },
+    }))
     plane.api.put('/apis/storage.k8s.io/v1/storageclasses', {
       metadata: { name: 'local-path' },
       provisioner: 'shoal.dev/local-path',
     })
     plane.api.put(claims, makeClaim({ volumeAttributesClassName: 'gold' }))
     await plane.run()
-    match(told(), /ProvisioningFailed: .* has no attributes: remove spec\.volumeAttributesClassName/)
+    deepEqual([claim()?.status?.phase, claim()?.status?.currentVolumeAttributesClassName], ['Bound', undefined])
+    match(told(), /VolumeModifyFailed: the VolumeAttributesClass "gold" has no effect/)
   })
 
   it('says that nobody will change a volume that has no driver', async () => {
