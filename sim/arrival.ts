@@ -1,5 +1,5 @@
-// When a simulated peer that starts announces itself. As in the daemon: once it has had the time to connect and knows the members, or has
-// waited for that long enough.
+// When a simulated peer that starts announces itself. As in the daemon: once it has had the time to connect and knows
+// the members, or has waited for that long enough.
 import { arrivalMs } from '../protocol/membership/limits.ts'
 import type { World } from './world/world.ts'
 

@@ -1,5 +1,6 @@
-// One simulated guest: drives the real engine of guests against the world's clock and network, and asks full peers for the table of
-// members as the daemon does. It has its own troubles, crashes and standstills, since nobody else's fate hangs on it.
+// One simulated guest: drives the real engine of guests against the world's clock and network, and asks full peers for
+// the table of members as the daemon does. It has its own troubles, crashes and standstills, since nobody else's fate
+// hangs on it.
 import { assert, required } from '../protocol/base/assert.ts'
 import type { PeerId } from '../protocol/base/ids.ts'
 import type { Random } from '../protocol/base/random.ts'

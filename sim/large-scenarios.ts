@@ -1,4 +1,5 @@
-// What the named runs of large clusters fix (scenarios.ts). A cluster of a few machines counts as large in them, so that they are quick.
+// What the named runs of large clusters fix (scenarios.ts). A cluster of a few machines counts as large in them, so
+// that they are quick.
 import type { Fault } from './faults/fault.ts'
 import { noFaults, type RunOptions } from './options.ts'
 

@@ -1,5 +1,6 @@
-// A simulated cluster of as many machines as wanted, in which nothing goes wrong by itself: some dozen hold the state, and the others are
-// followers. It is for counting what machines send and how long things take; times are virtual, so they are the same everywhere.
+// A simulated cluster of as many machines as wanted, in which nothing goes wrong by itself: some dozen hold the state,
+// and the others are followers. It is for counting what machines send and how long things take; times are virtual, so
+// they are the same everywhere.
 import { seededRandom } from '../protocol/base/random.ts'
 import { createEngine } from '../protocol/engine/engine.ts'
 import { smallMachines } from '../protocol/engine/size.ts'

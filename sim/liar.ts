@@ -1,6 +1,6 @@
-// A member that holds no state and whose key somebody else has: it says anything that the codec allows, at any time, to anybody.
-// It listens, so that its lies have terms, indexes and contexts that could be true. It signs with its own key only: others hear
-// its messages and batches under its own name, as the transport and gossip prove them.
+// A member that holds no state and whose key somebody else has: it says anything that the codec allows, at any time, to
+// anybody. It listens, so that its lies have terms, indexes and contexts that could be true. It signs with its own key
+// only: others hear its messages and batches under its own name, as the transport and gossip prove them.
 import type { PeerId } from '../protocol/base/ids.ts'
 import type { Random } from '../protocol/base/random.ts'
 import { chainOf } from '../protocol/message/chain.ts'
@@ -37,7 +37,10 @@ export interface LiarDeps {
   readonly isLarge: boolean
 }
 
-/** What the agreed table says of a liar. A witness is on its way out, so that nobody lets it vote: Raft believes whoever does. */
+/**
+ * What the agreed table says of a liar. A witness is on its way out, so that nobody lets it vote: Raft believes whoever
+ * does.
+ */
 export const liarRecord = (id: PeerId, role: LiarRole): { readonly [field: string]: unknown } => ({
   peer: id,
   name: `node-${id}`,
@@ -219,7 +222,10 @@ export class Liar {
     }
   }
 
-  /** What a witness says of others is hearsay by design, so that it speaks of itself only. A guest may say of others what it likes. */
+  /**
+   * What a witness says of others is hearsay by design, so that it speaks of itself only. A guest may say of others
+   * what it likes.
+   */
   #membership(): MembershipMessage {
     const { random, others } = this.#deps
     const state = random.pick(['alive', 'suspect', 'dead', 'left'] as const)

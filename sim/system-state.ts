@@ -1,5 +1,5 @@
-// The internal keys of a simulated state that the protocol itself acts on: who the members are, and who holds which work. They
-// are read and written here as the daemon does it.
+// The internal keys of a simulated state that the protocol itself acts on: who the members are, and who holds which
+// work. They are read and written here as the daemon does it.
 import type { PeerRecord, SystemState } from '../protocol/engine/types.ts'
 import type { Assignment } from '../protocol/message/ownership.ts'
 import type { StateMachine } from '../protocol/state/machine.ts'

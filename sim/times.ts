@@ -1,5 +1,6 @@
-// The cluster's time in a simulated cluster: each peer has the real timekeeper, which asks over the world's network and gives its
-// entries their time, as in the daemon. It also knows what time it truly is, and makes clocks wrong when the nemesis says so.
+// The cluster's time in a simulated cluster: each peer has the real timekeeper, which asks over the world's network and
+// gives its entries their time, as in the daemon. It also knows what time it truly is, and makes clocks wrong when the
+// nemesis says so.
 import type { PeerId, WallMs } from '../protocol/base/ids.ts'
 import type { PeerEngine } from '../protocol/engine/types.ts'
 import { Timekeeper, type TimeReport, type TimeView } from '../protocol/time/timekeeper.ts'

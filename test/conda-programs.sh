@@ -1,6 +1,6 @@
 #!/bin/bash
-# conda-programs.sh: installs the programs of conda-forge that tests run against, and prints their folder. It is done once a checkout;
-# remove .cache/conda for newer ones. It needs micromamba, which neither users nor `npm test` need.
+# conda-programs.sh: installs the programs of conda-forge that tests run against, and prints their folder. It is done
+# once a checkout; remove .cache/conda for newer ones. It needs micromamba, which neither users nor `npm test` need.
 set -euo pipefail
 packages=(docker-compose etcd grpcurl k9s kubernetes-client=1.34.3 kubernetes-helm kubernetes-server=1.34.3 runc seaweedfs traefik)
 cache=$(cd "$(dirname "$0")/.." && pwd)/.cache

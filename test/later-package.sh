@@ -1,6 +1,7 @@
 #!/bin/bash
-# later-package.sh RELEASE PACKAGE: takes a package of a later Debian release apart, without touching what is installed, and prints the
-# folder. Tests run such programs where this release has them too old. It is done once a checkout; remove .cache/RELEASE for newer ones.
+# later-package.sh RELEASE PACKAGE: takes a package of a later Debian release apart, without touching what is installed,
+# and prints the folder. Tests run such programs where this release has them too old. It is done once a checkout; remove
+# .cache/RELEASE for newer ones.
 set -euo pipefail
 release=$1 package=$2
 cache=$(cd "$(dirname "$0")/.." && pwd)/.cache/$release

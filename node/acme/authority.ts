@@ -1,5 +1,6 @@
-// A certificate authority as one account sees it: the steps of RFC 8555 by acme-client, and renewal information (RFC 9773), which that
-// library lacks. Each method is one step and waits for nothing, so that whoever calls can note where it stands in between.
+// A certificate authority as one account sees it: the steps of RFC 8555 by acme-client, and renewal information (RFC
+// 9773), which that library lacks. Each method is one step and waits for nothing, so that whoever calls can note where
+// it stands in between.
 import type { Client, Order } from 'acme-client'
 import { isTrue, objectIn, stringIn } from '../objects/access.ts'
 import type { AccountSettings } from './model/account.ts'

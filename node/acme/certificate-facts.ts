@@ -3,7 +3,9 @@ import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto'
 import { timestamp } from '../base/clock.ts'
 import type { CertificateFacts } from './renewal.ts'
 
-/** RFC 9773, 4.1: the issuer's key id and the serial number as DER has it. Empty if the certificate names no such key. */
+/**
+ * RFC 9773, 4.1: the issuer's key id and the serial number as DER has it. Empty if the certificate names no such key.
+ */
 async function idOf(certificate: X509Certificate): Promise<string> {
   await import('reflect-metadata')
   const x509 = await import('@peculiar/x509')

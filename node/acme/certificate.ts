@@ -1,4 +1,5 @@
-// One look at one certificate: observes, takes the step that plan.ts names, keeps the record, and tells people what is new.
+// One look at one certificate: observes, takes the step that plan.ts names, keeps the record, and tells people what is
+// new.
 import { required } from '../../protocol/base/assert.ts'
 import { delay } from '../base/clock.ts'
 import type { WorkResult } from '../base/work-queue.ts'

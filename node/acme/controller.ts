@@ -1,5 +1,6 @@
-// The controller of certificates by ACME. It has a key for the account, one for working out what is wanted, and one for each Secret,
-// `namespace/name`, so that a name that fails holds up no other. node/works loads it once the cluster has an account.
+// The controller of certificates by ACME. It has a key for the account, one for working out what is wanted, and one for
+// each Secret, `namespace/name`, so that a name that fails holds up no other. node/works loads it once the cluster has
+// an account.
 import type { Family } from '../base/exposition.ts'
 import { lookedUp } from '../base/metrics.ts'
 import { together } from '../client/informer.ts'

@@ -11,7 +11,9 @@ export interface Backoff {
   readonly mostMs: number
 }
 
-/** After the authority has refused: four tries in the first hour, where Let's Encrypt allows five failed validations. */
+/**
+ * After the authority has refused: four tries in the first hour, where Let's Encrypt allows five failed validations.
+ */
 export const afterRefusal: Backoff = { firstMs: minuteMs, factor: 4, mostMs: 6 * hourMs }
 /** After it could not be reached, or had a fault of its own. */
 export const afterOutage: Backoff = { firstMs: 5_000, factor: 2, mostMs: 15 * minuteMs }
@@ -28,7 +30,10 @@ export const detailMostCharacters = 500
 
 /** Names in one certificate; the others are told that they need another Secret. */
 export const mostNames = 100
-/** Certificates for the same names within `duplicatesWithinMs`, or within their lifetime if that is shorter. The next one waits. */
+/**
+ * Certificates for the same names within `duplicatesWithinMs`, or within their lifetime if that is shorter. The next
+ * one waits.
+ */
 export const mostDuplicates = 4
 export const duplicatesWithinMs = 7 * dayMs
 
@@ -43,7 +48,9 @@ export const refusedSecretMs = minuteMs
 /** An order that takes longer counts as failed. */
 export const orderMostMs = 2 * hourMs
 
-/** Between two questions for renewal information (RFC 9773, 4.3): the bounds of Retry-After, and the time without one. */
+/**
+ * Between two questions for renewal information (RFC 9773, 4.3): the bounds of Retry-After, and the time without one.
+ */
 export const renewalAskLeastMs = minuteMs
 export const renewalAskMostMs = dayMs
 export const renewalAskUsualMs = 6 * hourMs

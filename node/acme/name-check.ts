@@ -1,5 +1,5 @@
-// Does what the authority will do, before it is asked: looks a name up, and fetches a challenge from each of its addresses. Only this
-// cluster knows the answer. A failure here costs nothing, whereas the authority counts its own.
+// Does what the authority will do, before it is asked: looks a name up, and fetches a challenge from each of its
+// addresses. Only this cluster knows the answer. A failure here costs nothing, whereas the authority counts its own.
 import { randomBytes } from 'node:crypto'
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'

@@ -1,5 +1,6 @@
-// Takes the steps of one certificate that need the authority, and answers the record as it is after each. The key is kept before the
-// order is made and the order before it is answered, so at whichever point a peer dies, no second certificate is issued.
+// Takes the steps of one certificate that need the authority, and answers the record as it is after each. The key is
+// kept before the order is made and the order before it is answered, so at whichever point a peer dies, no second
+// certificate is issued.
 import type { Order } from 'acme-client'
 import type { CertificateRecord, IssuedCertificate, PendingOrder } from './model/records.ts'
 import { type Authority, detailOf, newKey } from './authority.ts'
@@ -83,7 +84,8 @@ export class Ordering {
     try {
       return await this.#authority.order(hosts, issued.id)
     } catch (error) {
-      // It may have been replaced before a backup was restored, or be of an earlier account, and authorities refuse that in many ways.
+      // It may have been replaced before a backup was restored, or be of an earlier account, and authorities refuse
+      // that in many ways.
       if (!authorityFailed.is(error) || error.details.type === 'rateLimited' || error.details.retryAfter !== undefined)
         throw error
       return this.#authority.order(hosts, undefined)

@@ -1,5 +1,5 @@
-// What is done next for one certificate, and how its record changes with what happened. All that it needs to know is in the record, so a
-// peer that takes over goes on where the last one stopped, and keeps its waits. Pure.
+// What is done next for one certificate, and how its record changes with what happened. All that it needs to know is in
+// the record, so a peer that takes over goes on where the last one stopped, and keeps its waits. Pure.
 import { timestamp } from '../base/clock.ts'
 import type { Problem } from './model/account.ts'
 import type { CertificateRecord, IssuedCertificate, PendingOrder } from './model/records.ts'
@@ -313,7 +313,10 @@ export function afterIssue(record: CertificateRecord, issued: IssuedCertificate,
   }
 }
 
-/** The hosts that a refusal is about, each with the authority's words. Not every authority lists them, but each names them. */
+/**
+ * The hosts that a refusal is about, each with the authority's words. Not every authority lists them, but each names
+ * them.
+ */
 function blamedIn({ detail, subproblems = [] }: AuthorityFault, hosts: readonly string[]): ReadonlyMap<string, string> {
   const listed = subproblems.filter(({ host }) => hosts.includes(host))
   if (listed.length > 0) return new Map(listed.map((one) => [one.host, one.detail]))

@@ -1,5 +1,6 @@
-// Whether a name leads to the cluster, judged by what DNS and each of its addresses answered, and what people are told if it does not.
-// The authority may pick any of the addresses, IPv6 first, so one wrong address is enough to wait. Pure.
+// Whether a name leads to the cluster, judged by what DNS and each of its addresses answered, and what people are told
+// if it does not. The authority may pick any of the addresses, IPv6 first, so one wrong address is enough to wait.
+// Pure.
 import { BlockList, isIPv6 } from 'node:net'
 import type { Problem } from './model/account.ts'
 
@@ -77,7 +78,10 @@ export function withoutAddress(host: string, addresses: readonly string[], own: 
   }
 }
 
-/** Why the name does not lead to the cluster; undefined if it does. A peer that is down does not count while another one answers. */
+/**
+ * Why the name does not lead to the cluster; undefined if it does. A peer that is down does not count while another one
+ * answers.
+ */
 export function obstacleIn(host: string, findings: readonly Finding[], own: readonly string[]): Obstacle | undefined {
   const isServed = findings.some(({ kind }) => kind === 'answered' || kind === 'vouched')
   const failed = findings.filter((finding) => finding.kind === 'other' || finding.kind === 'silent')

@@ -1,4 +1,5 @@
-// Keeps the account at the authority in step with its settings: shows the terms, makes the key, registers, and says how it went.
+// Keeps the account at the authority in step with its settings: shows the terms, makes the key, registers, and says how
+// it went.
 import { type Clock, timestamp } from '../base/clock.ts'
 import type { WorkResult } from '../base/work-queue.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
@@ -66,7 +67,8 @@ function lackIn(
       message: `The certificate authority has no profile ${profile}. It has: ${profiles.join(', ') || 'none'}.`,
     }
   }
-  // Terms that change later do not stop renewals: an authority that wants them agreed to says so itself (RFC 8555, 7.3.3).
+  // Terms that change later do not stop renewals: an authority that wants them agreed to says so itself (RFC 8555,
+  // 7.3.3).
   if (terms === '' || !['', 'false'].includes(agreedTerms)) return undefined
   return {
     reason: termsNotAgreed,

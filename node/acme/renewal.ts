@@ -1,5 +1,5 @@
-// When a certificate is renewed: within the window that its authority suggests (RFC 9773), else after two thirds of its lifetime.
-// All of it is in parts of the lifetime, so it holds for ninety days and for six. Pure.
+// When a certificate is renewed: within the window that its authority suggests (RFC 9773), else after two thirds of its
+// lifetime. All of it is in parts of the lifetime, so it holds for ninety days and for six. Pure.
 import { timestamp } from '../base/clock.ts'
 import type { IssuedCertificate } from './model/records.ts'
 import { fnv32a } from '../objects/pods/fnv.ts'

@@ -1,5 +1,6 @@
-// How acme-client speaks HTTP for Shoal. The library has one axios for the whole process, sleeps through Retry-After in memory, and keeps
-// only the text of a refusal. Here each call gets its own trust and signal, nothing sleeps, and a refusal keeps its type and its time.
+// How acme-client speaks HTTP for Shoal. The library has one axios for the whole process, sleeps through Retry-After in
+// memory, and keeps only the text of a refusal. Here each call gets its own trust and signal, nothing sleeps, and a
+// refusal keeps its type and its time.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { messageOf } from '../base/errors.ts'
 import { objectsIn, stringIn } from '../objects/access.ts'
@@ -74,7 +75,10 @@ async function load(): Promise<Library> {
 
 let loading: Promise<Library> | undefined
 
-/** The library. Packages are imported late, since only so they stay out of the linked script that every daemon holds in memory. */
+/**
+ * The library. Packages are imported late, since only so they stay out of the linked script that every daemon holds in
+ * memory.
+ */
 export const library = (): Promise<Library> => (loading ??= load())
 
 /** What a call gave, and the Retry-After of its last answer. */

@@ -1,5 +1,5 @@
-// The objects in which ACME keeps what it knows, read from the informers and written through the API. Every write names the version
-// that it follows, so none is made on the strength of a copy that is behind.
+// The objects in which ACME keeps what it knows, read from the informers and written through the API. Every write names
+// the version that it follows, so none is made on the strength of a copy that is behind.
 import type { Informer } from '../client/informer.ts'
 import { configMaps, secrets } from '../client/resource-types.ts'
 import type { ApiObject } from '../client/types.ts'

@@ -23,7 +23,10 @@ export const timeAfter = (nowMs: number, waitMs: number): string =>
 export const isAhead = (time: string | undefined, nowMs: number): boolean =>
   time !== undefined && Date.parse(time) > nowMs
 
-/** Whether the time is further ahead than any wait reaches. Then a clock that was wrong has set it, and it would hold for as long. */
+/**
+ * Whether the time is further ahead than any wait reaches. Then a clock that was wrong has set it, and it would hold
+ * for as long.
+ */
 export const isTooFar = (time: string | undefined, nowMs: number): boolean => isAhead(time, nowMs + waitMostMs)
 
 /** How long a Retry-After says to wait, in seconds or as a date (RFC 9110, 10.2.3); undefined if it says neither. */

@@ -53,7 +53,10 @@ export class Wishes {
     )
   }
 
-  /** Works out anew what is wanted; answers the keys of which that is something else than before, and at first those of all records. */
+  /**
+   * Works out anew what is wanted; answers the keys of which that is something else than before, and at first those of
+   * all records.
+   */
   refresh(): readonly string[] {
     if (!this.#gatewayObjects.hasSynced) return []
     this.#secrets.forget()

@@ -1,5 +1,6 @@
-// Gives a cluster definitions of custom resources that people expect to be there, and objects of them, once: what people replace or delete
-// stays so. That it was done stands on the namespace kube-system, which nobody deletes. Clusters from before get them with their next start.
+// Gives a cluster definitions of custom resources that people expect to be there, and objects of them, once: what
+// people replace or delete stays so. That it was done stands on the namespace kube-system, which nobody deletes.
+// Clusters from before get them with their next start.
 import { isAlreadyExists, isConflict, isNotFound } from '../client/errors.ts'
 import type { Transport } from '../client/types.ts'
 import { has, objectIn, objectsIn, stringIn } from '../objects/access.ts'
@@ -23,8 +24,8 @@ const markedPath = '/api/v1/namespaces/kube-system'
 const definitionsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 
 /**
- * It owns nothing but that there are annotations: whoever applies other definitions, in whatever way, meets no conflict. Without any
- * entry all fields would count as owned by whoever came before.
+ * It owns nothing but that there are annotations: whoever applies other definitions, in whatever way, meets no
+ * conflict. Without any entry all fields would count as owned by whoever came before.
  */
 const nextToNothing = (manager: string): JsonObject => ({
   manager,
@@ -135,7 +136,9 @@ export async function addDefinition(
   await disown(transport, manager, pathOf(definition), signal)
 }
 
-/** Puts a definition in the place of the one that was found. Rejects with Conflict if somebody has changed that since. */
+/**
+ * Puts a definition in the place of the one that was found. Rejects with Conflict if somebody has changed that since.
+ */
 export async function replaceDefinition(
   transport: Transport,
   manager: string,

@@ -1,5 +1,6 @@
-// Which headers of a request go on to another server, and which of its answer come back. Neither the caller's credentials nor the session of
-// the dashboard may reach a program of the cluster, and none of these may speak for this server.
+// Which headers of a request go on to another server, and which of its answer come back. Neither the caller's
+// credentials nor the session of the dashboard may reach a program of the cluster, and none of these may speak for this
+// server.
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http'
 
 /** They concern one connection only. */

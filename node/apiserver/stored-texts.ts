@@ -1,6 +1,7 @@
-// Looks for texts in stored objects without parsing them, so that a peer need not decode what is none of its business. Stored bytes are what
-// JSON.stringify writes (objects/encoding.ts): a field with a text has one spelling, and quotes within texts are escaped. How deep a field lies is
-// not seen, so a find may be a label of that name; but what is not found is not there.
+// Looks for texts in stored objects without parsing them, so that a peer need not decode what is none of its business.
+// Stored bytes are what JSON.stringify writes (objects/encoding.ts): a field with a text has one spelling, and quotes
+// within texts are escaped. How deep a field lies is not seen, so a find may be a label of that name; but what is not
+// found is not there.
 
 const quote = '"'.charCodeAt(0)
 
@@ -22,7 +23,10 @@ export function hasText(name: string, text: string): (bytes: Uint8Array) => bool
   return (bytes) => fieldIn(bufferOf(bytes), wanted, 0) !== -1
 }
 
-/** Makes a search for the texts of all fields of this name, at any depth. Only for texts that need no escapes, such as names. */
+/**
+ * Makes a search for the texts of all fields of this name, at any depth. Only for texts that need no escapes, such as
+ * names.
+ */
 export function textsNamed(name: string): (bytes: Uint8Array) => readonly string[] {
   const beginning = Buffer.from(`${searched(name)}:"`)
   return (bytes) => {

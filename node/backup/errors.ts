@@ -23,7 +23,10 @@ export const placeFailed = defineError<{ address: string; doing: string; reason:
   remedy: 'What was there before is untouched, and nothing half-written took its place. Mend the cause and try again.',
 })
 
-/** Reaches people as the cause of SHOAL_BACKUP_PLACE_FAILED. `code` is that of S3, or empty; `isPassing`: it may go well the next time. */
+/**
+ * Reaches people as the cause of SHOAL_BACKUP_PLACE_FAILED. `code` is that of S3, or empty; `isPassing`: it may go well
+ * the next time.
+ */
 export const placeRefused = defineError<{ reason: string; code: string; isPassing: boolean }>({
   code: 'SHOAL_BACKUP_PLACE_REFUSED',
   message: ({ reason }) => reason,

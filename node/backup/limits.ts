@@ -1,8 +1,8 @@
 // What backups take at most, and what happens then.
 
 /**
- * A bucket gets a long file in parts of this size. It takes 10,000 of them, so no file may be longer than 156 GiB; a longer one is
- * refused when that shows. Larger parts take more memory: one is held at a time.
+ * A bucket gets a long file in parts of this size. It takes 10,000 of them, so no file may be longer than 156 GiB; a
+ * longer one is refused when that shows. Larger parts take more memory: one is held at a time.
  */
 export const partBytes = 16 * 1024 * 1024
 export const partsMost = 10_000
@@ -13,20 +13,31 @@ export const unfinishedMs = 24 * 3_600_000
 /** A request to a bucket that fails is tried so often in all, each time after a longer pause. */
 export const bucketAttempts = 4
 export const bucketPauseMs = 1_000
-/** An attempt is given up after so long without a byte. One that sends a body also gets the time that 16 kB/s need for it. */
+/**
+ * An attempt is given up after so long without a byte. One that sends a body also gets the time that 16 kB/s need for
+ * it.
+ */
 export const bucketSilenceMs = 300_000
 export const uploadLeastBytesPerMs = 16
-/** A request that is refused is signed again by the server's time, if that differs by more than this. S3 bears 15 minutes. */
+/**
+ * A request that is refused is signed again by the server's time, if that differs by more than this. S3 bears 15
+ * minutes.
+ */
 export const skewLeastMs = 60_000
 /** A longer document is refused. A page of a listing has 1,000 keys of at most 1 kB each. */
 export const answerMostBytes = 16 * 1024 * 1024
 
-/** Lines of a backup that are compressed together, before that. Larger: a smaller file; smaller: shorter pauses for others. */
+/**
+ * Lines of a backup that are compressed together, before that. Larger: a smaller file; smaller: shorter pauses for
+ * others.
+ */
 export const frameBytes = 256 * 1024
 /** A frame that says to be longer is refused as damaged. The longest object is 3 MiB. */
 export const frameMostBytes = 64 * 1024 * 1024
 
-/** What a restore takes into memory, as JSON; it needs some times as much. More is refused before anything is changed. */
+/**
+ * What a restore takes into memory, as JSON; it needs some times as much. More is refused before anything is changed.
+ */
 export const restoreMostBytes = 512 * 1024 * 1024
 
 /** Shorter passphrases are refused. */
@@ -44,5 +55,8 @@ export const keepDefault = 30
 export const keepMost = 1_000
 /** One that failed is tried again after this time. */
 export const retryMs = 10 * 60_000
-/** Thinning stops when a place has refused to remove so many backups: one that gives none up is not asked for thousands each time. */
+/**
+ * Thinning stops when a place has refused to remove so many backups: one that gives none up is not asked for thousands
+ * each time.
+ */
 export const refusalsMost = 10

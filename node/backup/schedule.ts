@@ -77,8 +77,9 @@ export function scheduleIn(fields: { readonly [name: string]: string | undefined
 }
 
 /**
- * When to save the next time; a place that fails is tried again sooner, and another place at once. So is one whose last attempt lies in the
- * future. A backup that lacks volumes is not repeated early: its likes would push out the whole ones.
+ * When to save the next time; a place that fails is tried again sooner, and another place at once. So is one whose last
+ * attempt lies in the future. A backup that lacks volumes is not repeated early: its likes would push out the whole
+ * ones.
  */
 export function dueMs({ to, everyMs }: Schedule, record: ScheduleRecord | undefined, nowMs: number): number {
   if (record === undefined || record.to !== to) return 0

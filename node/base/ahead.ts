@@ -1,5 +1,5 @@
-// Stored instants can lie in the future: all clocks were ahead once, and are right again. Whatever waits for such an instant would stand
-// still until it has come, so it asks here first.
+// Stored instants can lie in the future: all clocks were ahead once, and are right again. Whatever waits for such an
+// instant would stand still until it has come, so it asks here first.
 
 /** An instant that is ahead by less is taken as it is: clocks that are right differ a little, too. */
 export const aheadMostMs = 5 * 60_000

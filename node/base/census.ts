@@ -1,5 +1,5 @@
-// The machines of a cluster in a few sentences, and those of a large one that are worth a line of their own. For `shoal status` and the
-// dashboard. Pure.
+// The machines of a cluster in a few sentences, and those of a large one that are worth a line of their own. For
+// `shoal status` and the dashboard. Pure.
 import type { PeerStatus } from './control.ts'
 
 type Counted = Pick<PeerStatus, 'role' | 'state' | 'trouble'>

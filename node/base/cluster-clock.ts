@@ -1,8 +1,12 @@
-// The clock that a daemon's parts are given: its wall time is the cluster's, whatever the machine's own clock shows. It is told how the
-// cluster's time stands to the boot-time clock (`protocol/time`), so a jump of the machine's clock does not show here even for a moment.
+// The clock that a daemon's parts are given: its wall time is the cluster's, whatever the machine's own clock shows. It
+// is told how the cluster's time stands to the boot-time clock (`protocol/time`), so a jump of the machine's clock does
+// not show here even for a moment.
 import type { Clock, Timer } from './clock.ts'
 
-/** The machine's clock is shown while it is so close to the cluster's time: it is more exact than what was heard over a network. */
+/**
+ * The machine's clock is shown while it is so close to the cluster's time: it is more exact than what was heard over a
+ * network.
+ */
 const closeMs = 2_000
 
 /** A machine's timers and boot-time clock, with the cluster's time. */

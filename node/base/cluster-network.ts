@@ -1,5 +1,5 @@
-// What `shoal init` decides about a cluster's network: how packets travel between machines, and which addresses and ports the
-// cluster takes. The ranges never change afterwards. Pure.
+// What `shoal init` decides about a cluster's network: how packets travel between machines, and which addresses and
+// ports the cluster takes. The ranges never change afterwards. Pure.
 
 /** `wireguard` encrypts and works through NAT; `vxlan` does neither. */
 export const overlays = ['wireguard', 'vxlan'] as const
@@ -18,7 +18,9 @@ export interface ObjectRanges {
   /** An IPv4 CIDR. Its first address is that of the API, its tenth that of DNS. */
   readonly services: string
   readonly nodePorts: PortRange
-  /** An IPv4 CIDR from which each machine gets its addresses in the tunnel. Absent in a cluster that never had a tunnel. */
+  /**
+   * An IPv4 CIDR from which each machine gets its addresses in the tunnel. Absent in a cluster that never had a tunnel.
+   */
   readonly tunnel?: string
 }
 

@@ -1,5 +1,5 @@
-// The text in which scrapers read metrics, family by family. For whoever answers such texts: telemetry for all that is recorded, and
-// others for what they look up only when somebody asks. Pure.
+// The text in which scrapers read metrics, family by family. For whoever answers such texts: telemetry for all that is
+// recorded, and others for what they look up only when somebody asks. Pure.
 // Source: Prometheus documentation, Exposition formats, Text-based format 0.0.4.
 
 /** The type of an answer in this format. */

@@ -1,5 +1,6 @@
-// Changes that gather before something is computed anew from all objects of a kind. That costs more the more objects there are, so the wait
-// grows with them: however fast they change, the computation takes only a share of the thread. It knows nothing of the computation.
+// Changes that gather before something is computed anew from all objects of a kind. That costs more the more objects
+// there are, so the wait grows with them: however fast they change, the computation takes only a share of the thread.
+// It knows nothing of the computation.
 import type { Clock, Timer } from './clock.ts'
 
 /** About five times what an Ingress or a route costs. */

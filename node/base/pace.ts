@@ -1,6 +1,7 @@
-// The pace of work that can wait, such as a backup. It runs in short slices and rests after each. A request passes through several turns
-// of the event loop, and in each it would wait for a slice if there were no rest. Timers that ring late show that processors are short;
-// then it rests longer, up to a bound, so that it always comes to its end. It knows nothing of the work.
+// The pace of work that can wait, such as a backup. It runs in short slices and rests after each. A request passes
+// through several turns of the event loop, and in each it would wait for a slice if there were no rest. Timers that
+// ring late show that processors are short; then it rests longer, up to a bound, so that it always comes to its end. It
+// knows nothing of the work.
 import { type Clock, delay } from './clock.ts'
 
 export interface PaceOptions {

@@ -1,4 +1,5 @@
-// What daemon and command say to each other about the volumes that Shoal made: how large each is, and how its copies stand.
+// What daemon and command say to each other about the volumes that Shoal made: how large each is, and how its copies
+// stand.
 
 /** The copies of a volume that is to have some. */
 export interface CopyStatus {

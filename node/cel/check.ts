@@ -1,5 +1,6 @@
-// Finds the type of every part of an expression, and which overloads of a function its calls may mean. Messages are worded as the
-// reference words them, since people search for them. Source: the CEL language definition, "Gradual Type Checking".
+// Finds the type of every part of an expression, and which overloads of a function its calls may mean. Messages are
+// worded as the reference words them, since people search for them. Source: the CEL language definition, "Gradual Type
+// Checking".
 import type { Functions, Overload } from './functions.ts'
 import { dotted, problemAt } from './syntax.ts'
 import type { Call, Constant, Expression, Fold, Select, StructLiteral } from './syntax.ts'

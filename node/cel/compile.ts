@@ -1,5 +1,5 @@
-// Makes a function of a checked expression. Each part becomes a closure, which counts what it costs while it runs, in the reference's units.
-// Where types are not known before, the first overload that fits the values is taken.
+// Makes a function of a checked expression. Each part becomes a closure, which counts what it costs while it runs, in
+// the reference's units. Where types are not known before, the first overload that fits the values is taken.
 import type { Checked } from './check.ts'
 import { costOf } from './costs.ts'
 import type { Overload } from './functions.ts'
@@ -53,7 +53,10 @@ export interface Result {
   readonly cost: number
 }
 
-/** Throws a CelError if the expression cannot be evaluated with these variables. `spent` is told what it has cost, in that case too. */
+/**
+ * Throws a CelError if the expression cannot be evaluated with these variables. `spent` is told what it has cost, in
+ * that case too.
+ */
 export type Program = (variables: Variables, costMost?: number, spent?: (cost: number) => void) => Result
 
 export function compile(expression: Expression, checked: Checked, typeNames: ReadonlyMap<string, Type>): Program {

@@ -1,5 +1,5 @@
-// What calls cost, in the reference's units: one for anything simple, a tenth for each character that is walked through. Estimates for
-// definitions (estimate.ts) use the same numbers. Source: the reference's published cost model.
+// What calls cost, in the reference's units: one for anything simple, a tenth for each character that is walked
+// through. Estimates for definitions (estimate.ts) use the same numbers. Source: the reference's published cost model.
 import type { Cost } from './functions.ts'
 import { CelMap, Opaque, isList, keyOf, sizeOf } from './values.ts'
 import type { Value } from './values.ts'
@@ -10,7 +10,10 @@ export const perPatternCharacter = 0.25
 export const formatPatternLength = 128
 /** Two checks of the authorizer fit into one rule. */
 export const checkCost = 350_000
-/** A selector makes a list, and a structure and a list for each of its requirements, the shortest of which has two characters. */
+/**
+ * A selector makes a list, and a structure and a list for each of its requirements, the shortest of which has two
+ * characters.
+ */
 export const selectorCost = (length: number): number =>
   10 + Math.ceil(length * perCharacter) + Math.ceil(Math.ceil(length * 0.5) * 50)
 

@@ -1,5 +1,5 @@
-// Selectors of devices: expressions (CEL) about one variable, `device`. The API server reads them to refuse wrong ones, and the scheduler
-// runs them. Pure. Source: Kubernetes API reference, CELDeviceSelector.
+// Selectors of devices: expressions (CEL) about one variable, `device`. The API server reads them to refuse wrong ones,
+// and the scheduler runs them. Pure. Source: Kubernetes API reference, CELDeviceSelector.
 import { required } from '../../protocol/base/assert.ts'
 import { estimateCost } from './estimate.ts'
 import type { Range } from './estimate.ts'
@@ -68,7 +68,9 @@ function sizeAt([, field, domain, name]: readonly string[]): Range | undefined {
 export const isTooCostly = ({ tree, checked }: Compiled): boolean =>
   estimateCost(tree, checked, sizeAt).max > selectorCostMost
 
-/** Attributes or capacities by their domains. Of a domain that the device does not know it has none, which is no error. */
+/**
+ * Attributes or capacities by their domains. Of a domain that the device does not know it has none, which is no error.
+ */
 class Domains extends MapValue {
   override get(key: Key): Value {
     return super.get(key) ?? new MapValue()

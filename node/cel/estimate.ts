@@ -1,5 +1,6 @@
-// Estimates what an expression may cost at most, from what is known of its variables: how long texts, lists and maps may be. Definitions
-// whose rules may cost too much are refused by these numbers, so they must be the reference's, oddities included.
+// Estimates what an expression may cost at most, from what is known of its variables: how long texts, lists and maps
+// may be. Definitions whose rules may cost too much are refused by these numbers, so they must be the reference's,
+// oddities included.
 // Source: the reference's published cost model, checked against its own figures.
 import type { Checked } from './check.ts'
 import { checkCost, formatPatternLength, perCharacter, perPatternCharacter } from './costs.ts'
@@ -324,7 +325,10 @@ function resultSize(name: string, size: Range): Range | undefined {
   }
 }
 
-/** How long a text may be after a replacement: as many of the shortest parts as fit become the longest text, and the other way round. */
+/**
+ * How long a text may be after a replacement: as many of the shortest parts as fit become the longest text, and the
+ * other way round.
+ */
 function replaced(text: Range, from: Range, to: Range): Range {
   const longest =
     from.min === 0

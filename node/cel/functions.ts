@@ -1,4 +1,5 @@
-// How functions are declared: name, types, what the function does, and what a call costs. A library is a list of declarations.
+// How functions are declared: name, types, what the function does, and what a call costs. A library is a list of
+// declarations.
 import {
   type Type,
   boolType,
@@ -34,7 +35,10 @@ export type Cost =
   /** A text and a pattern; a text and a named format. */
   | 'pattern'
   | 'format'
-  /** With the items of the first argument; of the second; with the characters of the result; with the items of both multiplied. */
+  /**
+   * With the items of the first argument; of the second; with the characters of the result; with the items of both
+   * multiplied.
+   */
   | 'items'
   | 'contains'
   | 'joined'
@@ -54,7 +58,8 @@ export interface Overload {
   readonly args: readonly Type[]
   readonly result: Type
   readonly cost: Cost
-  // A method, so that an implementation may name its arguments' types: the checker and `fits` see to it that it gets these.
+  // A method, so that an implementation may name its arguments' types: the checker and `fits` see to it that it gets
+  // these.
   call(...args: Value[]): Value
 }
 
@@ -109,7 +114,10 @@ const simple: { readonly [name: string]: Type } = {
   type: typeOf(parameter('T')),
 }
 
-/** Reads a type as declarations write it: `map(K, list(V))`. A name that the language does not know is a library's own type. */
+/**
+ * Reads a type as declarations write it: `map(K, list(V))`. A name that the language does not know is a library's own
+ * type.
+ */
 export function readType(text: string): Type {
   const inner = /^(\w+)\((.*)\)$/.exec(text)
   if (inner === null) return simple[text] ?? opaqueType(text)

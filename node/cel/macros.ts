@@ -1,5 +1,7 @@
-// Calls that are another way to write something: questions whether a field is there, and loops. They are written out while the text is read.
-// Source: the CEL language definition, "Macros"; the extensions for bindings, optional values and comprehensions with two variables.
+// Calls that are another way to write something: questions whether a field is there, and loops. They are written out
+// while the text is read.
+// Source: the CEL language definition, "Macros"; the extensions for bindings, optional values and comprehensions with
+// two variables.
 import { accumulatorName } from './syntax.ts'
 import type { Call, Constant, Expression, Fold, Identifier } from './syntax.ts'
 

@@ -1,5 +1,5 @@
-// Reads the text of an expression into its tree. Recursive descent with a step for each strength of operators; calls that are macros are
-// written out at once. Source: the CEL language definition, "Syntax".
+// Reads the text of an expression into its tree. Recursive descent with a step for each strength of operators; calls
+// that are macros are written out at once. Source: the CEL language definition, "Syntax".
 import { chainMost, depthMost, textMost } from './limits.ts'
 import { expandMacro } from './macros.ts'
 import { scan } from './scan.ts'

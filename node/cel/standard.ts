@@ -1,4 +1,5 @@
-// The functions and operators of the language itself, but for those that look at their arguments in an order of their own (compile.ts).
+// The functions and operators of the language itself, but for those that look at their arguments in an order of their
+// own (compile.ts).
 // Source: the CEL language definition, "List of Standard Definitions".
 import { RE2JS } from 're2js'
 import { global, method } from './functions.ts'

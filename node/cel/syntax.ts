@@ -1,4 +1,5 @@
-// The tree of an expression in CEL, as the parser makes it once macros are written out: a loop is a fold over its range.
+// The tree of an expression in CEL, as the parser makes it once macros are written out: a loop is a fold over its
+// range.
 // Source: the CEL language definition, "Syntax" and "Macros".
 
 /** A value that stands in the text. */

@@ -1,5 +1,5 @@
-// Times and durations: how they are written, and what of a calendar they name in a zone. Source: the CEL language definition, "Timestamps"
-// and "Duration"; RFC 3339; Go's notation of durations.
+// Times and durations: how they are written, and what of a calendar they name in a zone. Source: the CEL language
+// definition, "Timestamps" and "Duration"; RFC 3339; Go's notation of durations.
 import { global, method } from './functions.ts'
 import type { Overload } from './functions.ts'
 import { CelError, Duration, Timestamp } from './values.ts'

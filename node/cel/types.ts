@@ -1,5 +1,5 @@
-// The types of CEL, and when a value of one may stand where another is wanted. Types with parameters are matched by unification, as the
-// reference does it. Source: the CEL language definition, "Gradual Type Checking".
+// The types of CEL, and when a value of one may stand where another is wanted. Types with parameters are matched by
+// unification, as the reference does it. Source: the CEL language definition, "Gradual Type Checking".
 
 export type Kind =
   | 'null'

@@ -1,4 +1,5 @@
-// The values of CEL: int is bigint, double is number, a list is an array, and everything that JavaScript has no type for has a class here.
+// The values of CEL: int is bigint, double is number, a list is an array, and everything that JavaScript has no type
+// for has a class here.
 // Source: the CEL language definition, "Values" and "Equality".
 import {
   type Type,
@@ -155,7 +156,10 @@ export class StructValue extends MapValue {
   }
 }
 
-/** What an array that is compared or joined otherwise than item by item says of itself (lists that are sets or maps by their schema). */
+/**
+ * What an array that is compared or joined otherwise than item by item says of itself (lists that are sets or maps by
+ * their schema).
+ */
 export interface Keyed {
   readonly equals: (other: List) => boolean
   readonly join: (other: List) => List
@@ -204,7 +208,10 @@ const isNumeric = (value: Value): value is Numeric =>
 
 const plain = (value: Numeric): bigint | number => (value instanceof Uint ? value.value : value)
 
-/** Numbers of all types are one line, on which whole numbers become doubles beside a double; undefined if one is no number. */
+/**
+ * Numbers of all types are one line, on which whole numbers become doubles beside a double; undefined if one is no
+ * number.
+ */
 function compareNumbers(a: Numeric, b: Numeric): number | undefined {
   const isWhole = typeof a !== 'number' && typeof b !== 'number'
   const [left, right] = isWhole ? [plain(a), plain(b)] : [Number(plain(a)), Number(plain(b))]

@@ -1,4 +1,5 @@
-// Asks daemons of one cluster in turn until one answers. Any full peer can do all; one that starts, or a guest, cannot do it for now.
+// Asks daemons of one cluster in turn until one answers. Any full peer can do all; one that starts, or a guest, cannot
+// do it for now.
 import { guestOnlyCode, memberStartsCode } from '../base/control.ts'
 import { type ControlRequest, controlRequest } from './control-client.ts'
 import { daemonUnreachable, requestRefused } from './errors.ts'
@@ -8,7 +9,10 @@ const ownCodes: readonly (string | undefined)[] = [memberStartsCode, guestOnlyCo
 
 const refusesForItself = (error: unknown): boolean => requestRefused.is(error) && ownCodes.includes(error.details.code)
 
-/** The first answer, or else what tells most of why there is none. Any other refusal is an answer. A stream that one has begun to read is for nobody else. */
+/**
+ * The first answer, or else what tells most of why there is none. Any other refusal is an answer. A stream that one has
+ * begun to read is for nobody else.
+ */
 export async function askAny<Answer = unknown>(sockets: readonly string[], request: ControlRequest): Promise<Answer> {
   let failure: unknown
   for (const socket of sockets) {

@@ -1,4 +1,5 @@
-// Where people keep what the command saves: a file, a folder in which it gets a name of its own, or a bucket; and how it is found again there.
+// Where people keep what the command saves: a file, a folder in which it gets a name of its own, or a bucket; and how
+// it is found again there.
 import { stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
@@ -23,7 +24,10 @@ export async function placeFields(
     : { to: resolve(target) }
 }
 
-/** Saves the bytes whole or not at all: in the file that `target` names, or under `name` in a folder or bucket. Answers where they are. */
+/**
+ * Saves the bytes whole or not at all: in the file that `target` names, or under `name` in a folder or bucket. Answers
+ * where they are.
+ */
 export async function saveAt(
   context: CliContext,
   target: string,

@@ -1,4 +1,5 @@
-// Runs the program that a kubeconfig names for its user's credentials, as kubectl does, and again when what it gave is about to expire.
+// Runs the program that a kubeconfig names for its user's credentials, as kubectl does, and again when what it gave is
+// about to expire.
 // Source: Kubernetes documentation, "client-go credential plugins"; API reference, client.authentication.k8s.io/v1.
 import { spawn } from 'node:child_process'
 import { dirname, resolve } from 'node:path'
@@ -84,7 +85,9 @@ async function credentialOf(config: ExecConfig): Promise<ExecCredential> {
   return { ...credential, expiresMs: Date.parse(field('expirationTimestamp') ?? '') || Infinity }
 }
 
-/** What answers a credential that still holds. The program runs once at a time. It rejects with SHOAL_BAD_KUBECONFIG. */
+/**
+ * What answers a credential that still holds. The program runs once at a time. It rejects with SHOAL_BAD_KUBECONFIG.
+ */
 export function execCredentials(config: ExecConfig): () => Promise<ExecCredential> {
   let known: ExecCredential | undefined
   let running: Promise<ExecCredential> | undefined

@@ -1,4 +1,5 @@
-// Has a daemon that runs join a cluster, and says meanwhile what it waits for: the members let a few machines in at a time.
+// Has a daemon that runs join a cluster, and says meanwhile what it waits for: the members let a few machines in at a
+// time.
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DaemonState } from '../base/control.ts'
@@ -36,8 +37,8 @@ async function readPasted(input: Readable & { readonly isTTY?: boolean }): Promi
 }
 
 /**
- * The invitation that `shoal join` was given. For `-` it comes by standard input, which other users of the machine do not see in the
- * list of processes. Of a damaged one the daemon says what is wrong. Throws SHOAL_BAD_ARGUMENT.
+ * The invitation that `shoal join` was given. For `-` it comes by standard input, which other users of the machine do
+ * not see in the list of processes. Of a damaged one the daemon says what is wrong. Throws SHOAL_BAD_ARGUMENT.
  */
 export async function invitationOf(argument: string, input?: Readable): Promise<string> {
   if (argument !== '-') return wholeInvitationIn(argument) ?? argument

@@ -1,5 +1,5 @@
-// Puts a cluster into the kubeconfig that people have: its cluster, its user and its context, in the place of earlier ones of these names.
-// Everything else in the file stays, but for comments, as with `kubectl config`.
+// Puts a cluster into the kubeconfig that people have: its cluster, its user and its context, in the place of earlier
+// ones of these names. Everything else in the file stays, but for comments, as with `kubectl config`.
 import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { messageOf } from '../base/errors.ts'
@@ -36,7 +36,10 @@ export function merged(present: Fields, added: Fields): Fields {
   }
 }
 
-/** Merges a kubeconfig's text into the file; answers the name of the new current context. Throws SHOAL_BAD_KUBECONFIG, and the file is as it was. */
+/**
+ * Merges a kubeconfig's text into the file; answers the name of the new current context. Throws SHOAL_BAD_KUBECONFIG,
+ * and the file is as it was.
+ */
 export async function mergeKubeconfig(file: string, text: string): Promise<string> {
   const { dump, load } = await import('js-yaml')
   let present: unknown

@@ -1,5 +1,5 @@
-// A passphrase from whoever runs the command: from a file, or typed on the terminal without being shown. It is never a flag, since other
-// users of the machine can read those.
+// A passphrase from whoever runs the command: from a file, or typed on the terminal without being shown. It is never a
+// flag, since other users of the machine can read those.
 import { isUtf8 } from 'node:buffer'
 import { readFile } from 'node:fs/promises'
 import { createInterface } from 'node:readline/promises'
@@ -33,7 +33,10 @@ export async function passphraseInFile(flags: Flags): Promise<string | undefined
 
 const firstLineOf = (text: string): string => text.split('\n')[0]?.replace(/\r$/, '') ?? ''
 
-/** The first line as people see it. A file of random bytes, or in an encoding that it does not name, is read as UTF-8 all the same. */
+/**
+ * The first line as people see it. A file of random bytes, or in an encoding that it does not name, is read as UTF-8
+ * all the same.
+ */
 export function passphraseIn(bytes: Buffer): { readonly passphrase: string; readonly isText: boolean } {
   const isUtf16 = ['fffe', 'feff'].includes(bytes.toString('hex', 0, 2))
   if (isUtf16) return { passphrase: firstLineOf(savedText(bytes)), isText: true }

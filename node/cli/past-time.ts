@@ -1,4 +1,5 @@
-// A time in the past as people give it: how long ago (`90m`, `1h30m`, `2d`), or when (`14:05`, `2026-01-31`, RFC 3339). Pure.
+// A time in the past as people give it: how long ago (`90m`, `1h30m`, `2d`), or when (`14:05`, `2026-01-31`, RFC 3339).
+// Pure.
 import { badArgument } from './errors.ts'
 
 const unitMs: { readonly [unit: string]: number } = {

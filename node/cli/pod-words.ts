@@ -1,5 +1,6 @@
-// What Pods that are not Ready say of themselves: the cause, what to do, and the last words of the container's log. `shoal why` prints it, and so
-// does a command that waited for Pods in vain: without it the reader would know that something failed, and not what.
+// What Pods that are not Ready say of themselves: the cause, what to do, and the last words of the container's log.
+// `shoal why` prints it, and so does a command that waited for Pods in vain: without it the reader would know that
+// something failed, and not what.
 import { stripVTControlCharacters } from 'node:util'
 import type { Client } from '../client/client.ts'
 import { ApiError, ifOutOfReach } from '../client/errors.ts'
@@ -74,7 +75,10 @@ export async function causeLines(
   return [what, ...below.map((line) => `  ${line}`)].map(plainLine)
 }
 
-/** Why one Pod is not well: a line for each cause, and below it what to do and the end of the log. Empty for a Pod that is well. */
+/**
+ * Why one Pod is not well: a line for each cause, and below it what to do and the end of the log. Empty for a Pod that
+ * is well.
+ */
 export async function wordsOfPod(client: Client, pod: Pod): Promise<readonly string[]> {
   const { namespace = '', uid = '' } = pod.metadata
   const lines: string[] = []

@@ -1,5 +1,6 @@
-// All objects of Gateway API that Shoal decides by, for the proxy and the controllers. Most clusters have no Gateway, so most kinds are
-// followed only from the first own Gateway on, and ConfigMaps only once something may name one. It decides nothing.
+// All objects of Gateway API that Shoal decides by, for the proxy and the controllers. Most clusters have no Gateway,
+// so most kinds are followed only from the first own Gateway on, and ConfigMaps only once something may name one. It
+// decides nothing.
 import { ownGateways } from '../ingress/model/gateway/listeners.ts'
 import type {
   AnyRoute,
@@ -131,7 +132,10 @@ export class GatewayObjects {
     }
   }
 
-  /** What is known now. No Gateway is among it before all was listed once: its Services would be asked without their policies. */
+  /**
+   * What is known now. No Gateway is among it before all was listed once: its Services would be asked without their
+   * policies.
+   */
   snapshot(): GatewaySnapshot {
     const informers = this.#informers
     const further = this.#further

@@ -1,5 +1,5 @@
-// What the API says over HTTP, read: the events of a watch, a line each, and the Status of a refusal. It is given text and
-// bytes; which connection they come from is its callers' matter.
+// What the API says over HTTP, read: the events of a watch, a line each, and the Status of a refusal. It is given text
+// and bytes; which connection they come from is its callers' matter.
 import { ApiError, watchLineTooLong } from './errors.ts'
 import { watchLineMostBytes } from './limits.ts'
 import type { ApiWatchEvent, StatusBody } from './types.ts'

@@ -1,5 +1,5 @@
-// Lookups in a cache that remember their keys, found or not. Whoever computes one result from a few of many objects learns by them which
-// changes concern it.
+// Lookups in a cache that remember their keys, found or not. Whoever computes one result from a few of many objects
+// learns by them which changes concern it.
 import type { ObjectCache } from './object-cache.ts'
 import type { ApiObject } from './types.ts'
 

@@ -1,6 +1,7 @@
-// The API for a machine that holds no state of its own: full peers answer over HTTPS, one after another until one does, and what they
-// answered last is kept on disk for a start while none can be reached. Callers are those that read the own copy elsewhere. A read of it
-// (`resourceVersion=0`) is answered here by a full peer's copy that shows all that this machine has seen.
+// The API for a machine that holds no state of its own: full peers answer over HTTPS, one after another until one does,
+// and what they answered last is kept on disk for a start while none can be reached. Callers are those that read the
+// own copy elsewhere. A read of it (`resourceVersion=0`) is answered here by a full peer's copy that shows all that
+// this machine has seen.
 import type { Logger } from '../base/logger.ts'
 import { ApiError, connectionLost, unreachableServers } from './errors.ts'
 import { eventsOf, refusalOf, textOf, valueOf } from './http-answers.ts'
@@ -24,8 +25,8 @@ export function remoteTransport(options: RemoteTransportOptions): HttpTransport 
 }
 
 /**
- * The server cannot tell now, and another may: it is stopping, behind, without a majority, or does not know a new machine yet. If one has
- * too much to do (429), the others are spared as well.
+ * The server cannot tell now, and another may: it is stopping, behind, without a majority, or does not know a new
+ * machine yet. If one has too much to do (429), the others are spared as well.
  */
 const isNoAnswer = (code: number): boolean => [401, 503, 504].includes(code)
 
@@ -74,7 +75,9 @@ class OverPeers implements HttpTransport {
     await this.#kept.close()
   }
 
-  /** A server that has not reached the version of a watch begins it when it gets there, so a watch may go on anywhere. */
+  /**
+   * A server that has not reached the version of a watch begins it when it gets there, so a watch may go on anywhere.
+   */
   async #begin(request: ApiRequest, signal: AbortSignal): Promise<Begun> {
     const failures = new Failures()
     for await (const session of this.#servers.answering(signal)) {
@@ -89,7 +92,10 @@ class OverPeers implements HttpTransport {
     throw this.#failed(failures)
   }
 
-  /** A write goes to another server only if it was certainly not done, which a connection says as well that never took it. */
+  /**
+   * A write goes to another server only if it was certainly not done, which a connection says as well that never took
+   * it.
+   */
   async #write(request: ApiRequest, signal: AbortSignal | undefined): Promise<unknown> {
     const failures = new Failures()
     for await (const session of this.#servers.answering(signal)) {
@@ -124,7 +130,8 @@ class OverPeers implements HttpTransport {
       if (answer !== undefined) return this.#answered(request, answer)
       if (!failures.isHeard) break
     }
-    // Who does not belong to the cluster any more is told so. A copy may be older than the version that was asked for: it is all there is.
+    // Who does not belong to the cluster any more is told so. A copy may be older than the version that was asked for:
+    // it is all there is.
     const kept = isRest || failures.refusal?.code === 401 ? undefined : await this.#kept.find(request)
     if (kept === undefined) throw this.#failed(failures)
     return kept
@@ -143,7 +150,9 @@ class OverPeers implements HttpTransport {
     }
   }
 
-  /** The answer of the first server that has a majority; of the newest copy if none has. Undefined without a good one. */
+  /**
+   * The answer of the first server that has a majority; of the newest copy if none has. Undefined without a good one.
+   */
   async #ask(request: ApiRequest, signal: AbortSignal | undefined, failures: Failures): Promise<Whole | undefined> {
     const { clock } = this.#options
     let best: Whole | undefined

@@ -1,5 +1,6 @@
-// One copy in memory of what several informers of a process hold. Each work reads as a user of its own, with informers of its own, so a
-// peer that holds the works would keep every Pod three times. Objects are told apart by uid and version; nothing is copied or changed.
+// One copy in memory of what several informers of a process hold. Each work reads as a user of its own, with informers
+// of its own, so a peer that holds the works would keep every Pod three times. Objects are told apart by uid and
+// version; nothing is copied or changed.
 import { type ObjectCache, keyOf } from './object-cache.ts'
 import type { ApiObject } from './types.ts'
 

@@ -1,5 +1,5 @@
-// The service's file of options, if systemd cannot read it: systemd drops the first line of a file that begins with a byte order
-// mark, and all of one in UTF-16, and starts the daemon all the same.
+// The service's file of options, if systemd cannot read it: systemd drops the first line of a file that begins with a
+// byte order mark, and all of one in UTF-16, and starts the daemon all the same.
 import { existsSync, readFileSync } from 'node:fs'
 import { encodingOf } from '../base/saved-text.ts'
 import { variablesInFile } from '../platform/outside/kept-settings.ts'

@@ -1,5 +1,5 @@
-// What the control socket answers about the rotation of the cluster's keys: that it is wished, how far it is, and what ends with
-// the old ones.
+// What the control socket answers about the rotation of the cluster's keys: that it is wished, how far it is, and what
+// ends with the old ones.
 import type { Clock } from '../base/clock.ts'
 import { timestamp } from '../base/clock.ts'
 import type { ClusterStatus, RotationView } from '../base/control.ts'

@@ -4,7 +4,10 @@ import type { Informer } from '../client/informer.ts'
 import { keyOf } from '../client/object-cache.ts'
 import type { ApiObject } from '../client/types.ts'
 
-/** Replaces the finalizers of the object at this version, and enters the result in the informer's copy: with its last one a deleted object goes. */
+/**
+ * Replaces the finalizers of the object at this version, and enters the result in the informer's copy: with its last
+ * one a deleted object goes.
+ */
 export async function setFinalizers<T extends ApiObject>(
   client: Client,
   informer: Informer<T>,

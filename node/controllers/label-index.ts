@@ -1,5 +1,5 @@
-// Finding objects by their labels, and selectors by the labels that they ask for: the indexes that controllers with selectors share, so that
-// none of them looks at all Pods, or all selectors, of a namespace.
+// Finding objects by their labels, and selectors by the labels that they ask for: the indexes that controllers with
+// selectors share, so that none of them looks at all Pods, or all selectors, of a namespace.
 import type { Informer } from '../client/informer.ts'
 import type { ApiObject } from '../client/types.ts'
 
@@ -14,7 +14,10 @@ const placesOf = ({ metadata }: ApiObject, labels: Labels = {}): readonly string
 
 const byLabel = (object: ApiObject): readonly string[] => placesOf(object, object.metadata.labels)
 
-/** Objects in the namespace of `asking`: all that have these labels, and perhaps others. The caller applies its selector to them. */
+/**
+ * Objects in the namespace of `asking`: all that have these labels, and perhaps others. The caller applies its selector
+ * to them.
+ */
 export function candidates<T extends ApiObject>(
   informer: Pick<Informer<T>, 'addIndex' | 'cache'>,
   asking: ApiObject,
@@ -33,8 +36,8 @@ export function candidates<T extends ApiObject>(
 const anyLabel = ({ metadata }: ApiObject): string => `${metadata.namespace}`
 
 /**
- * Objects in the namespace of `selected` whose selectors match it, and perhaps others: the caller applies them. `requiredOf` says which
- * labels a selector requires, and must be the same for all callers with one informer.
+ * Objects in the namespace of `selected` whose selectors match it, and perhaps others: the caller applies them.
+ * `requiredOf` says which labels a selector requires, and must be the same for all callers with one informer.
  */
 export function selecting<T extends ApiObject>(
   informer: Pick<Informer<T>, 'addIndex' | 'cache'>,

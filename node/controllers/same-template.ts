@@ -1,5 +1,5 @@
-// Whether two Pod templates make the same Pods. Releases of the API server write the same template differently, and a workload that
-// is stored anew by a later one must not be rolled out for that. Pure.
+// Whether two Pod templates make the same Pods. Releases of the API server write the same template differently, and a
+// workload that is stored anew by a later one must not be rolled out for that. Pure.
 import type { PodTemplateSpec, Volume } from '../objects/generated/core-v1.ts'
 import { sameJson } from '../objects/pods/fnv.ts'
 import { defaultPullPolicy } from '../objects/pods/pull-policy.ts'

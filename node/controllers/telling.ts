@@ -1,5 +1,5 @@
-// Tells people what holds back an object, but not at every look: the same words again only after a while, for Events do not live
-// for ever. What no longer holds is forgotten, and told anew when it is so again.
+// Tells people what holds back an object, but not at every look: the same words again only after a while, for Events do
+// not live for ever. What no longer holds is forgotten, and told anew when it is so again.
 import type { Clock } from '../base/clock.ts'
 import { volumeRetellMs } from './limits.ts'
 

@@ -9,14 +9,20 @@ export const roundsAtOnce = 3
 export const firstRoundsAtOnce = roundsAtOnce - 1
 /** More volumes than this that wait at once are looked at when the others are done. */
 export const roundsCapacity = 10_000
-/** After a failed round the next attempt follows so soon; the pause doubles up to the second time, and is never longer than the interval. */
+/**
+ * After a failed round the next attempt follows so soon; the pause doubles up to the second time, and is never longer
+ * than the interval.
+ */
 export const retryFirstMs = 5_000
 export const retryMostMs = 15 * minuteMs
 /** An attempt at a full holder may send much in vain, so there the pause grows up to this time. */
 export const retryFullMostMs = 60 * minuteMs
 /** A hook that takes longer is ended, and the round has failed. */
 export const hookTimeoutMs = 10 * minuteMs
-/** A volume counts as unchanged only if nothing was written so long before. A write to a mapped file shows in its times only after the kernel has written the page before. */
+/**
+ * A volume counts as unchanged only if nothing was written so long before. A write to a mapped file shows in its times
+ * only after the kernel has written the page before.
+ */
 export const quietMinutes = 1
 /** What a failure or damage says in the record is cut to this length. */
 export const reasonChars = 300
@@ -31,7 +37,10 @@ export const keptPeriods: readonly { readonly periodMs: number; readonly count: 
 ]
 /** and for so long the last one from before the volume lost more than half of its size. */
 export const keptBeforeShrinkingMs = 90 * dayMs
-/** A holder that is full, and is not replaced, gives up so many of its oldest copies with each attempt from this one on. The last ones stay. */
+/**
+ * A holder that is full, and is not replaced, gives up so many of its oldest copies with each attempt from this one on.
+ * The last ones stay.
+ */
 export const cutBackSnapshots = 4
 export const cutBackFromTries = 6
 /** A repository is pruned once so many of its snapshots were thinned out, and with each check. */
@@ -46,7 +55,9 @@ export const unreadableChecks = 3
 /** So many damaged repositories of a volume stay on one holder, as a last resort. */
 export const keptDamaged = 2
 
-/** A holder that has got no copy for so long, in so many attempts, is replaced if there is another. A reboot takes less. */
+/**
+ * A holder that has got no copy for so long, in so many attempts, is replaced if there is another. A reboot takes less.
+ */
 export const holderPatienceMs = 30 * minuteMs
 export const holderPatienceTries = 3
 /** It is not chosen again for so long. */
@@ -56,10 +67,16 @@ export const keptSourcesMs = 7 * dayMs
 /** So often holders are asked what they have, to remove what nobody needs. */
 export const sweepEveryMs = 60 * minuteMs
 
-/** A holder takes no data that would leave less than this share of its disk free, or less than so many bytes on a large one. */
+/**
+ * A holder takes no data that would leave less than this share of its disk free, or less than so many bytes on a large
+ * one.
+ */
 export const reserveShare = 0.15
 export const reserveMostBytes = 20 * 2 ** 30
-/** A holder that lives, and is silent so long within a request, has failed. It may be passing a file on to a bucket over a slow line. */
+/**
+ * A holder that lives, and is silent so long within a request, has failed. It may be passing a file on to a bucket over
+ * a slow line.
+ */
 export const holderSilentMs = 15 * minuteMs
 /** One that cannot be connected to within this time, too. */
 export const holderConnectMs = 10_000
@@ -67,7 +84,10 @@ export const holderConnectMs = 10_000
 export const fileMostBytes = 256 * 2 ** 20
 /** A longer listing is refused: it would be that of more than 10 TiB. */
 export const listingMostBytes = 64 * 2 ** 20
-/** The repositories of a guest's volume may take, on each holder, so many times what its claim asks for, and this besides. More is refused. */
+/**
+ * The repositories of a guest's volume may take, on each holder, so many times what its claim asks for, and this
+ * besides. More is refused.
+ */
 export const guestSizeFactor = 10
 export const guestExtraBytes = 2 ** 30
 /** For that, each file counts as at least so large: small ones use up inodes. */

@@ -1,5 +1,6 @@
-// Stands in for this machine's part in the copies of volumes (station.ts), and loads it when one of its volumes has copies, or
-// another machine brings one. A cluster without copies pays for a watch of volumes, and for none of the rest.
+// Stands in for this machine's part in the copies of volumes (station.ts), and loads it when one of its volumes has
+// copies, or another machine brings one. A cluster without copies pays for a watch of volumes, and for none of the
+// rest.
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Startable } from '../base/lifecycle.ts'

@@ -1,5 +1,5 @@
-// Opens repositories for the volumes of this machine: finds the holder, fetches the key, and gives restic a cache. Both who takes copies
-// and who fills a volume from one go through here.
+// Opens repositories for the volumes of this machine: finds the holder, fetches the key, and gives restic a cache. Both
+// who takes copies and who fills a volume from one go through here.
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Client } from '../client/client.ts'

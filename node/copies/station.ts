@@ -1,5 +1,5 @@
-// All that one machine does for the copies of volumes, put together: it copies its own, fills those that come back, and holds those of others. The daemon loads it
-// when the first of either is asked for.
+// All that one machine does for the copies of volumes, put together: it copies its own, fills those that come back, and
+// holds those of others. The daemon loads it when the first of either is asked for.
 import { join } from 'node:path'
 import type { Informer } from '../client/informer.ts'
 import { newPrefix } from '../kubelet/volumes/contents.ts'
@@ -47,7 +47,10 @@ export class Station {
     this.#filler = new Filler({ ...deps, folders, repositories: this.repositories, volumes: deps.volumes.cache })
   }
 
-  /** Begins with this machine's own volumes, of which the informer has its first list. It holds those of others also before. */
+  /**
+   * Begins with this machine's own volumes, of which the informer has its first list. It holds those of others also
+   * before.
+   */
   async start(): Promise<void> {
     this.#unfollow = this.#volumes.onChange(({ object }) => {
       this.#copier.consider(object)

@@ -1,5 +1,6 @@
-// What a guest or a follower runs on top of its peer, in order: the way to the API of full peers, that API's port here, network and Pods. It
-// holds no state and no keys of the cluster. A follower passes on the commands that take them; a guest refuses these and names a full peer.
+// What a guest or a follower runs on top of its peer, in order: the way to the API of full peers, that API's port here,
+// network and Pods. It holds no state and no keys of the cluster. A follower passes on the commands that take them; a
+// guest refuses these and names a full peer.
 import { isFollower, storedRole } from '../../protocol/base/roles.ts'
 import { createClient } from '../client/client.ts'
 import { Informers } from '../client/informers.ts'

@@ -1,5 +1,6 @@
-// What a full peer and a guest both run for Pods of their machine: network, kubelet, and their part in upgrades, started in the order in
-// which they need each other. Both read the cluster through the API; whose API that is, is the caller's matter. It decides nothing itself.
+// What a full peer and a guest both run for Pods of their machine: network, kubelet, and their part in upgrades,
+// started in the order in which they need each other. Both read the cluster through the API; whose API that is, is the
+// caller's matter. It decides nothing itself.
 import { join } from 'node:path'
 import type { Random } from '../../protocol/base/random.ts'
 import { isFollower, isTrusted } from '../../protocol/base/roles.ts'
@@ -105,7 +106,10 @@ export interface Machine {
 /** Archives of images on their way. */
 export const archivesDirectory = ({ dataDirectory }: Settings): string => join(dataDirectory, 'archives')
 
-/** Whether images that no registry has may be on this machine alone: they are given to holders, and stay on one that becomes a follower. */
+/**
+ * Whether images that no registry has may be on this machine alone: they are given to holders, and stay on one that
+ * becomes a follower.
+ */
 export const keepsImages = (file: Peer['identity']['file']): boolean =>
   file.role === 'peer' || (isFollower(file) && file.logged > 0)
 

@@ -1,5 +1,5 @@
-// What every monitored program says of itself, under the names that Prometheus' own clients give it. The daemon is one process, so
-// API server, kubelet, controllers and scheduler share these.
+// What every monitored program says of itself, under the names that Prometheus' own clients give it. The daemon is one
+// process, so API server, kubelet, controllers and scheduler share these.
 import { counter, gauge } from '../base/metrics.ts'
 
 export const processorSeconds = counter('process_cpu_seconds_total', 'Processor time that the daemon has used.')

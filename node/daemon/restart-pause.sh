@@ -1,8 +1,9 @@
 #!/bin/sh
-# Waits before a program that ends again and again is started: its starts take processor time that others need. The first ones
-# follow at once, for a daemon that is back soon enough keeps its Pods; one that ran for a while begins anew. Supervisors run this
-# before each start; the argument is a file that does not outlive the machine, with the last start and how many came before it.
-# It is no part of systemd's unit since systemd never forgets a restart: after a month each one would wait longest.
+# Waits before a program that ends again and again is started: its starts take processor time that others need. The
+# first ones follow at once, for a daemon that is back soon enough keeps its Pods; one that ran for a while begins anew.
+# Supervisors run this before each start; the argument is a file that does not outlive the machine, with the last start
+# and how many came before it. It is no part of systemd's unit since systemd never forgets a restart: after a month each
+# one would wait longest.
 set -eu
 steady_seconds=30
 

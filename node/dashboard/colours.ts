@@ -1,5 +1,6 @@
-// The colours that programs put into their logs for terminals, as runs of text with the names of styles. Every colour becomes one of a
-// few that can be read on the page, light or dark; backgrounds and all other control sequences are left out. Pure. Source: ECMA-48, SGR.
+// The colours that programs put into their logs for terminals, as runs of text with the names of styles. Every colour
+// becomes one of a few that can be read on the page, light or dark; backgrounds and all other control sequences are
+// left out. Pure. Source: ECMA-48, SGR.
 
 /** Text in one style. */
 export interface Run {
@@ -29,7 +30,9 @@ const ends = new Map([
 ])
 
 const [escape, bell] = [String.fromCharCode(27), String.fromCharCode(7)]
-/** A control sequence with its parameters and its last letter; a command such as a link or a title; any other escape. */
+/**
+ * A control sequence with its parameters and its last letter; a command such as a link or a title; any other escape.
+ */
 const sequence = new RegExp(
   `${escape}(?:\\[([0-?]*)[ -/]*([@-~])|\\][^${bell}${escape}]*(?:${bell}|${escape}\\\\)?|[ -/]*[0-~]?)`,
   'g',

@@ -1,5 +1,5 @@
-// All kinds that the cluster serves, custom ones too, from the API's own discovery: asked for once, and again when a list of kinds is
-// opened, since definitions come and go.
+// All kinds that the cluster serves, custom ones too, from the API's own discovery: asked for once, and again when a
+// list of kinds is opened, since definitions come and go.
 import { useEffect, useState } from 'preact/hooks'
 import { read } from './api.ts'
 import type { ServedKind } from './objects.ts'

@@ -1,4 +1,5 @@
-// How pages get the answers of `shoal why`. The code that gives them is larger than all the rest, so no page waits for it.
+// How pages get the answers of `shoal why`. The code that gives them is larger than all the rest, so no page waits for
+// it.
 import { useEffect, useState } from 'preact/hooks'
 import type { ListName } from '../why/for-pages.ts'
 import type { World } from '../why/world.ts'

@@ -1,5 +1,6 @@
-// The explanations of `shoal why`, kept up to date for the page. They ask for objects as they go (why/world.ts); each question
-// becomes a live collection here, and the explanation is made again when one changes. It is loaded after the page is drawn.
+// The explanations of `shoal why`, kept up to date for the page. They ask for objects as they go (why/world.ts); each
+// question becomes a live collection here, and the explanation is made again when one changes. It is loaded after the
+// page is drawn.
 import { fullResource, World } from '../why/for-pages.ts'
 import type { Item, Kind } from '../why/kinds.ts'
 import type { Query, Source } from '../why/world.ts'
@@ -18,7 +19,10 @@ const restTimes = 10
 /** Time alone turns what is waited for into a trouble. */
 const againMs = 5_000
 
-/** Tells what `explain` says whenever that may have changed, but never while objects are on their way. Answers how to stop. */
+/**
+ * Tells what `explain` says whenever that may have changed, but never while objects are on their way. Answers how to
+ * stop.
+ */
 export function follow<T>(explain: (world: World) => T, tell: (answer: T) => void): () => void {
   const subscriptions = new Map<string, () => void>()
   let served: readonly Kind[] | undefined

@@ -1,5 +1,5 @@
-// What of an object people read: not which manager wrote which field, nor the whole object once more as kubectl applied it. Both are longer
-// than all the rest. Nor the values of a Secret, until somebody asks. Pure.
+// What of an object people read: not which manager wrote which field, nor the whole object once more as kubectl applied
+// it. Both are longer than all the rest. Nor the values of a Secret, until somebody asks. Pure.
 import type { Item, Kind } from './objects.ts'
 
 /** Whether an annotation is for programs alone. */
@@ -24,7 +24,9 @@ interface WithData extends Item {
   readonly data?: { readonly [key: string]: string } | null
 }
 
-/** A Secret without its values, and without the annotations in which tools keep copies of them or of the whole Secret. */
+/**
+ * A Secret without its values, and without the annotations in which tools keep copies of them or of the whole Secret.
+ */
 export function withoutValues(secret: WithData): WithData {
   const { metadata, data } = secret
   const values = Object.values(data ?? {})

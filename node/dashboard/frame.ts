@@ -147,7 +147,8 @@ function Silence({ others }: { readonly others: readonly string[] }): JSX.Elemen
                 key: address,
                 href: address,
                 onClick: (event: Event) => {
-                  // Signed in there and at the same place: the token is put behind the address only when it is followed.
+                  // Signed in there and at the same place: the token is put behind the address only when it is
+                  // followed.
                   event.preventDefault()
                   location.assign(wayOver(address))
                 },

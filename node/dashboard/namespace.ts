@@ -1,4 +1,5 @@
-// The namespace whose objects are shown now. The address names it, and it outlives the visit, for whoever works in one of them.
+// The namespace whose objects are shown now. The address names it, and it outlives the visit, for whoever works in one
+// of them.
 import { hashOf, placeIn } from './place.ts'
 import type { Place } from './place.ts'
 

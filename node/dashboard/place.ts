@@ -1,5 +1,5 @@
-// An address within the page: which page, the namespace whose objects are shown, and their state. All of it stands behind the `#`, so that
-// an address can be sent to somebody else. Pure.
+// An address within the page: which page, the namespace whose objects are shown, and their state. All of it stands
+// behind the `#`, so that an address can be sent to somebody else. Pure.
 
 export interface Place {
   /** As in `/pods/default/web-1/log`. */

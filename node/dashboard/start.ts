@@ -1,5 +1,5 @@
-// Loads the page. Browsers remember a module that did not arrive, so the way to try again is to load everything anew: three times by
-// itself, then when the reader wants it.
+// Loads the page. Browsers remember a module that did not arrive, so the way to try again is to load everything anew:
+// three times by itself, then when the reader wants it.
 const key = 'attempts'
 const mostAttempts = 3
 const pauseMs = 1_500

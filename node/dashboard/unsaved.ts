@@ -1,5 +1,5 @@
-// Text that somebody has typed and not saved: whoever leaves is asked first, whether by a link, by the browser's buttons or by closing the
-// page.
+// Text that somebody has typed and not saved: whoever leaves is asked first, whether by a link, by the browser's
+// buttons or by closing the page.
 import { useLayoutEffect } from 'preact/hooks'
 import { ask } from './parts/asking.ts'
 

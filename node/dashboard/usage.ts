@@ -1,5 +1,5 @@
-// What Pods and Nodes use of processor and memory now, as `kubectl top` shows it, asked for while somebody looks. Quantities are those of
-// the metrics API: nano-CPUs and kibibytes.
+// What Pods and Nodes use of processor and memory now, as `kubectl top` shows it, asked for while somebody looks.
+// Quantities are those of the metrics API: nano-CPUs and kibibytes.
 import { useEffect, useState } from 'preact/hooks'
 import { read } from './api.ts'
 import { numberText } from './health.ts'
@@ -64,8 +64,8 @@ export function limitOf({ spec }: Pod, resource: 'cpu' | 'memory'): number | und
 export const keyOf = ({ metadata: { name, namespace = '' } }: Item): string => `${namespace}/${name}`
 
 /**
- * By namespace and name. Empty where nothing is measured, or the user may not see it. Each machine that is concerned is asked, so of many
- * objects only those with the labels of `selector` are wanted, or with null none.
+ * By namespace and name. Empty where nothing is measured, or the user may not see it. Each machine that is concerned is
+ * asked, so of many objects only those with the labels of `selector` are wanted, or with null none.
  */
 export function useUsage(
   resource: 'pods' | 'nodes',

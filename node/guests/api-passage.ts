@@ -1,5 +1,6 @@
-// The API's port of a guest. It leads each connection on to a full peer as it is: TLS begins and ends there, so this machine can neither read nor
-// change what passes. A connection ends with the peer that it leads to; the client's next one leads to another.
+// The API's port of a guest. It leads each connection on to a full peer as it is: TLS begins and ends there, so this
+// machine can neither read nor change what passes. A connection ends with the peer that it leads to; the client's next
+// one leads to another.
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { cannotListen } from '../apiserver/errors.ts'
 import type { Startable } from '../base/lifecycle.ts'
@@ -114,7 +115,10 @@ export class ApiPassage implements Startable {
     return undefined
   }
 
-  /** Clients of a machine that died would wait for long. If nobody seems to live, this machine is cut off, and what is open may go on. */
+  /**
+   * Clients of a machine that died would wait for long. If nobody seems to live, this machine is cut off, and what is
+   * open may go on.
+   */
   #endLost(): void {
     const hosts = this.#deps.hosts()
     if (hosts.length > 0) for (const { host, server } of this.#passages) if (!hosts.includes(host)) server.destroy()

@@ -1,5 +1,6 @@
-// How `shoal` works on a follower: what takes the state is passed on to a holder, over the port of its kubelet, and answered there as if it
-// had come to that one's control socket. Bodies and answers are streams, so backups, images and packages pass as well.
+// How `shoal` works on a follower: what takes the state is passed on to a holder, over the port of its kubelet, and
+// answered there as if it had come to that one's control socket. Bodies and answers are streams, so backups, images and
+// packages pass as well.
 import type { ClientRequest, IncomingMessage } from 'node:http'
 import { request } from 'node:https'
 import { type KubeletEndpoint, requestTo } from '../apiserver/kubelets/kubelet-connection.ts'
@@ -66,8 +67,9 @@ export class Passing {
   }
 
   /**
-   * The answer of the first holder that takes the connection. No other is asked after that: the command may have been done. `about` is
-   * the machine that it concerns, which is asked last. Throws SHOAL_NO_HOLDER, SHOAL_OTHER_PEER_FAILED.
+   * The answer of the first holder that takes the connection. No other is asked after that: the command may have been
+   * done. `about` is the machine that it concerns, which is asked last. Throws SHOAL_NO_HOLDER,
+   * SHOAL_OTHER_PEER_FAILED.
    */
   async pass(command: Command, about?: string): Promise<Relayed> {
     const holders = this.#deps.holders().toSorted((a, b) => Number(a === about) - Number(b === about))

@@ -1,5 +1,5 @@
-// What the control socket of a follower answers beyond a guest's: everything. Most is a holder's answer as it is; where a command speaks of
-// the machine on which it runs, this one puts itself in.
+// What the control socket of a follower answers beyond a guest's: everything. Most is a holder's answer as it is; where
+// a command speaks of the machine on which it runs, this one puts itself in.
 import { type Clock, delay } from '../base/clock.ts'
 import type { ClusterStatus, DoctorReport } from '../base/control.ts'
 import { required } from '../../protocol/base/assert.ts'
@@ -21,7 +21,10 @@ export interface FollowerParts {
   readonly ownStatus: () => ClusterStatus
 }
 
-/** What a holder answers to a question; undefined if none does in time, so that what a follower knows itself is shown all the same. */
+/**
+ * What a holder answers to a question; undefined if none does in time, so that what a follower knows itself is shown
+ * all the same.
+ */
 async function askHolder<Answer>(
   { passing, clock }: Pick<FollowerParts, 'passing' | 'clock'>,
   target: string,
@@ -42,7 +45,9 @@ async function askHolder<Answer>(
 
 const isCutOff = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === 'ECONNRESET'
 
-/** A holder's status as that of this machine, which alone knows its process, its lease, and that it was removed. Pure. */
+/**
+ * A holder's status as that of this machine, which alone knows its process, its lease, and that it was removed. Pure.
+ */
 export function statusThrough(told: ClusterStatus, own: ClusterStatus): ClusterStatus {
   const self = own.peers.find(({ pid }) => pid !== undefined)
   const peers = told.peers.map(({ pid: _pid, ...peer }) => {

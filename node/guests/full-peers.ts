@@ -7,7 +7,10 @@ import { hostsOf } from '../peer/addresses.ts'
 
 type Known = Pick<Peer, 'peers' | 'members' | 'identity'>
 
-/** Live membership of those that hold the state: what witnesses and guests send is not to be trusted. With `only`, of that one machine if it is trusted. */
+/**
+ * Live membership of those that hold the state: what witnesses and guests send is not to be trusted. With `only`, of
+ * that one machine if it is trusted.
+ */
 export function fullPeers(peer: Known, only?: string): MembershipView {
   const isAsked = (record: PeerRecord): boolean =>
     only === undefined ? record.role === 'peer' : record.name === only && isTrusted(record)
@@ -27,7 +30,10 @@ export function fullPeers(peer: Known, only?: string): MembershipView {
   }
 }
 
-/** The names of those that hold the state: those that seem alive first, and of these the leader, which knows most of the others. */
+/**
+ * The names of those that hold the state: those that seem alive first, and of these the leader, which knows most of the
+ * others.
+ */
 export function holdersToAsk(peer: Known & Pick<Peer, 'status'>): readonly string[] {
   const leader = peer.status()?.leader
   const rank = ({ state, peerId }: MemberView): number => (state === 'alive' ? Number(peerId !== leader) : 2)
@@ -38,8 +44,8 @@ export function holdersToAsk(peer: Known & Pick<Peer, 'status'>): readonly strin
 }
 
 /**
- * Where the others are reached: those that seem alive, beginning with any of them so that guests spread over all, then suspected ones; all if nobody seems to
- * live. Before a machine has the table it asks those that it joined.
+ * Where the others are reached: those that seem alive, beginning with any of them so that guests spread over all, then
+ * suspected ones; all if nobody seems to live. Before a machine has the table it asks those that it joined.
  */
 export function fullPeerHosts(peer: Known, below: (bound: number) => number): readonly string[] {
   const records = peer.peers().length > 0 ? peer.peers() : peer.identity.file.peers

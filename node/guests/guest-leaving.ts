@@ -1,5 +1,5 @@
-// How a guest leaves: it may neither cordon its Node nor end Pods, so a full peer does that when it asks, and asked for itself alone. Every
-// question may be asked again, and of another peer: each finds what is done already.
+// How a guest leaves: it may neither cordon its Node nor end Pods, so a full peer does that when it asks, and asked for
+// itself alone. Every question may be asked again, and of another peer: each finds what is done already.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import { type Clock, delay } from '../base/clock.ts'
 import type { Client } from '../client/client.ts'
@@ -84,7 +84,10 @@ export interface LeavingGuest {
   readonly clock: Clock
 }
 
-/** Has a full peer move the guest's volumes to others. An older one does not answer that: leaving then says what is in its way. Throws SHOAL_NO_FULL_PEER. */
+/**
+ * Has a full peer move the guest's volumes to others. An older one does not answer that: leaving then says what is in
+ * its way. Throws SHOAL_NO_FULL_PEER.
+ */
 export async function moveOffGuest(peer: LeavingGuest['peer'], begins: boolean): Promise<MovesReport> {
   const reply = peer.removed()
     ? undefined

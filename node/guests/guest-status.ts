@@ -1,5 +1,5 @@
-// What `shoal status` shows on a guest. It sees by itself who belongs to the cluster and lives; who votes, who does which work and how far the state is
-// a full peer tells it. Without an answer it shows what it sees.
+// What `shoal status` shows on a guest. It sees by itself who belongs to the cluster and lives; who votes, who does
+// which work and how far the state is a full peer tells it. Without an answer it shows what it sees.
 import type { ClusterStatus, PeerStatus } from '../base/control.ts'
 import { type Clock, delay } from '../base/clock.ts'
 import type { Peer } from '../peer/peer.ts'

@@ -1,5 +1,5 @@
-// As what the machine of a Node belongs to the cluster, for the API, which knows it by its name alone. Only the members' records tell: the
-// row that reserves a name is a guest's own to delete.
+// As what the machine of a Node belongs to the cluster, for the API, which knows it by its name alone. Only the
+// members' records tell: the row that reserves a name is a guest's own to delete.
 import { isFollower, isUntrustedGuest } from '../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
 
@@ -9,7 +9,10 @@ export interface NodeTrust {
   readonly isFollower: (node: string) => boolean
 }
 
-/** `peers` answers the same list while the table stays the same. Of two machines with one name, the less trusted one counts. */
+/**
+ * `peers` answers the same list while the table stays the same. Of two machines with one name, the less trusted one
+ * counts.
+ */
 export function nodeTrust(peers: () => readonly PeerRecord[]): NodeTrust {
   let indexed: readonly PeerRecord[] = []
   let byName = new Map<string, PeerRecord[]>()

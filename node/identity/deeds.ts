@@ -1,5 +1,5 @@
-// What one machine may have of another's kubelet. A certificate is valid for months, and who belongs to the cluster may change any minute: so
-// a certificate only says who asks, and the agreed table what he is now. Pure.
+// What one machine may have of another's kubelet. A certificate is valid for months, and who belongs to the cluster may
+// change any minute: so a certificate only says who asks, and the agreed table what he is now. Pure.
 import { type PeerRole, type Standing, type StoredRole, storedRole } from '../../protocol/base/roles.ts'
 import { isNodeCertificateOf, type CertificateNames } from './certificates.ts'
 
@@ -79,8 +79,8 @@ const rightOf = (row: Row, role: StoredRole): boolean | 'own' =>
   role === 'follower' ? (row.follower ?? row.peer) : row[role]
 
 /**
- * Why the holder of a certificate may not have this of a kubelet now; undefined if he may. The certificate's signature was checked before. `isOwn`: whether
- * what is asked for is named by a Pod of the asker's Node.
+ * Why the holder of a certificate may not have this of a kubelet now; undefined if he may. The certificate's signature
+ * was checked before. `isOwn`: whether what is asked for is named by a Pod of the asker's Node.
  */
 export function refusedDeed(
   certificate: CertificateNames,

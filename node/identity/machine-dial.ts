@@ -1,5 +1,5 @@
-// TLS from one machine of the cluster to another. The other's certificate is judged at the cluster's time, so that a machine whose own
-// clock is wrong reaches all others, and believes none whose certificate has expired.
+// TLS from one machine of the cluster to another. The other's certificate is judged at the cluster's time, so that a
+// machine whose own clock is wrong reaches all others, and believes none whose certificate has expired.
 import type { ClientRequestArgs } from 'node:http'
 import { Agent, type AgentOptions, type RequestOptions } from 'node:https'
 import { isIP } from 'node:net'

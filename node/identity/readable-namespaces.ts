@@ -1,5 +1,5 @@
-// In which namespaces a user may read something. Kubernetes has no question for it: whoever has rights in one namespace may not list
-// namespaces, and so has to be told which one. Pure.
+// In which namespaces a user may read something. Kubernetes has no question for it: whoever has rights in one namespace
+// may not list namespaces, and so has to be told which one. Pure.
 import { authorize, grantedRules } from './rbac.ts'
 import type { PolicyRule, RbacSource } from './rbac.ts'
 import type { User } from './users.ts'

@@ -1,4 +1,5 @@
-// Brings a role or binding that every cluster begins with up to this release: what it lacks is added, and what users added stays.
+// Brings a role or binding that every cluster begins with up to this release: what it lacks is added, and what users
+// added stays.
 // Source: Kubernetes documentation, "Using RBAC Authorization: Auto-reconciliation".
 import { has, listIn, objectIn, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
@@ -23,7 +24,10 @@ function lackedSubjects(stored: JsonObject, wanted: JsonObject): readonly Json[]
   return objectsIn(wanted, 'subjects').filter((subject) => !bound.has(subjectKey(subject)))
 }
 
-/** The stored object with what it lacks of `wanted`; undefined if that is nothing, or if its annotation asks to leave it alone. */
+/**
+ * The stored object with what it lacks of `wanted`; undefined if that is nothing, or if its annotation asks to leave it
+ * alone.
+ */
 export function reconciledPolicy(stored: JsonObject, wanted: JsonObject): JsonObject | undefined {
   if (stringIn(stored, 'metadata', 'annotations', autoupdate) === 'false') return undefined
   if (objectIn(wanted, 'metadata', 'annotations')[autoupdate] !== 'true') return undefined

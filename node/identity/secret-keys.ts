@@ -1,5 +1,5 @@
-// Secret keys as Node's ciphers want them. If a cipher is given the bytes of a key, Node throws and catches two errors to find out that
-// they are no key object, and that takes longer than encrypting some kilobytes.
+// Secret keys as Node's ciphers want them. If a cipher is given the bytes of a key, Node throws and catches two errors
+// to find out that they are no key object, and that takes longer than encrypting some kilobytes.
 import { createSecretKey, type KeyObject } from 'node:crypto'
 
 const made = new WeakMap<Uint8Array, KeyObject>()

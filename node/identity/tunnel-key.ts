@@ -1,5 +1,5 @@
-// A machine's WireGuard key. It follows from the peer's key, so nothing more has to be kept or backed up; but it is another key, because
-// `wg show` tells it to whoever may administer the network.
+// A machine's WireGuard key. It follows from the peer's key, so nothing more has to be kept or backed up; but it is
+// another key, because `wg show` tells it to whoever may administer the network.
 import { createPrivateKey, createPublicKey, hkdfSync } from 'node:crypto'
 import type { PeerKey } from './peer-key.ts'
 
@@ -22,6 +22,9 @@ export function tunnelKeyOf({ key }: PeerKey): TunnelKey {
   return { privateKey: secret.toString('base64'), publicKey: publicKey.toString('base64') }
 }
 
-/** Whether this is a public key in the one form that `wg` prints: no other text may become an argument of it, or pass for another key. */
+/**
+ * Whether this is a public key in the one form that `wg` prints: no other text may become an argument of it, or pass
+ * for another key.
+ */
 export const isTunnelKey = (text: unknown): text is string =>
   typeof text === 'string' && /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/.test(text)

@@ -1,5 +1,6 @@
-// Layers on their way from a user to this peer: files that grow piece by piece. Each namespace has its own, so that nobody spoils the
-// upload of another. Only layers that an offer has announced are taken, and none is handed on before its digest was checked.
+// Layers on their way from a user to this peer: files that grow piece by piece. Each namespace has its own, so that
+// nobody spoils the upload of another. Only layers that an offer has announced are taken, and none is handed on before
+// its digest was checked.
 import { constants, link, mkdir, open, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { badRequest, failure, tooManyRequests } from '../apiserver/status.ts'

@@ -1,4 +1,5 @@
-// Has other full peers keep copies of images that this one holds. One object is one round: it asks each peer at most once what it holds.
+// Has other full peers keep copies of images that this one holds. One object is one round: it asks each peer at most
+// once what it holds.
 import type { Holdings } from '../kubelet/images/types.ts'
 import { otherPeerFailed } from '../kubelet/remote/errors.ts'
 import type { Holders } from './peers.ts'
@@ -27,7 +28,10 @@ export class Copies {
     return answer
   }
 
-  /** Sees to it that so many others have the image, as far as there are others. With `renews`, their time for an unused image begins anew. */
+  /**
+   * Sees to it that so many others have the image, as far as there are others. With `renews`, their time for an unused
+   * image begins anew.
+   */
   async ensure(image: string, count: number, renews = false): Promise<Copied> {
     const having: string[] = []
     const lacking: string[] = []

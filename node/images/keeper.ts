@@ -1,6 +1,7 @@
-// Keeps the images that no registry has. Each machine looks after those that it holds: one that an object names gets a copy on another full
-// peer, and an uploaded one that nothing has named for long is removed. Nothing of this is agreed or stored: who holds what is asked anew
-// each time. Two peers that decide at once make a copy too many, never one too few.
+// Keeps the images that no registry has. Each machine looks after those that it holds: one that an object names gets a
+// copy on another full peer, and an uploaded one that nothing has named for long is removed. Nothing of this is agreed
+// or stored: who holds what is asked anew each time. Two peers that decide at once make a copy too many, never one too
+// few.
 import { retryWaitMs } from '../base/back-off.ts'
 import { afterAbout } from '../base/clock.ts'
 import type { Clock, Timer } from '../base/clock.ts'
@@ -85,7 +86,10 @@ export class ImageKeeper implements Startable {
     return Promise.resolve()
   }
 
-  /** Before this peer leaves: has others keep all copies of its images. Throws peerHoldsImages if an uploaded one would be lost. */
+  /**
+   * Before this peer leaves: has others keep all copies of its images. Throws peerHoldsImages if an uploaded one would
+   * be lost.
+   */
   async handOver(): Promise<void> {
     const { store, peers, logger } = this.#deps
     // A machine whose runtime is broken must be able to leave, and has nothing to give.

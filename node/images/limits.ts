@@ -1,12 +1,18 @@
 // Limits of uploading images and keeping their second copies.
 
-/** How long a peer may be silent when it is asked which images it holds, or for a part of one; then it counts as having none. */
+/**
+ * How long a peer may be silent when it is asked which images it holds, or for a part of one; then it counts as having
+ * none.
+ */
 export const imagePartTimeoutMs = 20_000
 /** So many peers are asked at a time which images they hold. */
 export const holdingsAskedAtOnce = 16
 /** How often a machine looks whether its images have their second copy, and whether anything names them. */
 export const imageLookMs = 300_000
-/** It also looks this long after a full peer came or went: a daemon that restarts is back by then. While a copy is missing, the wait doubles up to imageLookMs. */
+/**
+ * It also looks this long after a full peer came or went: a daemon that restarts is back by then. While a copy is
+ * missing, the wait doubles up to imageLookMs.
+ */
 export const imageLookAfterChangeMs = 5_000
 /** So many objects are searched for names of images before other work has a turn. */
 export const namingObjectsAtOnce = 500

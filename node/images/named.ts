@@ -1,5 +1,5 @@
-// Which images the cluster's objects name. Their stored texts are searched, so that every kind counts: workloads, their revisions, and
-// custom resources that make Pods later. Nodes and Events only tell of images.
+// Which images the cluster's objects name. Their stored texts are searched, so that every kind counts: workloads, their
+// revisions, and custom resources that make Pods later. Nodes and Events only tell of images.
 import { endOfTurn } from '../platform/turn.ts'
 import { completeImageName } from '../kubelet/images/names.ts'
 import { uploadedPattern } from './model/reference.ts'

@@ -1,4 +1,5 @@
-// Uploads as the API server knows them. It starts before the kubelet that they need, and their code is loaded with the first of them.
+// Uploads as the API server knows them. It starts before the kubelet that they need, and their code is loaded with the
+// first of them.
 import type { ImageUploads } from '../apiserver/handler.ts'
 import { serviceUnavailable } from '../apiserver/status.ts'
 import type { Startable } from '../base/lifecycle.ts'

@@ -1,5 +1,5 @@
-// The other full peers as holders of images: what each holds, parts of its images, and the request to keep a copy. A request ends when its
-// peer seems dead, so that nobody waits for a machine that fell silent.
+// The other full peers as holders of images: what each holds, parts of its images, and the request to keep a copy. A
+// request ends when its peer seems dead, so that nobody waits for a machine that fell silent.
 import type { Readable } from 'node:stream'
 import type { KubeletConnections, KubeletEndpoint } from '../apiserver/kubelets/kubelet-connection.ts'
 import type { MembershipView } from '../base/views.ts'

@@ -4,8 +4,9 @@ import type { HeldImage, Holdings } from '../kubelet/images/types.ts'
 import { isUploaded, repositoryOf } from './model/reference.ts'
 
 /**
- * The order in which peers are asked for an image, and to keep it. All machines come to the same one, so the first peer that is asked
- * usually has the image. The versions of an image share their order, and so their layers; different images spread over the peers.
+ * The order in which peers are asked for an image, and to keep it. All machines come to the same one, so the first peer
+ * that is asked usually has the image. The versions of an image share their order, and so their layers; different
+ * images spread over the peers.
  * Source: Thaler and Ravishankar, rendezvous hashing.
  */
 export function keeperOrder(image: string, peers: readonly string[]): readonly string[] {
@@ -22,8 +23,8 @@ export const canKeep = (image: string, own: Holdings, other: Holdings): boolean 
   isUploaded(image) || own.architecture === other.architecture
 
 /**
- * The image that stands for an offered one: the first that a workload names, and that differs in time stamps only. The sender says the
- * fingerprint, so one counts only if somebody who may write workloads has chosen that image.
+ * The image that stands for an offered one: the first that a workload names, and that differs in time stamps only. The
+ * sender says the fingerprint, so one counts only if somebody who may write workloads has chosen that image.
  */
 export function sameContent(
   offered: string,

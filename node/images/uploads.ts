@@ -1,6 +1,6 @@
-// Takes images from users: the peer's side of node/images/model/upload.ts. A layer that any live full peer has is not asked for. An
-// image counts as kept when it is in this machine's runtime, and another full peer was asked for a copy. The API server has authorized
-// each request before it comes here.
+// Takes images from users: the peer's side of node/images/model/upload.ts. A layer that any live full peer has is not
+// asked for. An image counts as kept when it is in this machine's runtime, and another full peer was asked for a copy.
+// The API server has authorized each request before it comes here.
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'

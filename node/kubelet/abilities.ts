@@ -1,6 +1,7 @@
-// What this machine's kernel and container runtime can do of the things that not all can: user namespaces, images as volumes, strict
-// supplemental groups. A runtime skips what it does not know without a word, so the kubelet asks first: the Node says what works, and a
-// Pod that needs more does not start. Each message names the cause, and in its last sentence the remedy. Pure.
+// What this machine's kernel and container runtime can do of the things that not all can: user namespaces, images as
+// volumes, strict supplemental groups. A runtime skips what it does not know without a word, so the kubelet asks first:
+// the Node says what works, and a Pod that needs more does not start. Each message names the cause, and in its last
+// sentence the remedy. Pure.
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { declaredFeatures as kubeletFeatures } from '../objects/pods/declared-features.ts'
 import type { RuntimeHandler, RuntimeHealth } from './runtime/types.ts'
@@ -33,7 +34,10 @@ function whyNoUserNamespaces(platform: Platform, handler: string): string | unde
   return `${runner} does not offer them. Install containerd 2.0 or later, with runc 1.2 or later.`
 }
 
-/** Runtimes do not tell whether they mount images: these are the first versions with which that works, `subPath` included. */
+/**
+ * Runtimes do not tell whether they mount images: these are the first versions with which that works, `subPath`
+ * included.
+ */
 function mountsImages({ runtime: { name, version } }: Platform): boolean {
   return (name === 'containerd' && isAtLeast(version, 2, 1)) || (name === 'cri-o' && isAtLeast(version, 1, 33))
 }
@@ -49,7 +53,9 @@ export const needsAbilities = (pod: Pod): boolean =>
 /** Something that a Pod needs and the machine lacks. */
 export interface Lack {
   readonly message: string
-  /** Where Kubernetes refuses such a Pod for good, its reason. Otherwise the Pod waits, and starts once the machine can. */
+  /**
+   * Where Kubernetes refuses such a Pod for good, its reason. Otherwise the Pod waits, and starts once the machine can.
+   */
   readonly refusal?: string
 }
 

@@ -1,4 +1,5 @@
-// Lets what concerns one thing happen one after the other, in the order in which it was asked for, while others go on meanwhile.
+// Lets what concerns one thing happen one after the other, in the order in which it was asked for, while others go on
+// meanwhile.
 
 export class InOrder {
   readonly #last = new Map<string, Promise<unknown>>()

@@ -1,5 +1,5 @@
-// Small files in which the kubelet keeps what the next daemon must know. Each is replaced as a whole, so that a crash or a loss of
-// power leaves the old text or the new one.
+// Small files in which the kubelet keeps what the next daemon must know. Each is replaced as a whole, so that a crash
+// or a loss of power leaves the old text or the new one.
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { ifMissing } from '../platform/failures.ts'

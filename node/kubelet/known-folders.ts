@@ -1,5 +1,6 @@
-// The folders of a kubelet as charts know them: plugins, backup and monitoring mount /var/lib/kubelet/pods and its neighbours
-// from the machine. Shoal's data are elsewhere; so a link leads there. What another kubelet or a chart has made stays as it is.
+// The folders of a kubelet as charts know them: plugins, backup and monitoring mount /var/lib/kubelet/pods and its
+// neighbours from the machine. Shoal's data are elsewhere; so a link leads there. What another kubelet or a chart has
+// made stays as it is.
 import { lstat, mkdir, realpath, rm, stat, symlink } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { dirname, join, relative } from 'node:path'
@@ -29,8 +30,8 @@ export async function leadToFolders(known: string, ours: string): Promise<void> 
 }
 
 /**
- * Where one of them lies for charts and for us: in `known` if that leads to `ours`, or is a folder that somebody else has made there.
- * Another peer of this machine may have `known`; then it is our own, which charts do not find.
+ * Where one of them lies for charts and for us: in `known` if that leads to `ours`, or is a folder that somebody else
+ * has made there. Another peer of this machine may have `known`; then it is our own, which charts do not find.
  */
 export async function sharedFolder(known: string, ours: string, name: string): Promise<string> {
   const [there, own, at] = await Promise.all(
@@ -41,8 +42,8 @@ export async function sharedFolder(known: string, ours: string, name: string): P
 }
 
 /**
- * The same for a folder in which a kubelet has its own socket. If another kubelet answers there, as that of another Kubernetes on this
- * machine, the folder is its, and ours is our own.
+ * The same for a folder in which a kubelet has its own socket. If another kubelet answers there, as that of another
+ * Kubernetes on this machine, the folder is its, and ours is our own.
  */
 export async function ownFolder(known: string, ours: string, name: string): Promise<string> {
   const folder = await sharedFolder(known, ours, name)

@@ -1,5 +1,5 @@
-// Removes what is left on this machine of Pods that have no worker, because they were deleted while the daemon was away: what still
-// runs of them, their volumes, devices, logs and folders.
+// Removes what is left on this machine of Pods that have no worker, because they were deleted while the daemon was
+// away: what still runs of them, their volumes, devices, logs and folders.
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Logger } from '../base/logger.ts'
@@ -63,7 +63,8 @@ export class Leftovers {
     const { devices, guard, logger, runtime, volumes } = this.#deps
     this.#orphans.add(uid)
     logger.info('a Pod that is gone from the API still runs here and is ended', { uid })
-    // The rules of the daemon's last life may still lead to it; to replace what must be unique, nobody may wait for them.
+    // The rules of the daemon's last life may still lead to it; to replace what must be unique, nobody may wait for
+    // them.
     const isOut = guard.known().includes(uid) ? Promise.resolve() : this.#deps.rulesInForce(firstRulesMs)
     isOut
       .then(() => removeOrphan(runtime, uid))

@@ -1,4 +1,5 @@
-// The newest version of a Pod that the kubelet has seen, kept across restarts: a new daemon never acts on an older state than that.
+// The newest version of a Pod that the kubelet has seen, kept across restarts: a new daemon never acts on an older
+// state than that.
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ifMissing } from '../platform/failures.ts'

@@ -1,5 +1,5 @@
-// The control groups of Pods: named as the container runtime wants them, weighed, bounded and removed by the kubelet. The runtime makes
-// them, and removes only those of its containers. Nothing of this is there without root.
+// The control groups of Pods: named as the container runtime wants them, weighed, bounded and removed by the kubelet.
+// The runtime makes them, and removes only those of its containers. Nothing of this is there without root.
 import { rm, writeFile } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { isEqual } from '../objects/access.ts'
@@ -69,7 +69,10 @@ export class PodCgroups {
     this.#root = root
   }
 
-  /** The group for the containers of a Pod. The runtime is asked each time: it may have been set up anew, and knows when. Rejects with runtimeError. */
+  /**
+   * The group for the containers of a Pod. The runtime is asked each time: it may have been set up anew, and knows
+   * when. Rejects with runtimeError.
+   */
   async parentOf(pod: Pod): Promise<string | undefined> {
     if (this.#root === undefined) return undefined
     this.#driver = await this.#runtime.cgroupDriver()
@@ -83,7 +86,9 @@ export class PodCgroups {
       : cgroupPath(await this.#known(), this.#root, [qosClass(pod).toLowerCase(), `pod${identityOf(pod).uid}`])
   }
 
-  /** Sets the processor shares of a group, given by its path below that of all Pods; false while there is no such group. */
+  /**
+   * Sets the processor shares of a group, given by its path below that of all Pods; false while there is no such group.
+   */
   async weigh(group: string, shares: number): Promise<boolean> {
     if (this.#root === undefined) return true
     const path = cgroupPath(await this.#known(), this.#root, group.split('/'))
@@ -92,8 +97,8 @@ export class PodCgroups {
   }
 
   /**
-   * Holds a Pod whose sandbox runs to the limits that it states for itself. While its containers change theirs, it is `atLeast` as
-   * wide as before: in version 1 no container may have more than its Pod. Rejects with limitsFailed.
+   * Holds a Pod whose sandbox runs to the limits that it states for itself. While its containers change theirs, it is
+   * `atLeast` as wide as before: in version 1 no container may have more than its Pod. Rejects with limitsFailed.
    */
   async bound(pod: Pod, abilities: CgroupAbilities, how: 'exactly' | 'atLeast'): Promise<void> {
     const group = specOf(pod).resources?.limits === undefined ? undefined : await this.groupOf(pod)
@@ -139,7 +144,8 @@ export class PodCgroups {
     const driver = await this.#known()
     const paths = qualities.map((quality) => cgroupPath(driver, root, [quality, `pod${podUid}`]))
     for (const path of paths) this.#shares.delete(path)
-    // Systemd would go on to list a slice whose group somebody else removed. It knows one of the three; what is left is seen below.
+    // Systemd would go on to list a slice whose group somebody else removed. It knows one of the three; what is left is
+    // seen below.
     if (driver === 'systemd') {
       const slices = paths.map((path) => basename(path))
       await runCommand('systemctl', ['stop', ...slices], { timeoutMs: systemctlMs })

@@ -1,6 +1,7 @@
-// Which name servers Pods get that are to resolve names as the machine does. It is read for each Pod, as DHCP and VPNs change it. Many
-// machines ask a program of their own at a loopback address (systemd-resolved, dnsmasq, NetworkManager), which no Pod can reach: these
-// keep the servers behind them in a file, and without one the cluster's DNS asks in the Pod's place.
+// Which name servers Pods get that are to resolve names as the machine does. It is read for each Pod, as DHCP and VPNs
+// change it. Many machines ask a program of their own at a loopback address (systemd-resolved, dnsmasq,
+// NetworkManager), which no Pod can reach: these keep the servers behind them in a file, and without one the cluster's
+// DNS asks in the Pod's place.
 import { readFile } from 'node:fs/promises'
 import { ifMissing } from '../platform/failures.ts'
 import { parseResolverConfig, withoutLoopback } from './spec/dns.ts'

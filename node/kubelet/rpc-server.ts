@@ -1,5 +1,5 @@
-// Serves gRPC to other programs on this machine, on a Unix socket: device plugins register themselves, and monitors ask which Pod has what.
-// Calls have one question and one answer. What they mean is their handlers' affair.
+// Serves gRPC to other programs on this machine, on a Unix socket: device plugins register themselves, and monitors ask
+// which Pod has what. Calls have one question and one answer. What they mean is their handlers' affair.
 import { rm } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import type { Server as SocketServer, Socket } from 'node:net'
@@ -12,7 +12,10 @@ import { messageOf } from '../base/errors.ts'
 import { PathAuthority } from '../platform/path-authority.ts'
 import { methodDefinition } from './rpc.ts'
 
-/** Each answers one method. What it rejects with is told to the caller. The type parameter names the request, whose fields the decoder has checked. */
+/**
+ * Each answers one method. What it rejects with is told to the caller. The type parameter names the request, whose
+ * fields the decoder has checked.
+ */
 type Handlers<Request> = { readonly [method: string]: (request: Request) => object | Promise<object> }
 
 export class RpcServer {

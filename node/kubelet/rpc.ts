@@ -1,5 +1,6 @@
-// Calls by gRPC to other programs on this machine, over their Unix sockets: the container runtime, and plugins. Each call has a deadline,
-// and what it fails by is told in the same words whoever was asked. What the calls mean is their callers' affair.
+// Calls by gRPC to other programs on this machine, over their Unix sockets: the container runtime, and plugins. Each
+// call has a deadline, and what it fails by is told in the same words whoever was asked. What the calls mean is their
+// callers' affair.
 import { readFileSync } from 'node:fs'
 import { Client, connectivityState, Metadata, credentials, status as codes } from '@grpc/grpc-js'
 import type { MethodDefinition, ServiceError } from '@grpc/grpc-js'
@@ -22,7 +23,10 @@ export interface CallFailure {
   readonly isSilent: boolean
 }
 
-/** Asks for one method of a service. The type parameter names the answer's message, whose fields the decoder has checked. */
+/**
+ * Asks for one method of a service. The type parameter names the answer's message, whose fields the decoder has
+ * checked.
+ */
 export type Call = <Answer>(
   method: string,
   request: object,
@@ -71,7 +75,10 @@ export function methodDefinition(method: protobuf.Method): MethodDefinition<obje
   }
 }
 
-/** What gRPC says of a call that was not answered has times and addresses in it, and would be another text, and another event, each time. */
+/**
+ * What gRPC says of a call that was not answered has times and addresses in it, and would be another text, and another
+ * event, each time.
+ */
 function failureOf(call: string, error: ServiceError, isOver: boolean, timeoutMs: number): CallFailure {
   const isLate = error.code === codes.DEADLINE_EXCEEDED
   const isSilent = error.code === codes.UNAVAILABLE || (isLate && isOver)
@@ -153,7 +160,10 @@ export class RpcClient {
     }
   }
 
-  /** Asks once a connection: only another program, or the same after a restart, may answer otherwise. What failed is asked again. */
+  /**
+   * Asks once a connection: only another program, or the same after a restart, may answer otherwise. What failed is
+   * asked again.
+   */
   oncePerConnection<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
     let known: Promise<Answer> | undefined
     return () => {
@@ -173,7 +183,10 @@ export class RpcClient {
     }
   }
 
-  /** Asks for a method that answers again and again. Resolves when it has ended: with why, or with nothing if the program ended it itself. */
+  /**
+   * Asks for a method that answers again and again. Resolves when it has ended: with why, or with nothing if the
+   * program ended it itself.
+   */
   follow<Answer>(
     service: protobuf.Service,
     name: string,

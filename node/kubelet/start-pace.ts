@@ -1,6 +1,7 @@
-// How many sandboxes and containers of Pods are started at the same time: as many as the machine starts without delay. Each takes
-// processor time for its network, its shim and its namespaces, and on a busy machine more at a time only make all of them, and the
-// daemon, late. Containers come first: of many Pods, the first ones are soon ready, instead of all at the end.
+// How many sandboxes and containers of Pods are started at the same time: as many as the machine starts without delay.
+// Each takes processor time for its network, its shim and its namespaces, and on a busy machine more at a time only
+// make all of them, and the daemon, late. Containers come first: of many Pods, the first ones are soon ready, instead
+// of all at the end.
 import type { Clock } from '../base/clock.ts'
 import { containerHoldsMs, fewestStarts, quickStartMs, slowStartMs, startsPerProcessor } from './limits.ts'
 import { Slots } from '../base/slots.ts'

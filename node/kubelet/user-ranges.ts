@@ -1,5 +1,5 @@
-// Gives each Pod with a user namespace 65,536 ids of users and groups that no other Pod here has. The first of them is kept in the
-// Pod's folder and nowhere else: it outlives daemon and machine, and is free again when that folder goes.
+// Gives each Pod with a user namespace 65,536 ids of users and groups that no other Pod here has. The first of them is
+// kept in the Pod's folder and nowhere else: it outlives daemon and machine, and is free again when that folder goes.
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Slots } from '../base/slots.ts'
@@ -8,7 +8,10 @@ import { keep, readKept } from './kept-file.ts'
 import type { IdMapping } from './runtime/types.ts'
 
 const idsPerPod = 65_536
-/** Above what useradd and systemd-nspawn give away, and below 2^31, which some programs take for negative. Source: systemd, "Users, Groups, UIDs and GIDs". */
+/**
+ * Above what useradd and systemd-nspawn give away, and below 2^31, which some programs take for negative. Source:
+ * systemd, "Users, Groups, UIDs and GIDs".
+ */
 const firstId = 0x7000_0000
 const endId = 0x7ffe_0000
 

@@ -1,5 +1,6 @@
-// Room and time for the connections that the kernel tracks: all that go through Services are among them. Its defaults are made for a
-// machine with connections of its own; where the table is full, new ones are lost without a word. What somebody has set higher stays.
+// Room and time for the connections that the kernel tracks: all that go through Services are among them. Its defaults
+// are made for a machine with connections of its own; where the table is full, new ones are lost without a word. What
+// somebody has set higher stays.
 // Source: kube-proxy(8), --conntrack-min, --conntrack-max-per-core and the timeouts, with their defaults.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'

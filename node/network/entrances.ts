@@ -1,5 +1,5 @@
-// What leads from outside to Services at this machine beside node ports: load balancer addresses, Ingresses and Gateways. Guests have none of
-// it, so it is loaded apart from the rest of the network. It decides nothing itself.
+// What leads from outside to Services at this machine beside node ports: load balancer addresses, Ingresses and
+// Gateways. Guests have none of it, so it is loaded apart from the rest of the network. It decides nothing itself.
 import type { Startable } from '../base/lifecycle.ts'
 import type { Family } from '../objects/services/ip-families.ts'
 import { isIpv6On } from '../platform/ipv6.ts'

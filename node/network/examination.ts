@@ -1,5 +1,6 @@
-// What keeps Pods from each other, for `shoal doctor`: firewalls of this machine that could not be opened, and ports of other machines
-// that the peers themselves do not need and so do not miss. Each is tried by a connection; one that nobody takes is closed on the way.
+// What keeps Pods from each other, for `shoal doctor`: firewalls of this machine that could not be opened, and ports of
+// other machines that the peers themselves do not need and so do not miss. Each is tried by a connection; one that
+// nobody takes is closed on the way.
 import { connect } from 'node:net'
 import type { DoctorReport } from '../base/control.ts'
 import type { Node } from '../objects/generated/core-v1.ts'

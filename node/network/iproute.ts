@@ -1,4 +1,5 @@
-// Runs `ip` and `bridge` of iproute2 and throws what they refuse; whoever asks whether something is there runs them itself.
+// Runs `ip` and `bridge` of iproute2 and throws what they refuse; whoever asks whether something is there runs them
+// itself.
 import { runCommand } from '../platform/processes.ts'
 import { commandFailed } from './errors.ts'
 import { commandTimeoutMs } from './limits.ts'

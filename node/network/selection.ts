@@ -1,6 +1,6 @@
-// Some objects of a kind that has many, such as the Pods that network policies name: a few narrow watches in the place of one of all. What
-// is needed changes with time. A watch ends only when those that replace it have their lists, so nothing that is still needed is missing
-// for a moment. It may have more objects than were asked for.
+// Some objects of a kind that has many, such as the Pods that network policies name: a few narrow watches in the place
+// of one of all. What is needed changes with time. A watch ends only when those that replace it have their lists, so
+// nothing that is still needed is missing for a moment. It may have more objects than were asked for.
 import type { Clock, Timer } from '../base/clock.ts'
 import type { ChangeListener, Informer } from '../client/informer.ts'
 import type { Informers } from '../client/informers.ts'
@@ -29,7 +29,10 @@ function withoutCovered(narrowings: readonly Narrowing[]): readonly Narrowing[] 
   return [...byId].filter((entry) => !isCovered(entry)).map(([, one]) => one)
 }
 
-/** At most `most` watches that take in all that is needed: those themselves, else whole namespaces, else everything. Pure. */
+/**
+ * At most `most` watches that take in all that is needed: those themselves, else whole namespaces, else everything.
+ * Pure.
+ */
 export function fewWatches(needed: readonly Narrowing[], most: number): readonly Narrowing[] {
   const wholeNamespaces = needed.map((one) => (one.namespace === undefined ? one : { namespace: one.namespace }))
   return [needed, wholeNamespaces].map(withoutCovered).find((watches) => watches.length <= most) ?? [{}]
@@ -90,8 +93,8 @@ export class Selection<T extends ApiObject> {
   }
 
   /**
-   * These are needed from now on. Undefined if they are known; else it resolves when they are, or after `waitMs`: a machine that
-   * is cut off must go on with what it has.
+   * These are needed from now on. Undefined if they are known; else it resolves when they are, or after `waitMs`: a
+   * machine that is cut off must go on with what it has.
    */
   need(narrowings: readonly Narrowing[], waitMs: number): Promise<unknown> | undefined {
     if (this.#isStopped) return undefined

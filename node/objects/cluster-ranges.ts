@@ -1,5 +1,6 @@
-// The rules for the settings of a cluster's network: what `shoal init` accepts, what counts as sound when it is read back, and which
-// networks of a machine stand in the way of a range. Pure: the caller asks the machine for its networks.
+// The rules for the settings of a cluster's network: what `shoal init` accepts, what counts as sound when it is read
+// back, and which networks of a machine stand in the way of a range. Pure: the caller asks the machine for its
+// networks.
 import { required } from '../../protocol/base/assert.ts'
 import {
   type ClusterNetwork,
@@ -133,7 +134,10 @@ function networkFault(network: ClusterNetwork): ShoalError | undefined {
     : networkSettingInvalid.make({ option: '--node-ports', value: `${first}-${last}`, why })
 }
 
-/** Without white space at its ends and around a slash or a dash. Elsewhere it might part two numbers, and stays to be refused. */
+/**
+ * Without white space at its ends and around a slash or a dash. Elsewhere it might part two numbers, and stays to be
+ * refused.
+ */
 const tidy = (text: string): string =>
   text
     .trim()
@@ -187,8 +191,8 @@ const fieldOf = (value: unknown, name: string): unknown =>
   typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined
 
 /**
- * Settings that were stored or received, without fields that this version does not know; undefined if they are broken. A cluster that has
- * gone back to VXLAN keeps the range of its tunnel.
+ * Settings that were stored or received, without fields that this version does not know; undefined if they are broken.
+ * A cluster that has gone back to VXLAN keeps the range of its tunnel.
  */
 export function readNetwork(value: unknown): ClusterNetwork | undefined {
   const overlay = overlays.find((one) => one === fieldOf(value, 'overlay'))
@@ -230,7 +234,9 @@ export interface Overlap {
   readonly suggestion: string | undefined
 }
 
-/** A wider route only says where everything else goes: the cluster's narrower one wins, and most likely hides nobody. */
+/**
+ * A wider route only says where everything else goes: the cluster's narrower one wins, and most likely hides nobody.
+ */
 function isInTheWay({ cidr, isOnLink = false }: MachineNetwork, range: AddressRange): boolean {
   const own = addressRange(cidr)
   if (own === undefined || !overlaps(own, range)) return false
@@ -255,7 +261,10 @@ function highestFree(bits: number, taken: readonly AddressRange[]): string | und
   return undefined
 }
 
-/** A free private range. If it can, it also keeps clear of wide routes, such as a VPN's, though these would not count against it. */
+/**
+ * A free private range. If it can, it also keeps clear of wide routes, such as a VPN's, though these would not count
+ * against it.
+ */
 function freeRange(bits: number, ranges: readonly string[], machine: readonly MachineNetwork[]): string | undefined {
   const clearOf = (networks: readonly MachineNetwork[]): string | undefined => {
     const taken = [...ranges, ...networks.map(({ cidr }) => cidr)]
@@ -286,7 +295,9 @@ export function overlapsOf(network: ClusterNetwork, machine: readonly MachineNet
   return found
 }
 
-/** When an overlap is found: before the cluster is made, before a machine joins it, or while the machine is a member. */
+/**
+ * When an overlap is found: before the cluster is made, before a machine joins it, or while the machine is a member.
+ */
 export type OverlapTime = 'init' | 'join' | 'later'
 
 /** Cause and remedy, in two sentences. */
@@ -305,15 +316,18 @@ export function overlapWords({ device, cidr, name, range, option, suggestion }: 
   }
 }
 
-/** `rangeOverlaps` for a machine that is refused. It tells of the first overlap of each range, so that one more try can mend all. */
+/**
+ * `rangeOverlaps` for a machine that is refused. It tells of the first overlap of each range, so that one more try can
+ * mend all.
+ */
 export function overlapError(found: readonly Overlap[], when: OverlapTime): ShoalError {
   const firsts = rangeNames.flatMap((name) => found.find((one) => one.name === name) ?? [])
   return rangeOverlaps.make({ words: firsts.map((one) => overlapWords(one, when)).join(' ') })
 }
 
 /**
- * The range for a cluster that gets a tunnel later, given the networks of all its machines: the one that it had before, else the default,
- * else another private one of that size. Undefined if none is free.
+ * The range for a cluster that gets a tunnel later, given the networks of all its machines: the one that it had before,
+ * else the default, else another private one of that size. Undefined if none is free.
  */
 export function freeTunnelRange(network: ClusterNetwork, machines: readonly MachineNetwork[]): string | undefined {
   if (network.tunnel !== undefined) return network.tunnel

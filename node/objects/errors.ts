@@ -1,4 +1,5 @@
-// What can be wrong with the settings of a cluster's network. Faults of single objects are not here: the API answers them as a Status.
+// What can be wrong with the settings of a cluster's network. Faults of single objects are not here: the API answers
+// them as a Status.
 import { defineError } from '../base/errors.ts'
 
 /** The text of an option of `init` cannot be the setting; `why` says what would do. */

@@ -1,6 +1,7 @@
-// How deep and how large a value is. Whatever merges, compares or writes an object calls itself once a level, so an object that is nested
-// too deeply could be stored and then never be read again. And a short body can become a long object: by defaults, by what a YAML file
-// repeats, by copies. Both questions are answered without looking at more of the value than the limit allows.
+// How deep and how large a value is. Whatever merges, compares or writes an object calls itself once a level, so an
+// object that is nested too deeply could be stored and then never be read again. And a short body can become a long
+// object: by defaults, by what a YAML file repeats, by copies. Both questions are answered without looking at more of
+// the value than the limit allows.
 import { isObject } from './encoding.ts'
 import type { Json } from './json.ts'
 
@@ -13,8 +14,8 @@ export function isDeeper(value: Json | undefined, most: number): boolean {
 }
 
 /**
- * Of what a value has too much: it takes more than `mostBytes` as JSON text, or consists of more than `mostParts` values. A text that needs
- * escapes or is not ASCII may take more bytes than are counted.
+ * Of what a value has too much: it takes more than `mostBytes` as JSON text, or consists of more than `mostParts`
+ * values. A text that needs escapes or is not ASCII may take more bytes than are counted.
  */
 export function excessOf(value: Json, mostBytes: number, mostParts: number): 'bytes' | 'parts' | undefined {
   let [left, parts] = [mostBytes, mostParts]

@@ -1,4 +1,5 @@
-// Sums of what many objects use of a quota: objects that are alike are counted together. Pure; what one object uses says quota.ts.
+// Sums of what many objects use of a quota: objects that are alike are counted together. Pure; what one object uses
+// says quota.ts.
 import { objectIn, objectsIn, withFields } from './access.ts'
 import { deviceClaimOutline, isDeviceClaimKind } from './devices/quota.ts'
 import type { JsonObject } from './json.ts'
@@ -7,10 +8,15 @@ import { isRetainedJson } from './pods/retention.ts'
 import type { Quantity } from './quantity.ts'
 import { countName, isClaimCounted, isCounted, type Usage, usageOf } from './quota.ts'
 
-/** All that quotas want to know of an object. Objects that are alike in this share one, so a thousand replicas are counted as one, times 1,000. */
+/**
+ * All that quotas want to know of an object. Objects that are alike in this share one, so a thousand replicas are
+ * counted as one, times 1,000.
+ */
 export interface Footprint {
   readonly usage: Usage
-  /** Of a Pod, the fields that scopes ask about; and the same of a claim. No scope leaves out an object of another kind. */
+  /**
+   * Of a Pod, the fields that scopes ask about; and the same of a claim. No scope leaves out an object of another kind.
+   */
   readonly pod: JsonObject | undefined
   readonly claim?: JsonObject | undefined
 }
@@ -95,7 +101,10 @@ export function usedOf(quota: JsonObject, counts: Iterable<readonly [Footprint, 
   return sum
 }
 
-/** Remembers footprints for as long as their objects live. `Form` is what the caller has of an object; it must never change. */
+/**
+ * Remembers footprints for as long as their objects live. `Form` is what the caller has of an object; it must never
+ * change.
+ */
 export class Footprints<Form extends object> {
   readonly #known = new WeakMap<Form, Footprint>()
 

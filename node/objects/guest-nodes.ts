@@ -1,5 +1,6 @@
-// Which Nodes are guests: machines that run Pods and are not trusted with more. They serve neither the API nor Ingresses and Gateways, and
-// answer for no load balancer address. And which are followers: these do all that, but pass the API on to a machine that holds the state.
+// Which Nodes are guests: machines that run Pods and are not trusted with more. They serve neither the API nor
+// Ingresses and Gateways, and answer for no load balancer address. And which are followers: these do all that, but pass
+// the API on to a machine that holds the state.
 import type { Node } from './generated/core-v1.ts'
 
 /** Label of a Node whose machine is a guest; its value is `true`. */

@@ -1,6 +1,6 @@
-// One copy in memory of what many objects say of the owners of their fields. Objects that the same program made alike name the same
-// fields, and in a Pod these names take more memory than all the rest. Objects that are read are shared and frozen anyway.
-// Who owns what is the business of managed-fields.ts.
+// One copy in memory of what many objects say of the owners of their fields. Objects that the same program made alike
+// name the same fields, and in a Pod these names take more memory than all the rest. Objects that are read are shared
+// and frozen anyway. Who owns what is the business of managed-fields.ts.
 import { objectsIn, setField, withFields } from './access.ts'
 import { isObject, metadataOf, parseStored } from './encoding.ts'
 import type { JsonObject } from './json.ts'
@@ -14,7 +14,10 @@ const sets = new WeakSet<JsonObject>()
 const decoder = new TextDecoder()
 /** Quotes within texts are escaped, so this is always the end of a field's name. */
 const setBegins = '"fieldsV1":'
-/** What follows a set in an entry: its subresource, the next entry, or the end of the list. A wrong guess finds no known set. */
+/**
+ * What follows a set in an entry: its subresource, the next entry, or the end of the list. A wrong guess finds no known
+ * set.
+ */
 const setEnds = /\}(?:,"subresource"|\},\{|\}\])/g
 
 /** What stored bytes say. Field sets that are known by their text are not parsed again. */

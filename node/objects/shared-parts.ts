@@ -1,11 +1,14 @@
-// One copy in memory of what a change leaves as it was. An object that changes is read anew as a whole, though mostly a label or a condition
-// of it is new. With the old parts in place of equal new ones, most of what was read is garbage at once, and comparing the two is quick.
-// Each changed object passes here on each peer: nothing is made for parts that are equal.
+// One copy in memory of what a change leaves as it was. An object that changes is read anew as a whole, though mostly a
+// label or a condition of it is new. With the old parts in place of equal new ones, most of what was read is garbage at
+// once, and comparing the two is quick. Each changed object passes here on each peer: nothing is made for parts that
+// are equal.
 import { setField } from './access.ts'
 import { isObject } from './encoding.ts'
 import type { Json, JsonObject } from './json.ts'
 
-/** The same value, with the parts of `before` that it repeats; `before` itself if it is equal. Both stay as they are. */
+/**
+ * The same value, with the parts of `before` that it repeats; `before` itself if it is equal. Both stay as they are.
+ */
 export function withPartsOf(before: Json | undefined, value: Json): Json {
   if (value === before || typeof value !== 'object' || typeof before !== 'object' || value === null || before === null)
     return value

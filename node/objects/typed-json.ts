@@ -1,5 +1,6 @@
-// Types of JSON whose fields are known: an object stays plain JSON when the program runs, and its type says by which generated type
-// it was decoded, so that the checker knows every field's name on the way down. The readers of access.ts ask for these types.
+// Types of JSON whose fields are known: an object stays plain JSON when the program runs, and its type says by which
+// generated type it was decoded, so that the checker knows every field's name on the way down. The readers of access.ts
+// ask for these types.
 import type { Json, JsonObject } from './json.ts'
 
 declare const schema: unique symbol
@@ -7,7 +8,10 @@ declare const schema: unique symbol
 /** What marks JSON as being of the type T. Nothing is there when the program runs. */
 export type Schema<T> = { readonly [schema]?: T }
 
-/** JSON that was decoded as a T, such as `JsonOf<PodSpec>`: only fields of T can be named. Of what nothing is known, any can. */
+/**
+ * JSON that was decoded as a T, such as `JsonOf<PodSpec>`: only fields of T can be named. Of what nothing is known, any
+ * can.
+ */
 export type JsonOf<T> = unknown extends T ? JsonObject : Fields<T> & Schema<Given<T>>
 
 /** T itself, but never guessed from where a result goes: what a reader answers follows from what it was given. */

@@ -1,5 +1,5 @@
-// Answers what the peer thread wants to know of the main thread: about joiners, snapshots, and other members' questions. Who may ask a question
-// at all is decided here for all of them; what the answer is, by whoever it is for.
+// Answers what the peer thread wants to know of the main thread: about joiners, snapshots, and other members'
+// questions. Who may ask a question at all is decided here for all of them; what the answer is, by whoever it is for.
 import { required } from '../../protocol/base/assert.ts'
 import type { PeerId } from '../../protocol/base/ids.ts'
 import { storedRole } from '../../protocol/base/roles.ts'

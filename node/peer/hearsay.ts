@@ -1,5 +1,6 @@
-// What other members say of this machine: that it was removed, that it is a copy of another one, or that it belongs to the cluster as
-// something else. Each may end what runs here, so it counts only from those that hold the state: they could as well have agreed on it.
+// What other members say of this machine: that it was removed, that it is a copy of another one, or that it belongs to
+// the cluster as something else. Each may end what runs here, so it counts only from those that hold the state: they
+// could as well have agreed on it.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
 import type { Logger } from '../base/logger.ts'

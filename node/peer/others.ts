@@ -1,4 +1,5 @@
-// The other members as this peer sees them: whoever has a question for those that hold the state finds here whom to ask first.
+// The other members as this peer sees them: whoever has a question for those that hold the state finds here whom to ask
+// first.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
 import type { KnownPeer } from './types.ts'

@@ -19,7 +19,10 @@ export interface PeerDeps {
   readonly thread: (options: CoreOptions, ended: (why: string) => void) => Link<Order, Report>
   /** The peer cannot go on: the daemon must end with an error. */
   readonly failed: (error: Error) => void
-  /** A person had this peer chosen to recover the cluster alone: the daemon stops, calls `recoverAlone`, and starts again. */
+  /**
+   * A person had this peer chosen to recover the cluster alone: the daemon stops, calls `recoverAlone`, and starts
+   * again.
+   */
   readonly recover: () => void
   /** This machine has another role, and its disk is fit for that: the daemon must end and be started anew. */
   readonly roleChanged: () => void
@@ -36,11 +39,17 @@ export interface PeerMachine {
   readonly asked: (from: PeerId, frame: Uint8Array) => Promise<Uint8Array | undefined>
 }
 
-/** What runs on top of the peer, and starts long after it: it takes renewed certificates, and gives up its Pods when the peer was removed. */
+/**
+ * What runs on top of the peer, and starts long after it: it takes renewed certificates, and gives up its Pods when the
+ * peer was removed.
+ */
 export interface PeerFollower {
   readonly renewed: (identity: PeerIdentity) => void
   readonly removed: () => void
-  /** Answers a question of another member that is none of the peer's; undefined for one that it does not know either. A guest may ask as well. */
+  /**
+   * Answers a question of another member that is none of the peer's; undefined for one that it does not know either. A
+   * guest may ask as well.
+   */
   readonly asked?: (from: PeerId, frame: Uint8Array) => Promise<Uint8Array | undefined>
 }
 

@@ -1,6 +1,6 @@
-// Which machines' certificates count at the API: those of peers and guests in the agreed table, by name and by id, since a name may be given
-// anew. A witness runs no Pods and asks the API for nothing. When somebody leaves the table, or is trusted otherwise than before, what he still
-// has open here is ended at once.
+// Which machines' certificates count at the API: those of peers and guests in the agreed table, by name and by id,
+// since a name may be given anew. A witness runs no Pods and asks the API for nothing. When somebody leaves the table,
+// or is trusted otherwise than before, what he still has open here is ended at once.
 import { storedRole } from '../../protocol/base/roles.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { IsMember } from '../identity/authentication.ts'
@@ -18,7 +18,10 @@ export function isMember(store: Pick<StateReader, 'get'>, certificate: Certifica
 
 export interface RemovalWatchDeps {
   readonly store: Pick<StateReader, 'watch' | 'revision'>
-  /** Called when machines may have been removed, or may be trusted otherwise than before: `isChanged` knows these by their certificates. */
+  /**
+   * Called when machines may have been removed, or may be trusted otherwise than before: `isChanged` knows these by
+   * their certificates.
+   */
   readonly removed: (isChanged: IsMember) => void
 }
 

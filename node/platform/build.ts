@@ -1,5 +1,6 @@
-// Which build of Shoal lies in a folder. A build is named by the hash of its own files, so a clone, an archive and an installed copy
-// of the same sources are the same build, and nobody has to count versions. Packages are told by package-lock.json.
+// Which build of Shoal lies in a folder. A build is named by the hash of its own files, so a clone, an archive and an
+// installed copy of the same sources are the same build, and nobody has to count versions. Packages are told by
+// package-lock.json.
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'

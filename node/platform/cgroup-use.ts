@@ -1,5 +1,6 @@
-// What a control group has used: processor, memory and disks, as the kernel counts it, for the group and all below it. Read when
-// somebody asks, in either version. Source: Linux documentation, Control Group v2; cgroup-v1 memory, cpuacct, blkio; sched-bwc.
+// What a control group has used: processor, memory and disks, as the kernel counts it, for the group and all below it.
+// Read when somebody asks, in either version. Source: Linux documentation, Control Group v2; cgroup-v1 memory, cpuacct,
+// blkio; sched-bwc.
 import { readFile, readdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { expecting } from './failures.ts'
@@ -16,7 +17,10 @@ export interface DiskTraffic {
 
 export interface CgroupUse {
   readonly cpuNanos: number
-  /** Periods in which the group could have used up its part of the processors, and those in which it had to wait; 0 without a limit. */
+  /**
+   * Periods in which the group could have used up its part of the processors, and those in which it had to wait; 0
+   * without a limit.
+   */
   readonly periods: number
   readonly throttledPeriods: number
   readonly throttledNanos: number
@@ -140,7 +144,9 @@ export interface CgroupReading extends CgroupUse {
   readonly process: number | undefined
 }
 
-/** Reads the groups directly below `parent` (`/kubepods/podX`), by their last names. Empty if there is no such group. */
+/**
+ * Reads the groups directly below `parent` (`/kubepods/podX`), by their last names. Empty if there is no such group.
+ */
 export async function readCgroupsBelow(
   parent: string,
   isUnified: boolean,

@@ -1,12 +1,14 @@
-// Datagrams in a TCP connection, each behind two bytes of length as in RFC 4571: how WireGuard's packets travel where UDP does not.
-// They are encrypted and authenticated already, and nothing here looks into them.
+// Datagrams in a TCP connection, each behind two bytes of length as in RFC 4571: how WireGuard's packets travel where
+// UDP does not. They are encrypted and authenticated already, and nothing here looks into them.
 import { createSocket, type Socket } from 'node:dgram'
 
 /** The first bytes of such a connection. libp2p's, on the same port, begin with the byte 0x13. */
 export const framesGreeting = Buffer.from('shoal wireguard 1\n')
 
 const lengthBytes = 2
-/** If more than this waits to be written, datagrams are dropped, as on any full line. More: longer delays under load. */
+/**
+ * If more than this waits to be written, datagrams are dropped, as on any full line. More: longer delays under load.
+ */
 const waitingMostBytes = 256 * 1024
 /** A burst from one read of the connection must fit. */
 const socketBufferBytes = 2 * 1024 * 1024

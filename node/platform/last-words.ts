@@ -1,5 +1,5 @@
-// The end of a process whose main thread may hang: what another thread says on process.stderr goes through that one and would
-// never be read. So the words go to the file itself, and the end comes also if nobody takes them.
+// The end of a process whose main thread may hang: what another thread says on process.stderr goes through that one and
+// would never be read. So the words go to the file itself, and the end comes also if nobody takes them.
 import { write } from 'node:fs'
 
 const standardError = 2

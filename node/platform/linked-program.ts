@@ -1,6 +1,7 @@
-// The program in few large files in place of 1,800: what `shoal up`, `shoal install` and `./shoal prepare` link of the sources and
-// packages, since loading a thousand modules costs a daemon more than anything that it does then (node/cli/installing/linking.ts links
-// them). Here is where it lies, and whether it still is what the sources say: if one of them has changed, nobody runs it.
+// The program in few large files in place of 1,800: what `shoal up`, `shoal install` and `./shoal prepare` link of the
+// sources and packages, since loading a thousand modules costs a daemon more than anything that it does then
+// (node/cli/installing/linking.ts links them). Here is where it lies, and whether it still is what the sources say: if
+// one of them has changed, nobody runs it.
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -21,8 +22,8 @@ export const linkedFolder = '.cache/program'
 export const installedPackages = 'node_modules/.package-lock.json'
 
 /**
- * Tells one state of a file from another; 'missing' when there is none. Archives keep times by the second. Whoever links a program
- * waits until its sources are older than that, so that no later change has the same time.
+ * Tells one state of a file from another; 'missing' when there is none. Archives keep times by the second. Whoever
+ * links a program waits until its sources are older than that, so that no later change has the same time.
  */
 export function stateOf(project: string, path: string): string {
   const stat = statSync(join(project, path), { throwIfNoEntry: false })
@@ -42,7 +43,10 @@ export function linkedProgram(project: string): LinkedProgram | undefined {
   return program
 }
 
-/** The address at which the linked program begins, if it is there and not out of date: a daemon is another file than the rest of the command. */
+/**
+ * The address at which the linked program begins, if it is there and not out of date: a daemon is another file than the
+ * rest of the command.
+ */
 export function linkedStart(project: string, isDaemon: boolean): string | undefined {
   const program = linkedProgram(project)
   return program === undefined

@@ -1,6 +1,6 @@
-// A notice from one thread to another that wakes nobody: it lies in memory that both see, and is read when the other thread is awake
-// anyway. Only the newest counts. Where there is no room for it, or the other one reads at this very moment, the writer is told, and
-// says it in a message instead. It does not know what is written.
+// A notice from one thread to another that wakes nobody: it lies in memory that both see, and is read when the other
+// thread is awake anyway. Only the newest counts. Where there is no room for it, or the other one reads at this very
+// moment, the writer is told, and says it in a message instead. It does not know what is written.
 import { assert } from '../../protocol/base/assert.ts'
 import { deserialize, serialize } from 'node:v8'
 

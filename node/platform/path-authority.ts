@@ -1,7 +1,8 @@
-// gRPC clients written in Go (before grpc-go 1.57 all of them) name the socket's path as the authority of their requests, such as
-// /var/lib/kubelet/device-plugins/kubelet.sock. Node's HTTP/2 refuses a slash there and resets the stream. So what comes in over such a
-// socket passes through here, and each slash of an authority becomes a dot. Both take as many bits, with and without Huffman code: no length
-// changes, and the tables of both sides stay the same (RFC 9113, 4.1 and 6.2; RFC 7541, 5, 6 and appendices A and B).
+// gRPC clients written in Go (before grpc-go 1.57 all of them) name the socket's path as the authority of their
+// requests, such as /var/lib/kubelet/device-plugins/kubelet.sock. Node's HTTP/2 refuses a slash there and resets the
+// stream. So what comes in over such a socket passes through here, and each slash of an authority becomes a dot. Both
+// take as many bits, with and without Huffman code: no length changes, and the tables of both sides stay the same (RFC
+// 9113, 4.1 and 6.2; RFC 7541, 5, 6 and appendices A and B).
 import { Transform } from 'node:stream'
 import type { TransformCallback } from 'node:stream'
 
@@ -92,7 +93,9 @@ function text(block: Buffer, at: number): { readonly isCoded: boolean; readonly 
   }
 }
 
-/** How long the code is that these eight bits begin with; undefined for the longer ones, which no path of a socket has. */
+/**
+ * How long the code is that these eight bits begin with; undefined for the longer ones, which no path of a socket has.
+ */
 function codeBits(bits: number): number | undefined {
   if (bits >> 3 < 0x0a) return 5
   if (bits >> 2 < 0x2e) return 6

@@ -1,4 +1,5 @@
-// Programs whose output or input is too long to be kept in memory: it passes through them as a stream. Arguments are a list, as everywhere.
+// Programs whose output or input is too long to be kept in memory: it passes through them as a stream. Arguments are a
+// list, as everywhere.
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -54,7 +55,9 @@ export function outputOf(file: string, args: readonly string[], judge = mustSucc
   return Readable.from(output(), { objectMode: false })
 }
 
-/** Gives the program this input, and resolves when it has ended well. What ends the input too early ends the program. */
+/**
+ * Gives the program this input, and resolves when it has ended well. What ends the input too early ends the program.
+ */
 export async function feed(file: string, args: readonly string[], input: Readable, judge = mustSucceed): Promise<void> {
   const { child, ended } = start(file, args, judge)
   child.stdout.resume()

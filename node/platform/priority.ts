@@ -1,5 +1,6 @@
-// Who comes first where processors are short: the thread that speaks with other peers, then the rest of the daemon, then the
-// programs that it starts. By nice values (sched(7)), which on Linux each thread has of its own. And who goes last where memory is.
+// Who comes first where processors are short: the thread that speaks with other peers, then the rest of the daemon,
+// then the programs that it starts. By nice values (sched(7)), which on Linux each thread has of its own. And who goes
+// last where memory is.
 import { writeFileSync } from 'node:fs'
 import { getPriority, setPriority } from 'node:os'
 import { expecting } from './failures.ts'
@@ -23,7 +24,10 @@ export function comeFirst(): void {
   rank(0, getPriority() - stepNice)
 }
 
-/** As Kubernetes' kubelet and its container runtimes have it: only what may never be killed, such as sshd, is further out of the way. */
+/**
+ * As Kubernetes' kubelet and its container runtimes have it: only what may never be killed, such as sshd, is further
+ * out of the way.
+ */
 const daemonOomScore = -999
 
 /** Nothing if the process may not have so low a score, or has ended. */
@@ -35,7 +39,10 @@ function setOomScore(pid: number | 'self', score: number): void {
   }
 }
 
-/** Has the kernel end Pods and other programs before this process when memory runs out. Neither an ordinary user nor a container may ask for that. */
+/**
+ * Has the kernel end Pods and other programs before this process when memory runs out. Neither an ordinary user nor a
+ * container may ask for that.
+ */
 export function avoidOomKiller(): void {
   setOomScore('self', daemonOomScore)
 }

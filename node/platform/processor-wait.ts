@@ -23,6 +23,7 @@ function waitIn(file: string): () => number {
   const handle = open()
   if (handle === undefined) return () => 0
   const buffer = Buffer.alloc(sizeBytes)
-  // Nanoseconds that it ran, nanoseconds that it waited, and how often it ran (Documentation/scheduler/sched-stats.rst).
+  // Nanoseconds that it ran, nanoseconds that it waited, and how often it ran
+  // (Documentation/scheduler/sched-stats.rst).
   return () => Number(buffer.toString('latin1', 0, readSync(handle, buffer, 0, sizeBytes, 0)).split(' ')[1]) / 1e6
 }

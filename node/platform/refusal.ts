@@ -1,10 +1,11 @@
-// Asks a machine for a sign of life when the program that should answer does not: a kernel that refuses a connection runs.
+// Asks a machine for a sign of life when the program that should answer does not: a kernel that refuses a connection
+// runs.
 import { connect } from 'node:net'
 import { failureCode } from './failures.ts'
 
 /**
- * Whether the machine at this address says that nobody listens on the port. False if somebody does, and if no answer comes in time:
- * then nothing is known.
+ * Whether the machine at this address says that nobody listens on the port. False if somebody does, and if no answer
+ * comes in time: then nothing is known.
  */
 export function refuses(address: string, port: number, timeoutMs: number): Promise<boolean> {
   return new Promise((resolve) => {

@@ -1,5 +1,6 @@
-// Whether this machine is of a kind that sleeps, as a laptop does, by what sysfs says (Documentation/ABI/testing/sysfs-class-power and
-// sysfs-power). It reads a few small attributes, none of which makes the kernel ask the hardware.
+// Whether this machine is of a kind that sleeps, as a laptop does, by what sysfs says
+// (Documentation/ABI/testing/sysfs-class-power and sysfs-power). It reads a few small attributes, none of which makes
+// the kernel ask the hardware.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expecting } from './failures.ts'
@@ -7,7 +8,9 @@ import { expecting } from './failures.ts'
 /** Kernels and containers leave parts of sysfs out or close them, and a device may be unplugged while it is read. */
 const unreadable = ['ENOENT', 'ENOTDIR', 'EACCES', 'EPERM', 'ENODEV']
 
-/** True if the machine has a system battery, or has been suspended since it booted. `sysfs` is where that is mounted. */
+/**
+ * True if the machine has a system battery, or has been suspended since it booted. `sysfs` is where that is mounted.
+ */
 export function isMachineThatSleeps(sysfs = '/sys'): boolean {
   const suspensions = Number(attribute(join(sysfs, 'power/suspend_stats/success')))
   return suspensions > 0 || powerSupplies(sysfs).some(isSystemBattery)

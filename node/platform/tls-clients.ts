@@ -1,5 +1,6 @@
-// What TLS does not do by itself with the cluster's certificates. It judges their dates by the machine's clock, which may be wrong. And it
-// looks at a certificate once, when a connection begins, while connections may stay for weeks and the authorities change.
+// What TLS does not do by itself with the cluster's certificates. It judges their dates by the machine's clock, which
+// may be wrong. And it looks at a certificate once, when a connection begins, while connections may stay for weeks and
+// the authorities change.
 import { X509Certificate } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import { TLSSocket } from 'node:tls'
@@ -23,8 +24,8 @@ export interface Expected {
 }
 
 /**
- * Why the certificate that the other end has shown does not count; undefined if it does. If TLS did not take it, the names in it are
- * still to be checked.
+ * Why the certificate that the other end has shown does not count; undefined if it does. If TLS did not take it, the
+ * names in it are still to be checked.
  */
 export function certificateFault(
   socket: TLSSocket,
@@ -45,7 +46,9 @@ export function certificateFault(
   return allowed?.includes(usages[usage]) === true ? undefined : `it is not for a ${usage}`
 }
 
-/** For a server's new connection: makes `authorized` say whether the client's certificate counts at the cluster's time. */
+/**
+ * For a server's new connection: makes `authorized` say whether the client's certificate counts at the cluster's time.
+ */
 export function judgeClient(socket: TLSSocket, authorities: string, nowMs: number): void {
   const certificate = socket.getPeerX509Certificate()
   socket.authorized =

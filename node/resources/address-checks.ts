@@ -1,5 +1,6 @@
-// What is wrong with an IP address or a network in a field, in the words of the reference server (KEP-4858). Text that programs read in
-// different ways, such as `010.0.0.1`, is refused. Older fields only warn of IPv6 that is not written in its shortest form.
+// What is wrong with an IP address or a network in a field, in the words of the reference server (KEP-4858). Text that
+// programs read in different ways, such as `010.0.0.1`, is refused. Older fields only warn of IPv6 that is not written
+// in its shortest form.
 import { addressNumber, addressRange, addressText } from '../objects/address-ranges.ts'
 import { isCidr, isIp, isIpv4, notACidr, notAnIp } from './addresses.ts'
 import type { FieldErrors } from './field-errors.ts'

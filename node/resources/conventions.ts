@@ -1,5 +1,5 @@
-// Where the kinds differ in how their metadata and their updates are treated, as the reference server answers. These are habits of the API's
-// groups and not rules of the objects, so they stand together here; kind.ts applies them.
+// Where the kinds differ in how their metadata and their updates are treated, as the reference server answers. These
+// are habits of the API's groups and not rules of the objects, so they stand together here; kind.ts applies them.
 import type { ResourceNames } from './types.ts'
 
 /** How a kind treats its metadata. */

@@ -1,5 +1,6 @@
-// Kinds whose validation is loaded with the first write of one, since it brings the expression language or is large and seldom needed.
-// Until then they can be read, watched and shown. The API server asks for the checked kind before it handles a write.
+// Kinds whose validation is loaded with the first write of one, since it brings the expression language or is large and
+// seldom needed. Until then they can be read, watched and shown. The API server asks for the checked kind before it
+// handles a write.
 import { assert } from '../../protocol/base/assert.ts'
 import type { ResourceDefinition } from './types.ts'
 

@@ -1,5 +1,5 @@
-// Kubernetes runs some checks of an update twice, and so lists their findings twice among the causes of its refusal. Its message has
-// each once. This repeats them in the same way; it adds no finding.
+// Kubernetes runs some checks of an update twice, and so lists their findings twice among the causes of its refusal.
+// Its message has each once. This repeats them in the same way; it adds no finding.
 import { conventionsOf } from './conventions.ts'
 import { findingsMost } from './limits.ts'
 import type { JsonObject } from '../objects/json.ts'

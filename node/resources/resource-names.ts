@@ -1,4 +1,5 @@
-// Names of resources such as `cpu` and `example.com/dongle`, and amounts of them, as Nodes, quotas and limit ranges have them.
+// Names of resources such as `cpu` and `example.com/dongle`, and amounts of them, as Nodes, quotas and limit ranges
+// have them.
 // Source: Kubernetes concepts, Resource Management and Resource Quotas; messages are the reference's.
 import { isExtendedResource } from '../objects/devices/extended-resources.ts'
 import { qualifiedName } from '../objects/names.ts'

@@ -1,6 +1,6 @@
-// The Pods of a node, found by what plugins ask about: their labels, their owners, and the labels that their affinities ask for. Each
-// index is made when it is first needed, and holds until a Pod of that node changes. So a decision costs a few look-ups for each node,
-// however many Pods there are.
+// The Pods of a node, found by what plugins ask about: their labels, their owners, and the labels that their affinities
+// ask for. Each index is made when it is first needed, and holds until a Pod of that node changes. So a decision costs
+// a few look-ups for each node, however many Pods there are.
 import type { Pod, PodAffinityTerm } from '../objects/generated/core-v1.ts'
 import type { LabelSelector } from '../objects/generated/meta-v1.ts'
 import { controllerOf } from '../objects/pods/owners.ts'

@@ -1,5 +1,6 @@
-// The order in which a decision looks at the nodes. Of a large cluster it compares only the first that can take the Pod, so the order is
-// another one each time, and mixes the names: neighbours by name often stand in one zone. Pure but for chance.
+// The order in which a decision looks at the nodes. Of a large cluster it compares only the first that can take the
+// Pod, so the order is another one each time, and mixes the names: neighbours by name often stand in one zone. Pure but
+// for chance.
 // Source: Kubernetes concepts, Scheduler Performance Tuning.
 import type { Random } from '../../protocol/base/random.ts'
 

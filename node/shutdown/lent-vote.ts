@@ -1,6 +1,7 @@
-// Of two machines one votes alone, and without it nothing is agreed. Before it shuts down it has the other one vote in its place, in the way
-// of a peer that leaves. A file says that it only seems to leave, until it has taken that back: the machine may go down in between.
-// Its record then says that it owns the vote, and the leader gives it back after the boot.
+// Of two machines one votes alone, and without it nothing is agreed. Before it shuts down it has the other one vote in
+// its place, in the way of a peer that leaves. A file says that it only seems to leave, until it has taken that back:
+// the machine may go down in between. Its record then says that it owns the vote, and the leader gives it back after
+// the boot.
 import { existsSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
 import type { PeerId } from '../../protocol/base/ids.ts'

@@ -1,5 +1,6 @@
-// How long each step of a shutdown may take. Together they stay below the five minutes that systemd gives (node/cli/installing/systemd/shoal-shutdown.service).
-// A step whose time is over is left as it is, and the next one begins.
+// How long each step of a shutdown may take. Together they stay below the five minutes that systemd gives
+// (node/cli/installing/systemd/shoal-shutdown.service). A step whose time is over is left as it is, and the next one
+// begins.
 
 /** For the Node to say that it takes no Pods, and for others to lead and do the works. */
 export const handOverMs = 20_000
@@ -7,7 +8,10 @@ export const handOverMs = 20_000
 /** For Pods elsewhere to serve in the place of those that are about to end. */
 export const replacementMs = 60_000
 
-/** The longest grace period of ordinary Pods, of those of DaemonSets, which they may need to their end, and of critical ones. */
+/**
+ * The longest grace period of ordinary Pods, of those of DaemonSets, which they may need to their end, and of critical
+ * ones.
+ */
 export const stageSeconds = { ordinary: 120, daemons: 30, critical: 30 } as const
 
 /** Beyond the grace period: for a kill, and for volumes to be let go. */

@@ -1,6 +1,6 @@
-// The steps of a shutdown of this machine, one after the other: others take its roles, Pods that can run elsewhere are replaced, and then
-// all stop in order. Every step has a limit of time and goes on without the API, so that a machine that is cut off shuts down as well.
-// It is loaded with the first shutdown.
+// The steps of a shutdown of this machine, one after the other: others take its roles, Pods that can run elsewhere are
+// replaced, and then all stop in order. Every step has a limit of time and goes on without the API, so that a machine
+// that is cut off shuts down as well. It is loaded with the first shutdown.
 import { type Clock, delay } from '../base/clock.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Client } from '../client/client.ts'
@@ -33,7 +33,9 @@ export interface SequenceDeps {
   readonly hasRoles: () => boolean
 }
 
-/** Resolves when nothing runs here any more, when time is over, or when the signal says that the shutdown was cancelled. */
+/**
+ * Resolves when nothing runs here any more, when time is over, or when the signal says that the shutdown was cancelled.
+ */
 export const shutDownInOrder = (deps: SequenceDeps, cancelled: AbortSignal): Promise<void> =>
   new Sequence(deps, cancelled).run()
 
@@ -87,7 +89,10 @@ class Sequence {
     await this.#until('Pods elsewhere to serve', replacementMs, () => !canMove() || isServed())
   }
 
-  /** Answers whether another Pod may start before this one has ended. One that could not be deleted stays, and runs again after the boot. */
+  /**
+   * Answers whether another Pod may start before this one has ended. One that could not be deleted stays, and runs
+   * again after the boot.
+   */
   async #delete(stoppable: StoppablePod): Promise<boolean> {
     const { name = '', namespace, uid } = stoppable.pod.metadata
     try {

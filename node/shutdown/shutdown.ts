@@ -1,11 +1,14 @@
-// Whether this machine shuts down. The daemon never speaks to systemd about that: watch.sh does, and tells it through the control socket.
-// So a daemon in a container or on a machine of `shoal up` has nothing to do with the shutdown of its host.
+// Whether this machine shuts down. The daemon never speaks to systemd about that: watch.sh does, and tells it through
+// the control socket. So a daemon in a container or on a machine of `shoal up` has nothing to do with the shutdown of
+// its host.
 import { existsSync } from 'node:fs'
 import type { Startable } from '../base/lifecycle.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
 import type { SequenceDeps } from './sequence.ts'
 
-/** watch.sh keeps it while the machine shuts down, for a daemon that starts in that time. It does not outlive the boot. */
+/**
+ * watch.sh keeps it while the machine shuts down, for a daemon that starts in that time. It does not outlive the boot.
+ */
 export const shutdownMark = '/run/shoal/shutting-down'
 
 export interface ShutdownDeps extends SequenceDeps {

@@ -1,5 +1,6 @@
-// Ranges of objects that were read whole, kept until an object of their kind changes. Each request reads some that hardly ever do: bindings
-// of roles, webhooks, quotas. As long as a range is kept it is the same list, so its readers can keep what they have made of it.
+// Ranges of objects that were read whole, kept until an object of their kind changes. Each request reads some that
+// hardly ever do: bindings of roles, webhooks, quotas. As long as a range is kept it is the same list, so its readers
+// can keep what they have made of it.
 import { objectPrefix, type Row } from '../../protocol/state/rows.ts'
 import { keptRangesBytes } from './limits.ts'
 

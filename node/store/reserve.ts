@@ -1,5 +1,6 @@
-// Room that is set aside beside the log for the day when the disk is full. Segments are taken by the log as they are, by a rename, so that
-// whatever fills the disk cannot get at their room. Spares are given up: for the state, for a start, and where writes into a file need room.
+// Room that is set aside beside the log for the day when the disk is full. Segments are taken by the log as they are,
+// by a rename, so that whatever fills the disk cannot get at their room. Spares are given up: for the state, for a
+// start, and where writes into a file need room.
 import { existsSync, rmSync, statfsSync } from 'node:fs'
 import { mkdir, open, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -22,7 +23,10 @@ const spareNames = ['reserve-spare-1', 'reserve-spare-2'] as const
 /** In the order in which they are made: a small disk gets one of each kind. */
 const pieceNames = [reserveSegmentNames[0], ...spareNames, reserveSegmentNames[1]] as const
 
-/** What the disk lacks, if anything. One that was full needs more room to count as well again than the spares give it. Pure. */
+/**
+ * What the disk lacks, if anything. One that was full needs more room to count as well again than the spares give it.
+ * Pure.
+ */
 export function lackOf(room: Room, wasFull: boolean): Lack | undefined {
   const least = wasFull ? fullDisk.until : fullDisk.below
   if (room.bytes < least.bytes) return 'bytes'
@@ -59,7 +63,10 @@ export class Reserve {
     return lack
   }
 
-  /** Makes the pieces that are missing, as long as that leaves the disk far from full. Throws SHOAL_RESERVE_NOT_MADE, and what the disk says. */
+  /**
+   * Makes the pieces that are missing, as long as that leaves the disk far from full. Throws SHOAL_RESERVE_NOT_MADE,
+   * and what the disk says.
+   */
   async replenish(): Promise<void> {
     for (const name of pieceNames.filter((each) => !this.#has(each))) {
       const { bytes, inodes } = this.room()

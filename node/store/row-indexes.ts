@@ -1,5 +1,5 @@
-// Indexes of rows by values that their readers find in them, so that a read of a few rows does not look at all of a kind. An index is built
-// when it is first asked, and from then on follows every change as it is applied.
+// Indexes of rows by values that their readers find in them, so that a read of a few rows does not look at all of a
+// kind. An index is built when it is first asked, and from then on follows every change as it is applied.
 import type { KeySpace } from '../../protocol/state/key-space.ts'
 import type { Row, RowEvent } from '../../protocol/state/rows.ts'
 import { isolated } from '../base/exceptions.ts'
@@ -23,7 +23,10 @@ export function valuesAround(index: RowIndex, event: RowEvent): readonly string[
 /** The indexes of one state. */
 export class RowIndexes {
   readonly #built = new Map<RowIndex, KeysByValue>()
-  /** If a peer is lost, hundreds of machines go on with their watches at another, and each goes through the same history. */
+  /**
+   * If a peer is lost, hundreds of machines go on with their watches at another, and each goes through the same
+   * history.
+   */
   readonly #foundInHistory = new WeakMap<RowIndex, WeakMap<RowEvent, readonly string[]>>()
 
   /** The rows under `prefix` and behind `after` that have the value, in the order of their keys. */

@@ -1,5 +1,5 @@
-// A state as somebody sees it who sees some objects otherwise than they are stored, or not at all: decrypted, or only in outline. Keys and
-// revisions are those of the state. What an object looks like is its callers' matter.
+// A state as somebody sees it who sees some objects otherwise than they are stored, or not at all: decrypted, or only
+// in outline. Keys and revisions are those of the state. What an object looks like is its callers' matter.
 import type {
   RangeOptions,
   RangeResult,

@@ -1,5 +1,5 @@
-// The watches of one prefix, and which of them a transaction concerns. Those that want only rows with some value are found by that value,
-// so a change costs nothing for the watches of a thousand other machines.
+// The watches of one prefix, and which of them a transaction concerns. Those that want only rows with some value are
+// found by that value, so a change costs nothing for the watches of a thousand other machines.
 import type { RowEvent } from '../../protocol/state/rows.ts'
 import { valuesAround } from './row-indexes.ts'
 import type { Narrowing, RowIndex } from './types.ts'

@@ -1,5 +1,6 @@
-// The tunnel as a back end of the overlay: it is told which Pod range is whose, and plain routes lead Pods' packets into its device.
-// While a cluster moves, machines that have not moved yet still reach each other by VXLAN, whose routes come before the tunnel's.
+// The tunnel as a back end of the overlay: it is told which Pod range is whose, and plain routes lead Pods' packets
+// into its device. While a cluster moves, machines that have not moved yet still reach each other by VXLAN, whose
+// routes come before the tunnel's.
 import { isIn } from '../../protocol/paths/endpoints.ts'
 import type { OverlayBackend, OverlayNode, OwnEnd } from '../network/overlay/backend.ts'
 import { deviceName as vxlanDevice } from '../network/overlay/vxlan/plan.ts'

@@ -1,6 +1,6 @@
-// Carries the datagrams of one link over TCP, where UDP does not get through: the local WireGuard sends to a socket on loopback, and the
-// other machine's daemon hands them to its own (node/peer/wire/carried.ts). Now and then a few are copied by UDP: if WireGuard answers
-// there, UDP works, and the connection is not needed any more.
+// Carries the datagrams of one link over TCP, where UDP does not get through: the local WireGuard sends to a socket on
+// loopback, and the other machine's daemon hands them to its own (node/peer/wire/carried.ts). Now and then a few are
+// copied by UDP: if WireGuard answers there, UDP works, and the connection is not needed any more.
 import type { Socket as DatagramSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'

@@ -1,5 +1,5 @@
-// The WireGuard device itself: the kernel's, else that of wireguard-go, which outlives the daemon as Pods do. Both are driven by `wg`.
-// It knows nothing of paths.
+// The WireGuard device itself: the kernel's, else that of wireguard-go, which outlives the daemon as Pods do. Both are
+// driven by `wg`. It knows nothing of paths.
 import { accessSync, constants } from 'node:fs'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import { messageOf } from '../base/errors.ts'
@@ -30,8 +30,9 @@ const userspacePrograms = ['wireguard-go', 'wireguard']
 /** Standing shells start programs behind the daemon; this one carries the heartbeats, so it comes before it. */
 const aheadNice = -10
 /**
- * For sh, in a session of its own. Outside a service's control group the kernel shares processors between sessions first (sched(7),
- * autogroups), and a new one has the usual weight whatever its processes' nice values are. Not every kernel has autogroups.
+ * For sh, in a session of its own. Outside a service's control group the kernel shares processors between sessions
+ * first (sched(7), autogroups), and a new one has the usual weight whatever its processes' nice values are. Not every
+ * kernel has autogroups.
  */
 const startAhead = `{ echo ${aheadNice} > /proc/self/autogroup; } 2> /dev/null; exec nice -n ${aheadNice} "$@"`
 
@@ -98,7 +99,10 @@ async function createDevice(): Promise<void> {
   if (status !== 0) throw noWireGuard.make({ reason: `wireguard-go ended: ${stderr.trim().split('\n').at(-1) ?? ''}` })
 }
 
-/** Makes the device with this key and port, or keeps the one that has them. Throws SHOAL_NO_WIREGUARD, SHOAL_NETWORK_COMMAND_FAILED. */
+/**
+ * Makes the device with this key and port, or keeps the one that has them. Throws SHOAL_NO_WIREGUARD,
+ * SHOAL_NETWORK_COMMAND_FAILED.
+ */
 export async function ensureDevice({
   privateKey,
   publicKey,

@@ -1,5 +1,5 @@
-// Turns what the choice of paths wants dialled into endpoints for the device: resolves DNS names, and opens and closes the TCP connections
-// of links that have no UDP. A newer dial of a link takes the place of one that is still under way.
+// Turns what the choice of paths wants dialled into endpoints for the device: resolves DNS names, and opens and closes
+// the TCP connections of links that have no UDP. A newer dial of a link takes the place of one that is still under way.
 import { lookup } from 'node:dns/promises'
 import { isIn, isIpv4, isLoopback, isSpecial } from '../../protocol/paths/endpoints.ts'
 import type { Dial, Endpoint, MachineId, Target } from '../../protocol/paths/types.ts'

@@ -1,5 +1,6 @@
-// What the tunnel keeps on disk: the last path to each machine, and which Pod range is whose. With it a daemon that starts leaves the
-// running device as it is, and one that starts after a power cut knows where to dial. All of it is a hint: what is broken counts as absent.
+// What the tunnel keeps on disk: the last path to each machine, and which Pod range is whose. With it a daemon that
+// starts leaves the running device as it is, and one that starts after a power cut knows where to dial. All of it is a
+// hint: what is broken counts as absent.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { isHost } from '../../protocol/paths/endpoints.ts'
 import { type KeptPath, type MachineId, noRelay, type Target } from '../../protocol/paths/types.ts'

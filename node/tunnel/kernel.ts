@@ -1,5 +1,6 @@
-// Keeps the device, its routes and its rules as the tunnel wants them, one program at a time. After a failure, and if the device is gone,
-// it reads what is there and sets all that differs. It decides nothing: plan.ts and rules.ts say what is wanted.
+// Keeps the device, its routes and its rules as the tunnel wants them, one program at a time. After a failure, and if
+// the device is gone, it reads what is there and sets all that differs. It decides nothing: plan.ts and rules.ts say
+// what is wanted.
 import { machineNetworkIpv6 } from '../../protocol/paths/addresses.ts'
 import { endpointText, isLoopback } from '../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'

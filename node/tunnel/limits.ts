@@ -7,7 +7,10 @@ export const pathsPort = 7448
 export const commandTimeoutMs = 10_000
 /** After a failure the device is set anew this much later. */
 export const retryMs = 1_000
-/** How often the device is asked about its links: while one is being made, and otherwise. The latter also notices that it is gone. */
+/**
+ * How often the device is asked about its links: while one is being made, and otherwise. The latter also notices that
+ * it is gone.
+ */
 export const eagerSampleMs = 200
 export const idleSampleMs = 3_000
 /** How often the machine's addresses are looked at. */
@@ -48,7 +51,10 @@ export const mappingTimeoutMs = 5_000
 /** More messages about paths than these in a second from one link are dropped. */
 export const messagesPerSecond = 500
 
-/** In a large cluster the kernel remembers for so long to which machines packets have gone. It outlasts the time between two looks. */
+/**
+ * In a large cluster the kernel remembers for so long to which machines packets have gone. It outlasts the time between
+ * two looks.
+ */
 export const trafficSeconds = 5
 /** An answer about paths is no longer, so that it fits into one frame; the best paths are left out. */
 export const viewMostBytes = 48_000

@@ -1,5 +1,6 @@
-// The socket on which this machine speaks with the others about their paths, at its link address. Only WireGuard delivers to it from
-// another link address, and only for that machine's key: so the sender's address says over which link a message came.
+// The socket on which this machine speaks with the others about their paths, at its link address. Only WireGuard
+// delivers to it from another link address, and only for that machine's key: so the sender's address says over which
+// link a message came.
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { MessageError } from '../../protocol/message/errors.ts'

@@ -1,6 +1,7 @@
-// The next step of a cluster that moves between VXLAN and the tunnel. Pure, and without a memory: the members' records say how far it is, so
-// whoever asks next goes on from there. One machine changes at a time, and the next one only after it is back and reaches all others.
-// First every machine starts the tunnel beside VXLAN; only when all reach each other through it does one after the other move into it.
+// The next step of a cluster that moves between VXLAN and the tunnel. Pure, and without a memory: the members' records
+// say how far it is, so whoever asks next goes on from there. One machine changes at a time, and the next one only
+// after it is back and reaches all others. First every machine starts the tunnel beside VXLAN; only when all reach each
+// other through it does one after the other move into it.
 import type { TunnelPlace, TunnelStage } from '../../protocol/base/tunnel-place.ts'
 import type { OverlayKind } from '../base/cluster-network.ts'
 import type { TunnelView } from './types.ts'

@@ -1,5 +1,6 @@
-// What must pass another program's firewall on this machine so that the cluster works through the tunnel. Pure. Only Shoal's own ports
-// are opened, and only to the tunnel and to this machine's Pods: the firewall goes on guarding all other servers of the machine.
+// What must pass another program's firewall on this machine so that the cluster works through the tunnel. Pure. Only
+// Shoal's own ports are opened, and only to the tunnel and to this machine's Pods: the firewall goes on guarding all
+// other servers of the machine.
 import type { Opening } from '../network/firewall/plan.ts'
 import { bridgeName } from '../network/overlay/cni.ts'
 import { pathsPort } from './limits.ts'

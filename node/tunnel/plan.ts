@@ -1,6 +1,7 @@
-// What the device and the routing table must say so that traffic takes the chosen paths, and the commands that lead there. Pure.
-// WireGuard's allowed IPs decide both where a packet goes and from whom it is taken: so no machine can send with another one's addresses,
-// but for a relay with those of the machines that it relays for. In a large cluster the hub has all addresses that no entry has.
+// What the device and the routing table must say so that traffic takes the chosen paths, and the commands that lead
+// there. Pure. WireGuard's allowed IPs decide both where a packet goes and from whom it is taken: so no machine can
+// send with another one's addresses, but for a relay with those of the machines that it relays for. In a large cluster
+// the hub has all addresses that no entry has.
 import {
   addressIpv6Of,
   addressOf,
@@ -55,7 +56,9 @@ const allNetworks = ({ range, pods, hasIpv6 }: OwnEnd): readonly string[] => [
   ...(hasIpv6 ? [machineNetworkIpv6, podNetworkIpv6] : []),
 ]
 
-/** Entries that send nothing and have no timers. They let a machine in that begins a link, also where no hub is reached. */
+/**
+ * Entries that send nothing and have no timers. They let a machine in that begins a link, also where no hub is reached.
+ */
 export function restingIps({ range }: OwnEnd, machines: readonly Omit<Machine, 'podCidr'>[]): AllowedIps {
   return new Map(machines.map(({ id, key }) => [key, [`${linkAddressOf(range, id)}/32`]]))
 }

@@ -1,6 +1,6 @@
-// Asks this machine's router to forward WireGuard's UDP port, by NAT-PMP (RFC 6886) or UPnP, with Debian's `natpmpc` and `upnpc`. A router is
-// asked only once some machine is reached through a relay: a cluster on one LAN, or one whose NATs can be punched, opens nothing.
-// A mapping ends by itself an hour after the daemon.
+// Asks this machine's router to forward WireGuard's UDP port, by NAT-PMP (RFC 6886) or UPnP, with Debian's `natpmpc`
+// and `upnpc`. A router is asked only once some machine is reached through a relay: a cluster on one LAN, or one whose
+// NATs can be punched, opens nothing. A mapping ends by itself an hour after the daemon.
 import { isHost, isPublic } from '../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import type { Clock } from '../base/clock.ts'

@@ -1,5 +1,6 @@
-// Puts together what all machines say of their ends of the tunnel, and says what stands in the way and what to do about it: for `shoal status`,
-// `shoal doctor` and the dashboard. Pure. What another machine says is read with care, for it may be a guest.
+// Puts together what all machines say of their ends of the tunnel, and says what stands in the way and what to do about
+// it: for `shoal status`, `shoal doctor` and the dashboard. Pure. What another machine says is read with care, for it
+// may be a guest.
 import { endpointText, isPublic } from '../../protocol/paths/endpoints.ts'
 import { fullMeshMost, safeMtu } from '../../protocol/paths/limits.ts'
 import { type Endpoint, type NatKind, natKinds, pathKinds } from '../../protocol/paths/types.ts'
@@ -62,7 +63,10 @@ export function fitted(view: TunnelView): TunnelView {
   return fitted({ ...short, paths: worstFirst.slice(0, Math.floor(worstFirst.length * 0.8)) })
 }
 
-/** Whom to ask about their paths. In a large cluster only some to which `self` has a path, the worst first: a question would make one. */
+/**
+ * Whom to ask about their paths. In a large cluster only some to which `self` has a path, the worst first: a question
+ * would make one.
+ */
 export function worthAsking<Machine extends { readonly name: string }>(
   self: string,
   view: TunnelView | undefined,

@@ -1,5 +1,6 @@
-// The members of the tunnel with their Pod ranges, by number, key and address. Pure. It is made anew when they change, and works out
-// each index when that is first asked for: so nothing else has to go through all machines of a large cluster.
+// The members of the tunnel with their Pod ranges, by number, key and address. Pure. It is made anew when they change,
+// and works out each index when that is first asked for: so nothing else has to go through all machines of a large
+// cluster.
 import { idOf } from '../../protocol/paths/addresses.ts'
 import { hostOf, isIn } from '../../protocol/paths/endpoints.ts'
 import type { MachineId } from '../../protocol/paths/types.ts'

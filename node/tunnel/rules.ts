@@ -1,6 +1,6 @@
-// The tunnel's table of nftables. Pure text. It keeps the tunnel's addresses to the tunnel, keeps other machines from using this one as a
-// router into its LAN, fits TCP segments to the path, and lets packets that punch die on the way. In a large cluster it also notes
-// to which machines packets go.
+// The tunnel's table of nftables. Pure text. It keeps the tunnel's addresses to the tunnel, keeps other machines from
+// using this one as a router into its LAN, fits TCP segments to the path, and lets packets that punch die on the way.
+// In a large cluster it also notes to which machines packets go.
 import { linkRangeOf, machineNetworkIpv6, ownRangeOf } from '../../protocol/paths/addresses.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import { podNetworkIpv6 } from '../objects/services/ip-families.ts'
@@ -24,7 +24,10 @@ export function addressesInUse(listed: string): readonly string[] {
   return sets.flatMap(([, elements = '']) => elements.split(',').map((element) => element.trim().split(/\s/)[0] ?? ''))
 }
 
-/** One element for each machine, and one for all its Pods. What this machine only relays is the business of the two ends. */
+/**
+ * One element for each machine, and one for all its Pods. What this machine only relays is the business of the two
+ * ends.
+ */
 function trafficRules(range: string, pods: string): string {
   return `  set talking { type ipv4_addr; flags dynamic, timeout; timeout ${trafficSeconds}s; }
   set talking6 { type ipv6_addr; flags dynamic, timeout; timeout ${trafficSeconds}s; }

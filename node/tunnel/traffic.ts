@@ -1,5 +1,5 @@
-// Looks to which addresses this machine and its Pods send, so that a large cluster has paths only where they are used. The kernel notes
-// them (rules.ts); nothing waits for this, since a hub carries the packets meanwhile.
+// Looks to which addresses this machine and its Pods send, so that a large cluster has paths only where they are used.
+// The kernel notes them (rules.ts); nothing waits for this, since a hub carries the packets meanwhile.
 import type { Clock, Timer } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'

@@ -1,6 +1,7 @@
-// This machine's end of the tunnel: drives the choice of paths (protocol/paths) by the clock, the messages of other machines and what the
-// device says, and has the kernel do what comes of it. It lies below the peer and needs no agreement; it is only told who the members are.
-// It never gives up: what fails is logged, shown, and tried again. The device stays when it stops, so that Pods go on speaking.
+// This machine's end of the tunnel: drives the choice of paths (protocol/paths) by the clock, the messages of other
+// machines and what the device says, and has the kernel do what comes of it. It lies below the peer and needs no
+// agreement; it is only told who the members are. It never gives up: what fails is logged, shown, and tried again. The
+// device stays when it stops, so that Pods go on speaking.
 import { required } from '../../protocol/base/assert.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import { idOf } from '../../protocol/paths/addresses.ts'
@@ -128,8 +129,8 @@ export class Tunnel implements Startable {
   }
 
   /**
-   * Who has a place in the tunnel, this machine included. The key of anybody else opens nothing from now on. `maySpare`: if they are many,
-   * only those get a path that need one.
+   * Who has a place in the tunnel, this machine included. The key of anybody else opens nothing from now on.
+   * `maySpare`: if they are many, only those get a path that need one.
    */
   members(members: readonly TunnelMember[], maySpare: boolean): void {
     this.#roster = new Roster(this.#own, members, this.#roster.podCidrs)
@@ -144,7 +145,10 @@ export class Tunnel implements Startable {
     this.#followMembers()
   }
 
-  /** The Pod range of each machine, by its name. Resolves when their packets are carried; rejects if the device cannot be set. */
+  /**
+   * The Pod range of each machine, by its name. Resolves when their packets are carried; rejects if the device cannot
+   * be set.
+   */
   carry(podCidrs: ReadonlyMap<string, string>): Promise<void> {
     const before = this.#roster.podCidrs
     if (podCidrs.size !== before.size || [...podCidrs].some(([name, podCidr]) => before.get(name) !== podCidr)) {

@@ -1,5 +1,5 @@
-// Carries out a plan to undo something, through the API like everybody else: one object after the other, in the order of the plan. What fails is
-// told with its object, and the others go on. Nothing is decided here.
+// Carries out a plan to undo something, through the API like everybody else: one object after the other, in the order
+// of the plan. What fails is told with its object, and the others go on. Nothing is decided here.
 import type { UndoStep } from '../base/control.ts'
 import type { Clock } from '../base/clock.ts'
 import { delay, timestamp } from '../base/clock.ts'
@@ -225,7 +225,10 @@ class Acting {
   }
 }
 
-/** Does what the plan says, and tells what became of each step in `done`. Throws the ApiError of a cluster that takes no writes. */
+/**
+ * Does what the plan says, and tells what became of each step in `done`. Throws the ApiError of a cluster that takes no
+ * writes.
+ */
 export async function act(plan: UndoPlan, deps: ActingDeps, done: UndoStep[]): Promise<void> {
   const acting = new Acting(deps)
   const tell = (error: string | undefined): { readonly error?: string } => (error === undefined ? {} : { error })

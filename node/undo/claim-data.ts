@@ -1,5 +1,6 @@
-// Whether the data of a claim that was deleted can come back, and as which volume. Its peer keeps the folder of a deleted volume, and a
-// volume that is made again under the same name has it again. Where that is gone, a new volume is filled from the newest copy. Pure.
+// Whether the data of a claim that was deleted can come back, and as which volume. Its peer keeps the folder of a
+// deleted volume, and a volume that is made again under the same name has it again. Where that is gone, a new volume is
+// filled from the newest copy. Pure.
 import { mapField, stringIn, withFields } from '../objects/access.ts'
 import type { Node, PersistentVolume, Secret } from '../objects/generated/core-v1.ts'
 import type { JsonObject } from '../objects/json.ts'

@@ -1,5 +1,6 @@
-// Puts the entries of the journal together as people did them: one call of kubectl is one change, and what the cluster deleted because of it
-// belongs to it. Only names are kept, since the past of a large cluster does not fit into memory; states.ts reads the objects. Pure.
+// Puts the entries of the journal together as people did them: one call of kubectl is one change, and what the cluster
+// deleted because of it belongs to it. Only names are kept, since the past of a large cluster does not fit into memory;
+// states.ts reads the objects. Pure.
 import { objectsIn, stringIn } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { serviceAccountOf } from '../identity/users.ts'

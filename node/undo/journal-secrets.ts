@@ -1,5 +1,6 @@
-// After the cluster's keys were replaced, each peer encrypts the Secrets in its own journal anew, as the state's are: whoever has copied the old
-// data key reads nothing in a copy of the journal that he takes later. Until then both keys open them.
+// After the cluster's keys were replaced, each peer encrypts the Secrets in its own journal anew, as the state's are:
+// whoever has copied the old data key reads nothing in a copy of the journal that he takes later. Until then both keys
+// open them.
 import { every, type Clock, type Timer } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Startable } from '../base/lifecycle.ts'

@@ -1,5 +1,5 @@
-// What the keys of the state mean to people: kinds by their names, also those of custom resources, and objects as the API shows them. The
-// journal has objects of kinds that were deleted since, so definitions can be added. Pure.
+// What the keys of the state mean to people: kinds by their names, also those of custom resources, and objects as the
+// API shows them. The journal has objects of kinds that were deleted since, so definitions can be added. Pure.
 import { objectsIn, stringIn, stringsIn, withFields } from '../objects/access.ts'
 import { decodeObject } from '../objects/encoding.ts'
 import type { JsonObject } from '../objects/json.ts'

@@ -4,9 +4,15 @@
 export const journalKeysLookMs = 60_000
 /** Requests of one program that says nothing of its calls are one change if no more than this is between them. */
 export const sameCallMs = 2_000
-/** What the cluster deletes follows from something within this time. Of earlier causes `shoal diff --since` does not know. */
+/**
+ * What the cluster deletes follows from something within this time. Of earlier causes `shoal diff --since` does not
+ * know.
+ */
 export const causeSpanMs = 30 * 60_000
-/** Changes of single objects that `shoal diff` and `shoal undo` look through; of more than these the older half is passed over. */
+/**
+ * Changes of single objects that `shoal diff` and `shoal undo` look through; of more than these the older half is
+ * passed over.
+ */
 export const changedObjectsMost = 200_000
 /** An object that returns waits so long for its kind to be served, whose definition has just returned. */
 export const kindServedMs = 15_000

@@ -1,5 +1,6 @@
-// Which changes, and which objects of them, somebody means: by the number of a change, by an object's name as kubectl has it, by namespace and
-// by time. Without any of these it is the last change of a person. What a wrong clock has dated in the future is in no span of time. Pure.
+// Which changes, and which objects of them, somebody means: by the number of a change, by an object's name as kubectl
+// has it, by namespace and by time. Without any of these it is the last change of a person. What a wrong clock has
+// dated in the future is in no span of time. Pure.
 import { pastMs } from '../base/ahead.ts'
 import { ambiguousObject, noSuchChange, noSuchKind, nothingChanged } from './errors.ts'
 import { isPerson, type Change } from './groups.ts'
@@ -11,7 +12,9 @@ export interface Wish {
   readonly what: string | undefined
   readonly namespace: string | undefined
   readonly sinceMs: number | undefined
-  /** The number of the newest change that may be meant: what comes after somebody was asked is not what he agreed to. */
+  /**
+   * The number of the newest change that may be meant: what comes after somebody was asked is not what he agreed to.
+   */
   readonly until?: number
 }
 
@@ -42,7 +45,10 @@ function namedBy({ what, namespace }: Wish, kinds: KindTable): (key: string) => 
   }
 }
 
-/** The changes to show; `withCluster` also those that follow from nothing that anybody did. Throws noSuchChange, noSuchKind. */
+/**
+ * The changes to show; `withCluster` also those that follow from nothing that anybody did. Throws noSuchChange,
+ * noSuchKind.
+ */
 export function selectShown(
   all: readonly Change[],
   wish: Wish,

@@ -1,5 +1,6 @@
-// What has to be done to take changes back: objects that were deleted return, changed ones get their fields back, and those that were made go.
-// What somebody else has changed since is a conflict and stays as it is, unless the caller says otherwise. Pure.
+// What has to be done to take changes back: objects that were deleted return, changed ones get their fields back, and
+// those that were made go. What somebody else has changed since is a conflict and stays as it is, unless the caller
+// says otherwise. Pure.
 import { has, isEqual, mapField, objectIn, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
@@ -113,7 +114,10 @@ const isSameObject = (left: JsonObject | undefined, right: JsonObject): boolean 
 const ownersOf = (object: JsonObject): readonly string[] =>
   objectsIn(object, 'metadata', 'ownerReferences').map((owner) => stringIn(owner, 'uid'))
 
-/** What belonged to something that stays away stays away with it: alone it would be deleted again, or run beside what took its owner's place. */
+/**
+ * What belonged to something that stays away stays away with it: alone it would be deleted again, or run beside what
+ * took its owner's place.
+ */
 function withTheirOwners(gone: readonly JsonObject[], isThere: (uid: string) => boolean): readonly JsonObject[] {
   const uids = new Set(gone.map((object) => stringIn(object, 'metadata', 'uid')))
   const kept = gone.filter((object) => {
@@ -133,7 +137,10 @@ const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid'
 const isClaim = (object: JsonObject | undefined): object is JsonObject =>
   object !== undefined && kindOf(object) === '/PersistentVolumeClaim'
 
-/** The claim gets no volume before it is told which copy that is to have. A snapshot that it once began with has no say any more. */
+/**
+ * The claim gets no volume before it is told which copy that is to have. A snapshot that it once began with has no say
+ * any more.
+ */
 function awaitingCopy(claim: JsonObject): JsonObject {
   const annotations = withFields(objectIn(claim, 'metadata', 'annotations'), { [restoringFrom]: unnamedPlaceholder })
   const waiting = mapField(claim, 'metadata', (metadata) => withFields(metadata, { annotations }))
@@ -152,7 +159,8 @@ function planComebacks(
     if (one.kind === 'going') going.push(one.volume)
     if (one.kind === 'kept') kept.set(stringIn(one.volume, 'metadata', 'name'), one.volume)
   }
-  // An owner comes before what it owns, and a StatefulSet would make an empty claim in that moment. So claims come without owners.
+  // An owner comes before what it owns, and a StatefulSet would make an empty claim in that moment. So claims come
+  // without owners.
   const owners = new Map(
     gone.filter(isClaim).map((claim) => [uidOf(claim), objectsIn(claim, 'metadata', 'ownerReferences')]),
   )
@@ -222,7 +230,8 @@ export function planUndo(states: readonly ObjectStates[], view: UndoView, isForc
     if (followsItsClaim(state)) continue
     const remade = remadeWithoutData(state, view)
     if (remade !== undefined) {
-      // One that asks for this very volume, or waits for a copy, was made by an undo that broke off. Any other may be somebody else's.
+      // One that asks for this very volume, or waits for a copy, was made by an undo that broke off. Any other may be
+      // somebody else's.
       const asksForIt =
         remade.data?.kind === 'copied' || stringIn(before, 'spec', 'volumeName') === stringIn(now, 'spec', 'volumeName')
       if (asksForIt || isForced) refilled.push(remade)

@@ -1,5 +1,5 @@
-// Whether disruption budgets allow several machines to be away at once. A budget never keeps one machine alone from its turn here; it keeps
-// a second one with its Pods from joining. Pure.
+// Whether disruption budgets allow several machines to be away at once. A budget never keeps one machine alone from its
+// turn here; it keeps a second one with its Pods from joining. Pure.
 import type { Pod } from '../objects/generated/core-v1.ts'
 import type { PodDisruptionBudget } from '../objects/generated/policy-v1.ts'
 import { selects } from '../objects/pods/label-match.ts'

@@ -1,4 +1,5 @@
-// The machines as upgrades and turns to reboot see them, and which of them may be away together in a large cluster. Pure.
+// The machines as upgrades and turns to reboot see them, and which of them may be away together in a large cluster.
+// Pure.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import { atOnceMost, atOnceShare, toleratedShare } from './limits.ts'
 import type { Report } from './records.ts'
@@ -31,14 +32,20 @@ export const inOrder = (a: Machine, b: Machine): number => rank(a) - rank(b) || 
 /** Whether others depend on it: it votes, or serves them the state. */
 export const isDependedOn = (machine: Machine): boolean => rank(machine) > 0 || machine.isHolder === true
 
-/** How many of all machines may be away at once. It grows with those that came back well, so that a bad version meets few. */
+/**
+ * How many of all machines may be away at once. It grows with those that came back well, so that a bad version meets
+ * few.
+ */
 export const atOnce = (all: number, well: number): number =>
   Math.min(atOnceMost, Math.ceil(all * atOnceShare), well + 1)
 
 /** How many machines may fail without stopping the others. */
 export const tolerated = (well: number): number => Math.floor(well * toleratedShare)
 
-/** Why a voter must not go now; undefined if it may. One that votes alone has nobody to wait for: it hands its vote over if it can. */
+/**
+ * Why a voter must not go now; undefined if it may. One that votes alone has nobody to wait for: it hands its vote over
+ * if it can.
+ */
 export function majorityHindrance(machine: Machine, machines: readonly Machine[]): string | undefined {
   if (!machine.votes) return undefined
   const voters = machines.filter(({ votes }) => votes)
@@ -60,7 +67,9 @@ export interface Choice {
   readonly fits?: ((machine: Machine, beside: readonly Machine[]) => boolean) | undefined
 }
 
-/** Who goes next. Voters go alone and after the others; of the other holders one at a time, and of a zone at most half. */
+/**
+ * Who goes next. Voters go alone and after the others; of the other holders one at a time, and of a zone at most half.
+ */
 export function chooseSeveral({ machines, candidates, away, most, fits = () => true }: Choice): readonly Machine[] {
   if (away.some((machine) => rank(machine) > 0)) return []
   const plain = candidates.filter((machine) => rank(machine) === 0)

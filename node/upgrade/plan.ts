@@ -1,6 +1,6 @@
-// Decides how an upgrade goes on: whose machine is next, when all go back, and when it is over. One machine at a time, or in a large cluster
-// one batch; the leader's last, and the next only when the last is back and well. Pure: the leader carries out what is answered, and any
-// other peer that leads by then goes on from the agreed wish.
+// Decides how an upgrade goes on: whose machine is next, when all go back, and when it is over. One machine at a time,
+// or in a large cluster one batch; the leader's last, and the next only when the last is back and well. Pure: the
+// leader carries out what is answered, and any other peer that leads by then goes on from the agreed wish.
 import type { OtherProcessor } from '../base/control.ts'
 import { someOf } from '../base/many.ts'
 import type { Build } from '../platform/build.ts'
@@ -11,8 +11,8 @@ import { type Aim, type Report, turnsOf, type Wish, withTurns } from './records.
 export type Step = { readonly kind: 'change'; readonly wish: Wish } | { readonly kind: 'wait'; readonly for: string }
 
 /**
- * A turn without a result, or a machine that is not well after it, ends the upgrade after this long. Above the time that a machine gives its
- * own daemon to come back, with what it takes to unpack and copy.
+ * A turn without a result, or a machine that is not well after it, ends the upgrade after this long. Above the time
+ * that a machine gives its own daemon to come back, with what it takes to unpack and copy.
  */
 export const turnMostMs = 15 * 60_000
 
@@ -31,7 +31,10 @@ function resultAt(wish: Wish, machine: Machine): Report['attempt'] {
 /** Whether the machine's processor can run the build. */
 export const fits = (build: Build, { report }: Machine): boolean => report?.build.processor === build.processor
 
-/** Machines that run something else and need a package of the same version for their own processor. They keep what they have until then. */
+/**
+ * Machines that run something else and need a package of the same version for their own processor. They keep what they
+ * have until then.
+ */
 export const otherProcessors = (build: Build, machines: readonly Machine[]): readonly OtherProcessor[] =>
   machines.flatMap(({ name, report }) =>
     report === undefined || report.build.processor === build.processor || report.build.id === build.id
@@ -85,7 +88,10 @@ const failsAll = (wish: Wish): boolean => wish.aim === 'forward' && !wish.reache
 
 const isLate = (wish: Wish, nowMs: number): boolean => nowMs - wish.sinceMs > turnMostMs
 
-/** Somebody has the turn: whether it is over, and what follows. A machine that was removed from the cluster has it no more. */
+/**
+ * Somebody has the turn: whether it is over, and what follows. A machine that was removed from the cluster has it no
+ * more.
+ */
 function endTurn(wish: Wish, machine: Machine | undefined, nowMs: number): Step {
   const { turn: _, ...rest } = wish
   const next: Wish = { ...rest, sinceMs: nowMs }
@@ -123,7 +129,10 @@ function choose(wish: Wish, machines: readonly Machine[], nowMs: number): Step {
     : { kind: 'change', wish: { ...wish, turn: next.peer, sinceMs: nowMs } }
 }
 
-/** The next step in a large cluster, where some machine is always off or broken: a few of those neither hold the others up nor take them back. */
+/**
+ * The next step in a large cluster, where some machine is always off or broken: a few of those neither hold the others
+ * up nor take them back.
+ */
 function planBatches(wish: Wish, machines: readonly Machine[], nowMs: number): Step {
   if (wish.turn !== undefined) return endBatch(wish, machines, nowMs)
   const back = (why: string): Step => ({ kind: 'change', wish: goBack(wish, why, nowMs) })

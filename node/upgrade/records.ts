@@ -1,5 +1,6 @@
-// What the cluster agrees on about an upgrade: the wish, which the leader carries on step by step, and a report of each peer on its own
-// machine. Both are read with care, since a newer build may have written them; one that cannot be understood counts as none.
+// What the cluster agrees on about an upgrade: the wish, which the leader carries on step by step, and a report of each
+// peer on its own machine. Both are read with care, since a newer build may have written them; one that cannot be
+// understood counts as none.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Write } from '../../protocol/message/transaction.ts'
 import type { Build } from '../platform/build.ts'
@@ -16,8 +17,8 @@ import type { StateReader } from '../store/types.ts'
 import { type RebootRequest, requestRecord } from './reboots/records.ts'
 
 /**
- * What a wish in batches says of single machines. Every machine gets the wish again at each step, so that stays short, and this is with the
- * holders alone.
+ * What a wish in batches says of single machines. Every machine gets the wish again at each step, so that stays short,
+ * and this is with the holders alone.
  */
 const rosterKey = '/shoal/upgrade-roster'
 
@@ -36,13 +37,22 @@ export interface Wish {
   readonly build: Build
   readonly package: Package
   readonly aim: Aim
-  /** Whoever was there has done what `aim` says. What fails from then on concerns one late machine, and no other goes back for it. */
+  /**
+   * Whoever was there has done what `aim` says. What fails from then on concerns one late machine, and no other goes
+   * back for it.
+   */
   readonly reached: boolean
-  /** Builds that members ran when this was wished. Whoever runs another one by now was looked after by a person, and is left alone. */
+  /**
+   * Builds that members ran when this was wished. Whoever runs another one by now was looked after by a person, and is
+   * left alone.
+   */
   readonly from: { readonly [peer: PeerId]: string }
   /** Members that were not Ready then, and need not be afterwards. */
   readonly unready: readonly PeerId[]
-  /** Several machines change at a time, and each fetches the package in its turn. Only in a large cluster, from `sizeLevel` on. */
+  /**
+   * Several machines change at a time, and each fetches the package in its turn. Only in a large cluster, from
+   * `sizeLevel` on.
+   */
   readonly inBatches?: true
   /** The peer whose machine may change now. */
   readonly turn?: PeerId
@@ -149,7 +159,10 @@ export function reportRecord(value: Json | undefined): Report | undefined {
 export const readShortWish = (store: StateReader): Wish | undefined =>
   wishRecord(parseObject(store.get(upgradeKey)?.value))
 
-/** The upgrade that was wished last. Where the state is not held, one in batches names no machines but those whose turn it is. */
+/**
+ * The upgrade that was wished last. Where the state is not held, one in batches names no machines but those whose turn
+ * it is.
+ */
 export function readWish(store: StateReader): Wish | undefined {
   const wish = parseObject(store.get(upgradeKey)?.value)
   const roster = wish?.['inBatches'] === true ? parseObject(store.get(rosterKey)?.value) : undefined

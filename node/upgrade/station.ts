@@ -1,5 +1,6 @@
-// This machine in an upgrade: packages on its disk, whose names are their hashes, and the script that takes the machine from one version
-// to another. Everything lies in files, since the daemon that begins a change is not the one that sees its end.
+// This machine in an upgrade: packages on its disk, whose names are their hashes, and the script that takes the machine
+// from one version to another. Everything lies in files, since the daemon that begins a change is not the one that sees
+// its end.
 import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream, existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
@@ -15,8 +16,8 @@ import { notAPackage } from './errors.ts'
 import { type Attempt, attemptRecord, type Package, type Wish } from './records.ts'
 
 /**
- * Its path is the same in all versions: a daemon refuses a package without that folder, and the daemon that follows it recognises by the
- * path that the script still runs.
+ * Its path is the same in all versions: a daemon refuses a package without that folder, and the daemon that follows it
+ * recognises by the path that the script still runs.
  */
 const script = join(import.meta.dirname, '../daemon/upgrading/change-version.sh')
 /** Begins what the command says of an error. */

@@ -1,6 +1,7 @@
-// A peer's part in an upgrade: it says what its machine runs, fetches the package, changes its machine when its turn has come, and, while
-// it leads, has the next step agreed. All of it is done by looks at the agreed wish, so whoever dies or starts meanwhile goes on from there.
-// Turns to reboot (reboots/) go by the same looks and reports, so that the two never take a machine each.
+// A peer's part in an upgrade: it says what its machine runs, fetches the package, changes its machine when its turn
+// has come, and, while it leads, has the next step agreed. All of it is done by looks at the agreed wish, so whoever
+// dies or starts meanwhile goes on from there. Turns to reboot (reboots/) go by the same looks and reports, so that the
+// two never take a machine each.
 import { isDeepStrictEqual } from 'node:util'
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Condition } from '../../protocol/message/transaction.ts'
@@ -42,7 +43,10 @@ import type { UpgradeGround } from './types.ts'
 
 export interface UpgraderDeps extends UpgradeGround {
   readonly self: PeerId
-  /** The state here is a part of that of the others, as on a witness and a guest: its versions are its own, and no condition of the others. */
+  /**
+   * The state here is a part of that of the others, as on a witness and a guest: its versions are its own, and no
+   * condition of the others.
+   */
   readonly isPartial: boolean
   /** The members as this peer sees them. */
   readonly members: () => readonly Omit<Machine, 'report'>[]
@@ -85,7 +89,10 @@ export class Upgrader implements Startable {
     return Promise.resolve()
   }
 
-  /** Without a wish only somebody at this machine could change anything. A wish stays for ever, and a look at a large cluster is dear. */
+  /**
+   * Without a wish only somebody at this machine could change anything. A wish stays for ever, and a look at a large
+   * cluster is dear.
+   */
   #isQuiet(): boolean {
     const { store } = this.#deps
     const wish = readShortWish(store)
@@ -210,7 +217,10 @@ export class Upgrader implements Startable {
     return result.kind === 'applied'
   }
 
-  /** The package is fetched if this machine needs it, and stays while any member has yet to get it. The version before stays while this machine may have to return to it. */
+  /**
+   * The package is fetched if this machine needs it, and stays while any member has yet to get it. The version before
+   * stays while this machine may have to return to it.
+   */
   async #keepPackage(station: StationView, wish: Wish, isHere: boolean): Promise<void> {
     const { self } = this.#deps
     const owing = this.machines().filter((machine) => owes(wish, machine))
@@ -289,7 +299,10 @@ export class Upgrader implements Startable {
     })
   }
 
-  /** The wish without the turns that disruption budgets forbid. An upgrade may be what mends an API that does not answer: then one goes alone. */
+  /**
+   * The wish without the turns that disruption budgets forbid. An upgrade may be what mends an API that does not
+   * answer: then one goes alone.
+   */
   async #withinBudgets(wish: Wish, machines: readonly Machine[]): Promise<Wish> {
     const { client, logger } = this.#deps
     const batch = turnsOf(wish).flatMap((turn) => machines.find(({ peer }) => peer === turn) ?? [])
@@ -308,7 +321,10 @@ export class Upgrader implements Startable {
     )
   }
 
-  /** While nobody has the turn it is enough to look seldom: a window may be days away. In a large cluster each step is a long write. */
+  /**
+   * While nobody has the turn it is enough to look seldom: a window may be days away. In a large cluster each step is a
+   * long write.
+   */
   async #conductReboots(): Promise<void> {
     const { store, clock, client } = this.#deps
     const { turn, notes, isSeveral } = readReboots(store)

@@ -1,5 +1,5 @@
-// What an explanation is made of: causes, each with its remedy, and behind a cause the answers about the objects that it leads to.
-// Pure data, which the command prints and the dashboard draws.
+// What an explanation is made of: causes, each with its remedy, and behind a cause the answers about the objects that
+// it leads to. Pure data, which the command prints and the dashboard draws.
 import type { Cause as OwnCause, Level } from '../objects/pods/why.ts'
 import type { Item, Kind } from './kinds.ts'
 

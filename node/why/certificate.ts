@@ -1,5 +1,5 @@
-// How the certificate of a host stands, and what is in its way. Of those that Shoal orders, the records of node/acme/model tell it; all
-// others are read in their Secrets. Pure.
+// How the certificate of a host stands, and what is in its way. Of those that Shoal orders, the records of
+// node/acme/model tell it; all others are read in their Secrets. Pure.
 import { accountName, acmeLabel, acmeNamespace } from '../acme/model/account.ts'
 import { defaultSecretName } from '../acme/model/own-secrets.ts'
 import { hostCertificates, problemText } from '../acme/model/records.ts'

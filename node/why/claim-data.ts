@@ -1,5 +1,5 @@
-// The data of a claim as the dashboard shows it: where it lies, how large it is, how its copies stand, and what the claim can start from
-// instead. The page only draws this, so it says what the commands say. Pure.
+// The data of a claim as the dashboard shows it: where it lies, how large it is, how its copies stand, and what the
+// claim can start from instead. The page only draws this, so it says what the commands say. Pure.
 import type { VolumeStatus } from '../base/volume-status.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../objects/generated/core-v1.ts'
 import { isUnreachable } from '../objects/pods/tolerations.ts'

@@ -1,4 +1,5 @@
-// The kinds that explanations read, each with its place in the API and its type. Browsers load this, and they have no typed client.
+// The kinds that explanations read, each with its place in the API and its type. Browsers load this, and they have no
+// typed client.
 import type {
   Gateway,
   GatewayClass,

@@ -15,7 +15,10 @@ export const longestSettlingMs = 15_000
 export const longestDeletionMs = 60_000
 /** A Pod whose container was restarted within this time is looked at, though it is Ready. */
 export const recentRestartMs = 10 * 60_000
-/** What a peer has reported by an event counts for so long: no event says that it is over, and some are repeated every five minutes. */
+/**
+ * What a peer has reported by an event counts for so long: no event says that it is over, and some are repeated every
+ * five minutes.
+ */
 export const recentEventMs = 6 * 60_000
 /** A certificate with less than this share of its lifetime left is about to expire. */
 export const expiringShare = 0.1

@@ -1,4 +1,5 @@
-// What is in trouble in a namespace, or which objects keep one from being deleted; and the same of the whole cluster. Pure.
+// What is in trouble in a namespace, or which objects keep one from being deleted; and the same of the whole cluster.
+// Pure.
 // Source: Kubernetes API reference, NamespaceStatus: its conditions name kinds and finalizers, but no objects.
 import type { Namespace } from '../objects/generated/core-v1.ts'
 import { broken, hasLasted, leadingTo, subjectOf, waiting } from './answer.ts'

@@ -19,7 +19,10 @@ function distance(a: string, b: string): number {
 const isAlike = (a: string, b: string): boolean =>
   a.includes(b) || b.includes(a) || distance(a.toLowerCase(), b.toLowerCase()) <= 2
 
-/** What is wrong with labels that nearly fit, in words: `has app=wbe, not app=web`. Undefined if they fit, or are far off. */
+/**
+ * What is wrong with labels that nearly fit, in words: `has app=wbe, not app=web`. Undefined if they fit, or are far
+ * off.
+ */
 export function missOf(selector: Labels, labels: Labels): string | undefined {
   const wrong = Object.entries(selector).filter(([key, value]) => labels[key] !== value)
   const [first] = wrong

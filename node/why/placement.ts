@@ -1,5 +1,5 @@
-// Why no Node takes a Pod. The scheduler has decided that, and its words are read here and given their numbers: what the Pod asks for and
-// what is free, which labels, taints and ports are meant. Pure.
+// Why no Node takes a Pod. The scheduler has decided that, and its words are read here and given their numbers: what
+// the Pod asks for and what is free, which labels, taints and ports are meant. Pure.
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { allowsNode } from '../objects/pods/node-match.ts'
@@ -48,7 +48,10 @@ const reservedIn = oncePerWorld((world) => {
   return reserved
 })
 
-/** What is left of a resource on the Nodes that would take the Pod otherwise, the roomiest first; empty if that is hidden. */
+/**
+ * What is left of a resource on the Nodes that would take the Pod otherwise, the roomiest first; empty if that is
+ * hidden.
+ */
 function roomFor(pod: Pod, resource: string, world: World): readonly Room[] {
   const nodes = world.list(kinds.nodes)
   const reserved = nodes === undefined ? undefined : reservedIn(world)
@@ -123,7 +126,10 @@ function causeOf(pod: Pod, { nodes, reason }: Rejection, world: World): Cause {
   )
 }
 
-/** A cause for each reason that the scheduler gives. What is short comes first: those Nodes have passed every other test. */
+/**
+ * A cause for each reason that the scheduler gives. What is short comes first: those Nodes have passed every other
+ * test.
+ */
 export function placementCauses(pod: Pod, message: string, world: World): readonly Cause[] {
   const rejections = rejectionsIn(message)
   if (rejections.length === 0) {

@@ -1,5 +1,5 @@
-// Why Pods do not run: what each says of itself (pods/why.ts), and behind that its claims, the room on Nodes, and its own Node. Pods that
-// fail in the same way are explained once. Pure.
+// Why Pods do not run: what each says of itself (pods/why.ts), and behind that its claims, the room on Nodes, and its
+// own Node. Pods that fail in the same way are explained once. Pure.
 import type { ContainerStatus, Pod } from '../objects/generated/core-v1.ts'
 import { isPodReady, isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'
 import { whyPod as ownCauses } from '../objects/pods/why.ts'
@@ -138,7 +138,10 @@ function isSuspect(pod: Pod, nowMs: number): boolean {
   return !isPodReady(pod) || statusesOf(pod).some(wasRestarted)
 }
 
-/** Equal for Pods that fail in the same way. Those that crash go round through several states, and are alike in how they ended. */
+/**
+ * Equal for Pods that fail in the same way. Those that crash go round through several states, and are alike in how they
+ * ended.
+ */
 function symptomOf(pod: Pod): string {
   const containers = statusesOf(pod).map(({ name, image, ready, state, lastState }) => {
     const ended = state?.terminated ?? lastState?.terminated
@@ -155,7 +158,10 @@ function symptomOf(pod: Pod): string {
   ])
 }
 
-/** The Pods of one workload or Service that are not well: one answer for each way in which they fail, the broken ones first. */
+/**
+ * The Pods of one workload or Service that are not well: one answer for each way in which they fail, the broken ones
+ * first.
+ */
 export function whyPods(pods: readonly Pod[], world: World): readonly Answer[] {
   // Those that are down now have most to tell.
   const suspects = pods

@@ -1,5 +1,5 @@
-// Whether network policies keep requests from a Pod's port. Who sends them is not known, so this finds ports that are closed to all, or to
-// the proxy, and senders that a rule names and that may not send. Pure.
+// Whether network policies keep requests from a Pod's port. Who sends them is not known, so this finds ports that are
+// closed to all, or to the proxy, and senders that a rule names and that may not send. Pure.
 // Source: Kubernetes documentation, "Network Policies"; docs/services.md for where the proxy's requests come from.
 import { addressRange, overlaps } from '../objects/address-ranges.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
@@ -80,7 +80,10 @@ function barring(sender: Pod, pod: Pod, port: PodPort, world: World): readonly N
   return rules.some(({ to = [] }) => to.length === 0 || to.some((peer) => mayMean(peer, pod, world))) ? [] : policies
 }
 
-/** Whether it chooses some Pods of the rule's own namespace by their labels. Whoever writes that wants those to get through. */
+/**
+ * Whether it chooses some Pods of the rule's own namespace by their labels. Whoever writes that wants those to get
+ * through.
+ */
 function namesPods({ namespaceSelector, podSelector }: NetworkPolicyPeer): boolean {
   const { matchLabels = {}, matchExpressions = [] } = podSelector ?? {}
   return namespaceSelector === undefined && Object.keys(matchLabels).length + matchExpressions.length > 0

@@ -1,5 +1,6 @@
-// Which rule of which Ingress or route a URL leads to, as far as a URL tells: rules that want headers or another method are passed over.
-// An exact host goes before a wildcard, an exact path before the longest prefix, and the older object before the younger. Pure.
+// Which rule of which Ingress or route a URL leads to, as far as a URL tells: rules that want headers or another method
+// are passed over. An exact host goes before a wildcard, an exact path before the longest prefix, and the older object
+// before the younger. Pure.
 // Sources: Kubernetes documentation, "Ingress"; Gateway API reference, HTTPRouteRule.
 import { commonHosts } from '../ingress/model/gateway/hostnames.ts'
 import type { HttpMatch, HttpRoute } from '../ingress/model/gateway/types.ts'
@@ -24,7 +25,9 @@ export interface Request {
   readonly port: number
   /** In its normal form. */
   readonly path: string
-  /** Whether a regular expression matches the path, or its beginning whatever the case. It is handed in: RE2 is large. */
+  /**
+   * Whether a regular expression matches the path, or its beginning whatever the case. It is handed in: RE2 is large.
+   */
   readonly matches: (pattern: string, part: 'whole' | 'beginning') => boolean
 }
 
@@ -134,7 +137,9 @@ function bestFirst(a: Candidate, b: Candidate): number {
   return difference ?? a.created.localeCompare(b.created)
 }
 
-/** The rules for the host of a request in the namespaces that the world surveys, in the order in which they are tried. */
+/**
+ * The rules for the host of a request in the namespaces that the world surveys, in the order in which they are tried.
+ */
 export function candidatesFor(request: Request, world: World): readonly Candidate[] {
   const isUsualPort = request.port === (request.isSecure ? 443 : 80)
   const ofIngresses = world.surveyed(kinds.ingresses).flatMap((ingress) => ofIngress(ingress, request, world))

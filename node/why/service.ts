@@ -1,5 +1,5 @@
-// Why a Service does not answer: its address, its selector, its Pods, their ports, and the policies before them. Which endpoints it has is
-// read from its EndpointSlices, as the proxies do. Pure.
+// Why a Service does not answer: its address, its selector, its Pods, their ports, and the policies before them. Which
+// endpoints it has is read from its EndpointSlices, as the proxies do. Pure.
 import type { ContainerPort, Pod, PodTemplateSpec, Service, ServicePort } from '../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../objects/pods/label-match.ts'
@@ -144,7 +144,8 @@ function portCauses({ service, ports }: Asked, pods: readonly Pod[]): readonly C
           { ...broken(`No Pod has a port named "${target}", to which its port ${port.port} leads`, remedy), figures },
         ]
       }
-      // Numbers need not be declared. But Pods that declare others, and none that the Service means, will hardly listen there.
+      // Numbers need not be declared. But Pods that declare others, and none that the Service means, will hardly listen
+      // there.
       if (declared.length === 0 || pods.some((pod) => isProbed(target, pod))) return []
       const level = (service.spec?.ports ?? []).some(isMet) ? 'note' : 'broken'
       const remedy = `Set targetPort to ${number}. If the program does listen on ${target}, add that to the ports of its container.`

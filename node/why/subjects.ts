@@ -1,4 +1,5 @@
-// The kinds that can be asked about, each with its names and its explanation. To explain another kind is to add a line here. Pure.
+// The kinds that can be asked about, each with its names and its explanation. To explain another kind is to add a line
+// here. Pure.
 import type { Answer, Subject } from './answer.ts'
 import { whyClaim } from './claim.ts'
 import { whyAny } from './deletion.ts'

@@ -1,5 +1,5 @@
-// All that is in trouble in some namespaces. It goes from the bottom up, from Nodes to sites, and tells each cause once: what suffers from
-// one that was told only points to it. Pure.
+// All that is in trouble in some namespaces. It goes from the bottom up, from Nodes to sites, and tells each cause
+// once: what suffers from one that was told only points to it. Pure.
 import type { Job } from '../objects/generated/batch-v1.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { controllerOf } from '../objects/pods/owners.ts'

@@ -1,5 +1,6 @@
-// Why a URL does not work. What the command has found by visiting it is laid beside what the cluster's objects say, link by link: name,
-// address, certificate, route, the Service behind it, and the answer. The first broken link ends the chain. Pure.
+// Why a URL does not work. What the command has found by visiting it is laid beside what the cluster's objects say,
+// link by link: name, address, certificate, route, the Service behind it, and the answer. The first broken link ends
+// the chain. Pure.
 import type { Service } from '../objects/generated/core-v1.ts'
 import { readyAddresses } from '../objects/node-address.ts'
 import { isOnPeers } from '../objects/services/on-peers.ts'
@@ -191,7 +192,10 @@ function certificateLink(visit: Visit, rule: Candidate, world: World): Link {
   }
 }
 
-/** A certificate that only this machine does not trust is told last: those with an authority of their own want the rest of the chain. */
+/**
+ * A certificate that only this machine does not trust is told last: those with an authority of their own want the rest
+ * of the chain.
+ */
 function trustLink({ attempts }: Visit): Link {
   const doubted = attempts.find(({ distrust }) => distrust !== undefined)
   if (doubted === undefined) return { causes: [] }

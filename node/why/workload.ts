@@ -1,4 +1,5 @@
-// Why a workload does not have the Pods that it wants: they cannot be made, or they do not run. Of Jobs and CronJobs, why they fail. Pure.
+// Why a workload does not have the Pods that it wants: they cannot be made, or they do not run. Of Jobs and CronJobs,
+// why they fail. Pure.
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../objects/generated/apps-v1.ts'
 import type { CronJob, Job } from '../objects/generated/batch-v1.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'

@@ -1,6 +1,7 @@
-// The cluster as an explanation sees it. Explanations ask for objects as they go and never wait: a source answers what it has, notes what
-// it lacks, fetches that, and has the explanation made again. So which objects matter is decided once, for the command and the dashboard.
-// What the user may not read is `hidden`, and every explanation does without it. Pure.
+// The cluster as an explanation sees it. Explanations ask for objects as they go and never wait: a source answers what
+// it has, notes what it lacks, fetches that, and has the explanation made again. So which objects matter is decided
+// once, for the command and the dashboard. What the user may not read is `hidden`, and every explanation does without
+// it. Pure.
 import type { Event, Pod, Secret } from '../objects/generated/core-v1.ts'
 import { kinds } from './kinds.ts'
 import type { Item, Kind } from './kinds.ts'
@@ -76,8 +77,8 @@ export class World {
   readonly #survey: readonly string[] | undefined
 
   /**
-   * `survey`: the namespaces of which many objects will be explained, with an empty name for all. Then whole lists are read once, instead
-   * of some objects for each explanation.
+   * `survey`: the namespaces of which many objects will be explained, with an empty name for all. Then whole lists are
+   * read once, instead of some objects for each explanation.
    */
   constructor(source: Source, nowMs: number, survey?: readonly string[]) {
     this.#source = source
@@ -133,7 +134,9 @@ export class World {
     return this.#one(kinds.secrets, namespace, name)
   }
 
-  /** A Secret of the type for certificates; of these a survey needs most. One of another type may be taken for missing. */
+  /**
+   * A Secret of the type for certificates; of these a survey needs most. One of another type may be taken for missing.
+   */
   tlsSecret(namespace: string, name: string): Found<Secret> {
     const all =
       this.#survey === undefined
@@ -152,7 +155,10 @@ export class World {
     return this.#read(kinds.pods, { namespace: '', fields: `spec.nodeName=${node}` })
   }
 
-  /** The events about an object of a namespace, the oldest first. In a survey only warnings, and the routine events of `reasons`. */
+  /**
+   * The events about an object of a namespace, the oldest first. In a survey only warnings, and the routine events of
+   * `reasons`.
+   */
   eventsOf({ metadata: { namespace = '', uid = '' } }: Item, ...reasons: readonly string[]): readonly Event[] {
     const selectors =
       this.#survey === undefined

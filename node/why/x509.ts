@@ -1,5 +1,6 @@
-// The names, the issuer and the end of a certificate. Browsers cannot read one, and a library that does is larger than the whole dashboard.
-// It checks no signature, and nothing is allowed by what it says. Pure. Source: RFC 5280, section 4.1.
+// The names, the issuer and the end of a certificate. Browsers cannot read one, and a library that does is larger than
+// the whole dashboard. It checks no signature, and nothing is allowed by what it says. Pure. Source: RFC 5280, section
+// 4.1.
 
 /** What people want to know of a certificate. */
 export interface CertificateFacts {

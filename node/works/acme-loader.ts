@@ -1,5 +1,5 @@
-// Stands in for the controller of certificates (node/acme) until the cluster has an account, and then loads it. A cluster without one
-// pays for a watch of one Secret, and for none of the ACME library.
+// Stands in for the controller of certificates (node/acme) until the cluster has an account, and then loads it. A
+// cluster without one pays for a watch of one Secret, and for none of the ACME library.
 import type { AcmeController } from '../acme/controller.ts'
 import type { ProxyPorts } from '../acme/name-check.ts'
 import type { Metrics } from '../base/metrics.ts'

@@ -4,7 +4,9 @@
 export const backupLookMs = 5_000
 /** How long it waits for agreement on how a backup ended. */
 export const backupRecordCommitMs = 5_000
-/** A machine whose daemon is silent has this long to show that it runs; what the death of one costs grows by as much. */
+/**
+ * A machine whose daemon is silent has this long to show that it runs; what the death of one costs grows by as much.
+ */
 export const signOfLifeMs = 250
 /** How often it looks for requests and Secrets of backups that nothing needs any more. */
 export const backupTidyMs = 3_600_000

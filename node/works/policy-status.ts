@@ -1,5 +1,6 @@
-// Writes into the status of each validating policy what type checking finds. A controller from the composition root, because it needs the
-// expression language, which it loads with the first policy. Source: Kubernetes API reference, ValidatingAdmissionPolicyStatus.
+// Writes into the status of each validating policy what type checking finds. A controller from the composition root,
+// because it needs the expression language, which it loads with the first policy. Source: Kubernetes API reference,
+// ValidatingAdmissionPolicyStatus.
 import { customResourceDefinitions, resourceType } from '../client/resource-types.ts'
 import { type ControllerFactory, settled } from '../controllers/controller.ts'
 import { patchStatus } from '../controllers/writing.ts'

@@ -1,5 +1,5 @@
-// The loops that run on one peer at a time: controllers and the scheduler, each fenced by the epoch in which this peer holds the
-// work. A file of its own so that it is loaded last: no client and no Pod of this machine waits for it.
+// The loops that run on one peer at a time: controllers and the scheduler, each fenced by the epoch in which this peer
+// holds the work. A file of its own so that it is loaded last: no client and no Pod of this machine waits for it.
 import type { Random } from '../../protocol/base/random.ts'
 import type { ApiServer } from '../apiserver/api-server.ts'
 import type { Clock } from '../base/clock.ts'
@@ -51,8 +51,8 @@ export async function runWorks(
   apiPort: number,
   objects: SharedObjects,
 ): Promise<void> {
-  // Each term of holding a work writes under its own epoch: what it still has under way when the work is lost, and given back
-  // to this peer later, is refused.
+  // Each term of holding a work writes under its own epoch: what it still has under way when the work is lost, and
+  // given back to this peer later, is refused.
   const fenced = (name: string, work: string) => (epoch: number) =>
     api.transport({ name, groups: [mastersGroup] }, () => ({ work, epoch }))
   await run(

@@ -1,5 +1,6 @@
-// Makes backups on the cluster's schedule, on whichever peer runs the controllers. How each ended is noted in the agreed state. The new one
-// is there, and was read back, before old ones go, so a place that is full or away keeps what it has.
+// Makes backups on the cluster's schedule, on whichever peer runs the controllers. How each ended is noted in the
+// agreed state. The new one is there, and was read back, before old ones go, so a place that is full or away keeps what
+// it has.
 import { scheduleChanged } from '../backup/errors.ts'
 import { openPlace } from '../backup/places/place.ts'
 import { thinOut } from '../backup/places/thinning.ts'

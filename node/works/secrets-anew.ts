@@ -1,5 +1,6 @@
-// After a rotation of the keys all Secrets are encrypted under the new data key, on whichever peer runs the controllers. A controller
-// from the composition root, because what lies in the state is the peers' matter, not the API's.
+// After a rotation of the keys all Secrets are encrypted under the new data key, on whichever peer runs the
+// controllers. A controller from the composition root, because what lies in the state is the peers' matter, not the
+// API's.
 import type { ControllerFactory } from '../controllers/controller.ts'
 import type { ObjectReference } from '../objects/generated/core-v1.ts'
 import type { Peer } from '../peer/peer.ts'

@@ -1,13 +1,20 @@
-// How late others have been here lately. Who decides by silence waits so many times longer than usual: on a machine that is
-// short of processor time everybody is late, and nobody is better replaced for it. The longest delay counts, and is forgotten
-// step by step, so that a quick cluster soon is as quick as ever. It judges nobody, and time comes with each call.
+// How late others have been here lately. Who decides by silence waits so many times longer than usual: on a machine
+// that is short of processor time everybody is late, and nobody is better replaced for it. The longest delay counts,
+// and is forgotten step by step, so that a quick cluster soon is as quick as ever. It judges nobody, and time comes
+// with each call.
 import { assert } from './assert.ts'
 import type { BootMs } from './ids.ts'
 
-/** Silence lasts at most so many times longer than usual before it means something: an end that is silent must be found at last. */
+/**
+ * Silence lasts at most so many times longer than usual before it means something: an end that is silent must be found
+ * at last.
+ */
 export const lateMostTimes = 4
 
-/** The factor falls by one in this time. Shorter: the next long delay comes as a surprise; longer: what ends silently after a busy time is found late. */
+/**
+ * The factor falls by one in this time. Shorter: the next long delay comes as a surprise; longer: what ends silently
+ * after a busy time is found late.
+ */
 export const lateEaseMs = 7000
 
 /** The longest delay of late, as a factor. */

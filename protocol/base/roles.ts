@@ -1,6 +1,6 @@
-// As what a machine belongs to the cluster. A peer is trusted: it holds the state and may vote and sign. A witness only votes. A guest runs
-// Pods and has of the state what those need. A follower is a trusted machine of a large cluster that does not hold the state just now: for
-// all code that does not care it is a guest.
+// As what a machine belongs to the cluster. A peer is trusted: it holds the state and may vote and sign. A witness only
+// votes. A guest runs Pods and has of the state what those need. A follower is a trusted machine of a large cluster
+// that does not hold the state just now: for all code that does not care it is a guest.
 
 export type PeerRole = 'peer' | 'witness' | 'guest'
 
@@ -12,8 +12,8 @@ export interface Standing {
 }
 
 /**
- * What the agreed table says of a member's role. A follower has a role of its own there, and no further field: under older builds a guest
- * could write any field into its own record, but never another role.
+ * What the agreed table says of a member's role. A follower has a role of its own there, and no further field: under
+ * older builds a guest could write any field into its own record, but never another role.
  */
 export type StoredRole = PeerRole | 'follower'
 

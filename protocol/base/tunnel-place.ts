@@ -1,9 +1,9 @@
-// A member's place in the tunnel, as its record has it. Whoever lets the member in, or moves the cluster, decides it; the member itself may not
-// change it, or it could take another machine's packets.
+// A member's place in the tunnel, as its record has it. Whoever lets the member in, or moves the cluster, decides it;
+// the member itself may not change it, or it could take another machine's packets.
 
 /**
- * How far a machine is while its cluster moves from VXLAN onto the tunnel. `planned`: it has an address, and does not use it. `beside`: the
- * tunnel runs, and only machines that have moved are reached by it.
+ * How far a machine is while its cluster moves from VXLAN onto the tunnel. `planned`: it has an address, and does not
+ * use it. `beside`: the tunnel runs, and only machines that have moved are reached by it.
  */
 export const tunnelStages = ['planned', 'beside'] as const
 export type TunnelStage = (typeof tunnelStages)[number]

@@ -1,6 +1,6 @@
-// Whom a leader that is short of processors leaves waiting until its next tick. A write needs only a majority, and only its proposer must
-// hear at once that it is committed. The other voters get all of a tick in one append, which costs both sides as much as a single entry.
-// It only delays what the network may delay as well.
+// Whom a leader that is short of processors leaves waiting until its next tick. A write needs only a majority, and only
+// its proposer must hear at once that it is committed. The other voters get all of a tick in one append, which costs
+// both sides as much as a single entry. It only delays what the network may delay as well.
 import { leadingOf } from './leading.ts'
 import { askedLatelyMs, streamEntries } from './limits.ts'
 import { majority } from './quorum.ts'
@@ -19,7 +19,8 @@ export function withheld(core: RaftCore, leading: Leading): ReadonlyMap<PeerId, 
   if (leading.thrift === 'off' || leading.thrift === 'ticked') return nothing
   const { voters } = core.configurations.current
   const asks = ({ askedMs }: Progress): boolean => core.nowMs - askedMs < askedLatelyMs
-  // Each tick starts a race between all of them, so a voter that is slow or gone delays writes until then and no longer.
+  // Each tick starts a race between all of them, so a voter that is slow or gone delays writes until then and no
+  // longer.
   const quickestFirst = [...leading.progress]
     .filter(([peer, { state }]) => state === 'replicate' && voters.includes(peer))
     .sort(([, one], [, other]) => other.match - one.match || Number(asks(other)) - Number(asks(one)))
@@ -31,7 +32,9 @@ export function withheld(core: RaftCore, leading: Leading): ReadonlyMap<PeerId, 
   )
 }
 
-/** A follower has proposed or read, so it has clients that wait: from now on it gets everything at once, for a while. */
+/**
+ * A follower has proposed or read, so it has clients that wait: from now on it gets everything at once, for a while.
+ */
 export function noteAsking(core: RaftCore, peer: PeerId): void {
   const leading = leadingOf(core)
   const progress = leading?.progress.get(peer)

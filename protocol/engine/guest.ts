@@ -1,6 +1,7 @@
-// The engine of a guest: a machine that runs Pods and is not trusted with the state. It sees who lives, as all members do, and holds
-// a lease. It has no log, takes no part in agreeing and in spreading what was agreed, and ignores whoever speaks to it of that. Whom the
-// cluster consists of its driver asks a full peer from time to time. In a large cluster it speaks only to the holders that it is attached to.
+// The engine of a guest: a machine that runs Pods and is not trusted with the state. It sees who lives, as all members
+// do, and holds a lease. It has no log, takes no part in agreeing and in spreading what was agreed, and ignores whoever
+// speaks to it of that. Whom the cluster consists of its driver asks a full peer from time to time. In a large cluster
+// it speaks only to the holders that it is attached to.
 import { assert } from '../base/assert.ts'
 import { ringFrom } from '../membership/limits.ts'
 import { createMembership } from '../membership/membership.ts'
@@ -85,7 +86,10 @@ class GuestEngine implements PeerEngine {
     if (this.#leader !== from) this.#follow(from)
   }
 
-  /** While a leader is at work, full peers find out who is silent, and tell: among few they ask everybody. Nobody tells of one that is alone. */
+  /**
+   * While a leader is at work, full peers find out who is silent, and tell: among few they ask everybody. Nobody tells
+   * of one that is alone.
+   */
   #follow(leader: PeerId | undefined): void {
     const { records } = this.#roster
     this.#leader = leader

@@ -1,6 +1,7 @@
-// A full peer as the relay of leases in a large cluster: it gathers the requests of machines without a log, asks the leader for all of them
-// in one message, and passes the answer on. It decides nothing: a request is answered only by the answer to a bulk that had it, so the
-// leader has always heard of a lease, and has dated it later than its holder does.
+// A full peer as the relay of leases in a large cluster: it gathers the requests of machines without a log, asks the
+// leader for all of them in one message, and passes the answer on. It decides nothing: a request is answered only by
+// the answer to a bulk that had it, so the leader has always heard of a lease, and has dated it later than its holder
+// does.
 import { maxPeersInList } from '../message/limits.ts'
 import { bulkPeriodMs, maxAskedBulks, maxWaitingPeers, relayKeepsMs } from '../ownership/limits.ts'
 import type { BootMs, PeerId } from '../base/ids.ts'

@@ -1,7 +1,7 @@
-// How long a peer may sleep between two ticks of the engine's clock. While all is well a tick finds nothing to do, and waking
-// a thread costs more than the tick. So it ticks when the next heartbeat is due or membership has something to do, until there is
-// something else whose timers are short: a start, a vote, a leader that is late or lost. Messages bring
-// the engine the time with them in any case. It judges nobody.
+// How long a peer may sleep between two ticks of the engine's clock. While all is well a tick finds nothing to do, and
+// waking a thread costs more than the tick. So it ticks when the next heartbeat is due or membership has something to
+// do, until there is something else whose timers are short: a start, a vote, a leader that is late or lost. Messages
+// bring the engine the time with them in any case. It judges nobody.
 import type { BootMs } from '../base/ids.ts'
 import type { Message } from '../message/message.ts'
 import type { Ready } from './types.ts'
@@ -19,7 +19,8 @@ export class Pace {
   /** The clock ticks. Returns for how long its caller only slept, which is no standstill. */
   ticks(nowMs: BootMs): number {
     this.#awake(nowMs)
-    // Who slept because nothing was due did not stand still. But who wakes much too late may have done so from the beginning.
+    // Who slept because nothing was due did not stand still. But who wakes much too late may have done so from the
+    // beginning.
     const restedMs =
       this.#dueMs === undefined || this.#lateMs >= stoodStillMs
         ? 0
@@ -39,7 +40,8 @@ export class Pace {
   sleeps(nowMs: BootMs, dueMs: BootMs): number {
     this.#awake(nowMs)
     const wantedMs = this.untilNextMs(nowMs, dueMs)
-    // What goes by a time of its own may be due later than it was a moment ago: an answer came. The rest counts from the last tick.
+    // What goes by a time of its own may be due later than it was a moment ago: an answer came. The rest counts from
+    // the last tick.
     const fromTickMs = wantedMs === tickMs ? (this.#dueMs ?? Number.POSITIVE_INFINITY) : this.#tickedMs + quietTickMs
     const forMs = Math.max(0, Math.min(wantedMs, fromTickMs - nowMs))
     this.#dueMs = nowMs + forMs
@@ -57,7 +59,10 @@ export class Pace {
     if (isOfElection(message)) this.hurry(nowMs)
   }
 
-  /** What the engine wants done. `isFollowedUp`: there is more to do about what was committed, with one of the next ticks. */
+  /**
+   * What the engine wants done. `isFollowedUp`: there is more to do about what was committed, with one of the next
+   * ticks.
+   */
   does({ send, sendAfterSave }: Ready, nowMs: BootMs, isFollowedUp: boolean): void {
     for (const { message } of send) if (isOfElection(message)) this.hurry(nowMs)
     for (const { message } of sendAfterSave) if (isOfElection(message)) this.hurry(nowMs)

@@ -1,5 +1,6 @@
-// The lease of a machine without a log in a large cluster. It asks one of the full peers that it is attached to, which asks the leader
-// (lease-relay.ts); if no answer has come by the next time, it asks all of them. The lease counts from the moment of asking, as any.
+// The lease of a machine without a log in a large cluster. It asks one of the full peers that it is attached to, which
+// asks the leader (lease-relay.ts); if no answer has come by the next time, it asks all of them. The lease counts from
+// the moment of asking, as any.
 import { createLeaseHolder } from '../ownership/lease.ts'
 import { leaseAskPeriodMs, maxRelayedAsks } from '../ownership/limits.ts'
 import type { BootMs, PeerId, Term } from '../base/ids.ts'
@@ -33,7 +34,8 @@ export class RelayedLease {
     this.#isWanted = relays.length > 0
     if (!this.#isWanted) return
     if (nowMs < this.#nextAskMs && !this.#isWorthAsking(relays)) return
-    // A relay may keep an answer for longer than this machine takes to restart, so numbers differ from life to life (P16).
+    // A relay may keep an answer for longer than this machine takes to restart, so numbers differ from life to life
+    // (P16).
     this.#holder ??= createLeaseHolder(this.#random.integer(0x100000) * 0x100000000, maxRelayedAsks)
     this.#onlyAsked = relays.find((relay) => this.#answered.has(relay))
     if (this.#answered.size === 0) this.#leader = undefined
@@ -44,7 +46,10 @@ export class RelayedLease {
       this.#outbox.ownership(relay, { kind: 'relayAsk', sequence: this.#holder.ask(relay, nowMs) })
   }
 
-  /** Whether relays have changed so that the next time is not waited for: the one that was asked is gone, or all failed and there is a new one. */
+  /**
+   * Whether relays have changed so that the next time is not waited for: the one that was asked is gone, or all failed
+   * and there is a new one.
+   */
   #isWorthAsking(relays: readonly PeerId[]): boolean {
     if (this.#answered.size > 0) return false
     if (this.#onlyAsked !== undefined) return !relays.includes(this.#onlyAsked)

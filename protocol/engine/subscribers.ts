@@ -1,5 +1,6 @@
-// A parent's side of the tree (tree.ts): who has subscribed, and how far each was brought. What is committed goes to them at once, but at
-// most once between two ticks, so that a busy cluster sends batches. Nothing is sent twice: a child fetches what gets lost.
+// A parent's side of the tree (tree.ts): who has subscribed, and how far each was brought. What is committed goes to
+// them at once, but at most once between two ticks, so that a busy cluster sends batches. Nothing is sent twice: a
+// child fetches what gets lost.
 import { maxAnswerBytes, maxAnswerEntries, subscriptionMs } from './limits.ts'
 import type { BootMs, LogIndex, PeerId } from '../base/ids.ts'
 import type { Raft } from '../consensus/raft.ts'

@@ -1,5 +1,6 @@
-// A child's side of the tree (tree.ts): it keeps a subscription with its parent, and so mends the tree. It takes another parent if this one
-// seems dead, does not answer, knows no leader, or does not bring in time what is known to be committed.
+// A child's side of the tree (tree.ts): it keeps a subscription with its parent, and so mends the tree. It takes
+// another parent if this one seems dead, does not answer, knows no leader, or does not bring in time what is known to
+// be committed.
 import { avoidParentMs, subscribeMs, treePatienceMs, treeRoundTrips } from './limits.ts'
 import { parentOf, type Tree } from './tree.ts'
 import type { BootMs, LogIndex, PeerId } from '../base/ids.ts'
@@ -41,7 +42,9 @@ export class Subscription {
     this.#deps = deps
   }
 
-  /** `tree` is undefined while this peer needs no parent; `wanted` is the newest index that is known to be committed. */
+  /**
+   * `tree` is undefined while this peer needs no parent; `wanted` is the newest index that is known to be committed.
+   */
   tick(tree: Tree | undefined, wanted: LogIndex, nowMs: BootMs, roundTripMs: number): void {
     if (tree === undefined) return this.#moveTo(undefined, nowMs)
     this.#noteLag(wanted, nowMs, treePatienceMs + treeRoundTrips * roundTripMs)

@@ -1,5 +1,5 @@
-// How many peers should vote, given where they stand and which of them sleep. It goes by the agreed records alone, never by who
-// seems alive, so the number does not flap. Who votes is decided in voters.ts.
+// How many peers should vote, given where they stand and which of them sleep. It goes by the agreed records alone,
+// never by who seems alive, so the number does not flap. Who votes is decided in voters.ts.
 import type { PeerRecord } from './types.ts'
 
 /** The fewest voters that survive the loss of one. */
@@ -11,7 +11,10 @@ export function voterCount(peers: number, maxVoters: number): number {
   return Math.min(wanted, maxVoters)
 }
 
-/** The usual number of voters, or a smaller one if only that survives the loss of any one zone. Peers that sleep only make up three. */
+/**
+ * The usual number of voters, or a smaller one if only that survives the loss of any one zone. Peers that sleep only
+ * make up three.
+ */
 export function wantedVoters(peers: readonly PeerRecord[], maxVoters: number): number {
   const awake = peers.filter(({ sleeps }) => sleeps !== true)
   if (awake.length < fewestSafeVoters) return voterCount(Math.min(peers.length, fewestSafeVoters), maxVoters)

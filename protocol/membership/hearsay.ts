@@ -1,6 +1,7 @@
-// Whose word about others counts. A guest's does not: whoever holds a stolen one says what it likes, and may neither take a living
-// member out of service nor keep a dead one in it. But many members may be guests, and who misses somebody first may be one of them.
-// So each member that guests miss is looked for once, in turn. It does not probe, and keeps names only.
+// Whose word about others counts. A guest's does not: whoever holds a stolen one says what it likes, and may neither
+// take a living member out of service nor keep a dead one in it. But many members may be guests, and who misses
+// somebody first may be one of them. So each member that guests miss is looked for once, in turn. It does not probe,
+// and keeps names only.
 import type { BootMs, PeerId } from '../base/ids.ts'
 import { probePeriodMinMs } from './limits.ts'
 

@@ -1,6 +1,6 @@
-// Members that have refuted a suspicion a moment ago. They live and are late, as a peer is that starts on a busy machine, and will be late
-// again. Each suspicion costs everybody messages and a change of the proxy's rules, which makes more peers late. So these get more time
-// before the next one. It keeps times only, and suspects nobody.
+// Members that have refuted a suspicion a moment ago. They live and are late, as a peer is that starts on a busy
+// machine, and will be late again. Each suspicion costs everybody messages and a change of the proxy's rules, which
+// makes more peers late. So these get more time before the next one. It keeps times only, and suspects nobody.
 import type { BootMs, PeerId } from '../base/ids.ts'
 import { Lateness } from '../base/lateness.ts'
 import { directTimeoutMs, indirectTimeoutMs } from './limits.ts'

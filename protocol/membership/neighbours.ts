@@ -1,6 +1,6 @@
-// Whom a peer probes when there are many: those that come after it in the order of their names, as on a ring. So each peer is watched
-// by a few others in turn, and found silent as soon as if all probed by chance, which takes twice as many probes. It keeps names
-// only; who is silent is not decided here.
+// Whom a peer probes when there are many: those that come after it in the order of their names, as on a ring. So each
+// peer is watched by a few others in turn, and found silent as soon as if all probed by chance, which takes twice as
+// many probes. It keeps names only; who is silent is not decided here.
 import type { PeerId } from '../base/ids.ts'
 import { neighboursMost, ringFrom, suspectNeighbours } from './limits.ts'
 
@@ -24,8 +24,8 @@ export class Neighbours {
   }
 
   /**
-   * Whom to probe in turn. `isSpared`: whom somebody else watches. A suspect is probed by more, whose word counts. Who misses somebody
-   * itself (`missesSome`) asks everybody: more may have gone at once, or its own link.
+   * Whom to probe in turn. `isSpared`: whom somebody else watches. A suspect is probed by more, whose word counts. Who
+   * misses somebody itself (`missesSome`) asks everybody: more may have gone at once, or its own link.
    */
   of(
     present: ReadonlySet<PeerId>,

@@ -1,6 +1,6 @@
-// Members that the log has just admitted, and that have not announced themselves yet. A machine is admitted before its daemon listens, and
-// is then busy with a handshake for each member. To probe it would only bring suspicions, and there is nothing to take out of service yet.
-// It keeps names and times only.
+// Members that the log has just admitted, and that have not announced themselves yet. A machine is admitted before its
+// daemon listens, and is then busy with a handshake for each member. To probe it would only bring suspicions, and there
+// is nothing to take out of service yet. It keeps names and times only.
 import type { BootMs, PeerId } from '../base/ids.ts'
 import { arrivalMs } from './limits.ts'
 

@@ -1,5 +1,5 @@
-// Rumours that are fresh, and are told with the next tick instead of waiting for a probe to ride on. It knows who has to tell them,
-// and sends nothing.
+// Rumours that are fresh, and are told with the next tick instead of waiting for a probe to ride on. It knows who has
+// to tell them, and sends nothing.
 import type { PeerId } from '../base/ids.ts'
 import type { Rumour } from '../message/membership.ts'
 import { maxRumoursPerMessage } from './limits.ts'

@@ -1,5 +1,5 @@
-// How often a peer probes. Each member is to be probed equally often among three peers as among a hundred, so the period depends
-// on how many there are to probe. Whose turn it is, is not decided here.
+// How often a peer probes. Each member is to be probed equally often among three peers as among a hundred, so the
+// period depends on how many there are to probe. Whose turn it is, is not decided here.
 import { assert } from '../base/assert.ts'
 import { neighbourTurnMs, probePeriodMaxMs, probePeriodMinMs, probePeriodShareMs, ringFrom } from './limits.ts'
 

@@ -1,5 +1,6 @@
-// How far away each member is: the round trip of a ping. The least of the last few counts, so that a retransmission or a peer that is
-// late once is not taken for distance. It sends nothing, and only timeouts follow from it: nothing that must be safe.
+// How far away each member is: the round trip of a ping. The least of the last few counts, so that a retransmission or
+// a peer that is late once is not taken for distance. It sends nothing, and only timeouts follow from it: nothing that
+// must be safe.
 import type { BootMs, PeerId } from '../base/ids.ts'
 import { farthestMs, lateTickMs, nearMs, remeasuredMost, roundsMs, roundTripsKept } from './limits.ts'
 
@@ -21,7 +22,10 @@ export class RoundTrips {
     return this.#farMs.get(peer) ?? 0
   }
 
-  /** The same, but one that has not answered yet is as far as the farthest: else the very probe that measures it might suspect it. */
+  /**
+   * The same, but one that has not answered yet is as far as the farthest: else the very probe that measures it might
+   * suspect it.
+   */
   presumed(peer: PeerId): number {
     if (this.#samplesMs.has(peer)) return this.of(peer)
     return this.#farMs.values().reduce((longestMs, oneMs) => Math.max(longestMs, oneMs), 0)
@@ -38,7 +42,9 @@ export class RoundTrips {
     if (earlier === undefined || nowMs - earlier.sentMs >= roundsMs) this.#timed.set(peer, { sequence, sentMs: nowMs })
   }
 
-  /** An answer came. True if it took longer than expected: the member may have moved, and only further pings can tell. */
+  /**
+   * An answer came. True if it took longer than expected: the member may have moved, and only further pings can tell.
+   */
   acked(peer: PeerId, sequence: number, nowMs: BootMs): boolean {
     const timed = this.#timed.get(peer)
     if (timed === undefined || sequence < timed.sequence) return false
@@ -64,7 +70,10 @@ export class RoundTrips {
     this.#timed.clear()
   }
 
-  /** Whom to measure again: the far members with the oldest results. They may only have been late, or have come nearer since. */
+  /**
+   * Whom to measure again: the far members with the oldest results. They may only have been late, or have come nearer
+   * since.
+   */
   oldest(isAlive: (peer: PeerId) => boolean): readonly PeerId[] {
     return this.#farMs.keys().filter(isAlive).take(remeasuredMost).toArray()
   }

@@ -1,4 +1,5 @@
-// The messages of attachment as lists of fields, and back. They share the zone of membership, in which their kinds have numbers of their own.
+// The messages of attachment as lists of fields, and back. They share the zone of membership, in which their kinds have
+// numbers of their own.
 import { unreachable } from '../base/assert.ts'
 import {
   attachmentKinds,

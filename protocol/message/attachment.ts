@@ -1,4 +1,5 @@
-// Messages of membership in a large cluster: between an attached machine and its holder, and among holders. They need `sizeLevel`.
+// Messages of membership in a large cluster: between an attached machine and its holder, and among holders. They need
+// `sizeLevel`.
 import type { PeerId } from '../base/ids.ts'
 import type { MembershipMessage, Rumour } from './membership.ts'
 
@@ -48,7 +49,9 @@ export type AttachmentMessage =
   | MemberStates
   /** The lists that a holder has; answered with newer ones. */
   | { readonly kind: 'listVersions'; readonly versions: readonly ListVersion[]; readonly isStarting: boolean }
-  /** `isComplete`, to one that is starting: with these it has all lists of a cluster that has been running for a while. */
+  /**
+   * `isComplete`, to one that is starting: with these it has all lists of a cluster that has been running for a while.
+   */
   | { readonly kind: 'heardLists'; readonly lists: readonly HeardList[]; readonly isComplete: boolean }
 
 /** In the order of their numbers on the wire. */

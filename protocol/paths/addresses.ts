@@ -1,6 +1,6 @@
-// The addresses of machines in the tunnel. Pure. Each has two: its own in the lower half of the range, which is its InternalIP and may be
-// reached through a relay; and its link address at the same place in the upper half, which is reached over its link only, so that
-// the link can be probed while traffic takes another path.
+// The addresses of machines in the tunnel. Pure. Each has two: its own in the lower half of the range, which is its
+// InternalIP and may be reached through a relay; and its link address at the same place in the upper half, which is
+// reached over its link only, so that the link can be probed while traffic takes another path.
 import { extentOf, ipv4Number, ipv4Text, isIn } from './endpoints.ts'
 import type { MachineId } from './types.ts'
 
@@ -39,7 +39,10 @@ export function idOfLink(range: string, address: string): MachineId | undefined 
   return isIn(address, [links]) ? ipv4Number(address) - extentOf(links).first : undefined
 }
 
-/** An address for one more machine; undefined if the range is full. Those of removed machines come last: others may still remember them. */
+/**
+ * An address for one more machine; undefined if the range is full. Those of removed machines come last: others may
+ * still remember them.
+ */
 export function freeAddress(range: string, taken: readonly string[]): string | undefined {
   const ids = new Set(taken.flatMap((address) => idOf(range, address) ?? []))
   const count = extentOf(range).size / 2 - 2

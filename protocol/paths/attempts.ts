@@ -56,7 +56,10 @@ function attemptsAt(
   }))
 }
 
-/** For a machine of which nothing is heard. A handshake that is broadcast finds it in the own network, whatever address it has got. */
+/**
+ * For a machine of which nothing is heard. A handshake that is broadcast finds it in the own network, whatever address
+ * it has got.
+ */
 export function silentAttempts(known: Whereabouts): readonly Attempt[] {
   const where = sorted(known)
   const endpoints = [...where.near, ...where.public, ...where.routed]
@@ -72,7 +75,10 @@ export function silentAttempts(known: Whereabouts): readonly Attempt[] {
   return attemptsAt(targets, [], known)
 }
 
-/** For a machine that is heard through a relay, so that both can punch. `withTcp`: a link over TCP would be better than that relay. */
+/**
+ * For a machine that is heard through a relay, so that both can punch. `withTcp`: a link over TCP would be better than
+ * that relay.
+ */
 export function relayedAttempts(known: Whereabouts, withTcp: boolean): readonly Attempt[] {
   const where = sorted(known)
   const reflexive = known.advert?.reflexive ?? []

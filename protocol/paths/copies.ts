@@ -1,5 +1,6 @@
-// Notices that two machines have one key, as after a disk was cloned. WireGuard would speak with whichever has dialled last, and both would
-// lose their link in turns. A daemon that has started anew never speaks again as its earlier run; if that run does, the newer one is a copy.
+// Notices that two machines have one key, as after a disk was cloned. WireGuard would speak with whichever has dialled
+// last, and both would lose their link in turns. A daemon that has started anew never speaks again as its earlier run;
+// if that run does, the newer one is a copy.
 import { copyAfterMs, copyWatchMs, runsMost } from './limits.ts'
 
 interface Run {

@@ -1,6 +1,7 @@
-// Makes the link with one other machine: tries one endpoint after the other in rounds, with growing pauses between them.
-// WireGuard knows one endpoint of a peer at a time, so the two machines take turns if they hear each other through a relay: the one
-// with the lower id begins. Whether the link is needed, and whether it may be reset, is decided by pair.ts.
+// Makes the link with one other machine: tries one endpoint after the other in rounds, with growing pauses between
+// them. WireGuard knows one endpoint of a peer at a time, so the two machines take turns if they hear each other
+// through a relay: the one with the lower id begins. Whether the link is needed, and whether it may be reset, is
+// decided by pair.ts.
 import type { Random } from '../base/random.ts'
 import type { Attempt } from './attempts.ts'
 import {
@@ -75,7 +76,10 @@ export class Dialler {
     return this.#state.kind === 'checking'
   }
 
-  /** Whether probes over the link lead anywhere, and do no harm: one that reaches a router before its machine has punched spoils the port. */
+  /**
+   * Whether probes over the link lead anywhere, and do no harm: one that reaches a router before its machine has
+   * punched spoils the port.
+   */
   get mayProbe(): boolean {
     return this.#state.kind === 'waiting' || this.#state.kind === 'checking' || (this.isResting && this.#hasEndpoint)
   }
@@ -148,7 +152,10 @@ export class Dialler {
     return state.kind === 'calling' || state.kind === 'punching'
   }
 
-  /** checking -> resting if the other machine has answered the handshake, and only its daemon has not; else on to the next attempt. */
+  /**
+   * checking -> resting if the other machine has answered the handshake, and only its daemon has not; else on to the
+   * next attempt.
+   */
   checked(hasHandshake: boolean, nowMs: number): void {
     if (this.#state.kind !== 'checking') return
     const { round } = this.#state

@@ -1,5 +1,5 @@
-// IPv4 addresses and endpoints as the choice of paths needs them: which are in the own network, which are public, and which
-// may be dialled at all. Pure.
+// IPv4 addresses and endpoints as the choice of paths needs them: which are in the own network, which are public, and
+// which may be dialled at all. Pure.
 import { hostMostChars } from './limits.ts'
 import type { Endpoint } from './types.ts'
 

@@ -1,6 +1,7 @@
-// The hubs of a large cluster: a few relays with which every machine keeps a link. Traffic between machines that have no path of their
-// own goes through the first of them that answers, as in a DMVPN, so no packet waits for a link. All rank them alike, by the agreed table,
-// for WireGuard takes a packet only from the hub to which it would send the reply.
+// The hubs of a large cluster: a few relays with which every machine keeps a link. Traffic between machines that have
+// no path of their own goes through the first of them that answers, as in a DMVPN, so no packet waits for a link. All
+// rank them alike, by the agreed table, for WireGuard takes a packet only from the hub to which it would send the
+// reply.
 import { isPublic } from './endpoints.ts'
 import { hubSearchMs, hubsKept, hubsMost } from './limits.ts'
 import type { MachineId, PathMember } from './types.ts'
@@ -37,7 +38,10 @@ export class Hubs {
     return this.#ranked.slice(0, this.#reach)
   }
 
-  /** The one that takes traffic for machines without a path. It stays while none answers: its daemon may be away, and its kernel not. */
+  /**
+   * The one that takes traffic for machines without a path. It stays while none answers: its daemon may be away, and
+   * its kernel not.
+   */
   get inUse(): MachineId | undefined {
     return this.#inUse
   }

@@ -1,5 +1,5 @@
-// What is known of the link with one other machine: whether probes get through, where its packets come from, how large they may be,
-// and whether anything at all still arrives.
+// What is known of the link with one other machine: whether probes get through, where its packets come from, how large
+// they may be, and whether anything at all still arrives.
 import { endpointText, isLoopback } from './endpoints.ts'
 import { quietMs } from './limits.ts'
 import { PathMtu } from './path-mtu.ts'
@@ -45,7 +45,10 @@ export class Link {
     return before !== after
   }
 
-  /** Whether the device has just said that nothing arrives. A link may carry Pods' traffic while the other machine's daemon is away. */
+  /**
+   * Whether the device has just said that nothing arrives. A link may carry Pods' traffic while the other machine's
+   * daemon is away.
+   */
   isQuiet(nowMs: number): boolean {
     return nowMs - this.#sampledMs < quietMs / 2 && this.#sampledMs - this.#receivedMs >= quietMs
   }

@@ -1,5 +1,6 @@
-// What machines say to each other about their paths, as datagrams inside the tunnel, and its codec. WireGuard has proved over which link a
-// datagram came; what it says is still checked and bounded field by field, for a guest may have sent it.
+// What machines say to each other about their paths, as datagrams inside the tunnel, and its codec. WireGuard has
+// proved over which link a datagram came; what it says is still checked and bounded field by field, for a guest may
+// have sent it.
 import { MessageError } from '../message/errors.ts'
 import { count, flag, list, listOf, text, word } from '../message/fields.ts'
 import { pack, unpack } from '../message/pack.ts'
@@ -8,8 +9,9 @@ import { endpointsMost, hostMostChars, messageMostBytes } from './limits.ts'
 import type { Advert, Endpoint, MachineId } from './types.ts'
 
 /**
- * `probe` asks for an `answer`. `punch` asks the other to open its NAT, and `punched` says that it has. `turn` says that the sender has tried
- * all endpoints of the other, which may now try the sender's. `copy` says that the run in `echoMs` has the key of a machine that lives elsewhere.
+ * `probe` asks for an `answer`. `punch` asks the other to open its NAT, and `punched` says that it has. `turn` says
+ * that the sender has tried all endpoints of the other, which may now try the sender's. `copy` says that the run in
+ * `echoMs` has the key of a machine that lives elsewhere.
  */
 const kinds = ['probe', 'answer', 'punch', 'punched', 'turn', 'copy'] as const
 

@@ -1,4 +1,5 @@
-// Whether the path to one machine of a large cluster is needed, by this machine or by the other, and how often it is worth a probe.
+// Whether the path to one machine of a large cluster is needed, by this machine or by the other, and how often it is
+// worth a probe.
 import { inUseMs, restAfterMs, slowestProbeMs, standbyProbeMs } from './limits.ts'
 
 export class Need {

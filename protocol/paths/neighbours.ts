@@ -1,5 +1,5 @@
-// Which machines of a large cluster may share a LAN, as a hub sees them. Pure. A machine learns its site from a link within its LAN
-// (sites.ts), and of itself it would have none until it happens to talk to a neighbour.
+// Which machines of a large cluster may share a LAN, as a hub sees them. Pure. A machine learns its site from a link
+// within its LAN (sites.ts), and of itself it would have none until it happens to talk to a neighbour.
 import { neighboursMost } from './limits.ts'
 import type { MachineId } from './types.ts'
 
@@ -13,7 +13,10 @@ export interface Sighting {
 
 const placeOf = ({ host, isBehindNat }: Sighting): string => (isBehindNat ? host : host.slice(0, host.lastIndexOf('.')))
 
-/** For each machine an older one behind the same router, or in the same /24. They form a tree, so that none has many links. */
+/**
+ * For each machine an older one behind the same router, or in the same /24. They form a tree, so that none has many
+ * links.
+ */
 export function olderNeighbours(sightings: readonly Sighting[]): ReadonlyMap<MachineId, MachineId> {
   const older = new Map<MachineId, MachineId>()
   for (const together of Map.groupBy(sightings, placeOf).values()) {

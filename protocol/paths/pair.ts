@@ -1,6 +1,7 @@
-// The path to one other machine. WireGuard takes a machine's packets from one peer only, so both ends must use the same path: the machine
-// with the lower id chooses, and the other follows. Traffic moves only onto a path over which the other machine has just answered.
-// If nothing answers, it stays where it is: that machine's daemon may be away while its Pods run.
+// The path to one other machine. WireGuard takes a machine's packets from one peer only, so both ends must use the same
+// path: the machine with the lower id chooses, and the other follows. Traffic moves only onto a path over which the
+// other machine has just answered. If nothing answers, it stays where it is: that machine's daemon may be away while
+// its Pods run.
 import type { Random } from '../base/random.ts'
 import { nearerAttempts, relayedAttempts, silentAttempts, type Whereabouts } from './attempts.ts'
 import { Copies } from './copies.ts'
@@ -51,7 +52,9 @@ export interface PairDeps {
   readonly neighbourOf: (id: MachineId) => MachineId
   /** Members that may relay to this one, and with which this machine has a link that is up and in use. */
   readonly relays: (to: PathMember) => readonly MachineId[]
-  /** In a large cluster: the hub whose share this pair is if it stays relayed, so that the first one does not carry all. */
+  /**
+   * In a large cluster: the hub whose share this pair is if it stays relayed, so that the first one does not carry all.
+   */
   readonly ownRelay: (to: MachineId) => MachineId | undefined
   readonly mayRelay: (id: MachineId) => boolean
   /** Over the link with `link`. */
@@ -177,7 +180,10 @@ export class Pair {
     if (this.probes.isUp && !this.probes.isWaiting) this.#remind(this.#relay)
   }
 
-  /** The path ends. The other machine hears that this one is idle, also through `hub`, which neither is about to hang up on. */
+  /**
+   * The path ends. The other machine hears that this one is idle, also through `hub`, which neither is about to hang up
+   * on.
+   */
   end(hub: MachineId | undefined, nowMs: number): void {
     this.#nowMs = nowMs
     if (this.probes.isUp) this.#send('probe', this.#relay)
@@ -433,7 +439,10 @@ export class Pair {
     return { place: place(), inside, recorded: this.member.endpoints, advert: this.#advert?.advert, last: this.#last }
   }
 
-  /** Whether the link stays in a network of this machine. A router that leads packets back into its own network is not the other machine. */
+  /**
+   * Whether the link stays in a network of this machine. A router that leads packets back into its own network is not
+   * the other machine.
+   */
   #isNear(): boolean {
     const host = this.link.endpoint?.host ?? ''
     const isTheirs = this.#advert?.advert.local.some((one) => one.host === host) ?? true

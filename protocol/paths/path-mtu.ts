@@ -1,5 +1,6 @@
-// The largest packet that gets through a link, found by padded probes as in RFC 8899: routers may drop fragments and say nothing.
-// A padded probe leaves just before a small one, and counts as lost only if that is answered: so no timer takes a slow machine for a narrow path.
+// The largest packet that gets through a link, found by padded probes as in RFC 8899: routers may drop fragments and
+// say nothing. A padded probe leaves just before a small one, and counts as lost only if that is answered: so no timer
+// takes a slow machine for a narrow path.
 import { packetSizes, safeMtu, sizeCheckMs, sizeMisses } from './limits.ts'
 
 /** Every so many checks a larger size is tried. */

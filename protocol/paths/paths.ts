@@ -1,7 +1,8 @@
-// The choice of paths from one machine to all others, behind one door: ticks, messages and samples of the device go in, a `PathsReady` comes
-// out. It has no I/O, clock or chance of its own; the daemon (node/tunnel) and the simulator (sim/paths) drive the same code.
-// It also passes on the messages of other pairs, if this machine may relay. In a large cluster it is *sparse*: it has paths only to the
-// machines that are needed, and an input costs only the pair that it concerns. docs/internals/tunnel.md tells how it all works.
+// The choice of paths from one machine to all others, behind one door: ticks, messages and samples of the device go in,
+// a `PathsReady` comes out. It has no I/O, clock or chance of its own; the daemon (node/tunnel) and the simulator
+// (sim/paths) drive the same code. It also passes on the messages of other pairs, if this machine may relay. In a large
+// cluster it is *sparse*: it has paths only to the machines that are needed, and an input costs only the pair that it
+// concerns. docs/internals/tunnel.md tells how it all works.
 import type { Random } from '../base/random.ts'
 import { distinct, endpointText, hostOf, isIpv4, isPublic } from './endpoints.ts'
 import { Hubs, isOpen, rankHubs } from './hubs.ts'
@@ -73,7 +74,10 @@ export class Paths {
   readonly #kept: Map<string, KeptPath>
   #others: ReadonlyMap<MachineId, PathMember> = new Map()
   readonly #pairs = new Map<MachineId, Pair>()
-  /** Pairs that have had an input since the last `ready`, those that wait for something, and those that wait for the device. */
+  /**
+   * Pairs that have had an input since the last `ready`, those that wait for something, and those that wait for the
+   * device.
+   */
   readonly #touched = new Set<Pair>()
   readonly #busy = new Set<Pair>()
   readonly #sampling = new Set<Pair>()
@@ -140,7 +144,10 @@ export class Paths {
     return this.hub !== undefined && this.#isLinked(this.hub)
   }
 
-  /** Who belongs to the cluster, this machine included. `maySpare`: if they are many, paths that nobody needs may be spared. */
+  /**
+   * Who belongs to the cluster, this machine included. `maySpare`: if they are many, paths that nobody needs may be
+   * spared.
+   */
   members(members: readonly PathMember[], nowMs: number, maySpare = true): void {
     const own = members.find(({ id }) => id === this.#self)
     const wasSparse = this.#isSparse
@@ -347,14 +354,19 @@ export class Paths {
     this.#drop(pair)
   }
 
-  /** Paths that are needed without traffic: to hubs and other relays, among those that hold the state, and to one neighbour. */
+  /**
+   * Paths that are needed without traffic: to hubs and other relays, among those that hold the state, and to one
+   * neighbour.
+   */
   #keepNeeded(): void {
     const neighbour = this.#hubPair?.neighbour ?? 0
     for (const id of [...this.#hubs.kept, ...this.#fellows, neighbour]) this.#pairWith(id)?.need.kept(this.#nowMs)
     for (const { kept } of this.#pairs.values()) this.#pairs.get(kept.relay)?.need.kept(this.#nowMs)
   }
 
-  /** Once a second in a large cluster. Each pair has its own pace, so that a hub hardly probes the many that probe it. */
+  /**
+   * Once a second in a large cluster. Each pair has its own pace, so that a hub hardly probes the many that probe it.
+   */
   #tickAllNeeded(): void {
     const nowMs = this.#nowMs
     this.#regularMs = nowMs + probeEveryMs
@@ -396,7 +408,10 @@ export class Paths {
     for (const pair of this.#pairs.values()) this.#touch(pair)?.moved(this.#nowMs)
   }
 
-  /** The kernel forwards the pair's packets by this machine's own paths, so a relay works only if both of these are links. */
+  /**
+   * The kernel forwards the pair's packets by this machine's own paths, so a relay works only if both of these are
+   * links.
+   */
   #passOn(over: Pair, message: PathMessage, isNeeded: boolean): void {
     if (!this.#mayRelay || message.from !== over.member.id || message.size !== 0) return
     const next = isNeeded ? this.#pairWith(message.to) : this.#pairs.get(message.to)

@@ -1,5 +1,6 @@
-// Which site a machine belongs to: those that reach each other within a LAN are one. Its name is the machine's default zone. Pure.
-// A name stays while machines are off or get other addresses, and changes only if a machine has gone somewhere else.
+// Which site a machine belongs to: those that reach each other within a LAN are one. Its name is the machine's default
+// zone. Pure. A name stays while machines are off or get other addresses, and changes only if a machine has gone
+// somewhere else.
 import type { MachineId, PathKind } from './types.ts'
 
 /** A machine as the agreed table has it. */

@@ -1,5 +1,6 @@
 // What goes into the choice of paths between machines, and what comes out of it.
-// A *link* is the WireGuard session of two machines. A *path* is what their traffic takes: their link, or the links of both with a relay.
+// A *link* is the WireGuard session of two machines. A *path* is what their traffic takes: their link, or the links of
+// both with a relay.
 
 /** A machine's number in the tunnel's range, from 1. */
 export type MachineId = number
@@ -74,7 +75,10 @@ export interface KeptPath {
 export type Dial =
   /** Begin a handshake there. */
   | { readonly kind: 'call'; readonly id: MachineId; readonly target: Target }
-  /** The same with packets that die behind the own router: they open its NAT for the other machine, and do not reach that one's router. */
+  /**
+   * The same with packets that die behind the own router: they open its NAT for the other machine, and do not reach
+   * that one's router.
+   */
   | { readonly kind: 'punch'; readonly id: MachineId; readonly target: Target }
   /** Send nothing any more. */
   | { readonly kind: 'hangUp'; readonly id: MachineId }
@@ -90,13 +94,15 @@ export interface Path extends KeptPath {
   /** The largest packet that is sent on it. */
   readonly mtu: number
   readonly roundTripMs: number | undefined
-  /** In a large cluster: it has only just been begun, or nobody looks after it, so its kind says nothing of the network. */
+  /**
+   * In a large cluster: it has only just been begun, or nobody looks after it, so its kind says nothing of the network.
+   */
   readonly isTentative: boolean
 }
 
 /**
- * What stands between a machine and other networks. `port-keeping` and `port-changing` say what is seen from outside while only one
- * machine there has looked; `symmetric` NATs have shown another port to each.
+ * What stands between a machine and other networks. `port-keeping` and `port-changing` say what is seen from outside
+ * while only one machine there has looked; `symmetric` NATs have shown another port to each.
  */
 export const natKinds = ['none', 'port-keeping', 'port-changing', 'symmetric', 'udp-blocked', 'unknown'] as const
 export type NatKind = (typeof natKinds)[number]

@@ -1,6 +1,7 @@
-// What a member of each kind may have agreed. A full peer may write everything: it holds the state and answers for the users. A
-// witness keeps nothing but who belongs to the cluster, so whoever has its key must not get further than that. The leader puts
-// nothing else into its log for it, and no state would apply it. Another kind of member is another row in `rights`.
+// What a member of each kind may have agreed. A full peer may write everything: it holds the state and answers for the
+// users. A witness keeps nothing but who belongs to the cluster, so whoever has its key must not get further than that.
+// The leader puts nothing else into its log for it, and no state would apply it. Another kind of member is another row
+// in `rights`.
 import {
   assignmentKeyOf,
   assignmentPrefix,
@@ -102,8 +103,8 @@ function isNextEpoch({ work, epoch }: Fields, conditions: readonly Condition[]):
 }
 
 /**
- * May this member have a transaction agreed? `leads`: also as the leader that it is, or may have been. `read` is only asked if the
- * answer depends on it.
+ * May this member have a transaction agreed? `leads`: also as the leader that it is, or may have been. `read` is only
+ * asked if the answer depends on it.
  */
 export function mayPropose(member: Member, read: () => Transaction | undefined, leads: boolean): boolean {
   const own = rights[member.role]

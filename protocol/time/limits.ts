@@ -1,18 +1,27 @@
 // Named limits of the cluster's time. None of them bears on safety: leases and elections go by boot-time clocks.
 
-/** Clocks that differ by no more show the same time. One that differs more from the cluster's time is named by `shoal status`. */
+/**
+ * Clocks that differ by no more show the same time. One that differs more from the cluster's time is named by
+ * `shoal status`.
+ */
 export const togetherMs = 60_000
 
 /** A clock that shows a time before 2025 was never set, as on a machine without a battery. It counts for nothing. */
 export const earliestMs = 1_735_689_600_000
 
-/** What speaks against the cluster's time without being enough to move it at once moves it after so long. NTP has set clocks by then. */
+/**
+ * What speaks against the cluster's time without being enough to move it at once moves it after so long. NTP has set
+ * clocks by then.
+ */
 export const patienceMs = 5 * 60_000
 
 /** A step of more than this is far: tokens and certificates of users begin so long before they are signed. */
 export const farMs = 86_400_000
 
-/** A step back of more than this looks like clocks that fell back to the date of their software, and waits for `patienceMs`. */
+/**
+ * A step back of more than this looks like clocks that fell back to the date of their software, and waits for
+ * `patienceMs`.
+ */
 export const backMostMs = 365 * 86_400_000
 
 /** A leader that does not know the time waits so long for the clocks that it has not heard. */

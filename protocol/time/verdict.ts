@@ -1,11 +1,15 @@
-// What time it is, by the clocks of the machines and by what was known before. One clock moves nothing while another contradicts it,
-// and a step back takes more than a step forward, since it makes valid again what has expired. Pure; `timekeeper.ts` gathers the clocks.
+// What time it is, by the clocks of the machines and by what was known before. One clock moves nothing while another
+// contradicts it, and a step back takes more than a step forward, since it makes valid again what has expired. Pure;
+// `timekeeper.ts` gathers the clocks.
 import type { WallMs } from '../base/ids.ts'
 import { backMostMs, earliestMs, farMs, gatherMs, patienceMs, togetherMs } from './limits.ts'
 
 /** All times are of the same moment. */
 export interface Evidence {
-  /** The time as it has run on since a majority of the clocks showed it, or else since the newest write on this machine's disk. */
+  /**
+   * The time as it has run on since a majority of the clocks showed it, or else since the newest write on this
+   * machine's disk.
+   */
   readonly knownMs: WallMs
   /** Whether it is the former. The latter only says that it is no earlier. */
   readonly isSure: boolean
@@ -60,14 +64,20 @@ export function judgeClocks(evidence: Evidence): Verdict {
   return { timeMs, isSure, contenderMs: shownMs === undefined || areTogether(shownMs, timeMs) ? undefined : shownMs }
 }
 
-/** Machines that lost their time in a power cut agree with each other too, and NTP soon sets them. A short step can wait for that at no cost. */
+/**
+ * Machines that lost their time in a power cut agree with each other too, and NTP soon sets them. A short step can wait
+ * for that at no cost.
+ */
 function mayGoBack({ knownMs, unheard }: Evidence, clocks: readonly WallMs[], shownMs: WallMs): boolean {
   const stepMs = knownMs - shownMs
   const isUnopposed = unheard === 0 && clocks.every((clockMs) => clockMs < knownMs - togetherMs)
   return isUnopposed && stepMs > farMs && stepMs < backMostMs
 }
 
-/** After a start, without a majority of the clocks: the earliest time that can be true, by which nothing expires or fires early. */
+/**
+ * After a start, without a majority of the clocks: the earliest time that can be true, by which nothing expires or
+ * fires early.
+ */
 function guess(
   { knownMs, clocks: heard, unheard, gatheredMs }: Evidence,
   clocks: readonly WallMs[],

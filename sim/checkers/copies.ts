@@ -1,5 +1,5 @@
-// How often entries are brought to the peers, and how many of them had to be fetched. A tree that is whole brings each entry once; one
-// that does not mend itself shows in the fetches, which repair whatever it fails to bring.
+// How often entries are brought to the peers, and how many of them had to be fetched. A tree that is whole brings each
+// entry once; one that does not mend itself shows in the fetches, which repair whatever it fails to bring.
 import type { LogIndex, PeerId } from '../../protocol/base/ids.ts'
 import type { Watcher } from '../watcher.ts'
 
@@ -23,7 +23,10 @@ interface Counts {
   appended: LogIndex
 }
 
-/** A batch of gossip counts once for everybody: the daemon sends its entries once, also if it publishes it twice. What Raft repeats counts once. */
+/**
+ * A batch of gossip counts once for everybody: the daemon sends its entries once, also if it publishes it twice. What
+ * Raft repeats counts once.
+ */
 export function countCopies(): CopyCounter {
   const counts = new Map<PeerId, Counts>()
   const batches = new WeakSet<object>()

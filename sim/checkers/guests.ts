@@ -1,5 +1,5 @@
-// What guests must not get: anything of the log. A peer that does not know yet what one is may ask it for entries, or tell it that it does
-// not lead; neither says what was agreed. Nor do guests get works.
+// What guests must not get: anything of the log. A peer that does not know yet what one is may ask it for entries, or
+// tell it that it does not lead; neither says what was agreed. Nor do guests get works.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Ready } from '../../protocol/engine/types.ts'
 import type { Message } from '../../protocol/message/message.ts'

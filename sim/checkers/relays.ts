@@ -1,5 +1,6 @@
-// What relays pass on. A lease was granted by a leader that had heard of that very request, in a term that had no successor yet when the
-// machine asked: a later leader counts every lease from its own election. An entry in the tree is committed.
+// What relays pass on. A lease was granted by a leader that had heard of that very request, in a term that had no
+// successor yet when the machine asked: a later leader counts every lease from its own election. An entry in the tree
+// is committed.
 import type { LogIndex, PeerId, Term } from '../../protocol/base/ids.ts'
 import type { RelayGrant } from '../../protocol/message/ownership.ts'
 import { demand } from '../violation.ts'

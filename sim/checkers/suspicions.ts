@@ -1,5 +1,5 @@
-// How often peers took others for silent or dead that ran. It breaks no promise by itself, since those may be cut off; where nobody
-// is, it shows whether to be late is enough.
+// How often peers took others for silent or dead that ran. It breaks no promise by itself, since those may be cut off;
+// where nobody is, it shows whether to be late is enough.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { Watcher } from '../watcher.ts'
 

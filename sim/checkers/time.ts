@@ -1,5 +1,5 @@
-// The cluster's time: one machine's clock never puts the agreed time ahead and never sets it back, and once most clocks are right,
-// every peer goes by the right time, whatever the clocks showed before.
+// The cluster's time: one machine's clock never puts the agreed time ahead and never sets it back, and once most clocks
+// are right, every peer goes by the right time, whatever the clocks showed before.
 import type { WallMs } from '../../protocol/base/ids.ts'
 import { askMs, patienceMs, togetherMs } from '../../protocol/time/limits.ts'
 import type { Cluster } from '../cluster.ts'

@@ -1,5 +1,6 @@
-// A simulated WireGuard device, with those of its rules that the choice of paths has to live with (Donenfeld 2017, section 6): one endpoint a
-// peer, which follows what arrives; one handshake in five seconds; handshakes that cross spoil each other; a session ends with its peer's entry.
+// A simulated WireGuard device, with those of its rules that the choice of paths has to live with (Donenfeld 2017,
+// section 6): one endpoint a peer, which follows what arrives; one handshake in five seconds; handshakes that cross
+// spoil each other; a session ends with its peer's entry.
 import type { Dial, Endpoint, LinkSample, MachineId } from '../../protocol/paths/types.ts'
 import type { World } from '../world/world.ts'
 
@@ -85,7 +86,10 @@ export class Device<Payload> {
     this.#entries.set(dial.id, entry)
   }
 
-  /** As the daemon does once it has seen that UDP gets through: a link that this device has dialled over TCP keeps its session. */
+  /**
+   * As the daemon does once it has seen that UDP gets through: a link that this device has dialled over TCP keeps its
+   * session.
+   */
   leaveTcp(id: MachineId, endpoint: Endpoint): void {
     const entry = this.#entries.get(id)
     if (entry?.remote?.transport !== 'tcp') return

@@ -1,5 +1,6 @@
-// A simulated cluster of any size, for counting what its paths cost. A few machines are rented servers, and the rest stand in shops behind
-// routers of all kinds. Each speaks with three machines that hold the state, as its daemon does, and its Pods with two others.
+// A simulated cluster of any size, for counting what its paths cost. A few machines are rented servers, and the rest
+// stand in shops behind routers of all kinds. Each speaks with three machines that hold the state, as its daemon does,
+// and its Pods with two others.
 import { required } from '../../protocol/base/assert.ts'
 import { Lab, type Where } from './lab.ts'
 import type { Machine } from './machine.ts'

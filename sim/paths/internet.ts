@@ -1,5 +1,5 @@
-// Simulated sites and the lines between them: LANs, routers, delay, loss and narrow paths. It carries datagrams between hosts, and
-// knows nothing of what is in them.
+// Simulated sites and the lines between them: LANs, routers, delay, loss and narrow paths. It carries datagrams between
+// hosts, and knows nothing of what is in them.
 import { broadcastOf, ipv4Number, ipv4Text, isIn } from '../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import type { World } from '../world/world.ts'

@@ -1,5 +1,5 @@
-// A simulated cluster over several sites, for the choice of paths: machines behind routers of each kind, what may happen to them, and how
-// long it takes until traffic flows.
+// A simulated cluster over several sites, for the choice of paths: machines behind routers of each kind, what may
+// happen to them, and how long it takes until traffic flows.
 import { required } from '../../protocol/base/assert.ts'
 import type { MachineId, PathKind } from '../../protocol/paths/types.ts'
 import { World } from '../world/world.ts'
@@ -104,7 +104,10 @@ export class Lab {
     return from.paths?.all().find(({ id }) => id === to.id)?.kind ?? 'none'
   }
 
-  /** Runs until traffic has got through between all these machines; answers how long that took, or undefined if it did not in time. */
+  /**
+   * Runs until traffic has got through between all these machines; answers how long that took, or undefined if it did
+   * not in time.
+   */
   untilTraffic(machines: readonly Machine[], withinMs: number): number | undefined {
     const startUs = this.world.nowUs
     const open = new Map<string, readonly [Machine, MachineId]>()

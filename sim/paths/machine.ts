@@ -1,5 +1,5 @@
-// A simulated machine: a device, and a daemon that drives the choice of paths as node/tunnel does. Its kernel forwards traffic by the
-// paths that were set last, also while the daemon is away.
+// A simulated machine: a device, and a daemon that drives the choice of paths as node/tunnel does. Its kernel forwards
+// traffic by the paths that were set last, also while the daemon is away.
 import { trafficCheckMs } from '../../protocol/paths/limits.ts'
 import { decodePathMessage, encodePathMessage } from '../../protocol/paths/messages.ts'
 import { Paths } from '../../protocol/paths/paths.ts'
@@ -18,7 +18,10 @@ import type { World } from '../world/world.ts'
 import { Device, type Packet, type Remote } from './device.ts'
 import { type Host, type Internet, port, type Site } from './internet.ts'
 
-/** What is inside the tunnel. `traffic` stands for that of Pods: it is sent back once, and `done` is called when it is there again. */
+/**
+ * What is inside the tunnel. `traffic` stands for that of Pods: it is sent back once, and `done` is called when it is
+ * there again.
+ */
 export type Payload =
   | { readonly kind: 'message'; readonly bytes: Uint8Array }
   | { readonly kind: 'unreachable' }

@@ -4,8 +4,9 @@ import { endpointText } from '../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 
 /**
- * `cone` lets anybody in at a port that is in use; `restricted` only whom the machine has written to. `careless` is restricted, but
- * notes an unasked packet as a flow of its own, so that the port is taken for that sender. `symmetric` has another port for each receiver.
+ * `cone` lets anybody in at a port that is in use; `restricted` only whom the machine has written to. `careless` is
+ * restricted, but notes an unasked packet as a flow of its own, so that the port is taken for that sender. `symmetric`
+ * has another port for each receiver.
  */
 export const routerKinds = ['cone', 'restricted', 'careless', 'symmetric', 'no-udp'] as const
 export type RouterKind = (typeof routerKinds)[number]

@@ -1,5 +1,5 @@
-// When the engine of a simulated peer ticks: as in the daemon, when the engine itself wants it, and before input that comes
-// after a longer sleep. It ticks the engine and decides nothing about the peer.
+// When the engine of a simulated peer ticks: as in the daemon, when the engine itself wants it, and before input that
+// comes after a longer sleep. It ticks the engine and decides nothing about the peer.
 import type { BootMs } from '../../protocol/base/ids.ts'
 import type { PeerEngine } from '../../protocol/engine/types.ts'
 import type { MachineClock } from './clock.ts'

@@ -1,6 +1,7 @@
-// What the API of a cluster of three gives to many clients at once: reads, writes, long lists, watches and a mass deletion, and the memory
-// that 10,000 Pods take. The Pods are for a scheduler that does not exist, so none of them runs. parts/api-client.ts measures, in turns
-// with Kubernetes or with a plain TLS server. `--only create1,quota` runs some stages alone.
+// What the API of a cluster of three gives to many clients at once: reads, writes, long lists, watches and a mass
+// deletion, and the memory that 10,000 Pods take. The Pods are for a scheduler that does not exist, so none of them
+// runs. parts/api-client.ts measures, in turns with Kubernetes or with a plain TLS server. `--only create1,quota` runs
+// some stages alone.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from '../../node/client/client.ts'

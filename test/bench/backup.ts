@@ -1,6 +1,7 @@
-// How long it takes to bring 100,000 objects into a cluster of three from a backup, and to save them again; and how long others wait
-// meanwhile, who read and write at a steady pace through the same peer. The file is made here, so that nothing has to be created first.
-// The baselines are the raw cost of the same objects, and what the others wait while nothing else happens.
+// How long it takes to bring 100,000 objects into a cluster of three from a backup, and to save them again; and how
+// long others wait meanwhile, who read and write at a steady pace through the same peer. The file is made here, so that
+// nothing has to be created first. The baselines are the raw cost of the same objects, and what the others wait while
+// nothing else happens.
 import { createWriteStream, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -151,7 +152,8 @@ async function measure(
   await pipeline(Readable.from(writeBackup(about, objects(count))), createWriteStream(file))
   const client = await cluster.client(cluster.names[0] ?? '')
   await client.resource(configMaps).create({ metadata: { name, namespace: 'default' } })
-  // Made anew for each turn: kept, they would lengthen the garbage collections of this process, which the others would feel.
+  // Made anew for each turn: kept, they would lengthen the garbage collections of this process, which the others would
+  // feel.
   const parsed = (): readonly object[] =>
     Array.from(objects(count), ({ value }): object => JSON.parse(Buffer.from(value).toString()))
   const others = new Others(client)

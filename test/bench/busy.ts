@@ -1,5 +1,5 @@
-// Programs that do nothing but take processor time: what a build, a test run or a stranger's mistake is to a cluster beside it.
-// Each ends by itself in time, so that a benchmark that is killed leaves none behind.
+// Programs that do nothing but take processor time: what a build, a test run or a stranger's mistake is to a cluster
+// beside it. Each ends by itself in time, so that a benchmark that is killed leaves none behind.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -11,8 +11,9 @@ export interface Busy {
 }
 
 /**
- * Starts `count` programs, each with one thread that never waits; they live no longer than `longestMs`. Each has a session of its own,
- * or Linux would give all of them together no more than one other session (sched(7), autogroups). Only root gets a `nice` below 0.
+ * Starts `count` programs, each with one thread that never waits; they live no longer than `longestMs`. Each has a
+ * session of its own, or Linux would give all of them together no more than one other session (sched(7), autogroups).
+ * Only root gets a `nice` below 0.
  */
 export function startBusy(count: number, longestMs: number, nice = 0): Busy {
   const seconds = String(Math.ceil(longestMs / 1000))
@@ -29,7 +30,10 @@ export function startBusy(count: number, longestMs: number, nice = 0): Busy {
   }
 }
 
-/** Puts this process, with its session, before them: its own waits are not what is measured. Only root may. Answers what undoes it. */
+/**
+ * Puts this process, with its session, before them: its own waits are not what is measured. Only root may. Answers what
+ * undoes it.
+ */
 export function measureFirst(): () => void {
   if (process.getuid?.() !== 0) return () => undefined
   const session = '/proc/self/autogroup'

@@ -1,4 +1,5 @@
-// The rounds of `bench api` on Kubernetes alone: three replicas, as Shoal is measured, in turns with a lone API server. No bound applies.
+// The rounds of `bench api` on Kubernetes alone: three replicas, as Shoal is measured, in turns with a lone API server.
+// No bound applies.
 import { measureFirst } from './busy.ts'
 import { answer, benchOptions, type Figure, shown } from './figures.ts'
 import { apiSizes, measureRounds } from './parts/api-rounds.ts'

@@ -1,6 +1,7 @@
-// How long a burst of Pods takes: from the creation of a Deployment until all its Pods are Ready, with the image present. Most of that is
-// processor time of programs that are not Shoal's, so it also tells who used how much, and its bound is a ratio to what the same
-// Pods cost without Kubernetes. That baseline has no containerd and no shims, which together take about as much as it does.
+// How long a burst of Pods takes: from the creation of a Deployment until all its Pods are Ready, with the image
+// present. Most of that is processor time of programs that are not Shoal's, so it also tells who used how much, and its
+// bound is a ratio to what the same Pods cost without Kubernetes. That baseline has no containerd and no shims, which
+// together take about as much as it does.
 import type { Client } from '../../node/client/client.ts'
 import { ifNotFound } from '../../node/client/errors.ts'
 import { deployments, pods } from '../../node/client/resource-types.ts'

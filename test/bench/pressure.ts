@@ -1,7 +1,7 @@
-// What becomes of a cluster that is short of processor time: other programs keep the machine busy while Pods are created and
-// deleted and the leader's daemon is killed. It may become slow and nothing else: nobody ends himself, leadership stays,
-// writes and reads go on, and soon after the others are gone all is as it was. Times are judged by how long the
-// start of a Node that does nothing takes under the same pressure.
+// What becomes of a cluster that is short of processor time: other programs keep the machine busy while Pods are
+// created and deleted and the leader's daemon is killed. It may become slow and nothing else: nobody ends himself,
+// leadership stays, writes and reads go on, and soon after the others are gone all is as it was. Times are judged by
+// how long the start of a Node that does nothing takes under the same pressure.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from '../../node/client/client.ts'
@@ -129,7 +129,10 @@ async function makePods(client: Client, replicas: number): Promise<void> {
   )
 }
 
-/** Every peer knows the same leader and all others alive, every Node is Ready, and nothing is left of what was made here. */
+/**
+ * Every peer knows the same leader and all others alive, every Node is Ready, and nothing is left of what was made
+ * here.
+ */
 async function isWhole(cluster: BenchCluster, clients: readonly Client[]): Promise<boolean> {
   const seen = await Promise.all(cluster.names.map((name) => cluster.local.status(name)))
   if (

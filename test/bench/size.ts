@@ -1,5 +1,6 @@
-// How large a cluster may be. Every file `parts/size/NAME.part.ts` measures some rows with the daemon's own code, and can be run alone.
-// Here they run one after the other, each in a process of its own, so that none finds the memory of another.
+// How large a cluster may be. Every file `parts/size/NAME.part.ts` measures some rows with the daemon's own code, and
+// can be run alone. Here they run one after the other, each in a process of its own, so that none finds the memory of
+// another.
 import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describeLoad } from './cluster.ts'

@@ -1,5 +1,6 @@
-// The tunnel: throughput and round trip from Pod to Pod beside a WireGuard tunnel that is set up by hand between the same namespaces; how soon
-// traffic flows again after a machine has moved; and what an idle peer costs beside one with VXLAN. It needs root, iperf3 and ping.
+// The tunnel: throughput and round trip from Pod to Pod beside a WireGuard tunnel that is set up by hand between the
+// same namespaces; how soon traffic flows again after a machine has moved; and what an idle peer costs beside one with
+// VXLAN. It needs root, iperf3 and ping.
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -27,7 +28,10 @@ const handPort = 51_820
 const asleepMs = 15_000
 const handAddress = (name: string): string => `10.99.${name.slice(-1)}.2`
 
-/** A second device between the server and the laptop, as wg(8) shows it, and a second address for each Pod whose packets take it. */
+/**
+ * A second device between the server and the laptop, as wg(8) shows it, and a second address for each Pod whose packets
+ * take it.
+ */
 async function setUpByHand(homes: Homes, pods: PodEach): Promise<void> {
   const on = (name: string, script: string): Promise<string> => homes.cluster.inside(name, 'sh', '-ec', script)
   const keys = new Map<string, string>()
@@ -97,7 +101,10 @@ async function speed(homes: Homes, pods: PodEach, size: Size): Promise<readonly 
   ]
 }
 
-/** Seconds from the beginning of `change` until the laptop's Pod answers both other Pods again; a ping counts only if it left after the change. */
+/**
+ * Seconds from the beginning of `change` until the laptop's Pod answers both other Pods again; a ping counts only if it
+ * left after the change.
+ */
 async function secondsToFlow(homes: Homes, pods: PodEach, change: () => Promise<void>): Promise<number> {
   const startMs = Date.now()
   await change()

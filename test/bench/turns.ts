@@ -1,5 +1,6 @@
-// Measuring in turns: Shoal and a baseline (a rival, or the raw cost of the same work) alternate, so that both meet the machine at the
-// same speed, and the ratio of each round says the same on any machine. It does not know what is measured.
+// Measuring in turns: Shoal and a baseline (a rival, or the raw cost of the same work) alternate, so that both meet the
+// machine at the same speed, and the ratio of each round says the same on any machine. It does not know what is
+// measured.
 import { type Figure, type Limit, median, ratio, shown } from './figures.ts'
 
 /** What the two sides gave in one round. */
@@ -11,7 +12,10 @@ export interface Turn<Sample> {
 /** Measures one side once. Rounds count from 0. */
 export type Measure<Sample> = (round: number) => Sample | Promise<Sample>
 
-/** So many rounds, one side at a time. The baseline goes first, so that what it leaves behind never counts in Shoal's favour. */
+/**
+ * So many rounds, one side at a time. The baseline goes first, so that what it leaves behind never counts in Shoal's
+ * favour.
+ */
 export async function inTurns<Sample>(rounds: number, sides: Turn<Measure<Sample>>): Promise<readonly Turn<Sample>[]> {
   const turns: Turn<Sample>[] = []
   for (let round = 0; round < rounds; round++) {
@@ -35,7 +39,10 @@ export function medians(turns: readonly Turn<number>[]): Turn<number> {
   return { ours: median(turns.map(({ ours }) => ours)), baseline: median(turns.map(({ baseline }) => baseline)) }
 }
 
-/** The median of the rounds' ratios: the machine's speed cancels out within a round, not between rounds. NaN if a round lacks a side. */
+/**
+ * The median of the rounds' ratios: the machine's speed cancels out within a round, not between rounds. NaN if a round
+ * lacks a side.
+ */
 export function medianRatio(turns: readonly Turn<number>[]): number {
   const ratios = turns.map(({ ours, baseline }) => ours / baseline)
   return ratios.every(Number.isFinite) ? median(ratios) : Number.NaN

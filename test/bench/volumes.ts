@@ -1,6 +1,7 @@
-// What volumes of a storage driver cost: how much later a Pod is Ready that has one, how long until a StatefulSet runs elsewhere with its data
-// when its machine is killed, and whether Pods wait for each other's drivers. The driver is the tests' own; its volumes are folders, so that
-// hardly any of the time is the driver's. Before that, what copies of `local-path` volumes cost (parts/volume-copies.ts).
+// What volumes of a storage driver cost: how much later a Pod is Ready that has one, how long until a StatefulSet runs
+// elsewhere with its data when its machine is killed, and whether Pods wait for each other's drivers. The driver is the
+// tests' own; its volumes are folders, so that hardly any of the time is the driver's. Before that, what copies of
+// `local-path` volumes cost (parts/volume-copies.ts).
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from '../../node/client/client.ts'

@@ -1,5 +1,5 @@
-// What people do on the dashboard all day: look into their own namespace, find any kind of object, choose several rows, read logs that go
-// on, see what a Service misses, and go back to an earlier revision.
+// What people do on the dashboard all day: look into their own namespace, find any kind of object, choose several rows,
+// read logs that go on, see what a Service misses, and go back to an earlier revision.
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { BrowserCluster } from '../support/browser/cluster.ts'

@@ -1,4 +1,5 @@
-// `node test/browser/pictures.ts`: makes the pictures of docs/dashboard.md anew, of the cluster that the tests of the dashboard use.
+// `node test/browser/pictures.ts`: makes the pictures of docs/dashboard.md anew, of the cluster that the tests of the
+// dashboard use.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { BrowserCluster } from '../support/browser/cluster.ts'

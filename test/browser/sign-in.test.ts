@@ -1,4 +1,5 @@
-// Signing in to the dashboard at a real OpenID provider, in Debian's chromium: the person gets her own rights, and a refusal is explained.
+// Signing in to the dashboard at a real OpenID provider, in Debian's chromium: the person gets her own rights, and a
+// refusal is explained.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import type { Browser, Page } from 'playwright-core'
 import { openPage, startBrowser, type WatchedPage } from '../support/browser/page.ts'

@@ -1,4 +1,5 @@
-// Turns the changes of a shape into requests: which verbs each change is sent with, and what their bodies are. All are dry runs. Pure.
+// Turns the changes of a shape into requests: which verbs each change is sent with, and what their bodies are. All are
+// dry runs. Pure.
 import { createHash } from 'node:crypto'
 import { isEqual, objectIn, withFields } from '../../node/objects/access.ts'
 import { isObject } from '../../node/objects/encoding.ts'

@@ -1,6 +1,6 @@
-// Walks a shape along its schema and says which changes of one field are tried. Every field of every kind is reached: a field that no
-// shape has is put in, with what must be around it. So that a run stays short, the whole list of values goes to a field only where it is
-// met first, and a few go to it in its other places. Pure.
+// Walks a shape along its schema and says which changes of one field are tried. Every field of every kind is reached: a
+// field that no shape has is put in, with what must be around it. So that a run stays short, the whole list of values
+// goes to a field only where it is met first, and a few go to it in its other places. Pure.
 import { isEqual } from '../../node/objects/access.ts'
 import { isObject } from '../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../node/objects/json.ts'

@@ -1,4 +1,5 @@
-// Says how two answers to one request differ, each difference on its own, so that equal ones can be counted together. Pure.
+// Says how two answers to one request differ, each difference on its own, so that equal ones can be counted together.
+// Pure.
 import { isEqual, objectsIn, stringIn, withFields } from '../../node/objects/access.ts'
 import { isObject } from '../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../node/objects/json.ts'

@@ -1,5 +1,6 @@
-// The one list of what Shoal answers otherwise than the real server of 1.34: on purpose, because it speaks 1.36, or because nobody has
-// mended it. An entry is as narrow as it can be; one that matches nothing in a whole run fails that run. The entries are in known/, by subject.
+// The one list of what Shoal answers otherwise than the real server of 1.34: on purpose, because it speaks 1.36, or
+// because nobody has mended it. An entry is as narrow as it can be; one that matches nothing in a whole run fails that
+// run. The entries are in known/, by subject.
 import type { Difference } from './differences.ts'
 import type { KnownDifference } from './known/types.ts'
 import { ofWrites } from './known/writes.ts'

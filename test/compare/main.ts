@@ -1,4 +1,5 @@
-// `npm run compare`: sends the same requests to the real kube-apiserver and to Shoal's, and reports how the answers differ. See README.md.
+// `npm run compare`: sends the same requests to the real kube-apiserver and to Shoal's, and reports how the answers
+// differ. See README.md.
 import { join } from 'node:path'
 import { Command } from 'commander'
 import { Reference } from './reference.ts'

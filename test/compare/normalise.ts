@@ -1,5 +1,5 @@
-// Makes equal what differs between any two runs of one server: ids, versions, times, generated names and allocated numbers. Nothing
-// else is touched here; differences between the servers belong in known-differences.ts. Pure.
+// Makes equal what differs between any two runs of one server: ids, versions, times, generated names and allocated
+// numbers. Nothing else is touched here; differences between the servers belong in known-differences.ts. Pure.
 import type { Json } from '../../node/objects/json.ts'
 
 const suffix = '[bcdfghjklmnpqrstvwxz2456789]{5}'

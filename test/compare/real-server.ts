@@ -1,5 +1,5 @@
-// Starts the real kube-apiserver that Shoal is held against, out of conda-forge's build, with the features on that the release which Shoal
-// speaks has on by default. It does not compare anything.
+// Starts the real kube-apiserver that Shoal is held against, out of conda-forge's build, with the features on that the
+// release which Shoal speaks has on by default. It does not compare anything.
 import { readFileSync } from 'node:fs'
 import { delimiter, dirname } from 'node:path'
 import { earlierNetwork } from '../../node/base/cluster-network.ts'

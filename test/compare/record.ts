@@ -1,4 +1,5 @@
-// `npm run compare:record`: sends the recordings in test/generate/facts to a new real server, and puts its answers in the place of the old.
+// `npm run compare:record`: sends the recordings in test/generate/facts to a new real server, and puts its answers in
+// the place of the old.
 import { listIn, objectIn, objectsIn, stringIn, withFields } from '../../node/objects/access.ts'
 import type { Json, JsonObject } from '../../node/objects/json.ts'
 import { records, writeRecords } from '../generate/facts.ts'

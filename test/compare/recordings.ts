@@ -1,5 +1,5 @@
-// Recordings: conversations that were chosen by hand, with the real server's answers. `npm run compare:record` asks that server anew,
-// and the golden tests play them to Shoal, where no real server is needed.
+// Recordings: conversations that were chosen by hand, with the real server's answers. `npm run compare:record` asks
+// that server anew, and the golden tests play them to Shoal, where no real server is needed.
 import { stringIn } from '../../node/objects/access.ts'
 import type { JsonObject } from '../../node/objects/json.ts'
 import { widgets } from '../support/api/custom-resources.ts'

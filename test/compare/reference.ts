@@ -1,4 +1,5 @@
-// The real server's answers, from a cache on disk where it has them: the server is started only when something is missing there.
+// The real server's answers, from a cache on disk where it has them: the server is started only when something is
+// missing there.
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

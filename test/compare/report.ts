@@ -1,5 +1,5 @@
-// Counts the outcomes of a run and puts them into words: equal differences together, each with one example, and the shares that agree
-// with and without the known differences. Pure.
+// Counts the outcomes of a run and puts them into words: equal differences together, each with one example, and the
+// shares that agree with and without the known differences. Pure.
 import { isOfVerdict } from './differences.ts'
 import type { Difference, DifferenceSort } from './differences.ts'
 import { explanationOf, knownDifferences } from './known-differences.ts'
@@ -99,7 +99,10 @@ function excerpts(real: string, ours: string, width: number): readonly string[] 
   return [left, right].map((text) => (text === '' ? '-' : `${from > 0 ? '…' : ''}${text.slice(from, from + width)}`))
 }
 
-/** The unexplained differences, the most frequent first: at most `most` groups, with texts of at most `width` characters. */
+/**
+ * The unexplained differences, the most frequent first: at most `most` groups, with texts of at most `width`
+ * characters.
+ */
 export function differenceLines({ unexplained }: Tally, most: number, width: number): readonly string[] {
   const all = unexplained.flatMap(({ id, differences }) => differences.map((difference) => ({ id, difference })))
   const groups = [...Map.groupBy(all, ({ difference }) => groupOf(difference)).values()]
@@ -153,7 +156,10 @@ const reaches = (requests: number, { verdict, whole }: Agreement): boolean =>
 /** Whether a whole run reaches the goal. */
 export const meetsGoal = ({ requests, explained }: Tally): boolean => reaches(requests, explained)
 
-/** The same for a part of a run. Which of the unmended differences fall into it is chance, so only those count that the list lacks. */
+/**
+ * The same for a part of a run. Which of the unmended differences fall into it is chance, so only those count that the
+ * list lacks.
+ */
 export function partMeetsGoal({ requests, unexplained }: Tally): boolean {
   const ofVerdict = unexplained.length - agreementOf(unexplained).verdict
   return reaches(requests, { verdict: requests - ofVerdict, whole: requests - unexplained.length })

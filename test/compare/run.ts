@@ -1,4 +1,5 @@
-// One run of the comparison: plans the cases, chooses among them, sends them to both servers and hands back what differs.
+// One run of the comparison: plans the cases, chooses among them, sends them to both servers and hands back what
+// differs.
 import { messageOf } from '../../node/base/errors.ts'
 import { stringIn } from '../../node/objects/access.ts'
 import { casesOf, hashOf } from './cases.ts'

@@ -1,5 +1,5 @@
-// The real server's OpenAPI documents, read as far as the comparison needs them: which kinds there are, where they are served, and what
-// their fields can hold. Pure.
+// The real server's OpenAPI documents, read as far as the comparison needs them: which kinds there are, where they are
+// served, and what their fields can hold. Pure.
 import { objectIn, objectsIn, stringIn, stringsIn } from '../../node/objects/access.ts'
 import type { JsonObject } from '../../node/objects/json.ts'
 

@@ -1,4 +1,5 @@
-// A client of either server, the real one or Shoal's: one request, and the whole answer with its warnings. It throws for no status.
+// A client of either server, the real one or Shoal's: one request, and the whole answer with its warnings. It throws
+// for no status.
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { Agent, request } from 'node:https'

@@ -1,4 +1,5 @@
-// Shoal's side of the comparison: its API server in this process, with the two controllers that the real server has inside.
+// Shoal's side of the comparison: its API server in this process, with the two controllers that the real server has
+// inside.
 import { silentLogger } from '../../node/base/logger.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
 import { createClient } from '../../node/client/client.ts'

@@ -1,4 +1,5 @@
-// One of the two servers during a run: it stores what a shape needs, answers the shape's cases, and removes it all again.
+// One of the two servers during a run: it stores what a shape needs, answers the shape's cases, and removes it all
+// again.
 import { messageOf } from '../../node/base/errors.ts'
 import { objectsIn, stringIn, withFields } from '../../node/objects/access.ts'
 import type { JsonObject } from '../../node/objects/json.ts'

@@ -1,4 +1,5 @@
-// What is put into a field, by what the field can hold: a value that is likely to be right, and the many that may be wrong. Pure.
+// What is put into a field, by what the field can hold: a value that is likely to be right, and the many that may be
+// wrong. Pure.
 import { isObject } from '../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../node/objects/json.ts'
 import type { Schema, Sort } from './schema.ts'

@@ -1,5 +1,5 @@
-// What `shoal deploy` needs of a builder, tried on the real program: every key of `build`, the same reference without a change, images that
-// lie only here, and its failures. The cluster is one in this process.
+// What `shoal deploy` needs of a builder, tried on the real program: every key of `build`, the same reference without a
+// change, images that lie only here, and its failures. The cluster is one in this process.
 import { deepEqual, equal, match, notEqual, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// Reads and writes the facts about Kubernetes' API that the generators work from: compressed tables and recordings in the folder
-// facts/. README.md beside this file says what each one is and how the next release's are made.
+// Reads and writes the facts about Kubernetes' API that the generators work from: compressed tables and recordings in
+// the folder facts/. README.md beside this file says what each one is and how the next release's are made.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'

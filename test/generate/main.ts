@@ -1,10 +1,12 @@
-// Writes the generated files of the project anew from the packed facts: `npm run generate` writes all of them, and with names of
-// generators (`npm run generate kinds types`) theirs alone. A test holds the committed files to what this writes.
+// Writes the generated files of the project anew from the packed facts: `npm run generate` writes all of them, and with
+// names of generators (`npm run generate kinds types`) theirs alone. A test holds the committed files to what this
+// writes.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Generated } from './facts.ts'
 
-// In this order: the last one reads the registry of kinds, which reads what the others write. So each is loaded when its turn comes.
+// In this order: the last one reads the registry of kinds, which reads what the others write. So each is loaded when
+// its turn comes.
 export const generators: { readonly [name: string]: () => Promise<Generated> } = {
   types: async () => (await import('./types.ts')).generated,
   fields: async () => (await import('./fields.ts')).generated,

@@ -1,5 +1,6 @@
-// Lists what is new since the oldest release that a cluster can speak, and that nobody has handled yet: feature gates without a verdict,
-// resources that are not served, and fields that no source names. After `npm run generate:release` its failures are the list of work.
+// Lists what is new since the oldest release that a cluster can speak, and that nobody has handled yet: feature gates
+// without a verdict, resources that are not served, and fields that no source names. After `npm run generate:release`
+// its failures are the list of work.
 import { deepEqual } from 'node:assert/strict'
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

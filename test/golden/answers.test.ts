@@ -1,5 +1,5 @@
-// Plays what the real server was asked in test/compare/recordings.ts to Shoal's API server: defaults, errors and patches. The whole
-// answer must be the recorded one, but for the known differences.
+// Plays what the real server was asked in test/compare/recordings.ts to Shoal's API server: defaults, errors and
+// patches. The whole answer must be the recorded one, but for the known differences.
 import { deepEqual, ok } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,6 +1,6 @@
-// What users stored opens whole in every later release. `formats/N.tar.gz` is the data directory of a lone peer that the first release with
-// format N wrote, and beside it, as `objects.json`, what that release read from it. Nothing may ever be changed there; a new
-// format adds an archive (formats/README.md).
+// What users stored opens whole in every later release. `formats/N.tar.gz` is the data directory of a lone peer that
+// the first release with format N wrote, and beside it, as `objects.json`, what that release read from it. Nothing may
+// ever be changed there; a new format adds an archive (formats/README.md).
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'

@@ -1,4 +1,5 @@
-// The launcher in a fresh clone, with a stand-in for npm: commands that start together install once, and a failure ends the command.
+// The launcher in a fresh clone, with a stand-in for npm: commands that start together install once, and a failure ends
+// the command.
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'

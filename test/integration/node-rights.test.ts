@@ -1,5 +1,5 @@
-// The kubelet with no more than a node's own rights, on the real API: Pods that use all that a Pod may refer to start, run and end, and
-// nothing that the kubelet asks is refused.
+// The kubelet with no more than a node's own rights, on the real API: Pods that use all that a Pod may refer to start,
+// run and end, and nothing that the kubelet asks is refused.
 import { deepEqual } from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,5 @@
-// Uploaded images in a real containerd: for several processors, from layers that are there already, and removed without a rest.
+// Uploaded images in a real containerd: for several processors, from layers that are there already, and removed without
+// a rest.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, createWriteStream, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,7 @@
 #!/bin/bash
-# Whole machines for tests: Debian with a kernel, systemd and firewall of its own, made from packages and run by qemu, which emulates
-# them (seven times slower) unless SHOAL_KVM=1 is set. They reach each other and nothing else. Run as root.
+# Whole machines for tests: Debian with a kernel, systemd and firewall of its own, made from packages and run by qemu,
+# which emulates them (seven times slower) unless SHOAL_KVM=1 is set. They reach each other and nothing else. Run as
+# root.
 #   machines.sh image               makes the files that all machines begin with, unless they are there
 #   machines.sh installed M IMAGE…  gives one a disk on which `shoal install --root` has put this checkout, and these archives of images
 #   machines.sh bundle ARCHIVE      makes the second disk of all machines, /dev/vda, of what `shoal bundle` has written
@@ -121,7 +122,8 @@ start() {
     ip -n "$space" tuntap add "$m" mode tap 2> /dev/null || true
     ip -n "$space" link set "$m" master bridge up
     local second=()
-    # Not NVMe as well: two controllers race for their numbers, and the kernel would take this disk for its root now and then.
+    # Not NVMe as well: two controllers race for their numbers, and the kernel would take this disk for its root now and
+    # then.
     [ ! -e bundle ] || second=(-drive "file=bundle,format=raw,if=virtio,readonly=on")
     # The cloud kernel has NVMe built in, so it needs no initrd.
     ip netns exec "$space" qemu-system-x86_64 -nodefaults -daemonize -pidfile "$m.pid" -display none -serial "file:$m.console" \

@@ -1,5 +1,5 @@
-// NFS and iSCSI with the kernel's own client and server, which need a kernel that has them: Pods write to a NAS, hang while it is gone and go on,
-// and whoever does not use it notices nothing.
+// NFS and iSCSI with the kernel's own client and server, which need a kernel that has them: Pods write to a NAS, hang
+// while it is gone and go on, and whoever does not use it notices nothing.
 import { equal, match, ok } from 'node:assert/strict'
 import { eventually } from '../support/eventually.ts'
 import { WholeMachines } from './whole-machines.ts'

@@ -1,5 +1,5 @@
-// Pods in a machine with Debian's own kernel and control groups of version 2: first with the container runtime of that release, which
-// has no user namespaces, and then with the newest containerd and runc that Debian has.
+// Pods in a machine with Debian's own kernel and control groups of version 2: first with the container runtime of that
+// release, which has no user namespaces, and then with the newest containerd and runc that Debian has.
 import { equal, match, ok } from 'node:assert/strict'
 import { busyboxRecipe } from '../../node/cli/machines/images.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
@@ -16,7 +16,10 @@ import { WholeMachines } from './whole-machines.ts'
 
 const patienceMs = 600_000
 
-/** Undefined if kubectl has not got to ask: it gives a handshake ten seconds, and an emulated machine that starts Pods may need more. */
+/**
+ * Undefined if kubectl has not got to ask: it gives a handshake ten seconds, and an emulated machine that starts Pods
+ * may need more.
+ */
 function unlessUnconnected(kubectl: () => string): string | undefined {
   try {
     return kubectl()

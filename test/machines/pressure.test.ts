@@ -1,5 +1,5 @@
-// Pressure in a machine with systemd and control groups of version 2, where the daemon may also step out of the OOM killer's way.
-// test/e2e/unattended has the ways in which Pods press a machine.
+// Pressure in a machine with systemd and control groups of version 2, where the daemon may also step out of the OOM
+// killer's way. test/e2e/unattended has the ways in which Pods press a machine.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { Pod } from '../../node/objects/generated/core-v1.ts'
 import { eventually } from '../support/eventually.ts'

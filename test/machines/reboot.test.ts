@@ -1,5 +1,5 @@
-// Reboots of a whole machine, by the real systemd and logind: Pods stop in order before anything else does, and all is back after the boot.
-// That no request fails is held with several machines in test/e2e/unattended/shutdown.test.ts.
+// Reboots of a whole machine, by the real systemd and logind: Pods stop in order before anything else does, and all is
+// back after the boot. That no request fails is held with several machines in test/e2e/unattended/shutdown.test.ts.
 import { equal, match } from 'node:assert/strict'
 import { eventually } from '../support/eventually.ts'
 import { WholeMachines } from './whole-machines.ts'

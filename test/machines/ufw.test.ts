@@ -1,5 +1,5 @@
-// The shortest case of a whole machine, with a kernel, systemd and a firewall of its own: Shoal starts with the machine,
-// ufw is on with the documented ports open, and a Pod resolves a name; also after ufw has begun anew.
+// The shortest case of a whole machine, with a kernel, systemd and a firewall of its own: Shoal starts with the
+// machine, ufw is on with the documented ports open, and a Pod resolves a name; also after ufw has begun anew.
 import { equal, match } from 'node:assert/strict'
 import { eventually } from '../support/eventually.ts'
 import { WholeMachines } from './whole-machines.ts'

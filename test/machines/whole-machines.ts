@@ -1,5 +1,5 @@
-// Whole machines for tests (machines.sh), with what is installed on them taken from this checkout. One without KVM is seven times slower than
-// the machine that it runs on, so nothing here is in a hurry.
+// Whole machines for tests (machines.sh), with what is installed on them taken from this checkout. One without KVM is
+// seven times slower than the machine that it runs on, so nothing here is in a hurry.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -21,7 +21,10 @@ export class WholeMachines {
   readonly #folder = mkdtempSync(join(tmpdir(), 'shoal-machines-'))
   readonly #names: string[] = []
 
-  /** Starts machines on which nothing is installed yet; their second disk has what `shoal bundle` makes of this checkout. */
+  /**
+   * Starts machines on which nothing is installed yet; their second disk has what `shoal bundle` makes of this
+   * checkout.
+   */
   start(...names: readonly string[]): void {
     must(script, ['image'])
     const archive = join(this.#folder, 'shoal.tar.gz')
@@ -31,7 +34,9 @@ export class WholeMachines {
     this.#names.push(...names)
   }
 
-  /** Starts a machine on whose disk Shoal was installed beforehand, as in an image for many machines, with these images. */
+  /**
+   * Starts a machine on whose disk Shoal was installed beforehand, as in an image for many machines, with these images.
+   */
   async startInstalled(name: string, recipes: readonly ImageRecipe[] = [busyboxRecipe]): Promise<void> {
     must(script, ['image'])
     const archives = new Map(recipes.map((recipe, index) => [recipe, join(this.#folder, `image-${index}.tar`)]))
@@ -41,7 +46,10 @@ export class WholeMachines {
     this.#names.push(name)
   }
 
-  /** Puts the programs of packages of a later release of Debian on the second disk of machines that start after this, in its folder `bin`. */
+  /**
+   * Puts the programs of packages of a later release of Debian on the second disk of machines that start after this, in
+   * its folder `bin`.
+   */
   offerPackages(release: string, ...packages: readonly string[]): void {
     const folders = packages.map((each) =>
       join(must(join(project, 'test/later-package.sh'), [release, each]).trim(), 'usr'),
@@ -74,7 +82,8 @@ export class WholeMachines {
 
   /** Makes a cluster of the machine. */
   init(name: string): void {
-    // The command waits two minutes for the daemon; a machine without KVM beside busy programs needs longer, and the cluster begins all the same.
+    // The command waits two minutes for the daemon; a machine without KVM beside busy programs needs longer, and the
+    // cluster begins all the same.
     this.run(name, 'shoal init || until shoal status; do sleep 5; done')
   }
 

@@ -1,5 +1,5 @@
-// Two whole machines with the kernel's WireGuard, behind ufw with nothing open but ssh, and the peers' port on the first: they are one
-// cluster, also after both have got other addresses in their LAN.
+// Two whole machines with the kernel's WireGuard, behind ufw with nothing open but ssh, and the peers' port on the
+// first: they are one cluster, also after both have got other addresses in their LAN.
 import { doesNotMatch, equal, match } from 'node:assert/strict'
 import { eventually } from '../support/eventually.ts'
 import { WholeMachines } from './whole-machines.ts'

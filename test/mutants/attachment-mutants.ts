@@ -1,4 +1,5 @@
-// Wrong variants of membership in large clusters. Each leaves a machine that runs dead to somebody, or without its lease, for good.
+// Wrong variants of membership in large clusters. Each leaves a machine that runs dead to somebody, or without its
+// lease, for good.
 import { scenario } from './mutant.ts'
 import type { Mutant } from './mutant.ts'
 

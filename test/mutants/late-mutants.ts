@@ -1,4 +1,5 @@
-// Wrong variants that take who is late for dead. Scripts catch them, and runs in which nobody dies, by the number of leaders and of suspicions.
+// Wrong variants that take who is late for dead. Scripts catch them, and runs in which nobody dies, by the number of
+// leaders and of suspicions.
 import { scenario } from './mutant.ts'
 import type { Mutant } from './mutant.ts'
 

@@ -1,4 +1,5 @@
-// Wrong variants that believe a member which holds no state, or let it write what it likes: a liar in the cluster shows each.
+// Wrong variants that believe a member which holds no state, or let it write what it likes: a liar in the cluster shows
+// each.
 import { scenario } from './mutant.ts'
 import type { Mutant } from './mutant.ts'
 

@@ -1,6 +1,10 @@
-// What a wrong variant of the protocol is: texts of the source that are replaced, and where to look for what that breaks.
+// What a wrong variant of the protocol is: texts of the source that are replaced, and where to look for what that
+// breaks.
 
-/** Where a wrong variant is looked for. `first` says where to begin when chance needs long: close to a seed that is known to find it. */
+/**
+ * Where a wrong variant is looked for. `first` says where to begin when chance needs long: close to a seed that is
+ * known to find it.
+ */
 export type Hunt =
   /** Storms of these seeds: single Rafts whose every step is chosen by chance. */
   | { readonly kind: 'storms'; readonly seeds: number; readonly mood?: string; readonly first?: number }

@@ -1,4 +1,5 @@
-// Wrong variants of the cluster's time. Runs with wrong clocks catch them, by an agreed time that is ahead or does not come back.
+// Wrong variants of the cluster's time. Runs with wrong clocks catch them, by an agreed time that is ahead or does not
+// come back.
 import { scenario } from './mutant.ts'
 import type { Mutant } from './mutant.ts'
 

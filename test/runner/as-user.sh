@@ -1,5 +1,6 @@
 #!/bin/sh
-# as-user.sh PART…: root runs these parts of the tests as an ordinary user, in a copy of the checkout that belongs to that user.
+# as-user.sh PART…: root runs these parts of the tests as an ordinary user, in a copy of the checkout that belongs to
+# that user.
 set -eu
 user=shoal-tester
 id "$user" > /dev/null 2>&1 || useradd --create-home --shell /bin/bash "$user"

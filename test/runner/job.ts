@@ -1,4 +1,5 @@
-// What the test runner runs: a job is one command, such as mocha on the file of one cluster, with what it needs of the machine.
+// What the test runner runs: a job is one command, such as mocha on the file of one cluster, with what it needs of the
+// machine.
 
 /** One command of a test run. */
 export interface Job {
@@ -6,8 +7,8 @@ export interface Job {
   /** For sh, in the project's folder. */
   readonly command: string
   /**
-   * The cores that it keeps busy, on average; jobs run side by side while their sum fits the machine. A job with 0 only computes and
-   * has no time limit inside: it runs at the lowest priority, in the time that others leave.
+   * The cores that it keeps busy, on average; jobs run side by side while their sum fits the machine. A job with 0 only
+   * computes and has no time limit inside: it runs at the lowest priority, in the time that others leave.
    */
   readonly cores: number
   /** Jobs that must have passed before it starts. They are run even if nobody asked for them. */

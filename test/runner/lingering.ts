@@ -1,5 +1,6 @@
-// Mocha loads this for every run. It ends a run whose tests are over but which something keeps alive, such as the processes of a
-// `before` hook that ran out of time. Mocha's own `--exit` would hide such a leak; here it is a failure that names what was left.
+// Mocha loads this for every run. It ends a run whose tests are over but which something keeps alive, such as the
+// processes of a `before` hook that ran out of time. Mocha's own `--exit` would hide such a leak; here it is a failure
+// that names what was left.
 
 /** Enough for sockets and child processes that are closing, on a busy machine too. */
 const lingerMs = Number(process.env['SHOAL_TEST_LINGER_MS'] ?? 90_000)

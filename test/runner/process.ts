@@ -1,4 +1,5 @@
-// Runs one job of a test run as a process, and keeps what it prints until it has ended, so that jobs do not print into each other.
+// Runs one job of a test run as a process, and keeps what it prints until it has ended, so that jobs do not print into
+// each other.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync, readFileSync } from 'node:fs'
@@ -15,7 +16,10 @@ const jobTimeoutMs = 60 * 60_000
 const lowestPriority =
   '[ ! -e /proc/self/autogroup ] || until echo 19 2> /dev/null > /proc/self/autogroup; do sleep 0.1; done; exec nice -n 19 sh -c "$0"'
 
-/** The output goes to `logFile`, where people can follow it. `signal` ends the job with all that it has started in its process group. */
+/**
+ * The output goes to `logFile`, where people can follow it. `signal` ends the job with all that it has started in its
+ * process group.
+ */
 export async function runJob(job: Job, logFile: string, signal: AbortSignal): Promise<Outcome> {
   const startMs = performance.now()
   const log = openSync(logFile, 'w')

@@ -1,4 +1,5 @@
-// The end of a test run, from jobs that really ran: what passed, what failed in or outside of a test, and what was slow.
+// The end of a test run, from jobs that really ran: what passed, what failed in or outside of a test, and what was
+// slow.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

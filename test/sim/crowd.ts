@@ -1,6 +1,6 @@
-// Many machines at once, in virtual time: they join within a minute, and later all of them are restarted at the same moment.
-// Measured is how long it takes until everybody follows one leader and has everything, and how many leaders there were.
-// Machines are fast here; what a real one spends on fifty neighbours is another matter.
+// Many machines at once, in virtual time: they join within a minute, and later all of them are restarted at the same
+// moment. Measured is how long it takes until everybody follows one leader and has everything, and how many leaders
+// there were. Machines are fast here; what a real one spends on fifty neighbours is another matter.
 import { seededRandom } from '../../protocol/base/random.ts'
 import { createEngine } from '../../protocol/engine/engine.ts'
 import { Cluster } from '../../sim/cluster.ts'

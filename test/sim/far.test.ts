@@ -1,5 +1,5 @@
-// Clusters whose machines are 300 ms apart, on lines that lose packets. Nobody is taken for dead or voted out for that, and real
-// faults are still found.
+// Clusters whose machines are 300 ms apart, on lines that lose packets. Nobody is taken for dead or voted out for that,
+// and real faults are still found.
 import assert from 'node:assert/strict'
 import { required } from '../../protocol/base/assert.ts'
 import type { MemberState } from '../../protocol/membership/types.ts'

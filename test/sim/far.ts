@@ -82,7 +82,10 @@ export class FarCluster {
     return passedMs
   }
 
-  /** Writes through a peer, one after the other, from now on; the function that is returned counts those that were applied. */
+  /**
+   * Writes through a peer, one after the other, from now on; the function that is returned counts those that were
+   * applied.
+   */
   keepWriting(peer: SimPeer): () => number {
     const writes = [
       { kind: 'put', key: '/registry/core/configmaps/default/far', value: new Uint8Array(1), terminating: false },

@@ -1,5 +1,6 @@
-// A cluster of many machines in virtual time, with round trips of 20 ms: what its leader sends, how often and how soon a change comes, and
-// what becomes of it when all machines start at once, or a third is lost. The promises of safety are checked meanwhile.
+// A cluster of many machines in virtual time, with round trips of 20 ms: what its leader sends, how often and how soon
+// a change comes, and what becomes of it when all machines start at once, or a third is lost. The promises of safety
+// are checked meanwhile.
 import type { LogIndex, PeerId } from '../../protocol/base/ids.ts'
 import { encodeMessage } from '../../protocol/message/codec.ts'
 import type { GossipBatch } from '../../protocol/message/message.ts'
@@ -40,7 +41,10 @@ export interface BusyTraffic {
   readonly copies: number
   /** From a write's beginning until every holder has applied it. */
   readonly everyHolderP99Ms: number
-  /** The same until it has also crossed the network from each holder to the followers that are attached to it, as an event of a watch does. */
+  /**
+   * The same until it has also crossed the network from each holder to the followers that are attached to it, as an
+   * event of a watch does.
+   */
   readonly everyMachineP99Ms: number
   /** Changes that some machine lacks two seconds later. */
   readonly missing: number
@@ -169,8 +173,9 @@ export class SizeTrial {
   }
 
   /**
-   * A third of the holders and of the followers falls silent for good while changes are written. The leader and one more voter are among them:
-   * with a third voter no majority would be left. `lapses` are the other machines that were without a lease meanwhile.
+   * A third of the holders and of the followers falls silent for good while changes are written. The leader and one
+   * more voter are among them: with a third voter no majority would be left. `lapses` are the other machines that were
+   * without a lease meanwhile.
    */
   loseThird(): Recovery & { readonly lapses: number } {
     const { peers, guests } = this.#cluster

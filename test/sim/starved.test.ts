@@ -1,5 +1,5 @@
-// Clusters short of processor time: all peers get a tenth of it, in slices. They may be slow, and nothing else: whoever leads goes
-// on leading, writes go on, and a leader that dies is replaced.
+// Clusters short of processor time: all peers get a tenth of it, in slices. They may be slow, and nothing else: whoever
+// leads goes on leading, writes go on, and a leader that dies is replaced.
 import assert from 'node:assert/strict'
 import { required } from '../../protocol/base/assert.ts'
 import { createEngine } from '../../protocol/engine/engine.ts'
@@ -20,7 +20,10 @@ const starved: Fault & { readonly kind: 'starved' } = {
   atUs: 0,
 }
 
-/** Runs three and five peers of some seeds; answers for each how often the leader changed, and how often somebody was suspected. */
+/**
+ * Runs three and five peers of some seeds; answers for each how often the leader changed, and how often somebody was
+ * suspected.
+ */
 function starve(standUs: number, more: readonly Fault[] = []) {
   return [3, 5].flatMap((peers) =>
     [1, 2, 3, 4].map((seed) => {

@@ -1,4 +1,5 @@
-// Programs of conda-forge for tests that run against the real other side. The runner installs them ahead, where it has a network.
+// Programs of conda-forge for tests that run against the real other side. The runner installs them ahead, where it has
+// a network.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 

@@ -1,12 +1,17 @@
-// The cluster's account at a certificate authority, as three objects in kube-system: a Secret with what people want, a Secret with
-// the key, and a ConfigMap with how it stands. People write the first, the peer that orders writes the other two. Pure.
+// The cluster's account at a certificate authority, as three objects in kube-system: a Secret with what people want, a
+// Secret with the key, and a ConfigMap with how it stands. People write the first, the peer that orders writes the
+// other two. Pure.
 import type { ConfigMap, Secret } from '../../objects/generated/core-v1.ts'
 import { shortHash } from '../../objects/pods/fnv.ts'
 import { dataOf, textIn } from './secret-data.ts'
 
-/** Where the account and the records of certificates lie: out of reach of those who only have a namespace of their own. */
+/**
+ * Where the account and the records of certificates lie: out of reach of those who only have a namespace of their own.
+ */
 export const acmeNamespace = 'kube-system'
-/** The Secret with the settings, and the ConfigMap with the status. The cluster has an account if that Secret is there. */
+/**
+ * The Secret with the settings, and the ConfigMap with the status. The cluster has an account if that Secret is there.
+ */
 export const accountName = 'shoal-acme'
 /** The Secret with the account's key. */
 export const accountKeyName = 'shoal-acme-key'
@@ -75,7 +80,10 @@ export function settingsSecret(settings: AccountSettings): Secret {
   return { metadata: { namespace: acmeNamespace, name: accountName }, data }
 }
 
-/** Changes when the settings do. It says which of them a status is about, and tells nothing of the key of an external account. */
+/**
+ * Changes when the settings do. It says which of them a status is about, and tells nothing of the key of an external
+ * account.
+ */
 export const revisionOf = (settings: AccountSettings): string => shortHash(JSON.stringify(settings))
 
 /** What stands in the way of an account or a certificate. Times are those of RFC 3339. */

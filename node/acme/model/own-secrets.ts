@@ -1,5 +1,5 @@
-// Which TLS Secrets are Shoal's to write. One is so as long as it holds the very certificate that Shoal put there: whoever writes
-// another into it, by hand or as cert-manager does, has taken it over. Pure.
+// Which TLS Secrets are Shoal's to write. One is so as long as it holds the very certificate that Shoal put there:
+// whoever writes another into it, by hand or as cert-manager does, has taken it over. Pure.
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import { shortHash } from '../../objects/pods/fnv.ts'
 import { dataOf } from './secret-data.ts'

@@ -1,5 +1,6 @@
-// How each wanted certificate stands: what was issued, what is being ordered, what stands in the way and until when. A record is a
-// ConfigMap in kube-system, so it outlasts the peer that orders, the Ingress and its namespace, and tenants cannot reset its waits. Pure.
+// How each wanted certificate stands: what was issued, what is being ordered, what stands in the way and until when. A
+// record is a ConfigMap in kube-system, so it outlasts the peer that orders, the Ingress and its namespace, and tenants
+// cannot reset its waits. Pure.
 import type { ConfigMap } from '../../objects/generated/core-v1.ts'
 import { accountName, acmeLabel, acmeNamespace, objectIn, type Problem, readAccountStatus } from './account.ts'
 import { nameOf } from './own-secrets.ts'

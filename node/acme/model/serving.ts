@@ -1,4 +1,5 @@
-// What ACME adds to the table of a proxy: the challenges that it answers, and the certificates that no Ingress names. Pure.
+// What ACME adds to the table of a proxy: the challenges that it answers, and the certificates that no Ingress names.
+// Pure.
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import { accountKeyName, accountName, acmeNamespace, thumbprintKey } from './account.ts'
 import type { Challenges } from './challenges.ts'
@@ -41,7 +42,10 @@ function pairIn(secret: Secret): Pair {
   return pair
 }
 
-/** What the proxy does for ACME now. It changes with Ingresses, Gateways, claims, and the Secrets that `world.secret` is asked for. */
+/**
+ * What the proxy does for ACME now. It changes with Ingresses, Gateways, claims, and the Secrets that `world.secret` is
+ * asked for.
+ */
 export function acmeServing(world: AcmeWorld): AcmeServing {
   const hasAccount = world.secret(`${acmeNamespace}/${accountName}`) !== undefined
   const all = hasAccount || hasOwnSecrets(world) ? [...wantedCertificates(world)] : []

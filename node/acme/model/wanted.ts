@@ -1,5 +1,5 @@
-// Which hosts get a certificate by ACME, and into which Secret. The peer that orders and the proxies that answer its challenges decide
-// here, from the same objects, so that they agree. Pure.
+// Which hosts get a certificate by ACME, and into which Secret. The peer that orders and the proxies that answer its
+// challenges decide here, from the same objects, so that they agree. Pure.
 import { type ListenerView, terminatesTls, viewListeners } from '../../ingress/model/gateway/listeners.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import type { Ingress } from '../../objects/generated/networking-v1.ts'
@@ -9,7 +9,10 @@ import { dnsSubdomain } from '../../objects/names.ts'
 import { isOwnIngress } from '../../objects/services/ingress-class.ts'
 import { defaultSecretName, isOwnSecret } from './own-secrets.ts'
 
-/** On an Ingress, a Gateway or a ListenerSet: `false` keeps ACME away from it; `true` asks for it in spite of cert-manager's annotations. */
+/**
+ * On an Ingress, a Gateway or a ListenerSet: `false` keeps ACME away from it; `true` asks for it in spite of
+ * cert-manager's annotations.
+ */
 export const acmeAnnotation = 'shoal.dev/acme'
 
 /** What decides who gets certificates. */
@@ -63,7 +66,10 @@ const certManagerAnnotations = [
 ]
 const solverLabel = 'acme.cert-manager.io/http01-solver'
 
-/** Why Shoal orders nothing for an Ingress or a Gateway: it says so, cert-manager looks after it, or TLS does not end at the proxy. */
+/**
+ * Why Shoal orders nothing for an Ingress or a Gateway: it says so, cert-manager looks after it, or TLS does not end at
+ * the proxy.
+ */
 export function whyLeftAlone({
   annotations = {},
   labels = {},
@@ -165,7 +171,10 @@ function ownWishes(wishes: readonly Wish[], { ingresses, secret }: AcmeWorld): r
   })
 }
 
-/** The namespace that has the host in place of the wish's own. `first`: the one that wished first, which counts where claims do not tell. */
+/**
+ * The namespace that has the host in place of the wish's own. `first`: the one that wished first, which counts where
+ * claims do not tell.
+ */
 function otherOwner({ host, port, namespace, through }: Wish, claims: HostClaims, first: string): string | undefined {
   const owner = claims.ownerOf(host) ?? claims.ownerOf(host, port)
   if (owner === undefined || owner.namespace === through) return first === namespace ? undefined : first
@@ -197,7 +206,10 @@ function wishesIn(world: AcmeWorld): readonly Wish[] {
   return [...ingresses.flatMap(wishesOfIngress), ...listeners.flatMap(wishesOfListener)]
 }
 
-/** Whether a Secret that any host would get holds a certificate of Shoal's. That is known much sooner than what is wanted. */
+/**
+ * Whether a Secret that any host would get holds a certificate of Shoal's. That is known much sooner than what is
+ * wanted.
+ */
 export function hasOwnSecrets(world: AcmeWorld): boolean {
   return wishesIn(world).some((wish) => {
     const present = world.secret(keyOfSecret(wish))

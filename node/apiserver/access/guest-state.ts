@@ -1,5 +1,6 @@
-// The state as a guest sees it (guest-view.ts). Whatever a verb makes of it, be it a list, a table, a selector, a patch or a refusal, can
-// tell no more than this. The view of a stored object is made once for all guests; who is none pays nothing.
+// The state as a guest sees it (guest-view.ts). Whatever a verb makes of it, be it a list, a table, a selector, a patch
+// or a refusal, can tell no more than this. The view of a stored object is made once for all guests; who is none pays
+// nothing.
 import { shownState } from '../../store/shown-state.ts'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { guestViewOf, isPartlySeen } from './guest-view.ts'

@@ -1,5 +1,5 @@
-// What a guest sees of objects that are not its own: its network needs something of every Pod, and each volume lies on one machine. Kinds
-// that are not listed here it reads whole or not at all, as node-authorizing.ts decides. Pure.
+// What a guest sees of objects that are not its own: its network needs something of every Pod, and each volume lies on
+// one machine. Kinds that are not listed here it reads whole or not at all, as node-authorizing.ts decides. Pure.
 import type { Container, PersistentVolume, Pod } from '../../objects/generated/core-v1.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 
@@ -45,7 +45,10 @@ export function guestViewOf({
   return undefined
 }
 
-/** What network policies ask of a Pod anywhere: whom their selectors mean, where it is reached, and the numbers of named ports. */
+/**
+ * What network policies ask of a Pod anywhere: whom their selectors mean, where it is reached, and the numbers of named
+ * ports.
+ */
 function outlineOf({ metadata, spec, status }: Pod): Pod {
   const { name, namespace, uid, labels, deletionTimestamp } = metadata
   const { nodeName, hostNetwork, containers = [], initContainers } = spec ?? {}

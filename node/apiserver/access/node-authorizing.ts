@@ -1,6 +1,8 @@
-// What a node may ask of the API by itself: what its own Pods refer to, its own Node, lease, CSINode and slices of devices, and what every
-// node needs. What it may write in them is a matter of admission (admission/node-restriction.ts). Guests may follow a few kinds more, and followers all. Pure but for the
-// view of the objects. Source: Kubernetes documentation, "Using Node Authorization"; the feature AuthorizeNodeWithSelectors as in 1.32.
+// What a node may ask of the API by itself: what its own Pods refer to, its own Node, lease, CSINode and slices of
+// devices, and what every node needs. What it may write in them is a matter of admission
+// (admission/node-restriction.ts). Guests may follow a few kinds more, and followers all. Pure but for the view of the
+// objects. Source: Kubernetes documentation, "Using Node Authorization"; the feature AuthorizeNodeWithSelectors as in
+// 1.32.
 import { bootstrapPolicy } from '../../identity/bootstrap-policy.ts'
 import { covers, rulesOf } from '../../identity/rbac.ts'
 import type { AccessAttributes, Decision } from '../../identity/rbac.ts'
@@ -45,7 +47,10 @@ interface Asked extends Extract<AccessAttributes, { readonly kind: 'resource' }>
 /** Whether it is allowed, or why not. */
 type Rule = (asked: Asked, view: NodeView) => true | string
 
-/** Built in, as the reference has them: kubelets work before the role `system:node` exists, and after somebody changed it. */
+/**
+ * Built in, as the reference has them: kubelets work before the role `system:node` exists, and after somebody changed
+ * it.
+ */
 const uniformRules = rulesOf(
   bootstrapPolicy().find(
     (object) => object['kind'] === 'ClusterRole' && stringIn(object, 'metadata', 'name') === 'system:node',
@@ -55,7 +60,9 @@ const uniformRules = rulesOf(
 const leaseNamespace = 'kube-node-lease'
 const allowed: Decision = { allowed: true, reason: '' }
 
-/** Whether a node may do what is asked. `selectedNode` is the value of `spec.nodeName` in the request's field selector. */
+/**
+ * Whether a node may do what is asked. `selectedNode` is the value of `spec.nodeName` in the request's field selector.
+ */
 export function decideForNode(
   node: string,
   asked: AccessAttributes,
@@ -73,8 +80,8 @@ export function decideForNode(
 }
 
 /**
- * What the network of a machine follows, and the volumes whose folders it has. Other machines have all that in their own state, and their
- * certificates do without. Of Pods and volumes a guest sees only a part (guest-view.ts).
+ * What the network of a machine follows, and the volumes whose folders it has. Other machines have all that in their
+ * own state, and their certificates do without. Of Pods and volumes a guest sees only a part (guest-view.ts).
  */
 const followedByGuests: ReadonlySet<string> = new Set([
   '/nodes',

@@ -1,5 +1,6 @@
-// Which Pods are bound to which node, for the decisions about what a node may read. It asks the store's index: a question costs as much as
-// the node has Pods, however many the cluster has. Whoever hears of a Pod by a watch and then asks for what it refers to finds it here.
+// Which Pods are bound to which node, for the decisions about what a node may read. It asks the store's index: a
+// question costs as much as the node has Pods, however many the cluster has. Whoever hears of a Pod by a watch and then
+// asks for what it refers to finds it here.
 import { required } from '../../../protocol/base/assert.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'

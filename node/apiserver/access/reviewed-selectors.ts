@@ -1,4 +1,5 @@
-// The selectors of a SubjectAccessReview. A node may list only what a field selector narrows to itself, so a review must weigh it too.
+// The selectors of a SubjectAccessReview. A node may list only what a field selector narrows to itself, so a review
+// must weigh it too.
 // Source: Kubernetes API reference, authorization.k8s.io/v1, FieldSelectorAttributes and LabelSelectorAttributes.
 import { objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'

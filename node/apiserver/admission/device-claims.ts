@@ -1,6 +1,8 @@
-// Who may write what in claims of devices, besides what RBAC has allowed. Access as an administrator reaches devices that others use, so a
-// namespace must be labelled for it. In a status, schedulers own the allocation and each driver what is said of its devices.
-// Source: Kubernetes documentation, "Dynamic Resource Allocation", admin access, and its hardening guide; the messages are the reference's.
+// Who may write what in claims of devices, besides what RBAC has allowed. Access as an administrator reaches devices
+// that others use, so a namespace must be labelled for it. In a status, schedulers own the allocation and each driver
+// what is said of its devices.
+// Source: Kubernetes documentation, "Dynamic Resource Allocation", admin access, and its hardening guide; the messages
+// are the reference's.
 import { type AccessAttributes, authorize } from '../../identity/rbac.ts'
 import type { User } from '../../identity/users.ts'
 import { has, isEqual, isTrue, objectIn, objectsIn, stringIn, stringsIn, valueIn } from '../../objects/access.ts'
@@ -46,7 +48,10 @@ async function checkAdminAccess(errors: FieldErrors, request: AdmissionRequest, 
 
 type Right = Pick<Extract<AccessAttributes, { readonly kind: 'resource' }>, 'subresource' | 'namespace' | 'name'>
 
-/** Why the user has the right by none of the prefixes; undefined if he has it. An update can do all that a patch can, so either verb does. */
+/**
+ * Why the user has the right by none of the prefixes; undefined if he has it. An update can do all that a patch can, so
+ * either verb does.
+ */
 function lackOf(user: User, right: Right, prefixes: readonly string[], world: AdmissionWorld): string | undefined {
   const asked = (verb: string): AccessAttributes => ({
     kind: 'resource',
@@ -61,7 +66,10 @@ function lackOf(user: User, right: Right, prefixes: readonly string[], world: Ad
     : refusal(user, asked(verbs[0] ?? ''), '').message
 }
 
-/** Drivers of whose devices something else is said than before. What is said of devices that are given back goes by itself. */
+/**
+ * Drivers of whose devices something else is said than before. What is said of devices that are given back goes by
+ * itself.
+ */
 function changedDrivers(claim: JsonOf<ResourceClaim>, old: JsonOf<ResourceClaim>): readonly string[] {
   if (!has(claim, 'status', 'allocation')) return []
   const [now, before] = [objectsIn(claim, 'status', 'devices'), objectsIn(old, 'status', 'devices')]

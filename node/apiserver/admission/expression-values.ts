@@ -1,4 +1,5 @@
-// What expressions about requests may name, and their values. It brings the language with it, so it is loaded with the first expression.
+// What expressions about requests may name, and their values. It brings the language with it, so it is loaded with the
+// first expression.
 // Source: Kubernetes documentation, "Validating Admission Policy", validation expression.
 import { stringIn } from '../../objects/access.ts'
 import { CostExceeded } from '../../cel/compile.ts'

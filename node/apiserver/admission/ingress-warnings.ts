@@ -1,5 +1,6 @@
-// Tells whoever writes an Ingress or an IngressClass which annotations are not honoured, and whether routes answer 503 for them.
-// It refuses nothing: a Secret may come later, and a chart must stay installable while its values are put right.
+// Tells whoever writes an Ingress or an IngressClass which annotations are not honoured, and whether routes answer 503
+// for them. It refuses nothing: a Secret may come later, and a chart must stay installable while its values are put
+// right.
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import type { Ingress, IngressClass } from '../../objects/generated/networking-v1.ts'
 import { objectionsTo, objectionText } from '../../ingress/model/ingress/objections.ts'

@@ -1,5 +1,6 @@
-// Holds Pods to the Secrets that their service account lists, where the account asks for it by an annotation. Only what names a Secret in
-// the Pod is looked at, as in the reference. Source: Kubernetes reference, `kubernetes.io/enforce-mountable-secrets`.
+// Holds Pods to the Secrets that their service account lists, where the account asks for it by an annotation. Only what
+// names a Secret in the Pod is looked at, as in the reference. Source: Kubernetes reference,
+// `kubernetes.io/enforce-mountable-secrets`.
 import { has, objectsIn, stringIn } from '../../objects/access.ts'
 import type { Pod, ServiceAccount } from '../../objects/generated/core-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'

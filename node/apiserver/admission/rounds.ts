@@ -1,5 +1,6 @@
-// Who is asked a second time about one request. If a webhook or a policy has changed the object, the built-in plug-ins see it again, and
-// so do those webhooks and policies that want to. Source: Kubernetes documentation, "Dynamic Admission Control", reinvocation policy.
+// Who is asked a second time about one request. If a webhook or a policy has changed the object, the built-in plug-ins
+// see it again, and so do those webhooks and policies that want to. Source: Kubernetes documentation, "Dynamic
+// Admission Control", reinvocation policy.
 import { isEqual } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 
@@ -26,7 +27,10 @@ export class Rounds {
     this.#waiting.set(key, left)
   }
 
-  /** Begins the second round, if the first has left something for it. `before` is the object as webhooks and policies got it. */
+  /**
+   * Begins the second round, if the first has left something for it. `before` is the object as webhooks and policies
+   * got it.
+   */
   next(before: JsonObject, after: JsonObject): boolean {
     if (this.#round > 0) return false
     this.#round = 1

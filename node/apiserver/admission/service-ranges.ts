@@ -1,5 +1,5 @@
-// Guards the networks of Services. The cluster's own is fixed, so its ServiceCIDR says nothing else and is never deleted; a further one is
-// refused if it overlaps addresses that are in use, whose packets its Services would take.
+// Guards the networks of Services. The cluster's own is fixed, so its ServiceCIDR says nothing else and is never
+// deleted; a further one is refused if it overlaps addresses that are in use, whose packets its Services would take.
 import { isEqual, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { guestLabel } from '../../objects/guest-nodes.ts'
 import { networksAnnotation } from '../../objects/node-address.ts'

@@ -1,5 +1,5 @@
-// Keeps out of the state what the release that the cluster speaks does not have, see node/objects/releases/held-back.ts. It runs after
-// all that change an object, so that no webhook can add such a field.
+// Keeps out of the state what the release that the cluster speaks does not have, see
+// node/objects/releases/held-back.ts. It runs after all that change an object, so that no webhook can add such a field.
 import { newestRelease } from '../../base/releases.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { storable } from '../../objects/releases/held-back.ts'

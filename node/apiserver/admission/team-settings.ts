@@ -1,5 +1,6 @@
-// Guards the two ConfigMaps that say who gets into the cluster and what is audited. Whoever writes the first can let anybody in, and whoever
-// writes the second can act unseen, so the right to write ConfigMaps is not enough. What would not be honoured is refused.
+// Guards the two ConfigMaps that say who gets into the cluster and what is audited. Whoever writes the first can let
+// anybody in, and whoever writes the second can act unseen, so the right to write ConfigMaps is not enough. What would
+// not be honoured is refused.
 import { isAdministrator } from '../../identity/rbac.ts'
 import { has, isEqual, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'

@@ -1,5 +1,5 @@
-// For which audiences a node may have tokens of a Pod's account: those that the Pod's volumes name, and those that RBAC gives it. So a stolen
-// machine gets no token for another service that believes the cluster.
+// For which audiences a node may have tokens of a Pod's account: those that the Pod's volumes name, and those that RBAC
+// gives it. So a stolen machine gets no token for another service that believes the cluster.
 // Source: Kubernetes documentation, "Using Node Authorization", service account token audience restriction.
 import { authorize } from '../../identity/rbac.ts'
 import { has, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
@@ -35,7 +35,10 @@ async function isNamedByPod(audience: string, pod: JsonObject, world: AdmissionW
   return false
 }
 
-/** Why the node may not have a token for the audience of this request; undefined if it may. No audience means the API itself. */
+/**
+ * Why the node may not have a token for the audience of this request; undefined if it may. No audience means the API
+ * itself.
+ */
 export async function audienceRefusal(
   { object, user, namespace, name }: AdmissionRequest,
   pod: JsonObject,

@@ -1,4 +1,5 @@
-// The audit log as the rest of the API server sees it. A cluster without one pays one look-up for each request, and loads nothing more.
+// The audit log as the rest of the API server sees it. A cluster without one pays one look-up for each request, and
+// loads nothing more.
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
@@ -48,7 +49,9 @@ export class Auditing {
     return this.#setting?.current()
   }
 
-  /** Whether another full peer asks for this one's log. It has allowed that to somebody, and holds all Secrets anyway. */
+  /**
+   * Whether another full peer asks for this one's log. It has allowed that to somebody, and holds all Secrets anyway.
+   */
   isPeerReading(user: User, path: string): boolean {
     const { place } = this.#deps
     if (place === undefined || !path.startsWith(teamPaths.audit)) return false

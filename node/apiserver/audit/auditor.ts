@@ -1,4 +1,5 @@
-// Audits requests by one setting: begins their trails, and writes the events into the log. It is loaded once a cluster has that setting.
+// Audits requests by one setting: begins their trails, and writes the events into the log. It is loaded once a cluster
+// has that setting.
 import { ApiError } from '../../client/errors.ts'
 import type { Answer, Call } from '../call.ts'
 import type { Exchange } from '../exchange.ts'

@@ -1,5 +1,6 @@
-// Lets `shoal audit log` read the logs of all peers through any one of them. /shoal/audit names the peers; /shoal/audit/NAME lists the files
-// of one, and with `segment` answers the events in one file that pass a filter. What is asked of another peer is passed on to it.
+// Lets `shoal audit log` read the logs of all peers through any one of them. /shoal/audit names the peers;
+// /shoal/audit/NAME lists the files of one, and with `segment` answers the events in one file that pass a filter. What
+// is asked of another peer is passed on to it.
 import { request } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { messageOf } from '../../base/errors.ts'
@@ -20,7 +21,10 @@ export interface AuditPlace {
   readonly self: string
   /** The names of all full peers. */
   readonly peers: () => readonly string[]
-  /** The names of the followers that were full peers. They keep their files, and have no API that could answer from them. */
+  /**
+   * The names of the followers that were full peers. They keep their files, and have no API that could answer from
+   * them.
+   */
   readonly formerPeers: () => readonly string[]
   /** The API of a full peer, with this machine's certificate. */
   readonly endpoint: (peer: string) => KubeletEndpoint | undefined

@@ -1,6 +1,9 @@
 // Limits of the audit log of one peer: on its disk, in its memory, and of one event.
 
-/** Room on each peer's disk unless the setting says otherwise, and what it may say. The oldest events make room for new ones. */
+/**
+ * Room on each peer's disk unless the setting says otherwise, and what it may say. The oldest events make room for new
+ * ones.
+ */
 export const usualMegabytes = 100
 export const leastMegabytes = 4
 export const mostMegabytes = 10_000

@@ -1,5 +1,6 @@
-// The audit log of one peer on its disk: numbered files of lines, of which the oldest are deleted to stay within a size. A file keeps its
-// name and only grows, so a reader can go on where it was. Requests never wait for the disk; what cannot be written is counted.
+// The audit log of one peer on its disk: numbered files of lines, of which the oldest are deleted to stay within a
+// size. A file keeps its name and only grows, so a reader can go on where it was. Requests never wait for the disk;
+// what cannot be written is counted.
 import { appendFile, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Logger } from '../../base/logger.ts'
@@ -53,7 +54,8 @@ export class LogFiles {
 
   /** Resolves when what was added before is written, or lost. */
   async flush(): Promise<void> {
-    // The first round may have begun before the last line was added. Later ones are not waited for: under load they never end.
+    // The first round may have begun before the last line was added. Later ones are not waited for: under load they
+    // never end.
     await this.#writing
     await this.#writing
   }
@@ -122,7 +124,10 @@ export class LogFiles {
     return count
   }
 
-  /** Goes on in the last file. If a crash or a full disk has torn its last line, that line is ended first, so that it spoils no other. */
+  /**
+   * Goes on in the last file. If a crash or a full disk has torn its last line, that line is ended first, so that it
+   * spoils no other.
+   */
   async #open(): Promise<{ readonly number: number; sizeBytes: number }> {
     await mkdir(this.#directory, { recursive: true, mode: 0o700 })
     const number = (await this.#numbers()).at(-1) ?? 1

@@ -1,5 +1,5 @@
-// Keeps the data of Secrets, and tokens, out of the audit log whatever the policy says. Requests about them never have their objects
-// recorded; from all other objects, Secrets that lie inside are taken out. Pure.
+// Keeps the data of Secrets, and tokens, out of the audit log whatever the policy says. Requests about them never have
+// their objects recorded; from all other objects, Secrets that lie inside are taken out. Pure.
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { Asked } from '../../objects/team/audit-policy.ts'
@@ -14,7 +14,9 @@ export function isAboutSecrets(asked: Asked): boolean {
   return asked.resource === 'secrets' || asked.resource === 'tokenreviews' || asked.subresource === 'token'
 }
 
-/** The value without the Secrets in it: of each only the type and the name stay. It is the same value if there are none. */
+/**
+ * The value without the Secrets in it: of each only the type and the name stay. It is the same value if there are none.
+ */
 export function withoutSecrets(value: Json): Json {
   if (typeof value === 'string') return textWithoutSecrets(value)
   if (typeof value !== 'object' || value === null) return value
@@ -36,7 +38,10 @@ function outlineOf({ apiVersion, kind, metadata }: JsonObject): JsonObject {
   return { apiVersion, kind, metadata: { name, namespace }, data: withheld }
 }
 
-/** kubectl's `last-applied-configuration` repeats the whole object as JSON. Other tools have such annotations too, and a patch may set one. */
+/**
+ * kubectl's `last-applied-configuration` repeats the whole object as JSON. Other tools have such annotations too, and a
+ * patch may set one.
+ */
 function textWithoutSecrets(text: string): string {
   const hasSecret = /"kind":\s*"Secret(List)?"/.test(text) && /"(data|stringData)":/.test(text)
   return hasSecret ? withheld : text

@@ -26,7 +26,10 @@ export async function readAuditData(data: JsonObject): Promise<Read<AuditSetting
   return 'problems' in policy ? policy : { value: { policy: policy.value, sizeBytes: megabytes * 1_000_000 } }
 }
 
-/** The setting to audit by. What cannot be read has not come through admission; somebody wanted an audit log, so there is one. */
+/**
+ * The setting to audit by. What cannot be read has not come through admission; somebody wanted an audit log, so there
+ * is one.
+ */
 export async function auditSettingOf(data: JsonObject, logger: Logger): Promise<AuditSetting> {
   const read = await readAuditData(data)
   if ('value' in read) return read.value

@@ -1,5 +1,5 @@
-// The audit events of one request. Whoever serves the request tells the trail what happens; the policy decides, once the user is known,
-// which events are written and what is in them.
+// The audit events of one request. Whoever serves the request tells the trail what happens; the policy decides, once
+// the user is known, which events are written and what is in them.
 // Source: Kubernetes API reference, audit.k8s.io/v1 Event.
 import type { IncomingHttpHeaders } from 'node:http'
 import { isIP } from 'node:net'

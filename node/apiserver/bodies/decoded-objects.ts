@@ -1,5 +1,5 @@
-// The objects that were decoded from stored bytes. Each is forgotten with its bytes, or soon after it was replaced: history keeps the bytes of
-// tens of thousands of old versions, which hardly anybody reads again.
+// The objects that were decoded from stored bytes. Each is forgotten with its bytes, or soon after it was replaced:
+// history keeps the bytes of tens of thousands of old versions, which hardly anybody reads again.
 import { BoundedQueue } from '../../../protocol/base/bounded-queue.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
@@ -17,7 +17,10 @@ export class DecodedObjects {
   /** Weak, for history may forget large objects sooner. */
   readonly #replaced = new BoundedQueue<WeakRef<Uint8Array>>(replacedObjectsKept)
 
-  /** Another definition may show the same bytes otherwise: another version, or a custom resource whose schema has changed. */
+  /**
+   * Another definition may show the same bytes otherwise: another version, or a custom resource whose schema has
+   * changed.
+   */
   get(definition: ResourceDefinition, bytes: Uint8Array): JsonObject | undefined {
     const known = this.#byBytes.get(bytes)
     return known?.definition === definition ? known.object : undefined

@@ -5,7 +5,10 @@ import type { Json } from '../../objects/json.ts'
 const isBeyondExact = (value: number): boolean =>
   Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) <= 2 ** 63
 
-/** The path of the first such number, with a dot in front; undefined if there is none. What `known` has at the same place is passed over. */
+/**
+ * The path of the first such number, with a dot in front; undefined if there is none. What `known` has at the same
+ * place is passed over.
+ */
 function roundedPath(value: Json | undefined, known: Json | undefined): string | undefined {
   if (value === known) return undefined
   if (typeof value === 'number') return isBeyondExact(value) ? '' : undefined

@@ -1,5 +1,5 @@
-// Events of watches as lines. All who watch the same objects get the same bytes in the same turn, so each line is made once and kept until
-// that turn has ended.
+// Events of watches as lines. All who watch the same objects get the same bytes in the same turn, so each line is made
+// once and kept until that turn has ended.
 import { atEndOfTurn } from '../../platform/turn.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { WatchFrame } from '../call.ts'

@@ -1,5 +1,6 @@
-// Signs in to the dashboard at an OpenID provider. The server runs the code flow, so the provider's tokens never reach the page; the page
-// gets a code for a session, as from `shoal dashboard`. The secrets of an attempt lie in a cookie, so the browser may come back to any peer.
+// Signs in to the dashboard at an OpenID provider. The server runs the code flow, so the provider's tokens never reach
+// the page; the page gets a code for a session, as from `shoal dashboard`. The secrets of an attempt lie in a cookie,
+// so the browser may come back to any peer.
 // Source: OpenID Connect Core 1.0, section 3.1; RFC 9700, section 4.7 (state).
 import { ShoalError } from '../../base/errors.ts'
 import { ApiError } from '../../client/errors.ts'

@@ -1,7 +1,7 @@
-// Our own TypeScript as browsers run it. One source loses its types and comments and keeps its lines. A source with all that it imports
-// becomes one module: the explanations of `shoal why` are some seventy files, which would come one behind the other and compress badly.
-// That takes no bundler, since the house rules allow only named imports and exports, and no cycles. What the entry does not
-// need is left out.
+// Our own TypeScript as browsers run it. One source loses its types and comments and keeps its lines. A source with all
+// that it imports becomes one module: the explanations of `shoal why` are some seventy files, which would come one
+// behind the other and compress badly. That takes no bundler, since the house rules allow only named imports and
+// exports, and no cycles. What the entry does not need is left out.
 import { readFileSync } from 'node:fs'
 import { stripTypeScriptTypes } from 'node:module'
 import { dirname, join } from 'node:path'

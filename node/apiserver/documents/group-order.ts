@@ -1,5 +1,6 @@
-// The order in which discovery lists groups of the API. Clients take it as a priority: if two groups have a kind of the same name,
-// `kubectl get roles` means that of the group that comes first. So the groups that every cluster has stand before those of users.
+// The order in which discovery lists groups of the API. Clients take it as a priority: if two groups have a kind of the
+// same name, `kubectl get roles` means that of the group that comes first. So the groups that every cluster has stand
+// before those of users.
 // Source: the APIServices of a Kubernetes 1.34 server, groupPriorityMinimum.
 
 /** A group of another server, with what its APIService states. */
@@ -34,7 +35,10 @@ const priorities: { readonly [group: string]: number } = {
 /** Of groups that a CustomResourceDefinition or Shoal itself adds. */
 const addedPriority = 1_000
 
-/** The groups, the most important first, then by name. Groups of other servers have the priority that their APIServices state. */
+/**
+ * The groups, the most important first, then by name. Groups of other servers have the priority that their APIServices
+ * state.
+ */
 export function inOrderOfPriority(groups: Iterable<string>, remotes: readonly Stated[]): readonly string[] {
   const stated = new Map(
     remotes.toSorted((a, b) => a.priority - b.priority).map(({ group, priority }) => [group, priority]),

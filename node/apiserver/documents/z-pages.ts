@@ -1,5 +1,5 @@
-// `/statusz` and `/flagz`: since when this daemon runs, and with which options. They are text for people, or JSON for who asks for that
-// form by name. Source: Kubernetes documentation, "Kubernetes z-pages".
+// `/statusz` and `/flagz`: since when this daemon runs, and with which options. They are text for people, or JSON for
+// who asks for that form by name. Source: Kubernetes documentation, "Kubernetes z-pages".
 import { timestamp } from '../../base/clock.ts'
 import { newestRelease, type Release, versionOf } from '../../base/releases.ts'
 import type { JsonObject } from '../../objects/json.ts'

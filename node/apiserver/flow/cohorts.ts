@@ -1,5 +1,6 @@
-// Which requests begin together. The code of one request is more than a processor's caches hold, so those that take each step side by side
-// cost less, and they share their messages to other peers as well. Who may go first is the business of flow-control.ts.
+// Which requests begin together. The code of one request is more than a processor's caches hold, so those that take
+// each step side by side cost less, and they share their messages to other peers as well. Who may go first is the
+// business of flow-control.ts.
 import type { Clock } from '../../base/clock.ts'
 import { endOfTurn } from '../../platform/turn.ts'
 import { acceptedFirstMost, cohortWaitMs } from '../limits.ts'
@@ -17,14 +18,20 @@ export class Cohorts {
   #endWait: (() => void) | undefined
   #hasAccepted = false
 
-  /** `underWay` counts the requests that are being served, without watches. If it is not given, every wait takes its whole time. */
+  /**
+   * `underWay` counts the requests that are being served, without watches. If it is not given, every wait takes its
+   * whole time.
+   */
   constructor(clock: Clock, areProcessorsShort: () => boolean, underWay = (): number => Number.POSITIVE_INFINITY) {
     this.#underWay = underWay
     this.#clock = clock
     this.#areProcessorsShort = areProcessorsShort
   }
 
-  /** Resolves when a request that has just arrived may begin: at the end of the turn, or a moment later if that saves scarce processor time. */
+  /**
+   * Resolves when a request that has just arrived may begin: at the end of the turn, or a moment later if that saves
+   * scarce processor time.
+   */
   join(): Promise<void> {
     if (this.#gathering === undefined) {
       // One client alone would wait for nobody.

@@ -1,5 +1,6 @@
-// When the daemon's own watches hear of changes. To decode an object and to show it to every controller costs least if it is done for many at
-// once. So if processors are short, the changes of a long stream gather. All watches wait together: none gets ahead of another.
+// When the daemon's own watches hear of changes. To decode an object and to show it to every controller costs least if
+// it is done for many at once. So if processors are short, the changes of a long stream gather. All watches wait
+// together: none gets ahead of another.
 import type { Clock, Timer } from '../../base/clock.ts'
 import { currentTick, endOfTurn } from '../../platform/turn.ts'
 import { streamBatches, watchGatherMs } from '../limits.ts'
@@ -34,7 +35,10 @@ export class InformerPace {
     return this.#gathering?.over.promise
   }
 
-  /** What a request of the daemon waits for before it gets its answer, so that its informers know as much as the answer shows. */
+  /**
+   * What a request of the daemon waits for before it gets its answer, so that its informers know as much as the answer
+   * shows.
+   */
   beforeAnswer(): Promise<void> | undefined {
     if (this.#gathering === undefined) return undefined
     this.#release()

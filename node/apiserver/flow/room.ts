@@ -1,7 +1,8 @@
-// The room that this peer has for requests, watches, bodies, answers and connections, and who may use how much of it. Administrators and
-// nodes have room of their own, as the reference's priority levels give it to them: whoever fills the rest keeps neither from their work.
-// What finds no room is refused at once, but for the requests of nodes: a thousand may start together, and take turns. The priority levels
-// that people set up are held besides (flow-control.ts).
+// The room that this peer has for requests, watches, bodies, answers and connections, and who may use how much of it.
+// Administrators and nodes have room of their own, as the reference's priority levels give it to them: whoever fills
+// the rest keeps neither from their work. What finds no room is refused at once, but for the requests of nodes: a
+// thousand may start together, and take turns. The priority levels that people set up are held besides
+// (flow-control.ts).
 import type { Clock } from '../../base/clock.ts'
 import type { Counter, Metrics } from '../../base/metrics.ts'
 import { mastersGroup, nodesGroup, serviceAccountOf } from '../../identity/users.ts'
@@ -40,7 +41,9 @@ const mostForOne: { readonly [limit in Limit]: number } = {
 const poolOf = ({ groups }: User): string =>
   groups.includes(mastersGroup) ? 'administrators' : groups.includes(nodesGroup) ? 'nodes' : 'others'
 
-/** Who shares what one may have: whoever may make service accounts in a namespace could be as many users as he likes. */
+/**
+ * Who shares what one may have: whoever may make service accounts in a namespace could be as many users as he likes.
+ */
 function holderOf({ name }: User): string {
   const account = serviceAccountOf(name)
   return account === undefined ? name : `system:serviceaccounts:${account.namespace}`

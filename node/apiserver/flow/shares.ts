@@ -1,6 +1,6 @@
-// Divides among many what there is a limited number of. Whoever has much finds no more room while others still do: one may take as long as
-// it has no more than twice what is then free. So one alone gets two thirds, two get two fifths each, and some is always left for a newcomer.
-// This needs neither queues nor a list of who may come. Pure.
+// Divides among many what there is a limited number of. Whoever has much finds no more room while others still do: one
+// may take as long as it has no more than twice what is then free. So one alone gets two thirds, two get two fifths
+// each, and some is always left for a newcomer. This needs neither queues nor a list of who may come. Pure.
 
 export class Shares {
   readonly #all: number
@@ -10,7 +10,10 @@ export class Shares {
   /** What is taken beyond everybody's own room. */
   #shared = 0
 
-  /** `mostForOne` is what one alone may take; there is half as much again for all together. Each has `ofEach` besides, for itself. */
+  /**
+   * `mostForOne` is what one alone may take; there is half as much again for all together. Each has `ofEach` besides,
+   * for itself.
+   */
   constructor(mostForOne: number, ofEach = 0) {
     this.#ofEach = ofEach
     this.#all = mostForOne * 1.5

@@ -21,7 +21,10 @@ export class WaitingLine {
     return this.#length
   }
 
-  /** Resolves with true once a share was taken for `holder`; with false if it has too many waiting, or has waited too long. */
+  /**
+   * Resolves with true once a share was taken for `holder`; with false if it has too many waiting, or has waited too
+   * long.
+   */
   wait(holder: string): Promise<boolean> {
     const own = this.#waiting.get(holder) ?? new Set()
     if (own.size >= waitingOfEachNode) return Promise.resolve(false)

@@ -1,6 +1,7 @@
-// When watches write to their clients: all that have something, one after the other, at the end of the turn. What a watch has by then leaves
-// as one packet, and a packet costs more than all else that is done for an event. So if processors are short, a watch that has just written
-// lets the next events gather, and the longer the more the last round of packets has cost.
+// When watches write to their clients: all that have something, one after the other, at the end of the turn. What a
+// watch has by then leaves as one packet, and a packet costs more than all else that is done for an event. So if
+// processors are short, a watch that has just written lets the next events gather, and the longer the more the last
+// round of packets has cost.
 import type { Clock } from '../../base/clock.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
 import { watchGatherLeastMs, watchGatherMs, watchRestFactor } from '../limits.ts'
@@ -26,7 +27,10 @@ export class WatchPace {
     this.#areProcessorsShort = areProcessorsShort
   }
 
-  /** The watch may have something to write. Neither an event after a quiet moment waits, nor a watch that has something to catch up on. */
+  /**
+   * The watch may have something to write. Neither an event after a quiet moment waits, nor a watch that has something
+   * to catch up on.
+   */
   wake(watch: Paced): void {
     if (this.#due.push(watch) === 1) atEndOfTurn(this.#round)
   }

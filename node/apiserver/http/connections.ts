@@ -1,5 +1,5 @@
-// The connections of the API's port, and how many there may be: for each address as long as nobody knows who is there, which includes the
-// TLS handshake, and then for each user. Who does not say who he is in time is let go.
+// The connections of the API's port, and how many there may be: for each address as long as nobody knows who is there,
+// which includes the TLS handshake, and then for each user. Who does not say who he is in time is let go.
 import type { Socket } from 'node:net'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Gauge, Metrics } from '../../base/metrics.ts'

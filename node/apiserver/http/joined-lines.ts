@@ -1,4 +1,5 @@
-// Several lines as the bytes of one write. Watchers get the same lines one after the other, so the last result is kept for the next.
+// Several lines as the bytes of one write. Watchers get the same lines one after the other, so the last result is kept
+// for the next.
 
 /** Makes a function that joins lines, each in the parts that `partsOf` makes of it. */
 function joiner(partsOf: (line: Uint8Array) => readonly Uint8Array[]): (lines: readonly Uint8Array[]) => Buffer {

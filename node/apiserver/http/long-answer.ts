@@ -1,4 +1,5 @@
-// A long answer leaves in pieces: other requests are served between them, and no more of it is made than its client takes in.
+// A long answer leaves in pieces: other requests are served between them, and no more of it is made than its client
+// takes in.
 import { constants, crc32, deflateRawSync } from 'node:zlib'
 import { endOfTurn } from '../../platform/turn.ts'
 import type { Sink } from '../exchange.ts'
@@ -38,8 +39,9 @@ function* inPieces(parts: Iterable<Uint8Array>, sizeBytes: number): Generator<Ui
 }
 
 /**
- * One gzip file (RFC 1952) of pieces that are compressed each for itself, at the fastest level: large lists travel over fast links here, and
- * the thread has other work. In the threads that compress for Node's streams, the disk would have to wait.
+ * One gzip file (RFC 1952) of pieces that are compressed each for itself, at the fastest level: large lists travel over
+ * fast links here, and the thread has other work. In the threads that compress for Node's streams, the disk would have
+ * to wait.
  */
 export function* gzipped(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
   yield Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff)

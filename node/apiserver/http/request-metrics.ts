@@ -1,5 +1,5 @@
-// Counts and times requests under the labels of the reference. Only names of kinds that are served become labels: each set of labels
-// takes memory for good, and anybody may ask for anything.
+// Counts and times requests under the labels of the reference. Only names of kinds that are served become labels: each
+// set of labels takes memory for good, and anybody may ask for anything.
 import type { Counter, Histogram, LabelValues, Metrics } from '../../base/metrics.ts'
 import {
   clientCertificateSeconds,

@@ -1,4 +1,5 @@
-// The paths of the API that belong to people and their audit log. What answers there is loaded with the first request for it.
+// The paths of the API that belong to people and their audit log. What answers there is loaded with the first request
+// for it.
 import { teamPaths } from '../../objects/team/settings.ts'
 import type { Auditing } from '../audit/auditing.ts'
 import type { Answer, Call } from '../call.ts'

@@ -1,5 +1,5 @@
-// The time that a request has. Most end long before, so that nothing is made for the end of it but a timer: a signal, which costs more than
-// many a read, comes only if somebody asks for it.
+// The time that a request has. Most end long before, so that nothing is made for the end of it but a timer: a signal,
+// which costs more than many a read, comes only if somebody asks for it.
 import type { Clock, Timer } from '../../base/clock.ts'
 import { requestTimeout } from '../status.ts'
 

@@ -1,5 +1,5 @@
-// The warnings of an answer as its headers say them. Clients refuse headers that are too long, and a body of some megabytes can earn a
-// warning for each field. Source: the reference server, which cuts them in the same way.
+// The warnings of an answer as its headers say them. Clients refuse headers that are too long, and a body of some
+// megabytes can earn a warning for each field. Source: the reference server, which cuts them in the same way.
 
 /** Characters of all warnings together; if there are more, each is cut, and those that find no room are left out. */
 const allMost = 4 * 1024

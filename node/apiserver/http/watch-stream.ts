@@ -1,4 +1,5 @@
-// A watch on its way to a client. It makes no promise for an event: with a thousand watchers these cost more than the packets.
+// A watch on its way to a client. It makes no promise for an event: with a thousand watchers these cost more than the
+// packets.
 import type { WatchFrame, WatchFrames } from '../call.ts'
 import type { Sink } from '../exchange.ts'
 import type { Paced, WatchPace } from '../flow/watch-pace.ts'

@@ -1,5 +1,5 @@
-// A document of OpenAPI 2 in its binary form, the only one that Go's clients ask for. It has what they read of it: all definitions, and of
-// each path the patch, whose parameters tell them what the server can do.
+// A document of OpenAPI 2 in its binary form, the only one that Go's clients ask for. It has what they read of it: all
+// definitions, and of each path the patch, whose parameters tell them what the server can do.
 // Source: the field numbers of gnostic's OpenAPIv2.proto; Protocol Buffers encoding.
 import { listIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
@@ -40,7 +40,10 @@ function namedSchemas(schemas: JsonObject): Uint8Array {
   )
 }
 
-/** Schema: $ref 1, format 2, description 4, required 19, enum 20, additionalProperties 21, type 22, items 23, properties 25, extensions 31. */
+/**
+ * Schema: $ref 1, format 2, description 4, required 19, enum 20, additionalProperties 21, type 22, items 23, properties
+ * 25, extensions 31.
+ */
 function schemaBytes(schema: JsonObject): Uint8Array {
   const inner = (number: number, value: Json | undefined): readonly Uint8Array[] =>
     isObject(value) ? [field(number, field(1, schemaBytes(value)))] : []

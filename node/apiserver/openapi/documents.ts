@@ -1,5 +1,6 @@
-// Serves the OpenAPI documents of what discovery lists: version 3 a group and version at a time, as `kubectl explain` and `apply` read it,
-// and version 2 whole, for older tools. Each is made when it is first asked for, and kept until the kinds or the release change.
+// Serves the OpenAPI documents of what discovery lists: version 3 a group and version at a time, as `kubectl explain`
+// and `apply` read it, and version 2 whole, for older tools. Each is made when it is first asked for, and kept until
+// the kinds or the release change.
 // Source: OpenAPI 3.0; Kubernetes documentation, "The Kubernetes API: OpenAPI interface definition".
 import { createHash } from 'node:crypto'
 import { type Release, versionOf } from '../../base/releases.ts'

@@ -1,5 +1,6 @@
-// The operations of a resource as discovery lists it: paths, methods, parameters and what is exchanged. They are in no version's words;
-// documents.ts and version-2.ts write them down. Names of operations are Kubernetes' own, for generated clients are called after them.
+// The operations of a resource as discovery lists it: paths, methods, parameters and what is exchanged. They are in no
+// version's words; documents.ts and version-2.ts write them down. Names of operations are Kubernetes' own, for
+// generated clients are called after them.
 import type { Entry } from '../documents/discovery.ts'
 import { meta } from './schemas.ts'
 

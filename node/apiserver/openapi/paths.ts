@@ -1,4 +1,5 @@
-// Writes operations down as the paths of an OpenAPI document. What both versions say alike is here; a dialect says the rest.
+// Writes operations down as the paths of an OpenAPI document. What both versions say alike is here; a dialect says the
+// rest.
 import { withFields } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { Operation, Parameter } from './operations.ts'

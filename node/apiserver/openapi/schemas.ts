@@ -1,4 +1,5 @@
-// The schemas of OpenAPI 3 for the API's own kinds, made from the field table, and for custom resources, made from their definitions.
+// The schemas of OpenAPI 3 for the API's own kinds, made from the field table, and for custom resources, made from
+// their definitions.
 // Source: OpenAPI 3.0; Kubernetes documentation, "The Kubernetes API: OpenAPI interface definition".
 import type { Release } from '../../base/releases.ts'
 import { isTrue, objectIn, stringsIn, withFields } from '../../objects/access.ts'
@@ -112,7 +113,10 @@ export class Schemas {
     return { ...schema, properties: { ...objectIn(schema, 'properties'), ...shared } }
   }
 
-  /** Spells out what extensions imply: an embedded object has the fields of all objects, and an int-or-string has two types. */
+  /**
+   * Spells out what extensions imply: an embedded object has the fields of all objects, and an int-or-string has two
+   * types.
+   */
   #spelledOut(schema: JsonObject): JsonObject {
     const inner = (value: Json | undefined): Json | undefined => (isObject(value) ? this.#spelledOut(value) : value)
     const properties = Object.entries(objectIn(schema, 'properties')).map(([name, value]) => [name, inner(value)])

@@ -1,6 +1,7 @@
-// The API in the words of OpenAPI 2, in which references stand alone and a type is one word: some tools read the types of manifests there
-// and nowhere else (Helm, Terraform's provider). Pure.
-// Source: OpenAPI 2.0; Kubernetes documentation, "The Kubernetes API: OpenAPI V2", "Publish Validation Schema in OpenAPI".
+// The API in the words of OpenAPI 2, in which references stand alone and a type is one word: some tools read the types
+// of manifests there and nowhere else (Helm, Terraform's provider). Pure.
+// Source: OpenAPI 2.0; Kubernetes documentation, "The Kubernetes API: OpenAPI V2", "Publish Validation Schema in
+// OpenAPI".
 import { isTrue, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
@@ -12,8 +13,8 @@ import type { Schemas } from './schemas.ts'
 const keepsUnknown = 'x-kubernetes-preserve-unknown-fields'
 
 /**
- * Readers of this version take what a schema names for all that there may be. So one that keeps unknown fields or may be null names no
- * fields and no type, and a field that may be null is not required.
+ * Readers of this version take what a schema names for all that there may be. So one that keeps unknown fields or may
+ * be null names no fields and no type, and a field that may be null is not required.
  */
 function withoutHalves(schema: JsonObject): JsonObject {
   const isNullable = (...path: readonly string[]): boolean => isTrue(schema, ...path, 'nullable')
@@ -56,7 +57,9 @@ function mapSchemas(schemas: JsonObject, convert: (schema: JsonObject) => JsonOb
   return Object.fromEntries(Object.keys(schemas).map((name) => [name, convert(objectIn(schemas, name))]))
 }
 
-/** A kind that keeps unknown fields at its root is any object: were its own fields named, all others would be refused. */
+/**
+ * A kind that keeps unknown fields at its root is any object: were its own fields named, all others would be refused.
+ */
 function definitionOf(schema: JsonObject): JsonObject {
   if (!isTrue(schema, keepsUnknown)) return converted(schema)
   const selectable = 'x-kubernetes-selectable-fields'

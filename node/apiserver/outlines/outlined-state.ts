@@ -1,5 +1,5 @@
-// The state for a list or watch that asks for outlines (outlines.ts). The outline of a stored object is made once for all who ask, and a
-// machine sees its own Node whole. Where nobody asks, nothing is made.
+// The state for a list or watch that asks for outlines (outlines.ts). The outline of a stored object is made once for
+// all who ask, and a machine sees its own Node whole. Where nobody asks, nothing is made.
 import { outlinesParameter } from '../../client/remote/outlines.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import { shownState } from '../../store/shown-state.ts'
@@ -18,7 +18,10 @@ function outlineOf(stored: StoredValue, outliner: Outliner): StoredValue {
   return made
 }
 
-/** What the verbs work with for a call of this Node's machine, or of somebody else: `rest` itself, unless it reads outlines. */
+/**
+ * What the verbs work with for a call of this Node's machine, or of somebody else: `rest` itself, unless it reads
+ * outlines.
+ */
 export function outlinedFor(
   call: Pick<Call, 'method' | 'query'>,
   node: string | undefined,

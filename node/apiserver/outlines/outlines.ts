@@ -1,6 +1,6 @@
-// What a machine without the state needs of objects that it follows for the whole cluster. An outline is smaller than its object, and stays
-// the same through most of its changes, such as a Node's signs of life: those are not sent. It hides nothing from anybody; that is
-// access/guest-view.ts. Pure.
+// What a machine without the state needs of objects that it follows for the whole cluster. An outline is smaller than
+// its object, and stays the same through most of its changes, such as a Node's signs of life: those are not sent. It
+// hides nothing from anybody; that is access/guest-view.ts. Pure.
 import type { Node, NodeCondition, Service } from '../../objects/generated/core-v1.ts'
 import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'

@@ -1,4 +1,5 @@
-// What every cluster gets for snapshots of volumes: their definitions, and a class for those of volumes that Shoal makes.
+// What every cluster gets for snapshots of volumes: their definitions, and a class for those of volumes that Shoal
+// makes.
 import type { Transport } from '../../client/types.ts'
 import { ownProvisioner } from '../../objects/volumes/classes.ts'
 import { ownSnapshotClass, snapshotGroup } from '../../objects/volumes/snapshots.ts'

@@ -1,5 +1,6 @@
-// The definitions of VolumeSnapshots that come with Shoal: custom resources like any others, so that those of the project, which CSI drivers
-// ask people to apply, can take their place at any time. Source: external-snapshotter, snapshot.storage.k8s.io/v1.
+// The definitions of VolumeSnapshots that come with Shoal: custom resources like any others, so that those of the
+// project, which CSI drivers ask people to apply, can take their place at any time. Source: external-snapshotter,
+// snapshot.storage.k8s.io/v1.
 import type { JsonObject } from '../../objects/json.ts'
 import { snapshotGroup } from '../../objects/volumes/snapshots.ts'
 

@@ -1,5 +1,6 @@
-// The part of an eviction that has the volumes of a drained Node moved: it asks for their moves, and holds the eviction back as a disruption
-// budget does, so that `kubectl drain` tries again. What is decided stands in copies/model/replacing/draining.ts.
+// The part of an eviction that has the volumes of a drained Node moved: it asks for their moves, and holds the eviction
+// back as a disruption budget does, so that `kubectl drain` tries again. What is decided stands in
+// copies/model/replacing/draining.ts.
 import { objectIn, withFields } from '../../objects/access.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'

@@ -1,5 +1,5 @@
-// A page that was written for the top of its own server, shown below the path of a proxy: links, redirects and cookies get the path in
-// front. Scripts that put addresses together themselves are out of reach, as in the reference.
+// A page that was written for the top of its own server, shown below the path of a proxy: links, redirects and cookies
+// get the path in front. Scripts that put addresses together themselves are out of reach, as in the reference.
 import { Readable } from 'node:stream'
 import type { Answer, PassedHeaders } from '../call.ts'
 

@@ -1,5 +1,6 @@
-// Who makes a request, by all ways that the cluster knows: a certificate, a token that the cluster has signed, the token of a personal
-// kubeconfig, or one of an OpenID provider. It also says when such a credential counts no more. What the user may do is not asked here.
+// Who makes a request, by all ways that the cluster knows: a certificate, a token that the cluster has signed, the
+// token of a personal kubeconfig, or one of an OpenID provider. It also says when such a credential counts no more.
+// What the user may do is not asked here.
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
@@ -78,7 +79,10 @@ export class Authenticator {
     return user
   }
 
-  /** Whom a token stands for; undefined if nobody here knows it. Throws 401 where its bearer can be told why it is refused, and 503. */
+  /**
+   * Whom a token stands for; undefined if nobody here knows it. Throws 401 where its bearer can be told why it is
+   * refused, and 503.
+   */
   async verify(token: string, audiences: readonly string[]): Promise<Bearer | undefined> {
     // The tokens of people are for the API alone.
     const isForApi = audiences.includes(tokenIssuer)

@@ -1,5 +1,6 @@
-// Answers `shoal user` and `shoal oidc status`: personal kubeconfigs are made, listed and taken back, and providers are tried. RBAC has
-// allowed the path before. A kubeconfig can be made in anybody's name, so that takes an administrator of the cluster besides.
+// Answers `shoal user` and `shoal oidc status`: personal kubeconfigs are made, listed and taken back, and providers are
+// tried. RBAC has allowed the path before. A kubeconfig can be made in anybody's name, so that takes an administrator
+// of the cluster besides.
 import { timestamp } from '../../base/clock.ts'
 import { isAdministrator } from '../../identity/rbac.ts'
 import { numberIn, stringIn, stringsIn } from '../../objects/access.ts'

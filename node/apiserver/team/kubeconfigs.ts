@@ -1,5 +1,6 @@
-// The tokens of personal kubeconfigs. The state has a record of each, with the digest of its secret and its end; to delete the record takes
-// the token back. The records are no objects of the API: neither undo nor a restore can bring one back, and no key of the cluster signs them.
+// The tokens of personal kubeconfigs. The state has a record of each, with the digest of its secret and its end; to
+// delete the record takes the token back. The records are no objects of the API: neither undo nor a restore can bring
+// one back, and no key of the cluster signs them.
 import { createHash, randomBytes } from 'node:crypto'
 import type { Write } from '../../../protocol/message/transaction.ts'
 import { authenticated, credentialFact, type User } from '../../identity/users.ts'
@@ -63,7 +64,10 @@ export class Kubeconfigs {
     return record?.digest === digestOf(token) ? record : undefined
   }
 
-  /** Makes a token and forgets those that have expired; undefined if the cluster has too many. Throws the API's refusals without a quorum. */
+  /**
+   * Makes a token and forgets those that have expired; undefined if the cluster has too many. Throws the API's refusals
+   * without a quorum.
+   */
   async add(
     wanted: Omit<KubeconfigRecord, 'id' | 'digest'>,
   ): Promise<{ readonly record: KubeconfigRecord; readonly token: string } | undefined> {

@@ -10,5 +10,8 @@ export const personNameMostChars = 253
 /** Watches and shells of such a credential are looked at this often, and ended if it counts no more. */
 export const standingCheckMs = 250
 
-/** They also end on a peer that has been without a quorum for this long: it would not hear that the credential was taken back. */
+/**
+ * They also end on a peer that has been without a quorum for this long: it would not hear that the credential was taken
+ * back.
+ */
 export const cutOffMostMs = 10_000

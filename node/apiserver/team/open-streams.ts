@@ -1,5 +1,5 @@
-// Ends the watches, logs and shells of those whose credential counts no more. One timer looks at all of them, and only while there are any:
-// so it also notices an end by the clock, and a state that was replaced as a whole.
+// Ends the watches, logs and shells of those whose credential counts no more. One timer looks at all of them, and only
+// while there are any: so it also notices an end by the clock, and a state that was replaced as a whole.
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { User } from '../../identity/users.ts'
@@ -29,7 +29,10 @@ export class OpenStreams {
     this.#deps = deps
   }
 
-  /** Calls `end` once if the user's credential lapses. Answers what to call when the stream has ended; undefined if it cannot lapse. */
+  /**
+   * Calls `end` once if the user's credential lapses. Answers what to call when the stream has ended; undefined if it
+   * cannot lapse.
+   */
   guard(user: User, end: Open['end']): (() => void) | undefined {
     if (!mayLapse(user)) return undefined
     const open = { user, end }

@@ -1,4 +1,5 @@
-// What is new for the whole cluster waits until all its peers know it: one that does not would let in whom the others refuse, or record nothing.
+// What is new for the whole cluster waits until all its peers know it: one that does not would let in whom the others
+// refuse, or record nothing.
 import { type Release, speaks } from '../../base/releases.ts'
 import { forbiddenPath } from '../status.ts'
 

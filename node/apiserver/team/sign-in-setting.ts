@@ -1,4 +1,5 @@
-// Reads the ConfigMap that says how people sign in. It brings the expression language with it, so it is loaded only by a cluster that has one.
+// Reads the ConfigMap that says how people sign in. It brings the expression language with it, so it is loaded only by
+// a cluster that has one.
 import { X509Certificate } from 'node:crypto'
 import { Providers, type ProvidersDeps } from '../../identity/oidc/providers.ts'
 import { tokenIssuer } from '../../identity/tokens.ts'

@@ -1,5 +1,6 @@
-// A setting of the whole cluster as this peer's copy of the state has it now. Each request asks, so a change holds at once and nothing has
-// to watch. Asking costs one look-up; the setting is read, and what reads it is loaded, only when it is there and has changed.
+// A setting of the whole cluster as this peer's copy of the state has it now. Each request asks, so a change holds at
+// once and nothing has to watch. Asking costs one look-up; the setting is read, and what reads it is loaded, only when
+// it is there and has changed.
 import { type Release, speaks } from '../../base/releases.ts'
 import { objectIn } from '../../objects/access.ts'
 import { decodeObject } from '../../objects/encoding.ts'

@@ -1,4 +1,5 @@
-// The resource bindings: the older way to what pods/binding does, with the Pod's name in the body. Source: API reference, core/v1 Binding.
+// The resource bindings: the older way to what pods/binding does, with the Pod's name in the body. Source: API
+// reference, core/v1 Binding.
 import { required } from '../../../protocol/base/assert.ts'
 import { stringIn } from '../../objects/access.ts'
 import { completeKind } from '../../resources/kind.ts'

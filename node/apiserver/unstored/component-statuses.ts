@@ -1,5 +1,5 @@
-// The resource componentstatuses (`kubectl get cs`), which older health checks ask. Under the names of Kubernetes' programs it tells of
-// what does their work here. Source: API reference, core/v1 ComponentStatus.
+// The resource componentstatuses (`kubectl get cs`), which older health checks ask. Under the names of Kubernetes'
+// programs it tells of what does their work here. Source: API reference, core/v1 ComponentStatus.
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import { encodeObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'

@@ -1,5 +1,5 @@
-// Who makes a write, for the journal of changes: people and their programs, by what their requests say. What the cluster does by itself has no
-// author, and neither has the status of objects, which programs report all the time.
+// Who makes a write, for the journal of changes: people and their programs, by what their requests say. What the
+// cluster does by itself has no author, and neither has the status of objects, which programs report all the time.
 import { authorWrite, type Author } from '../../store/journal/author.ts'
 import { isJournaled } from '../../store/journal/entry.ts'
 import { serviceAccountOf } from '../../identity/users.ts'

@@ -1,4 +1,5 @@
-// The kinds of which a delete answers with the object as it was last; all others answer with a Status. Generated clients rely on it.
+// The kinds of which a delete answers with the object as it was last; all others answer with a Status. Generated
+// clients rely on it.
 // Source: the answers of the delete operations in Kubernetes' OpenAPI documents.
 import type { ResourceNames } from '../../resources/types.ts'
 

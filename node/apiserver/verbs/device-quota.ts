@@ -1,5 +1,5 @@
-// Limits of extended resources that Pods and claims of devices use up together, because a class of devices stands for the resource
-// (objects/devices/quota.ts). All other limits are used by objects of one kind.
+// Limits of extended resources that Pods and claims of devices use up together, because a class of devices stands for
+// the resource (objects/devices/quota.ts). All other limits are used by objects of one kind.
 import { deviceClaimKind, isDeviceClaimKind, mayLimitClaims, withClaimedDevices } from '../../objects/devices/quota.ts'
 import { type Footprint, usedOf } from '../../objects/footprints.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -14,7 +14,10 @@ export interface Counted {
   readonly more: Usage
 }
 
-/** Counts both kinds for the write of a Pod or a claim that adds `own`. Undefined if the quota has no limit that both may use. */
+/**
+ * Counts both kinds for the write of a Pod or a claim that adds `own`. Undefined if the quota has no limit that both
+ * may use.
+ */
 export function countWithDevices(
   rest: Rest,
   { group, resource }: ResourceDefinition,
@@ -31,7 +34,8 @@ export function countWithDevices(
   const added: Footprint = { usage: own, pod: undefined }
   const used = withClaimedDevices(usedOf(quota, counts), classes)
   const after = withClaimedDevices(usedOf(quota, [...counts, [added, 1]]), classes)
-  // A claim that its Pod has paid for adds nothing, and is still listed: two that meet must not both count on the same Pod.
+  // A claim that its Pod has paid for adds nothing, and is still listed: two that meet must not both count on the same
+  // Pod.
   const touched = [...withClaimedDevices(own, classes)].filter(([, { nanos }]) => nanos > 0n)
   const more = touched.map(
     ([name, { format }]) =>

@@ -1,6 +1,6 @@
-// Validation of a write, and which of its findings refuse it. An earlier release accepted objects that are invalid today. Such an object
-// stays usable: a fault that it has already, that comes back with it by undo or from a backup, or that the cluster's controllers copy out
-// of it, is a warning. No client can bring in a new one that way.
+// Validation of a write, and which of its findings refuse it. An earlier release accepted objects that are invalid
+// today. Such an object stays usable: a fault that it has already, that comes back with it by undo or from a backup, or
+// that the cluster's controllers copy out of it, is a warning. No client can bring in a new one that way.
 import { controllersUser } from '../../identity/users.ts'
 import { isTrue, objectsIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -43,7 +43,10 @@ export async function checkFaults(rest: Rest, call: Call, written: Written): Pro
   return warnings
 }
 
-/** The stored object may lack a default that came later. That the write fills it in changes nothing, not even of what is immutable. */
+/**
+ * The stored object may lack a default that came later. That the write fills it in changes nothing, not even of what is
+ * immutable.
+ */
 function faultsOfWrite({ definition, object, old, context }: Written): readonly FieldError[] {
   const found = definition.validate(object, old, context)
   if (found.length === 0 || old === undefined || definition.form !== undefined) return found
@@ -51,7 +54,10 @@ function faultsOfWrite({ definition, object, old, context }: Written): readonly 
   return withDefaults.length < found.length ? withDefaults : found
 }
 
-/** All that is wrong with a stored object. The checks of an update pass over what has not changed, so it is judged as a new one too. */
+/**
+ * All that is wrong with a stored object. The checks of an update pass over what has not changed, so it is judged as a
+ * new one too.
+ */
 function faultsOfStored({ definition, context }: Written, stored: JsonObject): readonly FieldError[] {
   const unchanged = definition.validate(stored, stored, context)
   const asNew =

@@ -1,5 +1,6 @@
-// Which rows of the store a selector can mean: those of one name, Node or label. Every machine lists and watches its own Node and Pods, and
-// none of them is to pay for those of the others. The selector itself still decides, for an index may find too much.
+// Which rows of the store a selector can mean: those of one name, Node or label. Every machine lists and watches its
+// own Node and Pods, and none of them is to pay for those of the others. The selector itself still decides, for an
+// index may find too much.
 import { exactValue, type FieldRequirement } from '../../objects/selector.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { Narrowing, RowIndex } from '../../store/types.ts'
@@ -31,7 +32,10 @@ function byNode(
 /** For watches only, by the label's key. */
 const labelIndexes = new Map<string, RowIndex>()
 
-/** Machines watch the Pods that their network policies mean. Other kinds may be stored otherwise than they are shown, as Secrets are. */
+/**
+ * Machines watch the Pods that their network policies mean. Other kinds may be stored otherwise than they are shown, as
+ * Secrets are.
+ */
 function byLabel({ group, resource }: ResourceDefinition, { labels }: Selection): Narrowing | undefined {
   const label =
     group === '' && resource === 'pods'

@@ -1,5 +1,6 @@
-// What the objects of a kind in a namespace use of its quotas, on this peer's copy as it is now. Where they are many, the last count is
-// kept and corrected by the changes since, so a write costs the same beside 100 objects as beside 10,000.
+// What the objects of a kind in a namespace use of its quotas, on this peer's copy as it is now. Where they are many,
+// the last count is kept and corrected by the changes since, so a write costs the same beside 100 objects as beside
+// 10,000.
 import { addCount, countsWithoutAmounts, type Footprint, Footprints, hasAmounts } from '../../objects/footprints.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'

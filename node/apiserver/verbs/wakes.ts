@@ -1,4 +1,5 @@
-// What a watch wakes up for besides changes: the time for a bookmark, and its end. What it then tells its client is the business of watching.ts.
+// What a watch wakes up for besides changes: the time for a bookmark, and its end. What it then tells its client is the
+// business of watching.ts.
 import { afterAbout, type Clock, type Timer } from '../../base/clock.ts'
 import { bookmarkIntervalMs, lastBookmarkMs } from '../limits.ts'
 

@@ -1,6 +1,7 @@
-// Reads a backup that `writer.ts` wrote, in this version or an earlier one, and believes nothing of it: what is cut off, damaged or of a
-// later format is refused with a word on what is wrong. It answers all entries or none, so that nobody restores half a file. They stay text
-// until somebody wants one: the collector of garbage would go through 100,000 objects again and again, and everybody would wait for it.
+// Reads a backup that `writer.ts` wrote, in this version or an earlier one, and believes nothing of it: what is cut
+// off, damaged or of a later format is refused with a word on what is wrong. It answers all entries or none, so that
+// nobody restores half a file. They stay text until somebody wants one: the collector of garbage would go through
+// 100,000 objects again and again, and everybody would wait for it.
 import { promisify } from 'node:util'
 import { zstdDecompress } from 'node:zlib'
 import { numberIn, stringIn } from '../../objects/access.ts'
@@ -164,7 +165,10 @@ export interface Reading {
   readonly rest?: () => Promise<void>
 }
 
-/** All of a backup, or the entries that are wanted. Throws SHOAL_BACKUP_TOO_LARGE, SHOAL_NOT_A_BACKUP, SHOAL_BACKUP_TOO_NEW, SHOAL_BACKUP_DAMAGED, SHOAL_BACKUP_SEALED or SHOAL_WRONG_PASSPHRASE. */
+/**
+ * All of a backup, or the entries that are wanted. Throws SHOAL_BACKUP_TOO_LARGE, SHOAL_NOT_A_BACKUP,
+ * SHOAL_BACKUP_TOO_NEW, SHOAL_BACKUP_DAMAGED, SHOAL_BACKUP_SEALED or SHOAL_WRONG_PASSPHRASE.
+ */
 export async function readBackup(
   content: AsyncIterable<Uint8Array>,
   passphrase: string | undefined,

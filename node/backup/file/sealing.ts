@@ -1,5 +1,6 @@
-// Seals a backup by a passphrase: AES-256-GCM under a key that scrypt makes of it. Each file has a salt, and so a key, of its own; frames
-// are numbered, and the last one is marked, so that none can be left out, moved, or taken from another file.
+// Seals a backup by a passphrase: AES-256-GCM under a key that scrypt makes of it. Each file has a salt, and so a key,
+// of its own; frames are numbered, and the last one is marked, so that none can be left out, moved, or taken from
+// another file.
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto'
 import { backupDamaged, badPassphrase } from '../errors.ts'
 import { passphraseCost, passphraseCostMost, passphraseLeast } from '../limits.ts'
@@ -36,8 +37,9 @@ export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer>
 }
 
 /**
- * The passphrase, and what releases that knew no byte order mark read from a file with it: the mark as a first character, or UTF-16 as
- * if it were UTF-8. Backups were sealed with those. A schedule seals without the spaces around it.
+ * The passphrase, and what releases that knew no byte order mark read from a file with it: the mark as a first
+ * character, or UTF-16 as if it were UTF-8. Backups were sealed with those. A schedule seals without the spaces around
+ * it.
  */
 export function readingsOf(passphrase: string): readonly string[] {
   const marked = `\uFEFF${passphrase}`

@@ -1,8 +1,12 @@
-// What a backup of a cluster consists of: a head that anybody can read, and entries. docs/internals/backup.md describes the file.
+// What a backup of a cluster consists of: a head that anybody can read, and entries. docs/internals/backup.md describes
+// the file.
 import type { JsonObject } from '../../objects/json.ts'
 import type { Copy } from '../../copies/api.ts'
 
-/** The newest format; this version reads every earlier one. A backup without volumes is written in the first, which all releases read. */
+/**
+ * The newest format; this version reads every earlier one. A backup without volumes is written in the first, which all
+ * releases read.
+ */
 export const formatVersion = 2
 export const firstVersion = 1
 

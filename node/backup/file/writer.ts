@@ -1,7 +1,8 @@
-// Writes a backup: two lines of text, then frames of Zstandard with a line of JSON for each entry. The bytes come in pieces, as fast as
-// whoever takes them; compression runs in the thread pool, and between two frames others have their turn, so that the process serves them
-// meanwhile. Lines are gathered in the same memory for all frames: made anew for each it would be as much as all that is saved, and the
-// collector of garbage, which stops everybody, would run again and again.
+// Writes a backup: two lines of text, then frames of Zstandard with a line of JSON for each entry. The bytes come in
+// pieces, as fast as whoever takes them; compression runs in the thread pool, and between two frames others have their
+// turn, so that the process serves them meanwhile. Lines are gathered in the same memory for all frames: made anew for
+// each it would be as much as all that is saved, and the collector of garbage, which stops everybody, would run again
+// and again.
 import { promisify } from 'node:util'
 import { constants, zstdCompress } from 'node:zlib'
 import { frameBytes } from '../limits.ts'
@@ -19,7 +20,10 @@ import {
 const compress = promisify(zstdCompress)
 const options = { params: { [constants.ZSTD_c_checksumFlag]: 1 } }
 
-/** In front of each frame: a frame that readers of Zstandard skip, and that says how long the next one is. Source: RFC 8878, 3.1.2. */
+/**
+ * In front of each frame: a frame that readers of Zstandard skip, and that says how long the next one is. Source: RFC
+ * 8878, 3.1.2.
+ */
 export const markBytes = 12
 export const skippableMagic = 0x184d2a50
 
@@ -99,7 +103,10 @@ class Lines {
   }
 }
 
-/** Lines in runs of about a frame's size, each valid until the next is asked for. The last line counts the entries, so that a file that was cut off shows. */
+/**
+ * Lines in runs of about a frame's size, each valid until the next is asked for. The last line counts the entries, so
+ * that a file that was cut off shows.
+ */
 function* frames(
   entries: Iterable<BackupEntry>,
   sealing: Sealing | undefined,

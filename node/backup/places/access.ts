@@ -27,7 +27,10 @@ export interface BucketAccess extends Keys {
   readonly prefix: string
 }
 
-/** Reads an address `s3://bucket/prefix?endpoint=…&region=…`; what it leaves out comes from the environment. Pure but for the file of profiles. */
+/**
+ * Reads an address `s3://bucket/prefix?endpoint=…&region=…`; what it leaves out comes from the environment. Pure but
+ * for the file of profiles.
+ */
 export async function bucketAccess(address: string, environment: Environment): Promise<BucketAccess> {
   const url = URL.parse(address)
   const unknown = [...(url?.searchParams.keys() ?? [])].find((name) => name !== 'endpoint' && name !== 'region')
@@ -75,7 +78,10 @@ export function variablesOf({ endpoint, region, accessKeyId, secretAccessKey, se
   }
 }
 
-/** The first of these variables that says something. A file from Windows that a shell has read leaves a carriage return behind each. */
+/**
+ * The first of these variables that says something. A file from Windows that a shell has read leaves a carriage return
+ * behind each.
+ */
 const given = (environment: Environment, ...names: readonly string[]): string | undefined =>
   names.map((name) => environment[name]?.trim()).find((value) => value !== undefined && value !== '')
 

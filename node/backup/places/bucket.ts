@@ -1,5 +1,6 @@
-// A bucket of any server that speaks S3 as a place for backups. It shows a file only when all of it has arrived; whether it has is not
-// taken from the server's word, but read back, if the keys allow that. The requests are in the folder s3.
+// A bucket of any server that speaks S3 as a place for backups. It shows a file only when all of it has arrived;
+// whether it has is not taken from the server's word, but read back, if the keys allow that. The requests are in the
+// folder s3.
 import type { Readable } from 'node:stream'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { failureCode } from '../../platform/failures.ts'
@@ -44,7 +45,10 @@ export class BucketPlace implements Place {
     throw placeFailed.make({ address: this.address, doing: `save ${name}`, reason: difference + stays })
   }
 
-  /** Careful people give out keys that may only add. Then a listing must do, or else the server's word, which has checked the digests. */
+  /**
+   * Careful people give out keys that may only add. Then a listing must do, or else the server's word, which has
+   * checked the digests.
+   */
   async #difference(
     files: BucketFiles,
     key: string,

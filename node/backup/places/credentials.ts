@@ -1,5 +1,5 @@
-// Reads the keys of a bucket from a file as people have it: the profiles of Amazon's tools, variables for a shell, or the table that
-// Amazon's console offers for download. Pure.
+// Reads the keys of a bucket from a file as people have it: the profiles of Amazon's tools, variables for a shell, or
+// the table that Amazon's console offers for download. Pure.
 // Source: AWS SDKs and Tools reference, "Shared config and credentials files".
 import { linesOf } from '../../base/saved-text.ts'
 
@@ -10,7 +10,10 @@ const unquoted = (text: string): string => text.trim().replace(/^(["'])(.*)\1$/,
 
 const columns: Profile = { 'access key id': 'aws_access_key_id', 'secret access key': 'aws_secret_access_key' }
 
-/** The first row of the console's table; undefined if this is none. A spreadsheet may have saved it with other separators. */
+/**
+ * The first row of the console's table; undefined if this is none. A spreadsheet may have saved it with other
+ * separators.
+ */
 function rowIn(lines: readonly string[]): Profile | undefined {
   const [head = [], row = []] = lines.map((line) => line.split(/[,;\t]/).map(unquoted))
   const cells = head.flatMap((title, at) => {
@@ -20,7 +23,9 @@ function rowIn(lines: readonly string[]): Profile | undefined {
   return cells.length === 0 ? undefined : Object.fromEntries(cells)
 }
 
-/** The settings under `[profile]`. Those in front of all profiles, and those of a table, are of the profile `default`. */
+/**
+ * The settings under `[profile]`. Those in front of all profiles, and those of a table, are of the profile `default`.
+ */
 export function profileIn(text: string, profile: string): Profile {
   const lines = linesOf(text)
     .map((line) => line.replace(/(^|\s)[#;].*/, '').trim())

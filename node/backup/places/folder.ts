@@ -1,5 +1,6 @@
-// A folder as a place for backups. A file is written beside its place, synced, read back, and then moved there, so that a full disk or a
-// crash leaves the file that was there. The folder itself is never made: where a share is not mounted, its files would fill the disk below.
+// A folder as a place for backups. A file is written beside its place, synced, read back, and then moved there, so that
+// a full disk or a crash leaves the file that was there. The folder itself is never made: where a share is not mounted,
+// its files would fill the disk below.
 import { randomInt } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises'
@@ -139,12 +140,18 @@ async function saveFile(path: string, content: AsyncIterable<Uint8Array>): Promi
   }
 }
 
-/** So that the disk is read and not the kernel's memory. Node has no posix_fadvise; where `dd` lacks it too, the cache is what can be read. */
+/**
+ * So that the disk is read and not the kernel's memory. Node has no posix_fadvise; where `dd` lacks it too, the cache
+ * is what can be read.
+ */
 async function forgetCached(path: string): Promise<void> {
   await runCommand('dd', [`if=${path}`, 'iflag=nocache', 'count=0'])
 }
 
-/** A new name outlives a loss of power only after this. Some shares cannot do it, and a folder may be one that can only be written. */
+/**
+ * A new name outlives a loss of power only after this. Some shares cannot do it, and a folder may be one that can only
+ * be written.
+ */
 async function syncFolder(folder: string): Promise<void> {
   const handle = await open(folder).catch(expecting(['EACCES'], undefined))
   try {

@@ -1,5 +1,6 @@
-// Which copies of volumes the backups of a place name. Backups are sealed, so each leaves an empty file for each of its copies, and
-// whoever thins out copies leaves those that have one. The marks lie in the place itself: they hold for every peer and every cluster.
+// Which copies of volumes the backups of a place name. Backups are sealed, so each leaves an empty file for each of its
+// copies, and whoever thins out copies leaves those that have one. The marks lie in the place itself: they hold for
+// every peer and every cluster.
 import type { Place } from './types.ts'
 
 /** The folder of a place that has the repositories of restic. */

@@ -25,8 +25,8 @@ export function madeMs(name: string): number | undefined {
 }
 
 /**
- * The newest backup among these files; undefined if there is none. `ofEach`: the newest of each cluster that has some here. Of one that is
- * named after a time to come, one of two clocks was wrong, and the place says which.
+ * The newest backup among these files; undefined if there is none. `ofEach`: the newest of each cluster that has some
+ * here. Of one that is named after a time to come, one of two clocks was wrong, and the place says which.
  */
 export function newestOf(
   files: readonly Kept[],

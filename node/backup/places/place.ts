@@ -16,8 +16,9 @@ export const isFileName = (name: string): boolean => nameRule.test(name)
 export const isBucket = (address: string): boolean => address.startsWith('s3:')
 
 /**
- * The place that people name: an absolute path of a folder, or `s3://bucket/prefix`, with `?endpoint=` and `?region=` for servers other
- * than Amazon's. Access to a bucket comes from the environment. Throws SHOAL_BAD_BACKUP_PLACE, SHOAL_NO_BUCKET_ACCESS.
+ * The place that people name: an absolute path of a folder, or `s3://bucket/prefix`, with `?endpoint=` and `?region=`
+ * for servers other than Amazon's. Access to a bucket comes from the environment. Throws SHOAL_BAD_BACKUP_PLACE,
+ * SHOAL_NO_BUCKET_ACCESS.
  */
 export async function openPlace(address: string, environment: Environment): Promise<Place> {
   if (isBucket(address)) return new BucketPlace(address, await bucketAccess(address, environment))

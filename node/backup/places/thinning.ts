@@ -13,7 +13,10 @@ export interface Keeping {
   readonly newest: string
 }
 
-/** The backups that go, the oldest first. Those named by a clock that was ahead go before all others, or no new one would stay. Pure. */
+/**
+ * The backups that go, the oldest first. Those named by a clock that was ahead go before all others, or no new one
+ * would stay. Pure.
+ */
 export function surplusOf(names: readonly string[], { count, newest }: Keeping): readonly string[] {
   const isFromFuture = (name: string): boolean => isAhead(madeMs(name) ?? 0, madeMs(newest) ?? 0)
   const others = names.filter((name) => name !== newest && madeMs(name) !== undefined).sort()
@@ -21,7 +24,10 @@ export function surplusOf(names: readonly string[], { count, newest }: Keeping):
   return ordered.slice(0, Math.max(0, ordered.length + 1 - count))
 }
 
-/** The marks that hold nothing any more. They are written before their backup, so those of a young one that is missing stay. Pure. */
+/**
+ * The marks that hold nothing any more. They are written before their backup, so those of a young one that is missing
+ * stay. Pure.
+ */
 export function staleMarks(
   marks: readonly Mark[],
   present: readonly string[],
@@ -33,7 +39,10 @@ export function staleMarks(
   return marks.filter(({ backup }) => backup.startsWith(clusterPrefix(cluster)) && isGone(backup))
 }
 
-/** Removes all but the newest backups; answers which. One that the place will not give up spares no other: the first refusal is thrown at the end. */
+/**
+ * Removes all but the newest backups; answers which. One that the place will not give up spares no other: the first
+ * refusal is thrown at the end.
+ */
 export async function thinOut(place: Place, keeping: Keeping): Promise<readonly string[]> {
   const present = (await place.list(clusterPrefix(keeping.cluster))).map(({ name }) => name)
   const removed: string[] = []

@@ -1,5 +1,6 @@
-// Where backups are kept: a folder, or a bucket of any server that speaks S3. Whoever saves something hands in its bytes as they come;
-// under its name there is either nothing, or what was there before, or all of it. Which files are worth keeping is the caller's matter.
+// Where backups are kept: a folder, or a bucket of any server that speaks S3. Whoever saves something hands in its
+// bytes as they come; under its name there is either nothing, or what was there before, or all of it. Which files are
+// worth keeping is the caller's matter.
 import type { Readable } from 'node:stream'
 
 /** A file that is kept. */
@@ -18,13 +19,19 @@ export interface ByteRange {
 /** The order of listings. */
 export const byName = (a: Kept, b: Kept): number => (a.name < b.name ? -1 : 1)
 
-/** A folder or a bucket. A name with slashes is that of a file in a folder below. Its functions throw SHOAL_BACKUP_PLACE_FAILED. */
+/**
+ * A folder or a bucket. A name with slashes is that of a file in a folder below. Its functions throw
+ * SHOAL_BACKUP_PLACE_FAILED.
+ */
 export interface Place {
   /** As people name it. */
   readonly address: string
   /** For people, once a file was saved that could not be read back. */
   readonly warning?: string | undefined
-  /** Saves a file whole or not at all, and reads it back if it may; answers its size. What `content` throws is thrown again, and nothing was saved then. */
+  /**
+   * Saves a file whole or not at all, and reads it back if it may; answers its size. What `content` throws is thrown
+   * again, and nothing was saved then.
+   */
   save(name: string, content: AsyncIterable<Uint8Array>): Promise<number>
   /** The bytes of a file. */
   open(name: string, range?: ByteRange): Promise<Readable>

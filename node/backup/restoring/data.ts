@@ -1,5 +1,5 @@
-// Where the data of a claim is that a backup brings back: in the copy that the backup names, or in a newer one that the claim has kept in the
-// bucket. Pure; node/backup/state/finding-data.ts looks.
+// Where the data of a claim is that a backup brings back: in the copy that the backup names, or in a newer one that the
+// claim has kept in the bucket. Pure; node/backup/state/finding-data.ts looks.
 import { isAhead } from '../../base/ahead.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
@@ -34,7 +34,10 @@ export interface Dated {
   readonly savedMs: number
 }
 
-/** The newest of these copies, the earlier in the list of those that are equally new. For one from the future the place's word counts. */
+/**
+ * The newest of these copies, the earlier in the list of those that are equally new. For one from the future the
+ * place's word counts.
+ */
 export function newestCopyOf(found: readonly Dated[], nowMs: number): Copy | undefined {
   const madeMs = ({ copy, savedMs }: Dated): number => {
     const atMs = timeMs(copy.at) ?? 0

@@ -1,5 +1,5 @@
-// What people have said of a machine comes back to the Node of the same name: labels and taints, by which Pods choose. Everything else of a
-// Node tells of the machine that is there now. Pure.
+// What people have said of a machine comes back to the Node of the same name: labels and taints, by which Pods choose.
+// Everything else of a Node tells of the machine that is there now. Pure.
 import { isEqual, mapField, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { Outcome } from './types.ts'
@@ -8,7 +8,10 @@ import type { Outcome } from './types.ts'
 const isOurs = (key: string): boolean =>
   /(^|\.)(kubernetes\.io|k8s\.io|shoal\.dev)\//.test(key) && !key.startsWith('node-role.kubernetes.io/')
 
-/** Plans a Node that is there. Into the cluster of the backup, what people have taken away since would be set back: that is a change. */
+/**
+ * Plans a Node that is there. Into the cluster of the backup, what people have taken away since would be set back: that
+ * is a change.
+ */
 export function planNode(key: string, before: JsonObject, now: JsonObject, isSameCluster: boolean): Outcome {
   const labels = objectIn(now, 'metadata', 'labels')
   const more = Object.fromEntries(

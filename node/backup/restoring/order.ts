@@ -1,4 +1,5 @@
-// In which order objects come back: owners before what they own, since what has no owner is deleted; then what others need first. Pure.
+// In which order objects come back: owners before what they own, since what has no owner is deleted; then what others
+// need first. Pure.
 import { stringIn } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -60,7 +61,9 @@ const mostOwners = 20
 /** So many candidates are looked at before others may have their turn. */
 const portion = 2_000
 
-/** The candidates by how many owners are above them, then by kind, then as they were. `rest` is awaited now and then. */
+/**
+ * The candidates by how many owners are above them, then by kind, then as they were. `rest` is awaited now and then.
+ */
 export async function inOrder(
   candidates: readonly Candidate[],
   rest: () => Promise<void>,

@@ -1,5 +1,6 @@
-// What becomes of one object of a backup: it is made, set back to what it was, or left as it is. Objects keep the uids that they had, so
-// what names an owner or a claim by its uid goes on to hold. Pure; who writes it also gives Services their addresses.
+// What becomes of one object of a backup: it is made, set back to what it was, or left as it is. Objects keep the uids
+// that they had, so what names an owner or a claim by its uid goes on to hold. Pure; who writes it also gives Services
+// their addresses.
 import { earlierNetwork, type ObjectRanges } from '../../base/cluster-network.ts'
 import { isEqual, mapField, numberIn, stringIn, valueIn, withFields } from '../../objects/access.ts'
 import { isObject, metadataOf } from '../../objects/encoding.ts'

@@ -1,5 +1,5 @@
-// A Service of a backup in a cluster that has other ranges: it keeps the addresses and node ports that lie within them, and gives up the
-// others. Pure; who writes the Service fills the gaps.
+// A Service of a backup in a cluster that has other ranges: it keeps the addresses and node ports that lie within them,
+// and gives up the others. Pure; who writes the Service fills the gaps.
 import type { ObjectRanges } from '../../base/cluster-network.ts'
 import {
   mapField,
@@ -53,7 +53,10 @@ function withPortsOf(present: JsonObject, spec: JsonObject, ranges: ObjectRanges
   return withFields(fitted, { healthCheckNodePort: numberIn(present, 'healthCheckNodePort') })
 }
 
-/** The Service without what lies outside. If it is there `now`, it takes the node ports of that one, so that restoring again changes nothing. */
+/**
+ * The Service without what lies outside. If it is there `now`, it takes the node ports of that one, so that restoring
+ * again changes nothing.
+ */
 export function fitService(before: JsonObject, now: JsonObject | undefined, ranges: ObjectRanges): FittedService {
   const spec = objectIn(before, 'spec')
   const nodePorts = objectsIn(spec, 'ports').map((port) => numberIn(port, 'nodePort'))

@@ -1,5 +1,5 @@
-// Which objects of a backup stay away from a cluster, because they tell of machines and programs that ran then, and the cluster makes its
-// own. Pure.
+// Which objects of a backup stay away from a cluster, because they tell of machines and programs that ran then, and the
+// cluster makes its own. Pure.
 import { isTrue, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
 import { apiBalancer, apiService } from '../../objects/api-services.ts'
 import type { JsonObject } from '../../objects/json.ts'

@@ -8,7 +8,10 @@ export interface Put {
 }
 
 export type Outcome =
-  /** All in one transaction. `data`: a claim gets what was found of its data, or begins empty although the backup was to have that. */
+  /**
+   * All in one transaction. `data`: a claim gets what was found of its data, or begins empty although the backup was to
+   * have that.
+   */
   | {
       readonly kind: 'make'
       readonly puts: readonly Put[]

@@ -1,5 +1,6 @@
-// Claims and their volumes come back together, in one transaction: a volume without its claim would be deleted with its data. A claim whose
-// volume cannot be there any more gets a new one that is filled from its copy, and begins empty only without one. Pure.
+// Claims and their volumes come back together, in one transaction: a volume without its claim would be deleted with its
+// data. A claim whose volume cannot be there any more gets a new one that is filled from its copy, and begins empty
+// only without one. Pure.
 import { mapField, stringIn, valueIn, withFields } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -65,7 +66,10 @@ function forOtherCluster(volume: JsonObject): JsonObject {
   return had.length === 0 ? volume : annotated(volume, Object.fromEntries(had.map((name) => [name, undefined])))
 }
 
-/** A volume as it comes back to its machine, which may have kept its disk or not: a folder that is there is never filled. */
+/**
+ * A volume as it comes back to its machine, which may have kept its disk or not: a folder that is there is never
+ * filled.
+ */
 function returned(before: JsonObject, { isSameCluster }: VolumeView, copy?: Copy): JsonObject {
   const volume = isSameCluster ? before : forOtherCluster(before)
   const filled = copy === undefined ? volume : annotated(volume, { ...fillingFrom([copy]), [copiedAt]: undefined })
@@ -89,7 +93,10 @@ function claimedBy(volume: JsonObject, claim: JsonObject): JsonObject {
   )
 }
 
-/** A deleted volume with the folder that its peer has kept. Its copies have gone on since the backup, so they begin anew. */
+/**
+ * A deleted volume with the folder that its peer has kept. Its copies have gone on since the backup, so they begin
+ * anew.
+ */
 function undeleted(before: JsonObject, view: VolumeView): JsonObject | undefined {
   const isKept = view.isKept?.(homeOf(typed(before)) ?? '', stringIn(before, 'metadata', 'name')) === true
   return isKept ? annotated(returned(forOtherCluster(before), view), { [undeletedAnnotation]: 'true' }) : undefined

@@ -1,5 +1,5 @@
-// Looks for the data of the claims that a restore brings back, before anything is changed: beside the backup, and in the bucket of the
-// schedule that the backup itself has. restoring/data.ts says which copy is taken.
+// Looks for the data of the claims that a restore brings back, before anything is changed: beside the backup, and in
+// the bucket of the schedule that the backup itself has. restoring/data.ts says which copy is taken.
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { type Copy, isRepositoryName, keyField, keyOfRepository, keySecretName, placeHolder } from '../../copies/api.ts'
@@ -70,7 +70,10 @@ export class DataFinder {
     return { missing: reasons.join(', and ') || 'it lies beside the file, which a pipe does not bring along' }
   }
 
-  /** Counts the place of this holder as used, if it is one of the search: its keys may be newer than those that the peers have. */
+  /**
+   * Counts the place of this holder as used, if it is one of the search: its keys may be newer than those that the
+   * peers have.
+   */
   renew(holder: string): boolean {
     const secret = this.#places.find(({ name }) => placeHolder(name) === holder)
     if (secret !== undefined) this.used.add(secret)
@@ -94,7 +97,10 @@ export class DataFinder {
     return newestCopyOf(found, this.#search.nowMs)
   }
 
-  /** All copies under a key. A repository that was given up for its damage may not open; that counts only if no other does. */
+  /**
+   * All copies under a key. A repository that was given up for its damage may not open; that counts only if no other
+   * does.
+   */
   async #keptAt(place: Place, holder: string, key: string): Promise<readonly Dated[]> {
     const password = this.#password(key)
     if (password === undefined) throw keyClosed.make({ secret: keySecretName(key) })

@@ -1,5 +1,6 @@
-// Owners come back before what they own. But a StatefulSet or an operator that finds its claim missing makes an empty one at once. So claims
-// that had a volume come first, without their owners, and get those back at the end. A restore that breaks off leaves them without.
+// Owners come back before what they own. But a StatefulSet or an operator that finds its claim missing makes an empty
+// one at once. So claims that had a volume come first, without their owners, and get those back at the end. A restore
+// that breaks off leaves them without.
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { persistentVolumeClaims } from '../../client/resource-types.ts'

@@ -1,5 +1,5 @@
-// The peers that copy or fill volumes find a folder or bucket in a Secret. The schedule has its own; a single backup and a restore make one
-// for their place, which stays as long as a volume names it (tidying.ts).
+// The peers that copy or fill volumes find a folder or bucket in a Secret. The schedule has its own; a single backup
+// and a restore make one for their place, which stays as long as a volume names it (tidying.ts).
 import { hash } from 'node:crypto'
 import type { Client } from '../../client/client.ts'
 import { isAlreadyExists } from '../../client/errors.ts'
@@ -21,7 +21,10 @@ export interface PlaceSecret {
   readonly fields: PlaceFields
 }
 
-/** The Secret of a place that was named on this peer. A folder may be one that no other machine has, so only this one serves it. */
+/**
+ * The Secret of a place that was named on this peer. A folder may be one that no other machine has, so only this one
+ * serves it.
+ */
 export function placeSecretFor(given: PlaceFields, peer: string): PlaceSecret {
   const fields = isBucket(given['to'] ?? '') ? given : { ...given, peer }
   const id = hash('sha256', JSON.stringify([given['to'], given['AWS_ENDPOINT_URL'], fields['peer']])).slice(0, 12)

@@ -1,5 +1,5 @@
-// The part of a restore that brings the data of volumes: what it is for each claim that is missing, and the Secrets that peers need to fill
-// volumes with it. A claim that is there keeps what it has.
+// The part of a restore that brings the data of volumes: what it is for each claim that is missing, and the Secrets
+// that peers need to fill volumes with it. A claim that is there keeps what it has.
 import type { RestoredVolume } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'

@@ -1,5 +1,5 @@
-// Has every volume copied to the place of a backup, and waits for that. The copies are made by the volumes' own peers, as all copies are
-// (node/copies); here they are asked for, and then looked for in the place itself.
+// Has every volume copied to the place of a backup, and waits for that. The copies are made by the volumes' own peers,
+// as all copies are (node/copies); here they are asked for, and then looked for in the place itself.
 import { randomUUID } from 'node:crypto'
 import { type Clock, delay } from '../../base/clock.ts'
 import type { Client } from '../../client/client.ts'
@@ -126,7 +126,10 @@ class Asking {
 
 const elsewhere = 'its copy is not where this peer looks: a folder must be the same share on all full peers'
 
-/** A backup that lacks a volume takes over its last copy: otherwise a machine that is gone for long would see that one thinned out. */
+/**
+ * A backup that lacks a volume takes over its last copy: otherwise a machine that is gone for long would see that one
+ * thinned out.
+ */
 async function asSaved(place: Place, { claim, volume, standing }: Outcome): Promise<BackupVolume> {
   if (standing.kind === 'saved' && (await hasSnapshot(place, standing.copy)))
     return { claim, copy: named(standing.copy) }

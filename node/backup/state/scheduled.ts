@@ -1,4 +1,5 @@
-// What the cluster knows of its backups on a schedule: the Secret that people set, and a record of how the last one ended, for `shoal status`.
+// What the cluster knows of its backups on a schedule: the Secret that people set, and a record of how the last one
+// ended, for `shoal status`.
 import { timestamp } from '../../base/clock.ts'
 import type { BackupStatus } from '../../base/control.ts'
 import { type Schedule, type ScheduleRecord, scheduleIn, scheduleSecret } from '../schedule.ts'
@@ -63,7 +64,10 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
   }
 }
 
-/** The same for people. A backup that lacks volumes counts as failed, too, so that whoever watches for failures hears of it. */
+/**
+ * The same for people. A backup that lacks volumes counts as failed, too, so that whoever watches for failures hears of
+ * it.
+ */
 export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | undefined {
   const record = readScheduleRecord(store)
   if (record === undefined) return undefined

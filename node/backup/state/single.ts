@@ -1,5 +1,5 @@
-// One backup with volumes, as `shoal backup --volumes` asks for it. Its requests stay on the volumes, so that the next backup to the same
-// place saves only what has changed.
+// One backup with volumes, as `shoal backup --volumes` asks for it. Its requests stay on the volumes, so that the next
+// backup to the same place saves only what has changed.
 import type { SavedReport } from '../../base/control.ts'
 import { bucketHolder, placeHolder } from '../../copies/api.ts'
 import { revealing } from '../../peer/keys/secrets-at-rest.ts'

@@ -1,5 +1,6 @@
-// Takes a backup of what this peer has of the state: all objects, as they were at one revision. It asks nobody, so it works without a
-// majority. The rows are found in portions, between which the daemon serves others; they never change, so they can be written at leisure.
+// Takes a backup of what this peer has of the state: all objects, as they were at one revision. It asks nobody, so it
+// works without a majority. The rows are found in portions, between which the daemon serves others; they never change,
+// so they can be written at leisure.
 import { checkPassphrase } from '../file/sealing.ts'
 import type { BackupEntry, BackupHead, BackupKeys, BackupVolume } from '../file/types.ts'
 import { writeBackup } from '../file/writer.ts'

@@ -1,5 +1,5 @@
-// Takes away what backups and restores of volumes have left in the cluster once it has done its work: placeholders, requests for copies, and
-// the Secrets of places. What lies in the places stays.
+// Takes away what backups and restores of volumes have left in the cluster once it has done its work: placeholders,
+// requests for copies, and the Secrets of places. What lies in the places stays.
 import { ifNotFound } from '../../client/errors.ts'
 import { persistentVolumeClaims, persistentVolumes, secrets } from '../../client/resource-types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
@@ -55,8 +55,8 @@ const holdersOf = (volume: PersistentVolume): readonly (string | undefined)[] =>
 ]
 
 /**
- * Removes the Secrets of places that no volume names, and that were `unnamed` the last time, too: a new one is there before its volumes
- * name it. Answers those for the next time.
+ * Removes the Secrets of places that no volume names, and that were `unnamed` the last time, too: a new one is there
+ * before its volumes name it. Answers those for the next time.
  */
 export async function tidyPlaces(
   { store, client }: SavingParts,

@@ -1,5 +1,5 @@
-// An object that is restored as writes and their conditions. Beside the object itself these are its unique values: a Service gets the
-// addresses and ports that it had, unless others have them by now.
+// An object that is restored as writes and their conditions. Beside the object itself these are its unique values: a
+// Service gets the addresses and ports that it had, unless others have them by now.
 import { randomUUID } from 'node:crypto'
 import type { Condition, Write } from '../../../protocol/message/transaction.ts'
 import { allocationChanges, allocationKey } from '../../apiserver/verbs/committing.ts'
@@ -31,7 +31,10 @@ export interface World {
   readonly nowMs: number
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
-  /** Whether the same transaction writes this key for another object: no condition would tell that both have drawn one value. */
+  /**
+   * Whether the same transaction writes this key for another object: no condition would tell that both have drawn one
+   * value.
+   */
   readonly isPending?: (key: string) => boolean
   readonly note: (text: string) => void
 }

@@ -20,7 +20,10 @@ export interface Subject {
   readonly volume: PersistentVolume
 }
 
-/** The claim with its volume, if that is one of Shoal's own. What is on its way out, or lives only as long as a Pod, is not restored. */
+/**
+ * The claim with its volume, if that is one of Shoal's own. What is on its way out, or lives only as long as a Pod, is
+ * not restored.
+ */
 export function subjectOf(
   claim: PersistentVolumeClaim,
   volumeNamed: (name: string) => PersistentVolume | undefined,
@@ -42,7 +45,9 @@ export type Standing =
   /** It may still come. */
   | { readonly kind: 'held up'; readonly reason: string }
 
-/** How far a volume is with a request, which is undefined until it stands on the volume. `home` is the Node of its peer. */
+/**
+ * How far a volume is with a request, which is undefined until it stands on the volume. `home` is the Node of its peer.
+ */
 export function standingOf(
   volume: PersistentVolume,
   request: CopyRequest | undefined,

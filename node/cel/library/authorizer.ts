@@ -1,4 +1,5 @@
-// Questions to the authorizer, built step by step: `authorizer.group('apps').resource('deployments').namespace('x').check('create').allowed()`.
+// Questions to the authorizer, built step by step:
+// `authorizer.group('apps').resource('deployments').namespace('x').check('create').allowed()`.
 // Source: Kubernetes documentation, "Common Expression Language in Kubernetes", authorizer.
 import { dnsLabel, dnsSubdomain } from '../../objects/names.ts'
 import { method } from '../functions.ts'

@@ -1,4 +1,5 @@
-// Texts made by a pattern with places in it: `'%s has %d'.format([name, count])`. Source: the CEL extension for strings, "Format".
+// Texts made by a pattern with places in it: `'%s has %d'.format([name, count])`. Source: the CEL extension for
+// strings, "Format".
 import { showDouble } from '../standard.ts'
 import { showDuration, showTimestamp } from '../times.ts'
 import { CelError, CelMap, Duration, Optional, Timestamp, TypeValue, Uint, isList, typeOfValue } from '../values.ts'

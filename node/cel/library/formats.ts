@@ -1,4 +1,5 @@
-// Named formats of texts, with what is wrong with a text. Source: Kubernetes documentation, "Common Expression Language in Kubernetes", format.
+// Named formats of texts, with what is wrong with a text. Source: Kubernetes documentation, "Common Expression Language
+// in Kubernetes", format.
 import {
   dns1035Label,
   dnsLabel,

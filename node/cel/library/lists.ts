@@ -1,5 +1,5 @@
-// Functions on lists, lists as sets, and finds of patterns. Source: Kubernetes documentation, "Common Expression Language in Kubernetes",
-// lists and regular expressions; the CEL extension for sets.
+// Functions on lists, lists as sets, and finds of patterns. Source: Kubernetes documentation, "Common Expression
+// Language in Kubernetes", lists and regular expressions; the CEL extension for sets.
 import { global, method } from '../functions.ts'
 import type { Overload } from '../functions.ts'
 import { patternOf } from '../standard.ts'

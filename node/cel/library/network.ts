@@ -1,4 +1,5 @@
-// Addresses, networks and URLs. Source: Kubernetes documentation, "Common Expression Language in Kubernetes", IP address, CIDR and URL.
+// Addresses, networks and URLs. Source: Kubernetes documentation, "Common Expression Language in Kubernetes", IP
+// address, CIDR and URL.
 import { addressNumber, addressText } from '../../objects/address-ranges.ts'
 import { global, method } from '../functions.ts'
 import type { Overload } from '../functions.ts'

@@ -1,4 +1,5 @@
-// What expressions of mutating policies make: `Object{…}` for an apply configuration and `JSONPatch{…}`, and these values as JSON.
+// What expressions of mutating policies make: `Object{…}` for an apply configuration and `JSONPatch{…}`, and these
+// values as JSON.
 // Source: Kubernetes documentation, "Mutating Admission Policy".
 import type { Json } from '../../objects/json.ts'
 import { global } from '../functions.ts'
@@ -55,8 +56,8 @@ function keyText(key: Value | Json): string {
 const valueBytes = 16
 
 /**
- * The value as JSON. Throws a CelError if it has no such form, or is larger than a request may be: a value can hold another many times
- * at no cost, and JSON cannot.
+ * The value as JSON. Throws a CelError if it has no such form, or is larger than a request may be: a value can hold
+ * another many times at no cost, and JSON cannot.
  */
 export function jsonOf(value: Value, room = { bytes: requestBytesMost }): Json {
   room.bytes -= valueBytes + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0)

@@ -1,5 +1,5 @@
-// Quantities such as `500m` and `2Gi`, and versions such as `1.2.3`. Source: Kubernetes documentation, "Common Expression Language in
-// Kubernetes", quantity and semver.
+// Quantities such as `500m` and `2Gi`, and versions such as `1.2.3`. Source: Kubernetes documentation, "Common
+// Expression Language in Kubernetes", quantity and semver.
 import { compareQuantities, isWholeQuantity, parseQuantity } from '../../objects/quantity.ts'
 import type { Quantity } from '../../objects/quantity.ts'
 import { global, method } from '../functions.ts'

@@ -1,5 +1,6 @@
-// Makes or changes the cluster's account through the API. The command never speaks to the authority: it writes the settings, and the peer
-// that orders says how it went. So what is tried is the way that orders will take, also to an authority that only the cluster reaches.
+// Makes or changes the cluster's account through the API. The command never speaks to the authority: it writes the
+// settings, and the peer that orders says how it went. So what is tried is the way that orders will take, also to an
+// authority that only the cluster reaches.
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { configMaps, secrets } from '../../client/resource-types.ts'

@@ -1,4 +1,5 @@
-// The settings of the account out of flags and the environment. What is not given stays as it was; an empty value takes it back.
+// The settings of the account out of flags and the environment. What is not given stays as it was; an empty value takes
+// it back.
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'

@@ -1,5 +1,5 @@
-// `shoal add` from start to end: logs in to all machines, looks at them, plans, packs what they lack, and only then changes them.
-// So whatever can be refused is refused while nothing is changed.
+// `shoal add` from start to end: logs in to all machines, looks at them, plans, packs what they lack, and only then
+// changes them. So whatever can be refused is refused while nothing is changed.
 import { lookup } from 'node:dns/promises'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -83,7 +83,10 @@ async function reach(
   })
 }
 
-/** The machine on which this runs, if a peer may live on it. Only root can tell, so a mere laptop is not asked for a password. */
+/**
+ * The machine on which this runs, if a peer may live on it. Only root can tell, so a mere laptop is not asked for a
+ * password.
+ */
 async function reachLocal(project: string, deps: AddDeps): Promise<Reached | undefined> {
   const mayBePeer = [daemonOptions.dataDirectory.default, '/etc/default/shoal'].some((path) => existsSync(path))
   if (!mayBePeer) return undefined
@@ -150,7 +153,10 @@ async function addThrough(shells: readonly Shell[], options: AddOptions, deps: A
   if (failed.length > 0) throw addUnfinished.make({ hosts: failed })
 }
 
-/** Installs Shoal on the hosts and makes them members of one cluster. Throws SHOAL_BAD_ARGUMENT and the errors of errors.ts. */
+/**
+ * Installs Shoal on the hosts and makes them members of one cluster. Throws SHOAL_BAD_ARGUMENT and the errors of
+ * errors.ts.
+ */
 export async function add(options: AddOptions, deps: AddDeps): Promise<void> {
   const destinations = new Set([...options.hosts, ...(options.via === undefined ? [] : [options.via])])
   const mayAsk = deps.askPassword !== undefined

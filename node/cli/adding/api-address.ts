@@ -1,5 +1,5 @@
-// Finds the address for the kubeconfig: one at which this machine reaches the API, with a name that the certificate is good for.
-// A peer knows only its own addresses, which may be those of a cloud's private network or of the tunnel.
+// Finds the address for the kubeconfig: one at which this machine reaches the API, with a name that the certificate is
+// good for. A peer knows only its own addresses, which may be those of a cloud's private network or of the tunnel.
 import { isIP } from 'node:net'
 import { checkServerIdentity, connect } from 'node:tls'
 import { apiProbeTimeoutMs } from './limits.ts'
@@ -11,7 +11,10 @@ export interface ApiAddress {
   readonly tlsServerName: string | undefined
 }
 
-/** What a TLS handshake with a server has shown: the API answers there, with its host in the certificate or without, or it does not. */
+/**
+ * What a TLS handshake with a server has shown: the API answers there, with its host in the certificate or without, or
+ * it does not.
+ */
 export type Probe = 'named' | 'unnamed' | 'unreached'
 
 /** Every full peer has this name in its certificate, and no other member. */

@@ -1,5 +1,6 @@
-// The archive that `shoal add` sends: this copy of Shoal with Node and its packages, for one type of processor. Packages for another
-// type come from npm's registry, in the versions and with the hashes of package-lock.json. The machines need no npm.
+// The archive that `shoal add` sends: this copy of Shoal with Node and its packages, for one type of processor.
+// Packages for another type come from npm's registry, in the versions and with the hashes of package-lock.json. The
+// machines need no npm.
 import { createHash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -96,14 +97,18 @@ async function fitToProcessor(tree: string, options: ArchiveOptions): Promise<vo
   for (const part of ['include', 'share']) rmSync(join(nodePackage, part), { recursive: true, force: true })
 }
 
-/** Writes the archive, with the one folder `shoal`, and answers its path. Throws SHOAL_NO_PACKAGES_FOR_PROCESSOR, SHOAL_BUNDLE_FAILED. */
+/**
+ * Writes the archive, with the one folder `shoal`, and answers its path. Throws SHOAL_NO_PACKAGES_FOR_PROCESSOR,
+ * SHOAL_BUNDLE_FAILED.
+ */
 export async function makeArchive(options: ArchiveOptions): Promise<string> {
   const { project, node, processor, work } = options
   const folder = join(work, processor)
   const tree = join(folder, 'shoal')
   await copyTree(project, tree, node)
   await fitToProcessor(tree, options)
-  // An installed copy and a bundle have images. A machine that gets none makes the one that it needs from Debian's packages.
+  // An installed copy and a bundle have images. A machine that gets none makes the one that it needs from Debian's
+  // packages.
   const images = [join(project, 'bundle/images'), join(project, 'images')].find((path) => existsSync(path))
   if (images !== undefined && processor === process.arch) cpSync(images, join(tree, 'images'), { recursive: true })
   const archive = `${folder}.tar.gz`

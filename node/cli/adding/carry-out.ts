@@ -1,4 +1,5 @@
-// Does what the plan says, on several machines at once. A machine that fails does not stop the others, unless it was to make the cluster.
+// Does what the plan says, on several machines at once. A machine that fails does not stop the others, unless it was to
+// make the cluster.
 import { createReadStream, statSync } from 'node:fs'
 import { required } from '../../../protocol/base/assert.ts'
 import { ShoalError } from '../../base/errors.ts'

@@ -35,7 +35,9 @@ export function routeOf(configuration: string): Route {
   }
 }
 
-/** RFC 6890. The ranges for documentation count as public: they stand for such addresses, and no real network has them. */
+/**
+ * RFC 6890. The ranges for documentation count as public: they stand for such addresses, and no real network has them.
+ */
 const notPublic = new BlockList()
 const specialRanges = [
   ['0.0.0.0', 8],

@@ -1,4 +1,5 @@
-// Brings an administrator's kubeconfig from a peer to the machine on which `shoal add` runs, and merges it into the user's own.
+// Brings an administrator's kubeconfig from a peer to the machine on which `shoal add` runs, and merges it into the
+// user's own.
 import { badKubeconfig } from '../errors.ts'
 import { parseKubeconfig } from '../kubeconfig.ts'
 import { mergeKubeconfig } from '../merging.ts'
@@ -23,8 +24,8 @@ const knownLines = [
 ] as const
 
 /**
- * Whether the text says no more than a daemon would. A kubeconfig can name programs that kubectl runs, and can replace the entries of
- * other clusters; a machine that was broken into must not get that far on the user's own.
+ * Whether the text says no more than a daemon would. A kubeconfig can name programs that kubectl runs, and can replace
+ * the entries of other clusters; a machine that was broken into must not get that far on the user's own.
  */
 export const isPlainKubeconfig = (text: string): boolean =>
   text.split('\n').every((line) => knownLines.some((known) => known.test(line)))

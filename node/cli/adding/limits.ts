@@ -1,6 +1,9 @@
 // The limits of `shoal add`, each with what happens when it is reached.
 
-/** Further machines wait for their turn. Each may ask the inviting peer over one connection, and sshd allows ten sessions on it. */
+/**
+ * Further machines wait for their turn. Each may ask the inviting peer over one connection, and sshd allows ten
+ * sessions on it.
+ */
 export const maxMachinesAtOnce = 8
 
 /** Then ssh gives up on a host that does not answer. */

@@ -1,6 +1,7 @@
 #!/bin/sh
-# The steps of `shoal add` on a machine. The text comes by standard input for each step, so the machine needs nothing of Shoal. What a
-# step reads, an archive or an invitation, follows it there. Every step but `user` runs as root, and may be repeated.
+# The steps of `shoal add` on a machine. The text comes by standard input for each step, so the machine needs nothing of
+# Shoal. What a step reads, an archive or an invitation, follows it there. Every step but `user` runs as root, and may
+# be repeated.
 #   machine.sh LAUNCHER STEP [ARGUMENT…]
 set -eu
 shoal=$1 step=$2
@@ -27,7 +28,8 @@ ask() { "$shoal" "$@" --data-dir "$data"; }
 state() { ask state 2> /dev/null || echo silent; }
 service_runs() { systemctl show --property=ActiveState shoal.service 2> /dev/null | grep -qE '=(active|activating|reloading)$'; }
 
-# How the daemon stands, once it has started, and has ended a join that an interrupted run began. Waits up to $1 seconds.
+# How the daemon stands, once it has started, and has ended a join that an interrupted run began. Waits up to $1
+# seconds.
 settled_state() {
   deadline=$(($(date +%s) + $1))
   while :; do
@@ -66,7 +68,8 @@ step_survey() {
   echo "architecture=$(dpkg --print-architecture 2> /dev/null || uname -m)"
   [ ! -d /run/systemd/system ] || echo systemd=yes
   echo "hostname=$(uname -n)"
-  # Copies of an image share the first, containers of a host the second; both together with the network are one machine's.
+  # Copies of an image share the first, containers of a host the second; both together with the network are one
+  # machine's.
   echo "identity=$(cat /etc/machine-id /proc/sys/kernel/random/boot_id 2> /dev/null | tr -d '\n')$(readlink /proc/self/ns/net)"
   echo "addresses=$(awk '/32 host LOCAL/ { printf "%s ", last } { last = $2 }' /proc/net/fib_trie 2> /dev/null)"
   echo "name=$(option SHOAL_NAME)"
@@ -121,7 +124,8 @@ step_configure() {
   [ "$now" = fresh ] || fail "the daemon is $now, and should wait for a cluster"
 }
 
-# A daemon that has become a peer and then fails to come up, as on a very busy machine, does not try again until it is restarted.
+# A daemon that has become a peer and then fails to come up, as on a very busy machine, does not try again until it is
+# restarted.
 become() {
   "$shoal" "$@" ${own_data:+--data-dir "$own_data"} && return
   [ -e "$data/cluster.json" ] || return 1

@@ -1,5 +1,6 @@
-// A machine on which the steps of machine.sh run as root. It finds out how to become root there, and keeps secrets out of command
-// lines: the password of sudo, the script and what a step reads all go by standard input, one after the other.
+// A machine on which the steps of machine.sh run as root. It finds out how to become root there, and keeps secrets out
+// of command lines: the password of sudo, the script and what a step reads all go by standard input, one after the
+// other.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CommandResult, quoted } from '../../platform/standing-shells.ts'
@@ -48,11 +49,17 @@ interface Elevation {
 }
 
 const asUser: Elevation = { prefix: '' }
-/** With -k sudo ignores that it was given a password lately: it must read one always or never, since the script comes next. */
+/**
+ * With -k sudo ignores that it was given a password lately: it must read one always or never, since the script comes
+ * next.
+ */
 const withoutPassword: Elevation = { prefix: 'env LC_ALL=C sudo -k -n ' }
 const withPassword = (password: string): Elevation => ({ prefix: "env LC_ALL=C sudo -k -S -p '' ", password })
 
-/** One line without a backslash, which every login shell passes on unchanged. `read` takes no more of the input than its line. */
+/**
+ * One line without a backslash, which every login shell passes on unchanged. `read` takes no more of the input than its
+ * line.
+ */
 const loader = 'read -r script && eval "$(echo "$script" | base64 -d)"'
 /** machine.sh prints this before its answer. */
 const answerMark = '\n--- shoal add ---\n'
@@ -107,8 +114,8 @@ async function* only(text: string): Input {
 }
 
 /**
- * Logs in and becomes root. `launcher` is the command `shoal` on that machine; `askPassword` is undefined where nobody can be asked.
- * Throws SHOAL_SSH_FAILED, SHOAL_ADD_NEEDS_ROOT, SHOAL_ADD_STEP_FAILED.
+ * Logs in and becomes root. `launcher` is the command `shoal` on that machine; `askPassword` is undefined where nobody
+ * can be asked. Throws SHOAL_SSH_FAILED, SHOAL_ADD_NEEDS_ROOT, SHOAL_ADD_STEP_FAILED.
  */
 export async function openMachine(
   shell: Shell,

@@ -1,4 +1,5 @@
-// Names for the Nodes of new machines. Images give every machine the same host name, and a cluster takes each name once. Pure.
+// Names for the Nodes of new machines. Images give every machine the same host name, and a cluster takes each name
+// once. Pure.
 import { nameInUse } from './errors.ts'
 import type { Survey } from './survey.ts'
 
@@ -22,7 +23,10 @@ function usable(hostName: string): string {
   return trimmed.length === 0 ? 'machine' : trimmed.join('.')
 }
 
-/** A name for each, by its host, and none of `taken`: its SHOAL_NAME, else its host name, else that with a number. Throws SHOAL_ADD_NAME_IN_USE. */
+/**
+ * A name for each, by its host, and none of `taken`: its SHOAL_NAME, else its host name, else that with a number.
+ * Throws SHOAL_ADD_NAME_IN_USE.
+ */
 export function chooseNames(machines: readonly Unnamed[], taken: readonly string[]): ReadonlyMap<string, string> {
   const names = new Map<string, string>()
   const used = new Set(taken)

@@ -89,8 +89,8 @@ function processorOf({ host, survey }: Found): Processor {
 }
 
 /**
- * The host name, if it leads to the machine through a cloud's 1:1 NAT: the machine cannot know that address by itself. A jump host or
- * another port suggests that the address is a gateway's, which passes on nothing else.
+ * The host name, if it leads to the machine through a cloud's 1:1 NAT: the machine cannot know that address by itself.
+ * A jump host or another port suggests that the address is a gateway's, which passes on nothing else.
  */
 function outsideAddress({ route, resolved, survey }: Found): string | undefined {
   if (route === undefined || route.isProxied || route.port !== sshPort) return undefined
@@ -149,7 +149,10 @@ function existingInviter({ hosts, via, local }: Situation): Found | undefined {
   return inviter
 }
 
-/** Plans a run, or refuses it as a whole. Throws SHOAL_BAD_ARGUMENT and the errors of errors.ts that say that no machine was changed. */
+/**
+ * Plans a run, or refuses it as a whole. Throws SHOAL_BAD_ARGUMENT and the errors of errors.ts that say that no machine
+ * was changed.
+ */
 export function planAdd(situation: Situation): Plan {
   const { hosts, build, asGuests, initFlags } = situation
   const first = required(hosts[0], 'a host')

@@ -1,5 +1,5 @@
-// A shell on a machine: through the user's own ssh, or on this one. It runs command lines and knows nothing of their meaning.
-// All commands for a host share one connection, so a passphrase or a second factor is asked for once.
+// A shell on a machine: through the user's own ssh, or on this one. It runs command lines and knows nothing of their
+// meaning. All commands for a host share one connection, so a passphrase or a second factor is asked for once.
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
@@ -25,7 +25,10 @@ export type Input = AsyncIterable<string | Uint8Array>
 export interface Shell {
   /** The machine, in messages. */
   readonly host: string
-  /** Runs a line to its end; `onLine` gets each line that it prints. Throws SHOAL_SSH_FAILED, and not for a command that fails. */
+  /**
+   * Runs a line to its end; `onLine` gets each line that it prints. Throws SHOAL_SSH_FAILED, and not for a command that
+   * fails.
+   */
   run(command: string, input: Input, onLine?: (line: string) => void): Promise<CommandResult>
   /** Undefined for this machine. */
   route(): Promise<Route | undefined>

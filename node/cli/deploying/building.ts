@@ -1,4 +1,5 @@
-// Has every image that no registry holds built and sent to the cluster, and answers what the conversion needs to know of them.
+// Has every image that no registry holds built and sent to the cluster, and answers what the conversion needs to know
+// of them.
 import type { Conversion, ConvertOptions, WantedBuild } from '../../deploy/convert/types.ts'
 import type { BuildSecret, ImageBuild, ImageSender, SentImage } from '../../deploy/images/types.ts'
 import { badArgument } from '../errors.ts'
@@ -20,7 +21,10 @@ function secretOf({ id, file, variable = '' }: WantedBuild['secrets'][number], e
 const basesOf = ({ additionalContexts }: WantedBuild): readonly string[] =>
   Object.values(additionalContexts).flatMap((context) => /^service:(.+)$/.exec(context)?.[1] ?? [])
 
-/** Each after the builds of the services that it builds on. Where they form a circle, the builder names what it lacks. Pure. */
+/**
+ * Each after the builds of the services that it builds on. Where they form a circle, the builder names what it lacks.
+ * Pure.
+ */
 function inBuildOrder(builds: readonly WantedBuild[]): readonly WantedBuild[] {
   const isFree = (build: WantedBuild): boolean =>
     !builds.some(({ services }) => basesOf(build).some((base) => services.includes(base)))

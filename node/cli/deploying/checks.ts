@@ -1,4 +1,5 @@
-// What is asked of the cluster before anything is built, because a deployment would succeed and its sites would not be served as meant.
+// What is asked of the cluster before anything is built, because a deployment would succeed and its sites would not be
+// served as meant.
 import type { Client } from '../../client/client.ts'
 import { ApiError, ifOutOfReach } from '../../client/errors.ts'
 import { nodes } from '../../client/resource-types.ts'
@@ -16,7 +17,10 @@ import { hostMoves, hostTaken } from './errors.ts'
 /** Those that programs write. */
 const ownAnnotations = /^(shoal\.dev\/(host-flags|hosts-since)$|kubectl\.kubernetes\.io\/)/
 
-/** Throws SHOAL_HOST_TAKEN if another namespace gets the requests for a host. A user who may not see that is not held up. */
+/**
+ * Throws SHOAL_HOST_TAKEN if another namespace gets the requests for a host. A user who may not see that is not held
+ * up.
+ */
 export async function checkHosts(client: Client, { namespace, hosts }: Conversion): Promise<void> {
   const claims = hosts.length === 0 ? undefined : await explained(client, claimsIn)
   for (const { host } of hosts) {
@@ -28,7 +32,9 @@ export async function checkHosts(client: Client, { namespace, hosts }: Conversio
 const addedAnnotations = (ingress: ProjectObject | undefined): readonly string[] =>
   Object.keys(ingress?.metadata.annotations ?? {}).filter((key) => !ownAnnotations.test(key))
 
-/** One warning for each of these Ingresses that has annotations of people: the next Ingress for its host will lack them. */
+/**
+ * One warning for each of these Ingresses that has annotations of people: the next Ingress for its host will lack them.
+ */
 export function lostAnnotations(removed: readonly ProjectObject[]): readonly string[] {
   const annotated = removed.filter((object) => object.kind === 'Ingress' && addedAnnotations(object).length > 0)
   return annotated.map((ingress) => {
@@ -37,7 +43,10 @@ export function lostAnnotations(removed: readonly ProjectObject[]): readonly str
   })
 }
 
-/** People guard a site by annotations of its Ingress. Throws SHOAL_HOST_MOVES if its host would go to another Ingress that lacks one of them. */
+/**
+ * People guard a site by annotations of its Ingress. Throws SHOAL_HOST_MOVES if its host would go to another Ingress
+ * that lacks one of them.
+ */
 export function checkAnnotations({ namespace, hosts }: Conversion, live: readonly ProjectObject[]): void {
   for (const { host, ingress } of hosts) {
     const next =

@@ -1,5 +1,6 @@
-// `shoal deploy`, step by step: read the project, refuse what can be refused before anything is built, build, deploy, and say where
-// it is. Progress and warnings go to standard error; standard output has the addresses, or the YAML of --dry-run.
+// `shoal deploy`, step by step: read the project, refuse what can be refused before anything is built, build, deploy,
+// and say where it is. Progress and warnings go to standard error; standard output has the addresses, or the YAML of
+// --dry-run.
 import { messageOf } from '../../base/errors.ts'
 import { createClient } from '../../client/client.ts'
 import { persistentVolumeClaims } from '../../client/resource-types.ts'

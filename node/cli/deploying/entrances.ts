@@ -1,5 +1,5 @@
-// Asks the cluster where a project that was just deployed is reached, and waits a while for certificates that are being ordered.
-// Of what lies outside the project's namespace it uses as much as the user may read.
+// Asks the cluster where a project that was just deployed is reached, and waits a while for certificates that are being
+// ordered. Of what lies outside the project's namespace it uses as much as the user may read.
 import { delay } from '../../base/clock.ts'
 import { ifNotFound, ifOutOfReach } from '../../client/errors.ts'
 import { nodes, pods, services } from '../../client/resource-types.ts'

@@ -1,5 +1,5 @@
-// `--host` and its `--port` hold until they are given anew: whoever forgets them once must not take the site off the web. They are kept
-// in an annotation of the Ingresses that they have led to. Pure.
+// `--host` and its `--port` hold until they are given anew: whoever forgets them once must not take the site off the
+// web. They are kept in an annotation of the Ingresses that they have led to. Pure.
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
 
 const annotation = 'shoal.dev/host-flags'

@@ -1,4 +1,5 @@
-// What the command line asks of a deployment: which project, and what it adds to it. Reads the project's files, and nothing else.
+// What the command line asks of a deployment: which project, and what it adds to it. Reads the project's files, and
+// nothing else.
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { imageProject, readProject } from '../../deploy/compose/project.ts'
@@ -11,7 +12,10 @@ type Environment = CliContext['environment']
 
 const callerPrefix = 'SHOAL_CALLER_'
 
-/** The variables as the user's shell had them: the launcher sets some for Node, and keeps what they were under other names. */
+/**
+ * The variables as the user's shell had them: the launcher sets some for Node, and keeps what they were under other
+ * names.
+ */
 export function callersEnvironment(environment: Environment): Environment {
   const entries = Object.entries(environment)
   const kept = entries

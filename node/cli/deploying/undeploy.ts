@@ -1,4 +1,5 @@
-// `shoal undeploy`: removes a project from the cluster. Data goes only with --volumes, and after the person has seen which.
+// `shoal undeploy`: removes a project from the cluster. Data goes only with --volumes, and after the person has seen
+// which.
 import { namespaceOf } from '../../deploy/convert/names.ts'
 import { isVolume } from '../../deploy/rollout/kinds.ts'
 import { readDeployed, undeploy } from '../../deploy/rollout/undeploy.ts'

@@ -1,5 +1,5 @@
-// Whether the daemon came back well after it was started anew in another version: as what it was, and to stay. The judgement is pure;
-// the wait asks the daemon and systemd until there is one. What follows from it is for install.ts.
+// Whether the daemon came back well after it was started anew in another version: as what it was, and to stay. The
+// judgement is pure; the wait asks the daemon and systemd until there is one. What follows from it is for install.ts.
 import type { DaemonState } from '../../base/control.ts'
 import { poll } from '../polling.ts'
 

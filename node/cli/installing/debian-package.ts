@@ -1,5 +1,6 @@
-// Makes a Debian package of this copy, with dpkg-deb alone: program, units and configuration where `shoal install` puts them, and what
-// Debian's tools want to know of them. What happens when it is installed, upgraded and removed is told by the scripts in debian/.
+// Makes a Debian package of this copy, with dpkg-deb alone: program, units and configuration where `shoal install` puts
+// them, and what Debian's tools want to know of them. What happens when it is installed, upgraded and removed is told
+// by the scripts in debian/.
 import {
   chmodSync,
   copyFileSync,
@@ -44,8 +45,9 @@ const needed = [
 ] as const
 
 /**
- * The launcher installs these at `shoal init`, `shoal join` and an upgrade. If the package depended on them or recommended them, apt would
- * fail to upgrade it without a network, and would bring the kernel that wireguard-tools recommends.
+ * The launcher installs these at `shoal init`, `shoal join` and an upgrade. If the package depended on them or
+ * recommended them, apt would fail to upgrade it without a network, and would bring the kernel that wireguard-tools
+ * recommends.
  */
 const suggested = ['wireguard-tools', 'wireguard-go', 'natpmpc', 'miniupnpc', 'restic', 'rsync'] as const
 

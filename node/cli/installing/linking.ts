@@ -1,7 +1,8 @@
-// Links 1,800 modules, the sources and their packages, into what loads faster and takes less memory. Each thread of a daemon becomes one
-// script, which platform/linked/script.ts runs. The command becomes modules, of which each run loads some. The sources remain what
-// counts: platform/linked-program.ts tells when the result is out of date, and the program then runs from them. Nothing but the form
-// changes: types, comments and white space go; names stay for stack traces.
+// Links 1,800 modules, the sources and their packages, into what loads faster and takes less memory. Each thread of a
+// daemon becomes one script, which platform/linked/script.ts runs. The command becomes modules, of which each run loads
+// some. The sources remain what counts: platform/linked-program.ts tells when the result is out of date, and the
+// program then runs from them. Nothing but the form changes: types, comments and white space go; names stay for stack
+// traces.
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
@@ -64,7 +65,10 @@ const scriptForm = { banner: "(function (require, linkedAddress, keepLinkedCode)
 const plainPackage =
   "function plain(all) { return 'default' in all && Object.keys(all).every((name) => /^(default|__esModule)$/.test(name)) ? plain(all.default) : all }"
 
-/** The text of one of our sources, which may start a thread, load a package late, or ask for its place, as it has to be beside the linked files. */
+/**
+ * The text of one of our sources, which may start a thread, load a package late, or ask for its place, as it has to be
+ * beside the linked files.
+ */
 export function placed(text: string, path: string): string {
   const place = `new URL('../../../${path}', import.meta.url)`
   const late = text.replaceAll(/(?<!typeof )import\('[^'.][^']*'\)/g, (load) => `${load}.then(${plainPackage})`)
@@ -89,8 +93,8 @@ const positions = 'node/platform/source-positions.ts'
 const scriptRunner = 'node/platform/linked/script.ts'
 
 /**
- * Node's own modules, asked for as CommonJS does. An `import` reads all that a module exports, and with node:http that loads Node's whole
- * `fetch`: a tenth of what a daemon loads.
+ * Node's own modules, asked for as CommonJS does. An `import` reads all that a module exports, and with node:http that
+ * loads Node's whole `fetch`: a tenth of what a daemon loads.
  */
 const builtins: Plugin = {
   name: 'builtins',
@@ -119,7 +123,8 @@ const places = (project: string): Plugin => ({
       contents: "module.exports = require('classic-level/binding.js')",
       loader: 'js',
     }))
-    // It asks V8 who calls it, for which V8 counts the lines of the whole script. Only pino's transports need the answer, and we use none.
+    // It asks V8 who calls it, for which V8 counts the lines of the whole script. Only pino's transports need the
+    // answer, and we use none.
     build.onLoad({ filter: /\/pino\/lib\/caller\.js$/ }, () => ({
       contents: 'module.exports = () => []',
       loader: 'js',
@@ -130,10 +135,16 @@ const places = (project: string): Plugin => ({
 /** The file of a package that is loaded late. */
 const lateFile = (name: string): string => name.replaceAll(/\W+/g, '-').replace(/^-/, '')
 
-/** Large packages that only such sources import as are loaded late themselves: the script asks for each when one of these first runs. */
+/**
+ * Large packages that only such sources import as are loaded late themselves: the script asks for each when one of
+ * these first runs.
+ */
 const importedLate: readonly string[] = ['re2js', 'jsonpath-rfc9535']
 
-/** What is loaded late stays out of scripts, which are in memory as a whole: packages are modules, and no daemon needs the command's verbs. */
+/**
+ * What is loaded late stays out of scripts, which are in memory as a whole: packages are modules, and no daemon needs
+ * the command's verbs.
+ */
 const lateParts = (found: Map<string, string>): Plugin => ({
   name: 'late parts',
   setup: (build) => {
@@ -254,8 +265,8 @@ function tidyUp(top: string): void {
 }
 
 /**
- * Links the program of a project, unless that is done and up to date. Answers whether there is one now: not if nobody may write
- * there, or if the sources change all the time.
+ * Links the program of a project, unless that is done and up to date. Answers whether there is one now: not if nobody
+ * may write there, or if the sources change all the time.
  */
 export async function linkProgram(folder: string): Promise<boolean> {
   const project = resolve(folder)

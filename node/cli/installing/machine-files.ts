@@ -1,5 +1,5 @@
-// What a real machine gets besides its data, whoever puts it there: `shoal install` or the Debian package. Texts and places are here;
-// writing them is the business of install.ts and debian-package.ts.
+// What a real machine gets besides its data, whoever puts it there: `shoal install` or the Debian package. Texts and
+// places are here; writing them is the business of install.ts and debian-package.ts.
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { containerdConfig } from '../machines/containerd-config.ts'
@@ -49,7 +49,10 @@ export const runtimeConfig = (cniPlugins: string): string =>
     },
   })
 
-/** Fills a folder with the program, its packages and Node, and the images that came with the project; that of sandboxes is always there. */
+/**
+ * Fills a folder with the program, its packages and Node, and the images that came with the project; that of sandboxes
+ * is always there.
+ */
 export async function fillProgram(project: string, node: string, folder: string): Promise<void> {
   await copyTree(project, folder, node)
   for (const unit of units) linkForEarlierVersions(folder, unit)

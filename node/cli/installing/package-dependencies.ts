@@ -1,6 +1,9 @@
 // Which Debian packages a bundle needs, from what `apt-cache depends --recurse` prints.
 
-/** For each package the ones that it names: dependencies with all their alternatives, and the providers of virtual packages. */
+/**
+ * For each package the ones that it names: dependencies with all their alternatives, and the providers of virtual
+ * packages.
+ */
 function dependenciesIn(listed: string): ReadonlyMap<string, readonly string[]> {
   const records = listed.trim().split(/\n(?=\S)/)
   return new Map(
@@ -15,8 +18,9 @@ function dependenciesIn(listed: string): ReadonlyMap<string, readonly string[]> 
 const isVirtual = (name: string): boolean => name.startsWith('<')
 
 /**
- * The wanted packages and all that they need, but for those that every system has and what only these need. A system may meet such a
- * dependency in another way, and a package that it does not need may not fit its versions: perl wants exactly its own perl-base.
+ * The wanted packages and all that they need, but for those that every system has and what only these need. A system
+ * may meet such a dependency in another way, and a package that it does not need may not fit its versions: perl wants
+ * exactly its own perl-base.
  */
 export function neededPackages(
   wanted: readonly string[],

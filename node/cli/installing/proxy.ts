@@ -1,5 +1,5 @@
-// Takes a machine's HTTP proxy and its company's certificate authorities over from the shell, since services inherit neither.
-// node/platform/outside/kept-settings.ts reads what is written here.
+// Takes a machine's HTTP proxy and its company's certificate authorities over from the shell, since services inherit
+// neither. node/platform/outside/kept-settings.ts reads what is written here.
 import { X509Certificate } from 'node:crypto'
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -59,7 +59,10 @@ function replaceFile(file: string, text: string, mode: number): void {
   renameSync(fresh, file)
 }
 
-/** Answers what was done. If nobody speaks of a proxy, as in an upgrade, the machine keeps what it has. Throws SHOAL_BAD_PROXY. */
+/**
+ * Answers what was done. If nobody speaks of a proxy, as in an upgrade, the machine keeps what it has. Throws
+ * SHOAL_BAD_PROXY.
+ */
 export function takeProxy({ root, environment, asksMachine }: ProxySources): readonly string[] {
   const isMachineAsked = asksMachine && !speaksOfProxy(environment)
   const variables = isMachineAsked ? variablesInFile(join(root, '/etc/environment')) : environment
@@ -85,7 +88,10 @@ function certificatesOf(pem: string): readonly X509Certificate[] {
   return blocks.map((block) => new X509Certificate(block))
 }
 
-/** Adds those that are not public and that the system lacks, each in a file of its own. Answers what was done. Throws SHOAL_BAD_ARGUMENT for `ca`. */
+/**
+ * Adds those that are not public and that the system lacks, each in a file of its own. Answers what was done. Throws
+ * SHOAL_BAD_ARGUMENT for `ca`.
+ */
 export function takeAuthorities({ root, environment, ca }: ProxySources): readonly string[] {
   const notes: string[] = []
   const texts = [certificatesIn(ca ?? '')]

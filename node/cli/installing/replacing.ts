@@ -1,5 +1,6 @@
-// Puts one copy of Shoal in the place of another while daemons start from there. A daemon writes what it has compiled into its copy, and
-// makes the folders for that: so a copy is moved away before it is removed, and its place may be taken again at any moment.
+// Puts one copy of Shoal in the place of another while daemons start from there. A daemon writes what it has compiled
+// into its copy, and makes the folders for that: so a copy is moved away before it is removed, and its place may be
+// taken again at any moment.
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { expecting } from '../../platform/failures.ts'
 

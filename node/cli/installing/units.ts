@@ -13,7 +13,9 @@ export function unitFile(copy: string, unit: string): string {
   return existsSync(file) ? file : join(copy, earlierFolder, unit)
 }
 
-/** Lets earlier versions find a unit of an installed copy. A link, unlike a file, leaves the id of the build as it is. */
+/**
+ * Lets earlier versions find a unit of an installed copy. A link, unlike a file, leaves the id of the build as it is.
+ */
 export function linkForEarlierVersions(copy: string, unit: string): void {
   const link = join(copy, earlierFolder, unit)
   if (existsSync(link) || !existsSync(unitFile(copy, unit))) return

@@ -1,5 +1,5 @@
-// Runs the programs that make the networks of `shoal up`, here or in the network namespace of another process. A failure names
-// the command.
+// Runs the programs that make the networks of `shoal up`, here or in the network namespace of another process. A
+// failure names the command.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { runCommand } from '../../platform/processes.ts'
 import { yardFailed } from '../errors.ts'
@@ -27,7 +27,10 @@ export async function nft(namespace: Namespace, rules: string): Promise<void> {
   await runIn(namespace, ['nft', '-f', '-'], rules)
 }
 
-/** Starts a program that stays, and resolves when it prints something to say that it is ready. Throws SHOAL_UP_FAILED if it ends before. */
+/**
+ * Starts a program that stays, and resolves when it prints something to say that it is ready. Throws SHOAL_UP_FAILED if
+ * it ends before.
+ */
 export function startUntilReady(step: string, file: string, args: readonly string[]): Promise<ChildProcess> {
   return new Promise((resolve, reject) => {
     const child = spawn(file, [...args], { stdio: ['ignore', 'pipe', 'inherit'] })

@@ -1,5 +1,5 @@
-// What can happen to a machine of `shoal up` and to its network, beyond a kill and a pulled cable: as the yard takes it, and as
-// people say it to `shoal machine`. Pure.
+// What can happen to a machine of `shoal up` and to its network, beyond a kill and a pulled cable: as the yard takes
+// it, and as people say it to `shoal machine`. Pure.
 import { badArgument } from '../errors.ts'
 import { type Flags, integerFlag } from '../verb.ts'
 import { goodLine } from './line-quality.ts'
@@ -7,7 +7,10 @@ import type { LineChange } from './line.ts'
 
 /** One fault, of the machine that is named beside it. */
 export type Fault =
-  /** To another address; with `to`, into the network of that machine, into a new home with such a router, or to `public`. */
+  /**
+   * To another address; with `to`, into the network of that machine, into a new home with such a router, or to
+   * `public`.
+   */
   | { readonly kind: 'move'; readonly to?: string }
   | { readonly kind: 'router'; readonly action: 'restart' | 'readdress' }
   | { readonly kind: 'line'; readonly change: LineChange }
@@ -35,7 +38,10 @@ function lineChange(word: string | undefined, flags: Flags): LineChange {
   return change
 }
 
-/** The fault of `shoal machine ACTION NAME WORD`; undefined for other actions. Throws SHOAL_BAD_ARGUMENT for what does not go with the action. */
+/**
+ * The fault of `shoal machine ACTION NAME WORD`; undefined for other actions. Throws SHOAL_BAD_ARGUMENT for what does
+ * not go with the action.
+ */
 export function faultOf(action: string, word: string | undefined, flags: Flags): Fault | undefined {
   for (const [flag, owner] of Object.entries(flagActions)) {
     if (flags[flag] !== undefined && action !== owner)

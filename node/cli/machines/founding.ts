@@ -1,5 +1,5 @@
-// What `shoal up` decides once for a cluster: where its machines stand, and what its first peer is told of the network. A later
-// `up` may repeat these, but not change them. Pure.
+// What `shoal up` decides once for a cluster: where its machines stand, and what its first peer is told of the network.
+// A later `up` may repeat these, but not change them. Pure.
 import { type ClusterNetwork, defaultNetwork, earlierNetwork, type OverlayKind } from '../../base/cluster-network.ts'
 import { madeOtherwise, needsRoot, programMissing } from '../errors.ts'
 import { type Placement, usualPlacements } from './networks.ts'
@@ -33,7 +33,10 @@ function asFounding({ overlay, pods, services, nodePorts, tunnel }: ClusterNetwo
   return { overlay, ...ranges, ...(tunnel === undefined ? {} : { tunnelRange: tunnel }) }
 }
 
-/** Throws SHOAL_MADE_OTHERWISE if `asked` differs from how the cluster was made; `made` is undefined if an earlier version made it. */
+/**
+ * Throws SHOAL_MADE_OTHERWISE if `asked` differs from how the cluster was made; `made` is undefined if an earlier
+ * version made it.
+ */
 export function checkSameFounding(made: Founding | undefined, asked: Founding): void {
   const whole = made === undefined ? asFounding(earlierNetwork) : { ...asFounding(defaultNetwork), ...made }
   for (const [field, flag] of [['overlay', 'overlay'], ...rangeFlags] as const) {

@@ -1,5 +1,6 @@
-// What a yard of root takes of the host's network: a subnet, a link, a table that masquerades, and forwarding. Several yards share
-// these, so each change is made under one lock, and what they must know of each other is kept in the kernel.
+// What a yard of root takes of the host's network: a subnet, a link, a table that masquerades, and forwarding. Several
+// yards share these, so each change is made under one lock, and what they must know of each other is kept in the
+// kernel.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { withFileLock } from '../../platform/file-lock.ts'
@@ -16,14 +17,19 @@ const subnetCount = 256
 /** Others hold the lock for a few commands; beyond this the command fails. */
 const lockTimeoutMs = 60_000
 const forwardSetting = '/proc/sys/net/ipv4/ip_forward'
-/** An empty table, there while forwarding is on for yards alone. Like the setting it belongs to one network namespace and one boot. */
+/**
+ * An empty table, there while forwarding is on for yards alone. Like the setting it belongs to one network namespace
+ * and one boot.
+ */
 const forwardMark = 'shoal-forward-was-off'
 
 const linkName = (id: string): string => `shoal-${id}`
 /** The yard's end of the link, until the yard takes it. */
 const innerName = (id: string): string => `shoal-${id}-y`
 
-/** The network namespace itself is the file that is locked: it is what the yards share, and it leaves nothing behind. */
+/**
+ * The network namespace itself is the file that is locked: it is what the yards share, and it leaves nothing behind.
+ */
 const locked = <T>(work: () => Promise<T>): Promise<T> =>
   withFileLock('/proc/self/ns/net', AbortSignal.timeout(lockTimeoutMs), work)
 
@@ -45,7 +51,10 @@ export function chooseSubnet(routes: string, earlier: number | undefined, mustSt
   return free
 }
 
-/** Chooses a subnet as {@link chooseSubnet} does, and takes it by making the host's link with an address in it. The yard must not run. */
+/**
+ * Chooses a subnet as {@link chooseSubnet} does, and takes it by making the host's link with an address in it. The yard
+ * must not run.
+ */
 export function claimSubnet(id: string, earlier: number | undefined, mustStay: boolean): Promise<number> {
   return locked(async () => {
     const link = linkName(id)

@@ -1,5 +1,6 @@
-// Lets the host reach the machines of `shoal up` at their InternalIPs, though these are addresses in the tunnel: scripts that ask a Node for its
-// address and then call a node port there work as with VXLAN. Each yard has a range of its own for that. Homes cannot be reached so.
+// Lets the host reach the machines of `shoal up` at their InternalIPs, though these are addresses in the tunnel:
+// scripts that ask a Node for its address and then call a node port there work as with VXLAN. Each yard has a range of
+// its own for that. Homes cannot be reached so.
 import type { ClusterStatus } from '../../base/control.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { askAny } from '../asking.ts'

@@ -1,6 +1,6 @@
-// The process of a bad line: it carries frames between two TAP devices as line-quality.ts says. Not every kernel has netem, and
-// nftables can neither delay a packet nor see its length on the wire. It runs until it is killed; the devices go with it.
-// Arguments: the names of the two devices, and the quality as JSON.
+// The process of a bad line: it carries frames between two TAP devices as line-quality.ts says. Not every kernel has
+// netem, and nftables can neither delay a packet nor see its length on the wire. It runs until it is killed; the
+// devices go with it. Arguments: the names of the two devices, and the quality as JSON.
 import { constants, openSync, readSync, writeSync } from 'node:fs'
 import koffi from 'koffi'
 import { assert } from '../../../protocol/base/assert.ts'
@@ -11,7 +11,10 @@ const libc = koffi.load('libc.so.6')
 const ioctl = libc.func('int ioctl(int, unsigned long, void *)')
 const poll = libc.func('int poll(void *, unsigned long, int)')
 
-/** TUNSETIFF with its `struct ifreq`; the flags are IFF_TAP and IFF_NO_PI. See the kernel's Documentation/networking/tuntap.rst. */
+/**
+ * TUNSETIFF with its `struct ifreq`; the flags are IFF_TAP and IFF_NO_PI. See the kernel's
+ * Documentation/networking/tuntap.rst.
+ */
 const tunSetIff = { request: 0x400454ca, bytes: 40, flagsAt: 16, flags: 0x1002 }
 /** `struct pollfd` and POLLIN of poll(2). */
 const pollFd = { bytes: 8, eventsAt: 4, readable: 1 }

@@ -1,5 +1,5 @@
-// What a bad line does to the Ethernet frames on it: it loses some, drops those that are too long, and delays the others. Pure:
-// time and chance are arguments, and line-main.ts moves the frames.
+// What a bad line does to the Ethernet frames on it: it loses some, drops those that are too long, and delays the
+// others. Pure: time and chance are arguments, and line-main.ts moves the frames.
 
 /** How good a line is, the same in both directions. */
 export interface LineQuality {

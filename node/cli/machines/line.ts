@@ -1,6 +1,6 @@
-// The line of a home, or of a machine that stands in none: a port in the yard, and what lies between it and its bridge. A good line
-// is the port on the bridge. A bad one leads through a process (line-main.ts). One that is down leads nowhere, and its far end keeps
-// its carrier, as when the fault is with the provider.
+// The line of a home, or of a machine that stands in none: a port in the yard, and what lies between it and its bridge.
+// A good line is the port on the bridge. A bad one leads through a process (line-main.ts). One that is down leads
+// nowhere, and its far end keeps its carrier, as when the fault is with the provider.
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { dirname, join } from 'node:path'
@@ -17,8 +17,8 @@ export interface LineChange extends Partial<LineQuality> {
 type Program = Pick<YardConfig, 'node' | 'main'>
 
 /**
- * Linux answers ARP for any of its addresses on any device. If a loose port or the bridge of a bad line did, the far end would send
- * its frames to that device, and so past the line.
+ * Linux answers ARP for any of its addresses on any device. If a loose port or the bridge of a bad line did, the far
+ * end would send its frames to that device, and so past the line.
  */
 const withoutArp = 'arp off'
 

@@ -1,5 +1,5 @@
-// Where the machines of `shoal up` stand, and which addresses they have there. The flat yard is one network. With `--homes` there
-// is a public network and there are homes, each behind a router. Pure: wiring.ts makes the devices.
+// Where the machines of `shoal up` stand, and which addresses they have there. The flat yard is one network. With
+// `--homes` there is a public network and there are homes, each behind a router. Pure: wiring.ts makes the devices.
 import { required } from '../../../protocol/base/assert.ts'
 import { badArgument } from '../errors.ts'
 
@@ -7,7 +7,10 @@ import { badArgument } from '../errors.ts'
 export const routerKinds = ['cone', 'restricted', 'careless', 'symmetric', 'no-udp'] as const
 export type RouterKind = (typeof routerKinds)[number]
 
-/** What `--homes` may say of a machine: public, in a new home with such a router, or in the home of the machine before it. */
+/**
+ * What `--homes` may say of a machine: public, in a new home with such a router, or in the home of the machine before
+ * it.
+ */
 export const placements = ['public', ...routerKinds, 'same'] as const
 export type Placement = (typeof placements)[number]
 
@@ -33,7 +36,10 @@ export interface Home {
 export interface Networks {
   readonly places: readonly Place[]
   readonly homes: readonly Home[]
-  /** The last octet that a move was given last. The next gets a later one, so that an old address does not soon come back. */
+  /**
+   * The last octet that a move was given last. The next gets a later one, so that an old address does not soon come
+   * back.
+   */
   readonly lastHost: number
 }
 

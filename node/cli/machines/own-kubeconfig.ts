@@ -1,4 +1,5 @@
-// The kubeconfig in the home of `shoal up`: an administrator's, by way of the relay, so that it holds whichever peer dies.
+// The kubeconfig in the home of `shoal up`: an administrator's, by way of the relay, so that it holds whichever peer
+// dies.
 import { chmodSync, rmSync, writeFileSync } from 'node:fs'
 import { askAny } from '../asking.ts'
 import { type YardConfig, yardLayout } from './layout.ts'

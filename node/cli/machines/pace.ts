@@ -1,5 +1,6 @@
-// How fast `shoal up` makes machines: so many at a time that each soon has its turn of the processor, and waits that grow with
-// the number of peers and shrink with the machine's cores. A daemon takes some seconds of a core until it is Ready.
+// How fast `shoal up` makes machines: so many at a time that each soon has its turn of the processor, and waits that
+// grow with the number of peers and shrink with the machine's cores. A daemon takes some seconds of a core until it is
+// Ready.
 export interface Pace {
   /** Machines that start, or join, at a time. */
   readonly atOnce: number

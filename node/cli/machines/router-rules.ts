@@ -1,5 +1,6 @@
-// The nftables rules of the routers of `shoal up --homes`: each home's, by its kind, and the one in the middle. A home's router has
-// the devices `wan`, `lan`, and `manage`, by which the yard reaches its machines. Pure text; the terms are those of RFC 4787.
+// The nftables rules of the routers of `shoal up --homes`: each home's, by its kind, and the one in the middle. A
+// home's router has the devices `wan`, `lan`, and `manage`, by which the yard reaches its machines. Pure text; the
+// terms are those of RFC 4787.
 import { homeOf, hostsIn, lanPrefix, managementPrefix, type Networks, type RouterKind } from './networks.ts'
 
 /** For all machines of a home but the first: above the ports that Linux gives to clients. */
@@ -22,8 +23,8 @@ const table = (lines: readonly string[]): string =>
   ['table ip router', 'delete table ip router', ...block('table ip router', lines), ''].join('\n')
 
 /**
- * Linux lets two machines share an outer port while they speak to different ends, and changes it when they meet. A mapping must not
- * depend on the other end, so only the first machine keeps its ports.
+ * Linux lets two machines share an outer port while they speak to different ends, and changes it when they meet. A
+ * mapping must not depend on the other end, so only the first machine keeps its ports.
  */
 function translation(kind: RouterKind, hosts: readonly number[]): readonly string[] {
   if (kind === 'symmetric') return ['oifname "wan" masquerade fully-random']
@@ -35,7 +36,9 @@ function translation(kind: RouterKind, hosts: readonly number[]): readonly strin
   return [...later, 'oifname "wan" masquerade']
 }
 
-/** A full cone notes each mapping after the translation, and leads whoever comes to that port to the machine behind it. */
+/**
+ * A full cone notes each mapping after the translation, and leads whoever comes to that port to the machine behind it.
+ */
 function openMappings(): readonly string[] {
   const map = ['type inet_service : ipv4_addr . inet_service', 'flags dynamic, timeout', `timeout ${mappingTimeout}`]
   const inner = 'ct original ip saddr . ct original proto-src'
@@ -80,7 +83,10 @@ export function homeRouterRules(networks: Networks, home: number): string {
   ])
 }
 
-/** The router in the middle: the host sees its address alone, and what is meant for a home's LAN does not reach a real one of that range. */
+/**
+ * The router in the middle: the host sees its address alone, and what is meant for a home's LAN does not reach a real
+ * one of that range.
+ */
 export function middleRouterRules(): string {
   return table([
     ...chain('translate', 'nat hook postrouting priority srcnat', ['oifname "host0" masquerade']),

@@ -1,5 +1,5 @@
-// The router of one home: a network namespace with a LAN, a line to the router in the middle, and a management link by which the
-// yard reaches the home's machines. router-rules.ts says what it does to packets.
+// The router of one home: a network namespace with a LAN, a line to the router in the middle, and a management link by
+// which the yard reaches the home's machines. router-rules.ts says what it does to packets.
 import { required } from '../../../protocol/base/assert.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { yardFailed } from '../errors.ts'
@@ -83,7 +83,10 @@ export class Router {
   }
 }
 
-/** conntrack fails if it finds nothing to delete, as when the last flow has just ended; its words tell that from a failure. */
+/**
+ * conntrack fails if it finds nothing to delete, as when the last flow has just ended; its words tell that from a
+ * failure.
+ */
 async function forgetFlows(pid: number, source: string): Promise<void> {
   const { stderr } = await runCommand('nsenter', [
     '-t',

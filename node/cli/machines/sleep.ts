@@ -1,4 +1,5 @@
-// Lets all processes of a machine stand still and go on, as those of a laptop whose lid is closed and opened. The clocks go on.
+// Lets all processes of a machine stand still and go on, as those of a laptop whose lid is closed and opened. The
+// clocks go on.
 import { failureCode } from '../../platform/failures.ts'
 import { childrenOf } from '../../platform/process-table.ts'
 

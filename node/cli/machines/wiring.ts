@@ -1,6 +1,6 @@
-// The networks of the yard as devices: its bridges, the routers of homes, and each machine's link. It acts on what networks.ts
-// decides, and keeps that in a file, so that a machine that has moved is still there after `shoal down`. With homes, the yard's own
-// namespace is the router in the middle. One call at a time: the yard sees to that.
+// The networks of the yard as devices: its bridges, the routers of homes, and each machine's link. It acts on what
+// networks.ts decides, and keeps that in a file, so that a machine that has moved is still there after `shoal down`.
+// With homes, the yard's own namespace is the router in the middle. One call at a time: the yard sees to that.
 import { renameSync, writeFileSync } from 'node:fs'
 import { required } from '../../../protocol/base/assert.ts'
 import { isIpv6On } from '../../platform/ipv6.ts'
@@ -92,8 +92,8 @@ export class Wiring {
     await ip(
       undefined,
       'link set lo up',
-      // Without an address of its own a bridge takes one of its ports, and another one when that port goes: the machines would
-      // go on sending to an address that nobody has.
+      // Without an address of its own a bridge takes one of its ports, and another one when that port goes: the
+      // machines would go on sending to an address that nobody has.
       `link add ${bridge} address ${hardwareAddress(this.#config.subnet, yardHost)} type bridge`,
       `addr add ${yardPrefix(this.#config)}.${yardHost}/24 dev ${bridge}`,
       ...this.#ipv6Commands('add', yardHost, bridge),
@@ -110,7 +110,8 @@ export class Wiring {
       `link add ${routersBridge} address ${hardwareAddress(this.#config.subnet, yardHost + 1)} up type bridge`,
       `addr add ${routersPrefix}.${yardHost}/24 dev ${routersBridge}`,
     )
-    // Packets between homes leave by the bridge by which they came. Linux would tell the routers to speak to each other directly.
+    // Packets between homes leave by the bridge by which they came. Linux would tell the routers to speak to each other
+    // directly.
     for (const device of ['all', routersBridge]) writeFileSync(`/proc/sys/net/ipv4/conf/${device}/send_redirects`, '0')
     await nft(undefined, middleRouterRules())
   }
@@ -152,7 +153,10 @@ export class Wiring {
     await ip(init, 'link set eth0 up', ...this.#addressCommands(number))
   }
 
-  /** The link of a machine that was just killed goes away with its namespace, a moment after its processes: it may be gone, or not. */
+  /**
+   * The link of a machine that was just killed goes away with its namespace, a moment after its processes: it may be
+   * gone, or not.
+   */
   async #removeOldLink(number: number): Promise<void> {
     const namespace = this.#portNamespace(number)
     await runCommand('nsenter', ['-t', String(namespace ?? process.pid), '-n', 'ip', 'link', 'del', portOf(number)])

@@ -80,7 +80,9 @@ const formerText = (names: readonly string[]): string =>
 const missingText = ({ name, failure }: PeerLog): string =>
   `${name} did not answer, so events of that peer are missing: ${failure}`
 
-/** Prints what comes, until the command is ended. Each peer is asked by itself, so one that is silent holds up no other. */
+/**
+ * Prints what comes, until the command is ended. Each peer is asked by itself, so one that is silent holds up no other.
+ */
 async function follow(
   { err }: CliContext,
   connection: Connection,

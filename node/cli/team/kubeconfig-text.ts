@@ -1,4 +1,5 @@
-// The kubeconfig that a person of the team is given: the cluster as the administrator reaches it, and the person's own way in.
+// The kubeconfig that a person of the team is given: the cluster as the administrator reaches it, and the person's own
+// way in.
 import { createHash } from 'node:crypto'
 import { dump } from 'js-yaml'
 import type { JsonObject } from '../../objects/json.ts'

@@ -1,4 +1,5 @@
-// `shoal oidc token`, which kubectl runs: an ID token from the person's cache, else by its refresh token, else through the browser.
+// `shoal oidc token`, which kubectl runs: an ID token from the person's cache, else by its refresh token, else through
+// the browser.
 // Source: Kubernetes documentation, "client-go credential plugins".
 import { createHash } from 'node:crypto'
 import { mkdirSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// Reads the audit logs of the peers through the API, file by file, and merges them by time. A peer that does not answer is noted, and the
-// others go on.
+// Reads the audit logs of the peers through the API, file by file, and merges them by time. A peer that does not answer
+// is noted, and the others go on.
 import { messageOf } from '../../base/errors.ts'
 import { ApiError, unreachableServers } from '../../client/errors.ts'
 import type { Transport } from '../../client/types.ts'

@@ -1,4 +1,5 @@
-// `shoal oidc`, for the administrator: names the cluster's OpenID providers, shows how they stand, and prints the kubeconfig for the team.
+// `shoal oidc`, for the administrator: names the cluster's OpenID providers, shows how they stand, and prints the
+// kubeconfig for the team.
 import { dump, load } from 'js-yaml'
 import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'

@@ -1,5 +1,6 @@
-// `shoal user`: personal kubeconfigs. The API server makes the token. Its role is bound, by ordinary bindings, to a group that only this token
-// is in: so a binding that is left over, or that undo or a restore brings back, gives nobody anything.
+// `shoal user`: personal kubeconfigs. The API server makes the token. Its role is bound, by ordinary bindings, to a
+// group that only this token is in: so a binding that is left over, or that undo or a restore brings back, gives nobody
+// anything.
 import { ifNotFound } from '../../client/errors.ts'
 import { clusterRoleBindings, clusterRoles, namespaces, roleBindings, roles } from '../../client/resource-types.ts'
 import type { Client } from '../../client/client.ts'

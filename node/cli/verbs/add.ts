@@ -21,7 +21,9 @@ const initFlags = [
   ['tunnel-range', 'range'],
 ] as const
 
-/** Asks for each host: a machine that is not trusted must not be sent the password of another unless the user says so. */
+/**
+ * Asks for each host: a machine that is not trusted must not be sent the password of another unless the user says so.
+ */
 function passwordAsker(): AskPassword {
   let last = ''
   let lastHost = ''

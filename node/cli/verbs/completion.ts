@@ -2,7 +2,9 @@
 import { badArgument } from '../errors.ts'
 import type { Verb } from '../verb.ts'
 
-/** What may follow each beginning of a command: `''` is the command alone, `token` the first word of three verbs. Pure. */
+/**
+ * What may follow each beginning of a command: `''` is the command alone, `token` the first word of three verbs. Pure.
+ */
 export function followers(verbs: readonly Verb[]): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, Set<string>>()
   const add = (beginning: string, words: readonly string[]): void => {

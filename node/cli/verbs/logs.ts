@@ -1,5 +1,6 @@
-// The verb that shows what a peer's daemon has said: its lines are JSON, for collectors, and are shown here as people read them. Those of
-// `shoal up` lie in files, those of an installed daemon in the journal; the system's own programs follow both.
+// The verb that shows what a peer's daemon has said: its lines are JSON, for collectors, and are shown here as people
+// read them. Those of `shoal up` lie in files, those of an installed daemon in the journal; the system's own programs
+// follow both.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

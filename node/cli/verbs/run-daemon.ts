@@ -1,5 +1,5 @@
-// shoal daemon. Alone in its file: a daemon that was killed is held for dead until it speaks again, and the command loads nothing
-// else for it.
+// shoal daemon. Alone in its file: a daemon that was killed is held for dead until it speaks again, and the command
+// loads nothing else for it.
 import type { Verb } from '../verb.ts'
 
 export const daemonVerb: Verb = {

@@ -1,5 +1,5 @@
-// The verb that says why something does not work: a URL, an object, or all that is in trouble. It reads its argument; the explanations
-// are loaded when it runs.
+// The verb that says why something does not work: a URL, an object, or all that is in trouble. It reads its argument;
+// the explanations are loaded when it runs.
 import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { badArgument, requestRefused } from '../errors.ts'

@@ -1,5 +1,5 @@
-// The lines that `shoal why` prints: each cause, and further in what lies behind it. Commands that waited for something in vain print
-// them too. What is said is decided in node/why; only the ends of logs are added here.
+// The lines that `shoal why` prints: each cause, and further in what lies behind it. Commands that waited for something
+// in vain print them too. What is said is decided in node/why; only the ends of logs are added here.
 import type { Client } from '../../client/client.ts'
 import { isWell } from '../../why/answer.ts'
 import type { Answer, Cause, Subject as Asked } from '../../why/answer.ts'
@@ -60,7 +60,10 @@ async function answerLines(client: Client, answer: Answer): Promise<readonly str
   return [...(isWell(answer) ? [plainLine(well)] : []), ...(await linesOfCauses(client, subject, causes, home))]
 }
 
-/** What is wrong with the object, what to do, and how the logs of failing containers end; one line if all is well. Rejects if it is not there. */
+/**
+ * What is wrong with the object, what to do, and how the logs of failing containers end; one line if all is well.
+ * Rejects if it is not there.
+ */
 export async function whyLines(
   client: Client,
   { kind: word, namespace, name }: Subject,

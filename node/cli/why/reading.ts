@@ -1,5 +1,5 @@
-// Brings explanations the objects that they ask for: an explanation is made, what it lacked is fetched, and it is made again, until it
-// lacks nothing. That takes as many rounds as the chain has links.
+// Brings explanations the objects that they ask for: an explanation is made, what it lacked is fetched, and it is made
+// again, until it lacks nothing. That takes as many rounds as the chain has links.
 import type { Client, ResourceClient } from '../../client/client.ts'
 import { ApiError, ifOutOfReach } from '../../client/errors.ts'
 import { resourceType } from '../../client/resource-types.ts'
@@ -38,7 +38,10 @@ async function fetchItems(client: Client, query: Query): Promise<readonly Item[]
   }
 }
 
-/** A handler for `catch` that answers `otherwise` for whatever the server refuses, and throws again if it was not reached. */
+/**
+ * A handler for `catch` that answers `otherwise` for whatever the server refuses, and throws again if it was not
+ * reached.
+ */
 export const ifRefused =
   (otherwise: JsonObject) =>
   (error: unknown): JsonObject => {
@@ -73,7 +76,10 @@ async function fetchKind(client: Client, fullName: string): Promise<Kind | undef
   return undefined
 }
 
-/** What `explain` says once it has all that it asks for. Rejects if the cluster fails, but not for what the user may not read. */
+/**
+ * What `explain` says once it has all that it asks for. Rejects if the cluster fails, but not for what the user may not
+ * read.
+ */
 export async function explained<T>(client: Client, explain: (world: World) => T): Promise<T> {
   const items = new Map<string, readonly Item[] | undefined>()
   const served = new Map<string, Kind | undefined>()
@@ -115,7 +121,10 @@ async function readableNamespaces(client: Client): Promise<readonly string[]> {
   )
 }
 
-/** The namespaces to look through: the one that is named, or all that the user may read. Rejects where nothing would be seen. */
+/**
+ * The namespaces to look through: the one that is named, or all that the user may read. Rejects where nothing would be
+ * seen.
+ */
 export async function scopeOf(client: Client, named: string | undefined): Promise<readonly string[]> {
   if (named === undefined) {
     const readable = await readableNamespaces(client)

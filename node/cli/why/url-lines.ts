@@ -25,7 +25,9 @@ function securedUrl(url: URL, { attempts }: Reached): URL | undefined {
   return url.protocol === 'http:' && next?.protocol === 'https:' && next.hostname === url.hostname ? next : undefined
 }
 
-/** What is wrong on the way to a URL. Its Ingress or route is looked for in `namespaces`; an empty name is all of them. */
+/**
+ * What is wrong on the way to a URL. Its Ingress or route is looked for in `namespaces`; an empty name is all of them.
+ */
 export async function urlLines(
   client: Client,
   url: URL,

@@ -1,5 +1,6 @@
-// Visits a URL as a browser would, at every address of its name, and notes how far it gets: name, connection, TLS, answer. It sends no
-// credentials and reads no body, so it goes on past a certificate that it does not trust. It judges nothing.
+// Visits a URL as a browser would, at every address of its name, and notes how far it gets: name, connection, TLS,
+// answer. It sends no credentials and reads no body, so it goes on past a certificate that it does not trust. It judges
+// nothing.
 import { lookup } from 'node:dns/promises'
 import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'

@@ -1,6 +1,7 @@
-// A kept answer as a file: what was asked and which version the answer shows, then a line for each object, then a sum over all of it.
-// A file is written beside the old one and takes its place whole. Objects stream from the old one to the new, so that a long list is
-// never in memory for it. Which answers are kept, and how long, is decided in kept-answers.ts.
+// A kept answer as a file: what was asked and which version the answer shows, then a line for each object, then a sum
+// over all of it. A file is written beside the old one and takes its place whole. Objects stream from the old one to
+// the new, so that a long list is never in memory for it. Which answers are kept, and how long, is decided in
+// kept-answers.ts.
 import { createHash } from 'node:crypto'
 import { closeSync, createReadStream, mkdirSync, openSync, readdirSync, readSync, rmSync, statSync } from 'node:fs'
 import { open, rename, rm, stat } from 'node:fs/promises'
@@ -75,7 +76,10 @@ export class AnswerFiles {
     if (end !== sum.digest('hex')) throw new Damaged(`the file of ${asked} is damaged`)
   }
 
-  /** Brings a file up to date; answers its size. It stays as it is where nothing but signs of life of Nodes is new. Throws Damaged. */
+  /**
+   * Brings a file up to date; answers its size. It stays as it is where nothing but signs of life of Nodes is new.
+   * Throws Damaged.
+   */
   async write(head: Head, changes: Changes): Promise<number> {
     const path = this.#pathOf(head.asked)
     if (!(await this.#differs(head, changes))) return (await stat(path)).size
@@ -147,7 +151,10 @@ export class AnswerFiles {
   }
 }
 
-/** Nothing on this machine reads who wrote which field, and that is a third of an object. The items of a list have its kind. */
+/**
+ * Nothing on this machine reads who wrote which field, and that is a third of an object. The items of a list have its
+ * kind.
+ */
 const textOf = (object: ApiObject, { list }: Head): string =>
   JSON.stringify({
     ...object,

@@ -1,10 +1,13 @@
-// What a read asks for, as a name under which its answer is kept, and which lists of more have the answer too. It knows the paths of
-// the Kubernetes API and nothing of the kinds behind them.
+// What a read asks for, as a name under which its answer is kept, and which lists of more have the answer too. It knows
+// the paths of the Kubernetes API and nothing of the kinds behind them.
 import { splitKey } from '../object-cache.ts'
 import type { ApiRequest } from '../types.ts'
 import { outlinesParameter } from './outlines.ts'
 
-/** How an answer is wanted, and not which objects are in it. Outlines are among them, so that what an earlier version has kept is found. */
+/**
+ * How an answer is wanted, and not which objects are in it. Outlines are among them, so that what an earlier version
+ * has kept is found.
+ */
 const manners: readonly string[] = [
   'resourceVersion',
   'resourceVersionMatch',
@@ -35,7 +38,9 @@ export interface Wider {
   readonly isOne: boolean
 }
 
-/** The lists of a namespace and of all of them that have what is asked for; none if it is chosen by more than its name. */
+/**
+ * The lists of a namespace and of all of them that have what is asked for; none if it is chosen by more than its name.
+ */
 export function widerThan(request: ApiRequest): readonly Wider[] {
   if (askedOf(request) !== request.path) return []
   const [, root = '', namespace, resource = '', name] =

@@ -1,6 +1,7 @@
-// What the servers answered last, kept on disk for a start while none can be reached: objects, lists with the later events of their
-// watches, and refusals. It decides what is kept, when it is written, and what goes: a Secret must not outlive the Pod that used it.
-// Changes wait here for their write; the rest is only in files (answer-files.ts). A failure here is logged and never stops a request.
+// What the servers answered last, kept on disk for a start while none can be reached: objects, lists with the later
+// events of their watches, and refusals. It decides what is kept, when it is written, and what goes: a Secret must not
+// outlive the Pod that used it. Changes wait here for their write; the rest is only in files (answer-files.ts). A
+// failure here is logged and never stops a request.
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import { ApiError } from '../errors.ts'
@@ -102,7 +103,10 @@ export class KeptAnswers {
     }
   }
 
-  /** What was answered last, or what follows from a kept list of more. Undefined if nothing is known; throws ApiError if that was refused. */
+  /**
+   * What was answered last, or what follows from a kept list of more. Undefined if nothing is known; throws ApiError if
+   * that was refused.
+   */
   async find(request: ApiRequest): Promise<unknown> {
     const kept = this.#kept.get(askedOf(request))
     if (kept !== undefined) {
@@ -154,7 +158,8 @@ export class KeptAnswers {
     const known = this.#kept.get(head.asked)
     if (known !== undefined) {
       known.unaskedMinutes = 0
-      // Most answers are asked for again and again, and are what they were. A watch may be further than a list that was under way.
+      // Most answers are asked for again and again, and are what they were. A watch may be further than a list that was
+      // under way.
       const isKnown =
         head.refusal === undefined
           ? known.head.refusal === undefined && known.head.version >= head.version

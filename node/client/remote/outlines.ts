@@ -1,6 +1,6 @@
-// A machine without the state follows Nodes, Services and endpoints of the whole cluster, and needs only a part of each: its outline
-// (node/apiserver/outlines). It asks for that by a parameter of lists and watches. A server of an earlier version ignores the parameter
-// and gives whole objects, which do as well.
+// A machine without the state follows Nodes, Services and endpoints of the whole cluster, and needs only a part of
+// each: its outline (node/apiserver/outlines). It asks for that by a parameter of lists and watches. A server of an
+// earlier version ignores the parameter and gives whole objects, which do as well.
 import type { ApiRequest, Transport } from '../types.ts'
 
 /** With the value `true`, a list or watch of a kind that has outlines gives those. */

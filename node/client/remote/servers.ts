@@ -1,7 +1,7 @@
-// Which full peer is asked: the one that answered last, and when it is silent, gone or behind, another. The watches of a server that is
-// left move with the requests. In a large cluster a machine is attached to a few full peers: it asks those first, and returns to the
-// first of them when that is well again, so that the watches of all machines stay evenly spread. Addresses and credentials are asked anew
-// each time, for both change while the machine runs.
+// Which full peer is asked: the one that answered last, and when it is silent, gone or behind, another. The watches of
+// a server that is left move with the requests. In a large cluster a machine is attached to a few full peers: it asks
+// those first, and returns to the first of them when that is well again, so that the watches of all machines stay
+// evenly spread. Addresses and credentials are asked anew each time, for both change while the machine runs.
 import { randomInt } from 'node:crypto'
 import { type Clock, every, type Timer } from '../../base/clock.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
@@ -19,7 +19,10 @@ export interface ServersDeps {
   readonly clock: Clock
 }
 
-/** A machine that is not with its best server tries to return once in so many beats. Where in them it begins is chance: not all come at once. */
+/**
+ * A machine that is not with its best server tries to return once in so many beats. Where in them it begins is chance:
+ * not all come at once.
+ */
 const beatsPerReturn = 10
 
 /** Every machine may ask this, and only a server with a majority answers it from a copy that is not old. */
@@ -47,7 +50,10 @@ export class Servers {
     return [...this.#open].some((session) => session.isHeard)
   }
 
-  /** Connections to servers that answer right now, best first. More are tried at a time the more were silent: a machine that is cut off soon knows. */
+  /**
+   * Connections to servers that answer right now, best first. More are tried at a time the more were silent: a machine
+   * that is cut off soon knows.
+   */
   async *answering(signal = new AbortController().signal): AsyncGenerator<Session> {
     signal.throwIfAborted()
     const left = this.#inOrder()
@@ -90,7 +96,10 @@ export class Servers {
     return false
   }
 
-  /** After the attached ones the others come in any order, so that the machines of a server that died spread over all that are left. */
+  /**
+   * After the attached ones the others come in any order, so that the machines of a server that died spread over all
+   * that are left.
+   */
   #inOrder(): string[] {
     const servers = this.#deps.servers()
     const ordered = [...new Set([this.#preferred, ...(this.#deps.attached?.() ?? [])])].filter((server) =>
@@ -131,7 +140,10 @@ export class Servers {
     void this.#returnTo(this.#sessionTo(best))
   }
 
-  /** By a question of its own, so that no caller waits for a server that is still silent, and no watch moves to one that is cut off. */
+  /**
+   * By a question of its own, so that no caller waits for a server that is still silent, and no watch moves to one that
+   * is cut off.
+   */
   async #returnTo(session: Session): Promise<void> {
     try {
       const { code, oldRevision } = await session.send(majorityQuestion, undefined)

@@ -1,5 +1,6 @@
-// One connection to the API server of a full peer, over which all requests and watches go at once (HTTP/2). It knows whether the
-// server still answers: a machine that died says nothing, so it is asked for signs of life. Which server is asked is decided in servers.ts.
+// One connection to the API server of a full peer, over which all requests and watches go at once (HTTP/2). It knows
+// whether the server still answers: a machine that died says nothing, so it is asked for signs of life. Which server is
+// asked is decided in servers.ts.
 // Source: RFC 9113, sections 6.7 (PING) and 8.7 (which requests were certainly not processed).
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2'
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
@@ -104,8 +105,8 @@ export class Session {
   }
 
   /**
-   * Whether the server answers. False when it has not for `withinMs`, which does not end what is open: who asks after others
-   * have waited that long is told at once.
+   * Whether the server answers. False when it has not for `withinMs`, which does not end what is open: who asks after
+   * others have waited that long is told at once.
    */
   async answers(withinMs = serverAnswersWithinMs): Promise<boolean> {
     if (!this.isOpen) return false
@@ -126,7 +127,10 @@ export class Session {
     return this.#heardMs === -Infinity && !this.#socket.connecting
   }
 
-  /** To be called every serverBeatMs: ends the connection, also one that is being made, if too many signs of life in a row stayed out. */
+  /**
+   * To be called every serverBeatMs: ends the connection, also one that is being made, if too many signs of life in a
+   * row stayed out.
+   */
   beat(isAttached: boolean): void {
     if (this.#sign !== undefined) {
       const ifAttached = this.#isQueued ? missedBeatsMost.queued : missedBeatsMost.attached
@@ -176,7 +180,10 @@ export class Session {
     this.#socket.unref()
   }
 
-  /** Node would first let the connection come about. With a server that is gone, that keeps the process from ending for two minutes. */
+  /**
+   * Node would first let the connection come about. With a server that is gone, that keeps the process from ending for
+   * two minutes.
+   */
   #stopDialling(): void {
     if (this.#http2.connecting) this.#socket.destroy()
   }

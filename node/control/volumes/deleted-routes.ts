@@ -1,4 +1,5 @@
-// What the control socket answers about the folders that peers keep of deleted volumes: which there are, and that some are to go.
+// What the control socket answers about the folders that peers keep of deleted volumes: which there are, and that some
+// are to go.
 import { fieldOf } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { type OverviewParts, readVolumes } from './overview.ts'

@@ -1,5 +1,5 @@
-// The volumes as this peer's own copy of the state has them, so that `status`, `doctor` and metrics tell of them without a majority too.
-// They are read when somebody asks, and nothing follows them in between.
+// The volumes as this peer's own copy of the state has them, so that `status`, `doctor` and metrics tell of them
+// without a majority too. They are read when somebody asks, and nothing follows them in between.
 import type { Clock } from '../../base/clock.ts'
 import type { DoctorReport } from '../../base/control.ts'
 import type { Family } from '../../base/exposition.ts'
@@ -61,7 +61,9 @@ function familiesOf({ used, deleted }: VolumesStatus): readonly Family[] {
   ]
 }
 
-/** Has the metrics tell of all volumes. Every full peer does: the one with an overdue copy may be the one that is dead. */
+/**
+ * Has the metrics tell of all volumes. Every full peer does: the one with an overdue copy may be the one that is dead.
+ */
 export function recordVolumes(metrics: Metrics, parts: OverviewParts): void {
   metrics.lookUp(async () => {
     const status = await readVolumes(parts)

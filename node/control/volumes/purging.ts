@@ -1,5 +1,5 @@
-// Has peers remove the folders that they keep of deleted volumes. The wish stands on the Node, so a peer that is away fulfils it when
-// it is back; `shoal undo` does not offer such a folder from then on.
+// Has peers remove the folders that they keep of deleted volumes. The wish stands on the Node, so a peer that is away
+// fulfils it when it is back; `shoal undo` does not offer such a folder from then on.
 import type { Client } from '../../client/client.ts'
 import { isConflict } from '../../client/errors.ts'
 import { nodes } from '../../client/resource-types.ts'

@@ -1,5 +1,5 @@
-// What the control socket answers about the content of volumes: an archive of it, and another content in its place. Both pass through this
-// peer between the command and the one peer that has the data.
+// What the control socket answers about the content of volumes: an archive of it, and another content in its place.
+// Both pass through this peer between the command and the one peer that has the data.
 import type { KubeletConnections } from '../../apiserver/kubelets/kubelet-connection.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound, isNotFound } from '../../client/errors.ts'
@@ -42,7 +42,10 @@ async function volumeOf(client: Client, key: string): Promise<PersistentVolume |
   return isBound(claim) ? client.resource(volumeType).get(claim.spec?.volumeName ?? '') : undefined
 }
 
-/** Where the content of that volume is: its peer, and the path there. Throws noSuchClaim, noOwnVolume or otherPeerFailed. */
+/**
+ * Where the content of that volume is: its peer, and the path there. Throws noSuchClaim, noOwnVolume or
+ * otherPeerFailed.
+ */
 async function placeOf({ client, access }: VolumeContentParts, key: string) {
   const volume = await volumeOf(client, key)
   const peer = volume === undefined || !isOwnVolume(volume) ? undefined : homeOf(volume)

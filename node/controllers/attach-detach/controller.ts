@@ -1,6 +1,7 @@
-// Has volumes of CSI drivers attached to the Nodes whose Pods need them, and detached from others, see plan.ts. Keys are Nodes.
-// A Node that is gone cannot say that it uses a volume no more: there the end of its lease counts, by which its kubelet has stopped what
-// must be unique. The Node is read before the leader is asked and written in that version, so one that came back meanwhile wins.
+// Has volumes of CSI drivers attached to the Nodes whose Pods need them, and detached from others, see plan.ts. Keys
+// are Nodes. A Node that is gone cannot say that it uses a volume no more: there the end of its lease counts, by which
+// its kubelet has stopped what must be unique. The Node is read before the leader is asked and written in that version,
+// so one that came back meanwhile wins.
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ifAlreadyExists } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'

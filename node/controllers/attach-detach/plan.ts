@@ -1,7 +1,9 @@
-// Which volumes of CSI drivers are attached to a Node, and which should be. The driver's attacher does it: it reads VolumeAttachments and
-// answers in their status. The kubelet mounts only what the Node's status lists as attached, and says there what it uses. So a volume
-// leaves that list, at a version of the Node that does not use it, before its VolumeAttachment is deleted. Pure.
-// Source: Kubernetes API reference, VolumeAttachment v1 and NodeStatus; the events are those of the reference's attach-detach controller.
+// Which volumes of CSI drivers are attached to a Node, and which should be. The driver's attacher does it: it reads
+// VolumeAttachments and answers in their status. The kubelet mounts only what the Node's status lists as attached, and
+// says there what it uses. So a volume leaves that list, at a version of the Node that does not use it, before its
+// VolumeAttachment is deleted. Pure.
+// Source: Kubernetes API reference, VolumeAttachment v1 and NodeStatus; the events are those of the reference's
+// attach-detach controller.
 import type { AttachedVolume, Node, PersistentVolume, Pod } from '../../objects/generated/core-v1.ts'
 import type { VolumeAttachment } from '../../objects/generated/storage-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'

@@ -1,6 +1,7 @@
-// Tells a machine whose daemon is down from one that is gone. Both are silent, and so agreed dead; but the first one's Pods run on, and
-// its supervisor starts the daemon again, which adopts them. Its kernel says so: it refuses connections to the kubelet. Pods that need a
-// lease are none of this: they end with the lease, whatever the machine does.
+// Tells a machine whose daemon is down from one that is gone. Both are silent, and so agreed dead; but the first one's
+// Pods run on, and its supervisor starts the daemon again, which adopts them. Its kernel says so: it refuses
+// connections to the kubelet. Pods that need a lease are none of this: they end with the lease, whatever the machine
+// does.
 import type { Clock } from '../../base/clock.ts'
 import type { MemberView } from '../../base/views.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'

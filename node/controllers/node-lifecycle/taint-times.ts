@@ -1,6 +1,7 @@
-// Since when a node has had the taints that do not say so, as those of `kubectl taint` do not. A Pod's `tolerationSeconds` count
-// from then. Whoever takes over the work counts anew, as in Kubernetes. A time in the future counts as none.
-// So does that of a machine that has shut down in order: the whole cluster may have been off since, and its kubelet needs a moment after the boot.
+// Since when a node has had the taints that do not say so, as those of `kubectl taint` do not. A Pod's
+// `tolerationSeconds` count from then. Whoever takes over the work counts anew, as in Kubernetes. A time in the future
+// counts as none. So does that of a machine that has shut down in order: the whole cluster may have been off since, and
+// its kubelet needs a moment after the boot.
 import { isAhead } from '../../base/ahead.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
 import type { Node, Taint } from '../../objects/generated/core-v1.ts'

@@ -1,5 +1,5 @@
-// Makes the claims of Pods from templates, and keeps claims in step with the Pods that use them, see plan.ts. Keys are `pod ` or `claim `
-// with the key of one behind it.
+// Makes the claims of Pods from templates, and keeps claims in step with the Pods that use them, see plan.ts. Keys are
+// `pod ` or `claim ` with the key of one behind it.
 import { messageOf } from '../../base/errors.ts'
 import { ApiError, ifNotFound, isAlreadyExists } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
@@ -111,7 +111,10 @@ class ClaimsController implements Controller {
     }
   }
 
-  /** Makes the claim of an entry, unless it is there. False if its template is not: the Pod is looked at again when that comes. */
+  /**
+   * Makes the claim of an entry, unless it is there. False if its template is not: the Pod is looked at again when that
+   * comes.
+   */
   async #make(pod: Pod, entry: PodResourceClaim): Promise<boolean> {
     const { namespace } = pod.metadata
     const known = this.#claims.cache.get(`${namespace}/${claimNameOf(pod, entry)}`)

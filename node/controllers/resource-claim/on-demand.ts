@@ -1,5 +1,5 @@
-// Stands in for the controllers of devices until the cluster has a claim, or a Pod that asks for one, and then loads them. It follows only
-// kinds that others follow anyway.
+// Stands in for the controllers of devices until the cluster has a claim, or a Pod that asks for one, and then loads
+// them. It follows only kinds that others follow anyway.
 import { together } from '../../client/informer.ts'
 import {
   pods,
@@ -13,7 +13,10 @@ import { type Controller, type ControllerDeps, type ControllerFactory, type KeyS
 
 const loadKey = 'load'
 
-/** `needs` is the further kind that the controller follows. Others are not waited for: that of a custom resource may never be in. */
+/**
+ * `needs` is the further kind that the controller follows. Others are not waited for: that of a custom resource may
+ * never be in.
+ */
 function onDemand<T extends ApiObject>(
   name: string,
   needs: ResourceType<T>,

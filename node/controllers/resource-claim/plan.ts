@@ -1,5 +1,6 @@
-// What becomes of claims of devices as their Pods come and go: each Pod gets its own claim of a template, and a claim gives its devices back
-// when its last Pod has ended. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation".
+// What becomes of claims of devices as their Pods come and go: each Pod gets its own claim of a template, and a claim
+// gives its devices back when its last Pod has ended. Pure. Source: Kubernetes documentation, "Dynamic Resource
+// Allocation".
 import {
   claimFinalizer,
   generatedName,
@@ -51,7 +52,10 @@ export function claimFrom(template: ResourceClaimTemplate, pod: Pod, entry: PodR
   return { metadata, spec: template.spec.spec }
 }
 
-/** The claim with the Pod among its consumers, if no scheduler will enter it: the Pod was bound by hand. It must have its devices already. */
+/**
+ * The claim with the Pod among its consumers, if no scheduler will enter it: the Pod was bound by hand. It must have
+ * its devices already.
+ */
 export function planReservation(pod: Pod, claim: ResourceClaim): ResourceClaim | undefined {
   const isBound =
     (pod.spec?.nodeName ?? '') !== '' && pod.metadata.deletionTimestamp === undefined && !isPodTerminal(pod)
@@ -96,7 +100,8 @@ export function planClaim(claim: ResourceClaim, ended: ReadonlySet<string>): Cla
   const isDeleting = metadata.deletionTimestamp !== undefined
   if (metadata.finalizers?.includes(claimFinalizer) === true) {
     if (status?.allocation !== undefined && isDeleting) return { kind: 'status', claim: withConsumers(claim) }
-    // Until a claim is deleted the finalizer harms nobody, and a scheduler may have just set it, with the allocation still to come.
+    // Until a claim is deleted the finalizer harms nobody, and a scheduler may have just set it, with the allocation
+    // still to come.
     if (isDeleting) return { kind: 'finalizers', claim: withoutFinalizer(claim) }
   }
   const owner = owningPod(claim)

@@ -1,4 +1,5 @@
-// Deletes Pods whose devices have a taint that they do not tolerate, or not any longer, see taint-plan.ts. Keys are Pods.
+// Deletes Pods whose devices have a taint that they do not tolerate, or not any longer, see taint-plan.ts. Keys are
+// Pods.
 import { timestamp } from '../../base/clock.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'

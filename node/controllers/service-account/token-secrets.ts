@@ -1,6 +1,7 @@
-// A Secret of the type `kubernetes.io/service-account-token` gets a token of the account that it names, with which programs outside the
-// cluster sign in. The token does not end: it is bound to its Secret, and whoever deletes that takes it back. With the account its Secrets go.
-// A Secret may come before its account, as files are applied in any order; then it waits.
+// A Secret of the type `kubernetes.io/service-account-token` gets a token of the account that it names, with which
+// programs outside the cluster sign in. The token does not end: it is bound to its Secret, and whoever deletes that
+// takes it back. With the account its Secrets go. A Secret may come before its account, as files are applied in any
+// order; then it waits.
 // Source: Kubernetes reference, Managing Service Accounts (token controller).
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ifNotFound } from '../../client/errors.ts'

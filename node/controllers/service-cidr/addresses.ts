@@ -1,5 +1,5 @@
-// Keeps an IPAddress for each cluster address of a Service. They show who has which; that no two Services have the same is decided when
-// they are written (resources/networking/allocation.ts). Keys are addresses; see plan.ts.
+// Keeps an IPAddress for each cluster address of a Service. They show who has which; that no two Services have the same
+// is decided when they are written (resources/networking/allocation.ts). Keys are addresses; see plan.ts.
 import { ifAlreadyExists } from '../../client/errors.ts'
 import { together } from '../../client/informer.ts'
 import {

@@ -1,5 +1,5 @@
-// Keeps the ServiceCIDR of the cluster's own networks, says of each ServiceCIDR whether it gives out addresses, and keeps one that is deleted
-// while Services need it. Keys are names of ServiceCIDRs; see plan.ts.
+// Keeps the ServiceCIDR of the cluster's own networks, says of each ServiceCIDR whether it gives out addresses, and
+// keeps one that is deleted while Services need it. Keys are names of ServiceCIDRs; see plan.ts.
 import { timestamp } from '../../base/clock.ts'
 import { earlierNetwork } from '../../base/cluster-network.ts'
 import type { WorkResult } from '../../base/work-queue.ts'

@@ -1,4 +1,5 @@
-// What a ServiceCIDR needs next: its finalizer, its condition, its end; and which IPAddress an address should have. Pure.
+// What a ServiceCIDR needs next: its finalizer, its condition, its end; and which IPAddress an address should have.
+// Pure.
 // Source: Kubernetes documentation, "Extend Service IP Ranges"; reasons and messages are the reference's.
 import { addressNumber, addressRange } from '../../objects/address-ranges.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'

@@ -1,5 +1,5 @@
-// Keeps a VolumeAttributesClass that is deleted until no claim and no volume names it. To change a volume is the work of its CSI driver's
-// resizer. Keys are names of classes. Source: Kubernetes concepts, Volume Attributes Classes.
+// Keeps a VolumeAttributesClass that is deleted until no claim and no volume names it. To change a volume is the work
+// of its CSI driver's resizer. Keys are names of classes. Source: Kubernetes concepts, Volume Attributes Classes.
 import { together } from '../../client/informer.ts'
 import {
   persistentVolumeClaims as claimType,

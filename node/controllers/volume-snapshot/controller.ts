@@ -1,5 +1,6 @@
-// Carries out the plans of snapshots of Shoal's own volumes (plan.ts). Keys are VolumeSnapshots; their contents, and claims that begin with a
-// snapshot, have a prefix. Where the definitions of snapshots are missing there is nothing to do.
+// Carries out the plans of snapshots of Shoal's own volumes (plan.ts). Keys are VolumeSnapshots; their contents, and
+// claims that begin with a snapshot, have a prefix. Where the definitions of snapshots are missing there is nothing to
+// do.
 import { timestamp } from '../../base/clock.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ifAlreadyExists, ifNotFound } from '../../client/errors.ts'
@@ -104,7 +105,10 @@ export function volumeSnapshotController({ client, informers, clock }: Controlle
     return settled
   }
 
-  /** Asked of the API before a copy is deleted for want of it: the copy of the snapshots here may be older than that of the contents. */
+  /**
+   * Asked of the API before a copy is deleted for want of it: the copy of the snapshots here may be older than that of
+   * the contents.
+   */
   const hasSnapshot = async (
     {
       spec: {

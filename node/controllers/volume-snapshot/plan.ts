@@ -1,6 +1,7 @@
-// What snapshots of Shoal's own volumes need next, in the objects that external-snapshotter has for them: a content for each snapshot, a copy of the
-// volume for each content, and a volume for each claim that begins with a snapshot. Copies are volumes as well; their peer's kubelet makes and
-// removes the folders. Pure; one write at a time. Snapshots of other drivers are left to their own controllers.
+// What snapshots of Shoal's own volumes need next, in the objects that external-snapshotter has for them: a content for
+// each snapshot, a copy of the volume for each content, and a volume for each claim that begins with a snapshot. Copies
+// are volumes as well; their peer's kubelet makes and removes the folders. Pure; one write at a time. Snapshots of
+// other drivers are left to their own controllers.
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { quantity, quantityUnits } from '../../objects/quantity.ts'
@@ -114,7 +115,10 @@ export interface ContentView {
   readonly copy: PersistentVolume | undefined
 }
 
-/** The name of the volume that is the copy. A content that comes back from a backup has another uid, and still the copy that it had. */
+/**
+ * The name of the volume that is the copy. A content that comes back from a backup has another uid, and still the copy
+ * that it had.
+ */
 export const copyName = ({ metadata, spec, status }: VolumeSnapshotContent): string =>
   spec.source.snapshotHandle ?? status?.snapshotHandle ?? `snapshot-${metadata.uid ?? ''}`
 

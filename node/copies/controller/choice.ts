@@ -1,5 +1,6 @@
-// Which peers hold the copies of a volume. A first copy is a whole one, so a holder stays unless there is a reason: it has left, has no room,
-// has failed for long, or the volume has no copy in another site and could have one. Witnesses have no Node, and hold nothing. Pure.
+// Which peers hold the copies of a volume. A first copy is a whole one, so a holder stays unless there is a reason: it
+// has left, has no room, has failed for long, or the volume has no copy in another site and could have one. Witnesses
+// have no Node, and hold nothing. Pure.
 import type { Node } from '../../objects/generated/core-v1.ts'
 import { isGuestNode } from '../../objects/guest-nodes.ts'
 import { zoneLabel } from '../../objects/node-address.ts'

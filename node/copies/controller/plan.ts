@@ -89,7 +89,10 @@ function roundsOf(view: AssignmentView, settings: CopySettings, before: CopyAssi
   }
 }
 
-/** Whether the volume goes on naming the copies that it was filled from. They are its history, until it has one of its own. */
+/**
+ * Whether the volume goes on naming the copies that it was filled from. They are its history, until it has one of its
+ * own.
+ */
 function needsSources({ volume, nowMs }: AssignmentView, settings: CopySettings | undefined): boolean {
   if (isToBeFilled(volume)) return true
   const filledMs = timeMs(volume.metadata.annotations?.[copiedAt]) ?? 0

@@ -1,5 +1,5 @@
-// Which repositories nobody needs any more, and which keys. A key's Secret remembers since when no volume has used it; its repositories go
-// some days after that, and the Secret last. Pure.
+// Which repositories nobody needs any more, and which keys. A key's Secret remembers since when no volume has used it;
+// its repositories go some days after that, and the Secret last. Pure.
 import type { Node, PersistentVolume, Secret } from '../../objects/generated/core-v1.ts'
 import { assignmentOf, receiversOf } from '../model/assignment.ts'
 import { repositoriesOf, sourcesOf } from '../model/copies.ts'
@@ -50,7 +50,10 @@ export interface Holding {
   readonly repositories: readonly string[]
 }
 
-/** What becomes of a repository that a holder has. `foreign`: another cluster may write to it. `keyless`: nobody here can read it. */
+/**
+ * What becomes of a repository that a holder has. `foreign`: another cluster may write to it. `keyless`: nobody here
+ * can read it.
+ */
 export function verdictOn(
   { holder, repositories }: Holding,
   repository: string,
@@ -67,7 +70,8 @@ export function verdictOn(
   // The record names a repository from the end of the round on in which it was begun.
   const isNew = firstRoundOf(repository) > recordOf(owner).round
   const named = repositoriesOf(owner)
-  // A disk that was not mounted for a while comes back with the repository from before, and without the one that has replaced it.
+  // A disk that was not mounted for a while comes back with the repository from before, and without the one that has
+  // replaced it.
   const isReplaced =
     !getsCopies(owner, holder) ||
     named.some(({ name, snapshots }) => snapshots.length > 0 && repositories.includes(name))

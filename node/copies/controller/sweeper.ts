@@ -1,5 +1,5 @@
-// Asks all holders what they have, and removes the repositories and keys that nobody needs (sweep-plan.ts). A holder that is away is swept
-// when it is back.
+// Asks all holders what they have, and removes the repositories and keys that nobody needs (sweep-plan.ts). A holder
+// that is away is swept when it is back.
 import { timestamp } from '../../base/clock.ts'
 import { ShoalError } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'

@@ -1,5 +1,6 @@
-// What turns a folder that holds one snapshot into one that holds another, from the output of `restic diff --json --metadata`. Restic before
-// 0.17 restores only whole files and deletes nothing, so what differs is removed and then restored. Pure.
+// What turns a folder that holds one snapshot into one that holds another, from the output of
+// `restic diff --json --metadata`. Restic before 0.17 restores only whole files and deletes nothing, so what differs is
+// removed and then restored. Pure.
 import { stringIn } from '../../objects/access.ts'
 import { jsonIn } from '../model/stored.ts'
 

@@ -1,5 +1,6 @@
-// Fills the volumes of this machine that begin as a copy: from the first of those that they name that can be read. It says on the volume how
-// far it is. No Pod gets a volume before `copiedAt` stands on it, so a daemon may be killed anywhere, and the next one begins again.
+// Fills the volumes of this machine that begin as a copy: from the first of those that they name that can be read. It
+// says on the volume how far it is. No Pod gets a volume before `copiedAt` stands on it, so a daemon may be killed
+// anywhere, and the next one begins again.
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Clock, delay, timestamp } from '../../base/clock.ts'
@@ -23,7 +24,10 @@ import { copiedAt } from '../../objects/volumes/snapshots.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { unpack, type Unpacking, type VolumeFolders } from './unpacking.ts'
 
-/** The copies of one instant are tried so often, with a pause between, before an older instant is: a holder may only restart. */
+/**
+ * The copies of one instant are tried so often, with a pause between, before an older instant is: a holder may only
+ * restart.
+ */
 const triesOfInstant = 3
 const pauseMs = 2000
 /** A volume that nobody can give another copy is tried again after this. */
@@ -45,7 +49,10 @@ export interface FillerDeps {
   readonly volumes: { get(name: string): PersistentVolume | undefined; list(): readonly PersistentVolume[] }
 }
 
-/** Whether a controller waits for the answer, and decides what follows. Otherwise the volume is open to Pods as soon as it is filled. */
+/**
+ * Whether a controller waits for the answer, and decides what follows. Otherwise the volume is open to Pods as soon as
+ * it is filled.
+ */
 const isSuccessor = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[replaces] !== undefined
 
 export class Filler {
@@ -103,7 +110,8 @@ export class Filler {
   }
 
   async #look(name: string, stopping: AbortSignal): Promise<WorkResult> {
-    // What this machine knows may be from before the volume got its Pods, whose data would be replaced. A guest may list its volumes, not get them.
+    // What this machine knows may be from before the volume got its Pods, whose data would be replaced. A guest may
+    // list its volumes, not get them.
     const {
       items: [volume],
     } = await this.#deps.client.resource(persistentVolumes).list({ fieldSelector: `metadata.name=${name}` }, stopping)

@@ -1,4 +1,5 @@
-// Makes a volume's folder hold one copy. The work is done beside it, and the folder gets its name only when all of it is on disk.
+// Makes a volume's folder hold one copy. The work is done beside it, and the folder gets its name only when all of it
+// is on disk.
 import { mkdir, realpath, rename, rm, statfs } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'

@@ -1,5 +1,5 @@
-// Answers what other machines ask of the repositories that this one holds, and on a full peer also of those of other holders, for guests.
-// The kubelet's server has found out who asks.
+// Answers what other machines ask of the repositories that this one holds, and on a full peer also of those of other
+// holders, for guests. The kubelet's server has found out who asks.
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { keyOfRepository } from '../model/names.ts'
 import { holderFull, repositoryRefused } from '../errors.ts'

@@ -1,5 +1,6 @@
-// Which repositories a guest may use: those of the volumes that lie on it, at the holders that the cluster has named, and up to a size.
-// It goes by what the controllers have written, never by the record, which the guest writes itself. Pure.
+// Which repositories a guest may use: those of the volumes that lie on it, at the holders that the cluster has named,
+// and up to a size. It goes by what the controllers have written, never by the record, which the guest writes itself.
+// Pure.
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { quantity, quantityUnits } from '../../objects/quantity.ts'
 import { assignmentOf, receiversOf } from '../model/assignment.ts'

@@ -1,5 +1,6 @@
-// The way from this machine to the repositories of any holder: its own folder, another peer's kubelet, or a place of backups. A guest gets
-// neither the keys of a bucket nor anything of another guest, so it asks a full peer, which passes its requests on (desk.ts).
+// The way from this machine to the repositories of any holder: its own folder, another peer's kubelet, or a place of
+// backups. A guest gets neither the keys of a bucket nor anything of another guest, so it asks a full peer, which
+// passes its requests on (desk.ts).
 import type { RequestOptions } from 'node:https'
 import type { MembershipView } from '../../base/views.ts'
 import type { Client } from '../../client/client.ts'

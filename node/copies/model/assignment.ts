@@ -1,5 +1,5 @@
-// What the cluster tells the peer of a volume about its copies: under which key, to whom and how often. The controller writes it on the
-// PersistentVolume, which is all that a guest sees. Pure.
+// What the cluster tells the peer of a volume about its copies: under which key, to whom and how often. The controller
+// writes it on the PersistentVolume, which is all that a guest sees. Pure.
 import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isKeyId } from './names.ts'

@@ -8,7 +8,9 @@ import { type CopyFailure, recordOf, type Repository, type Snapshot, snapshotIn 
 import { type CopyRequest, tagOf } from './requests.ts'
 import { storedIn, storedText, unlessEmpty } from './stored.ts'
 
-/** On a new PersistentVolume: the copies that it is filled from. Its peer then writes `copiedAt`; no Pod gets it before. */
+/**
+ * On a new PersistentVolume: the copies that it is filled from. Its peer then writes `copiedAt`; no Pod gets it before.
+ */
 export const fillAnnotation = 'shoal.dev/fill-from'
 
 /** One instant of a volume on one holder. */
@@ -50,7 +52,10 @@ export function repositoriesOf(volume: PersistentVolume): readonly Repository[] 
 const isDamaged = (copy: Copy): number => Number(copy.damage !== undefined)
 const isFar = (copy: Copy): number => Number(placeSecretOf(copy.holder) !== undefined)
 
-/** The copies that the volume's own rounds have made: whole ones first, of those the newest, of one instant those on peers. */
+/**
+ * The copies that the volume's own rounds have made: whole ones first, of those the newest, of one instant those on
+ * peers.
+ */
 export function ownCopiesOf(volume: PersistentVolume): readonly Copy[] {
   const copies = repositoriesOf(volume).flatMap(({ holder, name, snapshots, damage }) =>
     snapshots.map((snapshot) => ({ ...snapshot, holder, repository: name, damage })),
@@ -58,7 +63,9 @@ export function ownCopiesOf(volume: PersistentVolume): readonly Copy[] {
   return copies.sort((a, b) => isDamaged(a) - isDamaged(b) || b.round - a.round || isFar(a) - isFar(b))
 }
 
-/** All copies of a volume, in that order. One that came back has those that it was filled from, until it has its own. */
+/**
+ * All copies of a volume, in that order. One that came back has those that it was filled from, until it has its own.
+ */
 export function copiesOf(volume: PersistentVolume): readonly Copy[] {
   const own = ownCopiesOf(volume)
   return own.length > 0 ? own : sourcesOf(volume)
@@ -68,7 +75,10 @@ export function copiesOf(volume: PersistentVolume): readonly Copy[] {
 export const newestCopy = (volume: PersistentVolume): Copy | undefined =>
   copiesOf(volume).find(({ damage }) => damage === undefined)
 
-/** A copy, whole or not, which shows that the volume was not empty when it was last copied. So its folder is lost if it is not there. */
+/**
+ * A copy, whole or not, which shows that the volume was not empty when it was last copied. So its folder is lost if it
+ * is not there.
+ */
 export function copyWithData(volume: PersistentVolume): Copy | undefined {
   const [latest] = copiesOf(volume)
   return latest !== undefined && latest.bytes > 0 ? latest : undefined

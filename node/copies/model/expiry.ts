@@ -7,7 +7,10 @@ export const keyUnusedAnnotation = 'shoal.dev/unused-since'
 /** A repository that gets no more copies is removed after this time. */
 export const keptUnusedMs = 3 * 86_400_000
 
-/** Of a key that nothing uses: `unused`, which the Secret says or has yet to say; or `expired`, when it has said so for long enough. */
+/**
+ * Of a key that nothing uses: `unused`, which the Secret says or has yet to say; or `expired`, when it has said so for
+ * long enough.
+ */
 export function stateOfUnused({ metadata }: Secret, nowMs: number): 'unmarked' | 'unused' | 'expired' {
   const unusedMs = nowMs - (timeMs(metadata.annotations?.[keyUnusedAnnotation]) ?? Number.POSITIVE_INFINITY)
   if (unusedMs < 0) return 'unmarked'

@@ -15,7 +15,10 @@ function nameOf(volume: PersistentVolume): string {
   return isSetAside(volume) ? `${claim} (the last copy of ${name}, which is set aside)` : `${claim} (its last copy)`
 }
 
-/** The claims of which the peer holds the last copy, and whose volumes can make no other; for people, sorted. A holder that is away does not count. */
+/**
+ * The claims of which the peer holds the last copy, and whose volumes can make no other; for people, sorted. A holder
+ * that is away does not count.
+ */
 export function lastCopiesAt(
   peer: string,
   volumes: readonly PersistentVolume[],

@@ -33,7 +33,10 @@ export const keySecretName = (key: string): string => keySecretPrefix + key
 export const keyOfSecret = (name: string): string | undefined =>
   name.startsWith(keySecretPrefix) ? name.slice(keySecretPrefix.length) : undefined
 
-/** A repository is named after its key, the round in which it was begun, and its holder's position in that round. No two have one name. */
+/**
+ * A repository is named after its key, the round in which it was begun, and its holder's position in that round. No two
+ * have one name.
+ */
 export const repositoryName = (key: string, round: number, position = 0): string => `${key}-${round}-${position}`
 
 /** Whether this is the id of a key. */

@@ -1,5 +1,6 @@
-// What is known of the copies of a volume. Its peer writes that on the PersistentVolume after each round, so it is there when the machine
-// is not. Order comes from the numbers of rounds, never from times: a clock may have been wrong. Pure.
+// What is known of the copies of a volume. Its peer writes that on the PersistentVolume after each round, so it is
+// there when the machine is not. Order comes from the numbers of rounds, never from times: a clock may have been wrong.
+// Pure.
 import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
@@ -43,7 +44,9 @@ export interface Repository {
 export interface CopyFailure {
   readonly holder: string
   readonly reason: string
-  /** Whose fault it is: the volume's own peer could not make the copy, or the holder was not reached, or has no room. */
+  /**
+   * Whose fault it is: the volume's own peer could not make the copy, or the holder was not reached, or has no room.
+   */
   readonly kind: 'volume' | 'holder' | 'full'
   /** The volume could not be had as of one instant. Only that gets better if its Pods are stopped. */
   readonly lacksInstant?: boolean | undefined

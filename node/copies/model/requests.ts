@@ -1,5 +1,5 @@
-// "Take a copy now": how a move or a backup asks that of a volume, also of one that has no copies otherwise. Each asker has an annotation
-// of its own on the PersistentVolume; the answer stands in the record (copies.ts). Pure.
+// "Take a copy now": how a move or a backup asks that of a volume, also of one that has no copies otherwise. Each asker
+// has an annotation of its own on the PersistentVolume; the answer stands in the record (copies.ts). Pure.
 import { isTrue, numberIn, stringIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
@@ -19,7 +19,9 @@ export interface CopyRequest {
   readonly keep?: number | undefined
   /** The volume's Pods have been ended for it: it waits for their containers, and not for other volumes. */
   readonly isLast?: boolean | undefined
-  /** No Pod has the volume for as long as the request stands, so its folder is read as it is, and takes no further room. */
+  /**
+   * No Pod has the volume for as long as the request stands, so its folder is read as it is, and takes no further room.
+   */
   readonly isStill?: boolean | undefined
 }
 

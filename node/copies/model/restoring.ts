@@ -1,16 +1,22 @@
-// A claim that comes back from a backup, or by an undo after its folder is gone, gets its volume as a new claim does, where its Pod can run,
-// and that volume is filled from a copy. Until then a placeholder says which copy. It is a PersistentVolume, since whoever may write a
-// claim must not choose whose data it gets. Pure.
+// A claim that comes back from a backup, or by an undo after its folder is gone, gets its volume as a new claim does,
+// where its Pod can run, and that volume is filled from a copy. Until then a placeholder says which copy. It is a
+// PersistentVolume, since whoever may write a claim must not choose whose data it gets. Pure.
 import type { PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { type Copy, fillingFrom, sourcesOf } from './copies.ts'
 
 /** On a claim: the name of its placeholder. The claim gets no volume without it. */
 export const restoringFrom = 'shoal.dev/restoring-from'
-/** On a volume that comes back to the machine that it had: a folder that is still there is newer than any copy, and stays. */
+/**
+ * On a volume that comes back to the machine that it had: a folder that is still there is newer than any copy, and
+ * stays.
+ */
 export const fillIfMissing = 'shoal.dev/fill-if-missing'
 /** In front of the names of placeholders. */
 export const placeholderPrefix = 'restore-'
-/** What a claim that is created through the API waits for at first: its placeholder is named after a uid that it does not have yet. */
+/**
+ * What a claim that is created through the API waits for at first: its placeholder is named after a uid that it does
+ * not have yet.
+ */
 export const unnamedPlaceholder = `${placeholderPrefix}pending`
 /** On a placeholder: the reclaim policy that the claim's volume had. */
 const formerPolicy = 'shoal.dev/former-reclaim-policy'
@@ -25,7 +31,10 @@ export const isFilledOnlyIfMissing = ({ metadata }: PersistentVolume): boolean =
 /** Whether the volume is a placeholder. */
 export const isPlaceholder = ({ spec }: PersistentVolume): boolean => spec?.csi?.driver === driver
 
-/** The name of the placeholder that the claim waits for. A claim that was made from another one's text has that one's, which does not count. */
+/**
+ * The name of the placeholder that the claim waits for. A claim that was made from another one's text has that one's,
+ * which does not count.
+ */
 export function awaitedBy({ metadata }: PersistentVolumeClaim): string | undefined {
   const name = metadata.annotations?.[restoringFrom]
   return name === unnamedPlaceholder || name?.startsWith(`${placeholderPrefix}${metadata.uid}-`) === true

@@ -1,5 +1,5 @@
-// How the annotations about copies are stored: as JSON with a version. Anybody who may write a PersistentVolume can change them, and a
-// guest writes its own, so what cannot be read counts as absent. Pure.
+// How the annotations about copies are stored: as JSON with a version. Anybody who may write a PersistentVolume can
+// change them, and a guest writes its own, so what cannot be read counts as absent. Pure.
 import { numberIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'

@@ -1,5 +1,5 @@
-// Where the files of restic's repositories are kept: a folder of this machine, a place of backups, or another peer. Whoever keeps them
-// has no key and understands nothing of them.
+// Where the files of restic's repositories are kept: a folder of this machine, a place of backups, or another peer.
+// Whoever keeps them has no key and understands nothing of them.
 import type { Readable } from 'node:stream'
 
 /** The folders of a repository. Source: restic's design document, "Repository Layout". */
@@ -43,7 +43,10 @@ export interface RepositoryFiles {
   removeAll(repository: string): Promise<void>
 }
 
-/** Where a file lies within its repository, as restic itself lays it out: so restic alone can read a holder's folder or the bucket. */
+/**
+ * Where a file lies within its repository, as restic itself lays it out: so restic alone can read a holder's folder or
+ * the bucket.
+ */
 export function pathOf({ kind, name }: FileName): string {
   if (kind === 'config') return kind
   return kind === 'data' ? `${kind}/${name.slice(0, 2)}/${name}` : `${kind}/${name}`

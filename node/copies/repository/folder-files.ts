@@ -1,5 +1,5 @@
-// The repositories that this machine holds for others, in a folder of its data directory. A file gets its name only when it is on the disk
-// for good. The machine keeps a reserve of its disk for itself.
+// The repositories that this machine holds for others, in a folder of its data directory. A file gets its name only
+// when it is on the disk for good. The machine keeps a reserve of its disk for itself.
 import { randomUUID } from 'node:crypto'
 import { mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'

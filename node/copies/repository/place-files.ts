@@ -1,5 +1,6 @@
-// The repositories in a folder or bucket of backups, laid out as restic does it. A snapshot that a backup names cannot be removed here,
-// nor its repository: whoever tries finds it still listed. So snapshots must be forgotten and pruned in two calls of restic, not in one.
+// The repositories in a folder or bucket of backups, laid out as restic does it. A snapshot that a backup names cannot
+// be removed here, nor its repository: whoever tries finds it still listed. So snapshots must be forgotten and pruned
+// in two calls of restic, not in one.
 import type { Readable } from 'node:stream'
 import { marksAt, repositoriesFolder } from '../../backup/places/marks.ts'
 import type { Place } from '../../backup/places/types.ts'

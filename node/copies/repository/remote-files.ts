@@ -1,5 +1,5 @@
-// The repositories of a holder as another peer's kubelet serves them, over its authenticated port. That peer may be a guest, so what it
-// answers is bounded and checked.
+// The repositories of a holder as another peer's kubelet serves them, over its authenticated port. That peer may be a
+// guest, so what it answers is bounded and checked.
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { request, type RequestOptions } from 'node:https'
 import { Readable } from 'node:stream'
@@ -19,7 +19,10 @@ import { fullStatus } from './rest-server.ts'
 /** How a holder's repositories are reached. */
 export interface Remote {
   readonly holder: string
-  /** Asked for each request, since certificates and addresses change. `gone` ends it when that peer dies. Throws holderFailed. */
+  /**
+   * Asked for each request, since certificates and addresses change. `gone` ends it when that peer dies. Throws
+   * holderFailed.
+   */
   readonly address: () => { readonly options: RequestOptions; readonly gone: AbortSignal }
   /** Ends all requests. */
   readonly signal: AbortSignal

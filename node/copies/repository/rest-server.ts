@@ -1,5 +1,6 @@
-// Answers restic's REST protocol from the files of a holder. A file is saved only if it has the length that was announced and the digest
-// that is its name, so a repository never has one that was cut off or changed on its way. Who may ask is the caller's matter.
+// Answers restic's REST protocol from the files of a holder. A file is saved only if it has the length that was
+// announced and the digest that is its name, so a repository never has one that was cut off or changed on its way. Who
+// may ask is the caller's matter.
 // Source: restic's documentation, "REST Backend", version 2.
 import { createHash } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -20,7 +21,10 @@ export interface Exchange {
   readonly response: ServerResponse
 }
 
-/** Does what is asked. Rejects with what `files` do, with repositoryRefused, and with copyDamaged for a read of what is not there. */
+/**
+ * Does what is asked. Rejects with what `files` do, with repositoryRefused, and with copyDamaged for a read of what is
+ * not there.
+ */
 export async function serveFiles(files: RepositoryFiles, target: Target, exchange: Exchange): Promise<void> {
   const {
     request: { method = 'GET' },

@@ -1,6 +1,6 @@
-// The server on loopback by which one run of restic reaches one repository, wherever that lies. So restic gets neither this machine's
-// certificate nor the keys of a bucket. It would retry a holder that fails for a quarter of an hour; here the first failure ends the run,
-// with its true reason.
+// The server on loopback by which one run of restic reaches one repository, wherever that lies. So restic gets neither
+// this machine's certificate nor the keys of a bucket. It would retry a holder that fails for a quarter of an hour;
+// here the first failure ends the run, with its true reason.
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
@@ -22,8 +22,8 @@ export interface Gateway {
 }
 
 /**
- * Locks stay in memory, and end with the run. Only the volume's own peer writes to a repository, one run at a time; so no lock is needed, and
- * none is ever stale.
+ * Locks stay in memory, and end with the run. Only the volume's own peer writes to a repository, one run at a time; so
+ * no lock is needed, and none is ever stale.
  */
 function locksInMemory(): RepositoryFiles {
   const locks = new Map<string, Buffer>()

@@ -1,4 +1,5 @@
-// Lists the snapshots of a repository in a folder or bucket, for a restore: the cluster that kept the record of them may be gone.
+// Lists the snapshots of a repository in a folder or bucket, for a restore: the cluster that kept the record of them
+// may be gone.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -19,7 +19,9 @@ export interface ResticAccess {
   readonly files: RepositoryFiles
   readonly repository: string
   readonly password: string
-  /** For restic's cache, which is encrypted as the repository is, and its files in the making. One run at a time has it. */
+  /**
+   * For restic's cache, which is encrypted as the repository is, and its files in the making. One run at a time has it.
+   */
   readonly cacheDirectory: string
   /** No Pod waits for it. */
   readonly isBackground?: boolean
@@ -27,7 +29,9 @@ export interface ResticAccess {
   readonly signal: AbortSignal
 }
 
-/** Restic's exit statuses: not all files could be read; it cannot be started; it is not there; it was ended by a signal. */
+/**
+ * Restic's exit statuses: not all files could be read; it cannot be started; it is not there; it was ended by a signal.
+ */
 const incomplete = 3
 const notStarted = 126
 const notFound = 127
@@ -53,8 +57,8 @@ export class Restic {
   }
 
   /**
-   * Saves a folder as a new snapshot, reading only files that differ from `parent`. The folder itself is the snapshot's one entry, so that its
-   * owner and mode are saved too. It fails if a single file cannot be read.
+   * Saves a folder as a new snapshot, reading only files that differ from `parent`. The folder itself is the snapshot's
+   * one entry, so that its owner and mode are saved too. It fails if a single file cannot be read.
    */
   async backup(
     { folder, atMs }: { readonly folder: string; readonly atMs: number },
@@ -102,7 +106,10 @@ export class Restic {
     await this.run(['prune', '--quiet', ...(isFull ? ['--max-unused=unlimited', '--max-repack-size=0'] : [])])
   }
 
-  /** Reads all that the repository says of its files, from the holder and not from the cache, and the data of one of `checkParts` parts, counted from 0. */
+  /**
+   * Reads all that the repository says of its files, from the holder and not from the cache, and the data of one of
+   * `checkParts` parts, counted from 0.
+   */
   async check(part?: number): Promise<void> {
     const data = part === undefined ? [] : [`--read-data-subset=${(part % checkParts) + 1}/${checkParts}`]
     try {

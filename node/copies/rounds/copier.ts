@@ -1,4 +1,5 @@
-// Takes the copies of this machine's volumes: looks when each is due (plan.ts), and runs its rounds (round.ts), one at a time.
+// Takes the copies of this machine's volumes: looks when each is due (plan.ts), and runs its rounds (round.ts), one at
+// a time.
 import { WorkQueue, type WorkResult } from '../../base/work-queue.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
@@ -29,7 +30,9 @@ export class Copier {
   readonly #deps: CopierDeps
   readonly #queue: WorkQueue
   readonly #memories = new Map<string, Memory>()
-  /** The volumes whose running rounds have a first copy, and those that were planned while no further one could begin. */
+  /**
+   * The volumes whose running rounds have a first copy, and those that were planned while no further one could begin.
+   */
   readonly #firsts = new Set<string>()
   readonly #deferred = new Set<string>()
 
@@ -97,7 +100,8 @@ export class Copier {
     }
     const seeming = planFor(known, assigned)
     if ('waitMs' in seeming) return { againAfterMs: seeming.waitMs }
-    // A machine that returns may not know yet that another has taken its place, or what its own last round has written. A guest may list its volumes, not get them.
+    // A machine that returns may not know yet that another has taken its place, or what its own last round has written.
+    // A guest may list its volumes, not get them.
     const {
       items: [volume],
     } = await client.resource(persistentVolumes).list({ fieldSelector: `metadata.name=${name}` }, stopping)

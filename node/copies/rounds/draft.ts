@@ -1,4 +1,5 @@
-// The record of a volume's copies while a round changes it. What goes wrong is also told on the claim, where people look.
+// The record of a volume's copies while a round changes it. What goes wrong is also told on the claim, where people
+// look.
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import { noInstant } from '../../kubelet/volumes/instant/errors.ts'

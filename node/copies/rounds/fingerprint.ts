@@ -1,12 +1,12 @@
-// Tells whether anything in a volume has changed, without reading a file and without stopping a Pod: each write, rename or change of an
-// attribute gives an inode a new ctime.
+// Tells whether anything in a volume has changed, without reading a file and without stopping a Pod: each write, rename
+// or change of an attribute gives an inode a new ctime.
 import { createHash } from 'node:crypto'
 import { outputOf } from '../../platform/piped-programs.ts'
 import { quietMinutes } from '../limits.ts'
 
 /**
- * A digest of the names, inodes, sizes and ctimes in a folder, whose path is absolute. Undefined if something has changed in the last
- * `minutes`, since a further change might not show; the search ends at the first such file.
+ * A digest of the names, inodes, sizes and ctimes in a folder, whose path is absolute. Undefined if something has
+ * changed in the last `minutes`, since a further change might not show; the search ends at the first such file.
  */
 export async function fingerprintOf(
   folder: string,

@@ -1,5 +1,6 @@
-// Makes sure that a repository still has all that its snapshots need. Restic trusts its index, and would build a new snapshot on data that is
-// gone. Its own check costs as much as a round; so it runs once, and after that only if a file that it has seen is missing or has another size.
+// Makes sure that a repository still has all that its snapshots need. Restic trusts its index, and would build a new
+// snapshot on data that is gone. Its own check costs as much as a round; so it runs once, and after that only if a file
+// that it has seen is missing or has another size.
 import { copyDamaged } from '../errors.ts'
 import type { OpenRepository } from '../repositories.ts'
 

@@ -61,7 +61,10 @@ export function withFailure(
   }
 }
 
-/** At the end of a round: thinned out, and without what others have replaced for long enough. Nothing goes before its replacement is there. */
+/**
+ * At the end of a round: thinned out, and without what others have replaced for long enough. Nothing goes before its
+ * replacement is there.
+ */
 export function tidied(record: CopyRecord, assignment: CopyAssignment, nowMs: number): CopyRecord {
   const receivers = receiversOf(assignment)
   const hasCopy = (holder: string): boolean => (currentAt(record.repositories, holder)?.snapshots.length ?? 0) > 0

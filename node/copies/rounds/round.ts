@@ -1,5 +1,6 @@
-// One round of a volume: brings each holder that is due a copy of one instant, writes the record, and then prunes and checks. A copy enters
-// the record only when it is whole, and a snapshot is removed only after the record has ceased to name it. So a daemon may be killed anywhere.
+// One round of a volume: brings each holder that is due a copy of one instant, writes the record, and then prunes and
+// checks. A copy enters the record only when it is whole, and a snapshot is removed only after the record has ceased to
+// name it. So a daemon may be killed anywhere.
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { timestamp } from '../../base/clock.ts'
@@ -20,7 +21,10 @@ import { beforeShrinking, cutBack } from './thinning.ts'
 import type { Destination, RoundDeps, RoundOrder } from './types.ts'
 import { keepUp } from './upkeep.ts'
 
-/** Whether the volume is copied so often that what makes its next instant quick is worth its room: in rounds, or for a move. */
+/**
+ * Whether the volume is copied so often that what makes its next instant quick is worth its room: in rounds, or for a
+ * move.
+ */
 export const isCopiedOften = ({ everyMs, requests }: CopyAssignment): boolean =>
   everyMs !== undefined || requests.some(({ to = '' }) => placeSecretOf(to) === undefined)
 
@@ -37,7 +41,10 @@ export class Round {
     this.#draft = new Draft(deps, order)
   }
 
-  /** What goes wrong with a copy stands in the record afterwards. Rejects if that cannot be written, or the signal ends the round. */
+  /**
+   * What goes wrong with a copy stands in the record afterwards. Rejects if that cannot be written, or the signal ends
+   * the round.
+   */
   async run(): Promise<void> {
     const draft = this.#draft
     const ready: Destination[] = []
@@ -132,7 +139,10 @@ export class Round {
     })
   }
 
-  /** The volume's folder. One that no Pod has used yet is not there, and counts as empty; one that had data is lost with its disk. */
+  /**
+   * The volume's folder. One that no Pod has used yet is not there, and counts as empty; one that had data is lost with
+   * its disk.
+   */
   async #folder(): Promise<string> {
     const folder = join(this.#deps.volumesDirectory, this.#name)
     if (

@@ -1,5 +1,5 @@
-// Which snapshots of a repository are kept. It counts periods that have a copy, and goes by the order of rounds, so neither a long pause nor a
-// clock that jumps takes them all. Pure.
+// Which snapshots of a repository are kept. It counts periods that have a copy, and goes by the order of rounds, so
+// neither a long pause nor a clock that jumps takes them all. Pure.
 import { timeMs } from '../../objects/times.ts'
 import type { CopyAssignment } from '../model/assignment.ts'
 import type { Snapshot } from '../model/record.ts'
@@ -13,7 +13,10 @@ function lastOfPeriods(newestFirst: readonly Snapshot[], periodMs: number, count
   return newestFirst.filter((_, index) => periods[index] !== periods[index - 1]).slice(0, count)
 }
 
-/** The last snapshot from before the volume lost more than half of its size, if that is worth keeping: for a while, or as long as it is empty. */
+/**
+ * The last snapshot from before the volume lost more than half of its size, if that is worth keeping: for a while, or
+ * as long as it is empty.
+ */
 export function beforeShrinking(snapshots: readonly Snapshot[]): Snapshot | undefined {
   const newest = snapshots.at(-1)
   if (newest === undefined) return undefined
@@ -34,7 +37,9 @@ function needed(newestFirst: readonly Snapshot[], { requests, pinned = [] }: Nee
   return [...requested, ...newestFirst.filter(({ id }) => pinned.includes(id))]
 }
 
-/** The snapshots that stay, oldest first as they are given. A holder that gets no rounds keeps only what was requested. */
+/**
+ * The snapshots that stay, oldest first as they are given. A holder that gets no rounds keeps only what was requested.
+ */
 export function thinned(snapshots: readonly Snapshot[], needs: Needs, getsRounds: boolean): readonly Snapshot[] {
   const newestFirst = snapshots.toReversed()
   const regular = [

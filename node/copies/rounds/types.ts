@@ -23,13 +23,19 @@ export interface RoundDeps {
   readonly fingerprint: (folder: string, signal: AbortSignal) => Promise<string | undefined>
 }
 
-/** What earlier rounds of this run of the daemon have learnt of a repository. Without it the next round only takes longer. */
+/**
+ * What earlier rounds of this run of the daemon have learnt of a repository. Without it the next round only takes
+ * longer.
+ */
 export interface Learnt {
   inventory?: Inventory | undefined
   /** The fingerprint that the volume had before this snapshot was taken. */
   last?: { readonly id: string; readonly fingerprint: string } | undefined
   failedChecks?: number
-  /** So many snapshots were thinned out and are still there: a place keeps those of its backups, and some buckets delete nothing. */
+  /**
+   * So many snapshots were thinned out and are still there: a place keeps those of its backups, and some buckets delete
+   * nothing.
+   */
   held?: number
 }
 

@@ -1,5 +1,5 @@
-// What follows a round for each repository: now and then its data is read again, and what was thinned out is removed. What fails here takes
-// no copy away, and is tried after a later round.
+// What follows a round for each repository: now and then its data is read again, and what was thinned out is removed.
+// What fails here takes no copy away, and is tried after a later round.
 import { timestamp } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { timeMs } from '../../objects/times.ts'
@@ -9,7 +9,10 @@ import { checkEveryMs, pruneAtSnapshots, unreadableChecks } from '../limits.ts'
 import { type Draft, kindOf } from './draft.ts'
 import type { Destination, RoundOrder } from './types.ts'
 
-/** Checks and prunes a repository, as far as that is due. The draft has been written: snapshots that it does not name are removed. */
+/**
+ * Checks and prunes a repository, as far as that is due. The draft has been written: snapshots that it does not name
+ * are removed.
+ */
 export async function keepUp(
   destination: Destination,
   draft: Draft,

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Has the daemon stop the Pods before the machine goes down (node/cli/installing/systemd/shoal-shutdown.service runs it).
+# Has the daemon stop the Pods before the machine goes down (node/cli/installing/systemd/shoal-shutdown.service runs
+# it).
 #   watch.sh watch    holds logind's delay lock, so that Pods stop while everything else still runs, and takes a cancelled shutdown back
 #   watch.sh stop     when the unit stops: does the same if the machine goes down, for shutdowns that logind has not announced
 # It does nothing when only the daemon or this unit is stopped or started anew.
@@ -10,7 +11,8 @@ lock=
 
 ask() { printf '%s HTTP/1.0\r\n\r\n' "$1" | socat -t 300 - "UNIX-CONNECT:$socket,shut-none" 2> /dev/null; }
 
-# Says it again to a daemon that starts, or ends meanwhile. A witness and a machine that has joined no cluster have no Pods.
+# Says it again to a daemon that starts, or ends meanwhile. A witness and a machine that has joined no cluster have no
+# Pods.
 tell() {
   for _ in $(seq 60); do
     state=$(ask 'GET /state')
@@ -61,7 +63,8 @@ watch() {
     resume
     exec sleep infinity
   fi
-  # It may not have read yet what the installation has put into logind.conf.d. Where it gives less time, `stop` waits for the rest.
+  # It may not have read yet what the installation has put into logind.conf.d. Where it gives less time, `stop` waits
+  # for the rest.
   [ "$delay" = 't 300000000' ] || systemctl kill --signal=HUP systemd-logind.service
   # Its first line says that it listens.
   busctl --system monitor --match="type='signal',interface='org.freedesktop.login1.Manager',member='PrepareForShutdown'" 2>&1 | while read -r line; do

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Takes this machine to the version in a package, or back to the one before, by that version's own `shoal install`, which goes back
-# by itself if the daemon does not. It runs beside the daemon, which ends meanwhile; the next one reads in `result` how it went.
+# Takes this machine to the version in a package, or back to the one before, by that version's own `shoal install`,
+# which goes back by itself if the daemon does not. It runs beside the daemon, which ends meanwhile; the next one reads
+# in `result` how it went.
 #   change-version.sh forward|back FOLDER HASH
 set -u
 aim=$1 folder=$2 hash=$3

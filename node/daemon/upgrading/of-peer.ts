@@ -55,7 +55,10 @@ function membersOf({ peer, nodes }: UpgradingParts): readonly Omit<Machine, 'rep
   })
 }
 
-/** Where a full peer's kubelet answers by the agreed table, for a witness or a guest, which ask nobody else for packages. */
+/**
+ * Where a full peer's kubelet answers by the agreed table, for a witness or a guest, which ask nobody else for
+ * packages.
+ */
 export function endpointByTable(peer: Peer, port: number, name: string): KubeletEndpoint | undefined {
   const record = peer.peers().find((one) => one.name === name && one.role === 'peer')
   // /ip4/192.0.2.1/tcp/7447

@@ -1,5 +1,6 @@
-// Keys for who would rather not use a mouse, as in k9s: `:` or Ctrl+K goes to a page, a kind or a namespace by its name, `/` narrows the
-// list, j and k walk through its rows, and letters open the parts of an object. `?` names them all.
+// Keys for who would rather not use a mouse, as in k9s: `:` or Ctrl+K goes to a page, a kind or a namespace by its
+// name, `/` narrows the list, j and k walk through its rows, and letters open the parts of an object. `?` names them
+// all.
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'

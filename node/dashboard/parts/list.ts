@@ -1,5 +1,6 @@
-// A table with what people need around it: words and labels that narrow it, the states as buttons, columns that sort, and rows that are
-// chosen to do something with all of them. Words, state and order stay in the address, so they survive a reload and can be sent to others.
+// A table with what people need around it: words and labels that narrow it, the states as buttons, columns that sort,
+// and rows that are chosen to do something with all of them. Words, state and order stay in the address, so they
+// survive a reload and can be sent to others.
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useMemo, useState } from 'preact/hooks'

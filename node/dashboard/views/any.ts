@@ -1,5 +1,5 @@
-// Pages for every kind that has none of its own, custom resources among them: all kinds, the objects of one in the columns that kubectl
-// shows, and one object with what can be told of any. Kinds with better pages lead there.
+// Pages for every kind that has none of its own, custom resources among them: all kinds, the objects of one in the
+// columns that kubectl shows, and one object with what can be told of any. Kinds with better pages lead there.
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useMemo, useState } from 'preact/hooks'

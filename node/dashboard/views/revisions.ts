@@ -1,5 +1,5 @@
-// Earlier revisions of a workload, each with what is different from now, and the way back: as `kubectl rollout undo`. Deployments keep
-// them as ReplicaSets, StatefulSets and DaemonSets as ControllerRevisions.
+// Earlier revisions of a workload, each with what is different from now, and the way back: as `kubectl rollout undo`.
+// Deployments keep them as ReplicaSets, StatefulSets and DaemonSets as ControllerRevisions.
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'

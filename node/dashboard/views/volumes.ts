@@ -1,5 +1,5 @@
-// The data of claims: sizes and the ages of copies in their list, and on the page of one its copies and what is set aside, from each of
-// which it can start. All of it is decided in why/claim-data.ts.
+// The data of claims: sizes and the ages of copies in their list, and on the page of one its copies and what is set
+// aside, from each of which it can start. All of it is decided in why/claim-data.ts.
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -140,7 +140,10 @@ function askMove({ claim, data }: PartProps): void {
   })
 }
 
-/** From a machine that lives the data itself can go, so the button that loses the last minutes is only for one that is gone. */
+/**
+ * From a machine that lives the data itself can go, so the button that loses the last minutes is only for one that is
+ * gone.
+ */
 function wayElsewhere(props: PartProps): JSX.Element | undefined {
   const { claim, data } = props
   if (!data.isPeerGone) return h('p', null, h('button', { onClick: () => askMove(props) }, 'Move to another machine'))

@@ -1,4 +1,5 @@
-// Draws the answer of `shoal why` for one object: each cause with its numbers and its remedy, and further in the objects behind it.
+// Draws the answer of `shoal why` for one object: each cause with its numbers and its remedy, and further in the
+// objects behind it.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
 import { isWell, levelOf } from '../../why/answer.ts'

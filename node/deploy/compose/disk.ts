@@ -1,5 +1,5 @@
-// Reads the files of a project: texts as people save them, and what is bound into containers. All other files of this folder are pure
-// or get their bytes from here.
+// Reads the files of a project: texts as people save them, and what is bound into containers. All other files of this
+// folder are pure or get their bytes from here.
 import { isUtf8 } from 'node:buffer'
 import { existsSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -33,7 +33,10 @@ function codeOf(error: unknown): string {
 /** Whether a folder is at the path. */
 export const isFolder = (path: string): boolean => statOf(path)?.isDirectory() === true
 
-/** The first of the names that the folder has. Systems that ignore case let people save `Compose.yaml`, so that counts too. */
+/**
+ * The first of the names that the folder has. Systems that ignore case let people save `Compose.yaml`, so that counts
+ * too.
+ */
 export function findFile(folder: string, names: readonly string[]): string | undefined {
   const present = isFolder(folder) ? readdirSync(folder).sort() : []
   const exact = names.filter((name) => present.includes(name))

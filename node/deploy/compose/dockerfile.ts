@@ -1,5 +1,6 @@
-// What a Dockerfile says about running its image: ports, volumes and the healthcheck, which Docker honours and Kubernetes does not
-// look at, and where the sources lie. What a base image from a registry declares is not seen here. Pure.
+// What a Dockerfile says about running its image: ports, volumes and the healthcheck, which Docker honours and
+// Kubernetes does not look at, and where the sources lie. What a base image from a registry declares is not seen here.
+// Pure.
 // Source: Dockerfile reference, "Format", EXPOSE, VOLUME and HEALTHCHECK.
 import { posix } from 'node:path'
 import type { ExposedPort, Healthcheck, Origin } from './types.ts'

@@ -1,5 +1,5 @@
-// Typed reading of a tree. A field remembers which of its keys were asked for, so that none is dropped in silence: `unread` gives the
-// others. Pure.
+// Typed reading of a tree. A field remembers which of its keys were asked for, so that none is dropped in silence:
+// `unread` gives the others. Pure.
 import { join, resolve } from 'node:path'
 import { mistake } from './errors.ts'
 import { entryOf, type Located, type Tree } from './tree.ts'

@@ -13,7 +13,10 @@ export interface Substitution {
 const reference = /\$(?:\$|\{|([A-Za-z_]\w*))/g
 const braced = /^([A-Za-z_]\w*)(?:(:?)([-+?])(.*))?$/s
 
-/** The index of the brace that closes the one at `open`. A default may hold braces of its own; if they are not paired, the last one ends it. */
+/**
+ * The index of the brace that closes the one at `open`. A default may hold braces of its own; if they are not paired,
+ * the last one ends it.
+ */
 function closingBrace(text: string, open: number): number {
   let depth = 0
   for (let at = open; at < text.length; at++) {

@@ -24,7 +24,10 @@ export const maxComposeFiles = 200
 /** Of one range of ports. */
 export const maxPortsInRange = 1024
 
-/** Of a config or a secret: a ConfigMap takes 1 MiB. A bound file or folder beyond this, or the next limit, travels in an image. */
+/**
+ * Of a config or a secret: a ConfigMap takes 1 MiB. A bound file or folder beyond this, or the next limit, travels in
+ * an image.
+ */
 export const maxBoundBytes = 1024 * 1024
 
 /** Files and folders in a bound folder. */

@@ -1,5 +1,5 @@
-// Makes one tree of a project's compose files: each is parsed, its variables are replaced, its `extends` and `include` are followed,
-// and then it is laid over the files before it. The order is that of Docker Compose.
+// Makes one tree of a project's compose files: each is parsed, its variables are replaced, its `extends` and `include`
+// are followed, and then it is laid over the files before it. The order is that of Docker Compose.
 import { dirname, join, relative } from 'node:path'
 import { isFolder, readText } from './disk.ts'
 import { parseEnvFile, parseRawEnvFile } from './dotenv.ts'

@@ -1,5 +1,6 @@
-// Lays one compose file over another, or a service over the one that it extends (Compose Specification, "Merge and override"). Pure.
-// What `!reset` removes stays in the tree with its mark, because it must also remove the same key from the files before.
+// Lays one compose file over another, or a service over the one that it extends (Compose Specification, "Merge and
+// override"). Pure. What `!reset` removes stays in the tree with its mark, because it must also remove the same key
+// from the files before.
 import { identityOf } from './spellings.ts'
 import type { Tree } from './tree.ts'
 

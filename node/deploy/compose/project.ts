@@ -1,6 +1,7 @@
-// Finds and reads a project: its compose files, or a Dockerfile alone, or nothing but the name of an image. The last two become a
-// compose project of one service, so that everything after this file knows one kind.
-// Source: Compose Specification, "The Compose file" and "Profiles"; Docker Compose, "Pre-defined environment variables".
+// Finds and reads a project: its compose files, or a Dockerfile alone, or nothing but the name of an image. The last
+// two become a compose project of one service, so that everything after this file knows one kind.
+// Source: Compose Specification, "The Compose file" and "Profiles"; Docker Compose, "Pre-defined environment
+// variables".
 import { basename, dirname, resolve } from 'node:path'
 import { findFile } from './disk.ts'
 import { mistake, noProject } from './errors.ts'
@@ -107,7 +108,9 @@ function singleService(
   return projectOf(treeOf({ services: { [name]: service } }, place), { name, source, files }, [], surroundings)
 }
 
-/** The project that runs one image. Without a name it has that of the image, such as `shop` for `ghcr.io/acme/shop:2`. */
+/**
+ * The project that runs one image. Without a name it has that of the image, such as `shop` for `ghcr.io/acme/shop:2`.
+ */
 export function imageProject(image: string, name?: string): Project {
   const findings = new Findings()
   const ownName = basename(image.replace(/@.*/s, '')).replace(/:.*/s, '')

@@ -1,4 +1,5 @@
-// Reads the top-level `volumes`, `networks`, `configs` and `secrets` that the services use, and the files that they bind.
+// Reads the top-level `volumes`, `networks`, `configs` and `secrets` that the services use, and the files that they
+// bind.
 import {
   bucketSetting,
   comeBackSetting,

@@ -1,5 +1,5 @@
-// A compose file as a tree in which every value knows its file and line. Anchors and `<<` are resolved; `!reset` and `!override` stay
-// as marks for the merge. Pure.
+// A compose file as a tree in which every value knows its file and line. Anchors and `<<` are resolved; `!reset` and
+// `!override` stay as marks for the merge. Pure.
 import {
   type Event,
   EVENT_ID,
@@ -88,8 +88,9 @@ interface Parsed {
 }
 
 /**
- * Docker Compose lets the lines within brackets and quotes begin anywhere, and many files close a `[` at the column of its key.
- * YAML forbids that. Blanks at the start of such a line mean nothing, so each line that the parser stops at gets some.
+ * Docker Compose lets the lines within brackets and quotes begin anywhere, and many files close a `[` at the column of
+ * its key. YAML forbids that. Blanks at the start of such a line mean nothing, so each line that the parser stops at
+ * gets some.
  */
 function parseLeniently(written: string): Parsed {
   const lines = written.split(/\r\n?|\n/)

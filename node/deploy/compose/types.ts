@@ -1,5 +1,6 @@
-// A compose project once it is read: files merged, variables replaced, every short spelling written out, paths absolute, and the
-// files that it names in memory. Names follow the Compose Specification. Nothing here speaks of Kubernetes.
+// A compose project once it is read: files merged, variables replaced, every short spelling written out, paths
+// absolute, and the files that it names in memory. Names follow the Compose Specification. Nothing here speaks of
+// Kubernetes.
 
 /** Where something was written. Line 0 stands for the whole file, or for the command line. */
 export interface Place {
@@ -206,7 +207,9 @@ export interface Service extends Written {
   /** The keys of its networks; empty if `networkMode` is set. */
   readonly networks: readonly string[]
   readonly networkMode: 'host' | 'none' | undefined
-  /** Further names by which others find it: aliases, `container_name`, `hostname`, and those of the `links` of others. */
+  /**
+   * Further names by which others find it: aliases, `container_name`, `hostname`, and those of the `links` of others.
+   */
   readonly aliases: readonly string[]
   readonly hostname: string | undefined
   readonly extraHosts: readonly { readonly name: string; readonly address: string }[]

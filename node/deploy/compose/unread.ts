@@ -1,5 +1,5 @@
-// What becomes of the keys of the Compose Specification that no reader asks for. A key that is not listed here either is a mistake,
-// as in Docker Compose: a misspelt `volumes` would lose data. Pure.
+// What becomes of the keys of the Compose Specification that no reader asks for. A key that is not listed here either
+// is a mistake, as in Docker Compose: a misspelt `volumes` would lose data. Pure.
 import type { Field } from './field.ts'
 import type { Findings } from './findings.ts'
 

@@ -42,7 +42,10 @@ const wordPart = /'([^']*)'|"((?:\\.|[^\\"])*)"|(\\.)|(\$\([^)]*\)|`[^`]*`|[^ \t
 
 const unescaped = (pair: string): string => ({ '\\n': '\n', '\\t': '\t' })[pair] ?? pair.slice(1)
 
-/** Splits a command as Docker Compose does: quotes and backslashes count, and nothing is expanded. Undefined if a quote is not closed. */
+/**
+ * Splits a command as Docker Compose does: quotes and backslashes count, and nothing is expanded. Undefined if a quote
+ * is not closed.
+ */
 export function splitWords(text: string): Words | undefined {
   const words: string[] = []
   let word: string | undefined

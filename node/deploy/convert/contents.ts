@@ -1,5 +1,5 @@
-// Puts files and variables into ConfigMaps and Secrets. Each is immutable and named by its content, so a change gives the Pods a new
-// template, and an earlier revision still finds what it ran with.
+// Puts files and variables into ConfigMaps and Secrets. Each is immutable and named by its content, so a change gives
+// the Pods a new template, and an earlier revision still finds what it ran with.
 import { isUtf8 } from 'node:buffer'
 import type { Volume } from '../../objects/generated/core-v1.ts'
 import { configMapKey } from '../../objects/names.ts'

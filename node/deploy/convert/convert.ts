@@ -1,5 +1,6 @@
-// Converts a project into ordinary Kubernetes objects. Pure: it reads no file and asks no cluster, so the same project gives the same
-// bytes. First it decides for all services what they share (hosts, ports, names, volumes), then it writes each one's objects.
+// Converts a project into ordinary Kubernetes objects. Pure: it reads no file and asks no cluster, so the same project
+// gives the same bytes. First it decides for all services what they share (hosts, ports, names, volumes), then it
+// writes each one's objects.
 import { required } from '../../../protocol/base/assert.ts'
 import { projectRefused } from '../compose/errors.ts'
 import type { Project } from '../compose/types.ts'
@@ -70,7 +71,10 @@ function checkNames({ project, findings }: Converting): void {
   }
 }
 
-/** The objects of a project, and what a deployment must know about them. Throws projectRefused with all that stands in the way. */
+/**
+ * The objects of a project, and what a deployment must know about them. Throws projectRefused with all that stands in
+ * the way.
+ */
 export function convert(project: Project, options: ConvertOptions = {}): Conversion {
   const converting = new Converting(project, options)
   const { findings, namespace } = converting

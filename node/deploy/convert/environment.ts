@@ -1,4 +1,5 @@
-// The variables of a container. What may be confidential goes into a Secret; the rest stands in the Pod, where people can read it.
+// The variables of a container. What may be confidential goes into a Secret; the rest stands in the Pod, where people
+// can read it.
 import type { EnvVar } from '../../objects/generated/core-v1.ts'
 import { environmentName } from '../../objects/names.ts'
 import { compareTexts } from '../compose/findings.ts'

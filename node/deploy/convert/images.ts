@@ -1,5 +1,5 @@
-// Which images a project needs, and which one each container runs. Two things that a Pod cannot say are built into images: a user
-// whose number only the image knows, and bound files that are too large for a ConfigMap.
+// Which images a project needs, and which one each container runs. Two things that a Pod cannot say are built into
+// images: a user whose number only the image knows, and bound files that are too large for a ConfigMap.
 import { basename, dirname, join } from 'node:path'
 import type { Build, Project, Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'

@@ -1,7 +1,10 @@
-// What the other services of a project say about one. A compose file need not list who listens where, but their settings often show it.
+// What the other services of a project say about one. A compose file need not list who listens where, but their
+// settings often show it.
 import type { Project, Service } from '../compose/types.ts'
 
-/** The texts in which a service may say how it reaches others: variables, its command, and the files that it is given. */
+/**
+ * The texts in which a service may say how it reaches others: variables, its command, and the files that it is given.
+ */
 function settingsOf(service: Service, project: Project): readonly string[] {
   const bound = service.mounts.flatMap(({ source = '' }) => {
     const found = project.bound.get(source)
@@ -23,7 +26,10 @@ export function isMentioned(service: Service, project: Project): boolean {
 
 const hostAndPort = /(?:(?:https?|wss?|grpc):\/\/|@|(?:server|_pass|_proxy) )([\w.-]{1,253}):(\d{1,5})(?![\w@])/g
 
-/** The one port at which the others say that they reach the service, as in `http://api:8000` or nginx's `server api:8000`. */
+/**
+ * The one port at which the others say that they reach the service, as in `http://api:8000` or nginx's
+ * `server api:8000`.
+ */
 export function mentionedPort(service: Service, project: Project): number | undefined {
   const mentions = settingsOfOthers(service, project).flatMap((text) => [...text.matchAll(hostAndPort)])
   const ports = new Set(mentions.filter(([, name]) => name === service.name).map(([, , port]) => Number(port)))

@@ -1,5 +1,5 @@
-// Names of objects, and the shape in which every object leaves the conversion. A name follows from what the author wrote or from
-// content, never from order or chance: so deploying again finds the same objects.
+// Names of objects, and the shape in which every object leaves the conversion. A name follows from what the author
+// wrote or from content, never from order or chance: so deploying again finds the same objects.
 import { createHash } from 'node:crypto'
 import { dnsLabel } from '../../objects/names.ts'
 import { serviceNameOf } from '../../objects/services/dns-names.ts'

@@ -11,7 +11,10 @@ import type { Converting } from './converting.ts'
 import { objectName, unlessBlank, unlessEmpty } from './names.ts'
 import { serviceLabel } from './types.ts'
 
-/** On Pods of which a machine runs only one. A label of its own, so that a revision without the rule can start beside one with it. */
+/**
+ * On Pods of which a machine runs only one. A label of its own, so that a revision without the rule can start beside
+ * one with it.
+ */
 export const aloneLabel = 'shoal.dev/one-per-machine'
 
 const hostnameLabel = 'kubernetes.io/hostname'

@@ -110,7 +110,10 @@ function lifecycleOf(plan: ServicePlan): Container['lifecycle'] {
   })
 }
 
-/** The only Pod of a service has its name, so that a program can listen on that name. Replicas each need one of their own. */
+/**
+ * The only Pod of a service has its name, so that a program can listen on that name. Replicas each need one of their
+ * own.
+ */
 function hostnameOf(service: Service, { findings }: Converting): string | undefined {
   const { hostname, name, deploy, networkMode } = service
   if (networkMode === 'host') return undefined
@@ -210,7 +213,8 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
     volumes: unlessEmpty(volumes),
     restartPolicy: isJob ? 'Never' : undefined,
     terminationGracePeriodSeconds: wholeSeconds(service.stopGraceSeconds + (drains(plan) ? drainSeconds : 0)),
-    // Docker gives a container neither a token for the cluster, nor variables such as REDIS_PORT=tcp://…, which programs misread.
+    // Docker gives a container neither a token for the cluster, nor variables such as REDIS_PORT=tcp://…, which
+    // programs misread.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     securityContext: podSecurity(

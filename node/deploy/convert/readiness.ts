@@ -1,5 +1,5 @@
-// When a Pod counts as ready. Docker never restarts an unhealthy container, so a healthcheck becomes a readiness probe and nothing
-// that kills. Without one, a service is ready once it listens, if a port of it is known.
+// When a Pod counts as ready. Docker never restarts an unhealthy container, so a healthcheck becomes a readiness probe
+// and nothing that kills. Without one, a service is ready once it listens, if a port of it is known.
 import type { Container } from '../../objects/generated/core-v1.ts'
 import type { Healthcheck, Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
@@ -21,7 +21,10 @@ export function startSecondsOf({ healthcheck }: Service): number {
   return wholeSeconds(healthcheck.startPeriodSeconds + healthcheck.retries * healthcheck.intervalSeconds)
 }
 
-/** A word of a probe's command that stays as it is. What the kubelet would not touch, such as `$(hostname)`, is left readable. */
+/**
+ * A word of a probe's command that stays as it is. What the kubelet would not touch, such as `$(hostname)`, is left
+ * readable.
+ */
 function probeWord(word: string, variables: readonly string[]): string {
   const isExpanded = word.includes('$$') || variables.some((name) => word.includes(`$(${name})`))
   return isExpanded ? literal(word) : word
@@ -44,7 +47,8 @@ export function probesOf(service: Service, exposure: Exposure, { project, findin
   const variables = [...service.environment.map(({ name }) => name), ...Object.keys(options.environment ?? {})]
   if (service.healthcheck !== undefined) return probesByHealthcheck(service.healthcheck, variables)
   const listed = exposure.known.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target)
-  // Of several, the one for plain HTTP is the likeliest to be in use: 443 often waits for a certificate, and 9229 for a debugger.
+  // Of several, the one for plain HTTP is the likeliest to be in use: 443 often waits for a certificate, and 9229 for a
+  // debugger.
   const likeliest = listed.includes(80) ? 80 : (listed[0] ?? mentionedPort(service, project))
   const port = exposure.site?.port ?? (service.isUnchecked || service.networkMode === 'none' ? undefined : likeliest)
   const isAwaited = project.services.some(({ dependsOn }) =>

@@ -1,5 +1,5 @@
-// What kind of workload a service is, and how its Pods are replaced. The new Pod starts before the old one stops, so that no request
-// fails, unless the two cannot run side by side.
+// What kind of workload a service is, and how its Pods are replaced. The new Pod starts before the old one stops, so
+// that no request fails, unless the two cannot run side by side.
 import type { Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
 import { isMentioned } from './mentions.ts'
@@ -14,7 +14,10 @@ export interface Replacement {
   readonly isAlone: boolean
 }
 
-/** Whether the service is meant to end: others wait for that, or it says so, or it runs a command once and offers nothing. */
+/**
+ * Whether the service is meant to end: others wait for that, or it says so, or it runs a command once and offers
+ * nothing.
+ */
 export function isJob(service: Service, exposure: Exposure, { project, findings }: Converting): boolean {
   const { deploy, command, entrypoint, healthcheck } = service
   const conditions = project.services.flatMap(({ dependsOn }) =>

@@ -1,4 +1,5 @@
-// As whom a container runs and what it may do. It gets what Docker would give it; what restricts it and cannot be honoured is refused.
+// As whom a container runs and what it may do. It gets what Docker would give it; what restricts it and cannot be
+// honoured is refused.
 import type { PodSecurityContext, SecurityContext, Sysctl } from '../../objects/generated/core-v1.ts'
 import { safeSysctls } from '../../objects/pods/security-levels.ts'
 import type { Findings } from '../compose/findings.ts'

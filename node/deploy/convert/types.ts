@@ -1,4 +1,5 @@
-// What the conversion of a project into Kubernetes objects takes and gives. The steps, in the order in which a command takes them:
+// What the conversion of a project into Kubernetes objects takes and gives. The steps, in the order in which a command
+// takes them:
 //
 //   readProject(options) or imageProject(image, name)   ../compose/project.ts
 //   convert(project, options)                           convert.ts, without images: refuses before anything is built
@@ -15,15 +16,23 @@ export { managerLabel, projectLabel, serviceLabel } from '../../objects/pods/pro
 
 /** What the command line and the cluster add to a project. */
 export interface ConvertOptions {
-  /** References that take the place of a service's image, by the service's name. A built service without one gets a name that no registry has. */
+  /**
+   * References that take the place of a service's image, by the service's name. A built service without one gets a name
+   * that no registry has.
+   */
   readonly images?: ReadonlyMap<string, string> | undefined
   /** The processors for which each of `images` was built, as in the label `kubernetes.io/arch`. */
   readonly architectures?: ReadonlyMap<string, readonly string[]> | undefined
   /** `--host`, each as `HOST` or `SERVICE=HOST`. They take the place of that service's `x-shoal.host`. */
   readonly hosts?: readonly string[] | undefined
-  /** For each host that the project serves now, the `serviceLabel` of its service. A `--host` that names none leaves it there. */
+  /**
+   * For each host that the project serves now, the `serviceLabel` of its service. A `--host` that names none leaves it
+   * there.
+   */
   readonly served?: ReadonlyMap<string, string> | undefined
-  /** `--port`: the port of the container behind `hosts`. Without a host, an image or a Dockerfile alone publishes it. */
+  /**
+   * `--port`: the port of the container behind `hosts`. Without a host, an image or a Dockerfile alone publishes it.
+   */
   readonly port?: number | undefined
   /** `--env`, for every service. They lie in Secrets. */
   readonly environment?: Readonly<Record<string, string>> | undefined
@@ -38,10 +47,16 @@ export type Typed<Kind extends string, Shape> = Shape & {
   readonly metadata: { readonly name: string }
 }
 
-/** What runs a service. The name of a Job ends with a hash of its spec: a changed one is a new Job, an unchanged one does not run again. */
+/**
+ * What runs a service. The name of a Job ends with a hash of its spec: a changed one is a new Job, an unchanged one
+ * does not run again.
+ */
 export type WorkloadObject = Typed<'Deployment', Deployment> | Typed<'DaemonSet', DaemonSet> | Typed<'Job', Job>
 
-/** ConfigMaps and Secrets are immutable, and their names end with a hash of their content: earlier revisions need the earlier ones. */
+/**
+ * ConfigMaps and Secrets are immutable, and their names end with a hash of their content: earlier revisions need the
+ * earlier ones.
+ */
 export type ProjectObject =
   | WorkloadObject
   | Typed<'Namespace', Namespace>
@@ -68,7 +83,10 @@ export interface Workload {
 
 /** An image to build. Services that are built alike share one. */
 export interface WantedBuild extends Build {
-  /** The keys under which `ConvertOptions.images` wants the result: names of services, or one for files that an image carries. */
+  /**
+   * The keys under which `ConvertOptions.images` wants the result: names of services, or one for files that an image
+   * carries.
+   */
   readonly services: readonly string[]
   /** Such as `linux/amd64`, if the services run on no other. */
   readonly platform: string | undefined

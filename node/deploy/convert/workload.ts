@@ -87,13 +87,18 @@ function following(template: PodTemplateSpec, others: readonly WorkloadObject[])
   return { ...template, metadata: { ...template.metadata, annotations } }
 }
 
-/** Whether a Deployment's old Pod stops first only because two cannot share a machine, as with a port of the machine. */
+/**
+ * Whether a Deployment's old Pod stops first only because two cannot share a machine, as with a port of the machine.
+ */
 function maySurgeElsewhere({ service, storage, stopsFirst }: ServicePlan): boolean {
   const { mode, order } = service.deploy
   return stopsFirst && mode === 'replicated' && order !== 'stop-first' && !storage.keepsData && !storage.isDatabase
 }
 
-/** The workload of a service, which is restarted with those that are `followed`. Adds the ConfigMaps and Secrets that its Pods name. */
+/**
+ * The workload of a service, which is restarted with those that are `followed`. Adds the ConfigMaps and Secrets that
+ * its Pods name.
+ */
 export function workloadOf(
   plan: ServicePlan,
   followed: readonly WorkloadObject[],

@@ -1,5 +1,5 @@
-// The command line of one build. The three builders take nearly the same. What people wrote stands behind `=` or `--`, so it is never
-// read as an option. Pure.
+// The command line of one build. The three builders take nearly the same. What people wrote stands behind `=` or `--`,
+// so it is never read as an option. Pure.
 import type { ImageBuild } from './types.ts'
 
 /** Whose options a builder takes. */
@@ -30,7 +30,8 @@ export function buildArguments(kind: BuilderKind, build: ImageBuild, place: Buil
   const isDocker = kind === 'docker'
   return [
     'build',
-    // Unless it is told otherwise, buildah keeps the containers of a failed build and no cache. In the OCI format both ignore SHELL.
+    // Unless it is told otherwise, buildah keeps the containers of a failed build and no cache. In the OCI format both
+    // ignore SHELL.
     ...(isDocker ? [] : ['--layers', '--force-rm', '--format=docker']),
     ...(place.loads ? ['--load'] : []),
     `--tag=${place.tag}`,

@@ -15,7 +15,10 @@ type Environment = SenderDeps['environment']
 
 const programs: readonly BuilderKind[] = ['docker', 'podman', 'buildah']
 
-/** The first version of Docker's command that builds by BuildKit unless told otherwise. It needs the plug-in buildx for that. */
+/**
+ * The first version of Docker's command that builds by BuildKit unless told otherwise. It needs the plug-in buildx for
+ * that.
+ */
 const buildKitByDefault = 23
 
 /** How a program ended, and what it said last. */
@@ -93,7 +96,8 @@ export function isOwnImage(kind: BuilderKind, image: string, inspected: Json): b
   // Podman gives every image a digest, and puts one that was named without a registry below localhost.
   if (kind === 'podman')
     return listIn(found, 'RepoTags').includes(withTag(image.startsWith('localhost/') ? image : `localhost/${image}`))
-  // With containerd's image store Docker gives every image a digest too, and from version 29 on says where it came from.
+  // With containerd's image store Docker gives every image a digest too, and from version 29 on says where it came
+  // from.
   const isOnlyBuilt = listIn(found, 'Identity', 'Build').length > 0 && listIn(found, 'Identity', 'Pull').length === 0
   return isOnlyBuilt || listIn(found, 'RepoDigests').length === 0
 }

@@ -1,4 +1,5 @@
-// One build for one processor: puts inline Dockerfiles and secrets into files, runs the builder, and says why it failed.
+// One build for one processor: puts inline Dockerfiles and secrets into files, runs the builder, and says why it
+// failed.
 import { existsSync, statSync } from 'node:fs'
 import { copyFile, writeFile } from 'node:fs/promises'
 import { isAbsolute, join, relative, resolve } from 'node:path'

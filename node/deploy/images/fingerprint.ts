@@ -1,6 +1,7 @@
-// A hash of all in a layer but its time stamps. A fresh clone, an emptied cache or another laptop give the same files other times, and that
-// alone must restart nothing. The layers themselves keep their times: web servers make ETags of them, and Python trusts its caches by them.
-// The bytes are hashed as they are, since parsers drop what they do not know, such as the capabilities of a file.
+// A hash of all in a layer but its time stamps. A fresh clone, an emptied cache or another laptop give the same files
+// other times, and that alone must restart nothing. The layers themselves keep their times: web servers make ETags of
+// them, and Python trusts its caches by them. The bytes are hashed as they are, since parsers drop what they do not
+// know, such as the capabilities of a file.
 // Source: POSIX, pax interchange format.
 import { createHash, type Hash } from 'node:crypto'
 import { closeSync, openSync, readSync } from 'node:fs'
@@ -19,7 +20,10 @@ const sizeRecord = /^\d+ size=/
 /** The next bytes of the file, up to readBytes; fewer at its end. They are overwritten by the next call. */
 type Read = (count: number) => Buffer
 
-/** Undefined for a layer that cannot be followed to its end, as with a file of 8 GiB: then only its digest tells it from others. */
+/**
+ * Undefined for a layer that cannot be followed to its end, as with a file of 8 GiB: then only its digest tells it from
+ * others.
+ */
 export function layerFingerprint(path: string): string | undefined {
   const file = openSync(path, 'r')
   const buffer = Buffer.allocUnsafe(readBytes)

@@ -1,5 +1,5 @@
-// Makes the documents of an uploaded image from what builders have saved. Of a configuration stays what a container is made by: when, where
-// and by which builder it was made would give the same content another digest. Pure.
+// Makes the documents of an uploaded image from what builders have saved. Of a configuration stays what a container is
+// made by: when, where and by which builder it was made would give the same content another digest. Pure.
 import { objectIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import { type Descriptor, fingerprintAnnotation, mediaTypes } from '../../images/model/documents.ts'

@@ -1,4 +1,5 @@
-// Reads what `docker save` writes: the configuration, and the layers as files without compression, each with its digest and fingerprint.
+// Reads what `docker save` writes: the configuration, and the layers as files without compression, each with its digest
+// and fingerprint.
 // Source: Docker Image Specification 1.3, "Combined Image JSON + Filesystem Changeset Format".
 import { createReadStream, createWriteStream } from 'node:fs'
 import { mkdir, open, readFile, rm, stat } from 'node:fs/promises'

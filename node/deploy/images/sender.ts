@@ -1,4 +1,5 @@
-// Puts images into the cluster: builds one for each of its processors, or takes one that lies here, and uploads what the cluster lacks.
+// Puts images into the cluster: builds one for each of its processors, or takes one that lies here, and uploads what
+// the cluster lacks.
 import { existsSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -87,7 +88,8 @@ class Sender implements ImageSender {
     folder: string,
   ): Promise<SavedImage> {
     this.#deps.progress(`${name}: building for linux/${architecture} with ${builder.program}`)
-    // The same each time, so that older builds lose it and can be pruned; another for each folder, so that two deployments do not meet.
+    // The same each time, so that older builds lose it and can be pruned; another for each folder, so that two
+    // deployments do not meet.
     const place = hashOf(measureText(build.context).digest).slice(0, 8)
     const tag = `localhost/shoal/${this.#namespace}/${labelOf(name)}:${architecture}-${place}`
     const additionalContexts = this.#contextsOf(builder, name, build, architecture)
@@ -101,7 +103,8 @@ class Sender implements ImageSender {
       return this.#save(builder, name, tag, join(own, 'image.tar'))
     }
     const cached = await make(build.noCache === true)
-    // For a stage that begins FROM scratch, the cache of Debian 12's podman and buildah answers with another processor's image.
+    // For a stage that begins FROM scratch, the cache of Debian 12's podman and buildah answers with another
+    // processor's image.
     const saved = architectureOf(cached) === architecture ? cached : await make(true)
     this.#tags.set(`${name} ${architecture}`, tag)
     if (architectureOf(saved) === architecture) return saved

@@ -1,4 +1,5 @@
-// What `shoal deploy` asks of this folder: an image, built here or lying here, put into the cluster. `imageSender` in sender.ts does it.
+// What `shoal deploy` asks of this folder: an image, built here or lying here, put into the cluster. `imageSender` in
+// sender.ts does it.
 import type { Transport } from '../../client/types.ts'
 
 type Texts = { readonly [name: string]: string }
@@ -36,7 +37,9 @@ export interface ImageBuild {
 
 /** An image that is in the cluster now. */
 export interface SentImage {
-  /** For a container's `image`: `shoal.internal/NAMESPACE/NAME@sha256:…`. It stays the same as long as the content does. */
+  /**
+   * For a container's `image`: `shoal.internal/NAMESPACE/NAME@sha256:…`. It stays the same as long as the content does.
+   */
   readonly reference: string
   /** As in the Nodes' label `kubernetes.io/arch`. Pods can run on these only. */
   readonly architectures: readonly string[]
@@ -72,8 +75,8 @@ export interface ImageSender {
   /** Builds an image and sends it. `name` is that of its service. */
   build(name: string, build: ImageBuild): Promise<SentImage>
   /**
-   * Sends the `image` if it was built on this machine, so that no registry has it; with `neverPulls` wherever it came from. Undefined
-   * otherwise, also if there is no builder.
+   * Sends the `image` if it was built on this machine, so that no registry has it; with `neverPulls` wherever it came
+   * from. Undefined otherwise, also if there is no builder.
    */
   sendLocal(name: string, image: string, neverPulls?: boolean): Promise<SentImage | undefined>
 }

@@ -1,5 +1,5 @@
-// Sends an image through the API: the user's side of node/images/model/upload.ts. After any failure that may pass it offers the image
-// again, and the answer says where to go on.
+// Sends an image through the API: the user's side of node/images/model/upload.ts. After any failure that may pass it
+// offers the image again, and the answer says where to go on.
 import { open } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -35,7 +35,10 @@ const deflate = promisify(gzip)
 
 const megabytes = (bytes: number): string => (Math.ceil(bytes / 100_000) / 10).toFixed(1)
 
-/** Answers to a peer that restarts or is busy, to a piece that came too late, and to a piece that went to another peer than its offer. */
+/**
+ * Answers to a peer that restarts or is busy, to a piece that came too late, and to a piece that went to another peer
+ * than its offer.
+ */
 const passingCodes = [409, 429, 503, 504]
 
 /** Counts failures in a row, and waits after each. */
@@ -64,7 +67,10 @@ class Retries {
 const send = <T>({ transport, signal }: UploadDeps, request: ApiRequest): Promise<T> =>
   transport.send({ ...request, isSticky: true }, signal) as Promise<T>
 
-/** The processors of the cluster's machines. It is the first request, so it also tells whether this user can upload at all. */
+/**
+ * The processors of the cluster's machines. It is the first request, so it also tells whether this user can upload at
+ * all.
+ */
 export async function clusterArchitectures(
   deps: UploadDeps,
   namespace: string,
@@ -93,7 +99,10 @@ export class Upload {
   readonly #name: string
   readonly #image: PackedImage
   readonly #retries = new Retries()
-  /** By layer: how far it has ever come. Only what goes beyond counts as success, or a peer that forgets would be sent to for ever. */
+  /**
+   * By layer: how far it has ever come. Only what goes beyond counts as success, or a peer that forgets would be sent
+   * to for ever.
+   */
   readonly #reached = new Map<string, number>()
   #sentBytes = 0
   #said = ''

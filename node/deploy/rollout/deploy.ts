@@ -1,5 +1,6 @@
-// A deployment from beginning to end: under the project's lock all objects are rehearsed, those that differ are written, the Pods are
-// waited for, and what has left the project is removed. If anything fails before that, it goes back to what ran.
+// A deployment from beginning to end: under the project's lock all objects are rehearsed, those that differ are
+// written, the Pods are waited for, and what has left the project is removed. If anything fails before that, it goes
+// back to what ran.
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Client } from '../../client/client.ts'

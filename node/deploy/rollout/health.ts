@@ -21,7 +21,10 @@ export interface Running {
 
 /** See the head of this file. */
 export interface Health {
-  /** `ready`: every Pod is new and available. Only a Job is ever `completed` or `failed`, and it is `ready` while it runs. */
+  /**
+   * `ready`: every Pod is new and available. Only a Job is ever `completed` or `failed`, and it is `ready` while it
+   * runs.
+   */
   readonly stage: 'pending' | 'started' | 'ready' | 'completed' | 'failed'
   readonly readyPods: number
   readonly wantedPods: number

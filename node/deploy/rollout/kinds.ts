@@ -58,7 +58,10 @@ export const hostsOf = (object: ProjectObject): readonly string[] =>
 /** The service that it belongs to; empty if it is of the whole project. */
 export const serviceOf = ({ metadata }: ApiObject): string => metadata.labels?.[serviceLabel] ?? ''
 
-/** The project that `shoal deploy` made it for, if any. What a controller makes may have its maker's labels, and is that controller's. */
+/**
+ * The project that `shoal deploy` made it for, if any. What a controller makes may have its maker's labels, and is that
+ * controller's.
+ */
 export function projectOf({ metadata }: ApiObject): string | undefined {
   const isDeployed = metadata.labels?.[managerLabel] === manager && controllerOf(metadata) === undefined
   return isDeployed ? metadata.labels?.[projectLabel] : undefined

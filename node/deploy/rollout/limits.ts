@@ -9,7 +9,10 @@ export const rehearsalsAtOnce = 8
 /** A service that makes no progress for so long has failed, unless --timeout or its healthcheck say otherwise. */
 export const defaultTimeoutMs = 300_000
 
-/** A service has failed if it is down again after so many restarts. With the kubelet's back-off that takes half a minute at most. */
+/**
+ * A service has failed if it is down again after so many restarts. With the kubelet's back-off that takes half a minute
+ * at most.
+ */
 export const mostRestarts = 2
 
 /** A service has failed if for so long it has no image, no machine, or no leave to make Pods. */

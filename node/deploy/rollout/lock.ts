@@ -1,5 +1,5 @@
-// One deployment of a project at a time: whoever changes it holds a Lease in its namespace. The clocks of two laptops may differ
-// by anything, so a Lease counts as abandoned when the one who waits has seen it unchanged for its duration.
+// One deployment of a project at a time: whoever changes it holds a Lease in its namespace. The clocks of two laptops
+// may differ by anything, so a Lease counts as abandoned when the one who waits has seen it unchanged for its duration.
 import { microTimestamp } from '../../base/clock.ts'
 import { ApiError, ifAlreadyExists, ifNotFound, isConflict, isNotFound } from '../../client/errors.ts'
 import { leases } from '../../client/resource-types.ts'
@@ -62,8 +62,9 @@ async function release(session: Session, holder: string): Promise<void> {
 }
 
 /**
- * Runs `work` under the lock, after waiting for whoever has it. `holder` is unique to this command, and tells others who it is.
- * `work` must call `keep` before each write and every few seconds; it throws SHOAL_DEPLOY_OVERTAKEN if the lock is another's by then.
+ * Runs `work` under the lock, after waiting for whoever has it. `holder` is unique to this command, and tells others
+ * who it is. `work` must call `keep` before each write and every few seconds; it throws SHOAL_DEPLOY_OVERTAKEN if the
+ * lock is another's by then.
  */
 export async function withLock<T>(
   session: Session,

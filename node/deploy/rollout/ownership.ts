@@ -24,14 +24,18 @@ async function checkNamespace({ client, namespace }: Place, project: string): Pr
   return true
 }
 
-/** Makes the project's namespace unless it is there. One that is there is not written: its user may have no right to. */
+/**
+ * Makes the project's namespace unless it is there. One that is there is not written: its user may have no right to.
+ */
 export async function ensureNamespace(place: Place, conversion: Conversion): Promise<void> {
   while (!(await checkNamespace(place, conversion.project))) {
     await place.client.resource(namespaces).create(namespaceIn(conversion)).catch(ifAlreadyExists(undefined))
   }
 }
 
-/** The project's objects in the cluster. Throws SHOAL_NAMESPACE_TAKEN, SHOAL_NAMESPACE_ENDING and SHOAL_OBJECTS_TAKEN. */
+/**
+ * The project's objects in the cluster. Throws SHOAL_NAMESPACE_TAKEN, SHOAL_NAMESPACE_ENDING and SHOAL_OBJECTS_TAKEN.
+ */
 export async function readOwn(place: Place, conversion: Conversion): Promise<readonly ProjectObject[]> {
   const { project } = conversion
   if (!(await checkNamespace(place, project))) return []

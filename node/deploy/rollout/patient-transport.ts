@@ -1,5 +1,5 @@
-// A transport that outlasts a peer's restart, an election and a line that drops. It repeats writes too, so it is only for
-// requests that may be done twice, as all of a deployment's may.
+// A transport that outlasts a peer's restart, an election and a line that drops. It repeats writes too, so it is only
+// for requests that may be done twice, as all of a deployment's may.
 import { BackOff, shortBackOff } from '../../base/back-off.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'

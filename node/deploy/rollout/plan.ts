@@ -99,7 +99,9 @@ export function unusedVolumes({ wanted, live, inactive }: Omit<DeploymentView, '
   return names.filter((name) => !staying.some((workload) => claimsOf(workload).has(name)))
 }
 
-/** What a plan is about to change, as it is now. Of what an unfinished deployment has changed already, its note counts. */
+/**
+ * What a plan is about to change, as it is now. Of what an unfinished deployment has changed already, its note counts.
+ */
 export function earlierOf(
   { obstacles, writes }: Plan,
   live: readonly ProjectObject[],

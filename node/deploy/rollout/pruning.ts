@@ -1,4 +1,5 @@
-// Removes objects from a project, from the outside in: no request is sent to a Pod that ends, and no Pod outlives its network policy.
+// Removes objects from a project, from the outside in: no request is sent to a Pod that ends, and no Pod outlives its
+// network policy.
 import type { ProjectObject } from '../convert/types.ts'
 import { isWorkload, keyOf, serviceOf } from './kinds.ts'
 import { filesInUse } from './plan.ts'
@@ -6,7 +7,9 @@ import { readRunning } from './reading.ts'
 import type { Session } from './session.ts'
 import { remove } from './writing.ts'
 
-/** Whether it leads in from outside. A Service keeps its published ports from its successor for as long as it is there. */
+/**
+ * Whether it leads in from outside. A Service keeps its published ports from its successor for as long as it is there.
+ */
 const isRoute = (object: ProjectObject): boolean =>
   object.kind === 'Ingress' || (object.kind === 'Service' && object.spec?.type === 'LoadBalancer')
 

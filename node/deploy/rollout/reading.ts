@@ -53,7 +53,10 @@ export async function readObjects(place: Place): Promise<readonly ProjectObject[
   return lists.flat()
 }
 
-/** The workloads, and what their controllers have made of them: that is read later, so it is at least as new as their status. */
+/**
+ * The workloads, and what their controllers have made of them: that is read later, so it is at least as new as their
+ * status.
+ */
 export async function readRunning(place: Place): Promise<Running> {
   const workloads = await readWorkloads(place)
   const [replicaSets, revisions, pods] = await Promise.all([

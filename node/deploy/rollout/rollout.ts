@@ -1,5 +1,5 @@
-// Rolls workloads out in the order of `depends_on`, tells how each stands whenever that changes, and ends when all are done or one
-// has failed. It takes nothing back.
+// Rolls workloads out in the order of `depends_on`, tells how each stands whenever that changes, and ends when all are
+// done or one has failed. It takes nothing back.
 import type { Dependency } from '../compose/types.ts'
 import type { Workload } from '../convert/types.ts'
 import { healthOf, type Running } from './health.ts'

@@ -11,7 +11,10 @@ export interface Session {
   readonly namespace: string
   /** Tells the user of a step. */
   readonly say: (line: string) => void
-  /** Called before each write and after each pause. It throws if the work must not go on: it was interrupted, or has lost its lock. */
+  /**
+   * Called before each write and after each pause. It throws if the work must not go on: it was interrupted, or has
+   * lost its lock.
+   */
   readonly checkpoint: () => Promise<void>
 }
 

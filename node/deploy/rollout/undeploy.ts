@@ -1,4 +1,5 @@
-// Takes a project out of the cluster. Its namespace stays, with the certificates and whatever else others have put there.
+// Takes a project out of the cluster. Its namespace stays, with the certificates and whatever else others have put
+// there.
 import type { Client } from '../../client/client.ts'
 import { ifNotFound, ifOutOfReach } from '../../client/errors.ts'
 import { namespaces } from '../../client/resource-types.ts'

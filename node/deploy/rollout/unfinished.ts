@@ -1,5 +1,5 @@
-// The note of what a deployment is about to change, as it was before. It lies in a Secret from before the first write until all runs,
-// so that the next deployment can go back to what ran even if this one's command was killed.
+// The note of what a deployment is about to change, as it was before. It lies in a Secret from before the first write
+// until all runs, so that the next deployment can go back to what ran even if this one's command was killed.
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { ifNotFound } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'

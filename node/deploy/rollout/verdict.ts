@@ -1,5 +1,6 @@
-// Judges a service over the time of a rollout: whether it is done, still on its way, or will not make it. It gives up early on what
-// waiting does not mend, and is patient with a service that crashes only because another one is not up yet. Pure.
+// Judges a service over the time of a rollout: whether it is done, still on its way, or will not make it. It gives up
+// early on what waiting does not mend, and is patient with a service that crashes only because another one is not up
+// yet. Pure.
 import type { Condition } from '../compose/types.ts'
 import type { Workload } from '../convert/types.ts'
 import { type Health, isWell } from './health.ts'

@@ -40,7 +40,10 @@ async function rehearse(session: Session, object: ProjectObject): Promise<unknow
   }
 }
 
-/** What the cluster would make of each object, by its key; undefined where it had to be replaced. Writes nothing. Throws SHOAL_OBJECT_REFUSED. */
+/**
+ * What the cluster would make of each object, by its key; undefined where it had to be replaced. Writes nothing. Throws
+ * SHOAL_OBJECT_REFUSED.
+ */
 export async function rehearseAll(
   session: Session,
   objects: readonly ProjectObject[],

@@ -1,5 +1,5 @@
-// Reads an AuthenticationConfiguration: which OpenID providers are believed, how their tokens become users, and what is allowed without
-// credentials. It refuses what Kubernetes refuses, in the same words, and what Shoal would not honour.
+// Reads an AuthenticationConfiguration: which OpenID providers are believed, how their tokens become users, and what is
+// allowed without credentials. It refuses what Kubernetes refuses, in the same words, and what Shoal would not honour.
 // Source: Kubernetes API reference, apiserver.config.k8s.io/v1.
 import { has, isTrue, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Compiled } from '../../cel/expression.ts'

@@ -1,4 +1,5 @@
-// Expressions (CEL) about the claims of a token and about the user that is made of them: what they may name, and their values.
+// Expressions (CEL) about the claims of a token and about the user that is made of them: what they may name, and their
+// values.
 // Source: Kubernetes API reference, AuthenticationConfiguration.
 import { compileExpression } from '../../cel/expression.ts'
 import type { Compiled } from '../../cel/expression.ts'
@@ -58,7 +59,10 @@ const escapes = new Map([
   ['slash', '/'],
 ])
 
-/** A map whose keys may be written as Kubernetes escapes names of fields: `a__dash__b` for `a-b`, and `__in__` for the keyword. */
+/**
+ * A map whose keys may be written as Kubernetes escapes names of fields: `a__dash__b` for `a-b`, and `__in__` for the
+ * keyword.
+ */
 class EscapedMap extends MapValue {
   override get(key: Key): Value | undefined {
     if (typeof key !== 'string' || !key.includes('__')) return super.get(key)

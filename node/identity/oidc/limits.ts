@@ -1,6 +1,10 @@
-// How often an OpenID provider is asked for its keys, and how much is remembered of its tokens. All are for each peer and provider.
+// How often an OpenID provider is asked for its keys, and how much is remembered of its tokens. All are for each peer
+// and provider.
 
-/** Keys are asked for anew with the first token after this long, so that a key which the provider has withdrawn stops counting. */
+/**
+ * Keys are asked for anew with the first token after this long, so that a key which the provider has withdrawn stops
+ * counting.
+ */
 export const keysFreshMs = 5 * 60_000
 
 /** At least this long passes between two fetches. A token with an unknown key waits for the next one. */

@@ -1,4 +1,5 @@
-// What a peer measures of OpenID providers, under the names of the reference. An issuer is named by `sha256:` and the digest of its URL.
+// What a peer measures of OpenID providers, under the names of the reference. An issuer is named by `sha256:` and the
+// digest of its URL.
 import { gauge, histogram } from '../../base/metrics.ts'
 
 export const tokenSeconds = histogram(

@@ -1,5 +1,6 @@
-// The keys of one OpenID provider as this peer knows them. They are fetched when a token needs them, never by a timer, and by one request at
-// a time. While the provider is away the keys that are known go on counting, and their tokens do not wait for it again.
+// The keys of one OpenID provider as this peer knows them. They are fetched when a token needs them, never by a timer,
+// and by one request at a time. While the provider is away the keys that are known go on counting, and their tokens do
+// not wait for it again.
 import { createHash } from 'node:crypto'
 import { createLocalJWKSet } from 'jose/jwks/local'
 import { type Clock, delay } from '../../base/clock.ts'

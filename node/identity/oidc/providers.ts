@@ -1,5 +1,5 @@
-// The OpenID providers that the cluster believes: finds the one that a token names, checks the signature by its keys, and has the claims
-// judged. Verdicts are remembered until the token ends or the provider's keys change.
+// The OpenID providers that the cluster believes: finds the one that a token names, checks the signature by its keys,
+// and has the claims judged. Verdicts are remembered until the token ends or the provider's keys change.
 // Source: RFC 7515, RFC 7519.
 import { createHash } from 'node:crypto'
 import { JOSEError, JWKSMultipleMatchingKeys } from 'jose/errors'
@@ -73,7 +73,10 @@ export class Providers {
     { readonly keys: string; readonly verdict: TokenVerdict & { readonly expiresMs: number } }
   >()
 
-  /** Providers that were there `before` keep their keys: a change of the rules must not lock people out while a provider is away. */
+  /**
+   * Providers that were there `before` keep their keys: a change of the rules must not lock people out while a provider
+   * is away.
+   */
   constructor(deps: ProvidersDeps, authenticators: readonly JwtAuthenticator[], before?: Providers) {
     this.#deps = deps
     this.all = authenticators.map((authenticator) => {

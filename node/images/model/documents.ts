@@ -1,5 +1,6 @@
-// The JSON documents of an uploaded image: an index, and for each processor a manifest and a configuration. Layers are not compressed, so
-// a layer has one digest wherever it was built. Whoever gets such documents reads them here, which checks that they belong together. Pure.
+// The JSON documents of an uploaded image: an index, and for each processor a manifest and a configuration. Layers are
+// not compressed, so a layer has one digest wherever it was built. Whoever gets such documents reads them here, which
+// checks that they belong together. Pure.
 // Source: OCI image format specification, "Image Index", "Image Manifest" and "Image Configuration".
 import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
@@ -79,7 +80,8 @@ function variantOf(entry: JsonObject, read: (descriptor: Descriptor) => JsonObje
   if (layers.length > variantLayers)
     throw refused(`it has ${layers.length} layers, and at most ${variantLayers} can be mounted`)
   const settings = read(config)
-  // Runtimes know an image by its configuration: with other layers it would pass for the one whose configuration it has.
+  // Runtimes know an image by its configuration: with other layers it would pass for the one whose configuration it
+  // has.
   const unpacked = stringsIn(settings, 'rootfs', 'diff_ids')
   if (unpacked.join() !== layers.map(({ digest }) => digest).join())
     throw refused('its configuration names other layers than its manifest')

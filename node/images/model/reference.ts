@@ -1,5 +1,5 @@
-// Names of images that were uploaded to the cluster. Each ends with the digest of its content, so nobody can put anything else under it.
-// Their host is in a domain that is reserved for private use, and no machine asks it. Pure.
+// Names of images that were uploaded to the cluster. Each ends with the digest of its content, so nobody can put
+// anything else under it. Their host is in a domain that is reserved for private use, and no machine asks it. Pure.
 
 /** What stands in the place of a registry. */
 export const uploadHost = 'shoal.internal'

@@ -1,4 +1,5 @@
-// How an image gets into the cluster through the API. `images` is a resource for RBAC, but no object is stored. Below a namespace:
+// How an image gets into the cluster through the API. `images` is a resource for RBAC, but no object is stored. Below a
+// namespace:
 //
 //   GET  images/platforms          which processors the machines have
 //   POST images                    offers an image, again and again until it is kept; the answer says which layers are missing
@@ -27,7 +28,10 @@ export type Offer = { readonly name: string; readonly documents: readonly string
 /** A layer that the cluster lacks, and how much of it has arrived. */
 export type MissingLayer = { readonly digest: string; readonly offset: number }
 
-/** What has become of an offer. The reference is that of an older image if a workload names one that differs in time stamps only. */
+/**
+ * What has become of an offer. The reference is that of an older image if a workload names one that differs in time
+ * stamps only.
+ */
 export type OfferAnswer =
   | { readonly state: 'missing'; readonly layers: readonly MissingLayer[] }
   | { readonly state: 'working'; readonly step: string }

@@ -1,5 +1,6 @@
-// What every cluster gets of Gateway API: its definitions and the GatewayClass `shoal`. A cluster that got the definitions of an earlier
-// release gets those of this one, as far as people have not replaced or removed them. The schemas are loaded only to be written.
+// What every cluster gets of Gateway API: its definitions and the GatewayClass `shoal`. A cluster that got the
+// definitions of an earlier release gets those of this one, as far as people have not replaced or removed them. The
+// schemas are loaded only to be written.
 import type { Transport } from '../../client/types.ts'
 import { stringIn } from '../../objects/access.ts'
 import { gatewayGroup, gatewayRelease, ownGatewayClass, ownGatewayController } from '../model/gateway/names.ts'
@@ -50,8 +51,8 @@ export async function bootstrapGatewayApi(transport: Transport, signal?: AbortSi
 }
 
 /**
- * Brings Shoal's own definitions up to this release. `isAgreed` says that every peer serves its kinds; until then it answers false,
- * so call it again later.
+ * Brings Shoal's own definitions up to this release. `isAgreed` says that every peer serves its kinds; until then it
+ * answers false, so call it again later.
  */
 export async function upgradeGatewayApi(
   transport: Transport,
@@ -61,7 +62,8 @@ export async function upgradeGatewayApi(
   const mark = await readMark(transport, gatewayAnnotation, signal)
   if (mark === undefined || hasHad(mark, gatewayRelease)) return true
   if (!isAgreed) return false
-  // Whoever replaced or removed this one manages Gateway API themselves, and gets no kinds of another release beside theirs.
+  // Whoever replaced or removed this one manages Gateway API themselves, and gets no kinds of another release beside
+  // theirs.
   if (isUntouched(await findDefinition(transport, `gateways.${gatewayGroup}`, signal), manager))
     await upgradeDefinitions(transport, mark, signal)
   await writeMark(transport, gatewayAnnotation, gatewayRelease, signal)

@@ -1,5 +1,5 @@
-// The definitions of Gateway API that come with Shoal: custom resources like any others, so that those of the project can take their
-// place at any time. All kinds of the standard channel, in the versions that it serves.
+// The definitions of Gateway API that come with Shoal: custom resources like any others, so that those of the project
+// can take their place at any time. All kinds of the standard channel, in the versions that it serves.
 // Source: Gateway API reference, and Kubernetes documentation, CustomResourceDefinitions.
 import type { JsonObject } from '../../objects/json.ts'
 import { gatewayGroup, gatewayRelease } from '../model/gateway/names.ts'
@@ -18,7 +18,10 @@ interface Definition {
   readonly stored: 'v1' | 'v1beta1'
   readonly hasStatus: boolean
   readonly labels?: JsonObject
-  /** The release of Gateway API with which it came to Shoal; undefined for the four first kinds, which are served as v1beta1 too. */
+  /**
+   * The release of Gateway API with which it came to Shoal; undefined for the four first kinds, which are served as
+   * v1beta1 too.
+   */
   readonly since?: string
 }
 

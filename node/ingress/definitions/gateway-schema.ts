@@ -1,4 +1,5 @@
-// The schemas of GatewayClass, Gateway, ListenerSet and ReferenceGrant, all fields of the standard channel. See schema.ts.
+// The schemas of GatewayClass, Gateway, ListenerSet and ReferenceGrant, all fields of the standard channel. See
+// schema.ts.
 // Source: Gateway API reference v1.
 import {
   choice,

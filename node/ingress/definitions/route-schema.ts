@@ -1,4 +1,5 @@
-// The schemas of the kinds of routes, all fields of the standard channel, so that other gateways find what they know. See schema.ts.
+// The schemas of the kinds of routes, all fields of the standard channel, so that other gateways find what they know.
+// See schema.ts.
 // Source: Gateway API reference v1, HTTPRoute, GRPCRoute, TLSRoute, TCPRoute, UDPRoute.
 import {
   choice,

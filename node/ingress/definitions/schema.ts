@@ -1,5 +1,5 @@
-// Words for schemas of custom resources, so that a definition reads like the list of fields that it is; and the texts that all
-// kinds of Gateway API share. Source: Gateway API reference v1 (limits and forms of names).
+// Words for schemas of custom resources, so that a definition reads like the list of fields that it is; and the texts
+// that all kinds of Gateway API share. Source: Gateway API reference v1 (limits and forms of names).
 import type { JsonObject } from '../../objects/json.ts'
 
 export interface Fields {

@@ -1,5 +1,5 @@
-// Copies of requests for a second Service, whose answers nobody reads: filter RequestMirror of HTTPRoutes. The client and the Service that
-// answers never wait for a copy: one that falls behind, or has too many before it, is given up.
+// Copies of requests for a second Service, whose answers nobody reads: filter RequestMirror of HTTPRoutes. The client
+// and the Service that answers never wait for a copy: one that falls behind, or has too many before it, is given up.
 // Source: Gateway API reference, HTTPRequestMirrorFilter.
 import { PassThrough } from 'node:stream'
 import type { Backend } from '../../network/proxy/model.ts'

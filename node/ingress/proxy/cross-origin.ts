@@ -1,4 +1,5 @@
-// Which web pages of other origins may ask, as a filter of an HTTPRoute says it, and the headers by which browsers learn it. Pure.
+// Which web pages of other origins may ask, as a filter of an HTTPRoute says it, and the headers by which browsers
+// learn it. Pure.
 // Sources: Gateway API reference, HTTPCORSFilter; Fetch standard, CORS protocol.
 import { type HeaderEdits, valuesOf } from './forwarding.ts'
 import type { CrossOrigin } from './gateway-table.ts'

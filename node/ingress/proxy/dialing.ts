@@ -1,4 +1,5 @@
-// Connections to backends, with TLS where the route wants it. Every way to ask a backend connects here, so all check the same.
+// Connections to backends, with TLS where the route wants it. Every way to ask a backend connects here, so all check
+// the same.
 import { hash } from 'node:crypto'
 import { connect, isIP, type OnReadOpts, Socket } from 'node:net'
 import {
@@ -87,8 +88,8 @@ function begin(
 }
 
 /**
- * Begins a connection, which fails with an error if it is refused, not trusted, or not made in time. `protocol` is offered by ALPN;
- * `onread` takes its bytes in place of the stream.
+ * Begins a connection, which fails with an error if it is refused, not trusted, or not made in time. `protocol` is
+ * offered by ALPN; `onread` takes its bytes in place of the stream.
  */
 export function dial(
   backend: Backend,

@@ -1,5 +1,5 @@
-// Endpoints change far more often than routes, so the proxy is told of them Service by Service, without a new table. This is what it is
-// told, and how that takes the place of the backends in its table. Pure.
+// Endpoints change far more often than routes, so the proxy is told of them Service by Service, without a new table.
+// This is what it is told, and how that takes the place of the backends in its table. Pure.
 import { isolated } from '../../base/exceptions.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import { type Backend, type ServingInput, servingBackends } from '../../network/proxy/model.ts'

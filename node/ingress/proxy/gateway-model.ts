@@ -1,5 +1,6 @@
-// Makes the Gateways' part of the proxy's table out of Gateways, routes, policies, Services, endpoints and Secrets. Pure. Where a route
-// holds and what it may name is decided in node/ingress/model/gateway, which the status comes from as well.
+// Makes the Gateways' part of the proxy's table out of Gateways, routes, policies, Services, endpoints and Secrets.
+// Pure. Where a route holds and what it may name is decided in node/ingress/model/gateway, which the status comes from
+// as well.
 import { indexPolicies } from '../model/gateway/backend-tls.ts'
 import {
   type GatewayWorld,

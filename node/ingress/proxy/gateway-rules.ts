@@ -1,7 +1,9 @@
-// Which rule of a Gateway answers a request, and what becomes of the request: pure functions of the table that gateway-model.ts makes.
-// In each Gateway the listener with the most specific host has the request. Among the rules a longer host goes before a shorter one, then
-// exact paths, patterns, longer prefixes, longer names of gRPC, methods, more headers, more parameters, and at last the older route.
-// Source: Gateway API reference, HTTPRouteRule and GRPCRouteRule (`matches`, precedence), HTTPPathModifier, HTTPRequestRedirectFilter.
+// Which rule of a Gateway answers a request, and what becomes of the request: pure functions of the table that
+// gateway-model.ts makes. In each Gateway the listener with the most specific host has the request. Among the rules a
+// longer host goes before a shorter one, then exact paths, patterns, longer prefixes, longer names of gRPC, methods,
+// more headers, more parameters, and at last the older route.
+// Source: Gateway API reference, HTTPRouteRule and GRPCRouteRule (`matches`, precedence), HTTPPathModifier,
+// HTTPRequestRedirectFilter.
 import { beginningOf, patternOf } from '../model/gateway/patterns.ts'
 import { afterPrefix } from '../model/ingress/paths.ts'
 import { valuesOf } from './forwarding.ts'
@@ -97,7 +99,10 @@ function testOf({ path, kind, method, headers, parameters, call }: RuleMatch, co
     })
 }
 
-/** A rule by each of its matches. What is no pattern matches all that it may mean, and the rule refuses that: else a wider one would serve it. */
+/**
+ * A rule by each of its matches. What is no pattern matches all that it may mean, and the rule refuses that: else a
+ * wider one would serve it.
+ */
 function compiled(rule: GatewayRule): readonly Pick<Candidate, 'match' | 'rule' | 'fits' | 'fault'>[] {
   let fault: string | undefined
   const compile: Compile = ({ value, isPattern }) => {
@@ -170,7 +175,10 @@ export const patternsOf = (host: string): readonly string[] => [host, ...suffixe
 const listeningFor = (siblings: Listeners, patterns: readonly string[]): Listening | undefined =>
   patterns.map((one) => siblings.get(one)).find((found) => found !== undefined)
 
-/** Whether the handshake was made with one listener of a Gateway, and the request is for another (RFC 9110, section 15.5.20). */
+/**
+ * Whether the handshake was made with one listener of a Gateway, and the request is for another (RFC 9110, section
+ * 15.5.20).
+ */
 export function isMisdirected(siblings: Listeners, serverName: string | undefined, host: string): boolean {
   if (serverName === undefined || serverName === '' || serverName === host) return false
   const [greeted, meant] = [serverName, host].map((name) => listeningFor(siblings, patternsOf(name)))
@@ -196,7 +204,10 @@ export function findRule(index: RuleIndex, port: number, host: string, asked: As
   return undefined
 }
 
-/** Whether the rule is more specific than the route of an Ingress for the same request. Among equals the Ingress goes on to answer. */
+/**
+ * Whether the rule is more specific than the route of an Ingress for the same request. Among equals the Ingress goes on
+ * to answer.
+ */
 export function goesBefore({ host, match }: Pick<Candidate, 'host' | 'match'>, route: Route): boolean {
   const weight = (text: string): number =>
     text === '' ? 0 : /^[*.]/.test(text) ? text.replace('*', '').length : Number.MAX_SAFE_INTEGER

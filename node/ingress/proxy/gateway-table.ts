@@ -1,5 +1,5 @@
-// What Gateways and their routes ask of the proxy, as plain data that travels between threads. gateway-model.ts makes it, and
-// gateway-rules.ts finds in it what a request is answered by.
+// What Gateways and their routes ask of the proxy, as plain data that travels between threads. gateway-model.ts makes
+// it, and gateway-rules.ts finds in it what a request is answered by.
 import type { HeaderEdits } from './forwarding.ts'
 import type { Target } from './types.ts'
 
@@ -110,7 +110,9 @@ export interface GatewayRoute {
 
 export interface GatewayTable {
   readonly listeners: readonly GatewayListener[]
-  /** Listeners that lack their certificates: no port is opened for them, and what is meant for them goes to nobody else. */
+  /**
+   * Listeners that lack their certificates: no port is opened for them, and what is meant for them goes to nobody else.
+   */
   readonly unserved?: readonly GatewayListener[]
   readonly datagrams?: readonly DatagramRoute[]
   /** The oldest first. */

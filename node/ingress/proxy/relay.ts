@@ -1,6 +1,7 @@
-// Has a Service answer a request, and passes bodies and trailers on as they come in both directions. A backend that refuses is passed
-// over for another, and so is one that ends before it has answered a read. Framing is never passed through: node:http and node:http2
-// read each message strictly and write it anew, so that no two readers can disagree. It finds no route.
+// Has a Service answer a request, and passes bodies and trailers on as they come in both directions. A backend that
+// refuses is passed over for another, and so is one that ends before it has answered a read. Framing is never passed
+// through: node:http and node:http2 read each message strictly and write it anew, so that no two readers can disagree.
+// It finds no route.
 import { STATUS_CODES } from 'node:http'
 import { Transform } from 'node:stream'
 import { ingressTries } from '../../network/limits.ts'
@@ -156,7 +157,10 @@ export class Relay {
     this.#try(errand, target, order?.slice(0, ingressTries) ?? this.inTurn(target.backends))
   }
 
-  /** A backend may answer before it has read the body. The rest is dropped, or a client of HTTP/2 would wait for ever to send it. */
+  /**
+   * A backend may answer before it has read the body. The rest is dropped, or a client of HTTP/2 would wait for ever to
+   * send it.
+   */
   #finish(errand: Errand, trailers: Fields): void {
     const { exchange } = errand
     if (errand.isEnded) return
@@ -204,8 +208,9 @@ export class Relay {
   }
 
   /**
-   * Who answers in place of a backend that failed after it had left the table: its Pod is ending, and servers that end reset what they have
-   * not read yet. One that is still in the table may have died of this very request, which therefore goes to no other.
+   * Who answers in place of a backend that failed after it had left the table: its Pod is ending, and servers that end
+   * reset what they have not read yet. One that is still in the table may have died of this very request, which
+   * therefore goes to no other.
    */
   #successor(exchange: Exchange, target: Target, backend: Backend, failure: BackendFailure): Target | undefined {
     const maySendAgain =

@@ -1,6 +1,7 @@
-// Reads one response of HTTP/1.1 from the bytes of a connection, as they come. Pure, and strict: whatever two readers could frame in two
-// ways is malformed, since the next bytes of the connection would be another client's answer. Source: RFC 9112, sections 4 to 7 and 9.3.
-// Lines of the head may end with LF alone (section 2.2), but such a response is the last of its connection.
+// Reads one response of HTTP/1.1 from the bytes of a connection, as they come. Pure, and strict: whatever two readers
+// could frame in two ways is malformed, since the next bytes of the connection would be another client's answer.
+// Source: RFC 9112, sections 4 to 7 and 9.3. Lines of the head may end with LF alone (section 2.2), but such a response
+// is the last of its connection.
 import { ingressHeaderBytes } from '../../network/limits.ts'
 import type { Fields } from './exchange.ts'
 import { valuesOf } from './forwarding.ts'

@@ -1,11 +1,14 @@
-// Joins a client's connection with one to a backend, for routes whose bytes are not read as HTTP: TLS passthrough, and TLS and TCP of
-// Gateways. A backend that refuses is passed over for another.
+// Joins a client's connection with one to a backend, for routes whose bytes are not read as HTTP: TLS passthrough, and
+// TLS and TCP of Gateways. A backend that refuses is passed over for another.
 import type { Socket } from 'node:net'
 import type { Backend } from '../../network/proxy/model.ts'
 import { dial, type Dialing, whenEstablished } from './dialing.ts'
 import type { IngressTimes } from './times.ts'
 
-/** Passes bytes both ways. Each direction ends by itself; an error ends both. Without a backend the client's connection is closed. */
+/**
+ * Passes bytes both ways. Each direction ends by itself; an error ends both. Without a backend the client's connection
+ * is closed.
+ */
 export function joinToBackend(
   client: Socket,
   [backend, ...others]: readonly Backend[],

@@ -1,6 +1,6 @@
-// What becomes of a request: a Service answers it, or the proxy does, which sends it elsewhere or refuses it. Joins the routes of
-// Ingresses with the rules of Gateways, which share the usual ports; the more specific one answers. Pure: the chance that picks a
-// backend is passed in.
+// What becomes of a request: a Service answers it, or the proxy does, which sends it elsewhere or refuses it. Joins the
+// routes of Ingresses with the rules of Gateways, which share the usual ports; the more specific one answers. Pure: the
+// chance that picks a backend is passed in.
 import { readTarget } from '../model/ingress/paths.ts'
 import { wayOfRule, wayWithoutRule } from './gateway/way.ts'
 import { findRule, goesBefore, indexRules, type RuleIndex } from './gateway-rules.ts'

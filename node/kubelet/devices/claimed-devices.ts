@@ -1,5 +1,5 @@
-// The kubelet's door to claims of devices and their drivers (claims/), which are loaded when a driver registers, a Pod has a claim, or the
-// last daemon has left a record. Before that it answers for a machine that has none.
+// The kubelet's door to claims of devices and their drivers (claims/), which are loaded when a driver registers, a Pod
+// has a claim, or the last daemon has left a record. Before that it answers for a machine that has none.
 import { stat } from 'node:fs/promises'
 import { messageOf } from '../../base/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
@@ -48,12 +48,17 @@ export class ClaimedDevices implements PluginHandler {
     this.#claims?.drivers.deregister(plugin)
   }
 
-  /** Has the Pod's claims prepared, before its sandbox is made; answers why not, which the Pod is told by an event too. */
+  /**
+   * Has the Pod's claims prepared, before its sandbox is made; answers why not, which the Pod is told by an event too.
+   */
   async prepare(pod: Pod, signal: AbortSignal): Promise<string | undefined> {
     return hasClaims(pod) ? (await this.#load()).prepare(pod, signal) : undefined
   }
 
-  /** The names in the Container Device Interface of what a container that is about to start gets. Rejects with devicesFailed. */
+  /**
+   * The names in the Container Device Interface of what a container that is about to start gets. Rejects with
+   * devicesFailed.
+   */
   async cdiNames(pod: Pod, container: Container, signal: AbortSignal): Promise<readonly string[]> {
     // They are on record since the sandbox was made, unless the record was lost.
     const reason = this.#claims?.isPrepared(pod) === true ? undefined : await this.prepare(pod, signal)
@@ -78,7 +83,10 @@ export class ClaimedDevices implements PluginHandler {
     return this.#claims?.holders() ?? []
   }
 
-  /** Nothing of the Pod runs any more. Rejects, and tells the Pod why, while a driver has not let go of one of its claims. */
+  /**
+   * Nothing of the Pod runs any more. Rejects, and tells the Pod why, while a driver has not let go of one of its
+   * claims.
+   */
   async free(pod: Pod): Promise<void> {
     try {
       await this.#claims?.free(identityOf(pod).uid)

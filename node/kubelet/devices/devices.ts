@@ -1,6 +1,7 @@
-// Gives Pods the devices that they ask for, such as GPUs: chosen when the Pod is taken, made ready by the plugin that serves them, on record
-// before a container starts, and free again when the Pod has ended. No two Pods have the same one, whoever dies in between. A plugin that
-// hangs holds up only those who want its devices. Devices that come by claims are chosen by the scheduler; they join the others here.
+// Gives Pods the devices that they ask for, such as GPUs: chosen when the Pod is taken, made ready by the plugin that
+// serves them, on record before a container starts, and free again when the Pod has ended. No two Pods have the same
+// one, whoever dies in between. A plugin that hangs holds up only those who want its devices. Devices that come by
+// claims are chosen by the scheduler; they join the others here.
 import { status as codes } from '@grpc/grpc-js'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -120,7 +121,10 @@ export class Devices {
     return [...this.#record.pods(), ...this.#deps.claims.holders()]
   }
 
-  /** Gives the Pod all devices for all its containers, or none. Safe to repeat: what it has it keeps. The signal ends the wait for a plugin. */
+  /**
+   * Gives the Pod all devices for all its containers, or none. Safe to repeat: what it has it keeps. The signal ends
+   * the wait for a plugin.
+   */
   async give(pod: Pod, signal: AbortSignal): Promise<Giving> {
     const { uid } = identityOf(pod)
     const isOfPlugin = (resource: string): boolean =>
@@ -212,12 +216,17 @@ export class Devices {
     return this.#record.of(podUid).find((each) => each.container === container && each.resource === resource)?.fittings
   }
 
-  /** Has the Pod's claims prepared, before its sandbox is made; answers why not, which the Pod is told by an event too. */
+  /**
+   * Has the Pod's claims prepared, before its sandbox is made; answers why not, which the Pod is told by an event too.
+   */
   prepare(pod: Pod, signal: AbortSignal): Promise<string | undefined> {
     return this.#deps.claims.prepare(pod, signal)
   }
 
-  /** What a container that is about to start needs for its devices; undefined if it has none. Rejects with devicesFailed and pluginCallFailed. */
+  /**
+   * What a container that is about to start needs for its devices; undefined if it has none. Rejects with devicesFailed
+   * and pluginCallFailed.
+   */
   async fit(pod: Pod, container: string, signal: AbortSignal): Promise<DeviceParts | undefined> {
     // All of them are on record, unless a machine that lost power has lost that too.
     const giving = await this.give(pod, signal)
@@ -263,13 +272,19 @@ export class Devices {
       }))
   }
 
-  /** Nothing of the Pod runs any more. Rejects, and tells the Pod why, while a driver has not let go of one of its claims. */
+  /**
+   * Nothing of the Pod runs any more. Rejects, and tells the Pod why, while a driver has not let go of one of its
+   * claims.
+   */
   async release(pod: Pod): Promise<void> {
     if (this.#record.free(identityOf(pod).uid)) this.#saveSoon()
     await this.#deps.claims.free(pod)
   }
 
-  /** The same for a Pod that the API has no more. Nobody waits for a driver: while it has not let go, the Pod stays among the holders. */
+  /**
+   * The same for a Pod that the API has no more. Nobody waits for a driver: while it has not let go, the Pod stays
+   * among the holders.
+   */
   free(podUid: string): void {
     if (this.#record.free(podUid)) this.#saveSoon()
     void this.#deps.claims.abandon(podUid)
@@ -280,7 +295,10 @@ export class Devices {
     return this.#deps.claims.usesOf(pod, container)
   }
 
-  /** What is not on disk now comes there with the next change: until then the record says that more is in use than there is. */
+  /**
+   * What is not on disk now comes there with the next change: until then the record says that more is in use than there
+   * is.
+   */
   #saveSoon(): void {
     this.#record
       .save()
@@ -290,7 +308,10 @@ export class Devices {
   }
 }
 
-/** Whether it helps to try again: a plugin that is replaced, or has crashed, is back in a moment, and so is room on a full disk. */
+/**
+ * Whether it helps to try again: a plugin that is replaced, or has crashed, is back in a moment, and so is room on a
+ * full disk.
+ */
 function isPassing(error: unknown): boolean {
   if (devicesFailed.is(error)) return error.details.mayWait
   if (pluginCallFailed.is(error)) return error.details.code === codes.UNAVAILABLE

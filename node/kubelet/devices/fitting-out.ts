@@ -1,5 +1,5 @@
-// Puts what plugins say of a container's devices into the runtime's configuration of the container. Pure. Where the Pod's spec says
-// something of its own, that counts, as with Kubernetes' kubelet.
+// Puts what plugins say of a container's devices into the runtime's configuration of the container. Pure. Where the
+// Pod's spec says something of its own, that counts, as with Kubernetes' kubelet.
 import type { Labels, RuntimeDevice, RuntimeMount } from '../runtime/types.ts'
 import type { DeviceFittings } from './types.ts'
 
@@ -19,7 +19,9 @@ function firstOf<T>(all: readonly T[], keyOf: (each: T) => string): readonly T[]
   return [...first.values()]
 }
 
-/** All of them together, and the devices of claims by their names; two resources may need the same library or device. */
+/**
+ * All of them together, and the devices of claims by their names; two resources may need the same library or device.
+ */
 export function devicePartsOf(fittings: readonly DeviceFittings[], claimed: readonly string[] = []): DeviceParts {
   const mounts = fittings
     .flatMap((each) => each.mounts)

@@ -12,7 +12,10 @@ export interface Wish {
   readonly count: number
 }
 
-/** What a Pod wants of the resources that plugins serve, in the order in which its containers start. Limits and requests are the same there. */
+/**
+ * What a Pod wants of the resources that plugins serve, in the order in which its containers start. Limits and requests
+ * are the same there.
+ */
 export function wishesOf(pod: Pod, isServed: (resource: string) => boolean): readonly Wish[] {
   return containersOf(pod).flatMap(({ container }) =>
     [...amountsOf(container.resources?.limits)].flatMap(([resource, count]) =>
@@ -21,7 +24,10 @@ export function wishesOf(pod: Pod, isServed: (resource: string) => boolean): rea
   )
 }
 
-/** Devices of the Pod that the container may have as well: those of init containers that are done before it starts, unless another one got them after. */
+/**
+ * Devices of the Pod that the container may have as well: those of init containers that are done before it starts,
+ * unless another one got them after.
+ */
 export function reusableDevices(
   pod: Pod,
   { container: name, resource }: Wish,
@@ -39,7 +45,10 @@ export function reusableDevices(
   return [...reusable]
 }
 
-/** The first `count` of those that can be had, the Pod's own before those that the plugin prefers; undefined if there are too few. */
+/**
+ * The first `count` of those that can be had, the Pod's own before those that the plugin prefers; undefined if there
+ * are too few.
+ */
 export function chooseDevices(
   count: number,
   reusable: readonly string[],

@@ -1,5 +1,5 @@
-// The connection to one device plugin, for one resource such as nvidia.com/gpu (Kubernetes documentation, Device Plugins). It translates
-// calls and answers; which device goes to whom is decided elsewhere.
+// The connection to one device plugin, for one resource such as nvidia.com/gpu (Kubernetes documentation, Device
+// Plugins). It translates calls and answers; which device goes to whom is decided elsewhere.
 import { devicesFailed, pluginCallFailed } from '../errors.ts'
 import { deviceCallMs, devicePluginAnswerMs } from '../limits.ts'
 import { readDefinitions, RpcClient } from '../rpc.ts'

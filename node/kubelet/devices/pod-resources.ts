@@ -1,6 +1,6 @@
-// Tells other programs on this machine which Pod has which device: monitors of GPUs put the Pod's name on what they measure (Kubernetes
-// documentation, Monitoring device plugin resources). No container has processors or memory of its own here, and so none are named, as
-// with Kubernetes' kubelet unless it is told to hand them out.
+// Tells other programs on this machine which Pod has which device: monitors of GPUs put the Pod's name on what they
+// measure (Kubernetes documentation, Monitoring device plugin resources). No container has processors or memory of its
+// own here, and so none are named, as with Kubernetes' kubelet unless it is told to hand them out.
 import { join } from 'node:path'
 import type { Startable } from '../../base/lifecycle.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'

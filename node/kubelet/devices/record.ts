@@ -1,5 +1,6 @@
-// Who has which devices, in memory and on disk: a daemon that is killed must not give away what containers use. The file has the name and the
-// form of Kubernetes' kubelet (release 1.32), since tools read it; its checksum, which only that kubelet looks at, is left at 0.
+// Who has which devices, in memory and on disk: a daemon that is killed must not give away what containers use. The
+// file has the name and the form of Kubernetes' kubelet (release 1.32), since tools read it; its checksum, which only
+// that kubelet looks at, is left at 0.
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ifMissing } from '../../platform/failures.ts'
@@ -79,7 +80,10 @@ export class DeviceRecord {
     this.#registered = registered
   }
 
-  /** Reads what the last daemon wrote; answers the devices that were registered with it. Throws SyntaxError if the file is damaged. */
+  /**
+   * Reads what the last daemon wrote; answers the devices that were registered with it. Throws SyntaxError if the file
+   * is damaged.
+   */
   async load(): Promise<{ readonly [resource: string]: readonly string[] }> {
     const text = await readFile(this.#path, 'utf8').catch(ifMissing(undefined))
     if (text === undefined) return {}

@@ -1,6 +1,6 @@
-// Where device plugins register: at a socket in the folder `device-plugins` that every kubelet has, or through the watcher of plugins. They
-// watch the folder, and register again when a daemon makes the socket anew; some look for their own socket instead, so a new daemon
-// removes those too, as Kubernetes' kubelet does.
+// Where device plugins register: at a socket in the folder `device-plugins` that every kubelet has, or through the
+// watcher of plugins. They watch the folder, and register again when a daemon makes the socket anew; some look for
+// their own socket instead, so a new daemon removes those too, as Kubernetes' kubelet does.
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Startable } from '../../base/lifecycle.ts'

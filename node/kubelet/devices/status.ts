@@ -1,5 +1,5 @@
-// What devices add to the status of a Pod: the health of each container's, and that a Pod has not ended while a driver still holds a claim
-// for it. Pure. Source: Kubernetes API reference, ContainerStatus.allocatedResourcesStatus.
+// What devices add to the status of a Pod: the health of each container's, and that a Pod has not ended while a driver
+// still holds a claim for it. Pure. Source: Kubernetes API reference, ContainerStatus.allocatedResourcesStatus.
 import type { Container, ContainerStatus, Pod, PodStatus, ResourceStatus } from '../../objects/generated/core-v1.ts'
 import { containersOf } from '../view.ts'
 

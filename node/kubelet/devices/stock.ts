@@ -1,5 +1,5 @@
-// Which devices this machine has, as their plugins tell it. If a plugin is away its devices still count as the machine's for a while, but
-// nobody gets one. Who has which is recorded elsewhere.
+// Which devices this machine has, as their plugins tell it. If a plugin is away its devices still count as the
+// machine's for a while, but nobody gets one. Who has which is recorded elsewhere.
 import { isDeepStrictEqual } from 'node:util'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -59,7 +59,9 @@ export class Stock {
     }
   }
 
-  /** Takes a plugin into service, in place of the one that served the resource before. Rejects with pluginCallFailed. */
+  /**
+   * Takes a plugin into service, in place of the one that served the resource before. Rejects with pluginCallFailed.
+   */
   async connect(resource: string, socket: string): Promise<void> {
     const plugin = new DevicePlugin(resource, socket)
     this.#newest.set(resource, plugin)

@@ -15,6 +15,9 @@ export interface DeviceFittings {
   readonly mounts: readonly { readonly containerPath: string; readonly hostPath: string; readonly readOnly: boolean }[]
   readonly devices: readonly RuntimeDevice[]
   readonly annotations: Labels
-  /** Devices by their names in the Container Device Interface; the runtime knows from files of the machine what each of them needs. */
+  /**
+   * Devices by their names in the Container Device Interface; the runtime knows from files of the machine what each of
+   * them needs.
+   */
   readonly cdiDevices: readonly { readonly name: string }[]
 }

@@ -1,5 +1,5 @@
-// How a machine is divided between its Pods and everything else: what is reserved for the system and the daemon, what the scheduler may
-// hand out, and the bounds that the kernel holds Pods to. Pure.
+// How a machine is divided between its Pods and everything else: what is reserved for the system and the daemon, what
+// the scheduler may hand out, and the bounds that the kernel holds Pods to. Pure.
 // Source: Kubernetes documentation, Reserve Compute Resources for System Daemons; Process ID Limits And Reservations.
 import { quantity, quantityMillis } from '../../objects/quantity.ts'
 import { amountOf, amountText, thresholdOf } from './signals.ts'
@@ -16,13 +16,19 @@ export interface ReserveOptions {
 
 const mebi = 1024 ** 2
 
-/** The daemon, the container runtime and a small system; and what grows with the machine: more Pods, and the kernel's own tables. */
+/**
+ * The daemon, the container runtime and a small system; and what grows with the machine: more Pods, and the kernel's
+ * own tables.
+ */
 const memoryReserve = { base: 256 * mebi, share: 0.05, most: 2048 * mebi, mostShare: 0.6 } as const
 /** The runtime has about a dozen threads for each Pod, which are not the Pod's. */
 const pidReserve = { share: 0.25, most: 8_192 } as const
 /** Two Pods that fork without end leave room for the others. */
 const podPids = { share: 0.3, most: 16_384 } as const
-/** Pods get this share of memory and process ids whatever is reserved: with none, not even a sandbox would start and say why. */
+/**
+ * Pods get this share of memory and process ids whatever is reserved: with none, not even a sandbox would start and say
+ * why.
+ */
 const leastShare = 0.1
 
 const givenReserve = (name: string, { systemReserved }: ReserveOptions): string | undefined =>
@@ -62,7 +68,9 @@ export interface Capacity {
   readonly diskBytes: number
 }
 
-/** Whole kibibytes, written as the API stores them: in another form the Node would seem to have changed with each look. */
+/**
+ * Whole kibibytes, written as the API stores them: in another form the Node would seem to have changed with each look.
+ */
 export const kibibytes = (bytes: number): string => amountText('memory', Math.floor(Math.max(0, bytes) / 1024) * 1024)
 
 /** No processor time is reserved unless the option says so: where it is short, the daemon comes first anyway. */
@@ -73,7 +81,10 @@ function allocatableCpu(processors: number, options: ReserveOptions): string {
   return millis % 1000 === 0 ? String(millis / 1000) : `${millis}m`
 }
 
-/** What Pods may request together: the capacity without the reserve, and without the threshold at which they are evicted. */
+/**
+ * What Pods may request together: the capacity without the reserve, and without the threshold at which they are
+ * evicted.
+ */
 export function allocatableOf(
   { processors, memoryBytes, diskBytes }: Capacity,
   options: ReserveOptions,
@@ -99,8 +110,8 @@ export interface CommonUse {
 }
 
 /**
- * The bound to give the group of all Pods. Those that were taken when less was reserved keep their room: a bound is lowered only when
- * they fit below it, with what they use and what they were promised.
+ * The bound to give the group of all Pods. Those that were taken when less was reserved keep their room: a bound is
+ * lowered only when they fit below it, with what they use and what they were promised.
  */
 export function commonBound(wanted: number, { bound, used, requested, threshold }: CommonUse): number {
   const needed = Math.max(requested + threshold, used + 2 * threshold)

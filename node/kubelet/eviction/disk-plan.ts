@@ -1,5 +1,5 @@
-// What Pods are charged with on a disk: which have passed a limit that they set themselves, and what each has of a disk that is short.
-// Pure. Source: Kubernetes documentation, Local ephemeral storage.
+// What Pods are charged with on a disk: which have passed a limit that they set themselves, and what each has of a disk
+// that is short. Pure. Source: Kubernetes documentation, Local ephemeral storage.
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import { specLimits } from '../../objects/pods/requests.ts'
 import { quantity, quantityUnits } from '../../objects/quantity.ts'
@@ -81,8 +81,9 @@ export function overLimit(use: DiskUse): Pick<Eviction, 'signal' | 'message'> | 
 }
 
 /**
- * What a Pod is charged with. The volume of a claim outlives it, so its end frees nothing of that, and only stops the growth: such a volume
- * counts with what it has gained since `before`, which has the sizes by path, and not at all if that is less than `least`.
+ * What a Pod is charged with. The volume of a claim outlives it, so its end frees nothing of that, and only stops the
+ * growth: such a volume counts with what it has gained since `before`, which has the sizes by path, and not at all if
+ * that is less than `least`.
  */
 export function chargeOf(
   use: DiskUse,

@@ -1,4 +1,5 @@
-// Measures what Pods have written, in bytes or in inodes: empty folders, logs, the writable layers of containers, and the folders of claims.
+// Measures what Pods have written, in bytes or in inodes: empty folders, logs, the writable layers of containers, and
+// the folders of claims.
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Pod } from '../../objects/generated/core-v1.ts'
@@ -32,7 +33,8 @@ export interface Measure {
 async function countBelow(folders: readonly string[], unit: Measure['unit']): Promise<ReadonlyMap<string, number>> {
   const found = new Map<string, number>()
   if (folders.length === 0) return found
-  // A program of its own: a million files would keep this thread from everything else. What vanishes meanwhile is no failure.
+  // A program of its own: a million files would keep this thread from everything else. What vanishes meanwhile is no
+  // failure.
   const { stdout } = await runCommand(
     'du',
     ['-s', '-x', unit === 'bytes' ? '-B1' : '--inodes', '--', ...new Set(folders)],
@@ -89,7 +91,8 @@ export async function measurePods(
     [...named, ...pods.flatMap(containersIn).flatMap(({ id }) => layers.get(id) ?? [])],
     measure,
   )
-  // The runtime's figure is too old for one that writes fast. It stands in where the layer is not to be seen: of containers that have ended.
+  // The runtime's figure is too old for one that writes fast. It stands in where the layer is not to be seen: of
+  // containers that have ended.
   const layerOf = ({ id }: RuntimeContainer): number => {
     const folder = layers.get(id)
     return (folder === undefined ? counted.get(id) : amounts.get(folder)) ?? 0

@@ -1,5 +1,6 @@
-// Who fills the disk. Pods with limits are measured every few seconds, and the others only while it is short. The sizes of claims are noted
-// now and then while it has room, so that the one that grows can be told from one that is merely large.
+// Who fills the disk. Pods with limits are measured every few seconds, and the others only while it is short. The sizes
+// of claims are noted now and then while it has room, so that the one that grows can be told from one that is merely
+// large.
 import { rm, stat } from 'node:fs/promises'
 import type { Clock } from '../../base/clock.ts'
 import { ClusterClock } from '../../base/cluster-clock.ts'
@@ -46,7 +47,10 @@ export class DiskUsers {
     this.#deps = deps
   }
 
-  /** Ends the Pods that have passed a limit of their own, unless it still rests from the last measure. Rejects with runtimeError. */
+  /**
+   * Ends the Pods that have passed a limit of their own, unless it still rests from the last measure. Rejects with
+   * runtimeError.
+   */
   async enforceLimits(): Promise<void> {
     const { clock, running } = this.#deps
     const startedMs = clock.bootMs()
@@ -71,7 +75,10 @@ export class DiskUsers {
     return uses.map((use) => chargeOf(use, claims, this.#before[measure.unit], leastUse(reading)))
   }
 
-  /** The ended Pods whose containers and logs take so much of the disk that is short that it would help to remove them. Rejects with runtimeError. */
+  /**
+   * The ended Pods whose containers and logs take so much of the disk that is short that it would help to remove them.
+   * Rejects with runtimeError.
+   */
   async endedInTheWay(reading: Reading): Promise<readonly Pod[]> {
     const ended = this.#deps.ended()
     this.#tries = new Map(ended.map((pod) => [identityOf(pod).uid, this.#tries.get(identityOf(pod).uid) ?? 0]))
@@ -80,7 +87,10 @@ export class DiskUsers {
     return uses.filter((use) => totalBytes(use) >= leastUse(reading)).map(({ pod }) => pod)
   }
 
-  /** Removes the logs and the containers of a Pod that has ended; its status goes on telling how. Rejects with runtimeError. */
+  /**
+   * Removes the logs and the containers of a Pod that has ended; its status goes on telling how. Rejects with
+   * runtimeError.
+   */
   async removeRemains(pod: Pod): Promise<void> {
     const { uid } = identityOf(pod)
     this.#tries.set(uid, (this.#tries.get(uid) ?? 0) + 1)

@@ -1,5 +1,5 @@
-// What the kernel holds Pods to, however fast they leak or fork: the memory and the processes of all Pods together, and the processes of
-// each. Eviction comes first where there is time for it. Without root there is nothing of this.
+// What the kernel holds Pods to, however fast they leak or fork: the memory and the processes of all Pods together, and
+// the processes of each. Eviction comes first where there is time for it. Without root there is nothing of this.
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { podRequests } from '../../objects/pods/requests.ts'
 import type { Bounded, GroupFiles, Headroom } from '../../platform/kernel/headroom.ts'

@@ -1,4 +1,5 @@
-// Reads the signals: what is left of memory and process ids, for the machine and for its Pods together, and of the disks of Pods and images.
+// Reads the signals: what is left of memory and process ids, for the machine and for its Pods together, and of the
+// disks of Pods and images.
 import { statfs } from 'node:fs/promises'
 import { ifMissing } from '../../platform/failures.ts'
 import type { Bounded, Headroom } from '../../platform/kernel/headroom.ts'
@@ -42,7 +43,10 @@ export class SignalObserver {
     return [...this.#memory(), this.#processes(), ...disks]
   }
 
-  /** Asks the runtime where its images lie, until it has answered once. Signals do not wait for that: it may hang for want of room. */
+  /**
+   * Asks the runtime where its images lie, until it has answered once. Signals do not wait for that: it may hang for
+   * want of room.
+   */
   async findImages(): Promise<void> {
     if (this.#isKnown) return
     try {

@@ -1,5 +1,5 @@
-// Keeps a machine alive whose Pods leak, fork or fill its disk: looks at the signals, the more often the less is left, holds the conditions
-// of the Node, and has the evictors act. It decides nothing itself.
+// Keeps a machine alive whose Pods leak, fork or fill its disk: looks at the signals, the more often the less is left,
+// holds the conditions of the Node, and has the evictors act. It decides nothing itself.
 import { dirname, join } from 'node:path'
 import { afterAbout, type Clock, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -48,7 +48,10 @@ export interface NodePressureDeps {
       readonly use: { readonly workingSetBytes: number }
     }[]
   >
-  /** Removes something that is kept for later, if the disk of the data directory is short or else that of images; true if it is worth calling again. */
+  /**
+   * Removes something that is kept for later, if the disk of the data directory is short or else that of images; true
+   * if it is worth calling again.
+   */
   readonly makeRoom: (isOwnDisk: boolean) => Promise<boolean>
   /** Records an event of the Node. */
   readonly tell: (reason: string, message: string, type: 'Normal' | 'Warning') => void
@@ -181,7 +184,10 @@ export class NodePressure {
     return pressureRefusal(pod, this.#pressures)
   }
 
-  /** Before a container starts: holds its Pod to the machine's bounds and to its own. Rejects with runtimeError or limitsFailed. */
+  /**
+   * Before a container starts: holds its Pod to the machine's bounds and to its own. Rejects with runtimeError or
+   * limitsFailed.
+   */
   readonly bound: PodCgroups['bound'] = async (pod, abilities, how) => {
     await this.#bounds.confine(pod)
     await this.#deps.cgroups.bound(pod, abilities, how)
@@ -241,7 +247,9 @@ export class NodePressure {
     return isDeleted || this.#deps.clock.bootMs() - this.#evictedMs < 2 * evictionWaitMs
   }
 
-  /** Does a part unless it is still at work. What fails keeps no other part from its turn, and has its own again later. */
+  /**
+   * Does a part unless it is still at work. What fails keeps no other part from its turn, and has its own again later.
+   */
   async #attempt<T>(part: string, act: () => Promise<T>): Promise<T | undefined> {
     if (this.#busy.has(part)) return undefined
     this.#busy.add(part)
@@ -311,7 +319,10 @@ export class NodePressure {
     )
   }
 
-  /** Memory or processes. The group of a Pod also has what no container has any more, such as the files of an emptyDir in memory. */
+  /**
+   * Memory or processes. The group of a Pod also has what no container has any more, such as the files of an emptyDir
+   * in memory.
+   */
   async #measure(pods: readonly Pod[], { signal }: Reading): Promise<readonly Use[]> {
     const isMemory = resourceOf(signal) === 'memory'
     // Raspberry Pi OS has groups that do not count memory.

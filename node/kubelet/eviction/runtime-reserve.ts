@@ -1,5 +1,6 @@
-// Room on the disk for the container runtime. It cannot end a container, nor remove one, without writing a little: on a disk that is full
-// to the last byte the Pod that filled it would stay for ever. The room is given up piece by piece, since that Pod takes what it gets while it lives.
+// Room on the disk for the container runtime. It cannot end a container, nor remove one, without writing a little: on a
+// disk that is full to the last byte the Pod that filled it would stay for ever. The room is given up piece by piece,
+// since that Pod takes what it gets while it lives.
 import { randomBytes } from 'node:crypto'
 import { mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -105,7 +105,10 @@ export function amountOf(text: string, capacity: number): number {
   return text.endsWith('%') ? Math.floor((capacity * Number.parseFloat(text)) / 100) : quantityUnits(quantity(text))
 }
 
-/** The threshold of a signal on a machine that has so much; `evictionHard` is the option, with items such as `memory.available<200Mi`. */
+/**
+ * The threshold of a signal on a machine that has so much; `evictionHard` is the option, with items such as
+ * `memory.available<200Mi`.
+ */
 export function thresholdOf(
   signal: Exclude<Signal, 'allocatableMemory.available'>,
   capacity: number,
@@ -145,7 +148,10 @@ export interface Pressure {
 
 export type Pressures = ReadonlyMap<PressureType, Pressure>
 
-/** The conditions after a look. One stays for the transition period after its threshold was last met, so that it does not flap. */
+/**
+ * The conditions after a look. One stays for the transition period after its threshold was last met, so that it does
+ * not flap.
+ */
 export function nextPressures(
   before: Pressures,
   readings: readonly Reading[],

@@ -1,5 +1,5 @@
-// Under which names an archive's images can be used. An OCI layout says it in index.json, what `docker save` of older versions writes in
-// manifest.json; where both are the runtime reads the first, and so does this.
+// Under which names an archive's images can be used. An OCI layout says it in index.json, what `docker save` of older
+// versions writes in manifest.json; where both are the runtime reads the first, and so does this.
 // Source: OCI image layout specification, "index.json"; containerd, images/archive.
 import { objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
@@ -23,7 +23,10 @@ export function namesIn(index: Json | undefined, manifest: Json | undefined): re
   return manifest.filter((one): one is JsonObject => isObject(one)).flatMap((one) => stringsIn(one, 'RepoTags'))
 }
 
-/** The names of the images in an archive on disk, which refusals may call by another name. Throws imageLoadFailed when it is none, or names no image. */
+/**
+ * The names of the images in an archive on disk, which refusals may call by another name. Throws imageLoadFailed when
+ * it is none, or names no image.
+ */
 export async function archiveNames(archive: string, shown = archive): Promise<readonly string[]> {
   const names = namesIn(await read(archive, 'index.json'), await read(archive, 'manifest.json'))
   if (names === undefined)

@@ -1,5 +1,6 @@
-// Archives of images, in and out of the container runtime by its own command (ctr): the runtime's interface knows registries only. They lie
-// beside the peer's data: /tmp is in memory on many machines, and an image may be larger than that.
+// Archives of images, in and out of the container runtime by its own command (ctr): the runtime's interface knows
+// registries only. They lie beside the peer's data: /tmp is in memory on many machines, and an image may be larger than
+// that.
 import { createReadStream, createWriteStream } from 'node:fs'
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -75,7 +76,10 @@ export class Archives {
     }
   }
 
-  /** Imports a docker or OCI archive; resolves when the runtime knows its images, or the one that is `wanted`. Throws imageLoadFailed. */
+  /**
+   * Imports a docker or OCI archive; resolves when the runtime knows its images, or the one that is `wanted`. Throws
+   * imageLoadFailed.
+   */
   async load(archive: string, wanted?: string): Promise<void> {
     const names = await archiveNames(archive)
     const before = await this.#known()
@@ -94,7 +98,8 @@ export class Archives {
       const named = await this.#ctr('tag', '--force', name, completeImageName(name))
       if (named.status !== 0) throw imageLoadFailed.make({ archive, reason: this.#reason(named) })
     }
-    // The runtime hears of it a moment later, and would pull what it has. The same images once more change nothing: hence the bound.
+    // The runtime hears of it a moment later, and would pull what it has. The same images once more change nothing:
+    // hence the bound.
     await this.#until(isSeen, loadedUnseenMs)
   }
 
@@ -109,7 +114,10 @@ export class Archives {
     while (!(await isSeen()) && clock.bootMs() < untilMs) await delay(clock, loadedLookMs)
   }
 
-  /** Imports a folder in the OCI layout, for all processors. Blobs that the runtime has may be missing in it. Throws imageLoadFailed. */
+  /**
+   * Imports a folder in the OCI layout, for all processors. Blobs that the runtime has may be missing in it. Throws
+   * imageLoadFailed.
+   */
   async importLayout(folder: string, unpacks: boolean): Promise<void> {
     const flags = [...(await this.#flags()), '--all-platforms', ...(unpacks ? [] : ['--no-unpack'])]
     const archive = outputOf('tar', ['-C', folder, '-cf', '-', 'oci-layout', 'index.json', 'blobs'])
@@ -165,13 +173,19 @@ export class Archives {
     })
   }
 
-  /** Imports an image from the archive of another peer, and nothing else that it may have. Throws peerImageRefused, imageLoadFailed. */
+  /**
+   * Imports an image from the archive of another peer, and nothing else that it may have. Throws peerImageRefused,
+   * imageLoadFailed.
+   */
   async loadOne(archive: string, image: string): Promise<void> {
     await keepOneImage(archive, image)
     await this.load(archive, image)
   }
 
-  /** The image of a complete name; undefined when the runtime does not have it. What was loaded is known to it by tag only, and found by digest too. */
+  /**
+   * The image of a complete name; undefined when the runtime does not have it. What was loaded is known to it by tag
+   * only, and found by digest too.
+   */
   async status(name: string): Promise<RuntimeImage | undefined> {
     const { runtime } = this.#deps
     return (
@@ -201,7 +215,10 @@ export class Archives {
       .map(([reference = '', , digest = '']) => ({ reference, digest }))
   }
 
-  /** Imports an archive that arrives as a stream. Throws kubeletRefused if there are too many, or no room for it on the disk. */
+  /**
+   * Imports an archive that arrives as a stream. Throws kubeletRefused if there are too many, or no room for it on the
+   * disk.
+   */
   async loadStream(stream: Readable): Promise<void> {
     this.#refuseIfMany(this.#arriving)
     this.#arriving++

@@ -1,6 +1,7 @@
-// Leaves nothing in an archive of another peer but the image that was asked for: another peer may be mistaken, or in the wrong hands, and the
-// runtime takes every name that an archive brings. An archive, as peers write it (ctr images export), first has the blobs, whose names are
-// their digests, and then descriptions. The blobs stay where they are, for an image may be large; the descriptions are written anew.
+// Leaves nothing in an archive of another peer but the image that was asked for: another peer may be mistaken, or in
+// the wrong hands, and the runtime takes every name that an archive brings. An archive, as peers write it (ctr images
+// export), first has the blobs, whose names are their digests, and then descriptions. The blobs stay where they are,
+// for an image may be large; the descriptions are written anew.
 // Sources: OCI image layout specification; POSIX, pax interchange format.
 import { open } from 'node:fs/promises'
 import type { FileHandle } from 'node:fs/promises'
@@ -20,7 +21,10 @@ interface Entry {
   readonly sizeBytes: number
 }
 
-/** Takes all other images and names out of the archive. Throws peerImageRefused if it does not have the image, or anything that no image has. */
+/**
+ * Takes all other images and names out of the archive. Throws peerImageRefused if it does not have the image, or
+ * anything that no image has.
+ */
 export async function keepOneImage(archive: string, image: string): Promise<void> {
   const refused = (reason: string, cause?: unknown): Error => peerImageRefused.make({ image, reason }, cause)
   const file = await open(archive, 'r+')
@@ -111,7 +115,10 @@ function parse(text: Buffer): Json | undefined {
   }
 }
 
-/** How the index describes the image, with no other name than the one that was asked for; undefined when it does not have it. Pure. */
+/**
+ * How the index describes the image, with no other name than the one that was asked for; undefined when it does not
+ * have it. Pure.
+ */
 export function wantedFrom(index: Json | undefined, image: string): JsonObject | undefined {
   if (index === undefined || !isObject(index)) return undefined
   const [repository = '', digest] = image.split('@')

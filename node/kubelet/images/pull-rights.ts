@@ -1,7 +1,9 @@
-// Who may use an image that is on this machine already. One that was pulled with a Pod's Secret is only for Pods that have such a
-// Secret too; others must pull it themselves, which the registry may refuse. Images that came otherwise are for all: pulled without
-// credentials or with the machine's, loaded, or there from before. Registries grant rights by repository, and so does this.
-// Source: Kubernetes documentation, Images, "Ensure image pull credential verification" (NeverVerifyPreloadedImages); KEP-2535.
+// Who may use an image that is on this machine already. One that was pulled with a Pod's Secret is only for Pods that
+// have such a Secret too; others must pull it themselves, which the registry may refuse. Images that came otherwise are
+// for all: pulled without credentials or with the machine's, loaded, or there from before. Registries grant rights by
+// repository, and so does this.
+// Source: Kubernetes documentation, Images, "Ensure image pull credential verification" (NeverVerifyPreloadedImages);
+// KEP-2535.
 import { createHash } from 'node:crypto'
 import { Slots } from '../../base/slots.ts'
 import { keep, readKept } from '../kept-file.ts'
@@ -61,7 +63,10 @@ export class PullRights {
     return credentials.flatMap(proofsOf).some((proof) => rights.proofs.includes(proof))
   }
 
-  /** Before a pull with a Secret: whatever arrives is guarded, also if the daemon is killed before it can note who pulled it. */
+  /**
+   * Before a pull with a Secret: whatever arrives is guarded, also if the daemon is killed before it can note who
+   * pulled it.
+   */
   guard(name: string): Promise<void> {
     const repository = repositoryOf(name)
     return this.#change(repository, async (rights) => {

@@ -1,6 +1,6 @@
-// Tells when nothing arrives of a pull: after seconds others may be asked for the image, and after many minutes the pull ends. A clock alone
-// cannot tell: a large image on a slow line may take hours. containerd before 1.7 waits for a registry that has fallen silent as long as the
-// connection lasts.
+// Tells when nothing arrives of a pull: after seconds others may be asked for the image, and after many minutes the
+// pull ends. A clock alone cannot tell: a large image on a slow line may take hours. containerd before 1.7 waits for a
+// registry that has fallen silent as long as the connection lasts.
 import { delay } from '../../base/clock.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { runtimeError } from '../errors.ts'
@@ -50,7 +50,10 @@ export async function unlessStalled<T>(
   }
 }
 
-/** The result of a pull that goes on; undefined if nothing at all has arrived within seconds, as from a registry that cannot be reached. */
+/**
+ * The result of a pull that goes on; undefined if nothing at all has arrived within seconds, as from a registry that
+ * cannot be reached.
+ */
 export async function unlessSilent<T>({ runtime, clock }: StalledDeps, pull: Promise<T>): Promise<T | undefined> {
   let isOver = false
   const over = pull.finally(() => {

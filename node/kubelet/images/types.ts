@@ -1,5 +1,5 @@
-// What the images of this machine have to do with those of others: the ones that no registry has are loaded by hand or uploaded, and
-// machines give them to each other.
+// What the images of this machine have to do with those of others: the ones that no registry has are loaded by hand or
+// uploaded, and machines give them to each other.
 import type { Readable } from 'node:stream'
 import type { DescribedImage, Descriptor } from '../../images/model/documents.ts'
 
@@ -27,7 +27,10 @@ export interface ImageStore {
   blobs(): Promise<ReadonlySet<string>>
   /** Throws kubeletRefused unless the disk has room for layers of this size. */
   checkRoom(sizeBytes: number): Promise<void>
-  /** Takes a copy of an image, from this peer if one is named, unless it is here. Throws peerImageRefused, imageLoadFailed. */
+  /**
+   * Takes a copy of an image, from this peer if one is named, unless it is here. Throws peerImageRefused,
+   * imageLoadFailed.
+   */
   take(image: string, from?: string): Promise<void>
   /** Adds an uploaded image. Throws imageLoadFailed, and what the supply throws. */
   add(reference: string, image: DescribedImage, supply: LayerSupply): Promise<void>

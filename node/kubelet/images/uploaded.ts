@@ -1,5 +1,6 @@
-// Uploaded images on this machine. They lie in the container runtime like all others, and whole: with the layers for every processor, so
-// that any holder can serve any machine. Only layers that the runtime lacks are fetched and imported. It does not decide what is kept.
+// Uploaded images on this machine. They lie in the container runtime like all others, and whole: with the layers for
+// every processor, so that any holder can serve any machine. Only layers that the runtime lacks are fetched and
+// imported. It does not decide what is kept.
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
@@ -42,7 +43,9 @@ export class UploadedImages {
   readonly #deps: UploadedDeps
   /** By name. What a digest names never changes. */
   readonly #described = new Map<string, DescribedImage>()
-  /** By name: when it came, was asked for, or was first found without an object that names it. Looks may lie days apart. */
+  /**
+   * By name: when it came, was asked for, or was first found without an object that names it. Looks may lie days apart.
+   */
   readonly #wantedMs = new Map<string, number>()
   readonly #taking = new Map<string, Promise<void>>()
   /** Images share layers, so one is not removed while another is imported. */
@@ -82,7 +85,10 @@ export class UploadedImages {
     return image
   }
 
-  /** For another machine: the documents of an image, or one of its layers; undefined if that is not here. Throws kubeletRefused. */
+  /**
+   * For another machine: the documents of an image, or one of its layers; undefined if that is not here. Throws
+   * kubeletRefused.
+   */
   async part(name: string, layer: string | undefined): Promise<string | Readable | undefined> {
     const image = (await this.#names()).includes(name) ? await this.describe(name) : undefined
     if (image === undefined) return undefined
@@ -194,7 +200,8 @@ export class UploadedImages {
       await archives.importLayout(layout, unpacks)
     }
     try {
-      // Of an index the runtime either keeps one processor's layers, or unpacks those of the first processor, whichever that is.
+      // Of an index the runtime either keeps one processor's layers, or unpacks those of the first processor, whichever
+      // that is.
       const isOnlyOwn = own !== undefined && image.variants.length === 1
       if (own !== undefined && !isOnlyOwn) await importAs(unpackingName, own.manifest, true)
       await importAs(name, image.index, isOnlyOwn)

@@ -1,5 +1,6 @@
-// Keeps a link to the log of each container in /var/log/containers. The name of the link says Pod, namespace and container:
-// log collectors look there, and know from it alone whose lines they read. Kubernetes' kubelet makes the same links.
+// Keeps a link to the log of each container in /var/log/containers. The name of the link says Pod, namespace and
+// container: log collectors look there, and know from it alone whose lines they read. Kubernetes' kubelet makes the
+// same links.
 import { mkdir, readdir, readlink, rm, stat, symlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { CoalescedRun } from '../../base/coalesced-run.ts'

@@ -1,5 +1,5 @@
-// What the daemon knows of its machine beyond what the kubelet measures, as conditions of the Node: that it shuts down, and that the disk under
-// its store is full. Pure.
+// What the daemon knows of its machine beyond what the kubelet measures, as conditions of the Node: that it shuts down,
+// and that the disk under its store is full. Pure.
 import { timestamp } from '../../base/clock.ts'
 import type { NodeCondition, NodeStatus } from '../../objects/generated/core-v1.ts'
 import { isNodeReady, shutdownType, shuttingDownMessage } from '../../objects/pods/shutdown.ts'

@@ -1,6 +1,7 @@
-// Finds the plugins of this machine, as every kubelet does: each puts a socket into a folder (`plugins_registry`) or one below it, is asked
-// there what it is, and is told whether it is served. Those that were there before the daemon are found as well. The handler of its type
-// does the rest. When a socket vanishes the plugin is gone; one that appears anew under the same name is asked anew.
+// Finds the plugins of this machine, as every kubelet does: each puts a socket into a folder (`plugins_registry`) or
+// one below it, is asked there what it is, and is told whether it is served. Those that were there before the daemon
+// are found as well. The handler of its type does the rest. When a socket vanishes the plugin is gone; one that appears
+// anew under the same name is asked anew.
 import { type FSWatcher, watch } from 'node:fs'
 import { mkdir, readdir, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
@@ -225,7 +226,10 @@ async function refuse(call: Call, error: unknown): Promise<never> {
   throw error
 }
 
-/** What tells a socket or a folder from a later one in its place: its number may be used again, and its owner may change while it lives. */
+/**
+ * What tells a socket or a folder from a later one in its place: its number may be used again, and its owner may change
+ * while it lives.
+ */
 async function lifeOf(path: string, time: 'birthtimeMs' | 'mtimeMs'): Promise<string | undefined> {
   const found = await stat(path).catch(ifMissing(undefined))
   return found === undefined ? undefined : `${found.ino} ${found[time]}`

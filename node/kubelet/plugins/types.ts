@@ -1,5 +1,5 @@
-// What a kind of plugin brings to be served: its handler. The watcher finds plugins and speaks with them about their registration; what
-// they are for, it does not know.
+// What a kind of plugin brings to be served: its handler. The watcher finds plugins and speaks with them about their
+// registration; what they are for, it does not know.
 
 /** A plugin as it describes itself. */
 export interface Plugin {
@@ -18,10 +18,13 @@ export interface Plugin {
 /** Serves the plugins of one type. Calls for one socket never overlap; those for different sockets do. */
 export interface PluginHandler {
   /**
-   * Takes the plugin into service, in place of one with the same name that is there already. A rejection is told to the plugin, and the
-   * registration is tried again later; it should be pluginRefused if the plugin itself is the reason.
+   * Takes the plugin into service, in place of one with the same name that is there already. A rejection is told to the
+   * plugin, and the registration is tried again later; it should be pluginRefused if the plugin itself is the reason.
    */
   register(plugin: Plugin): Promise<void>
-  /** The plugin's socket is gone, as when it is upgraded: another one may have taken its name meanwhile. What it has set up stays. */
+  /**
+   * The plugin's socket is gone, as when it is upgraded: another one may have taken its name meanwhile. What it has set
+   * up stays.
+   */
   deregister(plugin: Plugin): Promise<void>
 }

@@ -1,5 +1,5 @@
-// Whether this node takes a Pod that is bound to it. The scheduler asks the same before it binds one; a person who writes
-// spec.nodeName by hand is not asked, and what two of them bind at the same time may not fit together. Pure.
+// Whether this node takes a Pod that is bound to it. The scheduler asks the same before it binds one; a person who
+// writes spec.nodeName by hand is not asked, and what two of them bind at the same time may not fit together. Pure.
 // Reasons and messages are those of Kubernetes' kubelet.
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import { hostPorts, portsConflict } from '../../objects/pods/host-ports.ts'

@@ -1,6 +1,6 @@
-// Decides once for each Pod, before anything of it starts, whether this node takes it (admission.ts). A Pod that was taken
-// has a start time in its status, which a new daemon goes by. Controllers replace a refused Pod at once, and with one that is
-// refused again: so of each owner's Pods the next one is refused later each time, and waits until then.
+// Decides once for each Pod, before anything of it starts, whether this node takes it (admission.ts). A Pod that was
+// taken has a start time in its status, which a new daemon goes by. Controllers replace a refused Pod at once, and with
+// one that is refused again: so of each owner's Pods the next one is refused later each time, and waits until then.
 import type { Clock } from '../../base/clock.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
@@ -70,7 +70,10 @@ export class Admitter {
     this.#unsafeSysctls = options.allowedUnsafeSysctls
   }
 
-  /** Rejects with ApiError where the Pod seems to be refused and the API does not answer. The signal ends the wait for devices. */
+  /**
+   * Rejects with ApiError where the Pod seems to be refused and the API does not answer. The signal ends the wait for
+   * devices.
+   */
   async decide({ pod, sandboxes }: Pick<PodView, 'pod' | 'sandboxes'>, signal: AbortSignal): Promise<Verdict> {
     const { uid } = identityOf(pod)
     const known = this.#verdicts.get(uid)

@@ -1,5 +1,5 @@
-// What the last attempts at the steps of one Pod met, and when each may be tried again. A step is the start of a container, by its name,
-// or what all of them wait for: the sandbox, under the empty name.
+// What the last attempts at the steps of one Pod met, and when each may be tried again. A step is the start of a
+// container, by its name, or what all of them wait for: the sandbox, under the empty name.
 import { retryWaitMs } from '../../base/back-off.ts'
 import type { Clock } from '../../base/clock.ts'
 import { syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
@@ -64,7 +64,9 @@ export class Attempts {
     this.#isMended = false
   }
 
-  /** When steps of this plan are tried again. What is planned no more, as in a Pod that has ended, is not waited for. */
+  /**
+   * When steps of this plan are tried again. What is planned no more, as in a Pod that has ended, is not waited for.
+   */
   retriesOf({ actions }: PodPlan): readonly number[] {
     const planned = new Set(
       actions.map((action) =>

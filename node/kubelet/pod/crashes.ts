@@ -1,5 +1,6 @@
-// Counts how often in a row each container of a Pod was replaced soon after its start. It goes by what the runtime has, and not by what
-// the worker did: so a container whose program is missing, or whose postStart hook fails, counts like one that crashes.
+// Counts how often in a row each container of a Pod was replaced soon after its start. It goes by what the runtime has,
+// and not by what the worker did: so a container whose program is missing, or whose postStart hook fails, counts like
+// one that crashes.
 import { ranLong } from '../back-off.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'
 import { madeOf } from '../spec/container-notes.ts'

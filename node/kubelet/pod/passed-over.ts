@@ -1,5 +1,5 @@
-// An optional init container whose image lacks its program counts as one that has done its work. Everything else in the kubelet then
-// sees an ordinary success. Pure.
+// An optional init container whose image lacks its program counts as one that has done its work. Everything else in the
+// kubelet then sees an ordinary success. Pure.
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'

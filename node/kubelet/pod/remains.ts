@@ -1,5 +1,5 @@
-// Removes what one Pod leaves behind on the machine: sandboxes that were replaced, what it wrote, ended containers and their logs.
-// When that is due is decided by the Pod's worker.
+// Removes what one Pod leaves behind on the machine: sandboxes that were replaced, what it wrote, ended containers and
+// their logs. When that is due is decided by the Pod's worker.
 import type { Logger } from '../../base/logger.ts'
 import { isRuntimeNotFound, runtimeError } from '../errors.ts'
 import { oneByOne } from '../one-by-one.ts'
@@ -35,8 +35,8 @@ export class Remains {
   }
 
   /**
-   * Removes what an ended Pod has written. The containers and logs of others stay for those who look at them; of one that was evicted
-   * they are what the disk is short of, and it may be long until somebody deletes the Pod.
+   * Removes what an ended Pod has written. The containers and logs of others stay for those who look at them; of one
+   * that was evicted they are what the disk is short of, and it may be long until somebody deletes the Pod.
    */
   async free(view: PodView, end: PodEnd): Promise<void> {
     const inTheWay = end.reason === evictedReason ? view.containers : []
@@ -68,7 +68,10 @@ export class Remains {
     }
   }
 
-  /** Of a Pod that was deleted. A sandbox that is removed is stopped as well; to ask for both would have the runtime take its network down twice. */
+  /**
+   * Of a Pod that was deleted. A sandbox that is removed is stopped as well; to ask for both would have the runtime
+   * take its network down twice.
+   */
   async removeAll(view: PodView): Promise<void> {
     for (const container of view.containers) await this.#deps.starter.removeContainer(container)
     for (const sandbox of view.sandboxes) {

@@ -1,8 +1,9 @@
-// What follows when a container ends: its rules are asked first, then its own restart policy, then that of its Pod. Pure.
+// What follows when a container ends: its rules are asked first, then its own restart policy, then that of its Pod.
+// Pure.
 //
-// A rule may restart all containers of the Pod, from the first init container on, in the same sandbox. Each container carries the
-// number of the *round* in which it was started. So no daemon has to remember such a restart: it is due for as long as a container of
-// the newest round has ended by such a rule.
+// A rule may restart all containers of the Pod, from the first init container on, in the same sandbox. Each container
+// carries the number of the *round* in which it was started. So no daemon has to remember such a restart: it is due for
+// as long as a container of the newest round has ended by such a rule.
 // Source: Kubernetes documentation, Pod Lifecycle, "Individual container restart policy and rules"; KEP-5307, KEP-5532.
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'

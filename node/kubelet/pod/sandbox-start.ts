@@ -1,4 +1,5 @@
-// One attempt to make a Pod's sandbox: it waits for the Pod network and for devices, and notes in the Pod's attempts why it did not succeed.
+// One attempt to make a Pod's sandbox: it waits for the Pod network and for devices, and notes in the Pod's attempts
+// why it did not succeed.
 import type { Clock } from '../../base/clock.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
 import { pods } from '../../client/resource-types.ts'
@@ -48,7 +49,8 @@ export async function startSandbox(
     return 'failed'
   }
   try {
-    // A machine that starts while it is cut off cannot tell the others new addresses: its Pods keep those that are known.
+    // A machine that starts while it is cut off cannot tell the others new addresses: its Pods keep those that are
+    // known.
     const known = isInHostNetwork ? [] : (pod.status?.podIPs?.map(({ ip }) => ip) ?? [])
     await deps.startSlot(() => deps.starter.createSandbox(pod, attempt), known)
     attempts.succeeded(sandboxStep)

@@ -1,5 +1,6 @@
-// A file in the folder of a Pod that runs once, which says that a shutdown has ended it. Its status says so too, but without a majority that
-// cannot be written, and after the boot a program that answered the stop signal with success would seem to have done its work.
+// A file in the folder of a Pod that runs once, which says that a shutdown has ended it. Its status says so too, but
+// without a majority that cannot be written, and after the boot a program that answered the stop signal with success
+// would seem to have done its work.
 import { join } from 'node:path'
 import type { Logger } from '../../base/logger.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'

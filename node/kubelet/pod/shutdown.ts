@@ -25,8 +25,9 @@ export const shuttingDown: Waiting = { reason: 'NodeShutdown', message: 'the nod
 export const runsOnce = (pod: Pod): boolean => (specOf(pod).restartPolicy ?? 'Always') !== 'Always'
 
 /**
- * A Pod that restarts always runs again after the boot, unless it is deleted. Any other ends for good once it has begun: a program that
- * answers the stop signal with success has not done its work. `last` is what its worker has found last.
+ * A Pod that restarts always runs again after the boot, unless it is deleted. Any other ends for good once it has
+ * begun: a program that answers the stop signal with success has not done its work. `last` is what its worker has found
+ * last.
  */
 export function shutdownOf(
   pod: Pod,

@@ -1,4 +1,5 @@
-// How long the kubelet takes over one Pod, for whoever watches the kubelets: each pass, and the way from the first sight to running.
+// How long the kubelet takes over one Pod, for whoever watches the kubelets: each pass, and the way from the first
+// sight to running.
 import type { Clock } from '../../base/clock.ts'
 import type { Metrics } from '../../base/metrics.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'

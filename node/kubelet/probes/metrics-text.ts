@@ -1,5 +1,5 @@
-// The text of /metrics/probes: how often the probes of this kubelet's Pods came out how, as Kubernetes' kubelet says it. A Pod that is
-// gone is named no more. Pure.
+// The text of /metrics/probes: how often the probes of this kubelet's Pods came out how, as Kubernetes' kubelet says
+// it. A Pod that is gone is named no more. Pure.
 import { expositionText } from '../../base/exposition.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { identityOf } from '../view.ts'

@@ -7,7 +7,10 @@ import { expand } from '../spec/expansion.ts'
 import { containersOf, reportOf } from '../view.ts'
 import type { Probed } from './prober.ts'
 
-/** As in Kubernetes, commands of probes know only the values that stand in `env` itself: one that comes from elsewhere is empty. */
+/**
+ * As in Kubernetes, commands of probes know only the values that stand in `env` itself: one that comes from elsewhere
+ * is empty.
+ */
 function withExpandedProbes(container: Container): Container {
   const lookup = (wanted: string): string | undefined => {
     const variable = container.env?.findLast(({ name }) => name === wanted)
@@ -26,7 +29,9 @@ function withExpandedProbes(container: Container): Container {
   }
 }
 
-/** What an earlier daemon has said of this very container. Whoever called the Pod unready since then has the last word. */
+/**
+ * What an earlier daemon has said of this very container. Whoever called the Pod unready since then has the last word.
+ */
 function verdictsOf(pod: Pod, containerId: string): Pick<Probed, 'hasStarted' | 'wasReady'> {
   const told = reportOf(pod, containerId)
   return { hasStarted: told?.started === true, wasReady: told?.ready === true && isPodReady(pod) }

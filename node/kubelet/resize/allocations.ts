@@ -1,5 +1,6 @@
-// What this node has allocated to each of its Pods, and which resizes wait for room. The allocation of a Pod that was never resized
-// stands in its status, where a new daemon finds it. From the first resize on it is kept in the Pod's folder, before it takes effect.
+// What this node has allocated to each of its Pods, and which resizes wait for room. The allocation of a Pod that was
+// never resized stands in its status, where a new daemon finds it. From the first resize on it is kept in the Pod's
+// folder, before it takes effect.
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'

@@ -1,5 +1,6 @@
-// The two decisions of a resize in place: which of the desired sizes this node has room for, and what must happen to the containers of
-// a Pod whose allocation has changed. Pure. Source: KEP-1287; reasons and messages are those of Kubernetes' kubelet.
+// The two decisions of a resize in place: which of the desired sizes this node has room for, and what must happen to
+// the containers of a Pod whose allocation has changed. Pure. Source: KEP-1287; reasons and messages are those of
+// Kubernetes' kubelet.
 import type { Container, Pod, ResourceRequirements } from '../../objects/generated/core-v1.ts'
 import { podCondition, priorityOf } from '../../objects/pods/lifecycle.ts'
 import { type Amounts, amountsOf, specRequests } from '../../objects/pods/requests.ts'
@@ -65,7 +66,10 @@ function whyPending(tenant: Tenant, others: readonly Amounts[], allocatable: Amo
       }
 }
 
-/** For each of the Pods that want another size, why it must wait; undefined if it gets that size now. One that waits holds up no other. */
+/**
+ * For each of the Pods that want another size, why it must wait; undefined if it gets that size now. One that waits
+ * holds up no other.
+ */
 export function planAllocations(
   tenants: readonly Tenant[],
   wanting: readonly Tenant[],
@@ -120,8 +124,8 @@ export function planActuation(pod: Pod, actuated: Size, running: readonly Runtim
 }
 
 /**
- * The containers that have ended while they were to restart for their new size. They start again however they ended: the daemon that
- * stopped them may be gone, and with it its reason.
+ * The containers that have ended while they were to restart for their new size. They start again however they ended:
+ * the daemon that stopped them may be gone, and with it its reason.
  */
 export function endedForResize({ pod, containers }: PodView, actuated: Size): readonly Resized[] {
   const wasRunning = (id: string): boolean => reportOf(pod, id)?.state?.running !== undefined

@@ -1,5 +1,6 @@
-// Takes one Pod from the size that it has to the size of its spec: asks for the allocation, and changes the control groups of the Pod
-// and of its containers. Containers that need a restart for it are named, and the Pod's worker restarts them. Every step can be repeated.
+// Takes one Pod from the size that it has to the size of its spec: asks for the allocation, and changes the control
+// groups of the Pod and of its containers. Containers that need a restart for it are named, and the Pod's worker
+// restarts them. Every step can be repeated.
 import type { Clock } from '../../base/clock.ts'
 import type { EventRecorder } from '../../client/event-recorder.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
@@ -64,7 +65,10 @@ export class Resizer {
     return this.#failure?.retryAtMs
   }
 
-  /** The view of a Pod that is admitted, with its allocated size and the state of its resize. Takes that as far as it goes now. */
+  /**
+   * The view of a Pod that is admitted, with its allocated size and the state of its resize. Takes that as far as it
+   * goes now.
+   */
   async reconcile(found: PodView): Promise<PodView> {
     const { allocations } = this.#deps
     const { uid } = identityOf(found.pod)
@@ -122,7 +126,10 @@ export class Resizer {
     return reached
   }
 
-  /** The Pod grows before its containers, and shrinks after them. One of which nothing runs is bounded when its next container starts. */
+  /**
+   * The Pod grows before its containers, and shrinks after them. One of which nothing runs is bounded when its next
+   * container starts.
+   */
   async #actuate(pod: Pod, before: Size, actuation: Actuation): Promise<void> {
     const { cgroups, podCgroups, runtime } = this.#deps
     const { toUpdate, toRestart } = actuation

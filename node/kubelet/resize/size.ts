@@ -1,5 +1,6 @@
-// The size of a Pod is what it and its containers request and are limited to. A resize takes it through three stages (KEP-1287):
-// *desired* in the spec, *allocated* once the node has room for it, *actuated* once the control groups have it. Pure.
+// The size of a Pod is what it and its containers request and are limited to. A resize takes it through three stages
+// (KEP-1287): *desired* in the spec, *allocated* once the node has room for it, *actuated* once the control groups have
+// it. Pure.
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import { amountsText, withPodLimits } from '../spec/resources.ts'
 import { containersOf, type Size, specOf } from '../view.ts'
@@ -45,7 +46,10 @@ export function withSize(pod: Pod, size: Size): Pod {
   }
 }
 
-/** What the control groups of a Pod are given for its spec: containers without limits, also ephemeral ones, have those of the Pod. */
+/**
+ * What the control groups of a Pod are given for its spec: containers without limits, also ephemeral ones, have those
+ * of the Pod.
+ */
 export function enforcedSize(pod: Pod): Size {
   const { resources } = specOf(pod)
   const containers = containersOf(pod).map(({ container }) => [

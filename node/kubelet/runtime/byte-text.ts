@@ -1,5 +1,6 @@
-// Bytes as text and back without loss, for Secrets in environment variables: their values may be any bytes, and are joined with text by
-// $(NAME). A byte that is no UTF-8 stands as a lone surrogate, U+DC80 to U+DCFF, which no valid text has (Python's surrogateescape, PEP 383).
+// Bytes as text and back without loss, for Secrets in environment variables: their values may be any bytes, and are
+// joined with text by $(NAME). A byte that is no UTF-8 stands as a lone surrogate, U+DC80 to U+DCFF, which no valid
+// text has (Python's surrogateescape, PEP 383).
 import { isUtf8 } from 'node:buffer'
 
 // A mark at the beginning is part of the value.

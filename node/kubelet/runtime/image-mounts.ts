@@ -1,8 +1,10 @@
 // Makes up for two things that containerd 2.1 lacks when it mounts images.
-// - It would mount the whole image in place of a part (`subPath`), without a word. But it mounts an image for as long as the sandbox
-//   lives, and tells where in the status of a container. So a container is made and removed again to learn that place, and the real one
-//   gets a path below it. No container can write there, so what is checked stays as it is.
-// - In a user namespace it would have the ids of an overlay mapped, which most kernels refuse. So they are not: the files are nobody's.
+// - It would mount the whole image in place of a part (`subPath`), without a word. But it mounts an image for as long
+//   as the sandbox lives, and tells where in the status of a container. So a container is made and removed again to
+//   learn that place, and the real one gets a path below it. No container can write there, so what is checked stays as
+//   it is.
+// - In a user namespace it would have the ids of an overlay mapped, which most kernels refuse. So they are not: the
+//   files are nobody's.
 import { realpath } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ifMissing } from '../../platform/failures.ts'
@@ -29,7 +31,10 @@ async function partAt(
   return { containerPath, hostPath, readonly: true, propagation }
 }
 
-/** The configuration in a form that this runtime honours. `create` makes a container and answers its id. Rejects with runtimeError. */
+/**
+ * The configuration in a form that this runtime honours. `create` makes a container and answers its id. Rejects with
+ * runtimeError.
+ */
 export async function withImageMounts(
   call: Call,
   wanted: ContainerConfig,

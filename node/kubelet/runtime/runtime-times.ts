@@ -1,6 +1,6 @@
-// The container runtime stamps what happens by the machine's clock, and the kubelet goes by the cluster's time. If the two differ, a
-// container would seem to have started in 1970, or wait for 100 days before it is started again. Here stamps are translated, each once,
-// so that a Pod's status does not change with every look.
+// The container runtime stamps what happens by the machine's clock, and the kubelet goes by the cluster's time. If the
+// two differ, a container would seem to have started in 1970, or wait for 100 days before it is started again. Here
+// stamps are translated, each once, so that a Pod's status does not change with every look.
 import { isAhead } from '../../base/ahead.ts'
 import type { ClusterClock } from '../../base/cluster-clock.ts'
 import type { Runtime } from './types.ts'

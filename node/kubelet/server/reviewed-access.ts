@@ -1,7 +1,7 @@
-// Asks the API who the callers of the kubelet's server are (TokenReview) and what they may do (SubjectAccessReview), and remembers
-// the answers as long as Kubernetes' kubelet does. For administrators and other machines nobody is asked, so that logs and streams do not wait
-// for it: the former are known by their certificates, and who of the latter belongs to the cluster is known here, and looked up for each request.
-// Callers without a name are refused.
+// Asks the API who the callers of the kubelet's server are (TokenReview) and what they may do (SubjectAccessReview),
+// and remembers the answers as long as Kubernetes' kubelet does. For administrators and other machines nobody is asked,
+// so that logs and streams do not wait for it: the former are known by their certificates, and who of the latter
+// belongs to the cluster is known here, and looked up for each request. Callers without a name are refused.
 import { createHash } from 'node:crypto'
 import type { Clock } from '../../base/clock.ts'
 import type { Client } from '../../client/client.ts'

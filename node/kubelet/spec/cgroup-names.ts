@@ -1,5 +1,6 @@
-// Where Pods lie in the tree of control groups. The container runtime either makes the groups itself, and takes any path, or has systemd
-// make them, and then takes slices only: each slice's name begins with that of the one above (systemd.slice(5)). Pure.
+// Where Pods lie in the tree of control groups. The container runtime either makes the groups itself, and takes any
+// path, or has systemd make them, and then takes slices only: each slice's name begins with that of the one above
+// (systemd.slice(5)). Pure.
 import type { CgroupDriver } from '../runtime/types.ts'
 
 /** The path of a group below `root`, through the groups named, as the driver makes it. */

@@ -1,5 +1,6 @@
-// What the kubelet notes on a container when it makes it, as annotations in the runtime, so that any later daemon knows what it was made
-// of. Containers of earlier releases lack some of the notes: a missing one never means that something has changed. Pure.
+// What the kubelet notes on a container when it makes it, as annotations in the runtime, so that any later daemon knows
+// what it was made of. Containers of earlier releases lack some of the notes: a missing one never means that something
+// has changed. Pure.
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import { type Labels, mountedImagesAnnotation, type RuntimeMount } from '../runtime/types.ts'
 import { specOf } from '../view.ts'

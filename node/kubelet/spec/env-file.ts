@@ -1,6 +1,6 @@
-// Files of variables, as `fileKeyRef` reads them: lines of `NAME='value'`, which mean the same to a shell. Nothing in the quotes is
-// special, and a value may go over several lines. Pure. Source: Kubernetes documentation, Define Environment Variable Values Using An
-// Init Container; KEP-3721.
+// Files of variables, as `fileKeyRef` reads them: lines of `NAME='value'`, which mean the same to a shell. Nothing in
+// the quotes is special, and a value may go over several lines. Pure. Source: Kubernetes documentation, Define
+// Environment Variable Values Using An Init Container; KEP-3721.
 import { containerConfigFailed } from '../errors.ts'
 
 const nothing = /[ \t]*(?:#[^\n]*)?(?:\n|$)/y
@@ -20,7 +20,9 @@ function mistakeIn(rest: string): string {
   return rest.includes("'", equals + 2) ? 'unexpected content after closing quote' : 'unclosed single quote'
 }
 
-/** The first value of `key`; undefined if the file has none. Throws containerConfigFailed for a wrong line before it. */
+/**
+ * The first value of `key`; undefined if the file has none. Throws containerConfigFailed for a wrong line before it.
+ */
 export function valueInEnvFile(saved: string, key: string, path: string): string | undefined {
   const text = saved.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n')
   const matchAt = (pattern: RegExp, at: number): RegExpExecArray | null => {

@@ -1,5 +1,5 @@
-// Volumes that are the files of an image. The kubelet brings the image as it does that of a container, and the runtime mounts it,
-// read-only. Pure. Source: Kubernetes documentation, Volumes, "image"; KEP-4639.
+// Volumes that are the files of an image. The kubelet brings the image as it does that of a container, and the runtime
+// mounts it, read-only. Pure. Source: Kubernetes documentation, Volumes, "image"; KEP-4639.
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import type { RuntimeMount } from '../runtime/types.ts'
 import { specOf } from '../view.ts'
@@ -18,7 +18,9 @@ export function volumeImages(pod: Pod, { volumeMounts = [] }: Container): Readon
   )
 }
 
-/** The container's mounts of images. `ids` has the images by the names of their volumes. Throws containerConfigFailed. */
+/**
+ * The container's mounts of images. `ids` has the images by the names of their volumes. Throws containerConfigFailed.
+ */
 export function imageMounts(
   { volumeMounts = [] }: Container,
   ids: ReadonlyMap<string, string>,

@@ -1,5 +1,6 @@
-// Which part of a volume a container mounts: `subPath` as it is written, or `subPathExpr` with the container's variables
-// (Kubernetes documentation, Volumes, Using subPath). Pure; that no link leads out of the volume is seen to when the part is mounted.
+// Which part of a volume a container mounts: `subPath` as it is written, or `subPathExpr` with the container's
+// variables (Kubernetes documentation, Volumes, Using subPath). Pure; that no link leads out of the volume is seen to
+// when the part is mounted.
 import type { VolumeMount } from '../../objects/generated/core-v1.ts'
 import { containerConfigFailed } from '../errors.ts'
 import { expand } from './expansion.ts'

@@ -1,5 +1,5 @@
-// The text of /metrics/cadvisor: what containers use and what goes through the networks of their Pods, under the names and labels that
-// rules and dashboards for Kubernetes ask for. A figure that nobody has counted is left out. Pure.
+// The text of /metrics/cadvisor: what containers use and what goes through the networks of their Pods, under the names
+// and labels that rules and dashboards for Kubernetes ask for. A figure that nobody has counted is left out. Pure.
 // Source: cAdvisor documentation, "Monitoring cAdvisor with Prometheus".
 import { expositionText } from '../../base/exposition.ts'
 import type { Family, LabelSet, Sample } from '../../base/exposition.ts'

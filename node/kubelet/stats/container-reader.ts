@@ -1,5 +1,6 @@
-// Looks up what the containers of this machine use and what goes through the networks of their Pods, whenever somebody asks for it:
-// nothing is read in between. With control groups the kernel has counted; without them (rootless) the processes are summed.
+// Looks up what the containers of this machine use and what goes through the networks of their Pods, whenever somebody
+// asks for it: nothing is read in between. With control groups the kernel has counted; without them (rootless) the
+// processes are summed.
 import { readFile } from 'node:fs/promises'
 import type { Clock } from '../../base/clock.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'

@@ -1,5 +1,5 @@
-// What the kubelet's metrics say that nobody counts: it is looked up whenever somebody asks for them. What cannot be found out is
-// left out, and the other figures are there all the same.
+// What the kubelet's metrics say that nobody counts: it is looked up whenever somebody asks for them. What cannot be
+// found out is left out, and the other figures are there all the same.
 import { X509Certificate } from 'node:crypto'
 import type { Clock } from '../../base/clock.ts'
 import type { Family } from '../../base/exposition.ts'

@@ -1,5 +1,5 @@
-// What Pods and the machine used in the last hour, a point a minute, in memory only: a daemon that starts anew begins anew. Pure but for what
-// it keeps.
+// What Pods and the machine used in the last hour, a point a minute, in memory only: a daemon that starts anew begins
+// anew. Pure but for what it keeps.
 import { pastPodsMost, pastSpanMs, pastStepMs } from '../limits.ts'
 import type { MachineStats } from './summary.ts'
 import type { Usage } from './usage.ts'

@@ -1,5 +1,5 @@
-// What is in the folders of volumes that Shoal made, as archives: all of it out of one, and all of it into one that nobody uses. An archive
-// is of one instant wherever that can be had (instant/instants.ts).
+// What is in the folders of volumes that Shoal made, as archives: all of it out of one, and all of it into one that
+// nobody uses. An archive is of one instant wherever that can be had (instant/instants.ts).
 import { readdir, rename, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
@@ -41,7 +41,10 @@ export class VolumeContents {
     this.#deps = deps
   }
 
-  /** Removes what a daemon left that was killed meanwhile. A folder that it had moved away for a new one returns, unless the new one took its place. */
+  /**
+   * Removes what a daemon left that was killed meanwhile. A folder that it had moved away for a new one returns, unless
+   * the new one took its place.
+   */
   async tidy(): Promise<void> {
     for (const entry of await readdir(this.#deps.volumesDirectory)) {
       const path = join(this.#deps.volumesDirectory, entry)
@@ -79,7 +82,10 @@ export class VolumeContents {
     return content
   }
 
-  /** Gives the volume this content in place of what it has; it keeps that if anything fails. Rejects with kubeletRefused. */
+  /**
+   * Gives the volume this content in place of what it has; it keeps that if anything fails. Rejects with
+   * kubeletRefused.
+   */
   async replace(name: string, archive: Readable): Promise<void> {
     const folder = this.#folder(name)
     const refuse = (reason: string, httpStatus = 409): Error => kubeletRefused.make({ httpStatus, reason })

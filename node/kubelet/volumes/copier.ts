@@ -1,5 +1,6 @@
-// Fills new volumes of this peer that begin as copies of others: snapshots, and what is restored from them. The copy gets its place as a whole,
-// and then the volume says that it is complete; so a daemon that is killed at any step is followed by one that begins again or goes on.
+// Fills new volumes of this peer that begin as copies of others: snapshots, and what is restored from them. The copy
+// gets its place as a whole, and then the volume says that it is complete; so a daemon that is killed at any step is
+// followed by one that begins again or goes on.
 import { rename, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'

@@ -1,5 +1,5 @@
-// Makes sure that a disk has a file system before it is mounted: an empty one gets it, any other is left as it is, and checked if it says that it has errors. What
-// cannot be read is never taken for empty.
+// Makes sure that a disk has a file system before it is mounted: an empty one gets it, any other is left as it is, and
+// checked if it says that it has errors. What cannot be read is never taken for empty.
 import { runCommand } from '../../platform/processes.ts'
 import { unstartedStatus } from '../../platform/standing-shells.ts'
 import { volumeFailed } from '../errors.ts'
@@ -8,8 +8,8 @@ const nothingFound = 2
 const uncorrected = 4
 
 /**
- * Makes the disk ready to be mounted with this type of file system, `ext4` for one that is not said. Throws volumeFailed. The signal ends
- * what may take long.
+ * Makes the disk ready to be mounted with this type of file system, `ext4` for one that is not said. Throws
+ * volumeFailed. The signal ends what may take long.
  */
 export async function ensureFileSystem(
   volume: string,
@@ -44,8 +44,8 @@ export async function ensureFileSystem(
   if (found.status !== nothingFound || partitions.stdout.trim() !== '')
     throw refuse('it is not empty, and has no file system that is known')
   if (isReadOnly) throw refuse('it is empty, and the volume is read-only')
-  // No machine can mount what another one has, and one that was cut off writes no more when it returns (multiple mount protection). For that
-  // each mount takes some ten seconds.
+  // No machine can mount what another one has, and one that was cut off writes no more when it returns (multiple mount
+  // protection). For that each mount takes some ten seconds.
   const options = type === 'ext4' ? ['-F', '-m0', '-O', 'mmp'] : type === 'ext3' ? ['-F', '-m0'] : []
   const made = await run(`mkfs.${type}`, ...options, device)
   const debianPackage = type === 'xfs' ? 'xfsprogs' : type === 'btrfs' ? 'btrfs-progs' : 'e2fsprogs'

@@ -1,4 +1,5 @@
-// emptyDir volumes: a folder that is made for one Pod and goes with it, on disk or in memory (Kubernetes documentation, emptyDir).
+// emptyDir volumes: a folder that is made for one Pod and goes with it, on disk or in memory (Kubernetes documentation,
+// emptyDir).
 import { chmod, chown, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Volume } from '../../objects/generated/core-v1.ts'

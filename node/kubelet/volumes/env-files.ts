@@ -1,5 +1,6 @@
-// Reads the files in a Pod's volumes from which a container takes variables. Its containers write there, and the daemon reads as root:
-// so a path is first pinned without being opened, and only read if the kernel says that it is a plain file inside the volume.
+// Reads the files in a Pod's volumes from which a container takes variables. Its containers write there, and the daemon
+// reads as root: so a path is first pinned without being opened, and only read if the kernel says that it is a plain
+// file inside the volume.
 import { type FileHandle, open, readlink, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Container, FileKeySelector } from '../../objects/generated/core-v1.ts'
@@ -35,7 +36,10 @@ async function readInside(volume: string, path: string): Promise<string | undefi
   return pinned === undefined ? undefined : closing(pinned, () => readPinned(pinned, volume, path))
 }
 
-/** The text of the file that each `fileKeyRef` names; undefined for one that is missing. `paths` says where the volumes lie. Throws containerConfigFailed. */
+/**
+ * The text of the file that each `fileKeyRef` names; undefined for one that is missing. `paths` says where the volumes
+ * lie. Throws containerConfigFailed.
+ */
 export async function readEnvFiles(
   container: Container,
   paths: ReadonlyMap<string, string>,

@@ -1,5 +1,5 @@
-// Gives the content of a persistent volume to the group that its Pod names (Kubernetes tasks, Configure a Security Context, fsGroup).
-// Once for each Pod: what its containers change later is their own affair.
+// Gives the content of a persistent volume to the group that its Pod names (Kubernetes tasks, Configure a Security
+// Context, fsGroup). Once for each Pod: what its containers change later is their own affair.
 import { fileURLToPath } from 'node:url'
 import { messageOf } from '../../base/errors.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
@@ -60,8 +60,8 @@ export class GroupOwnership {
 }
 
 /**
- * Gives everything in the folder to the group; with `onlyOnMismatch` only if the folder itself is not the group's yet. Answers which files
- * it has passed over, if any. Rejects with pathFailed, also if for `patienceMs` no file answers.
+ * Gives everything in the folder to the group; with `onlyOnMismatch` only if the folder itself is not the group's yet.
+ * Answers which files it has passed over, if any. Rejects with pathFailed, also if for `patienceMs` no file answers.
  */
 export async function giveToGroup(
   folder: string,

@@ -1,6 +1,7 @@
-// A program of its own, which group-ownership.ts starts: gives all that is in a folder to a group. Behind the folder there may be a server
-// that goes away, and whoever touches a file there hangs until it is back. This process can be killed then; the daemon goes on.
-// Names are bytes, and need not be UTF-8. A file that cannot be given is passed over, as by Kubernetes' kubelet, and told of in the output.
+// A program of its own, which group-ownership.ts starts: gives all that is in a folder to a group. Behind the folder
+// there may be a server that goes away, and whoever touches a file there hangs until it is back. This process can be
+// killed then; the daemon goes on. Names are bytes, and need not be UTF-8. A file that cannot be given is passed over,
+// as by Kubernetes' kubelet, and told of in the output.
 import { constants, type Stats } from 'node:fs'
 import { chmod, chown, open, readdir } from 'node:fs/promises'
 import { messageOf } from '../../base/errors.ts'

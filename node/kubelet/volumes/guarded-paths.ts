@@ -1,6 +1,7 @@
-// Looks at paths behind which a server may be gone: a NAS that people mount in a hostPath, a Pod's NFS volume. The kernel lets whoever
-// touches such a path hang until the server is back, and a process has few threads for that. So each look is a program of its own with
-// a deadline, and the daemon itself touches nothing there. What is mounted where says the kernel's table (mount-table.ts), which never hangs.
+// Looks at paths behind which a server may be gone: a NAS that people mount in a hostPath, a Pod's NFS volume. The
+// kernel lets whoever touches such a path hang until the server is back, and a process has few threads for that. So
+// each look is a program of its own with a deadline, and the daemon itself touches nothing there. What is mounted where
+// says the kernel's table (mount-table.ts), which never hangs.
 import { runCommand } from '../../platform/processes.ts'
 import { killedStatus } from '../../platform/standing-shells.ts'
 import { pathFailed } from '../errors.ts'

@@ -1,5 +1,6 @@
-// Sessions with iSCSI targets, through Debian's open-iscsi: login, the disk that it brings, and logout. Which programs are called, and in what
-// order, is what Kubernetes' own plugin does, so that machines look alike. Where the disk is says sysfs, which needs no udev.
+// Sessions with iSCSI targets, through Debian's open-iscsi: login, the disk that it brings, and logout. Which programs
+// are called, and in what order, is what Kubernetes' own plugin does, so that machines look alike. Where the disk is
+// says sysfs, which needs no udev.
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ifMissing } from '../../platform/failures.ts'
@@ -75,7 +76,10 @@ async function iscsi(
   throw volumeFailed.make({ volume, reason: `iscsi: ${reason}` })
 }
 
-/** Logs in by every portal that answers, and looks for new disks where there is a session. Throws volumeFailed if none does. */
+/**
+ * Logs in by every portal that answers, and looks for new disks where there is a session. Throws volumeFailed if none
+ * does.
+ */
 export async function logIn(
   volume: string,
   { iqn, portals, iface }: IscsiDisk,

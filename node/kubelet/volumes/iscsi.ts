@@ -1,6 +1,7 @@
-// iSCSI volumes: a disk of a server on the network, for one machine at a time (Kubernetes documentation, iscsi). The disk is mounted for
-// each Pod that uses it. A record lies in the Pod's folder before anything is asked of open-iscsi: by these records alone it is known who
-// still uses a target, and whether the session is the kubelet's to end or the machine's own.
+// iSCSI volumes: a disk of a server on the network, for one machine at a time (Kubernetes documentation, iscsi). The
+// disk is mounted for each Pod that uses it. A record lies in the Pod's folder before anything is asked of open-iscsi:
+// by these records alone it is known who still uses a target, and whether the session is the kubelet's to end or the
+// machine's own.
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ISCSIPersistentVolumeSource, ISCSIVolumeSource, Secret } from '../../objects/generated/core-v1.ts'
@@ -53,7 +54,10 @@ export function diskOf({ iqn, lun, targetPortal, portals = [], iscsiInterface }:
   }
 }
 
-/** open-iscsi makes folders of these names, and writes them into files of settings; the type names the programs that format and mount. */
+/**
+ * open-iscsi makes folders of these names, and writes them into files of settings; the type names the programs that
+ * format and mount.
+ */
 function checkDisk(volume: string, { iqn, portals, iface }: IscsiDisk, type: string): void {
   const wrong = [iqn, iface, ...portals].find((name) => /^[-.]|[/,\s\p{Control}]/u.test(name))
   if (wrong !== undefined)

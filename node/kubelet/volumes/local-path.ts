@@ -1,5 +1,5 @@
-// Volumes of the class `local-path`: folders that Shoal itself makes for a claim when the first Pod comes. They outlive the Pods;
-// reclaimer.ts removes them with their PersistentVolume.
+// Volumes of the class `local-path`: folders that Shoal itself makes for a claim when the first Pod comes. They outlive
+// the Pods; reclaimer.ts removes them with their PersistentVolume.
 import { chmod, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'
@@ -57,7 +57,10 @@ function whyClosedTo(pod: Pod, volume: PersistentVolume): string | undefined {
   return closed === undefined || keepsIt ? undefined : `${volume.metadata.name} ${closed}`
 }
 
-/** A machine with a new disk and its old name must not begin empty: its next copies would push out those that have the data. */
+/**
+ * A machine with a new disk and its old name must not begin empty: its next copies would push out those that have the
+ * data.
+ */
 async function whyLost(volume: PersistentVolume, folder: string): Promise<string | undefined> {
   const copy = copyWithData(volume)
   if (copy === undefined || (await stat(folder).then(() => true, ifMissing(false)))) return undefined

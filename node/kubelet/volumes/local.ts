@@ -1,5 +1,5 @@
-// Local volumes: a folder or a disk of this machine that somebody prepared for a PersistentVolume (Kubernetes documentation, local).
-// It must be there already; nothing is made in its place.
+// Local volumes: a folder or a disk of this machine that somebody prepared for a PersistentVolume (Kubernetes
+// documentation, local). It must be there already; nothing is made in its place.
 import { volumeFailed } from '../errors.ts'
 import { GroupOwnership } from './group-ownership.ts'
 import { typeOfPath } from './guarded-paths.ts'

@@ -1,6 +1,7 @@
-// What is mounted on this machine, as far as volumes ask, and the removal of folders in which something may be mounted. What lies behind
-// a mount belongs to somebody: a folder is removed only when the kernel's table names no mount in it any more. That rmdir refuses a mount
-// point is no guard: a folder that is immutable, as people make those for disks, is refused for another reason, and then emptied.
+// What is mounted on this machine, as far as volumes ask, and the removal of folders in which something may be mounted.
+// What lies behind a mount belongs to somebody: a folder is removed only when the kernel's table names no mount in it
+// any more. That rmdir refuses a mount point is no guard: a folder that is immutable, as people make those for disks,
+// is refused for another reason, and then emptied.
 import { readFile, realpath, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { failureCode, ifMissing } from '../../platform/failures.ts'
@@ -19,7 +20,10 @@ const mountPoints = async (): Promise<readonly string[]> =>
       ),
     )
 
-/** The path as the kernel names it, unless the folder above it is missing. What is mounted at the path itself is not touched: its server may be gone. */
+/**
+ * The path as the kernel names it, unless the folder above it is missing. What is mounted at the path itself is not
+ * touched: its server may be gone.
+ */
 async function placeOf(path: string): Promise<string | undefined> {
   const above = await realpath(dirname(path)).catch(ifMissing(undefined))
   return above === undefined ? undefined : join(above, basename(path))
@@ -75,7 +79,10 @@ export async function removeUnmounted(folder: string): Promise<void> {
   })
 }
 
-/** Unmounts what is mounted in the folder, and removes it. Rejects with folderInUse, and removes nothing, if a mount stays. */
+/**
+ * Unmounts what is mounted in the folder, and removes it. Rejects with folderInUse, and removes nothing, if a mount
+ * stays.
+ */
 export async function removeFolder(folder: string): Promise<void> {
   await unmountAll(folder)
   await removeUnmounted(folder)

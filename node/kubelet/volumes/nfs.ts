@@ -1,5 +1,6 @@
-// NFS volumes: a folder of a server, mounted once for each Pod that uses it (Kubernetes documentation, nfs). The kernel's table of mounts says
-// all that is needed to take them down. The server may go at any time: the Pod then hangs until it is back, and nothing here touches the mount.
+// NFS volumes: a folder of a server, mounted once for each Pod that uses it (Kubernetes documentation, nfs). The
+// kernel's table of mounts says all that is needed to take them down. The server may go at any time: the Pod then hangs
+// until it is back, and nothing here touches the mount.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { NFSVolumeSource } from '../../objects/generated/core-v1.ts'

@@ -1,5 +1,6 @@
-// Volumes whose files are made of API objects: config maps, secrets, the downward API, service account tokens and projections of all
-// of these. The files lie in memory and are written anew when the objects change. What they hold is payload.ts.
+// Volumes whose files are made of API objects: config maps, secrets, the downward API, service account tokens and
+// projections of all of these. The files lie in memory and are written anew when the objects change. What they hold is
+// payload.ts.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../base/errors.ts'

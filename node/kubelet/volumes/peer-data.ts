@@ -1,6 +1,7 @@
-// Keeps the keys and the state of this machine's peer out of containers that mount a folder of the machine in which they lie, such as `/` for
-// monitoring and backups: those see an empty folder there. What charts look for, as the Pods' folders, stays visible. Privileged containers are left
-// alone: they could undo it, and people repair machines with them.
+// Keeps the keys and the state of this machine's peer out of containers that mount a folder of the machine in which
+// they lie, such as `/` for monitoring and backups: those see an empty folder there. What charts look for, as the Pods'
+// folders, stays visible. Privileged containers are left alone: they could undo it, and people repair machines with
+// them.
 import { mkdir, stat } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { ifMissing } from '../../platform/failures.ts'
@@ -17,7 +18,10 @@ export interface PeerData {
   readonly coverDirectory: string
 }
 
-/** The mounts in place of one whose content is `source`; undefined if it is of the peer's own data. All paths are without links. Pure. */
+/**
+ * The mounts in place of one whose content is `source`; undefined if it is of the peer's own data. All paths are
+ * without links. Pure.
+ */
 export function coveredMounts(
   mount: RuntimeMount,
   source: string,

@@ -1,5 +1,5 @@
-// Which volumes of which Pods are set up here, and where, for whoever counts or measures them. A daemon that has just started knows
-// them when it has looked after its Pods for the first time.
+// Which volumes of which Pods are set up here, and where, for whoever counts or measures them. A daemon that has just
+// started knows them when it has looked after its Pods for the first time.
 import type { Volume } from '../../objects/generated/core-v1.ts'
 import type { Room } from './guarded-paths.ts'
 

@@ -1,5 +1,5 @@
-// What the kubelet asks of a kind of volume, and what it hands to it. The Pod worker knows volumes only by this: where one lies on
-// this machine, or why it cannot be had. Kinds are listed in registry.ts.
+// What the kubelet asks of a kind of volume, and what it hands to it. The Pod worker knows volumes only by this: where
+// one lies on this machine, or why it cannot be had. Kinds are listed in registry.ts.
 import type { EventRecorder } from '../../client/event-recorder.ts'
 import type { Transport } from '../../client/types.ts'
 import type { PersistentVolume, Pod, Volume } from '../../objects/generated/core-v1.ts'
@@ -22,7 +22,10 @@ export interface PodVolume {
 /** What was read for one pass over the Pod. */
 export interface VolumeContext extends DownwardContext {
   readonly objects: PodObjects
-  /** Given when nothing of the Pod is to start any more: a set-up that may hang ends then, and with it the wait for its tear-down. */
+  /**
+   * Given when nothing of the Pod is to start any more: a set-up that may hang ends then, and with it the wait for its
+   * tear-down.
+   */
   readonly signal: AbortSignal
 }
 
@@ -50,25 +53,33 @@ export interface VolumeKindDeps {
 }
 
 /**
- * One kind of volume. A daemon may be killed at any step and its successor may find the Pod gone from the API. So a kind that needs
- * to know more than the Pod's uid to take a volume down writes it into the Pod's folder before it acts.
+ * One kind of volume. A daemon may be killed at any step and its successor may find the Pod gone from the API. So a
+ * kind that needs to know more than the Pod's uid to take a volume down writes it into the Pod's folder before it acts.
  */
 export interface VolumeKind {
-  /** Whether containers may only read. This must be so if the daemon itself writes there: a container's links would lead it astray. */
+  /**
+   * Whether containers may only read. This must be so if the daemon itself writes there: a container's links would lead
+   * it astray.
+   */
   readonly isReadOnly: boolean
   /** Whether a persistent volume of this kind can be a block device; `setUp` answers the device's path then. */
   readonly hasDevices?: boolean
-  /** Whether nothing else of the machine can lie in the volume. Otherwise containers do not see the data of the machine's peer in it. */
+  /**
+   * Whether nothing else of the machine can lie in the volume. Otherwise containers do not see the data of the
+   * machine's peer in it.
+   */
   readonly isApart?: boolean
   /** Whether the volume is of this kind. */
   serves(wanted: PodVolume): boolean
   /**
-   * Makes the volume ready and answers where it lies on this machine. It is called again while the Pod runs, and then refreshes the
-   * content. Throws volumeFailed.
+   * Makes the volume ready and answers where it lies on this machine. It is called again while the Pod runs, and then
+   * refreshes the content. Throws volumeFailed.
    */
   setUp(wanted: PodVolume, context: VolumeContext): Promise<string>
   /** How much room the volume has, if the kind knows better than its file system; undefined if nobody knows. */
   measure?(wanted: PodVolume): Promise<Room | undefined>
-  /** Takes down whatever this kind has set up for the Pod, also if that was nothing or a daemon before this one did it. */
+  /**
+   * Takes down whatever this kind has set up for the Pod, also if that was nothing or a daemon before this one did it.
+   */
   tearDown(podUid: string): Promise<void>
 }

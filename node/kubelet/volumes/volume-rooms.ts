@@ -1,5 +1,5 @@
-// How much room the volumes of Pods have, for metrics and summaries. Asking may mean to ask a storage driver, or a server that is gone: so
-// each volume is measured once a minute at most, and who asks gets what was found last.
+// How much room the volumes of Pods have, for metrics and summaries. Asking may mean to ask a storage driver, or a
+// server that is gone: so each volume is measured once a minute at most, and who asks gets what was found last.
 import type { Clock } from '../../base/clock.ts'
 import { delay } from '../../base/clock.ts'
 import { volumeRoomMs, volumeRoomPatienceMs } from '../limits.ts'

@@ -1,5 +1,5 @@
-// A name is written once in an answer; where it comes again, two bytes say where it stands (RFC 1035, 4.1.4). Many resolvers take
-// 512 bytes and no more, and so there is room in them for three times as many Pods. Pure.
+// A name is written once in an answer; where it comes again, two bytes say where it stands (RFC 1035, 4.1.4). Many
+// resolvers take 512 bytes and no more, and so there is room in them for three times as many Pods. Pure.
 
 const headerBytes = 12
 /** Type, class, time to live and length, between the name of a record and its data. */

@@ -1,6 +1,7 @@
-// Lets Pods' packets through what other programs on the machine drop: ufw, firewalld, Docker, an administrator's own nftables.conf,
-// and the older iptables, whose rules nft does not see. They begin anew whenever they like, so this looks again and again. What the
-// network between the machines needs is not opened here: which ports a machine shows to others is its owner's decision.
+// Lets Pods' packets through what other programs on the machine drop: ufw, firewalld, Docker, an administrator's own
+// nftables.conf, and the older iptables, whose rules nft does not see. They begin anew whenever they like, so this
+// looks again and again. What the network between the machines needs is not opened here: which ports a machine shows to
+// others is its owner's decision.
 import { readFileSync } from 'node:fs'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -80,7 +81,10 @@ export class Firewall {
     return this.#obstacles
   }
 
-  /** Opens what has been closed since the last time; once, though several ask at a time. `listed`: what `listChains` has just said. */
+  /**
+   * Opens what has been closed since the last time; once, though several ask at a time. `listed`: what `listChains` has
+   * just said.
+   */
   open(listed?: string): Promise<void> {
     this.#opening ??= this.#open(listed).finally(() => {
       this.#opening = undefined
@@ -132,8 +136,9 @@ export class Firewall {
   }
 
   /**
-   * Since version 2 firewalld lets nobody else into its table. Its own way is a zone for the Pods' networks; `trusted` is the one that lets
-   * them through to each other, and also to all servers of the machine. Answers whether there was something to be done.
+   * Since version 2 firewalld lets nobody else into its table. Its own way is a zone for the Pods' networks; `trusted`
+   * is the one that lets them through to each other, and also to all servers of the machine. Answers whether there was
+   * something to be done.
    */
   async #askFirewalld(): Promise<boolean> {
     const { stdout } = await runCommand('nft', ['list', 'table', 'inet', 'firewalld'], { timeoutMs: commandTimeoutMs })

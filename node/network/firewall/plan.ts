@@ -1,5 +1,6 @@
-// What must pass another program's firewall so that Pods work, and how a rule for it is written there. Pure. A verdict of our own tables
-// cannot take back what another table drops, so the rule has to stand in that program's chain, before those that drop.
+// What must pass another program's firewall so that Pods work, and how a rule for it is written there. Pure. A verdict
+// of our own tables cannot take back what another table drops, so the rule has to stand in that program's chain, before
+// those that drop.
 // Sources: nft(8), "Chains"; ufw-framework(8); firewalld's tables as `nft list ruleset` shows them.
 import type { Family } from '../../objects/services/ip-families.ts'
 
@@ -9,7 +10,10 @@ export type Hook = 'input' | 'forward'
 export interface OpeningContext {
   readonly family: Family
   readonly clusterCidr: string
-  /** Address of the cluster's DNS, if it is of this family; nothing else may listen there, or Pods reach it past the firewall. */
+  /**
+   * Address of the cluster's DNS, if it is of this family; nothing else may listen there, or Pods reach it past the
+   * firewall.
+   */
   readonly dnsAddress?: string
 }
 
@@ -18,8 +22,8 @@ export interface Opening {
   readonly family: Family
   readonly hook: Hook
   /**
-   * In nft's words. Only interfaces and addresses: chains that iptables has made must stay readable for it, and its older versions refuse a
-   * whole chain for one other match.
+   * In nft's words. Only interfaces and addresses: chains that iptables has made must stay readable for it, and its
+   * older versions refuse a whole chain for one other match.
    */
   readonly matches: readonly string[]
   /** The same for iptables. */
@@ -58,7 +62,9 @@ export function openings({ family, clusterCidr, dnsAddress }: OpeningContext, br
   ]
 }
 
-/** The chains in nft's list of all chains that look at packets which come in or are forwarded, without those of Shoal. */
+/**
+ * The chains in nft's list of all chains that look at packets which come in or are forwarded, without those of Shoal.
+ */
 export function foreignChains(listed: string): readonly ForeignChain[] {
   return listed.split(/^(?=table )/m).flatMap((text) => {
     const [, family = '', table = ''] = /^table (ip|ip6|inet) (\S+) \{/.exec(text) ?? []
@@ -96,7 +102,9 @@ const sees = (chain: ForeignChain, { family, hook }: Opening): boolean =>
 export const missingIn = (chain: ForeignChain, listed: string, wanted: readonly Opening[]): readonly Opening[] =>
   isClosed(listed) ? wanted.filter((opening) => sees(chain, opening) && !isOpen(listed, opening)) : []
 
-/** The command that opens. With a counter, as iptables writes its rules: it must be able to save and restore this one. */
+/**
+ * The command that opens. With a counter, as iptables writes its rules: it must be able to save and restore this one.
+ */
 export const openingCommand = ({ family, table, name }: ForeignChain, { matches }: Opening): string =>
   `insert rule ${family} ${table} ${name} ${matches.join(' ')} counter accept`
 

@@ -1,5 +1,6 @@
-// When a peer says again that it has its load balancer addresses. Another peer claims one only while the two see members or Services
-// differently, so that is often after a change and seldom at rest: each time runs two programs. It counts turns, and announces nothing.
+// When a peer says again that it has its load balancer addresses. Another peer claims one only while the two see
+// members or Services differently, so that is often after a change and seldom at rest: each time runs two programs. It
+// counts turns, and announces nothing.
 import { announcementsAfterChange, restingAnnouncementTurns } from '../limits.ts'
 
 export class Reminders {

@@ -1,5 +1,6 @@
-// The load balancer addresses that this peer should answer for, over time. It follows Services, endpoints, Nodes and members in the peer's
-// own copy, and asks the ranking again only about what has changed: for an endpoint that is its Service, if that has such an address.
+// The load balancer addresses that this peer should answer for, over time. It follows Services, endpoints, Nodes and
+// members in the peer's own copy, and asks the ranking again only about what has changed: for an endpoint that is its
+// Service, if that has such an address.
 import type { MembershipView } from '../../base/views.ts'
 import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'

@@ -1,6 +1,7 @@
-// How packets of Pods get from machine to machine is a back end's business; bridge, address ranges, CNI and forwarding are the same
-// for all and know none of it. There are two: VXLAN, and the tunnel (node/tunnel/backend.ts). A back end gets every machine's name, so that one with
-// keys or ways of its own finds them by it, and it says how large packets may be.
+// How packets of Pods get from machine to machine is a back end's business; bridge, address ranges, CNI and forwarding
+// are the same for all and know none of it. There are two: VXLAN, and the tunnel (node/tunnel/backend.ts). A back end
+// gets every machine's name, so that one with keys or ways of its own finds them by it, and it says how large packets
+// may be.
 import type { Family } from '../../objects/services/ip-families.ts'
 
 /** The interface that carries this machine's address, and its MTU. */
@@ -31,8 +32,14 @@ export interface OverlayBackend {
   readonly carrier: string
   /** False when what `setUp` made is gone. It is asked every few seconds. */
   isIntact(): boolean
-  /** Makes what this machine's packets leave and arrive by, or keeps it if it is right. Resolves to the largest packet that Pods may send. */
+  /**
+   * Makes what this machine's packets leave and arrive by, or keeps it if it is right. Resolves to the largest packet
+   * that Pods may send.
+   */
   setUp(own: OwnEnd): Promise<{ readonly mtu: number }>
-  /** Leads packets to the Pods of exactly these machines, of which this is one. After a rejection the next call makes all ways anew. */
+  /**
+   * Leads packets to the Pods of exactly these machines, of which this is one. After a rejection the next call makes
+   * all ways anew.
+   */
   connect(others: readonly OverlayNode[]): Promise<void>
 }

@@ -1,6 +1,6 @@
-// The bridge on which this machine's Pods sit. It is made here and not by the CNI plug-in, so that it has its address before the first
-// Pod comes. Its name is Shoal's own: `cni0` belongs to whoever made it, and another Kubernetes on the machine has one. Shoal's was called
-// that once; one with Pods on it takes the new name and keeps them.
+// The bridge on which this machine's Pods sit. It is made here and not by the CNI plug-in, so that it has its address
+// before the first Pod comes. Its name is Shoal's own: `cni0` belongs to whoever made it, and another Kubernetes on the
+// machine has one. Shoal's was called that once; one with Pods on it takes the new name and keeps them.
 import { required } from '../../../protocol/base/assert.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { ip } from '../iproute.ts'
@@ -38,7 +38,10 @@ export async function makeBridge(podCidr: string, mtu: number, earlier: EarlierB
   await ip('link', 'set', bridgeName, 'up')
 }
 
-/** Renames an earlier bridge of this machine's Pods, which go on; one that somebody else has made since has another address. */
+/**
+ * Renames an earlier bridge of this machine's Pods, which go on; one that somebody else has made since has another
+ * address.
+ */
 async function takeOver({ name, podCidr }: EarlierBridge): Promise<void> {
   const addresses = await addressesOf(name)
   if (addresses === undefined || !hasGateway(addresses, podCidr)) return
@@ -54,7 +57,10 @@ async function takeOver({ name, podCidr }: EarlierBridge): Promise<void> {
 /** False where the overlay is not set up, as in some tests. */
 export const hasBridge = async (): Promise<boolean> => (await addressesOf(bridgeName)) !== undefined
 
-/** The bridge's hardware address. It is another one when somebody has removed the bridge and the CNI plug-in has made it anew. */
+/**
+ * The bridge's hardware address. It is another one when somebody has removed the bridge and the CNI plug-in has made it
+ * anew.
+ */
 export async function bridgeMac(): Promise<string> {
   return required(
     / link\/ether (\S+)/.exec(await ip('-o', 'link', 'show', 'dev', bridgeName))?.[1],

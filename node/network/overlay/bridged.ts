@@ -1,5 +1,6 @@
-// Pods of one machine sit on one bridge, so what they say to each other does not pass the machine's router and its rules. Answers through a
-// Service must: only there is the address put back that the client has asked. So the bridge hands such packets to the router, both ways.
+// Pods of one machine sit on one bridge, so what they say to each other does not pass the machine's router and its
+// rules. Answers through a Service must: only there is the address put back that the client has asked. So the bridge
+// hands such packets to the router, both ways.
 import { writeFile } from 'node:fs/promises'
 import type { Family } from '../../objects/services/ip-families.ts'
 import { transact } from '../nft.ts'
@@ -22,7 +23,10 @@ export function bridgedRules(pods: readonly BridgedPods[], mac: string): string 
   return `add table ${table}\ndelete table ${table}\ntable ${table} {\n  chain route {\n    type filter hook prerouting priority -300; policy accept;\n${rules.join('\n')}\n  }\n}`
 }
 
-/** Has the kernel show bridged packets to the rules of the router; answers whether it does. It needs the module br_netfilter. */
+/**
+ * Has the kernel show bridged packets to the rules of the router; answers whether it does. It needs the module
+ * br_netfilter.
+ */
 export async function showBridged(): Promise<boolean> {
   try {
     for (const family of ['iptables', 'ip6tables'])
@@ -34,14 +38,18 @@ export async function showBridged(): Promise<boolean> {
   }
 }
 
-/** Has the router see what Pods of this machine say to each other; false without a bridge. Rejects where it cannot be had. */
+/**
+ * Has the router see what Pods of this machine say to each other; false without a bridge. Rejects where it cannot be
+ * had.
+ */
 export async function routeBridged(pods: readonly BridgedPods[]): Promise<boolean> {
   if (!(await hasBridge())) return false
   try {
     await transact(bridgedRules(pods, await bridgeMac()))
     return true
   } catch (error) {
-    // An ordinary user may not lead bridged packets to the router. In a network of his own he may have them shown to its rules.
+    // An ordinary user may not lead bridged packets to the router. In a network of his own he may have them shown to
+    // its rules.
     if (await showBridged()) return true
     throw error
   }

@@ -9,7 +9,10 @@ import type { OutsideInterface } from './backend.ts'
 export const interfaceWith = (address: string): string | undefined =>
   Object.entries(interfacesNow()).find(([, addresses]) => addresses?.some((one) => one.address === address))?.[0]
 
-/** Finds the interface that has the address, also one that does not run yet. On a link between two machines the other one's address comes after it. */
+/**
+ * Finds the interface that has the address, also one that does not run yet. On a link between two machines the other
+ * one's address comes after it.
+ */
 export async function outsideInterface(address: string): Promise<OutsideInterface> {
   const lines = interfaceWith(address) === undefined ? (await ip('-o', '-4', 'addr', 'show')).split('\n') : []
   const name =

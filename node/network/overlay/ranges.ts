@@ -1,4 +1,5 @@
-// Which addresses the Pods of a machine have, and which of them are taken for other things. Pure. All follow from the Pod CIDR of its Node.
+// Which addresses the Pods of a machine have, and which of them are taken for other things. Pure. All follow from the
+// Pod CIDR of its Node.
 import { addressNumber, addressRange, addressText } from '../../objects/address-ranges.ts'
 import { type Family, podRangeIpv6 } from '../../objects/services/ip-families.ts'
 
@@ -9,7 +10,10 @@ export const networkAddress = (podCidr: string): string => podCidr.split('/')[0]
 export const gatewayOf = (podCidr: string): string =>
   networkAddress(podCidr).replace(/\d+$/, (last) => String(Number(last) + 1))
 
-/** A hardware address for a device of this machine: locally administered, made from its network address. `kind` tells its devices apart. */
+/**
+ * A hardware address for a device of this machine: locally administered, made from its network address. `kind` tells
+ * its devices apart.
+ */
 export function hardwareAddress(podCidr: string, kind: number): string {
   const octets = [2, kind, ...networkAddress(podCidr).split('.').map(Number)]
   return octets.map((octet) => octet.toString(16).padStart(2, '0')).join(':')
@@ -22,8 +26,8 @@ export function podRanges(podCidr: string, families: readonly Family[]): readonl
 }
 
 /**
- * The address before this one, when both are addresses of Pods of the CIDR. The address manager (CNI's host-local) gives
- * the one after the last that it gave, so this is what it must be told to give `address` next.
+ * The address before this one, when both are addresses of Pods of the CIDR. The address manager (CNI's host-local)
+ * gives the one after the last that it gave, so this is what it must be told to give `address` next.
  */
 export function addressBefore(address: string, podCidr: string): string | undefined {
   const range = addressRange(podCidr)

@@ -1,4 +1,5 @@
-// Which Pods of other machines the policies of one peer need: those that are named by a rule that holds for one of its own Pods. Pure.
+// Which Pods of other machines the policies of one peer need: those that are named by a rule that holds for one of its
+// own Pods. Pure.
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { LabelSelector } from '../../objects/generated/meta-v1.ts'
 import type { NetworkPolicy, NetworkPolicyPeer } from '../../objects/generated/networking-v1.ts'
@@ -46,7 +47,10 @@ function narrowingsOf(
     : chosen.map(({ metadata }) => ({ namespace: metadata.name, labelSelector }))
 }
 
-/** Undefined for all Pods, and for a selector that the API would refuse as text: it would never answer, and the model chooses anyway. */
+/**
+ * Undefined for all Pods, and for a selector that the API would refuse as text: it would never answer, and the model
+ * chooses anyway.
+ */
 function textOf(selector: LabelSelector | undefined): string | undefined {
   const matchExpressions = selector?.matchExpressions?.map((one) => ({ ...one }))
   const text = formatLabelSelector(selectorOf({ matchLabels: selector?.matchLabels, matchExpressions }) ?? [])

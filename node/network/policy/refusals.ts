@@ -1,5 +1,6 @@
-// Policies whose rules the kernel has refused. One that it does not take must not hold back the others: it isolates its Pods, allows them
-// nothing, and is tried again after a wait that grows, or at once when somebody has changed it. Decides nothing about packets.
+// Policies whose rules the kernel has refused. One that it does not take must not hold back the others: it isolates its
+// Pods, allows them nothing, and is tried again after a wait that grows, or at once when somebody has changed it.
+// Decides nothing about packets.
 import { backOffMs } from '../../base/back-off.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { NetworkPolicy } from '../../objects/generated/networking-v1.ts'
@@ -16,8 +17,8 @@ interface Refusal {
 const idOf = ({ metadata }: NetworkPolicy): string => metadata.uid ?? `${metadata.namespace}/${metadata.name}`
 
 /**
- * Which of the items are refused, and why. `objection` answers what speaks against taking these together, or undefined. Whoever comes first
- * is taken first: if only all of them are too much, the last ones are refused.
+ * Which of the items are refused, and why. `objection` answers what speaks against taking these together, or undefined.
+ * Whoever comes first is taken first: if only all of them are too much, the last ones are refused.
  */
 export async function sift<T>(
   items: readonly T[],
@@ -49,7 +50,10 @@ export class Refusals {
     this.#clock = clock
   }
 
-  /** Why this policy allows nothing now; undefined for one that was never refused, and for one whose turn to be tried has come. */
+  /**
+   * Why this policy allows nothing now; undefined for one that was never refused, and for one whose turn to be tried
+   * has come.
+   */
   reason(policy: NetworkPolicy): string | undefined {
     const known = this.#of(policy)
     return known === undefined || known.untilMs <= this.#clock.bootMs() ? undefined : known.reason

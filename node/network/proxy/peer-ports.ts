@@ -1,6 +1,7 @@
-// Which ports of this machine lead to the Services that ask to be served on the peers. The proxy's rules would take the traffic of any
-// program, so a Service gets a port only while nothing else has it: not a program of the machine such as sshd, not Ingress, not a node
-// port or a host port, and not an older Service. So it can do no more than a Gateway, which any namespace may have listen on a free port.
+// Which ports of this machine lead to the Services that ask to be served on the peers. The proxy's rules would take the
+// traffic of any program, so a Service gets a port only while nothing else has it: not a program of the machine such as
+// sshd, not Ingress, not a node port or a host port, and not an older Service. So it can do no more than a Gateway,
+// which any namespace may have listen on a free port.
 import type { Clock } from '../../base/clock.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
 import type { Informers } from '../../client/informers.ts'

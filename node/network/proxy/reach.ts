@@ -1,5 +1,6 @@
-// Where the rules in force lead, and where tracked connections may lead, over time and by address. Pure. A change costs the Services that
-// have changed, and those that share an endpoint with them. What is to be forgotten, flows-plan.ts decides.
+// Where the rules in force lead, and where tracked connections may lead, over time and by address. Pure. A change costs
+// the Services that have changed, and those that share an endpoint with them. What is to be forgotten, flows-plan.ts
+// decides.
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { endpointsIn } from '../../objects/services/endpoints.ts'
 import { type Purge, purges, type Reachable, reachable, type Target } from './flows-plan.ts'
@@ -37,7 +38,10 @@ export class Reach {
     return this.#owners.get(address)?.some((owner) => this.#served.get(owner)?.rules.some(leads) === true) === true
   }
 
-  /** Of the first rules, which all owners are in: what to forget of the connections that were `found` from the daemon's last life. */
+  /**
+   * Of the first rules, which all owners are in: what to forget of the connections that were `found` from the daemon's
+   * last life.
+   */
   leftOver(found: readonly Target[]): readonly Purge[] {
     const now = reachableBy(this.#having(found.map(({ address }) => address)).map(([, served]) => served))
     return purges({ ...now, others: found }, now)

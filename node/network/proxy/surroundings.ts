@@ -1,5 +1,6 @@
-// What the choice of endpoints depends on beside a Service and its slices: who is suspected, and where the Nodes are. In a large cluster that
-// is dear to find out and changes far less often than endpoints, so it is found out once after each change. It chooses nothing.
+// What the choice of endpoints depends on beside a Service and its slices: who is suspected, and where the Nodes are.
+// In a large cluster that is dear to find out and changes far less often than endpoints, so it is found out once after
+// each change. It chooses nothing.
 import type { MembershipView, MemberView } from '../../base/views.ts'
 import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'

@@ -1,5 +1,6 @@
-// Claims of devices as controller, scheduler and kubelet all read them: which ones a Pod has, whose they are, and which devices they hold.
-// Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation"; API reference, ResourceClaim v1.
+// Claims of devices as controller, scheduler and kubelet all read them: which ones a Pod has, whose they are, and which
+// devices they hold. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation"; API reference,
+// ResourceClaim v1.
 import type { Pod, PodResourceClaim } from '../generated/core-v1.ts'
 import type { DeviceRequestAllocationResult, ResourceClaim } from '../generated/resource-v1.ts'
 import { nameSuffix } from '../pods/fnv.ts'
@@ -85,6 +86,9 @@ export function withConsumers(
 
 const generatedPrefixMost = 58
 
-/** A name as the API would generate it of the prefix, but fixed by `seed`: a creation that is repeated meets its first self. */
+/**
+ * A name as the API would generate it of the prefix, but fixed by `seed`: a creation that is repeated meets its first
+ * self.
+ */
 export const generatedName = (prefix: string, seed: string): string =>
   `${prefix.slice(0, generatedPrefixMost)}${nameSuffix(seed, 5)}`

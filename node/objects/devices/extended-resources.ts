@@ -1,10 +1,14 @@
-// Extended resources that stand for devices of a class: a Pod asks for `example.com/gpu: 1` as it would of a device plugin, and gets the
-// device by a claim. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation", extended resource allocation by DRA.
+// Extended resources that stand for devices of a class: a Pod asks for `example.com/gpu: 1` as it would of a device
+// plugin, and gets the device by a claim. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation",
+// extended resource allocation by DRA.
 import type { DeviceClass } from '../generated/resource-v1.ts'
 import { qualifiedName } from '../names.ts'
 import { classResourcePrefix } from './claims.ts'
 
-/** Whether device plugins and classes may have the name: the resources of Kubernetes itself are not theirs, and quotas must be able to name it. */
+/**
+ * Whether device plugins and classes may have the name: the resources of Kubernetes itself are not theirs, and quotas
+ * must be able to name it.
+ */
 export const isExtendedResource = (name: string): boolean =>
   name.includes('/') &&
   !name.includes('kubernetes.io/') &&

@@ -1,9 +1,14 @@
-// The limits of claims, classes and slices of devices. A write beyond one is refused with an Invalid status that names the field.
-// The numbers are those of the Kubernetes API reference (resource.k8s.io/v1); drivers rely on them.
+// The limits of claims, classes and slices of devices. A write beyond one is refused with an Invalid status that names
+// the field. The numbers are those of the Kubernetes API reference (resource.k8s.io/v1); drivers rely on them.
 
-/** Devices of one claim. A request for all devices counts as so many in a quota, and is not met where there are more. */
+/**
+ * Devices of one claim. A request for all devices counts as so many in a quota, and is not met where there are more.
+ */
 export const claimDevicesMost = 32
-/** Requests, constraints and configurations of a claim, each; selectors of a request or a class; configurations of a class. */
+/**
+ * Requests, constraints and configurations of a claim, each; selectors of a request or a class; configurations of a
+ * class.
+ */
 export const claimItemsMost = 32
 /** Alternatives of one request. */
 export const alternativesMost = 8
@@ -30,7 +35,10 @@ export const countersMost = 32
 /** Amounts that a policy lists as the valid ones. */
 export const validValuesMost = 10
 
-/** Lengths in bytes: of a driver's name or a domain, of a pool's name, of a name behind a domain, of an attribute's value. */
+/**
+ * Lengths in bytes: of a driver's name or a domain, of a pool's name, of a name behind a domain, of an attribute's
+ * value.
+ */
 export const domainMostBytes = 63
 export const poolNameMostBytes = 253
 export const identifierMostBytes = 32

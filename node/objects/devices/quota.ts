@@ -1,5 +1,5 @@
-// What claims of devices use of a quota. The devices of a class are limited under a name of their own, and under the names of the extended
-// resources that stand for the class, whichever way a Pod asks for them. Pure.
+// What claims of devices use of a quota. The devices of a class are limited under a name of their own, and under the
+// names of the extended resources that stand for the class, whichever way a Pod asks for them. Pure.
 // Source: Kubernetes documentation, "Resource Quotas", quota for DRA resource claims.
 import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../access.ts'
 import type { DeviceClass, DeviceSubRequest, ResourceClaim } from '../generated/resource-v1.ts'
@@ -55,7 +55,10 @@ export function* deviceClaimUsage(claim: JsonOf<ResourceClaim>): Iterable<readon
   }
 }
 
-/** Whether the quota has a limit that may be one of devices in claims too. Scopes are about Pods, so a quota with some counts no claims. */
+/**
+ * Whether the quota has a limit that may be one of devices in claims too. Scopes are about Pods, so a quota with some
+ * counts no claims.
+ */
 export function mayLimitClaims(quota: JsonObject): boolean {
   const isScoped =
     stringsIn(quota, 'spec', 'scopes').length + objectsIn(quota, 'spec', 'scopeSelector', 'matchExpressions').length > 0
@@ -75,8 +78,9 @@ function resourceNamesOf(deviceClass: JsonOf<DeviceClass>): readonly string[] {
 }
 
 /**
- * What the Pods and the claims of a namespace use together, with the devices of claims under the names of extended resources too. A Pod
- * counts from its creation on, so the claim that the scheduler makes for it later counts only as far as it is more than Pods have asked for.
+ * What the Pods and the claims of a namespace use together, with the devices of claims under the names of extended
+ * resources too. A Pod counts from its creation on, so the claim that the scheduler makes for it later counts only as
+ * far as it is more than Pods have asked for.
  */
 export function withClaimedDevices(used: Amounts, classes: Iterable<JsonOf<DeviceClass>>): Amounts {
   const nanosOf = (name: string): bigint => used.get(name)?.nanos ?? 0n

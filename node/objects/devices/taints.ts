@@ -12,7 +12,10 @@ function tolerates({ key = '', operator, value = '', effect = '' }: DeviceTolera
 export const toleratesAll = (tolerations: readonly DeviceToleration[], taints: readonly DeviceTaint[]): boolean =>
   taints.every((taint) => taint.effect === 'None' || tolerations.some((toleration) => tolerates(toleration, taint)))
 
-/** When the Pods that have a device must end, by the wall clock; Infinity for never. Of several limits the shortest counts. */
+/**
+ * When the Pods that have a device must end, by the wall clock; Infinity for never. Of several limits the shortest
+ * counts.
+ */
 export function evictionMs(tolerations: readonly DeviceToleration[], taints: readonly DeviceTaint[]): number {
   const times = taints
     .filter(({ effect }) => effect === 'NoExecute')

@@ -1,5 +1,6 @@
-// What makes two values the same, as a text: whoever looks for a value among many asks a map and not each of them. Lists of a patch
-// and of an object may both be as long as a request; compared each with each they would stop the daemon for minutes.
+// What makes two values the same, as a text: whoever looks for a value among many asks a map and not each of them.
+// Lists of a patch and of an object may both be as long as a request; compared each with each they would stop the
+// daemon for minutes.
 import { isObject } from '../encoding.ts'
 import type { Json } from '../json.ts'
 

@@ -1,5 +1,6 @@
-// Takes one change of an object back after others have changed it as well. Three states decide it, field by field: before the change, after it,
-// and now. What the change did not touch stays as it is now; where somebody has changed the same field since, that is a conflict. Pure.
+// Takes one change of an object back after others have changed it as well. Three states decide it, field by field:
+// before the change, after it, and now. What the change did not touch stays as it is now; where somebody has changed
+// the same field since, that is a conflict. Pure.
 import { isEqual } from '../access.ts'
 import { isObject } from '../encoding.ts'
 import type { Json } from '../json.ts'
@@ -51,7 +52,10 @@ export interface TakenBack {
 const isSame = (left: Json | undefined, right: Json | undefined): boolean =>
   left === right || (left !== undefined && right !== undefined && isEqual(left, right))
 
-/** The value as it is now without the change from `before` to `after`. Conflicts stay as they are now, unless `isForced`. */
+/**
+ * The value as it is now without the change from `before` to `after`. Conflicts stay as they are now, unless
+ * `isForced`.
+ */
 export function takeBack(
   before: Json | undefined,
   after: Json | undefined,

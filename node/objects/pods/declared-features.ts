@@ -1,4 +1,5 @@
-// What a Pod needs its Node to declare in `status.declaredFeatures`: things that an older kubelet would pass over in silence.
+// What a Pod needs its Node to declare in `status.declaredFeatures`: things that an older kubelet would pass over in
+// silence.
 // Source: KEP-5328, Node declared features.
 import { isEqual } from '../access.ts'
 import type { PodSpec } from '../generated/core-v1.ts'

@@ -1,4 +1,5 @@
-// What a Node says that its machine is short of, and what helps: for `shoal why`, `shoal doctor` and the dashboard. Pure.
+// What a Node says that its machine is short of, and what helps: for `shoal why`, `shoal doctor` and the dashboard.
+// Pure.
 import type { Node } from '../generated/core-v1.ts'
 
 /** A shortage in words. */
@@ -34,7 +35,10 @@ const shortages: ReadonlyMap<string, Shortage> = new Map([
   ],
 ])
 
-/** What the conditions of the Node say. Their messages name the cause after a colon; kubelets of older versions name none. */
+/**
+ * What the conditions of the Node say. Their messages name the cause after a colon; kubelets of older versions name
+ * none.
+ */
 export function shortagesOf(node: Node): readonly Shortage[] {
   return (node.status?.conditions ?? []).flatMap(({ type, status, message = '' }) => {
     const words = status === 'True' ? shortages.get(type) : undefined

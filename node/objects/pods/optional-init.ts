@@ -1,5 +1,5 @@
-// The annotation with which an init container is passed over if its program cannot be started. Who writes a Pod for any image cannot
-// know whether that has a shell. Pure.
+// The annotation with which an init container is passed over if its program cannot be started. Who writes a Pod for any
+// image cannot know whether that has a shell. Pure.
 import type { Pod } from '../generated/core-v1.ts'
 
 /** The name of one init container of the Pod. */

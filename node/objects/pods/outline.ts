@@ -1,4 +1,5 @@
-// The resources of a Pod that is still plain JSON, as the API server has it, in the type that totals.ts and quality.ts compute with.
+// The resources of a Pod that is still plain JSON, as the API server has it, in the type that totals.ts and quality.ts
+// compute with.
 import { has, objectIn, objectsIn, stringIn } from '../access.ts'
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus, ResourceRequirements } from '../generated/core-v1.ts'
 import type { JsonObject } from '../json.ts'

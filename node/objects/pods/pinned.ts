@@ -1,4 +1,5 @@
-// Whether a Pod got its Node from whoever made it, and not from a scheduler. Only the owners of its fields tell the two apart. Pure.
+// Whether a Pod got its Node from whoever made it, and not from a scheduler. Only the owners of its fields tell the two
+// apart. Pure.
 import { fieldOf } from '../../base/control.ts'
 import type { Pod } from '../generated/core-v1.ts'
 

@@ -1,7 +1,10 @@
-// The stored record of a project of `shoal deploy`: where it came from, and which revisions it has. It is a ConfigMap in the
-// project's namespace and holds no confidential value, so everybody who may view the namespace can read the history. Pure.
+// The stored record of a project of `shoal deploy`: where it came from, and which revisions it has. It is a ConfigMap
+// in the project's namespace and holds no confidential value, so everybody who may view the namespace can read the
+// history. Pure.
 
-/** The name of the ConfigMap. It lacks the project's labels, since a deployment prunes unknown objects that have them. */
+/**
+ * The name of the ConfigMap. It lacks the project's labels, since a deployment prunes unknown objects that have them.
+ */
 export const recordName = 'shoal-project'
 /** The key of the record's JSON text in the ConfigMap. */
 export const recordKey = 'project.json'

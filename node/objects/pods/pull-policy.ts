@@ -1,6 +1,8 @@
-// When an image is pulled if its container or volume does not say. Source: Kubernetes concepts, Images (default image pull policy).
+// When an image is pulled if its container or volume does not say. Source: Kubernetes concepts, Images (default image
+// pull policy).
 
-// The grammar of an image's reference: `registry:5000/folder/name:tag@digest`. Source: the OCI distribution specification.
+// The grammar of an image's reference: `registry:5000/folder/name:tag@digest`. Source: the OCI distribution
+// specification.
 const host = '(?:[a-zA-Z0-9]+(?:(?:\\.|-+)[a-zA-Z0-9]+)*|\\[[a-fA-F0-9:]+\\])(?::\\d+)?'
 const part = '[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*'
 const imageReference = new RegExp(

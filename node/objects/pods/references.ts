@@ -1,5 +1,6 @@
-// The objects that a Pod, or the PersistentVolume behind one of its claims, refers to by name: what the Pod's node may therefore
-// read. Pure. Source: Kubernetes documentation, "Using Node Authorization"; API reference, Volume and PersistentVolumeSpec.
+// The objects that a Pod, or the PersistentVolume behind one of its claims, refers to by name: what the Pod's node may
+// therefore read. Pure. Source: Kubernetes documentation, "Using Node Authorization"; API reference, Volume and
+// PersistentVolumeSpec.
 import { has, objectIn, objectsIn, stringIn } from '../access.ts'
 import type { Container, PersistentVolume, Pod, Volume } from '../generated/core-v1.ts'
 import type { JsonOf } from '../typed-json.ts'
@@ -74,8 +75,8 @@ const claimOfVolume = (volume: JsonOf<Volume>, pod: string): string =>
 const secretHolders = ['cephfs', 'cinder', 'flexVolume', 'iscsi', 'rbd', 'scaleIO', 'storageos'] as const
 
 /**
- * `namespace/name` of the Secrets that a node needs for a volume. Without a namespace a Secret lies in that of the claim. What only
- * controllers need is not among them.
+ * `namespace/name` of the Secrets that a node needs for a volume. Without a namespace a Secret lies in that of the
+ * claim. What only controllers need is not among them.
  */
 export function volumeSecrets(volume: JsonOf<PersistentVolume>): readonly string[] {
   const spec = objectIn(volume, 'spec')

@@ -1,4 +1,5 @@
-// The number of a ReplicaSet's revision. It is text in an annotation and has 64 bits, more than a JavaScript number holds.
+// The number of a ReplicaSet's revision. It is text in an annotation and has 64 bits, more than a JavaScript number
+// holds.
 import type { ObjectMeta } from '../generated/meta-v1.ts'
 
 /** On a Deployment and on each of its ReplicaSets. */

@@ -13,7 +13,10 @@ export const terminatedByShutdown = {
   message: 'Pod was terminated in response to imminent node shutdown.',
 } as const
 
-/** A condition of our own, since Ready turns Unknown once the machine is off. It is there from the shutdown until the Node is Ready again. */
+/**
+ * A condition of our own, since Ready turns Unknown once the machine is off. It is there from the shutdown until the
+ * Node is Ready again.
+ */
 export const shutdownType = 'Shutdown'
 
 const holds = (conditions: readonly NodeCondition[] | undefined, type: string): boolean =>
@@ -38,7 +41,10 @@ const machineOwners: readonly string[] = ['DaemonSet', 'Node']
 /** Whether it runs on its machine or nowhere. */
 export const belongsToMachine = (pod: Pod): boolean => machineOwners.includes(controllerOf(pod.metadata)?.kind ?? '')
 
-/** Whether its owner makes another Pod elsewhere once this one is deleted. Those that run only once are left to end, so that their logs stay. */
+/**
+ * Whether its owner makes another Pod elsewhere once this one is deleted. Those that run only once are left to end, so
+ * that their logs stay.
+ */
 export function isReplaceable(pod: Pod): boolean {
   const restartsAlways = (pod.spec?.restartPolicy ?? 'Always') === 'Always'
   return restartsAlways && isPodActive(pod) && controllerOf(pod.metadata) !== undefined && !belongsToMachine(pod)

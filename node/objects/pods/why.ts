@@ -1,5 +1,5 @@
-// Why a Pod is not well, in words for people, each with what to do, as far as the Pod itself and its events tell it. What takes other
-// objects, such as the room on Nodes, is added in node/why. Pure.
+// Why a Pod is not well, in words for people, each with what to do, as far as the Pod itself and its events tell it.
+// What takes other objects, such as the room on Nodes, is added in node/why. Pure.
 // Source of the reasons: Kubernetes' kubelet, scheduler and controllers.
 import type { Container, Probe } from '../generated/core-v1.ts'
 import { placingRemedy } from './placing-remedies.ts'
@@ -197,7 +197,10 @@ function probeAdvice(
   }
 }
 
-/** What the probe said for which the kubelet ended this run; undefined if it ended otherwise. The status alone does not tell it. */
+/**
+ * What the probe said for which the kubelet ended this run; undefined if it ended otherwise. The status alone does not
+ * tell it.
+ */
 function killingProbe({ spec, events }: Looked, ended: Ended | undefined): string | undefined {
   const killing = newest(events, ['Killing'], /failed (liveness|startup) probe/)
   const failure = newest(events, ['Unhealthy'], /^(Liveness|Startup) probe failed/)
@@ -205,7 +208,8 @@ function killingProbe({ spec, events }: Looked, ended: Ended | undefined): strin
   if (said === undefined || ended === undefined) return said
   if (ended.reason === 'OOMKilled') return undefined
   if (msOf(killing?.lastTimestamp) >= msOf(ended.startedAt)) return said
-  // Events of a Pod that has too many are dropped. Then it counts that the run ended as one does that is told to stop, and not too early.
+  // Events of a Pod that has too many are dropped. Then it counts that the run ended as one does that is told to stop,
+  // and not too early.
   const { initialDelaySeconds = 0, periodSeconds = 0, failureThreshold = 1 } = probeOf(spec, said).probe ?? {}
   const isTooEarly = lastedMs(ended) < (initialDelaySeconds + (failureThreshold - 1) * periodSeconds - 1) * 1000
   const isOfEarlierRun = killing === undefined && msOf(failure?.lastTimestamp) < msOf(ended.startedAt)
@@ -399,8 +403,8 @@ function containerCauses({ spec, status }: PodSeen, all: readonly EventSeen[], n
 }
 
 /**
- * All that is known to hold a Pod up, the most telling first; empty for a Pod that is well. `events`: of this Pod, the oldest first.
- * Without the time nothing is said of containers that are ready.
+ * All that is known to hold a Pod up, the most telling first; empty for a Pod that is well. `events`: of this Pod, the
+ * oldest first. Without the time nothing is said of containers that are ready.
  */
 export function whyPod(pod: PodSeen, events: readonly EventSeen[], nowMs = Number.NaN): readonly Cause[] {
   const {

@@ -1,5 +1,6 @@
-// What is not the same in all releases of Kubernetes that a cluster can speak: resources, fields and values that came later, fields whose
-// zero is written differently, and fields of features that are off. It is data; held-back.ts and spelling.ts apply it.
+// What is not the same in all releases of Kubernetes that a cluster can speak: resources, fields and values that came
+// later, fields whose zero is written differently, and fields of features that are off. It is data; held-back.ts and
+// spelling.ts apply it.
 import { required } from '../../../protocol/base/assert.ts'
 import { releaseNamed, speaks } from '../../base/releases.ts'
 import type { Release } from '../../base/releases.ts'
@@ -90,7 +91,10 @@ export function hasField(release: Release, definition: string, field: string): b
   return since === undefined || speaks({ release }, since)
 }
 
-/** Whether a cluster that speaks `release` serves a resource (`pods`) or a subresource (`pods/resize`) that this build has. */
+/**
+ * Whether a cluster that speaks `release` serves a resource (`pods`) or a subresource (`pods/resize`) that this build
+ * has.
+ */
 export function hasResource(release: Release, group: string, version: string, resource: string): boolean {
   const name = `${group}/${version}/${resource}`
   const since = newResources[name] ?? turnedOn[name]

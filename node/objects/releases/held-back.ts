@@ -1,5 +1,6 @@
-// Decides what of a written object is not stored: fields of features that are off, and what is newer than the release that the cluster
-// speaks, because a peer of an older build would drop it at its next write, or store it and not act on it. Nothing goes in silence.
+// Decides what of a written object is not stored: fields of features that are off, and what is newer than the release
+// that the cluster speaks, because a peer of an older build would drop it at its next write, or store it and not act on
+// it. Nothing goes in silence.
 import { newestRelease, speaks } from '../../base/releases.ts'
 import type { Release } from '../../base/releases.ts'
 import { isEqual, objectsIn } from '../access.ts'

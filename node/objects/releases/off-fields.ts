@@ -1,4 +1,5 @@
-// Whether an object sets a field of a feature that is off. Hardly any does, and to ask costs a fraction of the walk of rewrite.ts.
+// Whether an object sets a field of a feature that is off. Hardly any does, and to ask costs a fraction of the walk of
+// rewrite.ts.
 import { isObject } from '../encoding.ts'
 import { knownDefinition } from '../fields.ts'
 import type { FieldType } from '../fields.ts'

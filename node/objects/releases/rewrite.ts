@@ -1,4 +1,5 @@
-// Visits those fields of a decoded object that changes.ts lists, wherever they lie in it, and puts other values in their places.
+// Visits those fields of a decoded object that changes.ts lists, wherever they lie in it, and puts other values in
+// their places.
 import { isEqual, withFields } from '../access.ts'
 import { isObject } from '../encoding.ts'
 import { knownDefinition } from '../fields.ts'
@@ -32,7 +33,10 @@ const isEmptied = (type: FieldType | undefined, value: Json | undefined): boolea
   isEqual(value, {}) &&
   changesOf(type.definition)?.some((change) => change.takesEmptyParent) === true
 
-/** The object with the answers of `visit`; itself if they change nothing. Parts that it shares with `old` are passed over. */
+/**
+ * The object with the answers of `visit`; itself if they change nothing. Parts that it shares with `old` are passed
+ * over.
+ */
 export function rewriteFields(
   definition: string,
   object: JsonObject,

@@ -1,5 +1,6 @@
-// Releases write some unset fields differently: a Pod template has `creationTimestamp: null` in 1.32, and no such field in 1.36. That must
-// never count as a change, or an upgrade would roll out Pods anew and make immutable objects unwritable.
+// Releases write some unset fields differently: a Pod template has `creationTimestamp: null` in 1.32, and no such field
+// in 1.36. That must never count as a change, or an upgrade would roll out Pods anew and make immutable objects
+// unwritable.
 import { isEqual } from '../access.ts'
 import type { Json, JsonObject } from '../json.ts'
 import type { FieldChange } from './changes.ts'
@@ -22,8 +23,9 @@ function oldestSpelling({ zeroBefore }: FieldChange, value: Json | undefined): J
 }
 
 /**
- * The value to store for a field. What is stored keeps its spelling while it means the same, but for a status, which its writer compares
- * with what it wrote. Anything else is spelt as the oldest release does while `isOldest`, for peers of that release compare it.
+ * The value to store for a field. What is stored keeps its spelling while it means the same, but for a status, which
+ * its writer compares with what it wrote. Anything else is spelt as the oldest release does while `isOldest`, for peers
+ * of that release compare it.
  */
 export function spelt({ change, value, oldParent, above }: Visited, isOldest: boolean): Json | undefined {
   if (change.zeroBefore === undefined) return value

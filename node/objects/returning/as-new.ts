@@ -1,5 +1,5 @@
-// What of an object that was deleted can be created again: what people wrote, without what the cluster had added to it. Pure.
-// Uids are new after that, so owners are named anew, and volumes are bound anew (volumes.ts).
+// What of an object that was deleted can be created again: what people wrote, without what the cluster had added to it.
+// Pure. Uids are new after that, so owners are named anew, and volumes are bound anew (volumes.ts).
 // Source: Kubernetes API reference, ObjectMeta; the documentation of Jobs and Secrets on what their controllers add.
 import { isTrue, listIn, mapField, objectIn, objectsIn, stringIn, withFields } from '../access.ts'
 import { metadataOf } from '../encoding.ts'
@@ -68,8 +68,8 @@ export function asNew(object: JsonObject): JsonObject {
 }
 
 /**
- * The object with owners that are there: `uidNow` has the present uid of an owner by the one that it had, undefined if it is gone. A
- * reference to nobody would have the object deleted again at once.
+ * The object with owners that are there: `uidNow` has the present uid of an owner by the one that it had, undefined if
+ * it is gone. A reference to nobody would have the object deleted again at once.
  */
 export function withOwners(object: JsonObject, uidNow: (uid: string) => string | undefined): JsonObject {
   const owners = objectsIn(object, 'metadata', 'ownerReferences').flatMap((owner) => {

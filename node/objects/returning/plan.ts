@@ -1,6 +1,6 @@
-// How objects that were deleted come back: which of them, in which order, and what cannot come back. For whatever puts objects back into a
-// running cluster, from the journal or from a backup. Pure; who acts on it creates one object after the other, and tells `withOwners` which
-// uids they got.
+// How objects that were deleted come back: which of them, in which order, and what cannot come back. For whatever puts
+// objects back into a running cluster, from the journal or from a backup. Pure; who acts on it creates one object after
+// the other, and tells `withOwners` which uids they got.
 import { has, objectsIn, stringIn } from '../access.ts'
 import type { JsonObject } from '../json.ts'
 import { asNew, kindOf } from './as-new.ts'

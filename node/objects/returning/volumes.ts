@@ -1,5 +1,6 @@
-// How a claim that was deleted finds its data again. A volume that was kept still names the claim by the uid that it had: it forgets the
-// uid, and the claim that returns under the same name asks for it by name. A volume that is gone took the data with it. Pure.
+// How a claim that was deleted finds its data again. A volume that was kept still names the claim by the uid that it
+// had: it forgets the uid, and the claim that returns under the same name asks for it by name. A volume that is gone
+// took the data with it. Pure.
 // Source: Kubernetes concepts, Persistent Volumes, "Reserving a PersistentVolume" and "Retain".
 import { has, mapField, stringIn, withFields } from '../access.ts'
 import type { JsonObject } from '../json.ts'

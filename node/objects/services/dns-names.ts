@@ -1,8 +1,12 @@
-// Two annotations with which a headless Service answers as a service of Docker Swarm does: under names that no Service can have, such
-// as `my_db`, and with an address that outlives its Pods. Other clusters ignore them, and answer the Service's name with its Pods. Pure.
+// Two annotations with which a headless Service answers as a service of Docker Swarm does: under names that no Service
+// can have, such as `my_db`, and with an address that outlives its Pods. Other clusters ignore them, and answer the
+// Service's name with its Pods. Pure.
 import type { Service } from '../generated/core-v1.ts'
 
-/** Names, with commas between them, that the Service answers to besides its own. `serviceNameOf` each of them must be its own. */
+/**
+ * Names, with commas between them, that the Service answers to besides its own. `serviceNameOf` each of them must be
+ * its own.
+ */
 export const otherNamesAnnotation = 'shoal.dev/other-names'
 
 /** The name of a Service in the same namespace, with whose cluster IP the headless one answers. */

@@ -1,5 +1,5 @@
-// The label with which a cluster IP leads to its Pods on every port, and not only on those that the Service lists. It is a label
-// because a Service's EndpointSlices inherit those. Pure.
+// The label with which a cluster IP leads to its Pods on every port, and not only on those that the Service lists. It
+// is a label because a Service's EndpointSlices inherit those. Pure.
 import type { ObjectMeta } from '../generated/meta-v1.ts'
 
 /** With the value `true`, ports that the Service does not list lead to the same port of a ready Pod. */

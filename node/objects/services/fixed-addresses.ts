@@ -1,4 +1,5 @@
-// The addresses that have a fixed place in the range of Services, as in Kubernetes: programs and certificates count on them. Pure.
+// The addresses that have a fixed place in the range of Services, as in Kubernetes: programs and certificates count on
+// them. Pure.
 import { required } from '../../../protocol/base/assert.ts'
 import { addressRange, addressText } from '../address-ranges.ts'
 

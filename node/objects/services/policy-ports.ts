@@ -10,7 +10,10 @@ export interface PortRange {
   readonly last: number
 }
 
-/** The numbers of ports; a name is looked up in the Pods, and means nothing where there is none. Undefined for all ports. */
+/**
+ * The numbers of ports; a name is looked up in the Pods, and means nothing where there is none. Undefined for all
+ * ports.
+ */
 export function rangesOf(ports: readonly NetworkPolicyPort[], pods: readonly Pod[]): readonly PortRange[] | undefined {
   if (ports.length === 0) return undefined
   return ports.flatMap(({ port, endPort, protocol: name = 'TCP' }): readonly PortRange[] => {

@@ -1,5 +1,5 @@
-// The networks from which Services get addresses: the cluster's own, and those that ServiceCIDRs add. A Service's address takes the place of
-// whatever else has it, so a further network must lie apart from all that is in use. Pure.
+// The networks from which Services get addresses: the cluster's own, and those that ServiceCIDRs add. A Service's
+// address takes the place of whatever else has it, so a further network must lie apart from all that is in use. Pure.
 import type { ObjectRanges } from '../../base/cluster-network.ts'
 import { addressRange, overlaps } from '../address-ranges.ts'
 import { familyOf, podNetworkIpv6 } from './ip-families.ts'

@@ -1,4 +1,5 @@
-// Which events of the audit log somebody wants to see. The command writes the filter into a query, and each peer applies it to its own log.
+// Which events of the audit log somebody wants to see. The command writes the filter into a query, and each peer
+// applies it to its own log.
 import { numberIn, objectIn, stringIn } from '../access.ts'
 import type { JsonObject } from '../json.ts'
 

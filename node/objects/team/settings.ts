@@ -1,5 +1,5 @@
-// Where a cluster keeps how people sign in and what is audited: two ConfigMaps, so that backups, `shoal diff` and kubectl handle them as
-// any other object. Each has a file of Kubernetes as its author wrote it.
+// Where a cluster keeps how people sign in and what is audited: two ConfigMaps, so that backups, `shoal diff` and
+// kubectl handle them as any other object. Each has a file of Kubernetes as its author wrote it.
 
 /** The namespace of both. */
 export const settingsNamespace = 'kube-system'
@@ -19,7 +19,10 @@ export type Read<Value> = { readonly value: Value } | { readonly problems: reado
 /** The paths of the API for what has no kind in Kubernetes. */
 export const teamPaths = { users: '/shoal/users', audit: '/shoal/audit', oidc: '/shoal/oidc' } as const
 
-/** Everybody who comes with one personal kubeconfig is in this group. Its role is bound to the group, so it ends with that kubeconfig. */
+/**
+ * Everybody who comes with one personal kubeconfig is in this group. Its role is bound to the group, so it ends with
+ * that kubeconfig.
+ */
 export const kubeconfigGroup = (id: string): string => `shoal:kubeconfig:${id}`
 
 /** The fact of such a user that has the id of his kubeconfig. */

@@ -1,5 +1,5 @@
-// Checks the fields of Kubernetes' configuration files, which are in no table of kinds, and words their mistakes as Kubernetes does.
-// An unknown field is a mistake: whoever wrote it expects it to have an effect.
+// Checks the fields of Kubernetes' configuration files, which are in no table of kinds, and words their mistakes as
+// Kubernetes does. An unknown field is a mistake: whoever wrote it expects it to have an effect.
 import { isObject } from '../encoding.ts'
 import type { Json, JsonObject } from '../json.ts'
 

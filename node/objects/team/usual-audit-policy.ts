@@ -1,5 +1,5 @@
-// The audit policy of a cluster that is given none of its own: what people and their programs do, without the hum of the cluster itself.
-// It is a text, since people read it in their cluster and make their own of it.
+// The audit policy of a cluster that is given none of its own: what people and their programs do, without the hum of
+// the cluster itself. It is a text, since people read it in their cluster and make their own of it.
 
 /** The policy, as YAML. */
 export const usualAuditPolicy = `apiVersion: audit.k8s.io/v1

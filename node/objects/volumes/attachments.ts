@@ -1,6 +1,6 @@
-// How a volume of a CSI driver is attached to a Node, in the names by which controller, kubelet and the driver's attacher meet: the
-// VolumeAttachment, and the volume in the Node's status. Pure. Source: Kubernetes API reference, VolumeAttachment v1 and NodeStatus
-// (volumesAttached, volumesInUse); the names are those that the reference computes.
+// How a volume of a CSI driver is attached to a Node, in the names by which controller, kubelet and the driver's
+// attacher meet: the VolumeAttachment, and the volume in the Node's status. Pure. Source: Kubernetes API reference,
+// VolumeAttachment v1 and NodeStatus (volumesAttached, volumesInUse); the names are those that the reference computes.
 import { Sha256 } from '../../../protocol/base/sha256.ts'
 import type { PersistentVolume } from '../generated/core-v1.ts'
 import type { CSIDriver, VolumeAttachment } from '../generated/storage-v1.ts'
@@ -32,7 +32,10 @@ export const attachmentName = ({ driver, volumeHandle }: CsiVolume, node: string
 export const isOwnAttachment = ({ metadata }: VolumeAttachment): boolean =>
   /^csi-[0-9a-f]{64}$/.test(metadata.name ?? '')
 
-/** Whether the volumes of a driver are attached before a Node mounts them. One that has not declared itself counts as such. */
+/**
+ * Whether the volumes of a driver are attached before a Node mounts them. One that has not declared itself counts as
+ * such.
+ */
 export const isAttachable = (driver: CSIDriver | undefined): boolean => driver?.spec?.attachRequired !== false
 
 /** The volume as its CSI driver knows it, or undefined if it is of another kind. */

@@ -1,6 +1,6 @@
-// What a peer says on its Node about the folders of its volumes: how large each is, and which ones of deleted volumes it keeps for
-// `shoal undo`. It stands there so that it is known while the peer is away. A guest writes it too, so nothing in it is taken on trust.
-// Pure.
+// What a peer says on its Node about the folders of its volumes: how large each is, and which ones of deleted volumes
+// it keeps for `shoal undo`. It stands there so that it is known while the peer is away. A guest writes it too, so
+// nothing in it is taken on trust. Pure.
 import { numberIn, objectIn, objectsIn, stringIn } from '../access.ts'
 import type { Node } from '../generated/core-v1.ts'
 import type { Json } from '../json.ts'
@@ -9,9 +9,15 @@ import type { Json } from '../json.ts'
 export const folderReportAnnotation = 'shoal.dev/volume-folders'
 /** On a Node: the kept folders that are to be removed now, by `purgeKeyOf`, with commas between them. */
 export const purgeAnnotation = 'shoal.dev/purge-volumes'
-/** On a volume that `shoal undo` made again: its folder has data already. If the folder is missing, no Pod gets an empty one. */
+/**
+ * On a volume that `shoal undo` made again: its folder has data already. If the folder is missing, no Pod gets an empty
+ * one.
+ */
 export const undeletedAnnotation = 'shoal.dev/undeleted'
-/** On a volume that nobody will want back, as that of a Pod's own claim or what a move has left: its folder goes with it at once. */
+/**
+ * On a volume that nobody will want back, as that of a Pod's own claim or what a move has left: its folder goes with it
+ * at once.
+ */
 export const notKeptAnnotation = 'shoal.dev/not-kept'
 
 const reportVersion = 1

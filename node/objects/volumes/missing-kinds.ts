@@ -1,6 +1,7 @@
-// The kinds of volumes that no machine can mount. Most were part of Kubernetes once and have become CSI drivers: then the driver is named
-// that people install instead. Pure.
-// Source: Kubernetes documentation, Volumes (types); the names of drivers are those that Kubernetes translates old volumes to, or their makers'.
+// The kinds of volumes that no machine can mount. Most were part of Kubernetes once and have become CSI drivers: then
+// the driver is named that people install instead. Pure.
+// Source: Kubernetes documentation, Volumes (types); the names of drivers are those that Kubernetes translates old
+// volumes to, or their makers'.
 
 /** By kind: the CSI driver that has taken its place; empty where there is none. */
 const successors: ReadonlyMap<string, string> = new Map([

@@ -1,5 +1,6 @@
-// Snapshots of volumes as people know them from CSI drivers, and how those of Shoal's own volumes are kept: each is a volume of its own, on the
-// same peer, that begins as a copy. So whoever makes and removes folders of volumes does all that snapshots need. Pure.
+// Snapshots of volumes as people know them from CSI drivers, and how those of Shoal's own volumes are kept: each is a
+// volume of its own, on the same peer, that begins as a copy. So whoever makes and removes folders of volumes does all
+// that snapshots need. Pure.
 // Source: external-snapshotter, snapshot.storage.k8s.io/v1; Kubernetes concepts, Volume Snapshots.
 import type { PersistentVolume, PersistentVolumeClaim } from '../generated/core-v1.ts'
 import type { ObjectMeta } from '../generated/meta-v1.ts'
@@ -74,7 +75,10 @@ export function snapshotOf({ spec }: PersistentVolumeClaim): string | undefined 
   return source?.kind === 'VolumeSnapshot' && source.apiGroup === snapshotGroup ? source.name : undefined
 }
 
-/** Whether the claim gets a volume of ours from a snapshot: it lies where the snapshot does, and no Pod's Node is waited for. */
+/**
+ * Whether the claim gets a volume of ours from a snapshot: it lies where the snapshot does, and no Pod's Node is waited
+ * for.
+ */
 export const isFromOwnSnapshot = (claim: PersistentVolumeClaim, storageClass: StorageClass | undefined): boolean =>
   storageClass?.provisioner === ownProvisioner && snapshotOf(claim) !== undefined
 

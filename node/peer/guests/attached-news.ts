@@ -1,5 +1,5 @@
-// In a large cluster each holder tells its own machines that the table changed, and of those only the ones whose table it is. The first
-// change is told soon; while hundreds join, what came meanwhile is told every few seconds.
+// In a large cluster each holder tells its own machines that the table changed, and of those only the ones whose table
+// it is. The first change is told soon; while hundreds join, what came meanwhile is told every few seconds.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { attachedNewsMs, tableNewsMs } from '../limits.ts'

@@ -1,5 +1,5 @@
-// A guest's way to the full peers: one is asked after the other until one answers as expected, the one that did so last first. Who
-// takes long is not waited for: the next is asked beside it.
+// A guest's way to the full peers: one is asked after the other until one answers as expected, the one that did so last
+// first. Who takes long is not waited for: the next is asked beside it.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Clock } from '../../base/clock.ts'
 import { fullPeerPatienceMs, holderPatienceMs } from '../limits.ts'
@@ -33,7 +33,10 @@ export class FullPeers {
     return [...peers.filter((peer) => peer === this.#last), ...peers.filter((peer) => peer !== this.#last)]
   }
 
-  /** The first answer of which `read` makes something; undefined when there is none. For questions that may be asked twice. */
+  /**
+   * The first answer of which `read` makes something; undefined when there is none. For questions that may be asked
+   * twice.
+   */
   ask<Answer>(frame: Uint8Array, read: (frame: Uint8Array) => Answer | undefined): Promise<Answer | undefined> {
     const { ask, clock } = this.#deps
     const waiting = [...this.all()]

@@ -1,6 +1,6 @@
-// A guest's copy of the table: asked of full peers every few seconds, and put into the guest's own store when all that differs has
-// come, so that whoever reads there finds one that was agreed. The store is on disk: a guest that starts while nobody answers knows
-// the others. Answers of peers that are behind what it has already are not taken.
+// A guest's copy of the table: asked of full peers every few seconds, and put into the guest's own store when all that
+// differs has come, so that whoever reads there finds one that was agreed. The store is on disk: a guest that starts
+// while nobody answers knows the others. Answers of peers that are behind what it has already are not taken.
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
@@ -19,7 +19,10 @@ export interface GuestTableDeps {
   readonly store: StateStore
   readonly clock: Pick<Clock, 'wallMs'>
   readonly peers: Pick<FullPeers, 'ask'>
-  /** Some followers, whose copies do if no full peer answers: all that held the state may have been replaced while this machine was off. */
+  /**
+   * Some followers, whose copies do if no full peer answers: all that held the state may have been replaced while this
+   * machine was off.
+   */
   readonly followers?: () => Pick<FullPeers, 'ask'>
   /** This machine has no network of its own that would need the addresses of other followers and guests. */
   readonly isShort?: boolean

@@ -1,5 +1,5 @@
-// What a guest has agreed of itself: its addresses, its level, its leave. It has no part in agreeing, so it hands the transaction to a
-// full peer. One that was handed over and got no answer may still happen, and goes to nobody else.
+// What a guest has agreed of itself: its addresses, its level, its leave. It has no part in agreeing, so it hands the
+// transaction to a full peer. One that was handed over and got no answer may still happen, and goes to nobody else.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'

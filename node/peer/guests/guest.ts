@@ -1,6 +1,6 @@
-// What a guest does where others agree: it asks for the table often enough to know who leads and who belongs to the cluster, and has full
-// peers agree what it writes of itself. It asks every few seconds, and sooner while its lease is not renewed or it is not in the table yet.
-// In a large cluster its holder tells it of changes, and it asks seldom.
+// What a guest does where others agree: it asks for the table often enough to know who leads and who belongs to the
+// cluster, and has full peers agree what it writes of itself. It asks every few seconds, and sooner while its lease is
+// not renewed or it is not in the table yet. In a large cluster its holder tells it of changes, and it asks seldom.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { isFollower } from '../../../protocol/base/roles.ts'
 import type { EngineStatus } from '../../../protocol/engine/types.ts'
@@ -67,7 +67,10 @@ export class Guest {
     return new FullPeers({ ...this.#deps, peers: () => next })
   }
 
-  /** The answer to a full peer that tells of a change, and a follower's to whoever asks for the table; undefined when the frame says something else. */
+  /**
+   * The answer to a full peer that tells of a change, and a follower's to whoever asks for the table; undefined when
+   * the frame says something else.
+   */
   answer(frame: Uint8Array): Uint8Array | undefined {
     const { what, have } = parseObject(frame) ?? {}
     const { store, isShort = false } = this.#deps

@@ -1,5 +1,6 @@
-// As what this machine belongs to the cluster may change while it runs. It may be told so by a table that is old, and what it would give up for
-// that is gone for good; so it asks a full peer that has made sure to know the newest state, until one answers.
+// As what this machine belongs to the cluster may change while it runs. It may be told so by a table that is old, and
+// what it would give up for that is gone for good; so it asks a full peer that has made sure to know the newest state,
+// until one answers.
 import type { StoredRole } from '../../../protocol/base/roles.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { roleAskMs } from '../limits.ts'

@@ -1,5 +1,5 @@
-// What a member may ask of a full peer, by what it is in the agreed table. Each answer has rules of its own besides: for whom something is
-// signed, and what may be written, is looked at there. Pure.
+// What a member may ask of a full peer, by what it is in the agreed table. Each answer has rules of its own besides:
+// for whom something is signed, and what may be written, is looked at there. Pure.
 import type { PeerRole, StoredRole } from '../../../protocol/base/roles.ts'
 import { parseObject } from '../records.ts'
 
@@ -13,7 +13,10 @@ const forGuests: Row = { peer: true, witness: true, guest: true, unknown: false 
 const signed: Row = { peer: true, witness: true, guest: false, unknown: true }
 const notGuests: Row = { peer: true, witness: true, guest: false, unknown: false }
 
-/** Questions by what they say that they are. Others are the daemon's. `unknown`: it showed a certificate, and the table does not have it. */
+/**
+ * Questions by what they say that they are. Others are the daemon's. `unknown`: it showed a certificate, and the table
+ * does not have it.
+ */
 const questions: { readonly [what: string]: Row } = {
   // How a peer stands, for `shoal doctor`, and whether others may replace what a peer ran.
   look: everybody,
@@ -43,7 +46,10 @@ const questions: { readonly [what: string]: Row } = {
 export const refusedAnswer = (name: string): Uint8Array =>
   Buffer.from(JSON.stringify({ refused: `${name} may not ask for this`, isUnread: true }))
 
-/** What a question is that its asker may not ask; undefined if it may. `role`: undefined for one that is not in the table. */
+/**
+ * What a question is that its asker may not ask; undefined if it may. `role`: undefined for one that is not in the
+ * table.
+ */
 export function refusedQuestion(frame: Uint8Array, role: StoredRole | undefined): string | undefined {
   const { what, kind } = parseObject(frame) ?? {}
   const name = typeof what === 'string' ? what : kind

@@ -1,5 +1,5 @@
-// The question for the table and its answer, as they travel between a guest and a full peer. An answer that does not hold all that
-// differs says so, and the guest asks for the rest.
+// The question for the table and its answer, as they travel between a guest and a full peer. An answer that does not
+// hold all that differs says so, and the guest asks for the rest.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { tableAnswerBytes } from '../limits.ts'
 import { isObject, parseObject, strings } from '../records.ts'

@@ -1,5 +1,6 @@
-// The leader tells guests that the table changed, so that whoever was removed is refused there as soon as elsewhere. What changed they
-// ask themselves; who misses the news asks a few seconds later. Changes that come together are told once.
+// The leader tells guests that the table changed, so that whoever was removed is refused there as soon as elsewhere.
+// What changed they ask themselves; who misses the news asks a few seconds later. Changes that come together are told
+// once.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { tableNewsMs } from '../limits.ts'

@@ -1,5 +1,6 @@
-// Which rows of the table each guest is told. In a small cluster all. In a large one the levels and upgrade reports of other guests stay
-// out: they are most of what changes, and only holders act on them. A follower that asks for the short table does without their records too.
+// Which rows of the table each guest is told. In a small cluster all. In a large one the levels and upgrade reports of
+// other guests stay out: they are most of what changes, and only holders act on them. A follower that asks for the
+// short table does without their records too.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { isFollower } from '../../../protocol/base/roles.ts'
 import { isLarge } from '../../../protocol/engine/size.ts'

@@ -1,6 +1,6 @@
-// What guests are told of the state: who belongs to the cluster, who does not any more, what it is to run, and its authority's
-// certificates. Both sides cut the same rows into the same parts and compare their hashes, so that only parts that differ travel,
-// and a guest that was away asks for no more than what changed. Pure but for its reads.
+// What guests are told of the state: who belongs to the cluster, who does not any more, what it is to run, and its
+// authority's certificates. Both sides cut the same rows into the same parts and compare their hashes, so that only
+// parts that differ travel, and a guest that was away asks for no more than what changed. Pure but for its reads.
 import { createHash } from 'node:crypto'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { tableRowBytes } from '../limits.ts'
@@ -46,7 +46,8 @@ function placeOf(row: TableRow): number {
 
 /** All rows that guests may know, in the order in which parts have them. */
 export function rowsForGuests(store: StateReader): readonly TableRow[] {
-  // Each member writes its own, and one that fits into no answer would keep the others' from all guests. The wish of an upgrade names all members.
+  // Each member writes its own, and one that fits into no answer would keep the others' from all guests. The wish of an
+  // upgrade names all members.
   const ofMembers = forGuestsPrefixes
     .flatMap((prefix) => store.range(prefix).items)
     .filter(({ key, value }) => key === upgradeKey || value.length <= tableRowBytes)
@@ -70,7 +71,10 @@ export function withRows(table: readonly TablePart[], more: readonly TableRow[])
   )
 }
 
-/** A follower knows levels and upgrades only as far as they concern itself. So of a part that comes from one, those rows stay as they were. */
+/**
+ * A follower knows levels and upgrades only as far as they concern itself. So of a part that comes from one, those rows
+ * stay as they were.
+ */
 export function atSecondHand(came: TablePart, had: TablePart | undefined): TablePart {
   const isPersonal = ([key]: TableRow): boolean => key.startsWith(levelsPrefix) || key.startsWith(upgradePrefix)
   const taken = came.rows.filter((row) => !isPersonal(row))

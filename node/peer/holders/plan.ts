@@ -1,6 +1,6 @@
-// Who should hold the state: one pure function from what the leader sees to the next single step. People choose whom they trust, and the
-// cluster chooses among these. A holder gives its place up only to a follower, so no cluster has fewer live holders for it, and one that has
-// more than the limit keeps them as long as they live.
+// Who should hold the state: one pure function from what the leader sees to the next single step. People choose whom
+// they trust, and the cluster chooses among these. A holder gives its place up only to a follower, so no cluster has
+// fewer live holders for it, and one that has more than the limit keeps them as long as they live.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { isFollower } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
@@ -40,7 +40,8 @@ export function planHolders(view: HoldersView): HoldersStep | undefined {
   if (followers.length === 0) return undefined
   const kept = holders.filter(({ presence }) => presence !== 'lost')
   const spare = holders.filter(({ record }) => !view.busy.has(record.peer))
-  // A holder on which the new version fails looks lost, and must still be a holder when that is judged. Its successor might be in its own turn.
+  // A holder on which the new version fails looks lost, and must still be a holder when that is judged. Its successor
+  // might be in its own turn.
   const liveSpares = spare.filter(({ presence }) => presence === 'alive').length
   if (view.isUpgrading && liveSpares >= view.limit / 2) return undefined
   const lost = spare.find(({ presence }) => presence === 'lost')?.record
@@ -50,7 +51,8 @@ export function planHolders(view: HoldersView): HoldersStep | undefined {
   if (promote === undefined) return undefined
   if (holders.length < view.limit) return { promote, why: 'a place is free' }
   if (lost !== undefined) return { promote, demote: lost, why: 'a holder is lost' }
-  // The lost one still votes. It keeps its place until another does, and only if there is no other must one be added for that.
+  // The lost one still votes. It keeps its place until another does, and only if there is no other must one be added
+  // for that.
   return liveSpares > 0 ? undefined : { promote, why: 'a holder is lost' }
 }
 
@@ -80,8 +82,8 @@ function lowest(
 }
 
 /**
- * The follower that is to hold next: one that stays awake, of the zone with the fewest holders, with a public address, with the most memory.
- * Machines join at holders, so a public address counts before the zone while no holder has one.
+ * The follower that is to hold next: one that stays awake, of the zone with the fewest holders, with a public address,
+ * with the most memory. Machines join at holders, so a public address counts before the zone while no holder has one.
  */
 function successor(followers: readonly Candidate[], holders: readonly Candidate[]): Candidate | undefined {
   const crowd = crowds(holders)
@@ -95,7 +97,10 @@ function successor(followers: readonly Candidate[], holders: readonly Candidate[
   })
 }
 
-/** While all is well, the follower takes the place of a holder that sleeps, or whose zone has two more; of any, if it alone has a public address. */
+/**
+ * While all is well, the follower takes the place of a holder that sleeps, or whose zone has two more; of any, if it
+ * alone has a public address.
+ */
 function betterSpread(
   view: HoldersView,
   promote: PeerRecord | undefined,

@@ -1,5 +1,6 @@
-// Keeps the holders of a large cluster complete: the leader looks at them now and then, and has the step agreed that plan.ts wants. The machines
-// see their new roles in the table and start again in them. A step that is refused is planned anew at the next look.
+// Keeps the holders of a large cluster complete: the leader looks at them now and then, and has the step agreed that
+// plan.ts wants. The machines see their new roles in the table and start again in them. A step that is refused is
+// planned anew at the next look.
 import { isFollower } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Condition, Write } from '../../../protocol/message/transaction.ts'

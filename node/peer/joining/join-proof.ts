@@ -1,6 +1,6 @@
-// What a machine signed that wants in, and whether it did: with the key of its invitation, or of the id that it had before it
-// lost its log. The member that talks with it checks that, and so does whoever signs the newcomer's certificates, who has only
-// that member's word otherwise.
+// What a machine signed that wants in, and whether it did: with the key of its invitation, or of the id that it had
+// before it lost its log. The member that talks with it checks that, and so does whoever signs the newcomer's
+// certificates, who has only that member's word otherwise.
 import type { KeyObject } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { NodeRequest } from '../../identity/certificates.ts'

@@ -1,6 +1,6 @@
-// Whom a machine that wants in asks, and how often. Members let a few in at a time and tell the others when to come back: it
-// asks each of them, and all of them again while somebody only has no time. It says what it waits for, and gives up after a
-// stated time with the reason that it heard last.
+// Whom a machine that wants in asks, and how often. Members let a few in at a time and tell the others when to come
+// back: it asks each of them, and all of them again while somebody only has no time. It says what it waits for, and
+// gives up after a stated time with the reason that it heard last.
 import type { Libp2p } from 'libp2p'
 import { randomInt } from 'node:crypto'
 import type { Clock } from '../../base/clock.ts'
@@ -12,7 +12,10 @@ import { type Applicant, askPeer, type JoinOptions, NotNow, type Pass, Unreachab
 /** Of the time that it has waited, a machine waits at least this share again. */
 const waitedShare = 0.25
 
-/** Asks until somebody lets it in. Throws what is final, SHOAL_JOIN_UNREACHABLE when nobody answers, and SHOAL_JOIN_NO_TURN. */
+/**
+ * Asks until somebody lets it in. Throws what is final, SHOAL_JOIN_UNREACHABLE when nobody answers, and
+ * SHOAL_JOIN_NO_TURN.
+ */
 export async function askAround(
   node: Libp2p,
   pass: Pass,

@@ -1,5 +1,6 @@
-// One talk of a machine that wants in with one peer: knock, challenge, application, welcome. What comes of it is the identity of
-// a member, an error that is final, or a reason to ask somebody else or again. Rounds and waits are join-rounds.ts's matter.
+// One talk of a machine that wants in with one peer: knock, challenge, application, welcome. What comes of it is the
+// identity of a member, an error that is final, or a reason to ask somebody else or again. Rounds and waits are
+// join-rounds.ts's matter.
 import type { Libp2p } from 'libp2p'
 import { multiaddr } from '@multiformats/multiaddr'
 import { randomBytes } from 'node:crypto'

@@ -1,6 +1,7 @@
-// Certificates that the cluster has signed for people, by their fingerprints in the agreed state. After a rotation of the keys nothing counts
-// that the old authority has signed, but these: whoever once had its key can sign what he likes, and cannot have had it agreed. Those
-// that a removed machine asked for end with it, since they may lie on its disk.
+// Certificates that the cluster has signed for people, by their fingerprints in the agreed state. After a rotation of
+// the keys nothing counts that the old authority has signed, but these: whoever once had its key can sign what he
+// likes, and cannot have had it agreed. Those that a removed machine asked for end with it, since they may lie on its
+// disk.
 import { createHash, X509Certificate } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { isUntrustedGuest } from '../../../protocol/base/roles.ts'
@@ -28,7 +29,10 @@ export interface IssuedRecord {
 export const fingerprintOf = (certificate: X509Certificate): string =>
   createHash('sha256').update(certificate.raw).digest('hex')
 
-/** Notes a certificate (PEM) that was signed for a person a moment ago, and forgets those that have expired, and the first to expire of too many. */
+/**
+ * Notes a certificate (PEM) that was signed for a person a moment ago, and forgets those that have expired, and the
+ * first to expire of too many.
+ */
 export function issuedTransaction(
   store: StateReader,
   certificatePem: string,
@@ -80,7 +84,10 @@ function issuedRecord(value: Json | undefined): IssuedRecord | undefined {
   return { user, expiresMs, askedBy: peer, authority }
 }
 
-/** Whether what a peer had signed for people ends: it was removed by others, and may be in anybody's hands. One that joined anew has been several peers. */
+/**
+ * Whether what a peer had signed for people ends: it was removed by others, and may be in anybody's hands. One that
+ * joined anew has been several peers.
+ */
 function isLost(store: Pick<StateReader, 'get'>, peer: PeerId): boolean {
   const { lost, by } = parseObject(store.get(removedKeyOf(peer))?.value) ?? {}
   return lost === true || (typeof by === 'string' && by !== peer && isLost(store, by))
@@ -116,8 +123,9 @@ export interface PersonCertificate {
 }
 
 /**
- * Tells why a person's certificate counts no more, though an authority has signed it and it has not expired; undefined for those that do.
- * `former`: authorities (PEM) that were replaced. Each request asks, so what a certificate was signed by is found once.
+ * Tells why a person's certificate counts no more, though an authority has signed it and it has not expired; undefined
+ * for those that do. `former`: authorities (PEM) that were replaced. Each request asks, so what a certificate was
+ * signed by is found once.
  */
 export function judgeOfPeople(
   store: StateReader,

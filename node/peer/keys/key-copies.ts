@@ -1,5 +1,6 @@
-// Machines that showed the key of a peer which lives elsewhere: those that were refused here, for `shoal status`, and those that
-// refused us. One that may be wrong, or lie, does not end a daemon that belongs to a majority; the leader does, or most of the others.
+// Machines that showed the key of a peer which lives elsewhere: those that were refused here, for `shoal status`, and
+// those that refused us. One that may be wrong, or lie, does not end a daemon that belongs to a majority; the leader
+// does, or most of the others.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Clock } from '../../base/clock.ts'
 import { copyShownMs } from '../limits.ts'
@@ -29,7 +30,10 @@ export class KeyCopies {
     return seen === undefined || this.#clock.bootMs() - seen.atMs > copyShownMs ? undefined : seen
   }
 
-  /** Another peer says that this machine is the copy. Answers whether it is. `leader`: whose word decides when two machines came at once. */
+  /**
+   * Another peer says that this machine is the copy. Answers whether it is. `leader`: whose word decides when two
+   * machines came at once.
+   */
   accused(by: PeerId, others: readonly PeerId[], leader: PeerId | undefined, hadQuorum: boolean): boolean {
     this.#accusers.add(by)
     return !hadQuorum || by === leader || others.filter((peer) => this.#accusers.has(peer)).length * 2 > others.length

@@ -2,7 +2,9 @@
 
 /** How long a newcomer at a meeting place waits before it tries again to join. */
 export const joinRetryMs = 1_000
-/** An invitation at a meeting place is valid this long, so that a cluster may be switched off for weeks and still grow. */
+/**
+ * An invitation at a meeting place is valid this long, so that a cluster may be switched off for weeks and still grow.
+ */
 export const publishedLifeMs = 30 * 24 * 3_600_000
 /** As many peers may join by it. */
 export const publishedUses = 1_000

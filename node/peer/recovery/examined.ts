@@ -1,5 +1,5 @@
-// Whom `shoal doctor` asks. In a large cluster a question to each machine would cost a connection and a tunnel to each, so there it asks
-// those that the cluster depends on, and a sample of the others. Pure.
+// Whom `shoal doctor` asks. In a large cluster a question to each machine would cost a connection and a tunnel to each,
+// so there it asks those that the cluster depends on, and a sample of the others. Pure.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import { fewMachines } from '../../base/many.ts'
@@ -13,7 +13,10 @@ export interface Examined {
   readonly missed: readonly PeerRecord[]
 }
 
-/** `misses`: whom `self` takes for dead or suspect. The sample follows `self` in the table, so it is the same each time, and another on each machine. */
+/**
+ * `misses`: whom `self` takes for dead or suspect. The sample follows `self` in the table, so it is the same each time,
+ * and another on each machine.
+ */
 export function chooseExamined(records: readonly PeerRecord[], self: PeerId, misses: ReadonlySet<PeerId>): Examined {
   const others = records.filter(({ peer }) => peer !== self)
   if (records.length <= fewMachines) return { asked: others, missed: [] }

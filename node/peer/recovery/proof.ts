@@ -1,7 +1,8 @@
-// The proof of a recovery: who began a new incarnation signs that it did, and the signature travels with the lineage. So no
-// member can invent one and have the others give up their state for it. A witness cannot begin one, for it holds no state.
-// A peer that was away may not know who recovered the cluster, for that one joined since; then the authority's signature does,
-// if the survivor could open its key. Neither is needed beside the other: who signs with either could take the cluster anyway.
+// The proof of a recovery: who began a new incarnation signs that it did, and the signature travels with the lineage.
+// So no member can invent one and have the others give up their state for it. A witness cannot begin one, for it holds
+// no state. A peer that was away may not know who recovered the cluster, for that one joined since; then the
+// authority's signature does, if the survivor could open its key. Neither is needed beside the other: who signs with
+// either could take the cluster anyway.
 import { createPrivateKey, sign, verify } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { certificatesIn } from '../../identity/certificates.ts'
@@ -22,7 +23,10 @@ function textOf(cluster: string, { from, to, leftMs }: Omit<RecoveryStep, 'proof
   return Buffer.from(JSON.stringify({ recovered: cluster, from, to, leftMs, by }))
 }
 
-/** The lineage with a proof of its last step. `authorityKey`: the authority's private key, PEM, if this peer can open it. */
+/**
+ * The lineage with a proof of its last step. `authorityKey`: the authority's private key, PEM, if this peer can open
+ * it.
+ */
 export function prove(cluster: string, lineage: Lineage, key: PeerKey, authorityKey: string | undefined): Lineage {
   const last = lineage.left.at(-1)
   if (last === undefined) return lineage

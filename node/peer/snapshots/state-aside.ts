@@ -1,4 +1,5 @@
-// A damaged state is kept beside the new one, in case that nobody has another. It goes once there is a whole one, or that lacks the room.
+// A damaged state is kept beside the new one, in case that nobody has another. It goes once there is a whole one, or
+// that lacks the room.
 import type { Logger } from '../../base/logger.ts'
 import type { DataDirectory } from '../data-directory.ts'
 

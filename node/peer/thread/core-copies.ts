@@ -1,4 +1,5 @@
-// What the peer thread does about a second machine with a member's key: it is refused, told why, and named to the main thread.
+// What the peer thread does about a second machine with a member's key: it is refused, told why, and named to the main
+// thread.
 import type { Connection } from '@libp2p/interface'
 import type { Clock } from '../../base/clock.ts'
 import { hostsOf } from '../addresses.ts'

@@ -1,5 +1,5 @@
-// The main thread's side of the boards: each beat says that it lives and how far its works are, and brings how the engine stands.
-// The peer thread sleeps on. It decides nothing by either.
+// The main thread's side of the boards: each beat says that it lives and how far its works are, and brings how the
+// engine stands. The peer thread sleeps on. It decides nothing by either.
 import type { EngineStatus } from '../../../protocol/engine/types.ts'
 import type { WorkReport } from '../../../protocol/message/ownership.ts'
 import { NoticeBoard } from '../../platform/notice-board.ts'

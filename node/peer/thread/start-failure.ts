@@ -1,5 +1,5 @@
-// Why the peer thread could not start, on its way to the main thread. Errors do not travel between threads: the particulars do, and
-// the error of the catalogue is made again from them.
+// Why the peer thread could not start, on its way to the main thread. Errors do not travel between threads: the
+// particulars do, and the error of the catalogue is made again from them.
 import { messageOf } from '../../base/errors.ts'
 import { listenFailed, onlyLogDamaged, peerThreadFailed } from '../errors.ts'
 import type { StartFailure } from '../types.ts'

@@ -1,5 +1,6 @@
-// When the peer thread wakes to tick. To wake a thread costs more than the tick, and to move a timer wakes it as well, since Node
-// lets the old one ring. So a timer stays that rings too early; then it is set anew for the time that is left.
+// When the peer thread wakes to tick. To wake a thread costs more than the tick, and to move a timer wakes it as well,
+// since Node lets the old one ring. So a timer stays that rings too early; then it is set anew for the time that is
+// left.
 import type { Clock, Timer } from '../../base/clock.ts'
 
 export class TickAlarm {

@@ -1,4 +1,5 @@
-// The question for the cluster's time and its answer, as frames between members. Read with care: the other side may run another version.
+// The question for the cluster's time and its answer, as frames between members. Read with care: the other side may run
+// another version.
 import type { TimeAnswer, TimeReport, WrongClock } from '../../../protocol/time/timekeeper.ts'
 import { isObject, parseObject, type Json } from '../records.ts'
 

@@ -1,6 +1,7 @@
-// Lets WireGuard's datagrams in at the peers' TCP port, for machines whose UDP does not get here (node/tunnel/carrier.ts is their end).
-// The first bytes of a connection say whether it is libp2p's or carries datagrams. Those go to the local WireGuard as if they had come to
-// its UDP port: it is WireGuard that proves who sent them, and a connection that it does not answer is ended.
+// Lets WireGuard's datagrams in at the peers' TCP port, for machines whose UDP does not get here
+// (node/tunnel/carrier.ts is their end). The first bytes of a connection say whether it is libp2p's or carries
+// datagrams. Those go to the local WireGuard as if they had come to its UDP port: it is WireGuard that proves who sent
+// them, and a connection that it does not answer is ended.
 import type {
   CreateListenerOptions,
   MultiaddrConnection,
@@ -38,7 +39,9 @@ class Door {
     this.#port = port
   }
 
-  /** Resolves true if the connection carries datagrams, and false if it is libp2p's. Rejects if it ends before it says. */
+  /**
+   * Resolves true if the connection carries datagrams, and false if it is libp2p's. Rejects if it ends before it says.
+   */
   async takes(connection: MultiaddrConnection): Promise<boolean> {
     const timer = setTimeout(() => connection.abort(new Error('nothing that counts was said')), handshakeMs).unref()
     const settle = (): boolean => {

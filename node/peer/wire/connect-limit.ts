@@ -1,6 +1,7 @@
-// Gives a dial less time to reach a machine than its handshake has. libp2p has one time for both. Nobody may be at an address, so the
-// first must be short. But a machine that has taken the connection is there, and at worst short of processor time. To give up on it throws
-// away what both sides have computed, and the next attempt makes all others later still.
+// Gives a dial less time to reach a machine than its handshake has. libp2p has one time for both. Nobody may be at an
+// address, so the first must be short. But a machine that has taken the connection is there, and at worst short of
+// processor time. To give up on it throws away what both sides have computed, and the next attempt makes all others
+// later still.
 import type { DialTransportOptions, Transport } from '@libp2p/interface'
 import { atEndOfTurn } from '../../platform/turn.ts'
 import { mappingUpgrader } from './mapping-upgrader.ts'

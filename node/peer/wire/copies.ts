@@ -1,8 +1,9 @@
-// Two machines that show the same key: a backup, or the image of a disk, was started while the first machine lives. Noise cannot
-// tell them apart, so who has a second connection with a peer asks at both ends which run of a daemon is there. As long as the
-// first answers, the other one is refused, and neither is heard nor spoken to meanwhile. Who comes while nobody else is there is
-// let in: a machine that moved, restarted or was made anew from its backup. Only one that was refused before has to wait a
-// while then, or it would take the place of the first at that one's next restart.
+// Two machines that show the same key: a backup, or the image of a disk, was started while the first machine lives.
+// Noise cannot tell them apart, so who has a second connection with a peer asks at both ends which run of a daemon is
+// there. As long as the first answers, the other one is refused, and neither is heard nor spoken to meanwhile. Who
+// comes while nobody else is there is let in: a machine that moved, restarted or was made anew from its backup. Only
+// one that was refused before has to wait a while then, or it would take the place of the first at that one's next
+// restart.
 // The streams on which is asked are runs.ts's matter.
 import type { Connection } from '@libp2p/interface'
 import type { PeerId } from '../../../protocol/base/ids.ts'
@@ -16,7 +17,9 @@ export type CopiesConnection = Pick<Connection, 'status' | 'abort'>
 export interface CopiesDeps<Link extends CopiesConnection> {
   readonly trust: Trust
   readonly clock: Clock
-  /** Which run of a daemon is at the other end; empty for a version that does not say, undefined when nobody answers. */
+  /**
+   * Which run of a daemon is at the other end; empty for a version that does not say, undefined when nobody answers.
+   */
   readonly runOf: (connection: Link) => Promise<string | undefined>
   /** The IP address at the other end. */
   readonly addressOf: (connection: Link) => string
@@ -46,7 +49,10 @@ export class Copies<Link extends CopiesConnection> {
     this.#deps = deps
   }
 
-  /** Whether a peer is heard and spoken to on a connection; at once when it has no other. Strangers are no matter of this. */
+  /**
+   * Whether a peer is heard and spoken to on a connection; at once when it has no other. Strangers are no matter of
+   * this.
+   */
   admits(peer: PeerId, connection: Link): true | Promise<boolean> {
     if (!this.#deps.trust.trusted(peer)) return true
     const known = this.#verdicts.get(connection)

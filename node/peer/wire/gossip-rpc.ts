@@ -1,5 +1,6 @@
-// Cuts a long message of gossipsub into several that say the same. Such a message is a list of fields in protobuf, each with
-// its length before it, and what several messages say is what one would have said. Pure; it knows no field by its meaning.
+// Cuts a long message of gossipsub into several that say the same. Such a message is a list of fields in protobuf, each
+// with its length before it, and what several messages say is what one would have said. Pure; it knows no field by its
+// meaning.
 import { assert } from '../../../protocol/base/assert.ts'
 import { gossipRpcBytes } from '../limits.ts'
 
@@ -37,7 +38,10 @@ function fieldEnds(bytes: Uint8Array, start: number): readonly number[] {
   return ends
 }
 
-/** A message with its length before it, as one or several of at most `mostBytes`. A field that is longer alone stays whole. */
+/**
+ * A message with its length before it, as one or several of at most `mostBytes`. A field that is longer alone stays
+ * whole.
+ */
 export function splitRpc(prefixed: Uint8Array, mostBytes = gossipRpcBytes): readonly Uint8Array[] {
   const start = readVarint(prefixed, 0).end
   if (prefixed.length - start <= mostBytes) return [prefixed]

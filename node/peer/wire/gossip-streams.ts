@@ -1,6 +1,7 @@
-// The streams on which gossipsub speaks, with what it does not do itself. It opens one to each peer when they connect, and
-// none when that one ends while another connection stays: here its end is told, so that it can be opened anew. And it answers
-// all that was asked for in one message, which a receiver with a bound takes for an attack: here long ones leave in parts.
+// The streams on which gossipsub speaks, with what it does not do itself. It opens one to each peer when they connect,
+// and none when that one ends while another connection stays: here its end is told, so that it can be opened anew. And
+// it answers all that was asked for in one message, which a receiver with a bound takes for an attack: here long ones
+// leave in parts.
 import type { Connection, PeerId as Libp2pPeerId, Stream, Topology } from '@libp2p/interface'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { splitRpc } from './gossip-rpc.ts'
@@ -27,7 +28,8 @@ export class GossipStreams {
     const newStream: Connection['newStream'] = async (protocols, options) => {
       try {
         const stream = await connection.newStream(protocols, options)
-        // Its end was told before anybody listened: gossipsub would keep it for good, and open none when the peer is back.
+        // Its end was told before anybody listened: gossipsub would keep it for good, and open none when the peer is
+        // back.
         if (stream.status !== 'open' || stream.remoteWriteStatus !== 'writable')
           throw new ConversationEnded('the stream ended while it was opened')
         return this.#watch(peer, stream)
@@ -46,7 +48,8 @@ export class GossipStreams {
       splitRpc(data.subarray())
         .map((part) => send(part))
         .every(Boolean)
-    // The other side never writes here. If it says that it won't, it has stopped listening, and would never say so otherwise.
+    // The other side never writes here. If it says that it won't, it has stopped listening, and would never say so
+    // otherwise.
     stream.addEventListener('remoteCloseWrite', () => stream.abort(new Error('nobody listens')))
     stream.addEventListener('close', () => this.onLost(peer))
     return stream

@@ -1,6 +1,6 @@
-// Makes libp2p's encryption see without an exception that it has read everything. By itself it tries to read the length of a
-// next message after each one, and where there is none an error is made and caught: a tenth of what a message costs.
-// What is sent and received is unchanged.
+// Makes libp2p's encryption see without an exception that it has read everything. By itself it tries to read the length
+// of a next message after each one, and where there is none an error is made and caught: a tenth of what a message
+// costs. What is sent and received is unchanged.
 import type { ConnectionEncrypter, MessageStream, SecureConnectionOptions, SecuredConnection } from '@libp2p/interface'
 import { heardOnly } from './heard-only.ts'
 

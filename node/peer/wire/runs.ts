@@ -1,6 +1,6 @@
-// Each daemon's run has a number of its own, which no copy of its disk has. Here it is asked for and told, on a stream of the
-// connection in question; whoever is refused for it is told so on such a stream too. Everybody hears another number, so that
-// nobody can pass on what it heard.
+// Each daemon's run has a number of its own, which no copy of its disk has. Here it is asked for and told, on a stream
+// of the connection in question; whoever is refused for it is told so on such a stream too. Everybody hears another
+// number, so that nobody can pass on what it heard.
 import type { Connection, Stream } from '@libp2p/interface'
 import { createHash, randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
@@ -42,7 +42,10 @@ export class OwnRun {
   }
 }
 
-/** Asks which run is at the other end: undefined when nobody answers, empty for a version that does not know the question. */
+/**
+ * Asks which run is at the other end: undefined when nobody answers, empty for a version that does not know the
+ * question.
+ */
 export async function askRun(
   connection: Pick<Connection, 'newStream'>,
   clock: Clock,

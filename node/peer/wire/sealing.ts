@@ -1,5 +1,6 @@
-// How a message between peers is sealed and opened: a short one by libp2p's WebAssembly, a long one by Node's own cipher. libp2p would
-// choose the same, but it passes Node the bytes of the key, which triples the cost (secret-keys.ts). What is sent is the same.
+// How a message between peers is sealed and opened: a short one by libp2p's WebAssembly, a long one by Node's own
+// cipher. libp2p would choose the same, but it passes Node the bytes of the key, which triples the cost
+// (secret-keys.ts). What is sent is the same.
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 import { asCrypto, defaultCrypto } from '@libp2p/noise/crypto'
 import type { ICryptoInterface } from '@libp2p/noise'

@@ -1,5 +1,6 @@
-// Tells from the gaps between ticks that this machine slept or was paused. A thread that ran meanwhile, or waited for a processor, was
-// only late: to drop its connections would add handshakes to a machine that is too busy already. What follows a sleep is not decided here.
+// Tells from the gaps between ticks that this machine slept or was paused. A thread that ran meanwhile, or waited for a
+// processor, was only late: to drop its connections would add handshakes to a machine that is too busy already. What
+// follows a sleep is not decided here.
 import { ownThreadWait } from '../../platform/processor-wait.ts'
 import { asleepMs } from '../limits.ts'
 
@@ -25,7 +26,9 @@ export class Waking {
     this.#busyMs = busyMs
   }
 
-  /** For each tick, by a clock that goes on during sleep. Answers for how long the machine slept, if it has just woken. */
+  /**
+   * For each tick, by a clock that goes on during sleep. Answers for how long the machine slept, if it has just woken.
+   */
   tick(nowMs: number): number | undefined {
     const last = this.#last
     if (last !== undefined && nowMs - last.atMs < lookMs) return undefined

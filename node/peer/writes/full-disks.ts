@@ -1,6 +1,7 @@
-// Whose disk is full, and which writes are refused for that. A peer with a full disk goes on from its reserve (store/reserve.ts), so only where
-// the voters with room are no majority anything is refused: all that would add to the state. Peers tell each other directly, since
-// a full disk may keep them from agreeing on anything. It measures nothing; peer/disk-watch.ts does.
+// Whose disk is full, and which writes are refused for that. A peer with a full disk goes on from its reserve
+// (store/reserve.ts), so only where the voters with room are no majority anything is refused: all that would add to the
+// state. Peers tell each other directly, since a full disk may keep them from agreeing on anything. It measures
+// nothing; peer/disk-watch.ts does.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { EngineStatus } from '../../../protocol/engine/types.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
@@ -41,8 +42,8 @@ export function diskTrouble(name: string, disk: FullDisk, lacksRoom: boolean): s
 }
 
 /**
- * Whether a write takes room that no deletion needs. Those need marks, finalizers, statuses, owners and leases changed, and the
- * cluster's own records. `beforeBytes` is the size of what it replaces. Pure.
+ * Whether a write takes room that no deletion needs. Those need marks, finalizers, statuses, owners and leases changed,
+ * and the cluster's own records. `beforeBytes` is the size of what it replaces. Pure.
  */
 export function addsToState(write: Write, beforeBytes: number | undefined): boolean {
   if (write.kind === 'delete' || write.terminating || !write.key.startsWith(objectPrefix)) return false
@@ -91,7 +92,10 @@ export class FullDisks {
     this.#note(this.#self, disk, Infinity)
   }
 
-  /** Takes another peer's news, which count until it has been silent for a while; undefined when the frame is about something else. */
+  /**
+   * Takes another peer's news, which count until it has been silent for a while; undefined when the frame is about
+   * something else.
+   */
   answer(from: PeerId, frame: Uint8Array): Uint8Array | undefined {
     const { what, disk } = parseObject(frame) ?? {}
     if (what !== topic) return undefined

@@ -1,4 +1,5 @@
-// Whether committed entries may have changed the protocol's own records, by their bytes. If so, the whole table of members is read again.
+// Whether committed entries may have changed the protocol's own records, by their bytes. If so, the whole table of
+// members is read again.
 import { peerNamesPrefix } from '../../../protocol/state/rows.ts'
 import { systemPrefix } from '../records.ts'
 

@@ -1,5 +1,6 @@
-// How much memory and how many process ids are left: of the whole kernel, and of a control group in either version. It is asked every
-// second, so the few lines are read at once: through other threads each file would wake this one four times.
+// How much memory and how many process ids are left: of the whole kernel, and of a control group in either version. It
+// is asked every second, so the few lines are read at once: through other threads each file would wake this one four
+// times.
 // Source: proc(5); Linux documentation, Control Group v2, cgroup-v1 memory and pids.
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -61,7 +62,10 @@ export class GroupFiles {
     return this.#path(group, what === 'memory' && !this.#isUnified() ? 'memory.limit_in_bytes' : `${what}.max`)
   }
 
-  /** The bound of a group; Infinity if it has none, and undefined if there is no such group or the kernel cannot bound that. */
+  /**
+   * The bound of a group; Infinity if it has none, and undefined if there is no such group or the kernel cannot bound
+   * that.
+   */
   limit(group: string, what: Bounded): number | undefined {
     const text = this.#read(this.limitPath(group, what))
     return text === '' ? undefined : limitOf(text)
@@ -94,7 +98,10 @@ export class GroupFiles {
     return capacity === Infinity ? undefined : { capacity, used: this.held(group, what) }
   }
 
-  /** Of the machine in which `group` lies: the kernel's, or that of a group above with a tighter bound, as a container has. */
+  /**
+   * Of the machine in which `group` lies: the kernel's, or that of a group above with a tighter bound, as a container
+   * has.
+   */
   machineHeadroom(group: string, what: Bounded): Headroom {
     const rooms = [
       kernelHeadroom(what, this.#read),

@@ -1,7 +1,8 @@
-// Which interfaces this machine has, for those who ask again and again. The kernel answers only while it holds the lock of all network
-// configuration, which it keeps for seconds while the networks of many Pods are removed, and the thread that asks stands still. The files
-// that are read here need no lock: they tell whether an address has come or gone, and only then does this thread wait for the kernel.
-// Whether a cable is in they do not tell, so now and then another process asks.
+// Which interfaces this machine has, for those who ask again and again. The kernel answers only while it holds the lock
+// of all network configuration, which it keeps for seconds while the networks of many Pods are removed, and the thread
+// that asks stands still. The files that are read here need no lock: they tell whether an address has come or gone, and
+// only then does this thread wait for the kernel. Whether a cable is in they do not tell, so now and then another
+// process asks.
 import os, { networkInterfaces } from 'node:os'
 import { kernelTable } from './table.ts'
 import { runCommand } from '../processes.ts'
@@ -26,12 +27,21 @@ const keptMs = 60_000
 const commandTimeoutMs = 30_000
 
 const ownIpv4 = /\|-- (\S+)\n(?:\s+\/\d+ \S+ (?!LOCAL)\S+\n)*\s+\/32 host LOCAL/g
-/** Interface, network and gateway, of the default route and of networks that are reached without one: they tell where an IPv4 address is. */
+/**
+ * Interface, network and gateway, of the default route and of networks that are reached without one: they tell where an
+ * IPv4 address is.
+ */
 const ownRoute = /^(\S+\t(?:\w+\t0{8}|0{8}\t\w+))\t/gm
-/** Address, number of the device, length of the prefix and name. Those of one link (scope 20) do not count: each Pod brings such a one. */
+/**
+ * Address, number of the device, length of the prefix and name. Those of one link (scope 20) do not count: each Pod
+ * brings such a one.
+ */
 const ownIpv6 = /^([\da-f]{32} \S+ \S+) (?!20)\S+ \S+ +(\S+)$/gm
 
-/** All addresses of this machine as one text, to be compared with an earlier one; undefined when only the kernel could say. */
+/**
+ * All addresses of this machine as one text, to be compared with an earlier one; undefined when only the kernel could
+ * say.
+ */
 function addressesSeen(): string | undefined {
   const ipv4 = kernelTable('/proc/net/fib_trie')
   const routes = kernelTable('/proc/net/route')
@@ -78,7 +88,10 @@ async function askBeside(): Promise<Interfaces | undefined> {
   )
 }
 
-/** Answers what `ask` says, which is asked again only after an address has come or gone. What else has changed is known some time after `forMs`. */
+/**
+ * Answers what `ask` says, which is asked again only after an address has come or gone. What else has changed is known
+ * some time after `forMs`.
+ */
 export function keptInterfaces(ask: () => Interfaces = networkInterfaces, forMs = keptMs): () => Interfaces {
   let known: { readonly seen: string; readonly atMs: number; readonly interfaces: Interfaces } | undefined
   return () => {

@@ -1,5 +1,6 @@
-// The IPv4 networks that this machine is in or has routes to, without those that Shoal has made: what a cluster's ranges must keep clear
-// of. Another process asks the kernel, for the reason that interfaces.ts gives. Whether they overlap a range is decided elsewhere.
+// The IPv4 networks that this machine is in or has routes to, without those that Shoal has made: what a cluster's
+// ranges must keep clear of. Another process asks the kernel, for the reason that interfaces.ts gives. Whether they
+// overlap a range is decided elsewhere.
 import { runCommand } from '../processes.ts'
 import { interfacesNow } from './interfaces.ts'
 
@@ -42,8 +43,8 @@ async function ask<Printed>(...words: readonly string[]): Promise<readonly Print
 }
 
 /**
- * Shoal adds single addresses: that of DNS to the loopback device, those of load balancers behind the machine's own. A single address that
- * is the first of its device is the machine's, as some clouds give it.
+ * Shoal adds single addresses: that of DNS to the loopback device, those of load balancers behind the machine's own. A
+ * single address that is the first of its device is the machine's, as some clouds give it.
  */
 function addressesOf(device: string, cidrs: readonly string[]): readonly KnownNetwork[] {
   const isAdded = (cidr: string, at: number): boolean => cidr.endsWith('/32') && (device === 'lo' || at > 0)
@@ -59,7 +60,10 @@ function printedAddresses({ ifname = '', addr_info: addresses = [] }: PrintedDev
   return [...addressesOf(ifname, own), ...otherEnds.map((cidr) => ({ device: ifname, cidr, isOnLink: true }))]
 }
 
-/** `withNeighbours` are the devices that find addresses by ARP. Routes into a VPN have no gateway either, but its device is none of them. */
+/**
+ * `withNeighbours` are the devices that find addresses by ARP. Routes into a VPN have no gateway either, but its device
+ * is none of them.
+ */
 function printedRoute(
   { type = 'unicast', dst, dev, protocol, scope, nexthops }: PrintedRoute,
   withNeighbours: ReadonlySet<string>,

@@ -1,4 +1,5 @@
-// How long processes had to wait for processors, memory and disks: on the whole machine, or in a control group of version 2.
+// How long processes had to wait for processors, memory and disks: on the whole machine, or in a control group of
+// version 2.
 // Source: Linux documentation, "PSI - Pressure Stall Information".
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'

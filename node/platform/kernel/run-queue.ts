@@ -2,7 +2,10 @@
 import { cpus } from 'node:os'
 import { kernelTable } from './table.ts'
 
-/** By the text of /proc/loadavg, whose fourth field counts the threads that run or could (proc_loadavg(5)). The caller is one of them. */
+/**
+ * By the text of /proc/loadavg, whose fourth field counts the threads that run or could (proc_loadavg(5)). The caller
+ * is one of them.
+ */
 export function isCrowded(loadavg: string, processors: number): boolean {
   return Number.parseInt(loadavg.split(' ')[3] ?? '', 10) > processors
 }

@@ -1,5 +1,5 @@
-// Reads a table that the kernel makes up at each reading, such as those of /proc/net. Its length is not known before, and may be that of a
-// million routes.
+// Reads a table that the kernel makes up at each reading, such as those of /proc/net. Its length is not known before,
+// and may be that of a million routes.
 import { closeSync, openSync, readSync } from 'node:fs'
 import { ifMissing } from '../failures.ts'
 

@@ -6,7 +6,9 @@ import { expecting } from '../failures.ts'
 /** The kernel's numbers of states. */
 const states = { established: '01', synReceived: '03', listening: '0A' } as const
 
-/** Whether these tables have a connection to a listening port that is not accepted yet, or whose bytes nobody has read. */
+/**
+ * Whether these tables have a connection to a listening port that is not accepted yet, or whose bytes nobody has read.
+ */
 export function hasUnreadIn(tables: string): boolean {
   const sockets = [...tables.matchAll(/^ *\d+: \w+:(?<port>\w+) \S+ (?<state>\w+) \w+:(?<unread>\w+)/gm)].map(
     ({ groups = {} }) => groups,

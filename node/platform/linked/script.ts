@@ -1,6 +1,7 @@
-// Runs a thread of the linked program: one script, with the code that V8 has made of it in an earlier run. Node keeps of a module only
-// what V8 compiles before the module runs, so each start would compile anew whatever it calls, and look for a hundred files. V8 itself
-// refuses code that another version of it has made, or one with other flags. Linking says what such a script looks like.
+// Runs a thread of the linked program: one script, with the code that V8 has made of it in an earlier run. Node keeps
+// of a module only what V8 compiles before the module runs, so each start would compile anew whatever it calls, and
+// look for a hundred files. V8 itself refuses code that another version of it has made, or one with other flags.
+// Linking says what such a script looks like.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
@@ -8,7 +9,9 @@ import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
 import { expecting, ifMissing } from '../failures.ts'
 
-/** What each script is: a function of how it loads packages, of its own address, and of what keeps the code made so far. */
+/**
+ * What each script is: a function of how it loads packages, of its own address, and of what keeps the code made so far.
+ */
 export type LinkedScript = (require: NodeJS.Require, address: string, keepCode: () => void) => void
 
 const checksumBytes = 4

@@ -1,5 +1,6 @@
-// Signs a person in at an OpenID provider by the authorization code flow with PKCE, as a client without a secret. The command and the
-// dashboard both use it. It does not check the signature of the token that comes of it: the API server does.
+// Signs a person in at an OpenID provider by the authorization code flow with PKCE, as a client without a secret. The
+// command and the dashboard both use it. It does not check the signature of the token that comes of it: the API server
+// does.
 // Source: OpenID Connect Core 1.0, sections 3.1, 11 and 12; RFC 7636.
 import * as oauth from 'oauth4webapi'
 import { messageOf, ShoalError } from '../../base/errors.ts'
@@ -93,7 +94,10 @@ function explained(error: unknown): Error {
   return signInRefused.make({ why }, error)
 }
 
-/** Ends a sign-in with the query with which the browser came back. Throws SHOAL_OIDC_SIGN_IN_REFUSED and SHOAL_OIDC_PROVIDER_FAILED. */
+/**
+ * Ends a sign-in with the query with which the browser came back. Throws SHOAL_OIDC_SIGN_IN_REFUSED and
+ * SHOAL_OIDC_PROVIDER_FAILED.
+ */
 export async function finishSignIn(
   client: ProviderClient,
   redirectUri: string,

@@ -1,4 +1,5 @@
-// Requests to an OpenID provider, each limited in time and size, and the document in which it says where its endpoints are.
+// Requests to an OpenID provider, each limited in time and size, and the document in which it says where its endpoints
+// are.
 // Source: OpenID Connect Discovery 1.0, sections 3 and 4.
 import type { IncomingMessage } from 'node:http'
 import { messageOf } from '../../base/errors.ts'
@@ -111,7 +112,9 @@ const textOf = (value: unknown): string => (typeof value === 'string' ? value : 
 const textsOf = (value: unknown): readonly string[] | undefined =>
   Array.isArray(value) ? value.map(textOf) : undefined
 
-/** Asks the provider what it says of itself. Throws SHOAL_OIDC_PROVIDER_FAILED, also if it is another than `url` names. */
+/**
+ * Asks the provider what it says of itself. Throws SHOAL_OIDC_PROVIDER_FAILED, also if it is another than `url` names.
+ */
 export async function discoverProvider({ url: issuer, discoveryUrl, ca }: ProviderAddress): Promise<ProviderMetadata> {
   const url = discoveryUrl || `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`
   const said = await providerDocument(url, ca)
@@ -134,7 +137,10 @@ export async function discoverProvider({ url: issuer, discoveryUrl, ca }: Provid
 /** The scope that asks for a refresh token. */
 export const offlineScope = 'offline_access'
 
-/** What a sign-in asks for: the `chosen` scopes, or else those that usually bring a name, groups and a refresh token, if they are offered. */
+/**
+ * What a sign-in asks for: the `chosen` scopes, or else those that usually bring a name, groups and a refresh token, if
+ * they are offered.
+ */
 export function scopesFor(chosen: readonly string[], metadata: ProviderMetadata | undefined): readonly string[] {
   const offered = metadata?.scopes ?? ['email', 'profile']
   return chosen.length > 0

@@ -1,5 +1,5 @@
-// Where a machine keeps its proxy and its company's certificate authorities, which `shoal install` has taken over. They are read for
-// each request and are not in the daemon's environment, where every library and program would see them.
+// Where a machine keeps its proxy and its company's certificate authorities, which `shoal install` has taken over. They
+// are read for each request and are not in the daemon's environment, where every library and program would see them.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseEnv } from 'node:util'

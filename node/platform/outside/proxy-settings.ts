@@ -1,5 +1,6 @@
-// Which requests take an HTTP proxy, by the variables HTTP_PROXY, HTTPS_PROXY and NO_PROXY. Pure. There is no standard for them; Shoal
-// reads them as Go does (golang.org/x/net/http/httpproxy), so that the daemon, containerd and restic agree.
+// Which requests take an HTTP proxy, by the variables HTTP_PROXY, HTTPS_PROXY and NO_PROXY. Pure. There is no standard
+// for them; Shoal reads them as Go does (golang.org/x/net/http/httpproxy), so that the daemon, containerd and restic
+// agree.
 import { BlockList, isIP } from 'node:net'
 import { badProxy } from './errors.ts'
 
@@ -9,7 +10,10 @@ export type Variables = { readonly [name: string]: string | undefined }
 /** Each is also read in lower case. */
 export const proxyVariables = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY'] as const
 
-/** Never asked through a proxy, whatever NO_PROXY says: names of Services, and addresses that the Internet does not route. */
+/**
+ * Never asked through a proxy, whatever NO_PROXY says: names of Services, and addresses that the Internet does not
+ * route.
+ */
 export const alwaysDirect: readonly string[] = [
   'localhost',
   '.svc',

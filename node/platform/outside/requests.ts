@@ -83,7 +83,10 @@ export interface OutsideRequest {
   readonly ca?: string | undefined
 }
 
-/** Sends one request, and resolves with the head of its answer. Throws SHOAL_BAD_PROXY, SHOAL_PROXY_FAILED, or Node's own errors. */
+/**
+ * Sends one request, and resolves with the head of its answer. Throws SHOAL_BAD_PROXY, SHOAL_PROXY_FAILED, or Node's
+ * own errors.
+ */
 export async function askOutside(
   url: URL,
   { method, headers, body, signal, ca }: OutsideRequest,

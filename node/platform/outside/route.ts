@@ -1,5 +1,6 @@
-// How this process reaches a server outside the cluster, such as a bucket, a certificate authority or an OpenID provider: through the
-// machine's proxy or directly, and whom it trusts. Traffic between peers, and to Pods and Services, does not come here.
+// How this process reaches a server outside the cluster, such as a bucket, a certificate authority or an OpenID
+// provider: through the machine's proxy or directly, and whom it trusts. Traffic between peers, and to Pods and
+// Services, does not come here.
 import { lookup } from 'node:dns/promises'
 import http from 'node:http'
 import https from 'node:https'
@@ -18,7 +19,10 @@ const lookups = new Map<string, Promise<readonly string[]>>()
 
 let clusterNetworks: () => readonly string[] = () => []
 
-/** Names the networks and addresses of the cluster's peers, Pods and Services. No request to one of them takes a proxy from now on. */
+/**
+ * Names the networks and addresses of the cluster's peers, Pods and Services. No request to one of them takes a proxy
+ * from now on.
+ */
 export function keepDirect(networks: () => readonly string[]): void {
   clusterNetworks = networks
   // With NODE_USE_ENV_PROXY, Node's default agents would send calls of kubelets to the proxy.
@@ -58,15 +62,18 @@ export async function proxyTo(url: URL): Promise<URL | undefined> {
   return isInCluster ? undefined : proxy
 }
 
-/** PEM of the authorities that Node and the machine's administrator trust, those of SSL_CERT_FILE and NODE_EXTRA_CA_CERTS among them. */
+/**
+ * PEM of the authorities that Node and the machine's administrator trust, those of SSL_CERT_FILE and
+ * NODE_EXTRA_CA_CERTS among them.
+ */
 export function machineAuthorities(): string {
   const all = [...getCACertificates('default'), ...getCACertificates('system'), ...keptAuthorities('/')]
   return [...new Set(all)].join('\n')
 }
 
 /**
- * Variables for a program written in Go, such as restic, that talks to this one server. They take the place of the machine's own: spread
- * them last. Throws SHOAL_BAD_PROXY.
+ * Variables for a program written in Go, such as restic, that talks to this one server. They take the place of the
+ * machine's own: spread them last. Throws SHOAL_BAD_PROXY.
  */
 export async function outsideEnvironment(server: string): Promise<{ readonly [name: string]: string }> {
   const proxy = (await proxyTo(new URL(server)))?.href ?? ''

@@ -1,5 +1,6 @@
-// The string of an invitation: a prefix, then checksum and body in base64url. By the checksum it is found in whatever a mail, a chat or
-// a terminal has made of it. What the body says is the matter of node/identity/invitation.ts, which the command does not load.
+// The string of an invitation: a prefix, then checksum and body in base64url. By the checksum it is found in whatever a
+// mail, a chat or a terminal has made of it. What the body says is the matter of node/identity/invitation.ts, which the
+// command does not load.
 import { hash } from 'node:crypto'
 
 /** What every invitation begins with. */

@@ -1,5 +1,6 @@
-// Whether V8 moves old objects together when it collects a heap. It can do that only while the thread stands still, and does it most when it
-// finds a thread calm, which one with a thousand watchers may be. Who has clients is the business of heap-growth.ts.
+// Whether V8 moves old objects together when it collects a heap. It can do that only while the thread stands still, and
+// does it most when it finds a thread calm, which one with a thousand watchers may be. Who has clients is the business
+// of heap-growth.ts.
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
 /** So many bytes of holes are not worth a pause, however small the heap is. */
@@ -14,7 +15,10 @@ export function allowCompaction(): void {
   setFlagsFromString('--compact')
 }
 
-/** No thread moves objects until that is allowed again, unless this one's heap is mostly holes. Call it again and again: the holes change. */
+/**
+ * No thread moves objects until that is allowed again, unless this one's heap is mostly holes. Call it again and again:
+ * the holes change.
+ */
 export function deferCompaction(): void {
   const old = getHeapSpaceStatistics().find((space) => space.space_name === 'old_space')
   if (old === undefined || isFragmented(old.space_size, old.space_used_size)) allowCompaction()

@@ -1,4 +1,5 @@
-// The calls of glibc that Node lacks. They hold for all threads of the process. Only trimming.ts and its thread load this.
+// The calls of glibc that Node lacks. They hold for all threads of the process. Only trimming.ts and its thread load
+// this.
 import koffi from 'koffi'
 
 /** See PR_SET_THP_DISABLE(2const). */
@@ -10,7 +11,8 @@ const mallocTrim = libc.func('int malloc_trim(size_t pad)')
 
 /** Gives the free pages of all arenas back to the system. */
 export function trim(): void {
-  // Pages of 2 MiB shorten a start, but the kernel would join what is left into such pages again, holes and all, within a minute.
+  // Pages of 2 MiB shorten a start, but the kernel would join what is left into such pages again, holes and all, within
+  // a minute.
   prctl(setThpDisable, 1, 0, 0, 0)
   mallocTrim(0)
 }

@@ -1,6 +1,7 @@
-// How much room this process's heaps get. V8's own rule is a tenth more than is in use before it looks through all of a heap, which for an
-// idle peer is right: its memory is missed elsewhere. One that is written to all the time would look through everything every second or
-// two, and that was a fifth of what a write cost. So a peer with many objects or much to do gets more, and gives it back when it rests.
+// How much room this process's heaps get. V8's own rule is a tenth more than is in use before it looks through all of a
+// heap, which for an idle peer is right: its memory is missed elsewhere. One that is written to all the time would look
+// through everything every second or two, and that was a fifth of what a write cost. So a peer with many objects or
+// much to do gets more, and gives it back when it rests.
 import { type EventLoopUtilization, performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { type Clock, every, type Timer } from '../../base/clock.ts'
@@ -8,7 +9,10 @@ import { deferCompaction } from './compaction.ts'
 import { collectAfterBurst, largeHeapBytes } from './settling.ts'
 
 const largePercent = 30
-/** What a busy thread's heap may grow by. With a third of it a write took a tenth more processor time, and a peer with 10,000 Pods 20 MiB less. */
+/**
+ * What a busy thread's heap may grow by. With a third of it a write took a tenth more processor time, and a peer with
+ * 10,000 Pods 20 MiB less.
+ */
 const busyBytes = 90 * 1024 * 1024
 const busyMostPercent = 150
 const lookEveryMs = 1_000
@@ -25,8 +29,8 @@ export function heapGrowth(usedBytes: number, isInBurst: boolean): number {
 }
 
 /**
- * Tells when a burst of work begins and ends. A pause does not end it: V8 collects in pauses, and sets its next limit by the rule of that
- * moment. By its own rule it would meet the next requests with a collection every second.
+ * Tells when a burst of work begins and ends. A pause does not end it: V8 collects in pauses, and sets its next limit
+ * by the rule of that moment. By its own rule it would meet the next requests with a collection every second.
  */
 export class Bursts {
   readonly #latest: number[] = []
@@ -50,13 +54,19 @@ export class Bursts {
 
 /** What follows a burst. */
 export interface AfterBurst {
-  /** For so long the process remembers what the burst has changed. Then that is garbage too, and a resting thread would never collect it. */
+  /**
+   * For so long the process remembers what the burst has changed. Then that is garbage too, and a resting thread would
+   * never collect it.
+   */
   readonly rememberedMs: number
   /** Called each time that its garbage was collected. */
   readonly collected: () => void
 }
 
-/** Lets heaps grow as is right for the size of this thread's and for what it does, until it is called off. V8 has one rule for all threads. */
+/**
+ * Lets heaps grow as is right for the size of this thread's and for what it does, until it is called off. V8 has one
+ * rule for all threads.
+ */
 export function adaptHeapGrowth(clock: Clock, after?: AfterBurst): Timer {
   const bursts = new Bursts(Math.ceil((after?.rememberedMs ?? 0) / lookEveryMs))
   let before: EventLoopUtilization = performance.eventLoopUtilization()

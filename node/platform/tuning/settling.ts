@@ -1,5 +1,6 @@
-// What is due when a thread has started: to keep the compiled form of its sources for the next start, and to give memory back. V8 leaves
-// what starting has used there for as long as little is made anew, which in an idle daemon is for good.
+// What is due when a thread has started: to keep the compiled form of its sources for the next start, and to give
+// memory back. V8 leaves what starting has used there for as long as little is made anew, which in an idle daemon is
+// for good.
 import { performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
@@ -10,23 +11,35 @@ import { keepCompiledCode } from '../linked/kept-code.ts'
 /** By then it has run what a start runs. Later: a daemon that is killed so soon comes back more slowly. */
 export const keepAfterMs = 4_000
 
-/** By then a peer has served its first requests, and has the state. Sooner: more garbage comes after it; later: memory is missed for longer. */
+/**
+ * By then a peer has served its first requests, and has the state. Sooner: more garbage comes after it; later: memory
+ * is missed for longer.
+ */
 const settledAfterMs = 30_000
 
 /**
- * A thread that worked for more than this share of the last seconds is looked at again later. Everybody would wait for it: with 100,000
- * objects it takes 200 ms. And as long as it works, V8 collects by itself, little by little.
+ * A thread that worked for more than this share of the last seconds is looked at again later. Everybody would wait for
+ * it: with 100,000 objects it takes 200 ms. And as long as it works, V8 collects by itself, little by little.
  */
 const restfulShare = 0.05
-/** The same for all threads together, in processors: every write waits for the peer thread and the log's, however little these have to do. */
+/**
+ * The same for all threads together, in processors: every write waits for the peer thread and the log's, however little
+ * these have to do.
+ */
 const restfulProcessShare = 0.2
 const lookMs = 5_000
 
-/** Whether a pause would be noticed, by the share of the last seconds that this thread has worked, and all threads of the process. */
+/**
+ * Whether a pause would be noticed, by the share of the last seconds that this thread has worked, and all threads of
+ * the process.
+ */
 export const isAtWork = (threadShare: number, processShare: number): boolean =>
   threadShare > restfulShare || processShare > restfulProcessShare
 
-/** So many looks without work are a rest, and no pause between two bursts. Collecting also drops compiled code that the next burst needs. */
+/**
+ * So many looks without work are a rest, and no pause between two bursts. Collecting also drops compiled code that the
+ * next burst needs.
+ */
 const restLooks = 4
 /** A process that takes more may have clients, who would notice a pause. */
 const idleProcessShare = 0.05
@@ -69,7 +82,8 @@ function collectIf(calm: Calm, collect: () => void, collected: (() => void) | un
   setTimeout(() => {
     const { user, system } = process.cpuUsage(usedBefore)
     const isCalm = calm.look(performance.eventLoopUtilization(before).utilization, (user + system) / 1000 / lookMs)
-    // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough to be replaced.
+    // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough
+    // to be replaced.
     if (!isCalm || threadsWait()) return collectIf(calm, collect, collected)
     collect()
     collected?.()
@@ -77,8 +91,9 @@ function collectIf(calm: Calm, collect: () => void, collected: (() => void) | un
 }
 
 /**
- * Takes as long as what is in use is large: some 50 ms for the main thread of an idle peer. Only the last resort, as V8 calls it, also gives
- * back the room for young objects, which work has filled. It takes twice as long, so a large heap keeps that.
+ * Takes as long as what is in use is large: some 50 ms for the main thread of an idle peer. Only the last resort, as V8
+ * calls it, also gives back the room for young objects, which work has filled. It takes twice as long, so a large heap
+ * keeps that.
  */
 export function collectGarbage(): void {
   allowCompaction()
@@ -88,12 +103,14 @@ export function collectGarbage(): void {
   if (typeof collect === 'function') collect({ type: 'major', execution: 'sync', flavor })
 }
 
-/** V8's own number: it drops the bytecode of a function that has not run during so many collections of the whole heap. */
+/**
+ * V8's own number: it drops the bytecode of a function that has not run during so many collections of the whole heap.
+ */
 const usualCodeAge = 6
 
 /**
- * Collects the code of the start too, 5 MiB in the main thread: an idle daemon never collects often enough for V8 to find it old.
- * What has run often stays, and whatever else is called again is compiled again.
+ * Collects the code of the start too, 5 MiB in the main thread: an idle daemon never collects often enough for V8 to
+ * find it old. What has run often stays, and whatever else is called again is compiled again.
  */
 export function collectStart(): void {
   setFlagsFromString('--bytecode-old-age=1')

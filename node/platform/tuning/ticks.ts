@@ -1,5 +1,6 @@
-// Keeps `process.nextTick` quick, which Node calls several times for each packet. It makes an object with computed keys, whose shape V8
-// forgets if none of them is alive at a full collection. From then on V8 never caches the shape again, and a tick costs six times as much.
+// Keeps `process.nextTick` quick, which Node calls several times for each packet. It makes an object with computed
+// keys, whose shape V8 forgets if none of them is alive at a full collection. From then on V8 never caches the shape
+// again, and a tick costs six times as much.
 import { executionAsyncResource } from 'node:async_hooks'
 
 const kept: object[] = []

@@ -1,5 +1,6 @@
-// Has glibc give back what is free between the pieces that are in use, see malloc_trim(3). By itself it gives back only the ends of its arenas,
-// and V8's compilers leave 10 to 16 MiB of holes in them, a burst of writes about 100. Node has no call for that, so a package makes it.
+// Has glibc give back what is free between the pieces that are in use, see malloc_trim(3). By itself it gives back only
+// the ends of its arenas, and V8's compilers leave 10 to 16 MiB of holes in them, a burst of writes about 100. Node has
+// no call for that, so a package makes it.
 import { setTimeout } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import type { Logger } from '../../base/logger.ts'
@@ -13,8 +14,9 @@ const warn = (logger: Logger, error: unknown): void =>
   logger.warn('free memory could not be given back to the system', { error })
 
 /**
- * Call once, when the start is over. It runs in a thread that ends at once: in one that stays, the package would take a part of what it saves.
- * From then on the process gets no pages of 2 MiB. Resolves when it is done; if it cannot be done the log says why, and the process keeps that memory.
+ * Call once, when the start is over. It runs in a thread that ends at once: in one that stays, the package would take a
+ * part of what it saves. From then on the process gets no pages of 2 MiB. Resolves when it is done; if it cannot be
+ * done the log says why, and the process keeps that memory.
  */
 export function trimAllocator(logger: Logger): Promise<void> {
   // No flags of the main program: some are refused for a file.
@@ -23,7 +25,10 @@ export function trimAllocator(logger: Logger): Promise<void> {
   return new Promise((resolve) => worker.once('exit', () => resolve()))
 }
 
-/** The same after the garbage of a burst was collected. It runs in this thread, since each new one would leave 50 KiB behind for good. */
+/**
+ * The same after the garbage of a burst was collected. It runs in this thread, since each new one would leave 50 KiB
+ * behind for good.
+ */
 export async function trimAfterBurst(logger: Logger): Promise<void> {
   await setTimeout(sweepMs)
   if (process.memoryUsage.rss() < smallProcessBytes) return

@@ -1,4 +1,5 @@
-// What is wrong with a question of who may do what: SubjectAccessReview and its two relatives. verbs/reviews.ts answers the others.
+// What is wrong with a question of who may do what: SubjectAccessReview and its two relatives. verbs/reviews.ts answers
+// the others.
 // Source: Kubernetes API reference, authorization.k8s.io/v1.
 import { has, listIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
 import { metadataOf } from '../../objects/encoding.ts'

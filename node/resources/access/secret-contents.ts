@@ -1,5 +1,5 @@
-// What is wrong with the bytes in Secrets of the types that say what those are, in the words of the reference server. No message shows more
-// than one character of them. Keys and certificates are only looked for, not read.
+// What is wrong with the bytes in Secrets of the types that say what those are, in the words of the reference server.
+// No message shows more than one character of them. Keys and certificates are only looked for, not read.
 
 const literals = ['null', 'true', 'false']
 const jsonKinds = new Map([
@@ -8,7 +8,10 @@ const jsonKinds = new Map([
   ['boolean', 'bool'],
 ])
 
-/** Why the text is no JSON. The reference names the first wrong character; that is done here for text that does not even begin as JSON. */
+/**
+ * Why the text is no JSON. The reference names the first wrong character; that is done here for text that does not even
+ * begin as JSON.
+ */
 function syntaxFault(text: string): string {
   const [first] = text
   if (first === undefined) return 'unexpected end of JSON input'

@@ -1,5 +1,6 @@
-// Policies that judge or change requests by expressions, and their bindings, which say where they hold. Defaults and columns; the files
-// beside this one validate, and admission asks them (apiserver/admission/policies). Source: Kubernetes API reference.
+// Policies that judge or change requests by expressions, and their bindings, which say where they hold. Defaults and
+// columns; the files beside this one validate, and admission asks them (apiserver/admission/policies). Source:
+// Kubernetes API reference.
 import { has, mapField, objectIn, objectsIn, stringIn, withDefaults } from '../../objects/access.ts'
 import type {
   ValidatingAdmissionPolicy,

@@ -1,5 +1,6 @@
-// What the expressions of webhooks and policies may name, with its types. They are checked when they are written down, so that their
-// author hears of mistakes, and not who is judged by them. Source: Kubernetes documentation, "Validating Admission Policy".
+// What the expressions of webhooks and policies may name, with its types. They are checked when they are written down,
+// so that their author hears of mistakes, and not who is judged by them. Source: Kubernetes documentation, "Validating
+// Admission Policy".
 import type { Declarations } from '../../cel/check.ts'
 import { compileExpression } from '../../cel/expression.ts'
 import { functionsOf } from '../../cel/functions.ts'
@@ -121,7 +122,9 @@ export function declarationsOf({
   return { variables: names, ...(makesPatches === true ? patchDeclarations : { functions: kubernetesFunctions }) }
 }
 
-/** The type under which a variable is known to later expressions: of objects and the libraries' values nothing is known. */
+/**
+ * The type under which a variable is known to later expressions: of objects and the libraries' values nothing is known.
+ */
 export function variableType(type: Type): Type {
   if (type.kind === 'list' || type.kind === 'map') return { ...type, parameters: type.parameters.map(variableType) }
   return type.kind === 'object' || type.kind === 'opaque' || type.kind === 'type' ? dynType : type

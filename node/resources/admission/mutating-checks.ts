@@ -1,4 +1,5 @@
-// Checks mutating policies and their bindings. Source: Kubernetes API reference, MutatingAdmissionPolicy; messages are the reference's.
+// Checks mutating policies and their bindings. Source: Kubernetes API reference, MutatingAdmissionPolicy; messages are
+// the reference's.
 import { has, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { configurationType, jsonPatchType } from '../../cel/library/patches.ts'
 import { listOf } from '../../cel/types.ts'

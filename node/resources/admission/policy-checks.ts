@@ -1,4 +1,5 @@
-// Checks what validating and mutating policies have in common, and their bindings: constraints, parameters, conditions and variables.
+// Checks what validating and mutating policies have in common, and their bindings: constraints, parameters, conditions
+// and variables.
 // Source: Kubernetes API reference, admissionregistration.k8s.io/v1; messages are the reference's.
 import { has, listIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { dynType } from '../../cel/types.ts'

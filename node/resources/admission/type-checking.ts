@@ -1,5 +1,6 @@
-// Checks the expressions of a validating policy against the schemas of the kinds that it names, so that a misspelt field is found before a
-// request meets it. What is found only warns. Pure. Source: Kubernetes documentation, "Validating Admission Policy", type checking.
+// Checks the expressions of a validating policy against the schemas of the kinds that it names, so that a misspelt
+// field is found before a request meets it. What is found only warns. Pure. Source: Kubernetes documentation,
+// "Validating Admission Policy", type checking.
 import { compileExpression } from '../../cel/expression.ts'
 import {
   boolType,
@@ -111,7 +112,10 @@ function scopeOf(policy: ValidatingAdmissionPolicy, object: Type, params: Type |
   return scope
 }
 
-/** What is wrong with each validation and message, for each kind. `definitions` are the cluster's CustomResourceDefinitions. */
+/**
+ * What is wrong with each validation and message, for each kind. `definitions` are the cluster's
+ * CustomResourceDefinitions.
+ */
 export function typeWarnings(
   policy: ValidatingAdmissionPolicy,
   declared: readonly ResourceDefinition[],

@@ -1,4 +1,5 @@
-// Checks validating policies and their bindings. Source: Kubernetes API reference, ValidatingAdmissionPolicy; messages are the reference's.
+// Checks validating policies and their bindings. Source: Kubernetes API reference, ValidatingAdmissionPolicy; messages
+// are the reference's.
 import { has, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { boolType, nullType, stringType } from '../../cel/types.ts'
 import type {

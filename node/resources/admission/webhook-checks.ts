@@ -1,4 +1,5 @@
-// Checks configurations of mutating and validating webhooks. Source: Kubernetes API reference; messages are the reference's.
+// Checks configurations of mutating and validating webhooks. Source: Kubernetes API reference; messages are the
+// reference's.
 import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { MutatingWebhook, MutatingWebhookConfiguration } from '../../objects/generated/admissionregistration-v1.ts'
 import { dns1035Label, dnsSubdomain } from '../../objects/names.ts'

@@ -1,4 +1,5 @@
-// Paths by which a definition names a field of its objects, `.spec.size` or `.spec['a.b']`, followed through the schema.
+// Paths by which a definition names a field of its objects, `.spec.size` or `.spec['a.b']`, followed through the
+// schema.
 // Source: Kubernetes API reference, ValidationRule.fieldPath and SelectableField.jsonPath.
 import type { Schema } from './schema.ts'
 

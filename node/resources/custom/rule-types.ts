@@ -1,6 +1,7 @@
-// What a schema's values are in the language of rules: their types, and how large they may be, by which the cost of rules is estimated.
-// The numbers must be the reference's: definitions are taken or refused by them.
-// Source: Kubernetes documentation, "CustomResourceDefinitions", validation rules, "Resource use by validation functions".
+// What a schema's values are in the language of rules: their types, and how large they may be, by which the cost of
+// rules is estimated. The numbers must be the reference's: definitions are taken or refused by them.
+// Source: Kubernetes documentation, "CustomResourceDefinitions", validation rules, "Resource use by validation
+// functions".
 import { listIn, numberIn } from '../../objects/access.ts'
 import { requestBytesMost } from '../../cel/limits.ts'
 import type { SizeAt } from '../../cel/estimate.ts'
@@ -88,7 +89,10 @@ const withMetadata = (schema: Schema): Schema => {
 
 const known = new WeakMap<Schema, Declared | null>()
 
-/** The declaration of a schema's values; undefined for those that rules do not see. An object of the API has a type and metadata. */
+/**
+ * The declaration of a schema's values; undefined for those that rules do not see. An object of the API has a type and
+ * metadata.
+ */
 export function declare(schema: Schema, isResource = schema.isEmbedded): Declared | undefined {
   const before = known.get(schema)
   if (before !== undefined) return before ?? undefined

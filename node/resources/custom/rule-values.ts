@@ -1,4 +1,5 @@
-// Values of objects as expressions see them. Objects are looked into as far as an expression asks, since rules read little of much.
+// Values of objects as expressions see them. Objects are looked into as far as an expression asks, since rules read
+// little of much.
 // Source: Kubernetes documentation, "CustomResourceDefinitions", validation rules.
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
@@ -22,7 +23,10 @@ class ObjectView extends CelMap {
   readonly #object: JsonObject
   readonly #schema: Schema | undefined
   readonly #known = new Map<string, Value>()
-  /** An object with fields, of which those that are null count as absent. Without a schema nobody knows whether names are fields or keys. */
+  /**
+   * An object with fields, of which those that are null count as absent. Without a schema nobody knows whether names
+   * are fields or keys.
+   */
   readonly #hasFields: boolean
 
   constructor(object: JsonObject, schema: Schema | undefined) {
@@ -60,7 +64,10 @@ class ObjectView extends CelMap {
   }
 }
 
-/** A value as expressions see it: whole numbers are integers there, and times are times. Without a schema the values alone tell. */
+/**
+ * A value as expressions see it: whole numbers are integers there, and times are times. Without a schema the values
+ * alone tell.
+ */
 export function celValue(value: Json, schema?: Schema): Value {
   if (typeof value === 'number') return schema?.type === 'number' || !Number.isInteger(value) ? value : BigInt(value)
   if (typeof value === 'string') return schema?.isIntOrString === true ? value : textValue(value, schema?.source.format)

@@ -1,5 +1,5 @@
-// Whether a schema is structural: every field says its type once, and what a value must be besides is said without types. Only such a
-// schema tells which fields to keep, what to fill in and how to merge.
+// Whether a schema is structural: every field says its type once, and what a value must be besides is said without
+// types. Only such a schema tells which fields to keep, what to fill in and how to merge.
 // Source: Kubernetes documentation, "CustomResourceDefinitions", specifying a structural schema.
 import { has, isEqual, isTrue, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'

@@ -8,7 +8,10 @@ import type { JsonOf } from '../../objects/typed-json.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import { validateList } from './part-checks.ts'
 
-/** The whole capacity, and what a request gets that names no amount. Decoding has brought both into their canonical form. */
+/**
+ * The whole capacity, and what a request gets that names no amount. Decoding has brought both into their canonical
+ * form.
+ */
 interface Amounts {
   readonly whole: string
   readonly usual: string

@@ -1,5 +1,6 @@
-// What is wrong with a class of devices, a claim or a template of one, in the words of the reference server. Selectors are compiled, so
-// this brings the expression language with it. Source: Kubernetes API reference, DeviceClass, ResourceClaim and ResourceClaimTemplate v1.
+// What is wrong with a class of devices, a claim or a template of one, in the words of the reference server. Selectors
+// are compiled, so this brings the expression language with it. Source: Kubernetes API reference, DeviceClass,
+// ResourceClaim and ResourceClaimTemplate v1.
 import { has, isEqual, numberIn, objectIn, objectsIn, stringIn, stringsIn, valueIn } from '../../objects/access.ts'
 import { isExtendedResource } from '../../objects/devices/extended-resources.ts'
 import { alternativesMost, claimItemsMost, textMostBytes } from '../../objects/devices/limits.ts'
@@ -127,7 +128,10 @@ function validateSpec(errors: FieldErrors, spec: JsonOf<ResourceClaimSpec>, spec
   })
 }
 
-/** Checks a claim. Its spec never changes, so its selectors are compiled once, and not with each write of a scheduler or a driver. */
+/**
+ * Checks a claim. Its spec never changes, so its selectors are compiled once, and not with each write of a scheduler or
+ * a driver.
+ */
 export function validateClaim(
   errors: FieldErrors,
   claim: JsonOf<ResourceClaim>,

@@ -1,5 +1,6 @@
-// The four kinds of dynamic resource allocation: slices say which devices there are, classes and claims which ones are wanted, and
-// templates make a claim for each Pod. Their checks are loaded with the first write. Source: Kubernetes API reference, resource.k8s.io/v1.
+// The four kinds of dynamic resource allocation: slices say which devices there are, classes and claims which ones are
+// wanted, and templates make a claim for each Pod. Their checks are loaded with the first write. Source: Kubernetes API
+// reference, resource.k8s.io/v1.
 import { timestamp } from '../../base/clock.ts'
 import {
   has,
@@ -82,7 +83,10 @@ const isExclusive = (result: JsonOf<DeviceRequestAllocationResult>): boolean =>
   !isTrue(result, 'adminAccess') && !has(result, 'shareID')
 const allocationKeyOf = (result: JsonOf<DeviceRequestAllocationResult>): string => `devices/${idOf(result)}`
 
-/** Two schedulers may choose the same device at the same moment: the one that writes second is refused, and chooses another. */
+/**
+ * Two schedulers may choose the same device at the same moment: the one that writes second is refused, and chooses
+ * another.
+ */
 function refuseTaken(
   claim: JsonOf<ResourceClaim>,
   old: JsonOf<ResourceClaim> | undefined,

@@ -1,5 +1,5 @@
-// Checks of the parts that claims, classes and slices of devices have in common: lists, names, parameters, tolerations and conditions.
-// The messages are those of the reference server.
+// Checks of the parts that claims, classes and slices of devices have in common: lists, names, parameters, tolerations
+// and conditions. The messages are those of the reference server.
 import { objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import {
   bindingConditionsMost,

@@ -1,4 +1,5 @@
-// Parts of claims and slices as the reference server prints them in its messages: every field, under the name that it has in Go.
+// Parts of claims and slices as the reference server prints them in its messages: every field, under the name that it
+// has in Go.
 import { listIn, valueIn } from '../../objects/access.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 

@@ -1,4 +1,5 @@
-// Checks of what both a claim's spec and its allocation have: names of the claim's requests, and configurations for drivers.
+// Checks of what both a claim's spec and its allocation have: names of the claim's requests, and configurations for
+// drivers.
 import { has, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
 import { claimItemsMost } from '../../objects/devices/limits.ts'
 import type { DeviceClassConfiguration, ResourceClaimSpec } from '../../objects/generated/resource-v1.ts'

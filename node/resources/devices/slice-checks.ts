@@ -1,5 +1,5 @@
-// What is wrong with a slice of devices, in the words of the reference server. Whether the slices of a pool fit together is seen only by
-// the scheduler. Source: Kubernetes API reference, ResourceSlice v1.
+// What is wrong with a slice of devices, in the words of the reference server. Whether the slices of a pool fit
+// together is seen only by the scheduler. Source: Kubernetes API reference, ResourceSlice v1.
 import { has, isTrue, listIn, numberIn, objectIn, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
 import {
   attributeMostBytes,
@@ -107,7 +107,9 @@ function validateCounters(
 
 type Placed = JsonOf<Pick<ResourceSliceSpec, 'nodeName' | 'nodeSelector' | 'allNodes' | 'perDeviceNodeSelection'>>
 
-/** Checks the fields that say which Nodes reach a slice or a device; answers those that are set, as messages name them. */
+/**
+ * Checks the fields that say which Nodes reach a slice or a device; answers those that are set, as messages name them.
+ */
 function validatePlaces(errors: FieldErrors, owner: Placed, path: string, emptyName: string): readonly string[] {
   const set: string[] = []
   const nodeName = stringIn(owner, 'nodeName')

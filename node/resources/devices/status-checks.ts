@@ -1,5 +1,6 @@
-// What is wrong with the status of a claim of devices: the allocation that a scheduler writes, the Pods that use it, and what drivers say
-// of its devices. Source: Kubernetes API reference, ResourceClaimStatus; the messages are the reference's.
+// What is wrong with the status of a claim of devices: the allocation that a scheduler writes, the Pods that use it,
+// and what drivers say of its devices. Source: Kubernetes API reference, ResourceClaimStatus; the messages are the
+// reference's.
 import { has, isEqual, objectIn, objectsIn, stringIn, stringsIn, valueIn } from '../../objects/access.ts'
 import {
   claimDevicesMost,

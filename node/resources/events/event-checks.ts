@@ -1,5 +1,6 @@
-// What is wrong with an Event. Old clients write only half of the fields, so core/v1 asks little of one without `eventTime`; events.k8s.io/v1
-// is strict. Both are checked in the form of core/v1, whose names of fields the reference's messages have.
+// What is wrong with an Event. Old clients write only half of the fields, so core/v1 asks little of one without
+// `eventTime`; events.k8s.io/v1 is strict. Both are checked in the form of core/v1, whose names of fields the
+// reference's messages have.
 import { has, numberIn, objectIn, stringIn } from '../../objects/access.ts'
 import type { Event, ObjectReference } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
@@ -11,7 +12,10 @@ import type { FieldErrors } from '../field-errors.ts'
 const wordMost = 128
 const messageMost = 1024
 
-/** Events about what is in no namespace have their homes; those of today's recorders may be kept apart from their object. */
+/**
+ * Events about what is in no namespace have their homes; those of today's recorders may be kept apart from their
+ * object.
+ */
 function isAtHome(event: JsonOf<Event>): boolean {
   const namespace = stringIn(event, 'metadata', 'namespace')
   const about = stringIn(event, 'involvedObject', 'namespace')

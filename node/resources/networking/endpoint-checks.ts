@@ -1,4 +1,5 @@
-// What Services, their endpoints and Ingresses check alike: ports, the addresses of endpoints, and where a load balancer is found.
+// What Services, their endpoints and Ingresses check alike: ports, the addresses of endpoints, and where a load
+// balancer is found.
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import { dnsLabel, dnsSubdomain } from '../../objects/names.ts'

@@ -1,5 +1,6 @@
-// IP addresses as objects: one for each cluster address of a Service, which a controller keeps (controllers/service-cidr). One that somebody
-// else makes reserves its address. Source: Kubernetes API reference, IPAddress v1; messages are the reference's.
+// IP addresses as objects: one for each cluster address of a Service, which a controller keeps
+// (controllers/service-cidr). One that somebody else makes reserves its address. Source: Kubernetes API reference,
+// IPAddress v1; messages are the reference's.
 import { has, objectIn, stringIn } from '../../objects/access.ts'
 import type { IPAddress, ParentReference } from '../../objects/generated/networking-v1.ts'
 import { dnsSubdomain, pathSegment } from '../../objects/names.ts'

@@ -1,5 +1,6 @@
-// Service CIDRs: networks from which Services get their addresses. The one named `kubernetes` shows the cluster's own, which never
-// changes; others add to it. Source: Kubernetes API reference, ServiceCIDR v1; messages are the reference's.
+// Service CIDRs: networks from which Services get their addresses. The one named `kubernetes` shows the cluster's own,
+// which never changes; others add to it. Source: Kubernetes API reference, ServiceCIDR v1; messages are the
+// reference's.
 import { objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { ServiceCIDR } from '../../objects/generated/networking-v1.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'

@@ -1,4 +1,5 @@
-// What a Service's type and policies imply: which addresses and ports it has. Defaults, checks and allocation all ask here.
+// What a Service's type and policies imply: which addresses and ports it has. Defaults, checks and allocation all ask
+// here.
 import { listIn, stringIn, stringsIn, valueIn } from '../../objects/access.ts'
 import type { ServiceSpec } from '../../objects/generated/core-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'

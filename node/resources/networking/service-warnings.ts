@@ -1,4 +1,5 @@
-// What whoever writes a valid Service is told: first what Kubernetes says too, in its words, then what has no effect here.
+// What whoever writes a valid Service is told: first what Kubernetes says too, in its words, then what has no effect
+// here.
 import { speaks } from '../../base/releases.ts'
 import { has, listIn, objectIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Service, ServiceSpec } from '../../objects/generated/core-v1.ts'

@@ -1,4 +1,5 @@
-// What is wrong with a reference to a field of the Pod or to a resource of a container, as variables and files have them.
+// What is wrong with a reference to a field of the Pod or to a resource of a container, as variables and files have
+// them.
 // Source: Kubernetes concepts, Downward API.
 import { stringIn } from '../../objects/access.ts'
 import { qualifiedName } from '../../objects/names.ts'

@@ -1,5 +1,5 @@
-// The limits of what a Pod may hold, at each of which the write is refused with an Invalid status that names the field, and of what is
-// told of one. The former are those of the Kubernetes API reference; clients rely on them.
+// The limits of what a Pod may hold, at each of which the write is refused with an Invalid status that names the field,
+// and of what is told of one. The former are those of the Kubernetes API reference; clients rely on them.
 
 /** All domains that a Pod searches in, with a blank between two. */
 export const searchListMostBytes = 2048
@@ -22,5 +22,8 @@ export const healthMessageMostBytes = 1024
 /** Warnings of one Pod or template. Further ones are left out. */
 export const podWarningsMost = 100
 
-/** Earlier files of a volume, or definitions of a port, with which one is compared for a warning. A clash with a later one goes untold. */
+/**
+ * Earlier files of a volume, or definitions of a port, with which one is compared for a warning. A clash with a later
+ * one goes untold.
+ */
 export const comparedItemsMost = 100

@@ -1,4 +1,5 @@
-// What the server makes of a Pod before it is checked: what a new one gets, and what each way of changing one leaves as it was.
+// What the server makes of a Pod before it is checked: what a new one gets, and what each way of changing one leaves as
+// it was.
 import { timestamp } from '../../base/clock.ts'
 import { speaks } from '../../base/releases.ts'
 import {

@@ -1,6 +1,7 @@
 // Profiles of AppArmor and seccomp as annotations name them, from before containers had fields for them:
-// `container.apparmor.security.beta.kubernetes.io/web: localhost/nginx`. Those of AppArmor are written into the field, by which alone
-// the kubelet goes; those of seccomp have no effect. Where there are both, they must agree. Source: KEP-24 and KEP-135, version skew strategy.
+// `container.apparmor.security.beta.kubernetes.io/web: localhost/nginx`. Those of AppArmor are written into the field,
+// by which alone the kubelet goes; those of seccomp have no effect. Where there are both, they must agree. Source:
+// KEP-24 and KEP-135, version skew strategy.
 import { has, isEqual, mapItems, objectIn, stringIn, withFields } from '../../objects/access.ts'
 import { FieldErrors, goQuoted } from '../field-errors.ts'
 import { everyContainer } from './every-container.ts'
@@ -134,7 +135,9 @@ export function validateProfilesAgree(
   }
 }
 
-/** What people are told of such annotations, which stand at `path`. A Pod has the field by then, from the annotation. */
+/**
+ * What people are told of such annotations, which stand at `path`. A Pod has the field by then, from the annotation.
+ */
 export function* profileWarnings(
   annotations: JsonObject,
   spec: JsonOf<PodSpec>,

@@ -1,5 +1,6 @@
-// The subresource `resize`: CPU and memory of a Pod and of its containers change while it runs. Here is what a request may change and
-// what is wrong with one; whether its Node can do it says admission, and the kubelet does it. Source: KEP-1287, KEP-5419.
+// The subresource `resize`: CPU and memory of a Pod and of its containers change while it runs. Here is what a request
+// may change and what is wrong with one; whether its Node can do it says admission, and the kubelet does it. Source:
+// KEP-1287, KEP-5419.
 import {
   has,
   isEqual,
@@ -25,7 +26,9 @@ const bounds = ['requests', 'limits'] as const
 const namesIn = (spec: JsonOf<PodSpec>, list: (typeof lastingLists)[number]): readonly string[] =>
   objectsIn(spec, list).map((one) => stringIn(one, 'name'))
 
-/** The stored spec with the sizes of the one that was sent. One with other containers is left as it came, to be refused. */
+/**
+ * The stored spec with the sizes of the one that was sent. One with other containers is left as it came, to be refused.
+ */
 export function resizedSpec(sent: JsonOf<PodSpec>, stored: JsonOf<PodSpec>): JsonOf<PodSpec> {
   if (!lastingLists.every((list) => isEqual(namesIn(sent, list), namesIn(stored, list)))) return sent
   const isStated = has(stored, 'resources') || !isEqual(objectIn(sent, 'resources'), {})
@@ -48,7 +51,8 @@ function isResizable(pod: JsonOf<Pod>): boolean {
 
 /** Checks a resize. */
 export function validateResize(errors: FieldErrors, pod: JsonOf<Pod>, old: JsonOf<Pod>): void {
-  // The stored Pod is checked against itself for the faults that it may keep. That it cannot be resized is none of those.
+  // The stored Pod is checked against itself for the faults that it may keep. That it cannot be resized is none of
+  // those.
   if (pod === old) return validatePodSpec(errors, pod)
   const [spec, before] = [objectIn(pod, 'spec'), objectIn(old, 'spec')]
   if (isMirrorPod(old)) return errors.forbidden('[]', 'static pods cannot be resized')

@@ -77,7 +77,10 @@ export function validateResources(
     errors.forbidden(path, 'HugePages require cpu or memory')
 }
 
-/** Checks which of the Pod's claims (`known`) a container uses. It uses a whole claim or single requests of it, each once. */
+/**
+ * Checks which of the Pod's claims (`known`) a container uses. It uses a whole claim or single requests of it, each
+ * once.
+ */
 export function validateUsedClaims(
   errors: FieldErrors,
   resources: JsonOf<ResourceRequirements>,
@@ -141,7 +144,10 @@ export function validatePodResources(
   validateContainersFit(errors, specOutline(spec), path)
 }
 
-/** The Pod must request what its containers do, and no container's limit may lie above the Pod's. Huge pages cannot be shared. */
+/**
+ * The Pod must request what its containers do, and no container's limit may lie above the Pod's. Huge pages cannot be
+ * shared.
+ */
 function validateContainersFit(errors: FieldErrors, spec: PodSpec, path: string): void {
   const validateSum = (bound: Bound, counts: (name: string) => boolean): void => {
     const needed = containersTotal(spec, ({ resources }) => totalsOf(resources?.[bound]))

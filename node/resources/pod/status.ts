@@ -1,5 +1,5 @@
-// The status of a Pod as the API server takes it from kubelet and scheduler: what it carries over from the stored one, and what is
-// wrong with one. Source: the Kubernetes API reference, PodStatus; KEP-5067 (observed generations).
+// The status of a Pod as the API server takes it from kubelet and scheduler: what it carries over from the stored one,
+// and what is wrong with one. Source: the Kubernetes API reference, PodStatus; KEP-5067 (observed generations).
 import {
   has,
   listIn,

@@ -1,4 +1,5 @@
-// What is wrong with a change of a Pod: almost everything of it is fixed once it exists. Resizes and the status have files of their own.
+// What is wrong with a change of a Pod: almost everything of it is fixed once it exists. Resizes and the status have
+// files of their own.
 // Source: Kubernetes concepts, Pods (Pod update and replacement), Pod scheduling readiness, Ephemeral containers.
 import { has, isEqual, listIn, numberIn, objectIn, objectsIn, stringIn, withFields } from '../../objects/access.ts'
 import { between } from '../../objects/names.ts'
@@ -93,7 +94,10 @@ function narrows(term: JsonOf<NodeSelectorTerm>, old: JsonOf<NodeSelectorTerm>):
   )
 }
 
-/** While a Pod has gates, the choice of its Nodes may be narrowed. Terms are alternatives: another one would widen it. Preferences are free. */
+/**
+ * While a Pod has gates, the choice of its Nodes may be narrowed. Terms are alternatives: another one would widen it.
+ * Preferences are free.
+ */
 function validateNarrowing(errors: FieldErrors, spec: JsonOf<PodSpec>, before: JsonOf<PodSpec>): void {
   const selector = objectIn(spec, 'nodeSelector')
   if (Object.entries(objectIn(before, 'nodeSelector')).some(([key, value]) => selector[key] !== value)) {

@@ -1,5 +1,5 @@
-// Volumes whose files the kubelet writes from objects and from the Pod itself: what is wrong with one, and which of their files would
-// overwrite each other. Source: Kubernetes concepts, Volumes and Projected volumes.
+// Volumes whose files the kubelet writes from objects and from the Pod itself: what is wrong with one, and which of
+// their files would overwrite each other. Source: Kubernetes concepts, Volumes and Projected volumes.
 import { has, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { tokenProjection } from '../../objects/pods/token-projection.ts'
 import { goQuoted } from '../field-errors.ts'

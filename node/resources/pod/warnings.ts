@@ -1,5 +1,5 @@
-// What people are told of a Pod, or a template of Pods, that is valid and probably not what they mean. In the words and the order of the
-// reference server; what only Shoal has to say is in unhonoured.ts.
+// What people are told of a Pod, or a template of Pods, that is valid and probably not what they mean. In the words and
+// the order of the reference server; what only Shoal has to say is in unhonoured.ts.
 import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { dnsLabel } from '../../objects/names.ts'
 import { isWholeQuantity, quantity } from '../../objects/quantity.ts'

@@ -1,5 +1,6 @@
-// What is wrong with the operating system that a Pod names, and with its options for Windows. No Node of Shoal runs Windows; these are
-// checked so that YAML which is right here is right in every cluster. Source: the Kubernetes API reference, PodSpec.os.
+// What is wrong with the operating system that a Pod names, and with its options for Windows. No Node of Shoal runs
+// Windows; these are checked so that YAML which is right here is right in every cluster. Source: the Kubernetes API
+// reference, PodSpec.os.
 import { has, isTrue, objectIn, stringIn, valueIn } from '../../objects/access.ts'
 import { dnsSubdomain } from '../../objects/names.ts'
 import type { PodSpec, WindowsSecurityContextOptions } from '../../objects/generated/core-v1.ts'

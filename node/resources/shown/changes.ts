@@ -27,7 +27,10 @@ export function changedFields(value: Json | undefined, old: Json | undefined, pa
   return `changed: ${paths.slice(0, changedFieldsShown).join(', ')}${more}`
 }
 
-/** The same as the reference tells it: a diff of the two in their inner form. Where that would be long work, the fields are named. */
+/**
+ * The same as the reference tells it: a diff of the two in their inner form. Where that would be long work, the fields
+ * are named.
+ */
 export function shownChange(type: InnerType, value: JsonObject, old: JsonObject, path: string): string | undefined {
   const named = changedFields(value, old, path)
   if (named === undefined || JSON.stringify([value, old]).length > diffedCharactersMost) return named

@@ -1,5 +1,5 @@
-// Parts of Pods, claims and volumes as the reference server prints them in messages: as its inner types, with every field, set or not,
-// under the name that it has in Go.
+// Parts of Pods, claims and volumes as the reference server prints them in messages: as its inner types, with every
+// field, set or not, under the name that it has in Go.
 import { required } from '../../../protocol/base/assert.ts'
 import { objectIn, valueIn, withFields } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'

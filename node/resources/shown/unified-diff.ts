@@ -1,5 +1,6 @@
-// The unified diff of two lists of lines. Lines are paired by the method of Ratcliff and Obershelp, as in Kubernetes' messages: the longest
-// run that both have, then the same before it and after it. Libraries that look for the shortest diff cut other hunks.
+// The unified diff of two lists of lines. Lines are paired by the method of Ratcliff and Obershelp, as in Kubernetes'
+// messages: the longest run that both have, then the same before it and after it. Libraries that look for the shortest
+// diff cut other hunks.
 import { diffStepsMost } from '../limits.ts'
 
 /** The lines from `start` up to, and without, `end`. */
@@ -119,7 +120,9 @@ function hunkLines(
   return [`@@ -${rangeText(oldStart - above, without('+'))} +${rangeText(newStart - above, without('-'))} @@`, ...body]
 }
 
-/** The hunks, without names of files; empty if the lines are the same, and undefined if they differ in too many ways. */
+/**
+ * The hunks, without names of files; empty if the lines are the same, and undefined if they differ in too many ways.
+ */
 export function unifiedDiff(oldLines: readonly string[], newLines: readonly string[]): string | undefined {
   const changes = changesOf(oldLines, newLines)
   if (changes === undefined) return undefined

@@ -1,4 +1,5 @@
-// What StorageClasses and VolumeAttributesClasses share: they name who makes or changes volumes, hand it parameters, and never change.
+// What StorageClasses and VolumeAttributesClasses share: they name who makes or changes volumes, hand it parameters,
+// and never change.
 import { isEqual } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { qualifiedName } from '../../objects/names.ts'

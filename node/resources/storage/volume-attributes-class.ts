@@ -1,5 +1,6 @@
-// Volume attributes classes: qualities of a volume, such as its speed, that a CSI driver can change while the volume is in use. A finalizer
-// keeps a class while claims or volumes name it. Source: Kubernetes API reference, VolumeAttributesClass v1; messages are the reference's.
+// Volume attributes classes: qualities of a volume, such as its speed, that a CSI driver can change while the volume is
+// in use. A finalizer keeps a class while claims or volumes name it. Source: Kubernetes API reference,
+// VolumeAttributesClass v1; messages are the reference's.
 import { objectIn, stringIn } from '../../objects/access.ts'
 import type { VolumeAttributesClass } from '../../objects/generated/storage-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'

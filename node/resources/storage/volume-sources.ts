@@ -1,5 +1,6 @@
-// The sources of storage that both Pods and PersistentVolumes can name: their defaults, and what is wrong with one. Those that no peer can
-// mount are checked all the same, so that YAML which is right here is right in Kubernetes. Messages are the reference's.
+// The sources of storage that both Pods and PersistentVolumes can name: their defaults, and what is wrong with one.
+// Those that no peer can mount are checked all the same, so that YAML which is right here is right in Kubernetes.
+// Messages are the reference's.
 import {
   has,
   isTrue,

@@ -1,5 +1,5 @@
-// What is wrong with the spec of a PersistentVolume, or with one that stands in a VolumeAttachment. The order of the checks is the order of
-// the causes that a client sees; messages are the reference's.
+// What is wrong with the spec of a PersistentVolume, or with one that stands in a VolumeAttachment. The order of the
+// checks is the order of the causes that a client sees; messages are the reference's.
 import { has, objectIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { CSIPersistentVolumeSource, PersistentVolumeSpec } from '../../objects/generated/core-v1.ts'
 import { dnsLabel, dnsSubdomain } from '../../objects/names.ts'

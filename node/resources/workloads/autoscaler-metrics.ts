@@ -1,5 +1,5 @@
-// What is wrong with the measures of an autoscaler and with the objects that it names. Whether they exist is not asked here; the
-// controller says it in a condition. Source: API reference, autoscaling/v2 MetricSpec.
+// What is wrong with the measures of an autoscaler and with the objects that it names. Whether they exist is not asked
+// here; the controller says it in a condition. Source: API reference, autoscaling/v2 MetricSpec.
 import { has, numberIn, objectIn, stringIn } from '../../objects/access.ts'
 import { dnsLabel, pathSegment } from '../../objects/names.ts'
 import { quantity } from '../../objects/quantity.ts'

@@ -1,4 +1,5 @@
-// What is wrong with the policies by which a Job fails or succeeds early. Source: Kubernetes concepts, Jobs (Pod failure policy, Success policy).
+// What is wrong with the policies by which a Job fails or succeeds early. Source: Kubernetes concepts, Jobs (Pod
+// failure policy, Success policy).
 import { has, listIn, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { qualifiedName } from '../../objects/names.ts'
 import { parseIntervals } from '../../objects/pods/indexes.ts'

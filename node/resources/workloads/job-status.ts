@@ -1,5 +1,5 @@
-// What is wrong with the status of a Job. Controllers other than the cluster's own may run a Job (`managedBy`), so what clients rely on
-// is held here: a Job ends once, in one way, and its counts only grow. Source: KEP-4368, KEP-3998.
+// What is wrong with the status of a Job. Controllers other than the cluster's own may run a Job (`managedBy`), so what
+// clients rely on is held here: a Job ends once, in one way, and its counts only grow. Source: KEP-4368, KEP-3998.
 import { has, isTrue, listIn, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { type Interval, parseIntervals } from '../../objects/pods/indexes.ts'
 import { goStruct } from '../pod/shown.ts'

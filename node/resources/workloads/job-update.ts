@@ -1,4 +1,5 @@
-// What is wrong with a change of a Job's spec: most of it is fixed, and its template changes only while the Job is suspended.
+// What is wrong with a change of a Job's spec: most of it is fixed, and its template changes only while the Job is
+// suspended.
 // Source: Kubernetes concepts, Jobs (Elastic Indexed Jobs, Mutable scheduling directives); KEP-5440.
 import { has, isEqual, isTrue, mapField, mapItems, numberIn, objectIn, withFields } from '../../objects/access.ts'
 import { podSpecDefaults } from '../pod/defaults.ts'
@@ -20,7 +21,9 @@ function isAtRest(job: JsonOf<Job>): boolean {
   return isTrue(job, 'spec', 'suspend') && hasStopped && (numberIn(status, 'active') ?? 0) === 0
 }
 
-/** The template without where its Pods may run and what they need, which a queue decides before it lets the Job go on. */
+/**
+ * The template without where its Pods may run and what they need, which a queue decides before it lets the Job go on.
+ */
 function withoutPlacement(template: JsonOf<PodTemplateSpec>): JsonObject {
   let spec = objectIn(template, 'spec')
   const affinity = withFields(objectIn(spec, 'affinity'), { nodeAffinity: undefined })

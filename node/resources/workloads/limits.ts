@@ -1,5 +1,5 @@
-// The limits of what a Job may ask for, at each of which the write is refused with an Invalid status that names the field. Most keep the
-// lists of indexes in its status short. The numbers are those of the Kubernetes API reference.
+// The limits of what a Job may ask for, at each of which the write is refused with an Invalid status that names the
+// field. Most keep the lists of indexes in its status short. The numbers are those of the Kubernetes API reference.
 
 /** `maxFailedIndexes`. */
 export const failedIndexesMost = 100_000

@@ -1,4 +1,5 @@
-// Allocates the claims of one Pod on one Node, all or none, and writes down the result as a claim's status has it. Pure.
+// Allocates the claims of one Pod on one Node, all or none, and writes down the result as a claim's status has it.
+// Pure.
 // Source: Kubernetes API reference, AllocationResult; the reasons begin with the words of the reference scheduler.
 import type { Node, NodeSelector } from '../../objects/generated/core-v1.ts'
 import type {

@@ -1,5 +1,6 @@
-// What is left of the devices that one Node reaches, while a search takes some and gives them back: whole devices, capacities of shared
-// ones, and the counters that the partitions of one piece of hardware have in common. It knows nothing of requests.
+// What is left of the devices that one Node reaches, while a search takes some and gives them back: whole devices,
+// capacities of shared ones, and the counters that the partitions of one piece of hardware have in common. It knows
+// nothing of requests.
 import type { DeviceRequestAllocationResult } from '../../objects/generated/resource-v1.ts'
 import { type Quantity, quantity } from '../../objects/quantity.ts'
 import type { Nanos, Pool, PoolDevice } from './pools.ts'

@@ -1,6 +1,6 @@
-// Follows claims, classes and slices for the scheduler, and writes what a plan (plan.ts) has decided. A device counts as taken from the
-// decision on: first as pending here, then by its claim. A scheduler that takes the work over lists the claims anew, and the writes of
-// the one before it are refused by then, so it needs nothing from here.
+// Follows claims, classes and slices for the scheduler, and writes what a plan (plan.ts) has decided. A device counts
+// as taken from the decision on: first as pending here, then by its claim. A scheduler that takes the work over lists
+// the claims anew, and the writes of the one before it are refused by then, so it needs nothing from here.
 import { timestamp } from '../../base/clock.ts'
 import { ApiError, ifNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
@@ -192,7 +192,10 @@ export class DeviceBinder {
     }
   }
 
-  /** The Pod's status leads its kubelet to the claim for its extended resources. What an earlier attempt has written there goes. */
+  /**
+   * The Pod's status leads its kubelet to the claim for its extended resources. What an earlier attempt has written
+   * there goes.
+   */
   async #tellExtended(pod: Pod, status: NonNullable<Pod['status']>['extendedResourceClaimStatus']): Promise<void> {
     if (status === undefined && pod.status?.extendedResourceClaimStatus === undefined) return
     const { name = '', namespace, uid } = pod.metadata

@@ -1,5 +1,6 @@
-// Reads the requests of claims, and finds for each the devices of a Node that would do by themselves: selected, tolerated, large enough
-// and free. Which of them go together is the search's affair. Pure. Source: Kubernetes API reference, DeviceRequest.
+// Reads the requests of claims, and finds for each the devices of a Node that would do by themselves: selected,
+// tolerated, large enough and free. Which of them go together is the search's affair. Pure. Source: Kubernetes API
+// reference, DeviceRequest.
 import { splitName } from '../../cel/device-selectors.ts'
 import { toleratesAll } from '../../objects/devices/taints.ts'
 import type {

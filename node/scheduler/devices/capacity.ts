@@ -1,5 +1,5 @@
-// How much of a device's capacities a request takes. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation", consumable
-// capacity; API reference, CapacityRequestPolicy.
+// How much of a device's capacities a request takes. Pure. Source: Kubernetes documentation, "Dynamic Resource
+// Allocation", consumable capacity; API reference, CapacityRequestPolicy.
 import type {
   CapacityRequestPolicyRange,
   CapacityRequirements,
@@ -28,8 +28,8 @@ function amountOf(text: string | undefined, { value, requestPolicy: policy }: De
 }
 
 /**
- * What a request would take of each capacity of the device; undefined if even the whole device does not do. Of a device that is not
- * shared a request takes all, and its amounts only say how large the device must be.
+ * What a request would take of each capacity of the device; undefined if even the whole device does not do. Of a device
+ * that is not shared a request takes all, and its amounts only say how large the device must be.
  */
 export function consumptionOf(
   wanted: CapacityRequirements | undefined,

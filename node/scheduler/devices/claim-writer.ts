@@ -1,5 +1,5 @@
-// The scheduler's writes to claims of devices. Each is made on the version that it has seen, and is repeated until its outcome is known:
-// an allocation that may still arrive must count as there.
+// The scheduler's writes to claims of devices. Each is made on the version that it has seen, and is repeated until its
+// outcome is known: an allocation that may still arrive must count as there.
 import { BackOff, shortBackOff } from '../../base/back-off.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
@@ -77,7 +77,9 @@ export class ClaimWriter {
     })
   }
 
-  /** Deletes a claim that was made for the Pod's extended resources. The controller of claims takes its finalizer away. */
+  /**
+   * Deletes a claim that was made for the Pod's extended resources. The controller of claims takes its finalizer away.
+   */
   async discard(claim: ResourceClaim, pod: Pod): Promise<void> {
     const { name = '', namespace, uid } = claim.metadata
     await this.unreserve(claim, pod)
@@ -102,7 +104,10 @@ export class ClaimWriter {
     }
   }
 
-  /** Repeats a request until the API has answered it one way or the other. The informer has the answer before the caller does. */
+  /**
+   * Repeats a request until the API has answered it one way or the other. The informer has the answer before the caller
+   * does.
+   */
   async #surely(request: () => Promise<ResourceClaim>): Promise<ResourceClaim> {
     const { claims, clock, signal } = this.#deps
     const backOff = new BackOff(clock, shortBackOff(claimWriteRetryMs))

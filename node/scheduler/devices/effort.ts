@@ -1,4 +1,5 @@
-// Counts the work of a search for devices, which may grow exponentially with the claims: one Pod must not hold up the scheduler.
+// Counts the work of a search for devices, which may grow exponentially with the claims: one Pod must not hold up the
+// scheduler.
 import { attemptStepsMost, nodeShareOfSteps, nodeStepsMost } from './limits.ts'
 
 /** The steps that one attempt to place a Pod may take. */

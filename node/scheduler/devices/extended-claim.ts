@@ -1,5 +1,5 @@
-// The claim that the scheduler makes for a Pod's extended resources, where a class stands for them and no device plugin of the Node. As
-// with device plugins, an init container uses the devices of the containers that start after it. Pure.
+// The claim that the scheduler makes for a Pod's extended resources, where a class stands for them and no device plugin
+// of the Node. As with device plugins, an init container uses the devices of the containers that start after it. Pure.
 // Source: Kubernetes documentation, "Dynamic Resource Allocation", extended resource allocation by DRA.
 import { extendedClaimAnnotation } from '../../objects/devices/claims.ts'
 import type { Container, ContainerExtendedResourceRequest, Pod } from '../../objects/generated/core-v1.ts'

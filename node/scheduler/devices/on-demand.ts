@@ -1,5 +1,5 @@
-// Stands in for the scheduler's part for devices until a Pod needs it. A cluster without claims loads none of it and follows none of
-// its kinds; one with device plugins only follows the classes, which may stand for the same resources.
+// Stands in for the scheduler's part for devices until a Pod needs it. A cluster without claims loads none of it and
+// follows none of its kinds; one with device plugins only follows the classes, which may stand for the same resources.
 import type { Informer } from '../../client/informer.ts'
 import { deviceClasses } from '../../client/resource-types.ts'
 import { hasClaims, referenceOf } from '../../objects/devices/claims.ts'
@@ -30,7 +30,10 @@ export class DevicesOnDemand {
     this.#deps = deps
   }
 
-  /** Undefined if the Pod needs no claim. `later` while that is not known, or the devices are not: `changed` is called when they are. */
+  /**
+   * Undefined if the Pod needs no claim. `later` while that is not known, or the devices are not: `changed` is called
+   * when they are.
+   */
   attempt(pod: Pod): DeviceAttempt | 'later' | undefined {
     if (!mayNeedDevices(pod)) return undefined
     const classes = this.#followClasses()

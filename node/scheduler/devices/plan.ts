@@ -1,4 +1,5 @@
-// What a Pod's claims mean for one attempt to place it: on which Nodes they can be met, how well, and with which devices. Pure.
+// What a Pod's claims mean for one attempt to place it: on which Nodes they can be met, how well, and with which
+// devices. Pure.
 // Source: Kubernetes reference, scheduling plugins, DynamicResources, with its words.
 import { isOwnedBy, isReservedFor, notOwned, referenceOf, resultsOf } from '../../objects/devices/claims.ts'
 import { alternativesMost, consumersMost } from '../../objects/devices/limits.ts'
@@ -90,7 +91,10 @@ interface Finding {
 /** One attempt for one Pod. Each Node is searched once, however often it is asked about. */
 export class DevicePlan {
   readonly verdict: Verdict
-  /** Claims whose devices keep the Pod from a Node that would do otherwise, or will never be ready. They are let go if no Node is found. */
+  /**
+   * Claims whose devices keep the Pod from a Node that would do otherwise, or will never be ready. They are let go if
+   * no Node is found.
+   */
   readonly obstacles = new Set<ResourceClaim>()
   readonly leftovers: readonly ResourceClaim[]
   readonly #pod: Pod

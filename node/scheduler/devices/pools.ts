@@ -1,5 +1,6 @@
-// The devices of the cluster as the allocator wants them: read from the slices of each pool's newest generation, and found by Node. A pool
-// whose slices are not all there, or contradict each other, gives no device. Pure. Source: Kubernetes API reference, ResourceSlice v1.
+// The devices of the cluster as the allocator wants them: read from the slices of each pool's newest generation, and
+// found by Node. A pool whose slices are not all there, or contradict each other, gives no device. Pure. Source:
+// Kubernetes API reference, ResourceSlice v1.
 import { deviceId } from '../../objects/devices/claims.ts'
 import { currentSlices, poolIdOf } from '../../objects/devices/slices.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'

@@ -1,5 +1,6 @@
-// Binding conditions: some devices must be attached or set up after they are allocated, and their driver says in the claim's status when
-// a Pod may be bound. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation", device binding conditions.
+// Binding conditions: some devices must be attached or set up after they are allocated, and their driver says in the
+// claim's status when a Pod may be bound. Pure. Source: Kubernetes documentation, "Dynamic Resource Allocation", device
+// binding conditions.
 import { deviceId, resultsOf } from '../../objects/devices/claims.ts'
 import type { ResourceClaim } from '../../objects/generated/resource-v1.ts'
 import { deviceBindingMostMs } from './limits.ts'

@@ -1,5 +1,6 @@
-// Finds devices for all requests of a Pod together, by backtracking: request after request, the best alternative first, devices in their
-// order. It leaves out only what cannot succeed, so it finds the first solution in that order if the effort allows. Pure.
+// Finds devices for all requests of a Pod together, by backtracking: request after request, the best alternative first,
+// devices in their order. It leaves out only what cannot succeed, so it finds the first solution in that order if the
+// effort allows. Pure.
 import { claimDevicesMost } from '../../objects/devices/limits.ts'
 import { type Availability, isShareable } from './availability.ts'
 import type { Candidate, Offer } from './candidates.ts'
@@ -88,7 +89,9 @@ export class Search {
     )
   }
 
-  /** Chooses `missing` more of the offer's candidates, from the one at `from` on, and then meets the further demands. */
+  /**
+   * Chooses `missing` more of the offer's candidates, from the one at `from` on, and then meets the further demands.
+   */
   #choose(at: number, claim: number, offer: Offer, from: number, missing: number): boolean {
     if (missing === 0) return this.#meet(at + 1)
     const failed = new Set<string | undefined>()

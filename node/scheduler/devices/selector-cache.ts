@@ -1,5 +1,5 @@
-// Remembers what selectors have said of devices: the same few are asked about the same devices for every Pod. A device that changes is
-// another object, and is asked about anew.
+// Remembers what selectors have said of devices: the same few are asked about the same devices for every Pod. A device
+// that changes is another object, and is asked about anew.
 import type { Compiled } from '../../cel/expression.ts'
 import { readSelector, runSelector, selectorInput } from '../../cel/device-selectors.ts'
 import type { Device } from '../../objects/generated/resource-v1.ts'

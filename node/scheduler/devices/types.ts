@@ -27,10 +27,13 @@ export interface DeviceSchedulingDeps {
 export interface DeviceAttempt {
   readonly plan: Pick<DevicePlan, 'verdict' | 'provides'>
   /**
-   * The Pod goes to this Node. Its devices count as taken from this call on. Resolves when its claims say so and the devices are ready.
-   * Rejects with devicesNotBound.
+   * The Pod goes to this Node. Its devices count as taken from this call on. Resolves when its claims say so and the
+   * devices are ready. Rejects with devicesNotBound.
    */
   bind(node: Node): Promise<void>
-  /** No Node was found: lets go of devices that stand in the Pod's way, so that the next attempt may choose others. Never rejects. */
+  /**
+   * No Node was found: lets go of devices that stand in the Pod's way, so that the next attempt may choose others.
+   * Never rejects.
+   */
   release(): Promise<void>
 }

@@ -1,5 +1,5 @@
-// Answers claims that wait for the place of their next volume: it writes on them what plan.ts decides. One claim at a time, so that the
-// claims of one Pod see where the first has gone.
+// Answers claims that wait for the place of their next volume: it writes on them what plan.ts decides. One claim at a
+// time, so that the claims of one Pod see where the first has gone.
 import type { Random } from '../../../protocol/base/random.ts'
 import { BackOff, shortBackOff } from '../../base/back-off.ts'
 import type { Clock, Timer } from '../../base/clock.ts'

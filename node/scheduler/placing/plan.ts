@@ -1,5 +1,6 @@
-// Where a claim's next volume goes: to a peer on which its Pods could run, by all the rules of scheduling, if their volumes were there.
-// The Pods themselves are scheduled later, as always, to where their volumes are. Pure but for the chance that breaks ties.
+// Where a claim's next volume goes: to a peer on which its Pods could run, by all the rules of scheduling, if their
+// volumes were there. The Pods themselves are scheduled later, as always, to where their volumes are. Pure but for the
+// chance that breaks ties.
 import type { Random } from '../../../protocol/base/random.ts'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import { isGuestNode } from '../../objects/guest-nodes.ts'

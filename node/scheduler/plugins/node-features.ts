@@ -1,5 +1,6 @@
-// A Pod goes only to a node that says that it can do what the Pod asks for: a kubelet would refuse it elsewhere, and its owner would
-// make it again and again. Source: Kubernetes concepts, Node Declared Features; API reference, NodeStatus.
+// A Pod goes only to a node that says that it can do what the Pod asks for: a kubelet would refuse it elsewhere, and
+// its owner would make it again and again. Source: Kubernetes concepts, Node Declared Features; API reference,
+// NodeStatus.
 import type { Node, NodeRuntimeHandlerFeatures, PodSpec } from '../../objects/generated/core-v1.ts'
 import { featuresToRun } from '../../objects/pods/declared-features.ts'
 import type { Plugin } from '../types.ts'

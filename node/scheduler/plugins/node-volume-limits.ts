@@ -1,4 +1,5 @@
-// A Node can have only so many volumes of a CSI driver, as the driver says in the CSINode. Volumes count once, however many Pods share one.
+// A Node can have only so many volumes of a CSI driver, as the driver says in the CSINode. Volumes count once, however
+// many Pods share one.
 // Source: Kubernetes reference, scheduling plugins, NodeVolumeLimits, with its words.
 import type { PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import { attachedName, csiVolumeOf } from '../../objects/volumes/attachments.ts'

@@ -1,6 +1,7 @@
-// A disk that machines reach over the network (iSCSI) is for one machine at a time, unless all only read or its volume says ReadWriteMany:
-// two would destroy what is on it.
-// Nobody attaches such a disk, so only the choice of the Node can prevent it. Volumes of CSI drivers are attached to one Node at a time.
+// A disk that machines reach over the network (iSCSI) is for one machine at a time, unless all only read or its volume
+// says ReadWriteMany: two would destroy what is on it.
+// Nobody attaches such a disk, so only the choice of the Node can prevent it. Volumes of CSI drivers are attached to
+// one Node at a time.
 // Source: Kubernetes reference, scheduling plugins, VolumeRestrictions, with its words.
 import type { ISCSIPersistentVolumeSource, ISCSIVolumeSource, Pod, Volume } from '../../objects/generated/core-v1.ts'
 import { claimOf } from '../../objects/volumes/claims.ts'

@@ -1,4 +1,5 @@
-// A volume that its labels place in a zone or region is reached from there only. Newer volumes say it in their node affinity.
+// A volume that its labels place in a zone or region is reached from there only. Newer volumes say it in their node
+// affinity.
 // Source: Kubernetes reference, scheduling plugins, VolumeZone, with its words.
 import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'

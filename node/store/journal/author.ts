@@ -1,11 +1,15 @@
-// Who makes a write: a note that the API server adds to the transactions of people and their programs. It is a key like any other, always
-// the same one, so peers of every version agree on it, and each journal finds it beside what was written. What the cluster does by itself has none.
+// Who makes a write: a note that the API server adds to the transactions of people and their programs. It is a key like
+// any other, always the same one, so peers of every version agree on it, and each journal finds it beside what was
+// written. What the cluster does by itself has none.
 import type { Write } from '../../../protocol/message/transaction.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-/** Holds the author of the last write that had one. Not among the protocol's own keys, which the engine reads again with each change. */
+/**
+ * Holds the author of the last write that had one. Not among the protocol's own keys, which the engine reads again with
+ * each change.
+ */
 export const authorKey = '/author'
 
 export interface Author {
@@ -24,7 +28,9 @@ const mostCharacters = 200
 
 const cut = (text: string): string => text.slice(0, mostCharacters)
 
-/** Where writes are many, most have the author of the one before, and each peer reads it and writes it into its journal. */
+/**
+ * Where writes are many, most have the author of the one before, and each peer reads it and writes it into its journal.
+ */
 let lastWritten: { readonly author: Author; readonly bytes: Uint8Array } | undefined
 let lastRead: typeof lastWritten
 

@@ -1,5 +1,6 @@
-// What the journal keeps of an applied transaction: everything that somebody wrote, and of what the cluster does by itself only what it
-// deletes, because that may follow from what somebody did. What changes all the time, and nobody takes back, is left out. Pure.
+// What the journal keeps of an applied transaction: everything that somebody wrote, and of what the cluster does by
+// itself only what it deletes, because that may follow from what somebody did. What changes all the time, and nobody
+// takes back, is left out. Pure.
 import { objectPrefix } from '../../../protocol/state/rows.ts'
 import type { AppliedEntry } from '../../../protocol/state/machine.ts'
 import type { RowEvent } from '../../../protocol/state/rows.ts'

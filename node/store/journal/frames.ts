@@ -1,5 +1,5 @@
-// The journal's files: frames of some entries each, compressed, with a checksum. A file ends where its last whole frame ends: what a crash
-// or a full disk left of the next one is passed over.
+// The journal's files: frames of some entries each, compressed, with a checksum. A file ends where its last whole frame
+// ends: what a crash or a full disk left of the next one is passed over.
 import { promisify } from 'node:util'
 import { constants, crc32, zstdCompress, zstdDecompress } from 'node:zlib'
 import { ByteReader, ByteWriter } from '../bytes.ts'

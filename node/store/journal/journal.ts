@@ -1,6 +1,7 @@
-// The journal: what people have changed, and what followed from it, for as long as its bound in bytes allows. It lies in files of its own
-// beside the state, which it outlives: `shoal diff` and `shoal undo` read it hours or days later. Entries are written some at a time, before
-// the state that they lead to, so that whatever is applied again after a crash is known here or comes again. The oldest file goes first.
+// The journal: what people have changed, and what followed from it, for as long as its bound in bytes allows. It lies
+// in files of its own beside the state, which it outlives: `shoal diff` and `shoal undo` read it hours or days later.
+// Entries are written some at a time, before the state that they lead to, so that whatever is applied again after a
+// crash is known here or comes again. The oldest file goes first.
 import { appendFile, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
@@ -45,7 +46,10 @@ const sizeOf = ({ events }: JournalEntry): number =>
 
 type Place = Pick<JournalEntry, 'timeMs' | 'index' | 'revision'>
 
-/** Only revisions always rise: the index may fall with a new incarnation, and the time may be set back. A note of what was missed has none. */
+/**
+ * Only revisions always rise: the index may fall with a new incarnation, and the time may be set back. A note of what
+ * was missed has none.
+ */
 function isAfter(a: Place, b: Place): boolean {
   if (a.revision > 0 && b.revision > 0) return a.revision > b.revision
   return a.index > b.index || a.timeMs > b.timeMs

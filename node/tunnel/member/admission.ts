@@ -1,4 +1,5 @@
-// Whether this machine fits into a cluster's network, asked before it founds or joins one, and before a cluster moves onto the tunnel.
+// Whether this machine fits into a cluster's network, asked before it founds or joins one, and before a cluster moves
+// onto the tunnel.
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { isHost } from '../../../protocol/paths/endpoints.ts'
@@ -27,7 +28,10 @@ async function isUdpPortFree(port: number): Promise<boolean> {
   }
 }
 
-/** Throws SHOAL_TUNNEL_IN_USE if the device has another key and a daemon lives behind it, which the port of its probes tells. */
+/**
+ * Throws SHOAL_TUNNEL_IN_USE if the device has another key and a daemon lives behind it, which the port of its probes
+ * tells.
+ */
 export async function checkTunnelIsFree(publicKey: string): Promise<void> {
   if (await isUdpPortFree(pathsPort)) return
   const device = await askDevice()
@@ -55,7 +59,10 @@ async function checkMachine(
   await checkDevice()
 }
 
-/** The network of a cluster that this machine founds; `body` is that of the request for it. Throws what `chooseNetwork` and `checkMachine` throw. */
+/**
+ * The network of a cluster that this machine founds; `body` is that of the request for it. Throws what `chooseNetwork`
+ * and `checkMachine` throw.
+ */
 export async function newNetwork(settings: MemberSettings, body: unknown): Promise<ClusterNetwork> {
   const network = chooseNetwork(withGiven(settings, body))
   await checkMachine(network, settings, 'init')

@@ -2,14 +2,21 @@
 
 /** A member that the tunnel has not reached for this long is dialled outside it as well. */
 export const detourAfterMs = 8_000
-/** How often the DNS name of --address is resolved, and how often the machine is asked whether it is one that sleeps. */
+/**
+ * How often the DNS name of --address is resolved, and how often the machine is asked whether it is one that sleeps.
+ */
 export const nameCheckMs = 60_000
 export const describeEveryMs = 60_000
-/** A daemon follows a change of its place in the tunnel after this long: a state that catches up passes through older places. */
+/**
+ * A daemon follows a change of its place in the tunnel after this long: a state that catches up passes through older
+ * places.
+ */
 export const placeSettleMs = 300
 /** A machine takes the zone of its site once that has stayed the same for this long. */
 export const siteSettleMs = 3_000
-/** How long the other members have to say how their paths stand: for `shoal status`, for `shoal doctor`, and in a move. */
+/**
+ * How long the other members have to say how their paths stand: for `shoal status`, for `shoal doctor`, and in a move.
+ */
 export const statusPathsMs = 1_500
 export const doctorAnswerMs = 5_000
 export const moveAnswerMs = 10_000

@@ -1,6 +1,7 @@
-// Where this machine is in its cluster's network, for all parts of the daemon: under which addresses it is reached, in which zone it stands,
-// and whether a tunnel lies below it. It starts before the peer, which speaks through that tunnel, and loads the tunnel only if there is one.
-// If the machine's place in the tunnel becomes another one, the daemon ends to be started in it.
+// Where this machine is in its cluster's network, for all parts of the daemon: under which addresses it is reached, in
+// which zone it stands, and whether a tunnel lies below it. It starts before the peer, which speaks through that
+// tunnel, and loads the tunnel only if there is one. If the machine's place in the tunnel becomes another one, the
+// daemon ends to be started in it.
 import { existsSync, rmSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import type { PeerId } from '../../../protocol/base/ids.ts'

@@ -1,5 +1,5 @@
-// The options of a cluster's network, as a daemon meets them: from its own settings, from the command that founds, and beside a cluster
-// that has its network already. Pure.
+// The options of a cluster's network, as a daemon meets them: from its own settings, from the command that founds, and
+// beside a cluster that has its network already. Pure.
 import type { ClusterNetwork } from '../../base/cluster-network.ts'
 import { fieldOf } from '../../base/control.ts'
 import type { NetworkOptions } from '../../objects/cluster-ranges.ts'

@@ -1,5 +1,6 @@
-// Where a machine in the tunnel is, seen from outside: its networks, and the addresses under which other machines and people reach it.
-// All of it may change while the daemon runs, so nothing is kept but what a DNS name was last resolved to.
+// Where a machine in the tunnel is, seen from outside: its networks, and the addresses under which other machines and
+// people reach it. All of it may change while the daemon runs, so nothing is kept but what a DNS name was last resolved
+// to.
 import { distinct, hostOf, isIpv4, isPublic } from '../../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../../protocol/paths/types.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -30,7 +31,10 @@ export class Outside {
     if (this.#named !== '') this.#resolved = (await resolveHost(this.#named, this.#deps)) ?? this.#resolved
   }
 
-  /** The machine's addresses with their prefixes, the preferred one first. If people have named one that it has, only that. */
+  /**
+   * The machine's addresses with their prefixes, the preferred one first. If people have named one that it has, only
+   * that.
+   */
   networks(): readonly string[] {
     const all = outerNetworks()
     const named = all.filter((network) => hostOf(network) === this.#named)

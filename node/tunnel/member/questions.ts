@@ -1,4 +1,5 @@
-// What members ask each other about the tunnel: how their ends of it stand, and, before a cluster moves, whether they could have one.
+// What members ask each other about the tunnel: how their ends of it stand, and, before a cluster moves, whether they
+// could have one.
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import { type Clock, delay } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'

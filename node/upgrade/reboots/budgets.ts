@@ -1,5 +1,5 @@
-// What disruption budgets mean for the reboot of a machine. Pods that others replace are evicted before it, one by one as their budget allows.
-// The others go down with the machine, all at once, so their budget must allow that. Pure.
+// What disruption budgets mean for the reboot of a machine. Pods that others replace are evicted before it, one by one
+// as their budget allows. The others go down with the machine, all at once, so their budget must allow that. Pure.
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isReplaceable } from '../../objects/pods/shutdown.ts'
 import type { Shares } from '../budget-shares.ts'

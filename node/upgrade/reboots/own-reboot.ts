@@ -1,5 +1,6 @@
-// This machine's part in turns to reboot: it asks for one while its system wants a reboot, and reboots once it has leave for this very boot.
-// It is asked only where Shoal is installed and systemd runs it (station.ts), never in a container or on a machine of `shoal up`.
+// This machine's part in turns to reboot: it asks for one while its system wants a reboot, and reboots once it has
+// leave for this very boot. It is asked only where Shoal is installed and systemd runs it (station.ts), never in a
+// container or on a machine of `shoal up`.
 import { existsSync, readFileSync } from 'node:fs'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -39,7 +40,10 @@ export class OwnReboot {
     this.#windows = windows
   }
 
-  /** Reboots if `turn`, which is this machine's, says so. Answers what the machine has to say; undefined while it needs no reboot. */
+  /**
+   * Reboots if `turn`, which is this machine's, says so. Answers what the machine has to say; undefined while it needs
+   * no reboot.
+   */
   async attend(turn: Turn | undefined): Promise<RebootRequest | undefined> {
     const { clock, logger, system } = this.#deps
     if (!system.wantsReboot()) return undefined

@@ -1,6 +1,6 @@
-// Decides whose turn it is to reboot: one machine at a time, or several in a large cluster; never during an upgrade, only while the others keep their
-// majority and disruption budgets allow it, and the next one only when one is back. Pure: the leader has the answer agreed, and any other that
-// leads goes on from it.
+// Decides whose turn it is to reboot: one machine at a time, or several in a large cluster; never during an upgrade,
+// only while the others keep their majority and disruption budgets allow it, and the next one only when one is back.
+// Pure: the leader has the answer agreed, and any other that leads goes on from it.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { rebootLeaderWaitMs, rebootMostMs, rebootPauseMs, rebootSettleMs } from '../limits.ts'
 import { atOnce, chooseSeveral, inOrder, type Machine, majorityHindrance, tolerated } from '../machines.ts'
@@ -90,7 +90,10 @@ export function planReboots(before: Reboots, view: RebootView): Reboots {
     : begin(standing, before.leaderNextMs ?? nowMs, view)
 }
 
-/** The turn as it goes on, or how it has ended; undefined if it is given back unused. `down`: the machines that have leave. */
+/**
+ * The turn as it goes on, or how it has ended; undefined if it is given back unused. `down`: the machines that have
+ * leave.
+ */
 function goOn(turn: Turn, machine: Machine, down: readonly Machine[], view: RebootView): Turn | PastTurn | undefined {
   const { nowMs } = view
   const isUp = machine.state === 'alive'

@@ -1,5 +1,6 @@
-// What the cluster agrees on about turns to reboot: each machine's request, which is part of its report on upgrades, and one record of whose turn it is.
-// Both lie among the records of upgrades, which guests and witnesses read as well. What cannot be understood counts as none.
+// What the cluster agrees on about turns to reboot: each machine's request, which is part of its report on upgrades,
+// and one record of whose turn it is. Both lie among the records of upgrades, which guests and witnesses read as well.
+// What cannot be understood counts as none.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { upgradePrefix } from '../../../protocol/state/rows.ts'
 import { isObject, type Json, parseObject } from '../../peer/records.ts'
@@ -7,7 +8,10 @@ import type { StateReader } from '../../store/types.ts'
 
 export const rebootsKey = `${upgradePrefix}reboots`
 
-/** Each machine that has leave to reboot finds its turn under its id here, from `sizeLevel` on: the record of all may be too long for guests to get it. */
+/**
+ * Each machine that has leave to reboot finds its turn under its id here, from `sizeLevel` on: the record of all may be
+ * too long for guests to get it.
+ */
 export const leavePrefix = `${upgradePrefix}reboot-leave/`
 
 /** What a machine says while its system asks for a reboot. */
@@ -24,7 +28,10 @@ export interface RebootRequest {
 export interface Turn {
   readonly peer: PeerId
   readonly bootId: string
-  /** `draining`: Pods under disruption budgets leave it. `rebooting`: it has leave to go. `returned`: its Pods get time to start. */
+  /**
+   * `draining`: Pods under disruption budgets leave it. `rebooting`: it has leave to go. `returned`: its Pods get time
+   * to start.
+   */
   readonly stage: 'draining' | 'rebooting' | 'returned'
   /** When the stage began, by the clock of the peer that led. */
   readonly sinceMs: number

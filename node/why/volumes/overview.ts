@@ -1,5 +1,5 @@
-// The size of each volume that Shoal made and how its copies stand, for `status`, `doctor`, metrics and the dashboard, which so say the
-// same. Pure.
+// The size of each volume that Shoal made and how its copies stand, for `status`, `doctor`, metrics and the dashboard,
+// which so say the same. Pure.
 import type { CopyStatus, DeletedVolumeStatus, VolumesStatus, VolumeStatus } from '../../base/volume-status.ts'
 import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'

@@ -1,6 +1,7 @@
-// The part of a follower or a guest in the membership of a large cluster. It sends heartbeats to one holder, and believes that one about
-// all others. If the holder falls silent it looks for another; if a better one is there, it asks that one beside, and moves when it
-// answers. It probes nobody, and what it does in a second does not depend on the size of the cluster.
+// The part of a follower or a guest in the membership of a large cluster. It sends heartbeats to one holder, and
+// believes that one about all others. If the holder falls silent it looks for another; if a better one is there, it
+// asks that one beside, and moves when it answers. It probes nobody, and what it does in a second does not depend on
+// the size of the cluster.
 import type { BootMs, PeerId } from '../../base/ids.ts'
 import type { AttachmentMessage, MemberStates } from '../../message/attachment.ts'
 import { RoundTrips } from '../round-trips.ts'
@@ -170,7 +171,9 @@ export class AttachedSide {
     this.#choose()
   }
 
-  /** Whom it cannot reach either, as far as it can tell: all, or all beyond its own zone if the holders are there too. */
+  /**
+   * Whom it cannot reach either, as far as it can tell: all, or all beyond its own zone if the holders are there too.
+   */
   #cutOff(wait: Wait, nowMs: BootMs): void {
     wait.isCutOff = true
     const zone = this.#members.find(({ peer }) => peer === this.#deps.self)?.zone

@@ -1,5 +1,6 @@
-// Which holders a machine attaches to, by rendezvous hashing: each machine has an order of its own, so that they spread evenly, and a
-// holder that comes or goes moves only its own share. The choice is the machine's alone: holders serve whoever comes. Pure.
+// Which holders a machine attaches to, by rendezvous hashing: each machine has an order of its own, so that they spread
+// evenly, and a holder that comes or goes moves only its own share. The choice is the machine's alone: holders serve
+// whoever comes. Pure.
 import type { PeerId } from '../../base/ids.ts'
 import type { PeerRole } from '../../base/roles.ts'
 import { attachedHolders, nearShareMost } from './limits.ts'
@@ -32,7 +33,8 @@ export function rankHolders(self: PeerId, members: readonly Placed[]): readonly 
     score: hashOf(`${self} ${peer}`),
   }))
   const byScore = scored.sort((a, b) => b.score - a.score)
-  // Without room the near ones still come right after those in use: they are all that is left when the zone's line fails.
+  // Without room the near ones still come right after those in use: they are all that is left when the zone's line
+  // fails.
   const inUse = byScore.splice(0, hasRoomNear ? 0 : attachedHolders)
   return [...inUse, ...byScore.filter(({ isNear }) => isNear), ...byScore.filter(({ isNear }) => !isNear)].map(
     ({ peer }) => peer,

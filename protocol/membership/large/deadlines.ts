@@ -1,4 +1,5 @@
-// A deadline for each of many members. Ticks are frequent and deadlines seldom reached, so the earliest is kept at hand.
+// A deadline for each of many members. Ticks are frequent and deadlines seldom reached, so the earliest is kept at
+// hand.
 import type { PeerId } from '../../base/ids.ts'
 
 export class Deadlines {

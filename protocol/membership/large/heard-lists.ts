@@ -1,5 +1,6 @@
-// Whom each holder hears. Only a holder changes its own list, and gives it a higher version then; so a list may be taken from anybody
-// who has a newer one, and two holders that cannot reach each other still learn the other's. It sends nothing and judges nobody.
+// Whom each holder hears. Only a holder changes its own list, and gives it a higher version then; so a list may be
+// taken from anybody who has a newer one, and two holders that cannot reach each other still learn the other's. It
+// sends nothing and judges nobody.
 import type { PeerId } from '../../base/ids.ts'
 import type { HeardList, ListVersion } from '../../message/attachment.ts'
 import { paceField, paceIn } from './heartbeat-pace.ts'

@@ -1,5 +1,6 @@
-// A holder's part in the membership of a large cluster. It hears the heartbeats of the machines that come to it, tells the other
-// holders whom it hears, and tells its machines who lives. Whether holders and witnesses live is found out by SWIM among them.
+// A holder's part in the membership of a large cluster. It hears the heartbeats of the machines that come to it, tells
+// the other holders whom it hears, and tells its machines who lives. Whether holders and witnesses live is found out by
+// SWIM among them.
 import type { BootMs, PeerId } from '../../base/ids.ts'
 import type { AttachmentMessage, HeardList, Heartbeat } from '../../message/attachment.ts'
 import { arrivalMs, farthestMs } from '../limits.ts'
@@ -51,7 +52,10 @@ export class HolderSide {
   /** How many more holders it reaches than it misses, itself included. */
   #surplus = 1
   #hasQuorum = false
-  /** Up to which change the machines were told once, and twice: of a thousand some miss a message, and would wait for their next heartbeat. */
+  /**
+   * Up to which change the machines were told once, and twice: of a thousand some miss a message, and would wait for
+   * their next heartbeat.
+   */
   #pushed: { readonly once: number; readonly twice: number }
   #turn = 0
   readonly #nextMs = { list: 0, compare: 0, push: 0 }
@@ -135,7 +139,10 @@ export class HolderSide {
     this.#surplus = alive + 1 - (this.#holders.size - alive)
   }
 
-  /** Of two equal halves the one with the leader goes on: that is where leases come from, and whose verdicts replace Pods. */
+  /**
+   * Of two equal halves the one with the leader goes on: that is where leases come from, and whose verdicts replace
+   * Pods.
+   */
   get #isCutOff(): boolean {
     return this.#surplus < 0 || (this.#surplus === 0 && !this.#hasQuorum)
   }

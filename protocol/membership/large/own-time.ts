@@ -1,5 +1,5 @@
-// The time by which others are judged. It leaves out what this machine stood still, and what it has not read the messages of yet: nobody
-// is silent because the one who listens is late.
+// The time by which others are judged. It leaves out what this machine stood still, and what it has not read the
+// messages of yet: nobody is silent because the one who listens is late.
 import type { BootMs } from '../../base/ids.ts'
 import { lateTickMs, stallMs } from '../limits.ts'
 import { LocalHealth } from '../local-health.ts'

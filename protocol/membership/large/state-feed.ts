@@ -1,5 +1,6 @@
-// The states of all members as a holder tells them to its machines: changes are numbered, and each machine says up to which it has
-// them. So an idle cluster's answers are empty, and a lost message is made up for by the next. It sends nothing.
+// The states of all members as a holder tells them to its machines: changes are numbered, and each machine says up to
+// which it has them. So an idle cluster's answers are empty, and a lost message is made up for by the next. It sends
+// nothing.
 import type { PeerId } from '../../base/ids.ts'
 import type { MemberStates, StateOf } from '../../message/attachment.ts'
 

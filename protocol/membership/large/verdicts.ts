@@ -1,5 +1,6 @@
-// What a holder makes of the lists: an attached machine lives while some holder hears it, is suspected as soon as none does, and is dead
-// when that has lasted. Every holder comes to its own verdict, so nobody dies by hearsay, and there is nothing to refute.
+// What a holder makes of the lists: an attached machine lives while some holder hears it, is suspected as soon as none
+// does, and is dead when that has lasted. Every holder comes to its own verdict, so nobody dies by hearsay, and there
+// is nothing to refute.
 import type { BootMs, PeerId } from '../../base/ids.ts'
 import { Latecomers } from '../latecomers.ts'
 import { arrivalMs } from '../limits.ts'

@@ -1,4 +1,5 @@
-// The bounds of `bench api`, beside each of its two baselines, and the figures that follow from what the rounds gave. Pure.
+// The bounds of `bench api`, beside each of its two baselines, and the figures that follow from what the rounds gave.
+// Pure.
 import { count, type Figure, type Limit, shown } from '../figures.ts'
 import { compared, medians } from '../turns.ts'
 import type { RatioKey, Row } from './api-rounds.ts'

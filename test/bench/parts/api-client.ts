@@ -1,5 +1,6 @@
-// The process of `bench api` that runs in the network of the machines, as a client on their link. It starts the baseline there too:
-// three replicas of Kubernetes if their programs are in the PATH, else the plain TLS server. It prints the figures.
+// The process of `bench api` that runs in the network of the machines, as a client on their link. It starts the
+// baseline there too: three replicas of Kubernetes if their programs are in the PATH, else the plain TLS server. It
+// prints the figures.
 import { join } from 'node:path'
 import { measureFirst } from '../busy.ts'
 import { describeLoad } from '../cluster.ts'

@@ -1,5 +1,5 @@
-// What one side of `bench api` is asked in one turn: a load of requests, lists with other clients beside them, changes with many
-// watchers, a deletion. api-rounds.ts says in which order and how often.
+// What one side of `bench api` is asked in one turn: a load of requests, lists with other clients beside them, changes
+// with many watchers, a deletion. api-rounds.ts says in which order and how often.
 import { readFileSync } from 'node:fs'
 import { median } from '../figures.ts'
 import { type LoadResult, quantile, runLoad } from '../load.ts'

@@ -1,5 +1,5 @@
-// The row of `bench api` about quotas: creates in a namespace with a ResourceQuota, in turns with those in one without, over all peers; and
-// whether clients that ask for more than a quota has get exactly what it has.
+// The row of `bench api` about quotas: creates in a namespace with a ResourceQuota, in turns with those in one without,
+// over all peers; and whether clients that ask for more than a quota has get exactly what it has.
 import { secondsUntil } from '../cluster.ts'
 import { count, type Figure } from '../figures.ts'
 import { compared, inTurns, pick } from '../turns.ts'

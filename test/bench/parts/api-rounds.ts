@@ -1,5 +1,5 @@
-// The rounds of `bench api` and `bench kubernetes`, on two sides in turns: requests by so many clients, spread over all servers; lists,
-// watches and a deletion with 10,000 Pods; memory. It answers what each side gave, and judges nothing.
+// The rounds of `bench api` and `bench kubernetes`, on two sides in turns: requests by so many clients, spread over all
+// servers; lists, watches and a deletion with 10,000 Pods; memory. It answers what each side gave, and judges nothing.
 import { readFileSync } from 'node:fs'
 import { residentMiB } from '../idle.ts'
 import { inTurns, medians, pick, type Turn } from '../turns.ts'

@@ -1,5 +1,5 @@
-// The servers that the rounds of `bench api` run on besides Shoal: Kubernetes, and a plain TLS server. It starts and prepares them;
-// api-rounds.ts measures.
+// The servers that the rounds of `bench api` run on besides Shoal: Kubernetes, and a plain TLS server. It starts and
+// prepares them; api-rounds.ts measures.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'

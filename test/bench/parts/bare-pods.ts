@@ -1,5 +1,6 @@
-// What Pods cost without Kubernetes: for each a network namespace, one run of the network plugin, and two containers of `runc`, as the
-// container runtime makes them, side by side on all machines. No cluster on the same machines can be faster.
+// What Pods cost without Kubernetes: for each a network namespace, one run of the network plugin, and two containers of
+// `runc`, as the container runtime makes them, side by side on all machines. No cluster on the same machines can be
+// faster.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { rootless, run } from '../../support/clusters/cluster.ts'
@@ -16,8 +17,8 @@ export interface BareCost {
 }
 
 /**
- * The programs write to a file, since a container would keep a pipe open. A container's name is that of its control group too, and those
- * of all machines lie side by side.
+ * The programs write to a file, since a container would keep a pipe open. A container's name is that of its control
+ * group too, and those of all machines lie side by side.
  */
 const makeOne = `set -e
 trap '[ $? = 0 ] || cat "$1/said" >&2' EXIT

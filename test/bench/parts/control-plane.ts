@@ -1,4 +1,5 @@
-// Kubernetes' own control plane on this machine's loopback, to compare with: its programs from the PATH, with the settings that they come with.
+// Kubernetes' own control plane on this machine's loopback, to compare with: its programs from the PATH, with the
+// settings that they come with.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
@@ -130,7 +131,8 @@ export async function startControlPlane({
   const children: ChildProcess[] = []
   const start = (file: string, flags: readonly string[]): number => {
     const log = openSync(join(folder, `${children.length}.log`), 'w')
-    // A session for each, as the peers have: Linux shares the processors between sessions first. Ctrl-C does not reach it there.
+    // A session for each, as the peers have: Linux shares the processors between sessions first. Ctrl-C does not reach
+    // it there.
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', file, ...flags], {
       cwd: folder,
       stdio: ['ignore', log, log],

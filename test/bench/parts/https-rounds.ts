@@ -1,4 +1,5 @@
-// HTTPS for `bench proxy`: Traefik as the rival before the same backend and with the same certificate, and the load of clients of HTTP/2.
+// HTTPS for `bench proxy`: Traefik as the rival before the same backend and with the same certificate, and the load of
+// clients of HTTP/2.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
@@ -18,7 +19,10 @@ export async function writeCertificate(folder: string): Promise<void> {
   writeFileSync(join(folder, 'tls.key'), privateKey)
 }
 
-/** Traefik from conda-forge with its defaults, on the first processor from its start: Go counts its processors then. Throws if it cannot be had. */
+/**
+ * Traefik from conda-forge with its defaults, on the first processor from its start: Go counts its processors then.
+ * Throws if it cannot be had.
+ */
 export function startTraefik(port: number, backend: number, folder: string): ChildProcess {
   const pair = { certFile: join(folder, 'tls.crt'), keyFile: join(folder, 'tls.key') }
   const file = join(folder, 'traefik.yaml')

@@ -1,6 +1,6 @@
-// A cluster of many Nodes and Pods without machines: one API server on a state in memory, the daemon's own controllers and scheduler,
-// and kubelets that only say that their Pods run. One application is made in earnest, and every change that it took is kept; the
-// others are copies of it, as rows. What it costs is measured by size-works.ts.
+// A cluster of many Nodes and Pods without machines: one API server on a state in memory, the daemon's own controllers
+// and scheduler, and kubelets that only say that their Pods run. One application is made in earnest, and every change
+// that it took is kept; the others are copies of it, as rows. What it costs is measured by size-works.ts.
 import { performance } from 'node:perf_hooks'
 import { timestamp } from '../../../node/base/clock.ts'
 import { defaultNetwork } from '../../../node/base/cluster-network.ts'
@@ -209,7 +209,10 @@ export class LargeCluster {
     await this.whenQuiet()
   }
 
-  /** Resolves when nothing was written for a while, and the thread has rested: controllers may look at much without writing. */
+  /**
+   * Resolves when nothing was written for a while, and the thread has rested: controllers may look at much without
+   * writing.
+   */
   async whenQuiet(): Promise<void> {
     for (;;) {
       const [commits, used] = [this.api.agreed.commits, performance.eventLoopUtilization()]
@@ -329,7 +332,10 @@ export class LargeCluster {
     })
   }
 
-  /** Adds copies until there are so many Pods: their rows, as if they had been there for an hour. Events are those of the last hour, of `withEvents` of them. */
+  /**
+   * Adds copies until there are so many Pods: their rows, as if they had been there for an hour. Events are those of
+   * the last hour, of `withEvents` of them.
+   */
   async fill(podCount: number, withEvents = 1): Promise<void> {
     const last = new Map(
       this.#kept.flat().map((event) => [event.kind === 'put' ? event.value.key : event.previous.key, event] as const),

@@ -1,6 +1,6 @@
-// The baseline of `bench api` where Kubernetes is not installed: a server that looks at the first line of a request only, and answers
-// bytes that it has ready. It syncs each write to a file first. What is left is the cost of TLS, of Node's sockets, of the disk and of
-// the client. It prints its port and serves until its standard input ends.
+// The baseline of `bench api` where Kubernetes is not installed: a server that looks at the first line of a request
+// only, and answers bytes that it has ready. It syncs each write to a file first. What is left is the cost of TLS, of
+// Node's sockets, of the disk and of the client. It prints its port and serves until its standard input ends.
 import { fdatasyncSync, openSync, writeFileSync } from 'node:fs'
 import { createServer, type TLSSocket } from 'node:tls'
 import { kubeconfigAccess } from '../kubeconfig-access.ts'

@@ -1,5 +1,6 @@
-// Where the processor time of a local cluster goes: to daemons, to the container runtime, and to the programs that they run. The kernel adds
-// what a program has used to whoever waited for its end, so that programs that live for a moment are counted too.
+// Where the processor time of a local cluster goes: to daemons, to the container runtime, and to the programs that they
+// run. The kernel adds what a program has used to whoever waited for its end, so that programs that live for a moment
+// are counted too.
 import { readFileSync } from 'node:fs'
 import { yardPid } from '../../../node/cli/machines/yard-process.ts'
 import { isDaemon } from '../../../node/cli/machines/pids.ts'
@@ -23,7 +24,10 @@ export function timeUsed(stat: string): TimeUsed {
   return { name: stat.slice(stat.indexOf('(') + 1, end), ownTicks: sum(11), childrenTicks: sum(13) }
 }
 
-/** Who spends the time of a process, and that of everything below it. What runs in a container has been `runc` until a moment ago. */
+/**
+ * Who spends the time of a process, and that of everything below it. What runs in a container has been `runc` until a
+ * moment ago.
+ */
 function partsOf(name: string, isOfDaemon: boolean, above: string): readonly [string, string] {
   if (isOfDaemon) return ['daemons', 'their programs']
   if (name === 'containerd') return ['containerd', 'network plugins']

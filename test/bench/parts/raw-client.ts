@@ -1,5 +1,6 @@
-// A client that costs as little as Node allows, since it shares the processors with what it measures: HTTP/1.1 over kept TLS connections,
-// requests that were made before, and of an answer no more is read than its status and its length.
+// A client that costs as little as Node allows, since it shares the processors with what it measures: HTTP/1.1 over
+// kept TLS connections, requests that were made before, and of an answer no more is read than its status and its
+// length.
 import { once } from 'node:events'
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls'
 import type { Access } from '../kubeconfig-access.ts'
@@ -16,7 +17,10 @@ export interface Address {
   readonly port: number
 }
 
-/** Opens a connection whose bytes go to `arrived`; they are gone when it returns. Whoever needs no access is not asked who he is either. */
+/**
+ * Opens a connection whose bytes go to `arrived`; they are gone when it returns. Whoever needs no access is not asked
+ * who he is either.
+ */
 async function open(
   address: Address,
   access: Access | undefined,
@@ -168,7 +172,10 @@ const digits = 6
 const numberMark = '#'.repeat(digits)
 const newMark = '+'.repeat(digits)
 
-/** A request that is made once. Only numbers in it change: the one that is asked for, at `######`, and at `++++++` one that never was there before. */
+/**
+ * A request that is made once. Only numbers in it change: the one that is asked for, at `######`, and at `++++++` one
+ * that never was there before.
+ */
 export class Template {
   readonly bytes: Buffer
   readonly #numbers: readonly number[]

@@ -1,5 +1,5 @@
-// Baselines of what has no rival: the least that any program in Node pays to start, to save objects, to load them, and to read a log.
-// They use no code of Shoal's, so they stay the same when Shoal changes.
+// Baselines of what has no rival: the least that any program in Node pays to start, to save objects, to load them, and
+// to read a log. They use no code of Shoal's, so they stay the same when Shoal changes.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import {
@@ -30,7 +30,10 @@ export interface Start {
   readonly processorSeconds: number
 }
 
-/** Starts a Node that does nothing, as an ordinary program: in a session of its own, whatever the priority of who measures. */
+/**
+ * Starts a Node that does nothing, as an ordinary program: in a session of its own, whatever the priority of who
+ * measures.
+ */
 export async function startBareNode(): Promise<Start> {
   const script = 'renice -n 0 $$ > /dev/null 2>&1; exec "$0" -e "$1"'
   const startMs = performance.now()

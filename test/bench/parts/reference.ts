@@ -1,5 +1,6 @@
-// The baseline of processor times that have no rival: a fixed computation of the kind that a daemon does all day. A processor time
-// divided by that of the reference says the same on a slow machine and on a quick one. It uses no code of Shoal's, which may change.
+// The baseline of processor times that have no rival: a fixed computation of the kind that a daemon does all day. A
+// processor time divided by that of the reference says the same on a slow machine and on a quick one. It uses no code
+// of Shoal's, which may change.
 import { type Figure, median, ratio, shown } from '../figures.ts'
 import { podOf } from './api-pod.ts'
 

@@ -1,5 +1,6 @@
-// The part of `bench size` about connections: one peer gossips what was agreed to others, all of them real libp2p hosts on loopback.
-// The publisher runs in a process of its own, since what it costs to reach one more peer is what is measured. It prints one JSON object.
+// The part of `bench size` about connections: one peer gossips what was agreed to others, all of them real libp2p hosts
+// on loopback. The publisher runs in a process of its own, since what it costs to reach one more peer is what is
+// measured. It prints one JSON object.
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { silentLogger } from '../../../node/base/logger.ts'

@@ -1,5 +1,6 @@
 // The part of `bench size` about Nodes and Pods, in a process of its own: what the main thread of a daemon has
-// to do for so many of them, as any peer and as the one that holds controllers and scheduler. It prints one JSON object.
+// to do for so many of them, as any peer and as the one that holds controllers and scheduler. It prints one JSON
+// object.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

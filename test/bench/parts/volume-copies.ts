@@ -1,5 +1,6 @@
-// What a round of copies costs beside restic alone, and how long the volume's Pod stands still for it. The round is the daemon's own, with
-// a holder on this machine; the Pod is a process that never stops writing. Root measures on disks of each type, others on the temporary folder's.
+// What a round of copies costs beside restic alone, and how long the volume's Pod stands still for it. The round is the
+// daemon's own, with a holder on this machine; the Pod is a process that never stops writing. Root measures on disks of
+// each type, others on the temporary folder's.
 import { randomBytes } from 'node:crypto'
 import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -49,7 +50,9 @@ export interface CopiesSetting {
   readonly rounds: number
 }
 
-/** With a signal it has a session of its own, as the round's restic has: the kernel shares processors out by sessions. */
+/**
+ * With a signal it has a session of its own, as the round's restic has: the kernel shares processors out by sessions.
+ */
 async function run(file: string, args: readonly string[], options: CommandOptions = {}): Promise<void> {
   const { status, stderr } = await runCommand(file, args, { ...options, signal: new AbortController().signal })
   if (status !== 0) throw new Error(`${file} ended with status ${status}: ${stderr}`)

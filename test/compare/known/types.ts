@@ -4,8 +4,8 @@ import type { DifferenceSort } from '../differences.ts'
 /** Matches a difference if all of its patterns do. */
 export interface KnownDifference {
   /**
-   * `meant`: Shoal's answer serves users better. `newer`: Kubernetes 1.35 or 1.36 does what Shoal does. `unmended`: Kubernetes is merely not
-   * imitated, which counts against the goal.
+   * `meant`: Shoal's answer serves users better. `newer`: Kubernetes 1.35 or 1.36 does what Shoal does. `unmended`:
+   * Kubernetes is merely not imitated, which counts against the goal.
    */
   readonly because: 'meant' | 'newer' | 'unmended'
   readonly reason: string

@@ -1,5 +1,5 @@
-// What a side shows of a story, as lines such as `Deployment web: status.replicas = 2`. What is made up anew each time has a
-// placeholder: times, ids, addresses, suffixes of names and hashes of templates. Of equal events one counts.
+// What a side shows of a story, as lines such as `Deployment web: status.replicas = 2`. What is made up anew each time
+// has a placeholder: times, ids, addresses, suffixes of names and hashes of templates. Of equal events one counts.
 import { controllerRevisions, events, replicaSets } from '../../../node/client/resource-types.ts'
 import type { Event } from '../../../node/objects/generated/core-v1.ts'
 import { knownDifferences } from '../known-differences.ts'
@@ -114,7 +114,10 @@ function labelOf(item: unknown, at: number, path: string): string {
   return unorderedLists.has(list) ? '' : String(at)
 }
 
-/** Takes out of one side's lines what the known differences say of that side. An entry that names no side takes the whole line. */
+/**
+ * Takes out of one side's lines what the known differences say of that side. An entry that names no side takes the
+ * whole line.
+ */
 export function withoutKnown(lines: readonly string[], story: string, whose: 'real' | 'ours'): readonly string[] {
   const entries = knownDifferences.filter(({ inStories, id }) => inStories === true && (id?.test(story) ?? true))
   return lines.flatMap((line) => {

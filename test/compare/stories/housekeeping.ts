@@ -1,5 +1,5 @@
-// Stories of what looks after all kinds: garbage collection, the deletion of namespaces, quotas and service accounts; and of
-// disruption budgets and autoscalers.
+// Stories of what looks after all kinds: garbage collection, the deletion of namespaces, quotas and service accounts;
+// and of disruption budgets and autoscalers.
 import {
   clusterRoles,
   configMaps,

@@ -1,4 +1,5 @@
-// `node test/compare/stories/main.ts [pattern]`: plays the stories whose names match, and prints where the sides differ. See README.md.
+// `node test/compare/stories/main.ts [pattern]`: plays the stories whose names match, and prints where the sides
+// differ. See README.md.
 import { play, stories } from './all.ts'
 import { startRealSide } from './real-side.ts'
 import { startShoalSide } from './shoal-side.ts'

@@ -1,4 +1,5 @@
-// Shoal's side of the stories: its API server, controllers and scheduler in this process, with Nodes whose peers are all alive.
+// Shoal's side of the stories: its API server, controllers and scheduler in this process, with Nodes whose peers are
+// all alive.
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { createControllers } from '../../../node/controllers/manager.ts'

@@ -1,5 +1,5 @@
-// One side of a story: an API server with controllers and a scheduler, three Nodes without kubelets, and a copy of its objects that
-// watches keep up to date. The real side and Shoal's look the same from here.
+// One side of a story: an API server with controllers and a scheduler, three Nodes without kubelets, and a copy of its
+// objects that watches keep up to date. The real side and Shoal's look the same from here.
 import { silentLogger } from '../../../node/base/logger.ts'
 import { type Client, createClient } from '../../../node/client/client.ts'
 import { Informers } from '../../../node/client/informers.ts'

@@ -1,5 +1,5 @@
-// Where a story is played: each step is taken on both sides, in a namespace of the story's own. The story is the user and the
-// kubelets. At each `until` it waits for something to be so on both sides, and then for both to show the same.
+// Where a story is played: each step is taken on both sides, in a namespace of the story's own. The story is the user
+// and the kubelets. At each `until` it waits for something to be so on both sides, and then for both to show the same.
 import { timestamp } from '../../../node/base/clock.ts'
 import type { DeleteOptions } from '../../../node/client/client.ts'
 import { ApiError, ifNotFound } from '../../../node/client/errors.ts'

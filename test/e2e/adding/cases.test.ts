@@ -1,5 +1,6 @@
-// `shoal add` against Debian's sshd and sudo, where it is not easy: what it refuses, how it goes on after a failure, how it finds the
-// cluster, and machines behind NAT. Each test goes on with the machines that those before it have left.
+// `shoal add` against Debian's sshd and sudo, where it is not easy: what it refuses, how it goes on after a failure,
+// how it finds the cluster, and machines behind NAT. Each test goes on with the machines that those before it have
+// left.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import type { CommandResult } from '../../support/clusters/cluster.ts'
 import { type SshMachine, SshMachines, sudoPassword } from '../../support/clusters/ssh-machines.ts'

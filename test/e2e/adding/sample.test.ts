@@ -1,5 +1,5 @@
-// `shoal add` as a newcomer first types it, against Debian's sshd and sudo: two machines of one image become a cluster that kubectl on the
-// laptop reaches. What can go wrong is in cases.test.ts.
+// `shoal add` as a newcomer first types it, against Debian's sshd and sudo: two machines of one image become a cluster
+// that kubectl on the laptop reaches. What can go wrong is in cases.test.ts.
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import { SshMachines, sudoPassword } from '../../support/clusters/ssh-machines.ts'
 

@@ -1,5 +1,6 @@
-// Two of three machines are lost. The third has no majority, and still saves everything; a new cluster of one machine goes on from that,
-// with the Secret, the Service's address and the counter's name. Then a namespace is deleted by mistake, and comes back.
+// Two of three machines are lost. The third has no majority, and still saves everything; a new cluster of one machine
+// goes on from that, with the Secret, the Service's address and the counter's name. Then a namespace is deleted by
+// mistake, and comes back.
 import { equal, match } from 'node:assert/strict'
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,6 @@
-// Volumes of a storage driver on real machines: the driver runs in Pods with the mounts and rights that charts give theirs. A daemon is killed
-// while a volume is in use; a Pod moves to another machine and finds its data; nothing stays mounted.
+// Volumes of a storage driver on real machines: the driver runs in Pods with the mounts and rights that charts give
+// theirs. A daemon is killed while a volume is in use; a Pod moves to another machine and finds its data; nothing stays
+// mounted.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

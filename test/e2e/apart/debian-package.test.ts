@@ -1,5 +1,5 @@
-// The Debian package of a small project: dpkg itself installs, upgrades, removes and purges it below a folder, where the scripts find a
-// shell and stand-ins for systemd's tools. On machines with systemd it is tried by test/e2e/compose.
+// The Debian package of a small project: dpkg itself installs, upgrades, removes and purges it below a folder, where
+// the scripts find a shell and stand-ins for systemd's tools. On machines with systemd it is tried by test/e2e/compose.
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -25,7 +25,10 @@ step() {
 }
 `
 
-/** A machine of its own, with the package in $1 installed and a stand-in for systemd: its daemon runs if the program says that it is good. */
+/**
+ * A machine of its own, with the package in $1 installed and a stand-in for systemd: its daemon runs if the program
+ * says that it is good.
+ */
 const updated = `set -e
 mkdir "$2/var" "$2/usr" "$2/work" "$2/tools"
 cp -a /var/lib/dpkg "$2/var"; cp -a /etc "$2"

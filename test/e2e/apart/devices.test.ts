@@ -1,4 +1,5 @@
-// Devices on real containers: each Pod has its own, a third one waits, and nothing is given twice though the plugin and the daemon die.
+// Devices on real containers: each Pod has its own, a third one waits, and nothing is given twice though the plugin and
+// the daemon die.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Node, Pod, ResourceQuota } from '../../../node/objects/generated/core-v1.ts'

@@ -1,5 +1,6 @@
-// A guest among three full peers: its Pods have all that Pods have elsewhere, kubectl gets on at its address, a full peer that dies costs it
-// nothing, cut off it goes on even after a restart, and its disk holds no Secret but those of its own Pods. When it dies others take its Pods over.
+// A guest among three full peers: its Pods have all that Pods have elsewhere, kubectl gets on at its address, a full
+// peer that dies costs it nothing, cut off it goes on even after a restart, and its disk holds no Secret but those of
+// its own Pods. When it dies others take its Pods over.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { Node, Pod, Service } from '../../../node/objects/generated/core-v1.ts'
 import { report, run, TestCluster } from '../../support/clusters/cluster.ts'

@@ -1,5 +1,5 @@
-// `shoal upgrade` on machines on which Shoal is installed, one of them a guest: a newer version for all while a Pod runs on, also for one that
-// was off meanwhile; and one that a single machine cannot run, so that all go back.
+// `shoal upgrade` on machines on which Shoal is installed, one of them a guest: a newer version for all while a Pod
+// runs on, also for one that was off meanwhile; and one that a single machine cannot run, so that all go back.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,6 @@
-// What one machine can have of another's kubelet, by the certificate that lies on its disk: a peer what its API server needs, a witness packages of
-// Shoal, and a machine that has left nothing. Users go on through every peer. And what a Pod that mounts the whole machine sees of its keys.
+// What one machine can have of another's kubelet, by the certificate that lies on its disk: a peer what its API server
+// needs, a witness packages of Shoal, and a machine that has left nothing. Users go on through every peer. And what a
+// Pod that mounts the whole machine sees of its keys.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'

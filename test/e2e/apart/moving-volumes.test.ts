@@ -1,5 +1,6 @@
-// A StatefulSet with a volume of a storage driver, on a machine that is killed and on one that is cut off but still reaches the storage: it goes
-// on elsewhere with its data, and the first machine writes nothing more to the volume, neither then nor when it is back.
+// A StatefulSet with a volume of a storage driver, on a machine that is killed and on one that is cut off but still
+// reaches the storage: it goes on elsewhere with its data, and the first machine writes nothing more to the volume,
+// neither then nor when it is back.
 import { deepEqual, ok } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,6 @@
-// `shoal upgrade` on machines to which Shoal came as a Debian package, where policy-rc.d lets packages restart nothing. They are two and a
-// witness, which takes part like the others: it gets the new version, and if it does not come back in one, nobody gets that.
+// `shoal upgrade` on machines to which Shoal came as a Debian package, where policy-rc.d lets packages restart nothing.
+// They are two and a witness, which takes part like the others: it gets the new version, and if it does not come back
+// in one, nobody gets that.
 import { deepEqual, equal, match, notEqual } from 'node:assert/strict'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

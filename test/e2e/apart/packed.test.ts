@@ -1,5 +1,5 @@
-// Shoal as npm installs it, from a package file and from a git address, into a prefix of one's own: the command starts a cluster and
-// shows that it heals. What the demo does is told by the tests of the clusters.
+// Shoal as npm installs it, from a package file and from a git address, into a prefix of one's own: the command starts
+// a cluster and shows that it heals. What the demo does is told by the tests of the clusters.
 import { equal, match } from 'node:assert/strict'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

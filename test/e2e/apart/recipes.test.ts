@@ -1,5 +1,5 @@
-// The recipes of CONTRIBUTING.md, followed word for word in a copy of the sources: what they change is there once, the result has no
-// type error, and the tests that they name pass.
+// The recipes of CONTRIBUTING.md, followed word for word in a copy of the sources: what they change is there once, the
+// result has no type error, and the tests that they name pass.
 import { equal } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'

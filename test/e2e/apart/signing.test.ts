@@ -1,5 +1,6 @@
-// Who gets what signed on real machines: four peers of which three vote, and a witness. The mirror cannot sign itself, and serves
-// as everybody does. Then the witness is removed, and its machine is started from a copy of the mirror's data directory.
+// Who gets what signed on real machines: four peers of which three vote, and a witness. The mirror cannot sign itself,
+// and serves as everybody does. Then the witness is removed, and its machine is started from a copy of the mirror's
+// data directory.
 import { equal, match, ok } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { cpSync, readFileSync, rmSync } from 'node:fs'
@@ -40,7 +41,10 @@ describe('e2e / signing', function () {
     equal(status, 0, `${args.join(' ')} on ${name}: ${stderr}`)
     return stdout.trim()
   }
-  /** How often the copy has ended. One peer's word may be too little for that: the copy logs it, and runs on until the others agree. */
+  /**
+   * How often the copy has ended. One peer's word may be too little for that: the copy logs it, and runs on until the
+   * others agree.
+   */
   const endsOfCopy = (): number => {
     const lines = cluster.log('peer-5').split('\n')
     return lines.filter(

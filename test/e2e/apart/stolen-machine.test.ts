@@ -1,6 +1,7 @@
-// A full peer and a guest are stolen. What their disks open at the API and the kubelets of others is what docs/security.md says, and nothing once they
-// are removed. A certificate alone gives away what the Pods of its machine refer to and no more, as a worker's does in Kubernetes.
-// What other peers give for the key of a machine is stolen in test/node/peer/stolen-keys.test.ts.
+// A full peer and a guest are stolen. What their disks open at the API and the kubelets of others is what
+// docs/security.md says, and nothing once they are removed. A certificate alone gives away what the Pods of its machine
+// refer to and no more, as a worker's does in Kubernetes. What other peers give for the key of a machine is stolen in
+// test/node/peer/stolen-keys.test.ts.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { request } from 'node:https'

@@ -1,5 +1,5 @@
-// Trust that is given and taken on real machines, while Pods run on: what a machine has on its disk and what it does for people as a guest, as a
-// full peer, and as a guest again.
+// Trust that is given and taken on real machines, while Pods run on: what a machine has on its disk and what it does
+// for people as a guest, as a full peer, and as a guest again.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { PeerStatus } from '../../../node/base/control.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'

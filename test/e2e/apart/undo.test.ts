@@ -1,4 +1,5 @@
-// Somebody deletes a namespace of a real cluster, and one command brings it back: programs run again, and the data of its volumes is there, unless it was purged.
+// Somebody deletes a namespace of a real cluster, and one command brings it back: programs run again, and the data of
+// its volumes is there, unless it was purged.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
 import { report, TestCluster } from '../../support/clusters/cluster.ts'

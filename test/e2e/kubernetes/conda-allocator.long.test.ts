@@ -1,5 +1,5 @@
-// Holds Shoal's allocator against Kubernetes' own scheduler on seeded random cases: each is a Node with devices, some of them taken, and a Pod
-// with claims. Both must find the same devices, or none.
+// Holds Shoal's allocator against Kubernetes' own scheduler on seeded random cases: each is a Node with devices, some
+// of them taken, and a Pod with claims. Both must find the same devices, or none.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -51,9 +51,10 @@ const gateFlags = [
 ]
 
 /**
- * What the devices of a case have besides attributes. They are not mixed, and only whole devices meet taints, constraints and administrators:
- * release 1.34 does not give counters and capacity back when it tries a device in vain. It also looks up a capacity at the wrong
- * device of a slice, and may crash by that: so whole devices are of one size, and a shared one is alone and wanted once by a request.
+ * What the devices of a case have besides attributes. They are not mixed, and only whole devices meet taints,
+ * constraints and administrators: release 1.34 does not give counters and capacity back when it tries a device in vain.
+ * It also looks up a capacity at the wrong device of a slice, and may crash by that: so whole devices are of one size,
+ * and a shared one is alone and wanted once by a request.
  */
 const sorts = ['whole', 'partitions', 'shared'] as const
 type Sort = (typeof sorts)[number]

@@ -1,5 +1,5 @@
-// Discovery and the OpenAPI documents, whole, beside those of the real server. Both get the same custom resource definitions first.
-// What may differ is listed here; texts for people are not compared.
+// Discovery and the OpenAPI documents, whole, beside those of the real server. Both get the same custom resource
+// definitions first. What may differ is listed here; texts for people are not compared.
 import { deepEqual } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -63,7 +63,10 @@ function isNewer(place: string, real: Json | undefined): boolean {
   )
 }
 
-/** Without texts, with shared parameters in their places, and without the binary form, in which Shoal reads but never answers. */
+/**
+ * Without texts, with shared parameters in their places, and without the binary form, in which Shoal reads but never
+ * answers.
+ */
 function comparable(value: Json | undefined, shared: JsonObject): Json | undefined {
   const isBinary = (text: Json): boolean =>
     typeof text === 'string' && text.startsWith('application/vnd.kubernetes.protobuf')

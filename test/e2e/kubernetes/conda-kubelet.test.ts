@@ -1,5 +1,5 @@
-// The stories of pod-stories.ts with kubectl, the real API server and the kubelet, on the containerd of this machine, and on the newest
-// one that Debian has with the runc of conda-forge. Needs root.
+// The stories of pod-stories.ts with kubectl, the real API server and the kubelet, on the containerd of this machine,
+// and on the newest one that Debian has with the runc of conda-forge. Needs root.
 import { deepEqual, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'

@@ -1,4 +1,5 @@
-// Holds the real kube-apiserver and controller manager to the answers that the unit tests of admission policies ask of Shoal.
+// Holds the real kube-apiserver and controller manager to the answers that the unit tests of admission policies ask of
+// Shoal.
 import { type RealServer, startRealServer } from '../../compare/real-server.ts'
 import {
   checkCase,

@@ -1,5 +1,6 @@
-// Kubernetes' own scheduler as a second one beside Shoal's, in a Pod and with the roles that Kubernetes gives it: it places plain Pods and
-// Pods with claims, and the container sees the device. The machines run the newest containerd of Debian, since 1.6 knows no CDI.
+// Kubernetes' own scheduler as a second one beside Shoal's, in a Pod and with the roles that Kubernetes gives it: it
+// places plain Pods and Pods with claims, and the container sees the device. The machines run the newest containerd of
+// Debian, since 1.6 knows no CDI.
 import { deepEqual, equal, match, notEqual } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, symlinkSync } from 'node:fs'

@@ -1,4 +1,5 @@
-// A seeded sample of the stories that hold Shoal's controllers and scheduler against the real ones. conda-stories.long.test.ts has all.
+// A seeded sample of the stories that hold Shoal's controllers and scheduler against the real ones.
+// conda-stories.long.test.ts has all.
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { stories } from '../../compare/stories/all.ts'
 import { itTellsTheSame } from '../../compare/stories/suite.ts'

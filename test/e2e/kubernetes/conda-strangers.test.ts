@@ -1,5 +1,5 @@
-// Programs that nobody here wrote, against one real cluster, each in a Pod where that is its place. They lie in strangers/;
-// conda-scheduler.test.ts has the real scheduler.
+// Programs that nobody here wrote, against one real cluster, each in a Pod where that is its place. They lie in
+// strangers/; conda-scheduler.test.ts has the real scheduler.
 import { deepEqual } from 'node:assert/strict'
 import { TestCluster } from '../../support/clusters/cluster.ts'
 import { testClient } from './strangers/client.ts'

@@ -1,5 +1,5 @@
-// Shoal beside the real kube-apiserver, both with the same AuthenticationConfiguration and audit Policy: the same configurations are
-// refused, the same tokens stand for the same users, and the same requests leave the same events.
+// Shoal beside the real kube-apiserver, both with the same AuthenticationConfiguration and audit Policy: the same
+// configurations are refused, the same tokens stand for the same users, and the same requests leave the same events.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
@@ -227,7 +227,8 @@ describe('e2e / kubernetes / team beside the real server', function () {
   })
 
   it('it does not start with the configurations that Shoal refuses, for the same reasons', async () => {
-    // It names all mistakes of a file at once, and takes a while to start: so the authenticators come together in one file.
+    // It names all mistakes of a file at once, and takes a while to start: so the authenticators come together in one
+    // file.
     const isAlone = ([file, words]: (typeof wrongConfigurations)[number]): boolean =>
       objectsIn(file, 'jwt').length !== 1 || /^(unknown field|egress)/.test(words)
     const together = wrongConfigurations.filter((one) => !isAlone(one))

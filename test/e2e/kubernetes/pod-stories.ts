@@ -1,6 +1,6 @@
-// What Pods get of kernel and container runtime, seen from inside of real containers: resizes, limits of a whole Pod, user namespaces,
-// images as volumes, groups. The same stories run on a containerd of this machine and in a whole machine, which has control groups of
-// version 2. Both need containerd 2.1 and runc 1.2.
+// What Pods get of kernel and container runtime, seen from inside of real containers: resizes, limits of a whole Pod,
+// user namespaces, images as volumes, groups. The same stories run on a containerd of this machine and in a whole
+// machine, which has control groups of version 2. Both need containerd 2.1 and runc 1.2.
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { appendFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

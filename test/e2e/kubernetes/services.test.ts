@@ -1,4 +1,5 @@
-// Services in a real cluster: out of a further range, by a name that begins with a digit, and with endpoints on the client's own machine.
+// Services in a real cluster: out of a further range, by a name that begins with a digit, and with endpoints on the
+// client's own machine.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'

@@ -1,4 +1,5 @@
-// Personal kubeconfigs and the audit log through what takes long: a guest, new keys, a peer that is cut off, and a new cluster from a backup.
+// Personal kubeconfigs and the audit log through what takes long: a guest, new keys, a peer that is cut off, and a new
+// cluster from a backup.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'

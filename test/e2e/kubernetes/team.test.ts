@@ -1,5 +1,5 @@
-// A team on a real cluster of three peers, with kubectl and a real OpenID provider: what is set once holds on every peer, a kubeconfig is
-// taken back with its open shell, and the audit log is read from all peers.
+// A team on a real cluster of three peers, with kubectl and a real OpenID provider: what is set once holds on every
+// peer, a kubeconfig is taken back with its open shell, and the audit log is read from all peers.
 import { deepEqual, doesNotMatch, equal, match, notEqual } from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,5 +1,6 @@
-// A rolling upgrade from the released build, which speaks Kubernetes 1.32, to these sources, on real machines. The cluster speaks 1.32
-// until its last daemon is replaced, and neither that nor writing the same manifests again restarts a container or rolls anything out.
+// A rolling upgrade from the released build, which speaks Kubernetes 1.32, to these sources, on real machines. The
+// cluster speaks 1.32 until its last daemon is replaced, and neither that nor writing the same manifests again restarts
+// a container or rolls anything out.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'

@@ -1,5 +1,6 @@
-// Machines on which people type `shoal init` and `shoal join` themselves: networks that overlap a range are refused with the remedy, an
-// invitation carries a DNS name, and a machine with a copy of another one's disk does not take its place.
+// Machines on which people type `shoal init` and `shoal join` themselves: networks that overlap a range are refused
+// with the remedy, an invitation carries a DNS name, and a machine with a copy of another one's disk does not take its
+// place.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'

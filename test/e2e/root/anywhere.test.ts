@@ -1,5 +1,6 @@
-// One cluster of a rented server and machines in two homes that both have 192.168.1.0/24, made with no option: all that people do with a
-// cluster works through the tunnel, nothing of it can be read on the way, and a guest can be nobody but itself.
+// One cluster of a rented server and machines in two homes that both have 192.168.1.0/24, made with no option: all that
+// people do with a cluster works through the tunnel, nothing of it can be read on the way, and a guest can be nobody
+// but itself.
 import { deepEqual, doesNotMatch, equal, match, ok, rejects } from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -303,7 +304,8 @@ describe('e2e / anywhere', function () {
       [home, guest],
     ] as const)
       equal((await pods.get(from, to, '/large', 20)).length, largeBytes)
-    // A pair shows the smaller size of its two ends, and the end that finds the limit second keeps to 1,280 bytes while it searches.
+    // A pair shows the smaller size of its two ends, and the end that finds the limit second keeps to 1,280 bytes while
+    // it searches.
     const row = /peer-1 +peer-2 +direct +[\d.]+ ms +1388 or more +1328/
     let told = { status: 0, stdout: '' }
     const hasRow = async (): Promise<boolean> => {

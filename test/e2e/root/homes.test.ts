@@ -1,5 +1,5 @@
-// The networks of `shoal up --homes`, with plain UDP and TCP: each kind of router behaves as named, and each fault does what it says.
-// That a datagram was dropped shows when one that was sent after it has arrived.
+// The networks of `shoal up --homes`, with plain UDP and TCP: each kind of router behaves as named, and each fault does
+// what it says. That a datagram was dropped shows when one that was sent after it has arrived.
 import { deepEqual, doesNotMatch, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { get } from 'node:http'

@@ -1,11 +1,15 @@
-// Two homes behind symmetric NATs need a relay, until one router maps a port: Debian's miniupnpd, by NAT-PMP and by UPnP.
+// Two homes behind symmetric NATs need a relay, until one router maps a port: Debian's miniupnpd, by NAT-PMP and by
+// UPnP.
 import { equal, match } from 'node:assert/strict'
 import { eventually } from '../../support/eventually.ts'
 import { Homes } from '../../support/clusters/homes.ts'
 import { pathsBecome } from '../../support/clusters/paths.ts'
 
 const home = 'peer-2'
-/** miniupnpd serves no router whose address is of a documentation range, so the test's own Internet routes one more network. */
+/**
+ * miniupnpd serves no router whose address is of a documentation range, so the test's own Internet routes one more
+ * network.
+ */
 const routerAddress = '11.0.0.2'
 
 const chains = `add table inet filter; add chain inet filter miniupnpd; add chain inet filter prerouting_miniupnpd; add chain inet filter postrouting_miniupnpd

@@ -1,5 +1,5 @@
-// Machines that move, routers that restart, lines that fail and a server that is lost, with real routers and real containers: the Node keeps
-// its name, its InternalIP and its Pods. How fast is measured by `shoal bench tunnel`.
+// Machines that move, routers that restart, lines that fail and a server that is lost, with real routers and real
+// containers: the Node keeps its name, its InternalIP and its Pods. How fast is measured by `shoal bench tunnel`.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { goodLine } from '../../../node/cli/machines/line-quality.ts'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'

@@ -1,4 +1,5 @@
-// A cluster with machines behind these kinds of routers: each pair finds the best path that its two networks allow, and their Pods speak.
+// A cluster with machines behind these kinds of routers: each pair finds the best path that its two networks allow, and
+// their Pods speak.
 import { equal, match } from 'node:assert/strict'
 import type { Placement } from '../../../node/cli/machines/networks.ts'
 import { eventually } from '../../support/eventually.ts'

@@ -1,5 +1,5 @@
-// A cluster with VXLAN moves onto the tunnel while its Pods speak, turns back if a machine does not come along, and may go back later.
-// It has ranges of its own, which Pods, Services, names and node ports must follow.
+// A cluster with VXLAN moves onto the tunnel while its Pods speak, turns back if a machine does not come along, and may
+// go back later. It has ranges of its own, which Pods, Services, names and node ports must follow.
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import type { Node, Service } from '../../../node/objects/generated/core-v1.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'

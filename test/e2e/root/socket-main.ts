@@ -1,4 +1,5 @@
-// Holds a UDP socket on the port that is its argument: sends each line of its input, and prints each datagram that comes.
+// Holds a UDP socket on the port that is its argument: sends each line of its input, and prints each datagram that
+// comes.
 import { createSocket } from 'node:dgram'
 import { createInterface } from 'node:readline'
 import type { Datagram } from './udp-socket.ts'

@@ -1,5 +1,6 @@
-// Two clusters of `shoal up` on one host: each has its subnet, and neither takes forwarding from the other. Also what a flat yard
-// does with a move and with other settings. It turns forwarding off, and so wants a network namespace of its own, as the runner gives it.
+// Two clusters of `shoal up` on one host: each has its subnet, and neither takes forwarding from the other. Also what a
+// flat yard does with a move and with other settings. It turns forwarding off, and so wants a network namespace of its
+// own, as the runner gives it.
 import { deepEqual, equal, match, notEqual } from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { controlRequest } from '../../../node/cli/control-client.ts'

@@ -1,4 +1,5 @@
-// Debian's buildah, podman and docker.io, each with images and a cache of its own. Root only, in a network namespace of its own.
+// Debian's buildah, podman and docker.io, each with images and a cache of its own. Root only, in a network namespace of
+// its own.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// Certificates in a real cluster, from pebble: every peer answers its challenges, the peer that orders is killed in the middle of an
-// order, HTTP is sent to HTTPS, and a name that leads elsewhere orders nothing.
+// Certificates in a real cluster, from pebble: every peer answers its challenges, the peer that orders is killed in the
+// middle of an order, HTTP is sent to HTTPS, and a name that leads elsewhere orders nothing.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { Client } from '../../../node/client/client.ts'
 import { configMaps, gateways, httpRoutes, ingresses } from '../../../node/client/resource-types.ts'

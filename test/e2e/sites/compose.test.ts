@@ -1,5 +1,6 @@
-// A converted compose project on real peers: it means there what it means in Docker. Services find each other by any name and on any
-// port, networks keep them apart, volumes are filled and kept, and no request fails while a service behind nginx is replaced.
+// A converted compose project on real peers: it means there what it means in Docker. Services find each other by any
+// name and on any port, networks keep them apart, volumes are filled and kept, and no request fails while a service
+// behind nginx is replaced.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { readProject } from '../../../node/deploy/compose/project.ts'
 import { convert } from '../../../node/deploy/convert/convert.ts'

@@ -1,4 +1,5 @@
-// The two outside judges of `shoal deploy`: Docker Compose reads each sample as Shoal does, and a real kube-apiserver takes its objects.
+// The two outside judges of `shoal deploy`: Docker Compose reads each sample as Shoal does, and a real kube-apiserver
+// takes its objects.
 import { deepEqual, equal } from 'node:assert/strict'
 import { imageProject, readProject } from '../../../node/deploy/compose/project.ts'
 import { convert } from '../../../node/deploy/convert/convert.ts'

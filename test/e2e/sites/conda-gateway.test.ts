@@ -1,4 +1,5 @@
-// GRPCRoutes with the real grpcurl as the client and a real gRPC server as the backend, with and without TLS at the Gateway.
+// GRPCRoutes with the real grpcurl as the client and a real gRPC server as the backend, with and without TLS at the
+// Gateway.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'

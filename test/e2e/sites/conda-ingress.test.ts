@@ -1,5 +1,5 @@
-// The proxy of Ingress with real programs on its other sides: grpcurl, curl with HTTP/2, and Debian's HAProxy in front with both versions
-// of the PROXY protocol. It runs in this process; ingress.test.ts has a cluster.
+// The proxy of Ingress with real programs on its other sides: grpcurl, curl with HTTP/2, and Debian's HAProxy in front
+// with both versions of the PROXY protocol. It runs in this process; ingress.test.ts has a cluster.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

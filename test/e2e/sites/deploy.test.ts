@@ -1,5 +1,6 @@
-// `shoal deploy` as a person uses it, against a real cluster: an application with a PostgreSQL is built by buildah, deployed again and
-// again under load, broken, and taken out. Each request writes a row, so the database tells whether one was lost.
+// `shoal deploy` as a person uses it, against a real cluster: an application with a PostgreSQL is built by buildah,
+// deployed again and again under load, broken, and taken out. Each request writes a row, so the database tells whether
+// one was lost.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { get } from 'node:http'

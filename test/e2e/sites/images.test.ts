@@ -1,5 +1,5 @@
-// Images without a registry, in a cluster of three full peers and a guest: built by buildah, sent through the API, kept on two machines
-// whichever dies or leaves, given to machines that come later, and collected when nothing names them.
+// Images without a registry, in a cluster of three full peers and a guest: built by buildah, sent through the API, kept
+// on two machines whichever dies or leaves, given to machines that come later, and collected when nothing names them.
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync, utimesSync } from 'node:fs'
 import { tmpdir } from 'node:os'

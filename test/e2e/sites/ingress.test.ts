@@ -1,5 +1,5 @@
-// An Ingress with the guards of ingress-nginx in a real cluster: closed and warned of while its Secret is missing, then guarded on every
-// peer, also as one of the class nginx.
+// An Ingress with the guards of ingress-nginx in a real cluster: closed and warned of while its Secret is missing, then
+// guarded on every peer, also as one of the class nginx.
 import { equal, match } from 'node:assert/strict'
 import { hashSync } from 'bcryptjs'
 import { TestCluster } from '../../support/clusters/cluster.ts'

@@ -1,5 +1,6 @@
-// The page of first steps, typed as it stands on a laptop that is no peer: a server by ssh, a DNS record, an application on HTTPS.
-// The server has Debian's sshd, the laptop its buildah, and pebble is the certificate authority. Needs root.
+// The page of first steps, typed as it stands on a laptop that is no peer: a server by ssh, a DNS record, an
+// application on HTTPS. The server has Debian's sshd, the laptop its buildah, and pebble is the certificate authority.
+// Needs root.
 import { deepEqual } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
-// The mistakes of a new user on a real cluster, and what `shoal why` says of each: of real containers, probes and logs, and of URLs
-// that the real proxy answers.
+// The mistakes of a new user on a real cluster, and what `shoal why` says of each: of real containers, probes and logs,
+// and of URLs that the real proxy answers.
 import { doesNotMatch, equal, match } from 'node:assert/strict'
 import { saysSoon } from '../../node/cli/why/small-cluster.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'

@@ -1,4 +1,5 @@
-// Clusters that were made at another time than the true one, and start at the true one: 14 months later, or 100 days earlier.
+// Clusters that were made at another time than the true one, and start at the true one: 14 months later, or 100 days
+// earlier.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Event } from '../../../node/objects/generated/core-v1.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'

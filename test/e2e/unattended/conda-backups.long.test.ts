@@ -1,5 +1,6 @@
-// Backups with volumes over time, with restic and SeaweedFS: thinning, a machine that is gone, a deleted namespace, a folder on one machine,
-// a bucket with Object Lock, and a new cluster that finds copies which are newer than the backup.
+// Backups with volumes over time, with restic and SeaweedFS: thinning, a machine that is gone, a deleted namespace, a
+// folder on one machine, a bucket with Object Lock, and a new cluster that finds copies which are newer than the
+// backup.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

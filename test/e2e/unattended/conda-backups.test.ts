@@ -1,5 +1,5 @@
-// Backups against a real server of S3, SeaweedFS: what a bucket must bear, and a cluster that is destroyed with all its machines. A new one
-// has only the bucket and the passphrase, and goes on with objects and data.
+// Backups against a real server of S3, SeaweedFS: what a bucket must bear, and a cluster that is destroyed with all its
+// machines. A new one has only the bucket and the passphrase, and goes on with objects and data.
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,5 @@
-// Rounds of copies to a bucket of SeaweedFS, by the real restic: changes, pruning, reading again, and a file that the bucket has lost.
+// Rounds of copies to a bucket of SeaweedFS, by the real restic: changes, pruning, reading again, and a file that the
+// bucket has lost.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { openPlace } from '../../../node/backup/places/place.ts'

@@ -1,5 +1,5 @@
-// A cluster in a company: the outside is reached only through tinyproxy, and has certificates of the company's own authority.
-// NO_PROXY is empty, and Node is told to use the proxy for everything.
+// A cluster in a company: the outside is reached only through tinyproxy, and has certificates of the company's own
+// authority. NO_PROXY is empty, and Node is told to use the proxy for everything.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'

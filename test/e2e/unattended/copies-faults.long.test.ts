@@ -1,5 +1,6 @@
-// Rounds of copies by the real restic under faults: holders that break off, lose files, rot or fill up, daemons that end in the middle,
-// volumes that are emptied or have odd files. With Debian's restic, and with the newest. Needs the machine's root.
+// Rounds of copies by the real restic under faults: holders that break off, lose files, rot or fill up, daemons that
+// end in the middle, volumes that are emptied or have odd files. With Debian's restic, and with the newest. Needs the
+// machine's root.
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'

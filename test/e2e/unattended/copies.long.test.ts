@@ -1,5 +1,5 @@
-// Copies of volumes in a cluster of three full peers and two guests over time: between guests and to the place of backups, through a
-// daemon that is killed while it copies, a rotation of the keys, and a holder that is removed.
+// Copies of volumes in a cluster of three full peers and two guests over time: between guests and to the place of
+// backups, through a daemon that is killed while it copies, a rotation of the keys, and a holder that is removed.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import type { Secret } from '../../../node/objects/generated/core-v1.ts'

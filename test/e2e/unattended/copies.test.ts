@@ -1,5 +1,5 @@
-// Copies of volumes between two full peers and a guest, by the real restic: the class that comes with Shoal, an annotation for a claim
-// that exists, what the guest can read of them, and a claim that comes back on the guest.
+// Copies of volumes between two full peers and a guest, by the real restic: the class that comes with Shoal, an
+// annotation for a claim that exists, what the guest can read of them, and a claim that comes back on the guest.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
 import type { Secret } from '../../../node/objects/generated/core-v1.ts'

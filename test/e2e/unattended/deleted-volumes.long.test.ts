@@ -1,5 +1,6 @@
-// Data that was deleted by mistake comes back in a real cluster: that of a project with copies, on a guest, under a StatefulSet that has
-// begun empty already, and on a machine that is off. And kept folders make room on a disk that fills.
+// Data that was deleted by mistake comes back in a real cluster: that of a project with copies, on a guest, under a
+// StatefulSet that has begun empty already, and on a machine that is off. And kept folders make room on a disk that
+// fills.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -4,7 +4,10 @@ import type { PeerStatus } from '../../../node/base/control.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 
-/** The daemons find them in the environment of `shoal up`. A holder that starts slowly on a busy machine must not count as lost. */
+/**
+ * The daemons find them in the environment of `shoal up`. A holder that starts slowly on a busy machine must not count
+ * as lost.
+ */
 const variables = { SHOAL_HOLDERS: '3', SHOAL_HOLDER_LOST_SECONDS: '20' }
 
 export async function upWithFollowers(...options: readonly string[]): Promise<TestCluster> {

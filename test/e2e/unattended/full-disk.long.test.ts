@@ -1,5 +1,6 @@
-// Real peers on small disks that run out of bytes or of inodes: what is refused and in which words, that deletions go on from the reserve,
-// also in a daemon that starts on the full disk, and that all goes on by itself once there is room.
+// Real peers on small disks that run out of bytes or of inodes: what is refused and in which words, that deletions go
+// on from the reserve, also in a daemon that starts on the full disk, and that all goes on by itself once there is
+// room.
 import { equal, match, ok } from 'node:assert/strict'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
 import { isCreated, freshHome, TestCluster } from '../../support/clusters/cluster.ts'

@@ -1,4 +1,5 @@
-// Four installed machines, of which one follows: an upgrade that is begun on the follower, and the follower's turn to reboot.
+// Four installed machines, of which one follows: an upgrade that is begun on the follower, and the follower's turn to
+// reboot.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

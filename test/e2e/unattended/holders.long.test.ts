@@ -1,4 +1,5 @@
-// What people rely on in a trusted machine works on a follower, and over the whole round: lost, replaced, back as a follower, a holder again.
+// What people rely on in a trusted machine works on a follower, and over the whole round: lost, replaced, back as a
+// follower, a holder again.
 import { deepEqual, match, notEqual, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import { controlRequest } from '../../../node/cli/control-client.ts'

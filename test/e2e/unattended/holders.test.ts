@@ -1,4 +1,5 @@
-// Trusted machines beyond the holders follow: they do for people all that a peer does, and one of them holds the state when a holder is lost.
+// Trusted machines beyond the holders follow: they do for people all that a peer does, and one of them holds the state
+// when a holder is lost.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// Instants of volumes on ext4, XFS and btrfs, with Pods in control groups of each version that the machine has. Needs the machine's root.
+// Instants of volumes on ext4, XFS and btrfs, with Pods in control groups of each version that the machine has. Needs
+// the machine's root.
 import { deepEqual, equal, notEqual, ok, rejects } from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -41,7 +42,10 @@ const within = (groupFolder: string, command: readonly string[]): readonly strin
 ]
 
 const places = ['a', 'b', 'a/a', 'a/b', 'b/a', 'a/a/a', 'b/b']
-/** Each acts on the places $1 and $2, and may fail. Files have one size and one mtime, so that only ctimes and inodes tell them apart. */
+/**
+ * Each acts on the places $1 and $2, and may fail. Files have one size and one mtime, so that only ctimes and inodes
+ * tell them apart.
+ */
 const changes = [
   'echo $3 > $1 && touch -d @5 $1',
   'echo $3 > $1 && touch -d @5 $1',

@@ -1,5 +1,6 @@
-// A real Pod that writes while its volume is taken as of one instant: what the instant holds, and that the Pod comes to no harm.
-// An ordinary user can run it too, whose Pods are frozen by signals. With it, what users' files and names must not keep from working.
+// A real Pod that writes while its volume is taken as of one instant: what the instant holds, and that the Pod comes to
+// no harm. An ordinary user can run it too, whose Pods are frozen by signals. With it, what users' files and names must
+// not keep from working.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// The daemon's end of the tunnel and nothing else, on a machine of large-tunnel.long.test.ts. It reads its part from the file that is its
-// argument, and answers each line of its input with how its paths stand.
+// The daemon's end of the tunnel and nothing else, on a machine of large-tunnel.long.test.ts. It reads its part from
+// the file that is its argument, and answers each line of its input with how its paths stand.
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { silentLogger } from '../../../node/base/logger.ts'

@@ -1,5 +1,5 @@
-// The tunnel of a cluster of 1,000 members, of which four run: real WireGuard, nftables and NAT routers in network namespaces. Each machine
-// runs the daemon's driver (large-tunnel-main.ts) and has one Pod.
+// The tunnel of a cluster of 1,000 members, of which four run: real WireGuard, nftables and NAT routers in network
+// namespaces. Each machine runs the daemon's driver (large-tunnel-main.ts) and has one Pod.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
@@ -70,7 +70,10 @@ class Space {
     return (await promisify(execFile)('nsenter', [...this.entry, 'sh', '-ec', script])).stdout
   }
 
-  /** A cable to `inner`, whose default route leads here. This end has the address `.1` of the prefix, and the other `.2`. */
+  /**
+   * A cable to `inner`, whose default route leads here. This end has the address `.1` of the prefix, and the other
+   * `.2`.
+   */
   async connect(inner: Space, device: string, prefix: string): Promise<void> {
     await promisify(execFile)('nsenter', [
       '--target',

@@ -1,5 +1,5 @@
-// Filling a folder from a copy with restic itself: the last pass of a move rewrites only what has changed, and leaves the same tree as the
-// source has; a copy that is damaged leaves no folder.
+// Filling a folder from a copy with restic itself: the last pass of a move rewrites only what has changed, and leaves
+// the same tree as the source has; a copy that is damaged leaves no folder.
 import { deepEqual, equal, notEqual, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'

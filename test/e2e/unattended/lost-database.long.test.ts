@@ -1,5 +1,6 @@
-// One database that loses its machine twenty times in a row, each time at another moment between two copies or during one. A new machine takes
-// the place of each, so every round also shows that a volume that came back goes on being copied.
+// One database that loses its machine twenty times in a row, each time at another moment between two copies or during
+// one. A new machine takes the place of each, so every round also shows that a volume that came back goes on being
+// copied.
 import { TestCluster } from '../../support/clusters/cluster.ts'
 import { LostDatabase } from './lost-database.ts'
 

@@ -1,5 +1,5 @@
-// PostgreSQL under pgbench on a volume with copies, whose machine is killed for good. It must start from the copy on another peer, pass
-// pg_amcheck, and have every transaction that a client had seen confirmed before the copy's instant.
+// PostgreSQL under pgbench on a volume with copies, whose machine is killed for good. It must start from the copy on
+// another peer, pass pg_amcheck, and have every transaction that a client had seen confirmed before the copy's instant.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -126,7 +126,10 @@ export class LostDatabase {
     return made
   }
 
-  /** Loads the database, kills its machine `afterMs` after a copy with some of that load, has it come back, and checks it. */
+  /**
+   * Loads the database, kills its machine `afterMs` after a copy with some of that load, has it come back, and checks
+   * it.
+   */
   async lose(afterMs: number): Promise<Loss> {
     const cluster = this.#cluster
     const round = ++this.#round

@@ -1,5 +1,5 @@
-// Volumes that move and come back in a real cluster with a guest, as people do it: by the command, by `kubectl drain` and by `shoal leave`.
-// Each Pod appends a line to a file five times a second, and prints it once it is on disk.
+// Volumes that move and come back in a real cluster with a guest, as people do it: by the command, by `kubectl drain`
+// and by `shoal leave`. Each Pod appends a line to a file five times a second, and prints it once it is on disk.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

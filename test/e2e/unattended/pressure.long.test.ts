@@ -1,4 +1,5 @@
-// The other ways in which Pods press a small machine, each as fast as it can, and what a daemon with a larger reserve does to Pods that run.
+// The other ways in which Pods press a small machine, each as fast as it can, and what a daemon with a larger reserve
+// does to Pods that run.
 import { equal, match, ok } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'

@@ -1,5 +1,5 @@
-// Pods that leak, fork and fill the disk of a small machine: each is stopped, a quiet neighbour runs on, and the peer comes to no harm.
-// pressure.long.test.ts has the other ways to fill a disk.
+// Pods that leak, fork and fill the disk of a small machine: each is stopped, a quiet neighbour runs on, and the peer
+// comes to no harm. pressure.long.test.ts has the other ways to fill a disk.
 import { equal, match, ok } from 'node:assert/strict'
 import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
 import { eventually } from '../../support/eventually.ts'

@@ -1,5 +1,6 @@
-// Three installed machines whose systems all ask for a reboot take turns, under a client that counts what fails. Each machine has a /run of
-// its own, and a systemctl that only notes a reboot; the test then does what systemd would: runs the unit's script, ends the machine, starts it.
+// Three installed machines whose systems all ask for a reboot take turns, under a client that counts what fails. Each
+// machine has a /run of its own, and a systemctl that only notes a reboot; the test then does what systemd would: runs
+// the unit's script, ends the machine, starts it.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,7 +17,10 @@ import { shutDown } from '../../support/clusters/shutting-down.ts'
 const patienceMs = 300_000
 const replicas = 4
 
-/** Every machine has a Pod, and one has two. A new Pod is ready only after some seconds, so a broken budget stays broken until it is seen. */
+/**
+ * Every machine has a Pod, and one has two. A new Pod is ready only after some seconds, so a broken budget stays broken
+ * until it is seen.
+ */
 const site = `
 apiVersion: apps/v1
 kind: Deployment

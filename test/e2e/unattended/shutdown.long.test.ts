@@ -1,4 +1,5 @@
-// Shutdowns where no third machine helps: of the one that votes in a cluster of two, of a guest with a local volume, and of a cluster of one.
+// Shutdowns where no third machine helps: of the one that votes in a cluster of two, of a guest with a local volume,
+// and of a cluster of one.
 import { deepEqual, equal } from 'node:assert/strict'
 import { freshHome, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'

@@ -1,5 +1,6 @@
-// Real peers shut down in order, under clients that count failed requests. The script of the unit runs on their machines, with a systemctl of
-// the test's own that only says that the system stops; then the machine is killed. test/machines has the same with the real systemd.
+// Real peers shut down in order, under clients that count failed requests. The script of the unit runs on their
+// machines, with a systemctl of the test's own that only says that the system stops; then the machine is killed.
+// test/machines has the same with the real systemd.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Node, Pod, Service } from '../../../node/objects/generated/core-v1.ts'

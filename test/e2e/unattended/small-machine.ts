@@ -1,5 +1,6 @@
-// A cluster of three whose first machine is small: its memory and its processes are bounded by a control group, and it has a little disk
-// of its own. So Pods can leak, fork and fill there without harm to the host. Meanwhile the other peers are asked what they think of it.
+// A cluster of three whose first machine is small: its memory and its processes are bounded by a control group, and it
+// has a little disk of its own. So Pods can leak, fork and fill there without harm to the host. Meanwhile the other
+// peers are asked what they think of it.
 import { deepEqual, equal } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -95,7 +96,9 @@ export class SmallMachine {
     await this.watch()
   }
 
-  /** From now on no peer may doubt the machine, its daemon may not end, and nobody may be elected but for a full disk. */
+  /**
+   * From now on no peer may doubt the machine, its daemon may not end, and nobody may be elected but for a full disk.
+   */
   async watch(): Promise<void> {
     await this.unwatch()
     this.#before = await this.#identity()

@@ -28,7 +28,9 @@ function stagesIn(source: string): ReadonlyMap<string, readonly Stage[]> {
   return new Map(gates.filter(([, stages]) => stages.length > 0))
 }
 
-/** The gates of these Go files as they stand in a release, each with the release in which it was last turned on or off. */
+/**
+ * The gates of these Go files as they stand in a release, each with the release in which it was last turned on or off.
+ */
 export function gateTable(sources: readonly string[], release: string): readonly Row<'gates'>[] {
   const gates = new Map(sources.flatMap((source) => [...stagesIn(source)]))
   return [...gates.keys()].sort().map((gate) => {

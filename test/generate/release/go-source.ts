@@ -1,5 +1,6 @@
-// Reads the declarations of a Go package as far as Kubernetes' API types use the language: structs with their tags, named types, text
-// constants, and the markers (`// +optional`) above each. It relies on the layout that gofmt gives, and is no parser of Go.
+// Reads the declarations of a Go package as far as Kubernetes' API types use the language: structs with their tags,
+// named types, text constants, and the markers (`// +optional`) above each. It relies on the layout that gofmt gives,
+// and is no parser of Go.
 
 /** The markers above a declaration, without their `+`: `listType=map`. */
 export type Markers = readonly string[]

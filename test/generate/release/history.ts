@@ -1,5 +1,5 @@
-// Joins the tables of a new release with those that we have. Nothing that an earlier release served goes away, and what is new says since
-// which release it exists: while a cluster speaks an older one, that is held back.
+// Joins the tables of a new release with those that we have. Nothing that an earlier release served goes away, and what
+// is new says since which release it exists: while a cluster speaks an older one, that is held back.
 import type { DefinitionRow, FieldRow, Row } from '../facts.ts'
 
 const byKey =
@@ -29,7 +29,10 @@ export function joinedDefinitions(
   return joined(old, fresh, keyOf).sort(byKey(keyOf))
 }
 
-/** Fields of both releases, by definition and name. Those of a new definition need no mark: the field or kind that leads to it has one. */
+/**
+ * Fields of both releases, by definition and name. Those of a new definition need no mark: the field or kind that leads
+ * to it has one.
+ */
 export function joinedFields(
   old: readonly FieldRow[],
   fresh: readonly FieldRow[],

@@ -1,5 +1,5 @@
-// Finds how the server prints the specs of Pods, claims and volumes in messages: as its inner types, whose fields have their names and
-// their order of Go, and are there whether they are set or not.
+// Finds how the server prints the specs of Pods, claims and volumes in messages: as its inner types, whose fields have
+// their names and their order of Go, and are there whether they are set or not.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Row } from '../facts.ts'

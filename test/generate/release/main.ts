@@ -1,5 +1,5 @@
-// Takes in a release of Kubernetes: `npm run generate:release 1.37.0 FOLDER`, where the folder is its source tree. It renews the facts and
-// then all generated files. CONTRIBUTING.md says what comes after that.
+// Takes in a release of Kubernetes: `npm run generate:release 1.37.0 FOLDER`, where the folder is its source tree. It
+// renews the facts and then all generated files. CONTRIBUTING.md says what comes after that.
 import { execFileSync } from 'node:child_process'
 import { delimiter, dirname, join } from 'node:path'
 import { condaProgram } from '../../support/conda.ts'

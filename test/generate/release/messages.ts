@@ -8,8 +8,8 @@ export const definitionOfMessage = (protoPackage: string, message: string): stri
   `${protoPackage.replace(/^k8s\.io/, 'io.k8s').replaceAll('_', '-')}.${message}`
 
 /**
- * The messages of those packages that have definitions. A field's name in JSON is that of the definition; one that no definition has
- * lies in its parent there, and has no name.
+ * The messages of those packages that have definitions. A field's name in JSON is that of the definition; one that no
+ * definition has lies in its parent there, and has no name.
  */
 export function messageTable(
   protos: readonly string[],
@@ -44,7 +44,10 @@ export function messageTable(
   return table.toSorted((a, b) => Number(a.package > b.package) - Number(a.package < b.package))
 }
 
-/** Names in JSON may differ in case, and have signs that Protocol Buffers do not allow: `$ref`, `x-kubernetes-list-type`. */
+/**
+ * Names in JSON may differ in case, and have signs that Protocol Buffers do not allow: `$ref`,
+ * `x-kubernetes-list-type`.
+ */
 function jsonName(field: string, known: readonly string[]): string {
   const letters = (name: string): string => name.toLowerCase().replaceAll(/[^a-z\d]/g, '')
   return known.find((name) => name === field) ?? known.find((name) => letters(name) === letters(field)) ?? ''

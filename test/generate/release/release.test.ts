@@ -1,5 +1,5 @@
-// The tables of a release come out of its Go sources, and are joined with those of the release before. That they are what the real server
-// says is the matter of test/e2e/kubernetes/conda-documents.test.ts.
+// The tables of a release come out of its Go sources, and are joined with those of the release before. That they are
+// what the real server says is the matter of test/e2e/kubernetes/conda-documents.test.ts.
 import { deepEqual } from 'node:assert/strict'
 import type { FieldRow } from '../facts.ts'
 import { gateTable } from './gates.ts'

@@ -1,4 +1,5 @@
-// Asks a server for the resources of the published kinds: names, verbs, columns, and the fields by which lists can be filtered.
+// Asks a server for the resources of the published kinds: names, verbs, columns, and the fields by which lists can be
+// filtered.
 import type { DefinitionRow, FieldRow, Row } from '../facts.ts'
 import type { Server } from './server.ts'
 

@@ -1,5 +1,5 @@
-// Asks a server for the roles and bindings that it begins with. It runs without controllers, so the roles that gather others are filled in
-// here.
+// Asks a server for the roles and bindings that it begins with. It runs without controllers, so the roles that gather
+// others are filled in here.
 import type { ClusterRole, PolicyRule } from '../../../node/objects/generated/rbac-v1.ts'
 import type { Server } from './server.ts'
 
@@ -12,7 +12,9 @@ const claimBinding: PolicyRule = {
   verbs: ['patch', 'update'],
 }
 
-/** Rules of 1.36 that an older server lacks, by cluster role. They go from here once the server of the tests has them. */
+/**
+ * Rules of 1.36 that an older server lacks, by cluster role. They go from here once the server of the tests has them.
+ */
 const newerRules: { readonly [role: string]: readonly PolicyRule[] } = {
   'system:kube-scheduler': [claimBinding],
   'system:controller:resource-claim-controller': [claimBinding],

@@ -1,5 +1,5 @@
-// Derives definitions and fields from Go's API types, by the rules by which Kubernetes derives its OpenAPI documents from them. It also
-// keeps what those documents leave out: how Go writes a zero, and which feature gates a field needs.
+// Derives definitions and fields from Go's API types, by the rules by which Kubernetes derives its OpenAPI documents
+// from them. It also keeps what those documents leave out: how Go writes a zero, and which feature gates a field needs.
 import { required } from '../../../protocol/base/assert.ts'
 import type { DefinitionRow, FieldRow } from '../facts.ts'
 import { markerValues } from './go-source.ts'
@@ -127,7 +127,10 @@ export class Schemas {
     }
   }
 
-  /** The type as Go's messages call it, `[]v1.Capability`, if it has a name of its own for a plain type, a list or a map. */
+  /**
+   * The type as Go's messages call it, `[]v1.Capability`, if it has a name of its own for a plain type, a list or a
+   * map.
+   */
   #namedType(goType: string): string {
     const names = goType.match(/[\w./-]+\.[A-Z]\w*/g) ?? []
     const hasOwnName = names.some((name) => this.#known(name).underlying !== 'struct')

@@ -1,6 +1,6 @@
-// Starts a real API server with the feature gates of a release, and asks it what the sources do not publish as data: the names of
-// resources, their columns and field selectors. The server may be older than the release; a kind that it has only as beta answers for
-// the finished one.
+// Starts a real API server with the feature gates of a release, and asks it what the sources do not publish as data:
+// the names of resources, their columns and field selectors. The server may be older than the release; a kind that it
+// has only as beta answers for the finished one.
 import { execFileSync } from 'node:child_process'
 import { Agent, request } from 'undici'
 import { kubeconfigAccess } from '../../bench/kubeconfig-access.ts'

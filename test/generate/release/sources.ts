@@ -1,5 +1,5 @@
-// Finds in a source tree of Kubernetes what the tables are made of: API types, binary messages and feature gates. Only finished versions
-// of the API are read, since no others are served.
+// Finds in a source tree of Kubernetes what the tables are made of: API types, binary messages and feature gates. Only
+// finished versions of the API are read, since no others are served.
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { DefinitionRow, FieldRow, Row } from '../facts.ts'

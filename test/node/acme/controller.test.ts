@@ -1,4 +1,5 @@
-// Certificates from a real authority, pebble, which refuses nonces and takes its time: ordering, faults, a peer that dies, renewal.
+// Certificates from a real authority, pebble, which refuses nonces and takes its time: ordering, faults, a peer that
+// dies, renewal.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'

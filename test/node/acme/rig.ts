@@ -1,5 +1,6 @@
-// What the tests of certificates stand on, in one process but for pebble: a real API, the controller as node/works loads it, a server
-// that answers challenges as a proxy does, and a relay before pebble that notes each request and can answer in its place.
+// What the tests of certificates stand on, in one process but for pebble: a real API, the controller as node/works
+// loads it, a server that answers challenges as a proxy does, and a relay before pebble that notes each request and can
+// answer in its place.
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
@@ -153,7 +154,10 @@ export class Rig {
     return { status, said: lines.join('\n') }
   }
 
-  /** Ends the controller wherever it is, as the death of its peer does, and starts one that knows nothing but the objects. */
+  /**
+   * Ends the controller wherever it is, as the death of its peer does, and starts one that knows nothing but the
+   * objects.
+   */
   async takeOver(): Promise<void> {
     await this.#endTerm()
     const { clock } = this

@@ -1,5 +1,6 @@
-// What the holder of a guest's certificate gets of the API: a table of requests to a running server, over HTTPS. Whatever belongs to others and
-// is none of a guest's business has the word `hidden` in it, and no answer may have it, however it is asked for.
+// What the holder of a guest's certificate gets of the API: a table of requests to a running server, over HTTPS.
+// Whatever belongs to others and is none of a guest's business has the word `hidden` in it, and no answer may have it,
+// however it is asked for.
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { request } from 'node:https'

@@ -1,4 +1,5 @@
-// An API server of a cluster with ranges of its own: what it gives out, what it refuses, and which range of Pods a guest may take.
+// An API server of a cluster with ranges of its own: what it gives out, what it refuses, and which range of Pods a
+// guest may take.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import type { Transport } from '../../../node/client/types.ts'
 import { numberIn, objectsIn, stringIn, stringsIn } from '../../../node/objects/access.ts'

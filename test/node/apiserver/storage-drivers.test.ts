@@ -1,5 +1,5 @@
-// What the programs beside a storage driver write, in the forms in which the public provisioner, attacher and resizer send it: patches of three
-// kinds, finalizers and statuses of their own, and a claim without its chosen Node.
+// What the programs beside a storage driver write, in the forms in which the public provisioner, attacher and resizer
+// send it: patches of three kinds, finalizers and statuses of their own, and a claim without its chosen Node.
 import { deepEqual, rejects } from 'node:assert/strict'
 import type { ApiObject, ApiRequest } from '../../../node/client/types.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'

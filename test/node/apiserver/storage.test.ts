@@ -1,4 +1,5 @@
-// Reads share rounds of messages, and each still waits for one that began after it was asked (P11). They share decoded objects as well.
+// Reads share rounds of messages, and each still waits for one that began after it was asked (P11). They share decoded
+// objects as well.
 import { deepEqual, equal, notEqual, rejects } from 'node:assert/strict'
 import { replacedObjectsKept } from '../../../node/apiserver/limits.ts'
 import { Storage } from '../../../node/apiserver/storage.ts'

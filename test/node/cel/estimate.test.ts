@@ -1,4 +1,5 @@
-// What expressions cost and may cost at most, beside figures of the reference, by which definitions are taken or refused.
+// What expressions cost and may cost at most, beside figures of the reference, by which definitions are taken or
+// refused.
 import { deepEqual } from 'node:assert/strict'
 import { estimateCost } from '../../../node/cel/estimate.ts'
 import { compileExpression } from '../../../node/cel/expression.ts'

@@ -1,5 +1,5 @@
-// Every function that Kubernetes' documentation lists for its expressions ("Common Expression Language in Kubernetes"), each in an expression
-// that holds on a real server. What came after 1.32 says when.
+// Every function that Kubernetes' documentation lists for its expressions ("Common Expression Language in Kubernetes"),
+// each in an expression that holds on a real server. What came after 1.32 says when.
 import { deepEqual, equal } from 'node:assert/strict'
 import { compileExpression } from '../../../node/cel/expression.ts'
 import { authorizerOf, authorizerType } from '../../../node/cel/library/authorizer.ts'

@@ -1,5 +1,6 @@
-// The language's own test data (cel-spec), run whole but for what Kubernetes' expressions do not have: messages of protocol buffers, names
-// within packages, and three extensions. It needs a checked and an unchecked way, as the data has it.
+// The language's own test data (cel-spec), run whole but for what Kubernetes' expressions do not have: messages of
+// protocol buffers, names within packages, and three extensions. It needs a checked and an unchecked way, as the data
+// has it.
 import { deepEqual } from 'node:assert/strict'
 import { tests as conformance } from '@bufbuild/cel-spec/testdata/conformance.js'
 import { check, typeNames } from '../../../node/cel/check.ts'
@@ -37,7 +38,10 @@ const leftOut = /^(proto[23]|proto2_ext|enums|wrappers|dynamic|block_ext|encoder
 /** Messages of protocol buffers in the middle of other suites. */
 const messages = /TestAllTypes|google\.protobuf\.(?!Timestamp|Duration)|proto[23]|GlobalEnum|"messageType"/
 
-/** Where Kubernetes does otherwise than the language's present release: it raises exponents (×10⁰³), and shows another type for a null. */
+/**
+ * Where Kubernetes does otherwise than the language's present release: it raises exponents (×10⁰³), and shows another
+ * type for a null.
+ */
 const otherwise = [
   'string_ext/format/default precision for scientific notation',
   'string_ext/format/dyntype support for scientific notation',

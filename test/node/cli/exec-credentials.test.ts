@@ -1,4 +1,5 @@
-// Programs that a kubeconfig names for its credentials: what they are told, when they run again, and what is said when they fail.
+// Programs that a kubeconfig names for its credentials: what they are told, when they run again, and what is said when
+// they fail.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,5 @@
-// Joining through a daemon that has to wait for its turn: the command says why, once for each reason, and ends with the answer.
+// Joining through a daemon that has to wait for its turn: the command says why, once for each reason, and ends with the
+// answer.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Server, type ServerResponse } from 'node:http'

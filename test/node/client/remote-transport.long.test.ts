@@ -1,5 +1,5 @@
-// The transport of a machine without state, against the API server over real connections. Several addresses lead to it through cables
-// that can be cut: that is a machine that died, or a guest that is cut off.
+// The transport of a machine without state, against the API server over real connections. Several addresses lead to it
+// through cables that can be cut: that is a machine that died, or a guest that is cut off.
 import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,5 @@
-// The history of templates: one that a later release writes differently stays the same revision, and numbers always grow.
+// The history of templates: one that a later release writes differently stays the same revision, and numbers always
+// grow.
 import { equal, ok } from 'node:assert/strict'
 import { sameTemplate, templateHash } from '../../../node/controllers/deployment/revisions.ts'
 import { planRevision } from '../../../node/controllers/revisions.ts'

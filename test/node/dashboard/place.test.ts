@@ -1,4 +1,5 @@
-// Addresses within the page: where, in which namespace, in which state; also those that were made before namespaces were in them.
+// Addresses within the page: where, in which namespace, in which state; also those that were made before namespaces
+// were in them.
 import { deepEqual, equal } from 'node:assert/strict'
 import { hashOf, partsOf, placeIn } from '../../../node/dashboard/place.ts'
 

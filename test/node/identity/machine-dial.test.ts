@@ -1,4 +1,5 @@
-// TLS between machines goes by the cluster's time. Here the machine's clock is the true one, and the cluster's time is years away from it.
+// TLS between machines goes by the cluster's time. Here the machine's clock is the true one, and the cluster's time is
+// years away from it.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer, request, type Server } from 'node:https'

@@ -1,4 +1,5 @@
-// Pods that need more than a machine may have: where it lacks that, the Node says so, nothing starts, and `shoal why` names the remedy.
+// Pods that need more than a machine may have: where it lacks that, the Node says so, nothing starts, and `shoal why`
+// names the remedy.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { declaredFeatures, lackOf, type Platform, usableHandlers } from '../../../node/kubelet/abilities.ts'
 import type { Pod, PodSpec } from '../../../node/objects/generated/core-v1.ts'

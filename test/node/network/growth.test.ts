@@ -1,5 +1,5 @@
-// What a change costs the proxy, DNS and load balancer addresses, counted in what they look at: the same with 10 machines and with 100.
-// `bench size` measures the time, with the kernel.
+// What a change costs the proxy, DNS and load balancer addresses, counted in what they look at: the same with 10
+// machines and with 100. `bench size` measures the time, with the kernel.
 import { deepEqual, equal } from 'node:assert/strict'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'

@@ -1,4 +1,5 @@
-// A network that is stopped while it still begins, as when a machine's interfaces change: nothing of it keeps the daemon's process.
+// A network that is stopped while it still begins, as when a machine's interfaces change: nothing of it keeps the
+// daemon's process.
 import { deepEqual } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'

@@ -1,4 +1,5 @@
-// The settings of a cluster's network: what is chosen, what is read back, and which networks of a machine are in the way.
+// The settings of a cluster's network: what is chosen, what is read back, and which networks of a machine are in the
+// way.
 import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
 import { defaultNetwork, defaultTunnelRange, earlierNetwork } from '../../../node/base/cluster-network.ts'
 import {

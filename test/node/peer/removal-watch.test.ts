@@ -1,4 +1,5 @@
-// The certificate of a machine counts while the agreed table names the machine, and what is open ends with it: over HTTPS, as a thief asks.
+// The certificate of a machine counts while the agreed table names the machine, and what is open ends with it: over
+// HTTPS, as a thief asks.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { request } from 'node:https'
 import { isMember, RemovalWatch } from '../../../node/peer/removal-watch.ts'

@@ -1,5 +1,6 @@
-// What peers give to somebody who shows them the key of a stolen machine, for each kind of machine and after its removal: rows of docs/security.md.
-// What a machine has of the API and of kubelets is stolen in test/e2e/apart/stolen-machine.test.ts.
+// What peers give to somebody who shows them the key of a stolen machine, for each kind of machine and after its
+// removal: rows of docs/security.md. What a machine has of the API and of kubelets is stolen in
+// test/e2e/apart/stolen-machine.test.ts.
 import { deepEqual } from 'node:assert/strict'
 import { join } from 'node:path'
 import { concealing } from '../../../node/peer/keys/secrets-at-rest.ts'

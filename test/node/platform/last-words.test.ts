@@ -10,7 +10,10 @@ import { pathToFileURL } from 'node:url'
 
 const words = pathToFileURL(join(import.meta.dirname, '../../../node/platform/last-words.ts')).href
 
-/** A process whose main thread does not turn for longer than any test lasts, and one of whose other threads ends it after `first`. */
+/**
+ * A process whose main thread does not turn for longer than any test lasts, and one of whose other threads ends it
+ * after `first`.
+ */
 const hanging = (first: string): readonly string[] => {
   const worker = `import { endWithWords } from '${words}'; ${first}; endWithWords('it hangs')`
   return [

@@ -1,4 +1,5 @@
-// gRPC requests whose authority is a path, as clients in Go write it, with and without Huffman code and however they are cut.
+// gRPC requests whose authority is a path, as clients in Go write it, with and without Huffman code and however they
+// are cut.
 import { deepEqual, equal } from 'node:assert/strict'
 import { buffer } from 'node:stream/consumers'
 import { Readable } from 'node:stream'

@@ -1,4 +1,5 @@
-// How long the main thread waited for a processor: grows while others run on the only one that it may use, and not while it sleeps.
+// How long the main thread waited for a processor: grows while others run on the only one that it may use, and not
+// while it sleeps.
 import { ok } from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,4 +1,5 @@
-// Addresses and networks that programs read in different ways are refused; others get a warning unless they are canonical.
+// Addresses and networks that programs read in different ways are refused; others get a warning unless they are
+// canonical.
 import { deepEqual, match } from 'node:assert/strict'
 import {
   canonicalCidrErrors,

@@ -1,4 +1,5 @@
-// A shutdown on the real kubelet, with a fake API and runtime: the order in which Pods stop, what becomes of each, and a cancelled one.
+// A shutdown on the real kubelet, with a fake API and runtime: the order in which Pods stop, what becomes of each, and
+// a cancelled one.
 import { deepEqual, equal } from 'node:assert/strict'
 import { join } from 'node:path'
 import { silentLogger } from '../../../node/base/logger.ts'

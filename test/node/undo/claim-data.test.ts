@@ -1,4 +1,5 @@
-// Deleted claims come back with their data: over the real API, the cluster's controllers, and the part of a kubelet that has the folders.
+// Deleted claims come back with their data: over the real API, the cluster's controllers, and the part of a kubelet
+// that has the folders.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// Entries of the journal become changes: by the session of kubectl, by pauses where there is none, and deletions by what caused them.
+// Entries of the journal become changes: by the session of kubectl, by pauses where there is none, and deletions by
+// what caused them.
 import { deepEqual } from 'node:assert/strict'
 import { Changes, isPerson } from '../../../node/undo/groups.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'

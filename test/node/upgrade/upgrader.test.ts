@@ -1,6 +1,7 @@
-// Whole upgrades in virtual time: every peer runs the real upgrader over an agreed state of one, on a machine that is played. Machines are
-// switched off and on, the leader changes, some machines refuse the new build; each seed repeats exactly. A witness has its own, partial
-// copy of the state, in which transactions may end otherwise than in that of the others.
+// Whole upgrades in virtual time: every peer runs the real upgrader over an agreed state of one, on a machine that is
+// played. Machines are switched off and on, the leader changes, some machines refuse the new build; each seed repeats
+// exactly. A witness has its own, partial copy of the state, in which transactions may end otherwise than in that of
+// the others.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'

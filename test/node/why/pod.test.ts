@@ -1,4 +1,5 @@
-// Why containers do not stay up, of Pods and events as the real kubelet writes them, at every moment of a loop of restarts.
+// Why containers do not stay up, of Pods and events as the real kubelet writes them, at every moment of a loop of
+// restarts.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import type { Container, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { levelOf } from '../../../node/why/answer.ts'

@@ -1,4 +1,5 @@
-// What a leader that is short of processors sends at once, and what waits for its next tick. One peer is driven by hand.
+// What a leader that is short of processors sends at once, and what waits for its next tick. One peer is driven by
+// hand.
 import { strict as assert } from 'node:assert'
 import { askedLatelyMs } from '../../../protocol/consensus/limits.ts'
 import type { Configuration } from '../../../protocol/message/entry.ts'

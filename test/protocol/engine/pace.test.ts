@@ -1,5 +1,5 @@
-// The pace of the engine's clock: seldom while all is well, in time for the next heartbeat and probe, and at once fine when a
-// short timer may run.
+// The pace of the engine's clock: seldom while all is well, in time for the next heartbeat and probe, and at once fine
+// when a short timer may run.
 import { strict as assert } from 'node:assert'
 import type { Message } from '../../../protocol/message/message.ts'
 import { heartbeatUsualMs, quietTickMs, restlessMs, tickMs } from '../../../protocol/engine/limits.ts'

@@ -1,5 +1,5 @@
-// Guests among the members: they are found silent, and find others silent, as soon as anybody. But what one of them says of others
-// changes nothing, whatever it says.
+// Guests among the members: they are found silent, and find others silent, as soon as anybody. But what one of them
+// says of others changes nothing, whatever it says.
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { createMembership } from '../../../protocol/membership/membership.ts'

@@ -1,5 +1,5 @@
-// What keeps suspicions from feeding on each other on a busy machine: newcomers are left alone, latecomers get time, a claim is told once,
-// and a peer that sleeps until membership is due misses nothing.
+// What keeps suspicions from feeding on each other on a busy machine: newcomers are left alone, latecomers get time, a
+// claim is told once, and a peer that sleeps until membership is due misses nothing.
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { arrivalMs } from '../../../protocol/membership/limits.ts'

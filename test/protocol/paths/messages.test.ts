@@ -1,4 +1,5 @@
-// Messages about paths come back as they were sent, and whatever else a machine sends is refused with the one error of decoding.
+// Messages about paths come back as they were sent, and whatever else a machine sends is refused with the one error of
+// decoding.
 import { deepEqual, equal, ok, throws } from 'node:assert/strict'
 import fc from 'fast-check'
 import { MessageError } from '../../../protocol/message/errors.ts'

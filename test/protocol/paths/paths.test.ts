@@ -1,5 +1,5 @@
-// What a machine does with what others say, where they do not keep to the rules; and the addresses, attempts and sites that it works with.
-// How paths are found is tested in the simulator (test/sim/paths).
+// What a machine does with what others say, where they do not keep to the rules; and the addresses, attempts and sites
+// that it works with. How paths are found is tested in the simulator (test/sim/paths).
 import { deepEqual, equal } from 'node:assert/strict'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { addressOf, freeAddress, idOf, idOfLink, linkAddressOf } from '../../../protocol/paths/addresses.ts'

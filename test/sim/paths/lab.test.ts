@@ -1,4 +1,5 @@
-// The choice of paths in simulated networks: every pair of NATs, machines that move and sleep, routers that restart, and random faults.
+// The choice of paths in simulated networks: every pair of NATs, machines that move and sleep, routers that restart,
+// and random faults.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { PathKind } from '../../../protocol/paths/types.ts'
 import { Lab, type Where } from '../../../sim/paths/lab.ts'

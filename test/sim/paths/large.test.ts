@@ -1,4 +1,5 @@
-// Paths in large simulated clusters: only machines that talk have one, it comes and goes without anybody's help, and hubs may be lost.
+// Paths in large simulated clusters: only machines that talk have one, it comes and goes without anybody's help, and
+// hubs may be lost.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { required } from '../../../protocol/base/assert.ts'
 import { fullMeshMost, restAfterMs } from '../../../protocol/paths/limits.ts'

@@ -1,4 +1,5 @@
-// Writes to an API server of a test as a client sends them, and what comes back: the code, the object or the message, the warnings.
+// Writes to an API server of a test as a client sends them, and what comes back: the code, the object or the message,
+// the warnings.
 import { stringIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
 import type { ApiFixture } from './api-fixture.ts'

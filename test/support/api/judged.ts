@@ -1,4 +1,5 @@
-// What a kind makes of an object, without a server: defaults, preparation, validation and warnings in the server's order.
+// What a kind makes of an object, without a server: defaults, preparation, validation and warnings in the server's
+// order.
 import type { JsonObject } from '../../../node/objects/json.ts'
 import type { ResourceDefinition, StrategyContext } from '../../../node/resources/types.ts'
 

@@ -1,5 +1,5 @@
-// Admission policies at work: each case is a policy, an object that is created under it, and the answer. The unit tests hold Shoal to these
-// answers, and test/e2e/kubernetes/conda-policies.test.ts holds the real server to them.
+// Admission policies at work: each case is a policy, an object that is created under it, and the answer. The unit tests
+// hold Shoal to these answers, and test/e2e/kubernetes/conda-policies.test.ts holds the real server to them.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { valueIn } from '../../../node/objects/access.ts'
 import type { Json, JsonObject } from '../../../node/objects/json.ts'

@@ -1,7 +1,11 @@
-// An API that costs nothing, for measuring those who follow it: it lists what it was given, and passes on the changes that it is told.
+// An API that costs nothing, for measuring those who follow it: it lists what it was given, and passes on the changes
+// that it is told.
 import type { ApiObject, ApiRequest, ApiWatchEvent, Transport } from '../../../node/client/types.ts'
 
-/** `lists` are by resource, such as `services`. Selectors are ignored, and of each resource the last watch hears of changes. */
+/**
+ * `lists` are by resource, such as `services`. Selectors are ignored, and of each resource the last watch hears of
+ * changes.
+ */
 export class ToldApi implements Transport {
   readonly #lists: ReadonlyMap<string, readonly ApiObject[]>
   readonly #told = new Map<string, (event: ApiWatchEvent) => void>()

@@ -1,5 +1,5 @@
-// Claims for the dashboard's tests and pictures: one with fresh copies, one without any, one whose copy is overdue, and one whose
-// machine is gone and that has a volume set aside.
+// Claims for the dashboard's tests and pictures: one with fresh copies, one without any, one whose copy is overdue, and
+// one whose machine is gone and that has a volume set aside.
 import { timestamp } from '../../../node/base/clock.ts'
 import { stringIn } from '../../../node/objects/access.ts'
 import { folderReportAnnotation, folderReportText } from '../../../node/objects/volumes/deleted.ts'

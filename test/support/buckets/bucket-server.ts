@@ -1,4 +1,5 @@
-// A small server that speaks as much of S3 as backups use, on loopback: it checks signatures, keeps objects in memory, and fails on order.
+// A small server that speaks as much of S3 as backups use, on loopback: it checks signatures, keeps objects in memory,
+// and fails on order.
 // Source: Amazon S3 API reference; AWS Signature Version 4, "Create a signed request".
 import { createHash, createHmac } from 'node:crypto'
 import { createServer } from 'node:http'

@@ -1,4 +1,5 @@
-// Workloads for tests of backups with volumes: each keeps a file in a claim, and notes whenever it starts without that file.
+// Workloads for tests of backups with volumes: each keeps a file in a claim, and notes whenever it starts without that
+// file.
 import { equal } from 'node:assert/strict'
 import { join } from 'node:path'
 import { type CommandResult, run, type TestCluster } from '../clusters/cluster.ts'

@@ -1,5 +1,5 @@
-// Stands in front of a server of S3, and does what Amazon's documentation says that S3 may do and that server does not. Requests pass
-// unchanged, so the server behind checks their signatures.
+// Stands in front of a server of S3, and does what Amazon's documentation says that S3 may do and that server does not.
+// Requests pass unchanged, so the server behind checks their signatures.
 import { once } from 'node:events'
 import {
   createServer,
@@ -26,7 +26,9 @@ export interface Answer {
   readonly body?: string | Buffer
 }
 
-/** Answers in the server's place, or with what `pass` got from it. `cut` ends the connection, `silent` never answers. */
+/**
+ * Answers in the server's place, or with what `pass` got from it. `cut` ends the connection, `silent` never answers.
+ */
 export type Fault = (asked: Asked, pass: () => Promise<Required<Answer>>) => Promise<Answer | 'cut' | 'silent'>
 
 /** The answer by which S3 refuses. */

@@ -1,4 +1,5 @@
-// What a bucket as a place must bear, by Amazon's documentation of S3. It runs against the stand-in, and against SeaweedFS.
+// What a bucket as a place must bear, by Amazon's documentation of S3. It runs against the stand-in, and against
+// SeaweedFS.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { hash, randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'

@@ -1,4 +1,5 @@
-// Lets the machines of a test cluster reach a server on the test's loopback, under the same address: they have networks of their own.
+// Lets the machines of a test cluster reach a server on the test's loopback, under the same address: they have networks
+// of their own.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'

@@ -1,5 +1,6 @@
-// Clusters whose machines have wall clocks of their own, by Debian's libfaketime: OpenSSL and all threads see them. Boot-time clocks stay
-// true, and so does the time of Go programs: kubectl, containerd and the Pods. No real clock is set.
+// Clusters whose machines have wall clocks of their own, by Debian's libfaketime: OpenSSL and all threads see them.
+// Boot-time clocks stay true, and so does the time of Go programs: kubectl, containerd and the Pods. No real clock is
+// set.
 import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TestCluster } from './cluster.ts'

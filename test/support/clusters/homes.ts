@@ -1,5 +1,5 @@
-// The networks of `shoal up --homes` for tests: where the machines stand, faults, and programs on the routers. The faults and
-// addresses work in the flat yard too. It needs root.
+// The networks of `shoal up --homes` for tests: where the machines stand, faults, and programs on the routers. The
+// faults and addresses work in the flat yard too. It needs root.
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { LineQuality } from '../../../node/cli/machines/line-quality.ts'
 import {

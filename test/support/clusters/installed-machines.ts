@@ -1,6 +1,7 @@
-// Machines on which Shoal is installed, for tests of its updates: those of `shoal up`, each with an /opt, an /etc and a /usr/local/bin of
-// its own on its own disk, which outlives the machine. In the place of systemd is a script that asks the machine's supervisor. Shoal came
-// there by `shoal install` or as a Debian package. Needs root, as an installation does.
+// Machines on which Shoal is installed, for tests of its updates: those of `shoal up`, each with an /opt, an /etc and a
+// /usr/local/bin of its own on its own disk, which outlives the machine. In the place of systemd is a script that asks
+// the machine's supervisor. Shoal came there by `shoal install` or as a Debian package. Needs root, as an installation
+// does.
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -39,7 +40,10 @@ case $1 in
 esac
 `
 
-/** Has dpkg install the package $2 on the machine whose /var/lib is $1. It may restart nothing there, and later packages may not either. */
+/**
+ * Has dpkg install the package $2 on the machine whose /var/lib is $1. It may restart nothing there, and later packages
+ * may not either.
+ */
 const installPackage = `set -e
 mkdir -p "$1/disk/opt" "$1/disk/usr" "$1/disk/work"
 cp -a /etc "$1/disk"; cp -a /var/lib/dpkg "$1"
@@ -50,8 +54,8 @@ PATH=/usr/sbin:/usr/bin:/sbin:/bin dpkg --install "$2"
 `
 
 /**
- * Starts three machines with what this checkout installs on them, and a fourth if `args` ask for a guest or for `--peers 4`. Makes a cluster
- * of them unless told otherwise.
+ * Starts three machines with what this checkout installs on them, and a fourth if `args` ask for a guest or for
+ * `--peers 4`. Makes a cluster of them unless told otherwise.
  */
 export function installedMachines(
   by: 'shoal install' | 'dpkg' = 'shoal install',

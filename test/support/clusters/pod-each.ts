@@ -1,5 +1,5 @@
-// One Pod on each machine of a cluster, which stays there whatever happens to the machine, and ways to speak from it: programs of the host
-// run in its network, so that a test needs neither the API nor an image that has them.
+// One Pod on each machine of a cluster, which stays there whatever happens to the machine, and ways to speak from it:
+// programs of the host run in its network, so that a test needs neither the API nor an image that has them.
 import { required } from '../../../protocol/base/assert.ts'
 import type { TestCluster } from './cluster.ts'
 import { eventually } from '../eventually.ts'

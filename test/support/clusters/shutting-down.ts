@@ -1,4 +1,5 @@
-// What tests of shutdowns share: a site with one Pod, and the script of shoal-shutdown.service on a machine of `shoal up`.
+// What tests of shutdowns share: a site with one Pod, and the script of shoal-shutdown.service on a machine of
+// `shoal up`.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TestCluster } from './cluster.ts'

@@ -1,6 +1,6 @@
-// A laptop and machines that it reaches by Debian's sshd, for tests of `shoal add`. Each is a set of namespaces with its own /etc, /usr,
-// /opt and /var; they are on one bridge, and reach nothing else. A script stands in for systemd: it starts the daemon, and a container
-// runtime only for tests that want Pods. Needs root, as sshd and sudo do.
+// A laptop and machines that it reaches by Debian's sshd, for tests of `shoal add`. Each is a set of namespaces with
+// its own /etc, /usr, /opt and /var; they are on one bridge, and reach nothing else. A script stands in for systemd: it
+// starts the daemon, and a container runtime only for tests that want Pods. Needs root, as sshd and sudo do.
 import { equal } from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -36,7 +36,10 @@ const environment = { PATH: '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME
 /** Of the user `asked`. The user `free` needs none for sudo, and the user `plain` may not use sudo. */
 export const sudoPassword = "it's a $ecret"
 
-/** As much of systemd as Shoal asks of it. While /run/broken exists, nothing starts. /run/pods has the daemon's options for Pods. */
+/**
+ * As much of systemd as Shoal asks of it. While /run/broken exists, nothing starts. /run/pods has the daemon's options
+ * for Pods.
+ */
 const systemctl = `#!/bin/bash
 runs() { [ -e /run/daemon ] && kill -0 "$(cat /run/daemon)" 2> /dev/null; }
 stop() { while runs; do kill "$(cat /run/daemon)"; sleep 0.2; done; }

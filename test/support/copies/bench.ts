@@ -1,5 +1,5 @@
-// Rounds of one volume by the real restic, to holders that are folders. The volume's own folder is its instant, and time stands still
-// unless a test moves it.
+// Rounds of one volume by the real restic, to holders that are folders. The volume's own folder is its instant, and
+// time stands still unless a test moves it.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

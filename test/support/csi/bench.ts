@@ -1,5 +1,5 @@
-// A kubelet's volumes with a storage driver beside them, in folders of their own, on the fake API. `restart` puts a new daemon's volumes in
-// the place of the old ones; what is mounted and written stays. Needs root.
+// A kubelet's volumes with a storage driver beside them, in folders of their own, on the fake API. `restart` puts a new
+// daemon's volumes in the place of the old ones; what is mounted and written stays. Needs root.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

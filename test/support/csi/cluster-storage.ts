@@ -1,5 +1,6 @@
-// The tests' storage driver on all machines of a running cluster, with the vendors' programs beside it: whoever has a claim of the class `disk`
-// gets a volume that must be attached to its machine. Its data lie in a folder that all machines see.
+// The tests' storage driver on all machines of a running cluster, with the vendors' programs beside it: whoever has a
+// claim of the class `disk` gets a volume that must be attached to its machine. Its data lie in a folder that all
+// machines see.
 import { join } from 'node:path'
 import { readFileSync } from 'node:fs'
 import { createClient } from '../../../node/client/client.ts'

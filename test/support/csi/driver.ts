@@ -1,11 +1,13 @@
-// A small storage driver for tests, with all three services of the Container Storage Interface. Its volumes are folders and files in `data`;
-// drivers of several nodes that share `data` share their volumes, like a NAS. A volume in Filesystem mode is a bind mount of its folder, one
-// in Block mode a loop device. Needs root.
+// A small storage driver for tests, with all three services of the Container Storage Interface. Its volumes are folders
+// and files in `data`; drivers of several nodes that share `data` share their volumes, like a NAS. A volume in
+// Filesystem mode is a bind mount of its folder, one in Block mode a loop device. Needs root.
 //
-// In the test's own process: `const driver = await CsiDriver.start({ name: 'test.csi', nodeId: 'n1', data, socket, registration })`, where
-// `registration` is a socket in the kubelet's `plugins_registry`. As a process of its own: `node test/support/csi/main.ts` with the same
-// options as JSON. In both cases `driver.store`, or `new CsiStore(data)`, has the volumes and the calls, and orders faults:
-// `store.order('NodeStageVolume', { kind: 'hang' })`. `store.save({ id: 'v1', name: 'v1', capacityBytes: 1e6 })` makes a volume by hand.
+// In the test's own process: `const driver = await CsiDriver.start({ name: 'test.csi', nodeId: 'n1', data, socket,
+// registration
+// })`, where `registration` is a socket in the kubelet's `plugins_registry`. As a process of its own: `node
+// test/support/csi/main.ts` with the same options as JSON. In both cases `driver.store`, or `new CsiStore(data)`, has
+// the volumes and the calls, and orders faults: `store.order('NodeStageVolume', { kind: 'hang' })`. `store.save({ id:
+// 'v1', name: 'v1', capacityBytes: 1e6 })` makes a volume by hand.
 import { stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -118,7 +120,10 @@ export class CsiDriver {
     this.#server?.forceShutdown()
   }
 
-  /** Each call is recorded, and meets the fault that was ordered for it. As with real drivers, a volume with which something happens is not to be had. */
+  /**
+   * Each call is recorded, and meets the fault that was ordered for it. As with real drivers, a volume with which
+   * something happens is not to be had.
+   */
   #faulty(handlers: { readonly [method: string]: Handler }): { readonly [method: string]: Handler } {
     return Object.fromEntries(
       Object.entries(handlers).map(([method, handler]) => [

@@ -1,6 +1,7 @@
-// What a storage driver's chart installs, for the tests' driver: the CSIDriver object, and a DaemonSet whose Pods have the mounts and rights that
-// node plugins of real drivers have (csi-driver-host-path, ceph-csi and csi-driver-nfs agree on them). No image has Node, so they take the
-// machine's, with this checkout; `data` is a folder that all machines see, as a NAS would be.
+// What a storage driver's chart installs, for the tests' driver: the CSIDriver object, and a DaemonSet whose Pods have
+// the mounts and rights that node plugins of real drivers have (csi-driver-host-path, ceph-csi and csi-driver-nfs agree
+// on them). No image has Node, so they take the machine's, with this checkout; `data` is a folder that all machines
+// see, as a NAS would be.
 import { join } from 'node:path'
 import type { CSIDriverSpec } from '../../../node/objects/generated/storage-v1.ts'
 
@@ -83,7 +84,10 @@ export function driverManifests(data: string, spec: CSIDriverSpec = { attachRequ
   ])
 }
 
-/** A volume of the driver, or of another source, with a claim that is bound to it, both called `name`. The driver's store must have it. */
+/**
+ * A volume of the driver, or of another source, with a claim that is bound to it, both called `name`. The driver's
+ * store must have it.
+ */
 export const volumeManifests = (
   name: string,
   volumeMode = 'Filesystem',

@@ -1,4 +1,5 @@
-// Mounts and loop devices of the tests' storage driver. Each step may be repeated, as the interface asks of drivers. Needs root.
+// Mounts and loop devices of the tests' storage driver. Each step may be repeated, as the interface asks of drivers.
+// Needs root.
 import { execFile } from 'node:child_process'
 import { mkdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'

@@ -1,6 +1,7 @@
-// What the driver's vendors run beside a storage driver, for the tests' own one: a provisioner, an attacher and a resizer in a few lines each.
-// They read and write the API as the public ones do (annotations, finalizers, status), so what those need is tested here. They look at their
-// copies of the objects again and again; what fails is tried again at the next look.
+// What the driver's vendors run beside a storage driver, for the tests' own one: a provisioner, an attacher and a
+// resizer in a few lines each. They read and write the API as the public ones do (annotations, finalizers, status), so
+// what those need is tested here. They look at their copies of the objects again and again; what fails is tried again
+// at the next look.
 import { type Clock, every, type Timer } from '../../../node/base/clock.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { Client } from '../../../node/client/client.ts'

@@ -1,5 +1,6 @@
-// What the tests' storage driver keeps on disk, in one folder: its volumes, which nodes they are attached to, each call that it had, and the
-// faults that a test has ordered. Files, so that a test reads and orders the same way whether the driver runs in its own process or not.
+// What the tests' storage driver keeps on disk, in one folder: its volumes, which nodes they are attached to, each call
+// that it had, and the faults that a test has ordered. Files, so that a test reads and orders the same way whether the
+// driver runs in its own process or not.
 import {
   appendFileSync,
   existsSync,
@@ -13,9 +14,9 @@ import {
 import { join } from 'node:path'
 
 /**
- * What a method does instead of its work, or around it: `hang` waits until the caller gives up, `slow` answers after `ms`, `fail` refuses with `code` (13,
- * INTERNAL, unless said otherwise), `die` ends the driver before the work, `die-after` once the work is done but before the answer, `lie`
- * answers as if the work were done.
+ * What a method does instead of its work, or around it: `hang` waits until the caller gives up, `slow` answers after
+ * `ms`, `fail` refuses with `code` (13, INTERNAL, unless said otherwise), `die` ends the driver before the work,
+ * `die-after` once the work is done but before the answer, `lie` answers as if the work were done.
  */
 export interface Fault {
   readonly kind: 'hang' | 'slow' | 'fail' | 'die' | 'die-after' | 'lie'

@@ -1,5 +1,6 @@
-// The part of a driver for dynamic resource allocation that runs on a machine: it registers with the kubelet, prepares claims and tells
-// the health of its devices. `devicesOf` says what it answers for a claim, `before` where it fails or hangs, and `calls` what it was asked.
+// The part of a driver for dynamic resource allocation that runs on a machine: it registers with the kubelet, prepares
+// claims and tells the health of its devices. `devicesOf` says what it answers for a claim, `before` where it fails or
+// hangs, and `calls` what it was asked.
 import { join } from 'node:path'
 import type { Server, ServerWritableStream } from '@grpc/grpc-js'
 import { methodDefinition, readDefinitions } from '../../../node/kubelet/rpc.ts'

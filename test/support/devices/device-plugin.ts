@@ -1,6 +1,8 @@
-// A device plugin, as those of GPUs are: it serves some devices at a socket beside the kubelet's and registers there. Whenever the
-// kubelet makes its own socket anew, it does both again. `TestDevicePlugin.start(folder, 'example.com/gpu', ['gpu-0', 'gpu-1'])` begins one with
-// two devices, and `set` changes them; `fittings`, `preferred` and `before` say what it answers, and where it fails or hangs.
+// A device plugin, as those of GPUs are: it serves some devices at a socket beside the kubelet's and registers there.
+// Whenever the kubelet makes its own socket anew, it does both again. `TestDevicePlugin.start(folder,
+// 'example.com/gpu', ['gpu-0',
+// 'gpu-1'])` begins one with two devices, and `set` changes them; `fittings`, `preferred` and `before` say what it
+// answers, and where it fails or hangs.
 import { type FSWatcher, rmSync, statSync, watch } from 'node:fs'
 import { join } from 'node:path'
 import { Client, credentials, Server, ServerCredentials } from '@grpc/grpc-js'

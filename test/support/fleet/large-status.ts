@@ -1,4 +1,5 @@
-// What a holder of a large cluster knows of its machines: 32 hold the state, the others follow, and every fiftieth is dead.
+// What a holder of a large cluster knows of its machines: 32 hold the state, the others follow, and every fiftieth is
+// dead.
 import type { StatusInput } from '../../../node/control/status.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 

@@ -1,5 +1,5 @@
-// A real OpenID provider (npm's oidc-provider) over HTTPS with an authority of its own: one public client, some people, keys that a test
-// can rotate, and outages. Its page asks for a name and no password, and loads nothing from elsewhere.
+// A real OpenID provider (npm's oidc-provider) over HTTPS with an authority of its own: one public client, some people,
+// keys that a test can rotate, and outages. Its page asks for a name and no password, and loads nothing from elsewhere.
 import { generateKeyPairSync, type KeyObject, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { type IncomingMessage, request as httpRequest, type RequestListener, type ServerResponse } from 'node:http'
@@ -72,7 +72,10 @@ export class TestProvider {
     server.on('request', (request, response) => void this.#serve(request, response))
   }
 
-  /** `redirects` are the addresses to which its client may be sent back. Its certificate is also good for the `otherAddresses`. */
+  /**
+   * `redirects` are the addresses to which its client may be sent back. Its certificate is also good for the
+   * `otherAddresses`.
+   */
   static async start(
     redirects: readonly string[] = ['http://localhost:8000'],
     otherAddresses: readonly string[] = [],
@@ -102,7 +105,9 @@ export class TestProvider {
     this.#provider = this.#newProvider()
   }
 
-  /** A token of Ann under the present key, with claims and header as the test wants them. `undefined` takes one away. */
+  /**
+   * A token of Ann under the present key, with claims and header as the test wants them. `undefined` takes one away.
+   */
   token(claims: JsonObject = {}, header: JsonObject = {}): Promise<string> {
     const [{ kid, key } = newKey()] = this.#keys
     const usual = {
@@ -130,7 +135,10 @@ export class TestProvider {
     }
   }
 
-  /** Does what a browser and a person do from this address on, up to the page of whoever has sent them; answers its text. */
+  /**
+   * Does what a browser and a person do from this address on, up to the page of whoever has sent them; answers its
+   * text.
+   */
   async signIn(start: string, name: string): Promise<string> {
     const cookies = new Map<string, string>()
     let [url, body] = [start, '']

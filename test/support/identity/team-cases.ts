@@ -1,5 +1,5 @@
-// Configurations and tokens with the verdicts of Kubernetes. Unit tests hold Shoal to these verdicts, and a test with the real server holds
-// the verdicts to it.
+// Configurations and tokens with the verdicts of Kubernetes. Unit tests hold Shoal to these verdicts, and a test with
+// the real server holds the verdicts to it.
 import type { JsonObject } from '../../../node/objects/json.ts'
 
 const issuer = { url: 'https://localhost:1', audiences: ['shoal'] }
@@ -97,7 +97,9 @@ export const wrongConfigurations: readonly (readonly [JsonObject, string])[] = [
   ],
 ]
 
-/** Rules for one provider, and tokens: the claims that differ from Ann's usual ones, and the user's name if it counts. */
+/**
+ * Rules for one provider, and tokens: the claims that differ from Ann's usual ones, and the user's name if it counts.
+ */
 export interface TokenCases {
   readonly authenticator: JsonObject
   readonly issuer?: JsonObject

@@ -38,7 +38,10 @@ export class TeamBench {
     return path
   }
 
-  /** Runs a command line with the administrator's kubeconfig and a home of its own. `heard` gets each line for the terminal at once. */
+  /**
+   * Runs a command line with the administrator's kubeconfig and a home of its own. `heard` gets each line for the
+   * terminal at once.
+   */
   async run(argv: readonly string[], heard: (line: string) => void = () => undefined): Promise<Ran> {
     const [out, err]: readonly [string[], string[]] = [[], []]
     const environment = { KUBECONFIG: join(this.api.directory, 'config'), HOME: this.#command.directory }

@@ -1,5 +1,6 @@
-// What the disk of a machine gives to a thief, by kind of machine: the table of docs/security.md, and what tests expect that steal real ones.
-// The last column is what a worker of Kubernetes gives, by which the others are judged; nothing here is tested against that.
+// What the disk of a machine gives to a thief, by kind of machine: the table of docs/security.md, and what tests expect
+// that steal real ones. The last column is what a worker of Kubernetes gives, by which the others are judged; nothing
+// here is tested against that.
 export type Kind = 'peer' | 'witness' | 'guest'
 
 /** `own`: what concerns the machine itself and its Pods. `recent`: what was written since its log begins. */

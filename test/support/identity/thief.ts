@@ -1,5 +1,5 @@
-// Somebody who has the disk of a machine. He shows the keys that lie there to the peers that run, and asks them for what a machine of the cluster
-// is given. The machine itself has to be off, or they would notice that there are two.
+// Somebody who has the disk of a machine. He shows the keys that lie there to the peers that run, and asks them for
+// what a machine of the cluster is given. The machine itself has to be off, or they would notice that there are two.
 import { join } from 'node:path'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
@@ -124,7 +124,10 @@ export class Thief {
     return this.#entries.some(({ body }) => body.kind === 'command' && Buffer.from(body.command).includes(word))
   }
 
-  /** The state as the victim sends it, with Secrets in plain text if the stolen key opens them; undefined if it sends none. */
+  /**
+   * The state as the victim sends it, with Secrets in plain text if the stolen key opens them; undefined if it sends
+   * none.
+   */
   async state(folder: string): Promise<StateReader | undefined> {
     const store = await openStore(deps, { directory: join(folder, 'state') })
     this.#stores.push(store)

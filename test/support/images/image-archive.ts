@@ -35,7 +35,10 @@ export const indexOf = (images: { readonly [name: string]: string }): { readonly
   },
 })
 
-/** Writes an archive as peers do (ctr images export): blobs first, then descriptions. `more` are further files, in this order. */
+/**
+ * Writes an archive as peers do (ctr images export): blobs first, then descriptions. `more` are further files, in this
+ * order.
+ */
 export function writePeerArchive(
   archive: string,
   images: { readonly [name: string]: string },

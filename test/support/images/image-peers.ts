@@ -1,4 +1,5 @@
-// Full peers in one process that keep uploaded images: the real uploads, copies and keepers, on runtimes in memory and without a network.
+// Full peers in one process that keep uploaded images: the real uploads, copies and keepers, on runtimes in memory and
+// without a network.
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

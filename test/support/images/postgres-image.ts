@@ -1,5 +1,5 @@
-// A base image with a real PostgreSQL and busybox, unpacked from Debian's packages, for Dockerfiles of tests: no registry is needed.
-// It is made once a checkout. Only that needs the network.
+// A base image with a real PostgreSQL and busybox, unpacked from Debian's packages, for Dockerfiles of tests: no
+// registry is needed. It is made once a checkout. Only that needs the network.
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, cpSync, existsSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,10 @@ import { buildImage, busyboxRecipe, type ImageRecipe } from '../../../node/cli/m
 
 const cache = join(import.meta.dirname, '../../../.cache/postgres-image')
 
-/** The server, its client and their libraries, but not those of the query compiler and of Perl, which are larger than all the rest. */
+/**
+ * The server, its client and their libraries, but not those of the query compiler and of Perl, which are larger than
+ * all the rest.
+ */
 function packages(): readonly string[] {
   const onEmptyMachine = ['-o', 'Dir::State::status=/dev/null', '--simulate', '--no-install-recommends']
   const planned = execFileSync('apt-get', [...onEmptyMachine, 'install', 'postgresql'], { encoding: 'utf8' })

@@ -1,4 +1,5 @@
-// One peer's proxy on the fake API, for tests that write objects of Gateway API and then knock at real sockets of this machine.
+// One peer's proxy on the fake API, for tests that write objects of Gateway API and then knock at real sockets of this
+// machine.
 import { once } from 'node:events'
 import type { Server } from 'node:net'
 import { silentLogger } from '../../../node/base/logger.ts'

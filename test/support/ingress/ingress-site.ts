@@ -1,5 +1,5 @@
-// The proxy of one peer in this process, with the table that the model makes of Ingresses as people write them, before Services
-// whose endpoints are servers on loopback.
+// The proxy of one peer in this process, with the table that the model makes of Ingresses as people write them, before
+// Services whose endpoints are servers on loopback.
 import { once } from 'node:events'
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, request, type RequestListener } from 'node:http'
 import type { Server } from 'node:net'

@@ -1,6 +1,6 @@
-// A certificate authority for tests: Debian's pebble, which refuses nonces and delays validations, with a DNS server of its own that
-// knows only the names that a test gives it. Both run on this host's loopback, or in the network of a test cluster.
-// Debian 12's pebble has neither renewal information nor profiles, so that of a later release is used.
+// A certificate authority for tests: Debian's pebble, which refuses nonces and delays validations, with a DNS server of
+// its own that knows only the names that a test gives it. Both run on this host's loopback, or in the network of a test
+// cluster. Debian 12's pebble has neither renewal information nor profiles, so that of a later release is used.
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -61,7 +61,10 @@ export class InstantBench {
     this.instants = this.#make()
   }
 
-  /** Starts a Pod with the claim of the volume's name: a command in the volume's folder. It is ready when it has written something. */
+  /**
+   * Starts a Pod with the claim of the volume's name: a command in the volume's folder. It is ready when it has written
+   * something.
+   */
   async run(
     name: string,
     volume: string,

@@ -1,4 +1,5 @@
-// Whether two folders hold the same, as tar sees them: names, content, owners, modes, times, attributes and which names are one file.
+// Whether two folders hold the same, as tar sees them: names, content, owners, modes, times, attributes and which names
+// are one file.
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 

@@ -1,5 +1,5 @@
-// A program that writes one rising number into the files of its working folder, one after the other, as fast as it can and in all the
-// ways that are easy to miss. counters.ts reads them: of one instant they differ by one at most.
+// A program that writes one rising number into the files of its working folder, one after the other, as fast as it can
+// and in all the ways that are easy to miss. counters.ts reads them: of one instant they differ by one at most.
 import {
   closeSync,
   ftruncateSync,

@@ -1,5 +1,6 @@
-// A gRPC server at a Unix socket whose services are described by .proto files, as plugins of the kubelet are: `serve` starts one, and each
-// handler gets the decoded request and answers with an object, or rejects with `refuse(code, message)`.
+// A gRPC server at a Unix socket whose services are described by .proto files, as plugins of the kubelet are: `serve`
+// starts one, and each handler gets the decoded request and answers with an object, or rejects with
+// `refuse(code, message)`.
 import { rmSync } from 'node:fs'
 import { Server, ServerCredentials } from '@grpc/grpc-js'
 import type { sendUnaryData, ServerUnaryCall, status } from '@grpc/grpc-js'

@@ -1,6 +1,7 @@
-// Registers a plugin with a kubelet, as a device plugin does, or the registrar beside a storage driver: by a socket in `plugins_registry`.
-// `PluginRegistrar.at(join(folder, 'x-reg.sock'), { type: 'DevicePlugin', name: 'example.com/gpu', endpoint: '', supportedVersions: ['v1beta1'] })`
-// makes the socket; `isRegistered` and `heard` tell what the kubelet has said, and `stop()` takes it away.
+// Registers a plugin with a kubelet, as a device plugin does, or the registrar beside a storage driver: by a socket in
+// `plugins_registry`. `PluginRegistrar.at(join(folder, 'x-reg.sock'), { type: 'DevicePlugin', name: 'example.com/gpu',
+// endpoint: '', supportedVersions: ['v1beta1']
+// })` makes the socket; `isRegistered` and `heard` tell what the kubelet has said, and `stop()` takes it away.
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Server } from '@grpc/grpc-js'

@@ -1,5 +1,5 @@
-// What rules and dashboards for Kubernetes ask Prometheus of the parts that Shoal has: metrics, selectors and joins as the
-// kubernetes-mixin has them in the form in which kube-prometheus installs it. Each must have an answer.
+// What rules and dashboards for Kubernetes ask Prometheus of the parts that Shoal has: metrics, selectors and joins as
+// the kubernetes-mixin has them in the form in which kube-prometheus installs it. Each must have an answer.
 
 const containers = 'job="kubelet",metrics_path="/metrics/cadvisor"'
 const kubelet = 'job="kubelet",metrics_path="/metrics"'

@@ -1,6 +1,6 @@
-// Prometheus in a cluster as people run it: a Pod with an account of its own that finds through the cluster's API what there is to read.
-// Debian 12 builds it without the discovery for Kubernetes, so it is that of a later release. kube-state-metrics is not in Debian; a page
-// of what it would say of the Pods stands in, for the joins.
+// Prometheus in a cluster as people run it: a Pod with an account of its own that finds through the cluster's API what
+// there is to read. Debian 12 builds it without the discovery for Kubernetes, so it is that of a later release.
+// kube-state-metrics is not in Debian; a page of what it would say of the Pods stands in, for the joins.
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
@@ -75,7 +75,10 @@ const peers =
     ],
   })
 
-/** What says that it can be read, in the way that is usual for Pods and for Services. The stand-in does not say what kind of page it has. */
+/**
+ * What says that it can be read, in the way that is usual for Pods and for Services. The stand-in does not say what
+ * kind of page it has.
+ */
 const annotated = (role: 'pod' | 'service', job: string): object => ({
   job_name: job,
   honor_labels: true,

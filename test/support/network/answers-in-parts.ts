@@ -1,11 +1,15 @@
-// Shows whether a server lets Nagle's algorithm hold back the second part of an answer until the client has acknowledged the first.
+// Shows whether a server lets Nagle's algorithm hold back the second part of an answer until the client has
+// acknowledged the first.
 import { once } from 'node:events'
 import { Agent, get, type RequestOptions } from 'node:https'
 
 /** Linux acknowledges after 40 ms at the earliest, unless it has something to send. */
 export const delayedAckMs = 40
 
-/** The least time between the start and the end of an answer, on a kept connection that is no longer new: new ones acknowledge at once. */
+/**
+ * The least time between the start and the end of an answer, on a kept connection that is no longer new: new ones
+ * acknowledge at once.
+ */
 export async function leastGapMs(options: RequestOptions): Promise<number> {
   const agent = new Agent({ keepAlive: true, rejectUnauthorized: false })
   const gaps: number[] = []

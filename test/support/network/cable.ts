@@ -1,5 +1,5 @@
-// A cable to a server of this machine, at an address of its own. Once it is cut it carries nothing more and closes nothing, as when a
-// machine dies: whoever is connected hears no end, and whoever connects hears no answer.
+// A cable to a server of this machine, at an address of its own. Once it is cut it carries nothing more and closes
+// nothing, as when a machine dies: whoever is connected hears no end, and whoever connects hears no answer.
 import assert from 'node:assert/strict'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 

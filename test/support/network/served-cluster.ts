@@ -1,5 +1,6 @@
-// A cluster of any size as the network of one machine sees it: Nodes with 30 Pods each, Services with 10, an Ingress before every fifth
-// Service and a load balancer address for every tenth. A rolling update goes through it, one endpoint at a time.
+// A cluster of any size as the network of one machine sees it: Nodes with 30 Pods each, Services with 10, an Ingress
+// before every fifth Service and a load balancer address for every tenth. A rolling update goes through it, one
+// endpoint at a time.
 import type { MembershipView, MemberView } from '../../../node/base/views.ts'
 import type { ApiObject } from '../../../node/client/types.ts'
 import type { Node, Service } from '../../../node/objects/generated/core-v1.ts'
@@ -87,7 +88,10 @@ export class ServedCluster implements MembershipView {
     for (const listener of this.#listeners) listener()
   }
 
-  /** One change of one endpoint. In turn a Pod begins to end, and a new one takes its place. Answers the address of the one that ends. */
+  /**
+   * One change of one endpoint. In turn a Pod begins to end, and a new one takes its place. Answers the address of the
+   * one that ends.
+   */
   step(): string {
     const number = (this.#steps >> 1) % this.serviceCount
     const [oldest = this.#newEndpoint(), ...others] = this.#endpoints[number] ?? []

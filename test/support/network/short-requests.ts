@@ -1,4 +1,5 @@
-// Node ends a request that has not come whole after five minutes. For servers that leave that time as it is, it is 200 ms between these two calls.
+// Node ends a request that has not come whole after five minutes. For servers that leave that time as it is, it is
+// 200 ms between these two calls.
 import http from 'node:http'
 import https from 'node:https'
 import { syncBuiltinESMExports } from 'node:module'

@@ -1,6 +1,6 @@
-// The real API server and the real controllers in this process, with a kubelet that only writes statuses, for tests of deployments.
-// The image of a Pod says how it fares: `crashing`, `missing` and `slow` as their names say; any other gets ready.
-// The Pod of a Job completes instead, unless its image is `lasting`.
+// The real API server and the real controllers in this process, with a kubelet that only writes statuses, for tests of
+// deployments. The image of a Pod says how it fares: `crashing`, `missing` and `slow` as their names say; any other
+// gets ready. The Pod of a Job completes instead, unless its image is `lasting`.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../../node/base/clock.ts'
@@ -27,7 +27,10 @@ import { HandMembership, HandTakeover, HandWorks } from '../controllers/control-
 import { eventually } from '../eventually.ts'
 import { ManualClock } from '../manual-clock.ts'
 
-/** Time passes on it only by waiting, and each wait takes a moment: a timeout is a number of looks, however busy the machine is. */
+/**
+ * Time passes on it only by waiting, and each wait takes a moment: a timeout is a number of looks, however busy the
+ * machine is.
+ */
 export function hurriedClock(): Clock {
   let nowMs = Date.now()
   const after: Clock['after'] = (delayMs, run) => {

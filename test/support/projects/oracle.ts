@@ -1,4 +1,5 @@
-// `docker-compose config` as the oracle for reading: its answer and our project, each brought into the same plain shape.
+// `docker-compose config` as the oracle for reading: its answer and our project, each brought into the same plain
+// shape.
 import { spawnSync } from 'node:child_process'
 import { posix } from 'node:path'
 import type { Project, ReadOptions, Service } from '../../../node/deploy/compose/types.ts'

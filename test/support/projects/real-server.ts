@@ -1,4 +1,5 @@
-// A real kube-apiserver that judges converted objects: server-side apply as a dry run, with strict validation of fields.
+// A real kube-apiserver that judges converted objects: server-side apply as a dry run, with strict validation of
+// fields.
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { Agent, request } from 'undici'

@@ -1,4 +1,5 @@
-// Projects that use every spelling of the Compose Specification that Shoal reads. Docker Compose and a real Kubernetes judge them.
+// Projects that use every spelling of the Compose Specification that Shoal reads. Docker Compose and a real Kubernetes
+// judge them.
 import type { ReadOptions } from '../../../node/deploy/compose/types.ts'
 import type { Files } from './folders.ts'
 

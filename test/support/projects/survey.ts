@@ -1,6 +1,7 @@
-// Measures the conversion on other people's compose projects: `node test/support/projects/survey.ts [--warnings] FOLDER...`.
-// Each project below the folders is read and converted, compared with `docker-compose config`, and shown to a real kube-apiserver.
-// It ends with 1 if one of those two disagrees, or if fewer than 95 % of the projects that Docker Compose takes convert.
+// Measures the conversion on other people's compose projects: `node test/support/projects/survey.ts [--warnings]
+// FOLDER...`. Each project below the folders is read and converted, compared with `docker-compose config`, and shown to
+// a real kube-apiserver. It ends with 1 if one of those two disagrees, or if fewer than 95 % of the projects that
+// Docker Compose takes convert.
 import { globSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { isDeepStrictEqual, parseArgs } from 'node:util'

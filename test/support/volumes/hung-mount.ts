@@ -1,5 +1,5 @@
-// A mount behind which nobody answers, as that of an NFS server that is gone: whoever touches it hangs. It is a file system in user space
-// whose program never reads a question. Needs /dev/fuse, and root, if only of a user namespace.
+// A mount behind which nobody answers, as that of an NFS server that is gone: whoever touches it hangs. It is a file
+// system in user space whose program never reads a question. Needs /dev/fuse, and root, if only of a user namespace.
 import { execFileSync, spawn } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
 import { isMountPoint } from '../../../node/kubelet/volumes/mount-table.ts'

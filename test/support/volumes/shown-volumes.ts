@@ -1,4 +1,5 @@
-// Volumes of Shoal with the records that controller and kubelet write about their copies, for the tests of what shows them.
+// Volumes of Shoal with the records that controller and kubelet write about their copies, for the tests of what shows
+// them.
 import { timestamp } from '../../../node/base/clock.ts'
 import type { PersistentVolume } from '../../../node/objects/generated/core-v1.ts'
 import { assignmentAnnotation } from '../../../node/copies/model/assignment.ts'

@@ -1,5 +1,5 @@
-// Lets the file of a Pod be applied again that was made while the cluster spoke Kubernetes 1.32, which dropped some of its fields.
-// A Pod cannot get them later, so they are left out once more, this time with a warning.
+// Lets the file of a Pod be applied again that was made while the cluster spoke Kubernetes 1.32, which dropped some of
+// its fields. A Pod cannot get them later, so they are left out once more, this time with a warning.
 import { speaks } from '../../../base/releases.ts'
 import { has, mapField, mapItems, objectIn, objectsIn, withFields } from '../../../objects/access.ts'
 import type { Container, Pod } from '../../../objects/generated/core-v1.ts'

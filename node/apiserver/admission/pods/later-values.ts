@@ -1,5 +1,6 @@
-// While the cluster speaks Kubernetes 1.32, refuses values in old fields of a Pod that only later releases allow. An older peer would
-// refuse the Pods of such a template, and an older kubelet would pass over a container's restart policy.
+// While the cluster speaks Kubernetes 1.32, refuses values in old fields of a Pod that only later releases allow. An
+// older peer would refuse the Pods of such a template, and an older kubelet would pass over a container's restart
+// policy.
 import { speaks } from '../../../base/releases.ts'
 import { has, numberIn, objectIn, stringsIn } from '../../../objects/access.ts'
 import { dnsSubdomain } from '../../../objects/names.ts'

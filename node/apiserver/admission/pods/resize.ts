@@ -1,5 +1,6 @@
-// Refuses a resize that the Pod's Node could never carry out: one for which it is too small, or that its kubelet does not know.
-// A Node that is only full at present takes the request, and defers it. Source: KEP-1287, KEP-5328; the messages are the reference's.
+// Refuses a resize that the Pod's Node could never carry out: one for which it is too small, or that its kubelet does
+// not know. A Node that is only full at present takes the request, and defers it. Source: KEP-1287, KEP-5328; the
+// messages are the reference's.
 import { isEqual, objectIn, stringIn, stringsIn } from '../../../objects/access.ts'
 import type { Node, Pod, PodSpec } from '../../../objects/generated/core-v1.ts'
 import { featuresToResize } from '../../../objects/pods/declared-features.ts'

@@ -1,5 +1,5 @@
-// Gives a Pod the zone and the region of its Node as labels, when it is bound or made with a Node, so that it can read them through
-// the Downward API. Source: KEP-4742.
+// Gives a Pod the zone and the region of its Node as labels, when it is bound or made with a Node, so that it can read
+// them through the Downward API. Source: KEP-4742.
 import { speaks } from '../../../base/releases.ts'
 import { mapField, objectIn, stringIn, withFields } from '../../../objects/access.ts'
 import type { AdmissionPlugin } from '../types.ts'

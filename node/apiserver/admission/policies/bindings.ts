@@ -1,5 +1,6 @@
-// Which policies are for a request: each binding says where its policy holds, and with which parameters. Of validating and mutating
-// policies alike. Source: Kubernetes documentation, "Validating Admission Policy"; messages are those of the reference.
+// Which policies are for a request: each binding says where its policy holds, and with which parameters. Of validating
+// and mutating policies alike. Source: Kubernetes documentation, "Validating Admission Policy"; messages are those of
+// the reference.
 import { messageOf } from '../../../base/errors.ts'
 import { has, objectIn, objectsIn, stringIn } from '../../../objects/access.ts'
 import { CostExceeded } from '../../../cel/compile.ts'

@@ -1,4 +1,5 @@
-// Mutating policies: each changes the object in turn, and sees what those before it have made of it. Loaded with the first binding.
+// Mutating policies: each changes the object in turn, and sees what those before it have made of it. Loaded with the
+// first binding.
 // Source: Kubernetes documentation, "Mutating Admission Policy"; messages are those of the reference.
 import { messageOf } from '../../../base/errors.ts'
 import { ApiError } from '../../../client/errors.ts'
@@ -79,7 +80,9 @@ export async function applyPolicies(
   })
 }
 
-/** The object after those mutations of the policy that do not fail; undefined if the policy's conditions do not hold. */
+/**
+ * The object after those mutations of the policy that do not fail; undefined if the policy's conditions do not hold.
+ */
 async function invoke(
   invocation: Invocation,
   request: AdmissionRequest,

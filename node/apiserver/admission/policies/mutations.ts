@@ -1,4 +1,5 @@
-// One mutation of a policy: the value of its expression is an apply configuration or a JSON patch, which is applied to the object. Pure.
+// One mutation of a policy: the value of its expression is an apply configuration or a JSON patch, which is applied to
+// the object. Pure.
 // Source: Kubernetes documentation, "Mutating Admission Policy"; messages are those of the reference.
 import { objectsIn, stringIn } from '../../../objects/access.ts'
 import { configurationType, jsonOf, misnamedParts } from '../../../cel/library/patches.ts'

@@ -1,4 +1,5 @@
-// Validating policies: who breaks one is refused, warned, or noted in the audit log, as its binding says. Loaded with the first binding.
+// Validating policies: who breaks one is refused, warned, or noted in the audit log, as its binding says. Loaded with
+// the first binding.
 // Source: Kubernetes documentation, "Validating Admission Policy"; messages are those of the reference.
 import { messageOf } from '../../../base/errors.ts'
 import { objectsIn, stringIn, stringsIn } from '../../../objects/access.ts'

@@ -1,5 +1,6 @@
-// What a guest may write in the volumes that lie on it, which are all that it sees: how far it is with their folders and their copies.
-// Where a volume lies, who holds its copies and what it is filled from is for the controllers to say. Pure.
+// What a guest may write in the volumes that lie on it, which are all that it sees: how far it is with their folders
+// and their copies. Where a volume lies, who holds its copies and what it is filled from is for the controllers to say.
+// Pure.
 import { isEqual, objectIn, stringsIn, withFields } from '../../../objects/access.ts'
 import { isTerminating } from '../../../objects/encoding.ts'
 import type { JsonObject } from '../../../objects/json.ts'

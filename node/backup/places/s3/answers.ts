@@ -4,7 +4,10 @@ import { parseXml, XmlElement, XmlError } from '@rgrove/parse-xml'
 import { placeRefused } from '../../errors.ts'
 import type { Kept } from '../types.ts'
 
-/** The root of a document; undefined if the text is none. Servers send white space in front while they work, also before `<?xml`. */
+/**
+ * The root of a document; undefined if the text is none. Servers send white space in front while they work, also before
+ * `<?xml`.
+ */
 export function rootOf(text: string): XmlElement | undefined {
   try {
     return parseXml(text.trimStart()).root ?? undefined
@@ -99,7 +102,10 @@ function meaningOf({ status, root, otherRegion }: Unwanted, code: string): strin
   return status < 300 ? 'the answer is cut off, or not that of a bucket' : 'the answer is not that of a bucket'
 }
 
-/** The error for an answer. A status of 200 says nothing here: a server sends it before it knows how a long request ends. */
+/**
+ * The error for an answer. A status of 200 says nothing here: a server sends it before it knows how a long request
+ * ends.
+ */
 export function refusalOf(answer: Unwanted): Error {
   const { status, root } = answer
   const code = root?.name === 'Error' ? textIn(root, 'Code') : ''

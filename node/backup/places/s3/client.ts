@@ -1,5 +1,5 @@
-// The one way by which requests reach a bucket. It signs them by the server's time where this machine's is refused, gives up on a
-// server that has fallen silent, and tries again what may have failed only for a moment.
+// The one way by which requests reach a bucket. It signs them by the server's time where this machine's is refused,
+// gives up on a server that has fallen silent, and tries again what may have failed only for a moment.
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { XmlElement } from '@rgrove/parse-xml'

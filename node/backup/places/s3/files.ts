@@ -1,4 +1,5 @@
-// The files of a bucket by their keys, in the requests of S3. Loaded with the first of them, as are the libraries that it needs.
+// The files of a bucket by their keys, in the requests of S3. Loaded with the first of them, as are the libraries that
+// it needs.
 // Source: Amazon S3 API reference; "Uploading and copying objects using multipart upload".
 import type { Readable } from 'node:stream'
 import { placeRefused } from '../../errors.ts'
@@ -19,7 +20,10 @@ export class BucketFiles {
     this.#client = new BucketClient(access, patience)
   }
 
-  /** Sends a file, in one request if it has one part. Answers whether the server has said that it is there; only reading it tells. */
+  /**
+   * Sends a file, in one request if it has one part. Answers whether the server has said that it is there; only reading
+   * it tells.
+   */
   async put(key: string, parts: AsyncGenerator<Uint8Array, undefined>): Promise<boolean> {
     const first = (await parts.next()).value ?? new Uint8Array()
     const second = (await parts.next()).value

@@ -1,5 +1,7 @@
-// Makes a request to a bucket ready to be sent: its address, the digests of its body, and its signature. No I/O; the time is given.
-// Source: Amazon S3 API reference, "Signature Calculations for the Authorization Header"; Object Lock asks for Content-MD5.
+// Makes a request to a bucket ready to be sent: its address, the digests of its body, and its signature. No I/O; the
+// time is given.
+// Source: Amazon S3 API reference, "Signature Calculations for the Authorization Header"; Object Lock asks for
+// Content-MD5.
 import { hash } from 'node:crypto'
 import { AwsV4Signer } from 'aws4fetch'
 import type { BucketAccess } from '../access.ts'

@@ -1,11 +1,14 @@
-// `shoal restore` ends when the claims have their data, not when they were promised it. The peers go on without the command.
+// `shoal restore` ends when the claims have their data, not when they were promised it. The peers go on without the
+// command.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FillingVolume } from '../../../base/control.ts'
 import { askDaemon } from '../../target.ts'
 import type { CliContext, Flags } from '../../verb.ts'
 
 const lookMs = 500
-/** A claim whose Pod has found no machine after so long waits for something that people have to do, such as adding one. */
+/**
+ * A claim whose Pod has found no machine after so long waits for something that people have to do, such as adding one.
+ */
 const placingMs = 60_000
 
 /** Why the command waits for a claim no longer; undefined while it does. Pure. */

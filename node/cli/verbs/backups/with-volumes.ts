@@ -1,4 +1,5 @@
-// `shoal backup --volumes`, once. The volumes' peers copy to the place themselves, so the daemon is told of it and saves the file too.
+// `shoal backup --volumes`, once. The volumes' peers copy to the place themselves, so the daemon is told of it and
+// saves the file too.
 import { isBackupName } from '../../../backup/places/names.ts'
 import { isBucket } from '../../../backup/places/place.ts'
 import type { SavedReport } from '../../../base/control.ts'

@@ -1,4 +1,5 @@
-// How the command follows volumes that come back or move: it says each step once, until all have ended. The controllers go on without it.
+// How the command follows volumes that come back or move: it says each step once, until all have ended. The controllers
+// go on without it.
 import { keyOf } from '../../../client/object-cache.ts'
 import { type ClaimReport, type MovesReport, progressOf, requestOf } from '../../../copies/api.ts'
 import { badArgument, requestRefused } from '../../errors.ts'

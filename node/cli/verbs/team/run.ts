@@ -1,4 +1,5 @@
-// What the verbs for a team share: each speaks to the cluster's API as the user of a kubeconfig, and loads its work when it runs.
+// What the verbs for a team share: each speaks to the cluster's API as the user of a kubeconfig, and loads its work
+// when it runs.
 import type { Connection } from '../../deploying/connection.ts'
 import type { CliContext, FlagLists, Flags, Verb } from '../../verb.ts'
 

@@ -1,4 +1,5 @@
-// When a claim comes back by itself: only if it asks for that, and when its peer has been gone for the time that it names. Pure.
+// When a claim comes back by itself: only if it asks for that, and when its peer has been gone for the time that it
+// names. Pure.
 import type { Node } from '../../../objects/generated/core-v1.ts'
 import { isShutDown } from '../../../objects/pods/shutdown.ts'
 import { isUnreachable } from '../../../objects/pods/tolerations.ts'
@@ -18,11 +19,17 @@ const lookAgainMs = 10_000
 export interface AutomaticView extends ReplacingView {
   /** The time that a claim names; undefined for never. */
   readonly afterMs: (claim: Sibling['claim']) => number | undefined
-  /** For how long this controller has seen the peer gone without a break. So a time in which the cluster was off does not count. */
+  /**
+   * For how long this controller has seen the peer gone without a break. So a time in which the cluster was off does
+   * not count.
+   */
   readonly goneForMs: (peer: string) => number
 }
 
-/** Whether the claim will come back by itself, now or later; otherwise a reason for people, which is empty if it does not ask for that. */
+/**
+ * Whether the claim will come back by itself, now or later; otherwise a reason for people, which is empty if it does
+ * not ask for that.
+ */
 export function whyNotAutomatic(view: AutomaticView): string | undefined {
   const { claim, volume, nodes, afterMs } = view
   const home = homeOf(volume) ?? ''

@@ -1,5 +1,5 @@
-// Moving a volume off a peer that lives, in two passes: the new volume is filled from a copy that is taken while the Pods run, and gets
-// what has changed from a last one, which is asked for only when they have stopped. Pure.
+// Moving a volume off a peer that lives, in two passes: the new volume is filled from a copy that is taken while the
+// Pods run, and gets what has changed from a last one, which is asked for only when they have stopped. Pure.
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
 import {
   answersTo,
@@ -52,7 +52,10 @@ export function planMove(attempt: Attempt): ReplacingPlan {
   )
 }
 
-/** Its peer cannot copy it while Pods write, most likely for want of room for a staging folder. It can once they have stopped. */
+/**
+ * Its peer cannot copy it while Pods write, most likely for want of room for a staging folder. It can once they have
+ * stopped.
+ */
 function hasNoFirstPass(volume: PersistentVolume): boolean {
   const asked = moveRequestOf(volume)
   const failure = asked === undefined ? undefined : failureOf(volume, asked)
@@ -103,7 +106,10 @@ function planPass(
   return waiting(attempt, `${pass}: ${place} ${filling?.message ?? 'begins to unpack the data'}`)
 }
 
-/** The new volume names the copies of the old one behind its own source, so they outlive the old one. Undefined once it does. */
+/**
+ * The new volume names the copies of the old one behind its own source, so they outlive the old one. Undefined once it
+ * does.
+ */
 function inheriting({ volume, progress }: Attempt, successor: PersistentVolume): ReplacingPlan | undefined {
   const sources = sourcesOf(successor)
   const elsewhere = instantsOf(volume)
@@ -119,7 +125,10 @@ function inheriting({ volume, progress }: Attempt, successor: PersistentVolume):
   }
 }
 
-/** A Pod needs all its volumes on one peer: neither is it stopped, nor does one of them go, before the others are as far. */
+/**
+ * A Pod needs all its volumes on one peer: neither is it stopped, nor does one of them go, before the others are as
+ * far.
+ */
 function planSiblings(attempt: Attempt, isAsFar: (sibling: Sibling) => boolean): ReplacingPlan | undefined {
   const { siblings, progress } = attempt
   const behind = siblings.filter(({ volume }) => homeOf(volume) === progress.from)

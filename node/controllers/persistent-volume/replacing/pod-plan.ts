@@ -2,7 +2,10 @@
 import type { PersistentVolumeClaim, Pod } from '../../../objects/generated/core-v1.ts'
 import { moveFinalizer, progressOf, requestOf } from '../../../copies/api.ts'
 
-/** `release`: no move is left that its drain waits for. `end`: it was sent to the peer of a volume that its claim has no more, and would wait for ever. */
+/**
+ * `release`: no move is left that its drain waits for. `end`: it was sent to the peer of a volume that its claim has no
+ * more, and would wait for ever.
+ */
 export function planPod(pod: Pod, claims: readonly PersistentVolumeClaim[]): 'release' | 'end' | undefined {
   const { finalizers = [], creationTimestamp = '', deletionTimestamp } = pod.metadata
   // A claim that is being deleted waits for the Pod.

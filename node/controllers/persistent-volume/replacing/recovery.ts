@@ -1,5 +1,5 @@
-// Coming back: the claim gets a volume that is filled from a copy, or one that was set aside. The Pods run on with the old volume, if they
-// can, until the new one is complete. Pure.
+// Coming back: the claim gets a volume that is filled from a copy, or one that was set aside. The Pods run on with the
+// old volume, if they can, until the new one is complete. Pure.
 import { keyOf } from '../../../client/object-cache.ts'
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
 import {

@@ -1,5 +1,5 @@
-// The steps that coming back and moving have in common: saying how far an attempt is, making the new volume, having the Pods stop, and
-// the one write that gives the claim its new volume. Pure.
+// The steps that coming back and moving have in common: saying how far an attempt is, making the new volume, having the
+// Pods stop, and the one write that gives the claim its new volume. Pure.
 import { timestamp } from '../../../base/clock.ts'
 import type { PersistentVolume, Pod } from '../../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../../objects/pods/lifecycle.ts'

@@ -46,7 +46,10 @@ export type ReplacingStep =
 
 export interface ReplacingPlan {
   readonly step?: ReplacingStep | undefined
-  /** The step is taken only when the API says that no Pod has the old volume, and the leader that no lease of a gone peer runs. */
+  /**
+   * The step is taken only when the API says that no Pod has the old volume, and the leader that no lease of a gone
+   * peer runs.
+   */
   readonly needsStandstill?: boolean
   /** Told once the step is taken. */
   readonly tell?: Tell | undefined

@@ -1,5 +1,6 @@
-// What the volumes of a replacement need once it has ended, either way: the one that the claim has is opened to Pods, the one that it had is
-// set aside or, after a move, deleted, and one that it never got is deleted. Pure; one write at a time.
+// What the volumes of a replacement need once it has ended, either way: the one that the claim has is opened to Pods,
+// the one that it had is set aside or, after a move, deleted, and one that it never got is deleted. Pure; one write at
+// a time.
 import { timestamp } from '../../../base/clock.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { claimToRemake } from '../../../objects/volumes/annotations.ts'
@@ -44,7 +45,8 @@ export function planLeftVolume(view: LeftVolumeView): ReplacingPlan | undefined 
   if (claim !== undefined && claim.spec?.volumeName === name) return planOwned(view, claim)
   if (deletionTimestamp !== undefined || isSetAside(volume)) return undefined
   if (annotations[replaces] !== undefined) {
-    // A claim that is gone may have had it in its last moment. Then it goes as any other volume, and `shoal undo` finds its folder.
+    // A claim that is gone may have had it in its last moment. Then it goes as any other volume, and `shoal undo` finds
+    // its folder.
     if (claim === undefined) return opening(view) ?? { step: { kind: 'discard', volume } }
     const progress = runningOf(claim)
     return progress !== undefined && successorName(claim, progress) === name

@@ -1,13 +1,20 @@
-// The annotations by which a claim gets another volume: one that is filled from a copy, its own data on another peer, or one that was
-// set aside. People write the request on the claim; the rest is how controller, scheduler and kubelets meet. Pure.
+// The annotations by which a claim gets another volume: one that is filled from a copy, its own data on another peer,
+// or one that was set aside. People write the request on the claim; the rest is how controller, scheduler and kubelets
+// meet. Pure.
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
 import { isToBeFilled } from '../copies.ts'
 import { notKeptAnnotation } from '../../../objects/volumes/deleted.ts'
 import { isSetAside } from '../../../objects/volumes/set-aside.ts'
 
-/** On a claim: the volume that is to be replaced. It names the volume, so a request that is applied again later does nothing. */
+/**
+ * On a claim: the volume that is to be replaced. It names the volume, so a request that is applied again later does
+ * nothing.
+ */
 export const replaceVolume = 'shoal.dev/replace-volume'
-/** On a claim: what takes its place: `newest`, the id of a copy, the name of a volume that is set aside, or `current` for a move. */
+/**
+ * On a claim: what takes its place: `newest`, the id of a copy, the name of a volume that is set aside, or `current`
+ * for a move.
+ */
 export const replaceWith = 'shoal.dev/replace-with'
 /** On a claim: the peer that is to have the new volume. Without it the scheduler chooses. */
 export const replaceOn = 'shoal.dev/replace-on'

@@ -1,5 +1,5 @@
-// What a claim can come back with: the instants of which there are copies, and its volumes that are set aside. Command, dashboard and
-// controller all ask here, and people are told the same everywhere. Pure.
+// What a claim can come back with: the instants of which there are copies, and its volumes that are set aside. Command,
+// dashboard and controller all ask here, and people are told the same everywhere. Pure.
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { shortDuration, timeMs } from '../../../objects/times.ts'
 import { type Copy, ownCopiesOf, sourcesOf } from '../copies.ts'
@@ -31,7 +31,10 @@ export type Choice =
 /** The same text for all copies of one instant. Each volume counts its own rounds. */
 export const instantOf = ({ repository, round }: Copy): string => `${keyOfRepository(repository)} ${round}`
 
-/** The instants of which a volume has copies, the newest first: its own, then those that it has from the volume before it. */
+/**
+ * The instants of which a volume has copies, the newest first: its own, then those that it has from the volume before
+ * it.
+ */
 export function instantsOf(volume: PersistentVolume): readonly Instant[] {
   const own = ownCopiesOf(volume).toSorted((a, b) => b.round - a.round)
   return [...Map.groupBy([...own, ...sourcesOf(volume)], instantOf).values()].flatMap((copies) => {
@@ -67,7 +70,9 @@ export function setAsideOf(
     .sort((a, b) => setAsideAt(b).localeCompare(setAsideAt(a)))
 }
 
-/** The instants that the claim can come back with: those of its volume, then those of the volumes that are set aside. */
+/**
+ * The instants that the claim can come back with: those of its volume, then those of the volumes that are set aside.
+ */
 export function claimInstants(claim: PersistentVolumeClaim, volumes: readonly PersistentVolume[]): readonly Instant[] {
   const bound = volumes.filter(
     ({ metadata, spec }) => metadata.name === claim.spec?.volumeName && spec?.claimRef?.uid === claim.metadata.uid,

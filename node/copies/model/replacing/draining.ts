@@ -1,5 +1,6 @@
-// What the eviction of a Pod means for its volumes. A drain is a cordon and evictions: then volumes that have copies move to another peer,
-// and the eviction waits until only the last pass is left. Volumes without copies stay, as in Kubernetes. Pure.
+// What the eviction of a Pod means for its volumes. A drain is a cordon and evictions: then volumes that have copies
+// move to another peer, and the eviction waits until only the last pass is left. Volumes without copies stay, as in
+// Kubernetes. Pure.
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { assignmentOf } from '../assignment.ts'

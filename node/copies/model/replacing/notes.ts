@@ -1,5 +1,5 @@
-// Records that stand in annotations while a volume is replaced: JSON with a version. People can write annotations, so one that cannot be
-// read counts as absent. Pure.
+// Records that stand in annotations while a volume is replaced: JSON with a version. People can write annotations, so
+// one that cannot be read counts as absent. Pure.
 import { isObject } from '../../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../../objects/json.ts'
 

@@ -1,5 +1,5 @@
-// How far a claim's request for another volume is. The controller writes it on the claim, and the scheduler adds the place. Whoever may
-// change the claim can write it too, so it holds nothing that a request could not say as well. Pure.
+// How far a claim's request for another volume is. The controller writes it on the claim, and the scheduler adds the
+// place. Whoever may change the claim can write it too, so it holds nothing that a request could not say as well. Pure.
 import { stringIn, stringsIn } from '../../../objects/access.ts'
 import type { PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { timeMs } from '../../../objects/times.ts'

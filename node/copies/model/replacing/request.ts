@@ -1,5 +1,5 @@
-// The request for another volume, as it stands on a claim: command, dashboard and kubectl all write the same annotations, so the right
-// to change the claim is all that it takes. Pure.
+// The request for another volume, as it stands on a claim: command, dashboard and kubectl all write the same
+// annotations, so the right to change the claim is all that it takes. Pure.
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { isBound } from '../../../objects/volumes/matching.ts'
 import { replaceBecause, replaceOn, replaceProgress, replaceVolume, replaceWith } from './annotations.ts'
@@ -36,7 +36,10 @@ export function requestOf({ metadata, spec }: PersistentVolumeClaim): Request | 
   }
 }
 
-/** Whether the controller takes up a request for another volume in place of this one. Whoever waited for any other would wait for ever. */
+/**
+ * Whether the controller takes up a request for another volume in place of this one. Whoever waited for any other would
+ * wait for ever.
+ */
 export function isReplaceable(claim: PersistentVolumeClaim, volume: PersistentVolume): boolean {
   const isIts = claim.spec?.volumeName === volume.metadata.name && volume.spec?.claimRef?.uid === claim.metadata.uid
   return isIts && isBound(claim) && claim.metadata.deletionTimestamp === undefined

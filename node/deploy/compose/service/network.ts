@@ -90,7 +90,9 @@ type Networking = Pick<
   | 'dnsOptions'
 >
 
-/** The keys of a service that are about the network. The aliases that `links` give are added once all services are read. */
+/**
+ * The keys of a service that are about the network. The aliases that `links` give are added once all services are read.
+ */
 export function readNetworking(service: Field, reading: Reading): Networking {
   const networkMode = modeOf(service.get('network_mode'), reading)
   const joined = service.get('networks').entries()

@@ -12,7 +12,9 @@ export interface Reading {
   readonly findings: Findings
 }
 
-/** The entry of a top-level section, such as `volumes`, that a service names. Throws invalidProject if there is none. */
+/**
+ * The entry of a top-level section, such as `volumes`, that a service names. Throws invalidProject if there is none.
+ */
 export function declared({ root }: Reading, section: string, name: string, user: Field): Field {
   const [, field] =
     root

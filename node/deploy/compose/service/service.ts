@@ -1,4 +1,5 @@
-// Reads the services of a project: each by itself, and then what they say about each other (Compose Specification, "Services").
+// Reads the services of a project: each by itself, and then what they say about each other (Compose Specification,
+// "Services").
 import type { Field } from '../field.ts'
 import { compareTexts } from '../findings.ts'
 import type { Dependency, Mount, Service } from '../types.ts'

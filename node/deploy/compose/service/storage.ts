@@ -106,7 +106,10 @@ function sharedMemory(field: Field): readonly Mount[] {
   return sizeBytes === undefined ? [] : [{ ...plainMount, at: field.at, type: 'tmpfs', target: '/dev/shm', sizeBytes }]
 }
 
-/** Volumes that the Dockerfile declares. Those for scratch files are left out: a volume would tie the service to one machine. */
+/**
+ * Volumes that the Dockerfile declares. Those for scratch files are left out: a volume would tie the service to one
+ * machine.
+ */
 function declaredByImage({ volumes }: ImageFacts, { findings }: Reading): readonly Mount[] {
   return volumes.flatMap(({ target, origin }): readonly Mount[] => {
     if (/^\/(var\/)?(tmp|run|cache|log)(\/|$)/.test(target)) return []

@@ -1,10 +1,14 @@
-// How each service is reached from outside: by a host, at a published port of every peer, or at a port of its own machine alone.
+// How each service is reached from outside: by a host, at a published port of every peer, or at a port of its own
+// machine alone.
 import { webPortName } from '../../../objects/pods/projects.ts'
 import type { ExposedPort, Port, Service } from '../../compose/types.ts'
 import { type Converting, flagOrigin } from '../converting.ts'
 import { planSites, type WebSite } from './sites.ts'
 
-/** The name of the port behind a host. Old and new Pods each have their own number for it, so a new `--port` fails no request. */
+/**
+ * The name of the port behind a host. Old and new Pods each have their own number for it, so a new `--port` fails no
+ * request.
+ */
 export { webPortName }
 
 export interface Exposure {
@@ -13,7 +17,10 @@ export interface Exposure {
   readonly onPeers: readonly Port[]
   /** Open on every peer at a port that the cluster picks. */
   readonly picked: readonly Port[]
-  /** Open on the Pod's machine alone. Two Pods cannot have such a port, so the old one must stop before the new one starts. */
+  /**
+   * Open on the Pod's machine alone. Two Pods cannot have such a port, so the old one must stop before the new one
+   * starts.
+   */
   readonly onMachine: readonly Port[]
   /** All ports that the project names for it, each once; the site's comes first. */
   readonly known: readonly ExposedPort[]

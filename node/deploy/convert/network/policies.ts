@@ -1,5 +1,6 @@
-// Networks as NetworkPolicies, one for each service. As in Docker, a service is reached by those that share a network with it, and by
-// everybody at its published ports and its host. One whose networks are all internal reaches nothing but them.
+// Networks as NetworkPolicies, one for each service. As in Docker, a service is reached by those that share a network
+// with it, and by everybody at its published ports and its host. One whose networks are all internal reaches nothing
+// but them.
 import type {
   NetworkPolicyEgressRule,
   NetworkPolicyIngressRule,
@@ -21,7 +22,10 @@ const toNameServers: NetworkPolicyEgressRule = {
   ],
 }
 
-/** Labels for the networks that a service shares with other projects: external ones, and those with a name by which others may join. */
+/**
+ * Labels for the networks that a service shares with other projects: external ones, and those with a name by which
+ * others may join.
+ */
 export function networkLabels({ networks }: Service, { project }: Converting): Readonly<Record<string, string>> {
   return Object.fromEntries(
     networks.flatMap((key) => {

@@ -1,6 +1,6 @@
-// The Services and the Ingress of a service. Each of its names is a headless Service, which leads to every port of its Pods in any
-// Kubernetes. On Shoal those names answer with the cluster IP of one more Service, so that programs which look a name up only once,
-// such as nginx, keep working when Pods are replaced.
+// The Services and the Ingress of a service. Each of its names is a headless Service, which leads to every port of its
+// Pods in any Kubernetes. On Shoal those names answer with the cluster IP of one more Service, so that programs which
+// look a name up only once, such as nginx, keep working when Pods are replaced.
 import type { ServicePort, ServiceSpec } from '../../../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../../objects/generated/meta-v1.ts'
 import { addressOfAnnotation, otherNamesAnnotation, serviceNameOf } from '../../../objects/services/dns-names.ts'
@@ -44,7 +44,9 @@ function addService(
   )
 }
 
-/** The names of each service, in lower case. A name can lead to one service only; their own names come before aliases. */
+/**
+ * The names of each service, in lower case. A name can lead to one service only; their own names come before aliases.
+ */
 export function planNames(
   services: readonly Service[],
   { findings }: Converting,

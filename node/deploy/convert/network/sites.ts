@@ -1,4 +1,5 @@
-// Which service answers for which hosts, and on which of its ports: from `x-shoal` and from the flags `--host` and `--port`.
+// Which service answers for which hosts, and on which of its ports: from `x-shoal` and from the flags `--host` and
+// `--port`.
 import { domainToASCII } from 'node:url'
 import { plainAddress } from '../../../objects/address-ranges.ts'
 import { dnsSubdomain, wildcardSubdomain } from '../../../objects/names.ts'
@@ -87,7 +88,9 @@ function guessedPort(service: Service, origin: Origin, { findings }: Converting)
   return behind80 ?? usual[0] ?? 80
 }
 
-/** Labels for Traefik and its kin are read by nobody. If they guard the service, serving it without them would open it. */
+/**
+ * Labels for Traefik and its kin are read by nobody. If they guard the service, serving it without them would open it.
+ */
 function checkProxyLabels(service: Service, hasHosts: boolean, { findings }: Converting): void {
   for (const path of [['labels'], ['deploy', 'labels']]) {
     const labels = Object.keys(path.length === 1 ? service.labels : service.deploy.labels).filter((key) =>

@@ -1,6 +1,6 @@
-// Paths of the project that are bound into containers. The cluster cannot see the project's folder, so each becomes one of two things:
-// files that the container reads, sent with every deployment; or data that it writes, kept in a claim. If the guess is wrong, writing
-// fails or a warning says that changes are not sent: neither loses data.
+// Paths of the project that are bound into containers. The cluster cannot see the project's folder, so each becomes one
+// of two things: files that the container reads, sent with every deployment; or data that it writes, kept in a claim.
+// If the guess is wrong, writing fails or a warning says that changes are not sent: neither loses data.
 import { basename, relative } from 'node:path'
 import { required } from '../../../../protocol/base/assert.ts'
 import { isWithin } from '../../compose/disk.ts'
@@ -71,8 +71,8 @@ export function dataPaths(converting: Converting): readonly string[] {
 }
 
 /**
- * Files belong to root in the container, so every user may read them; nor may the umask of a checkout change what is deployed.
- * Programs refuse a private key that others can read.
+ * Files belong to root in the container, so every user may read them; nor may the umask of a checkout change what is
+ * deployed. Programs refuse a private key that others can read.
  */
 function withClusterMode(file: ProjectFile): ProjectFile {
   if ((file.mode & 0o077) === 0 && isPrivateKey(file)) return { ...file, mode: 0o600 }

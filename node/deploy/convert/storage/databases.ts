@@ -1,5 +1,5 @@
-// Recognises the databases that people run most. Their files need more care than others: two servers on the same ones destroy them,
-// and Docker keeps them in a volume even if the compose file names none.
+// Recognises the databases that people run most. Their files need more care than others: two servers on the same ones
+// destroy them, and Docker keeps them in a volume even if the compose file names none.
 import { isWithin } from '../../compose/disk.ts'
 import { plainMount } from '../../compose/service/storage.ts'
 import type { Mount, Service } from '../../compose/types.ts'
@@ -25,7 +25,10 @@ function declaredFolder(image: string): string | undefined {
   return repository === 'mongo' ? '/data/db' : undefined
 }
 
-/** Whether a mount may hold the files of a database that lie in or below `folder`. What is bound for reading there is a key or a setting. */
+/**
+ * Whether a mount may hold the files of a database that lie in or below `folder`. What is bound for reading there is a
+ * key or a setting.
+ */
 const mayHold = ({ target, readOnly }: Mount, folder: string): boolean =>
   isWithin(folder, target) || (isWithin(target, folder) && !readOnly)
 

@@ -1,4 +1,5 @@
-// Decides what stands behind each mount of each service, and what follows from it: who keeps data, and who must share a machine.
+// Decides what stands behind each mount of each service, and what follows from it: who keeps data, and who must share a
+// machine.
 import { basename } from 'node:path'
 import { required } from '../../../../protocol/base/assert.ts'
 import { isWithin } from '../../compose/disk.ts'
@@ -49,7 +50,10 @@ function mountingOf(
   return { ...common, backing: machinePath(mount.source ?? ''), propagation: mount.propagation }
 }
 
-/** An anonymous `/app/node_modules` is there only to show through a bound `/app`. As a claim it would keep old packages for ever. */
+/**
+ * An anonymous `/app/node_modules` is there only to show through a bound `/app`. As a claim it would keep old packages
+ * for ever.
+ */
 const showsThrough = ({ type, source, target }: Mount): boolean =>
   type === 'volume' && source === undefined && basename(target) === 'node_modules'
 
@@ -87,7 +91,10 @@ function grantMounting(grant: Grant, section: 'configs' | 'secrets', { project, 
   return { ...common, backing: { kind: 'other', source, isLasting: false } }
 }
 
-/** The claim that holds a service on its machine, if its data lies in a path of that and nothing else says which machine it is. */
+/**
+ * The claim that holds a service on its machine, if its data lies in a path of that and nothing else says which machine
+ * it is.
+ */
 function holdOnMachine(service: Service, mountings: readonly Mounting[], converting: Converting): readonly string[] {
   const [first] = mountings.filter(
     ({ backing }) => backing.kind === 'other' && backing.isLasting && backing.source.hostPath !== undefined,
@@ -142,7 +149,10 @@ export function planStorage(converting: Converting): ReadonlyMap<string, Storage
   return new Map(converting.project.services.map((service) => [service.name, storageOf(service, data, converting)]))
 }
 
-/** The services that share claims with one, also by way of others; itself among them. A claim lies on one machine, so all of them do. */
+/**
+ * The services that share claims with one, also by way of others; itself among them. A claim lies on one machine, so
+ * all of them do.
+ */
 export function sharingWith(name: string, storage: ReadonlyMap<string, Storage>): readonly string[] {
   const group = new Set([name])
   for (const member of group) {

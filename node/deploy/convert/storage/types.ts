@@ -17,7 +17,10 @@ export interface FilesBacking {
   readonly isSecret: boolean
 }
 
-/** A file or a folder of the project that is too large for a ConfigMap. It travels in an image, and the container can only read it. */
+/**
+ * A file or a folder of the project that is too large for a ConfigMap. It travels in an image, and the container can
+ * only read it.
+ */
 export interface LargeBacking {
   readonly kind: 'large'
   readonly path: string

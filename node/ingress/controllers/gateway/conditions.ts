@@ -1,5 +1,5 @@
-// Conditions as Gateway API wants them written: each for the generation that was looked at, with the time at which its status last
-// changed, and beside those of others. Pure. Source: Gateway API, GEP-1364.
+// Conditions as Gateway API wants them written: each for the generation that was looked at, with the time at which its
+// status last changed, and beside those of others. Pure. Source: Gateway API, GEP-1364.
 import { timestamp } from '../../../base/clock.ts'
 import type { Fault } from '../../model/gateway/types.ts'
 import type { Condition } from '../../../objects/generated/meta-v1.ts'

@@ -1,6 +1,6 @@
-// Writes the status of the cluster's own GatewayClasses and Gateways, and of the ListenerSets, routes and policies that concern them. All
-// is decided at once, since Gateways share ports and routes share Gateways; so there is one key. It serves no request: that is every
-// peer's network.
+// Writes the status of the cluster's own GatewayClasses and Gateways, and of the ListenerSets, routes and policies that
+// concern them. All is decided at once, since Gateways share ports and routes share Gateways; so there is one key. It
+// serves no request: that is every peer's network.
 import { Gathering } from '../../../base/gathering.ts'
 import type { WorkResult } from '../../../base/work-queue.ts'
 import { ApiError } from '../../../client/errors.ts'

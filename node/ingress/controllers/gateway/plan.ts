@@ -1,5 +1,6 @@
 // What the cluster's own Gateways and their ListenerSets should say of themselves. Pure; what is decided about
-// them is in node/ingress/model/gateway, where the proxy has it from, too. Source: Gateway API reference v1, conditions and their reasons.
+// them is in node/ingress/model/gateway, where the proxy has it from, too. Source: Gateway API reference v1, conditions
+// and their reasons.
 import { overlap } from '../../model/gateway/hostnames.ts'
 import { isServed, type ListenerView, type SetView, terminatesTls } from '../../model/gateway/listeners.ts'
 import { fullName } from '../../model/gateway/names.ts'

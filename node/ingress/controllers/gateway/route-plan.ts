@@ -1,5 +1,6 @@
-// What routes should say of the cluster's own Gateways that they name, and BackendTLSPolicies of those that reach their Services. What
-// other controllers have said stays. Pure. Source: Gateway API reference v1, RouteStatus and PolicyStatus.
+// What routes should say of the cluster's own Gateways that they name, and BackendTLSPolicies of those that reach their
+// Services. What other controllers have said stays. Pure. Source: Gateway API reference v1, RouteStatus and
+// PolicyStatus.
 import { type PolicyIndex, targetFault } from '../../model/gateway/backend-tls.ts'
 import { terminatesTls } from '../../model/gateway/listeners.ts'
 import { fullName, gatewayGroup, ownGatewayController } from '../../model/gateway/names.ts'

@@ -1,5 +1,6 @@
-// Which BackendTLSPolicy holds for a port of a Service, and whom it trusts. A policy that cannot be followed still holds: requests for
-// its Service are refused, and never sent in plain text. Pure. Source: Gateway API reference, BackendTLSPolicy.
+// Which BackendTLSPolicy holds for a port of a Service, and whom it trusts. A policy that cannot be followed still
+// holds: requests for its Service are refused, and never sent in plain text. Pure. Source: Gateway API reference,
+// BackendTLSPolicy.
 import type { Service, ServicePort } from '../../../objects/generated/core-v1.ts'
 import { type CertificateWorld, noAuthority, resolveAuthorities } from './certificates.ts'
 import { byAge } from './listeners.ts'

@@ -1,5 +1,6 @@
-// The certificates that objects of Gateway API name: pairs of certificate and key in Secrets, and authorities in ConfigMaps or Secrets.
-// It finds them, or says why not; whether what it finds is sound, the peers find out when they load it. Pure.
+// The certificates that objects of Gateway API name: pairs of certificate and key in Secrets, and authorities in
+// ConfigMaps or Secrets. It finds them, or says why not; whether what it finds is sound, the peers find out when they
+// load it. Pure.
 // Source: Gateway API reference, SecretObjectReference, FrontendTLSValidation, GatewayBackendTLS; RFC 7468 (PEM).
 import type { ConfigMap, Secret } from '../../../objects/generated/core-v1.ts'
 import { isGranted, keyOfReference, type Referrer } from './names.ts'
@@ -18,7 +19,9 @@ export type Resolved =
   | { readonly found: string; readonly fault?: undefined }
   | { readonly found?: undefined; readonly fault: Fault }
 
-/** Explanatory text may stand before it, as `openssl pkcs12` and `openssl x509 -text` write it (RFC 7468, section 5.2). */
+/**
+ * Explanatory text may stand before it, as `openssl pkcs12` and `openssl x509 -text` write it (RFC 7468, section 5.2).
+ */
 const pemBegin = /-----BEGIN [A-Z0-9 ]+-----/
 const pemCertificates = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
@@ -27,7 +30,10 @@ const broken = (reason: string, message: string): Resolved => ({ fault: { reason
 const notPermitted = (from: Referrer, kind: string, key: string): Resolved =>
   broken('RefNotPermitted', `No ReferenceGrant in the namespace of the ${kind} ${key} lets this ${from.kind} use it.`)
 
-/** The key of the Secret with a certificate and its key. `invalid` is the reason that the API has for a reference to anything else. */
+/**
+ * The key of the Secret with a certificate and its key. `invalid` is the reason that the API has for a reference to
+ * anything else.
+ */
 export function resolvePair(
   from: Referrer,
   reference: ObjectReference,
@@ -101,7 +107,10 @@ export interface Authorities {
   readonly fault: Fault | undefined
 }
 
-/** The authorities that the references name. `invalidKind` is the reason that the API has for a reference to an unknown kind. */
+/**
+ * The authorities that the references name. `invalidKind` is the reason that the API has for a reference to an unknown
+ * kind.
+ */
 export function resolveAuthorities(
   from: Referrer,
   references: readonly ObjectReference[],

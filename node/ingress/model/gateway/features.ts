@@ -1,4 +1,5 @@
-// The features of Gateway API that hold in Shoal, by the names of its conformance tests, as the status of a GatewayClass lists them.
+// The features of Gateway API that hold in Shoal, by the names of its conformance tests, as the status of a
+// GatewayClass lists them.
 // Source: Gateway API, GEP-2162.
 
 /** In the order of the alphabet, as the API wants it. */

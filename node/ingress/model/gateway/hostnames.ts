@@ -1,5 +1,5 @@
-// Which hosts a route answers at a listener: those that both name. A wildcard of Gateway API stands for one label or more, unlike
-// that of an Ingress. Pure. Source: Gateway API reference, HTTPRouteSpec, `hostnames`.
+// Which hosts a route answers at a listener: those that both name. A wildcard of Gateway API stands for one label or
+// more, unlike that of an Ingress. Pure. Source: Gateway API reference, HTTPRouteSpec, `hostnames`.
 
 const isWild = (host: string): boolean => host.startsWith('*.')
 

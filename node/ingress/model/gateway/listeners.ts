@@ -1,6 +1,7 @@
-// The listeners of the cluster's own Gateways and of their ListenerSets, and what is wrong with each. All Gateways share the addresses of
-// the peers, so what they ask of a port is decided together: the older one has it. The proxy opens the ports of those that are sound, the
-// controller tells the rest; both decide here. Pure. Source: Gateway API reference, Listener, ListenerSet, and the reasons of ListenerStatus.
+// The listeners of the cluster's own Gateways and of their ListenerSets, and what is wrong with each. All Gateways
+// share the addresses of the peers, so what they ask of a port is decided together: the older one has it. The proxy
+// opens the ports of those that are sound, the controller tells the rest; both decide here. Pure. Source: Gateway API
+// reference, Listener, ListenerSet, and the reasons of ListenerStatus.
 import { earlierNetwork, type PortRange } from '../../../base/cluster-network.ts'
 import type { Labels } from '../../../objects/selector.ts'
 import {
@@ -57,7 +58,10 @@ export const terminatesTls = ({ protocol, tls }: Listener): boolean =>
 export const isServed = ({ unacceptable, conflict, listener, certificates }: ListenerView): boolean =>
   unacceptable === undefined && conflict === undefined && (!terminatesTls(listener) || certificates.length > 0)
 
-/** Whether it lacks nothing but certificates. Its requests are refused then, and do not fall to a listener for more hosts. */
+/**
+ * Whether it lacks nothing but certificates. Its requests are refused then, and do not fall to a listener for more
+ * hosts.
+ */
 export const lacksCertificates = (view: ListenerView): boolean =>
   !isServed(view) && view.conflict === undefined && (view.unacceptable === undefined || view.clients?.pem === '')
 
@@ -181,7 +185,8 @@ function conflictWith(holders: readonly Entry[], { gateway, set, listener }: Ent
     const message = `The Gateway ${fullName(first.gateway)} has port ${listener.port} for ${first.listener.protocol}. Choose another port.`
     return { reason: 'ProtocolConflict', message }
   }
-  // Several Gateways may listen for one host: their routes claim it. Twins of one protocol in one object the API has refused.
+  // Several Gateways may listen for one host: their routes claim it. Twins of one protocol in one object the API has
+  // refused.
   const isApart = (one: Entry): boolean => one.set !== set || one.listener.protocol !== listener.protocol
   const twin = holders.find(
     (one) => one.gateway === gateway && one.listener.hostname === listener.hostname && isApart(one),
@@ -257,7 +262,9 @@ function entriesOf(gateway: Gateway, world: GatewayWorld): readonly Entry[] {
   )
 }
 
-/** Every listener of the cluster's own Gateways, the oldest Gateway first, and those of its ListenerSets behind its own. */
+/**
+ * Every listener of the cluster's own Gateways, the oldest Gateway first, and those of its ListenerSets behind its own.
+ */
 export function viewListeners(world: GatewayWorld): readonly ListenerView[] {
   const holders = new Map<string, readonly Entry[]>()
   return ownGateways(world)

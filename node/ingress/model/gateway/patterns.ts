@@ -1,4 +1,5 @@
-// Regular expressions of routes: RE2, whose time is linear in the length of the text, so that no request can keep the proxy busy.
+// Regular expressions of routes: RE2, whose time is linear in the length of the text, so that no request can keep the
+// proxy busy.
 import { RE2JS } from 're2js'
 
 /** What tells whether a text matches as a whole; undefined if the expression is none. */

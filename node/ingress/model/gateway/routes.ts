@@ -1,5 +1,6 @@
-// Where a route holds: at which listeners, for which hosts, which of its rules, and to which Services they lead. The proxy makes
-// its table of this, and the controller the route's status. The rules of all kinds of routes are seen as those of an HTTPRoute. Pure.
+// Where a route holds: at which listeners, for which hosts, which of its rules, and to which Services they lead. The
+// proxy makes its table of this, and the controller the route's status. The rules of all kinds of routes are seen as
+// those of an HTTPRoute. Pure.
 // Source: Gateway API reference, the kinds of routes, and RouteStatus' reasons.
 import type { Service, ServicePort } from '../../../objects/generated/core-v1.ts'
 import type { Labels } from '../../../objects/selector.ts'
@@ -42,7 +43,9 @@ export interface ParentView {
   /** Why it is not accepted there. A route of which no rule can be followed stays attached, to refuse its requests. */
   readonly refused: Fault | undefined
   readonly attachments: readonly Attachment[]
-  /** Paths of hosts that it has lost to another namespace, which that one does not serve. Their requests are refused. */
+  /**
+   * Paths of hosts that it has lost to another namespace, which that one does not serve. Their requests are refused.
+   */
   readonly forfeited?: readonly Forfeit[]
 }
 
@@ -257,7 +260,10 @@ export function viewRoute<Route extends AnyRoute>(route: Route, world: RouteWorl
 /** The hosts that routes have at a listener. */
 type Holders = Map<ListenerView, { readonly http: Map<string, AnyRoute>; readonly grpc: Map<string, AnyRoute> }>
 
-/** A host of a listener is for HTTPRoutes or for GRPCRoutes, whichever came first (GRPCRouteSpec, `hostnames`). Enters the route's hosts. */
+/**
+ * A host of a listener is for HTTPRoutes or for GRPCRoutes, whichever came first (GRPCRouteSpec, `hostnames`). Enters
+ * the route's hosts.
+ */
 function besideOlder(route: AnyRoute, parent: ParentView, holders: Holders): ParentView {
   const [own, other] = isGrpc(route) ? (['grpc', 'http'] as const) : (['http', 'grpc'] as const)
   const rivalAt = ({ at, hosts }: Attachment): AnyRoute | undefined =>

@@ -1,5 +1,6 @@
-// The kinds of Gateway API that Shoal serves, with the fields that it reads. Their schemas are in the definitions of the cluster,
-// which may be Shoal's own or those of the project; objects have their defaults by then, but code must not rely on it.
+// The kinds of Gateway API that Shoal serves, with the fields that it reads. Their schemas are in the definitions of
+// the cluster, which may be Shoal's own or those of the project; objects have their defaults by then, but code must not
+// rely on it.
 // Source: Gateway API reference, gateway.networking.k8s.io/v1.
 import type { Condition, LabelSelector, ObjectMeta } from '../../../objects/generated/meta-v1.ts'
 

@@ -1,5 +1,5 @@
-// The claims of everything that the cluster's own proxy serves, and what follows from them for certificates. The proxy and the
-// controllers ask here, so that what people are told is what happens. Pure.
+// The claims of everything that the cluster's own proxy serves, and what follows from them for certificates. The proxy
+// and the controllers ask here, so that what people are told is what happens. Pure.
 import { viewListeners } from '../gateway/listeners.ts'
 import type { GatewayWorld } from '../gateway/listeners.ts'
 import { viewRoutes } from '../gateway/routes.ts'

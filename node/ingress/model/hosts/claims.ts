@@ -1,8 +1,12 @@
-// Whose a host is, where several namespaces want it: the one that had it first keeps what it serves there, and the others get what it
-// leaves. Every peer answers this from the same objects, so all come to the same answer. Pure. Ingresses and routes of Gateways both
-// claim hosts; who may serve what among the routes of one Gateway is decided by Gateway API itself.
+// Whose a host is, where several namespaces want it: the one that had it first keeps what it serves there, and the
+// others get what it leaves. Every peer answers this from the same objects, so all come to the same answer. Pure.
+// Ingresses and routes of Gateways both claim hosts; who may serve what among the routes of one Gateway is decided by
+// Gateway API itself.
 
-/** A host as it is claimed: `a.example.test`, `*.example.test` for one label more, `.example.test` for all below; empty for every host. */
+/**
+ * A host as it is claimed: `a.example.test`, `*.example.test` for one label more, `.example.test` for all below; empty
+ * for every host.
+ */
 export type HostPattern = string
 
 /** A path of a host that a namespace wants to serve. */
@@ -33,7 +37,10 @@ interface Holding {
 const order = ({ since, namespace, by }: Claim): string => `${since} ${namespace} ${by}`
 const bare = (path: string): string => (path.endsWith('/') ? path.slice(0, -1) : path)
 
-/** The patterns that stand for the host, itself first. What is for every host claims none: it answers where nobody else does. */
+/**
+ * The patterns that stand for the host, itself first. What is for every host claims none: it answers where nobody else
+ * does.
+ */
 export function patternsFor(host: HostPattern): readonly HostPattern[] {
   const patterns = [host]
   const dot = host.indexOf('.')
@@ -53,7 +60,10 @@ export class HostClaims {
     for (const claim of claims) this.#add(claim)
   }
 
-  /** Who keeps it from being served: another namespace that had the host before, and would answer some of the same requests. */
+  /**
+   * Who keeps it from being served: another namespace that had the host before, and would answer some of the same
+   * requests.
+   */
   keeperOf(wanted: Wanted): Claim | undefined {
     if (wanted.host === '') return undefined
     const own = this.#firstOf(wanted.namespace, wanted)
@@ -119,7 +129,10 @@ export class HostClaims {
 export const isSharedWith = ({ sharedWith }: Claim, namespace: string): boolean =>
   sharedWith.includes('*') || sharedWith.includes(namespace)
 
-/** What of the holding would answer requests that are wanted. What is less specific than the holding takes nothing away from it. */
+/**
+ * What of the holding would answer requests that are wanted. What is less specific than the holding takes nothing away
+ * from it.
+ */
 function covering({ prefixes, exact, first }: Holding, { path, match }: Wanted): Claim | undefined {
   if (match === 'pattern') return first
   const same = match === 'exact' ? exact.get(path) : undefined

@@ -5,10 +5,16 @@ import { pathsOf } from '../ingress/rules.ts'
 import { classOf, isOwnIngress, ownIngressController, servingClass } from '../../../objects/services/ingress-class.ts'
 import type { Claim } from './claims.ts'
 
-/** On an Ingress or a Gateway: the namespaces that may serve parts of its hosts, `*` for all. On the IngressClass it holds for all hosts. */
+/**
+ * On an Ingress or a Gateway: the namespaces that may serve parts of its hosts, `*` for all. On the IngressClass it
+ * holds for all hosts.
+ */
 export const sharedHostsAnnotation = 'shoal.dev/share-hosts-with'
 
-/** On an Ingress: its hosts that came later than itself, `HOST=TIME` with commas between. The API writes it, and nobody else can. */
+/**
+ * On an Ingress: its hosts that came later than itself, `HOST=TIME` with commas between. The API writes it, and nobody
+ * else can.
+ */
 export const laterHostsAnnotation = 'shoal.dev/hosts-since'
 
 /** The namespaces that an annotation names. */

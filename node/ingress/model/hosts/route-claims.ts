@@ -1,5 +1,5 @@
-// What routes claim by way of Gateways, and what is left of them where another namespace had the host before. A host that is reached
-// through a Gateway is that of the Gateway's namespace: it says whose routes it lets in. Pure.
+// What routes claim by way of Gateways, and what is left of them where another namespace had the host before. A host
+// that is reached through a Gateway is that of the Gateway's namespace: it says whose routes it lets in. Pure.
 import { type Attachment, type Forfeit, kindOf, matchesOf, type ParentView, type RouteView } from '../gateway/routes.ts'
 import type { AnyRoute, HttpMatch } from '../gateway/types.ts'
 import { normalPath } from '../ingress/paths.ts'
@@ -59,7 +59,9 @@ export const claimsOfRoutes = (views: readonly RouteView[], shared: readonly str
 export const takenText = ({ host }: Pick<Wanted, 'host'>, { namespace, since, by, path }: Claim): string =>
   `The namespace ${namespace} has had the host ${host.replace(/^\./, '*.')} since ${since}, and serves ${path} there (${by}).`
 
-/** What becomes of a host of a route if another namespace serves some of what it wants there; undefined if none does. */
+/**
+ * What becomes of a host of a route if another namespace serves some of what it wants there; undefined if none does.
+ */
 function forfeitOf(view: RouteView, attachment: Attachment, host: string, claims: HostClaims): Forfeit | undefined {
   const all = [...claimsAt(view, attachment, host)].map(([match, claim]) => ({
     match,

@@ -1,5 +1,6 @@
-// Reads the annotations of an Ingress: what they ask for, and which of them are not honoured. Pure. The API, the controller, the proxy
-// and the command all ask here, so a warning says what the proxy does. Source: ingress-nginx documentation, "Annotations".
+// Reads the annotations of an Ingress: what they ask for, and which of them are not honoured. Pure. The API, the
+// controller, the proxy and the command all ask here, so a warning says what the proxy does. Source: ingress-nginx
+// documentation, "Annotations".
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
 import { isAdopted, servingClass, usualTimeoutAnnotation } from '../../../objects/services/ingress-class.ts'
 import { location, ownSecret, readBasicAuth, readExternalAuth, readLimits } from './guards.ts'
@@ -209,7 +210,9 @@ function isSetAside(name: string, own: Values): boolean {
   )
 }
 
-/** The annotations of the class take the place of ingress-nginx's ConfigMap: they hold where an Ingress says nothing. */
+/**
+ * The annotations of the class take the place of ingress-nginx's ConfigMap: they hold where an Ingress says nothing.
+ */
 function defaultsOf(ingress: Ingress, classes: readonly IngressClass[]): Annotations {
   const own = new Values(ingress.metadata.annotations ?? {})
   const holds = (key: string): boolean => key.startsWith(nginxPrefix) && !isSetAside(key.slice(nginxPrefix.length), own)

@@ -19,7 +19,10 @@ export function backendsOf(ingress: Ingress): readonly IngressBackend[] {
   ]
 }
 
-/** What is wrong with an Ingress of a class that is not the cluster's own: many examples name one that has to be installed first. */
+/**
+ * What is wrong with an Ingress of a class that is not the cluster's own: many examples name one that has to be
+ * installed first.
+ */
 export function classFaults(ingress: Ingress, classes: readonly IngressClass[]): readonly IngressFault[] {
   const name = classOf(ingress)
   if (name === undefined || classes.some((one) => one.metadata.name === name)) return []
@@ -29,7 +32,10 @@ export function classFaults(ingress: Ingress, classes: readonly IngressClass[]):
   ]
 }
 
-/** Text may stand before a block, as OpenSSL writes it. What is inside is found out by the peers, which tell of it by an event. */
+/**
+ * Text may stand before a block, as OpenSSL writes it. What is inside is found out by the peers, which tell of it by an
+ * event.
+ */
 const hasPem = (data: string | undefined): boolean => atob(data ?? '').includes('-----BEGIN ')
 
 /** What of its annotations is not honoured. `RouteClosed` answers 503, and `AnnotationsIgnored` is served. */
@@ -44,7 +50,10 @@ function annotationFaults(
   }))
 }
 
-/** What leads nowhere or has no effect, each thing once, in a steady order. Services and Secrets by name, of the Ingress' namespace. */
+/**
+ * What leads nowhere or has no effect, each thing once, in a steady order. Services and Secrets by name, of the
+ * Ingress' namespace.
+ */
 export function ingressFaults(
   ingress: Ingress,
   service: (name: string) => Service | undefined,

@@ -1,4 +1,5 @@
-// The users of basic authentication in a Secret, and which of their password hashes can be checked. Pure; it checks no password.
+// The users of basic authentication in a Secret, and which of their password hashes can be checked. Pure; it checks no
+// password.
 // Sources: Apache documentation, "Password Formats"; nginx documentation, `auth_basic_user_file`.
 import { savedText } from '../../../base/saved-text.ts'
 import type { Secret } from '../../../objects/generated/core-v1.ts'

@@ -1,4 +1,5 @@
-// All that keeps the annotations of an Ingress from being honoured, Secrets and patterns included, and how people are told of it. Pure.
+// All that keeps the annotations of an Ingress from being honoured, Secrets and patterns included, and how people are
+// told of it. Pure.
 import type { Secret } from '../../../objects/generated/core-v1.ts'
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
 import { readAnnotations } from './annotations.ts'

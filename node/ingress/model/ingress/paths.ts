@@ -1,5 +1,6 @@
-// The path of a request as routes are compared with it: decoded, with dot segments resolved and slashes merged, so that no other
-// spelling of a path leads past its rule. Pure. Sources: RFC 3986, sections 5.2.4 and 6.2.2; nginx documentation, `location`.
+// The path of a request as routes are compared with it: decoded, with dot segments resolved and slashes merged, so that
+// no other spelling of a path leads past its rule. Pure. Sources: RFC 3986, sections 5.2.4 and 6.2.2; nginx
+// documentation, `location`.
 
 /** A request's target, read. */
 export interface RequestTarget {
@@ -92,7 +93,10 @@ function hasOuterAlternative(pattern: string): boolean {
   return rest.includes('|')
 }
 
-/** The whole elements with which a path pattern begins: `/api` for `/api(/|$)(.*)` and for `/api/v[12]`, and `/` for `/api.*`. */
+/**
+ * The whole elements with which a path pattern begins: `/api` for `/api(/|$)(.*)` and for `/api/v[12]`, and `/` for
+ * `/api.*`.
+ */
 export function prefixOfPattern(pattern: string): string {
   if (pattern.length > mostPatternLength || hasOuterAlternative(pattern)) return '/'
   // A dot between letters is meant as a dot.

@@ -1,4 +1,5 @@
-// The regular expressions of an Ingress that RE2 does not take. Its library is large, and is loaded only where there is an expression.
+// The regular expressions of an Ingress that RE2 does not take. Its library is large, and is loaded only where there is
+// an expression.
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
 import type { IngressFault } from './faults.ts'
 import { patternsOf, patternText } from './objections.ts'

@@ -1,5 +1,5 @@
-// What the annotations of an Ingress ask for, as plain data. annotations.ts reads them, and the proxy of every peer acts on them.
-// Texts that are called templates may hold the variables of variables.ts.
+// What the annotations of an Ingress ask for, as plain data. annotations.ts reads them, and the proxy of every peer
+// acts on them. Texts that are called templates may hold the variables of variables.ts.
 import type { AddressRange } from '../../../objects/address-ranges.ts'
 
 /** Users and passwords from a Secret of the Ingress' namespace. */
@@ -124,7 +124,10 @@ export interface IngressSettings {
   readonly appRoot?: string | undefined
   /** The host with `www.` is sent to the one without, or the other way round. */
   readonly redirectsWww?: boolean | undefined
-  /** A path of the type ImplementationSpecific is for all that begins with its text, as it was for the proxy that had the Ingress. */
+  /**
+   * A path of the type ImplementationSpecific is for all that begins with its text, as it was for the proxy that had
+   * the Ingress.
+   */
   readonly hasTextPrefixes?: boolean | undefined
   readonly usesPatterns?: boolean | undefined
   readonly isPassthrough?: boolean | undefined

@@ -1,4 +1,5 @@
-// Who stands before the peers and may say who the client is: set once for the cluster, by annotations of the IngressClass. Pure.
+// Who stands before the peers and may say who the client is: set once for the cluster, by annotations of the
+// IngressClass. Pure.
 import type { AddressRange } from '../../../objects/address-ranges.ts'
 import type { IngressClass } from '../../../objects/generated/networking-v1.ts'
 import { ownIngressClass, ownIngressController } from '../../../objects/services/ingress-class.ts'

@@ -1,6 +1,8 @@
-// What becomes of an annotation for a proxy that Shoal does not honour: one that protects closes its route, another is warned of. Pure.
-// They are told apart by the words in their names, so that a misspelt one and one of a newer release close the route too.
-// Sources: the references of ingress-nginx, the NGINX Ingress Controller (nginx.org), Traefik, and both HAProxy controllers.
+// What becomes of an annotation for a proxy that Shoal does not honour: one that protects closes its route, another is
+// warned of. Pure. They are told apart by the words in their names, so that a misspelt one and one of a newer release
+// close the route too.
+// Sources: the references of ingress-nginx, the NGINX Ingress Controller (nginx.org), Traefik, and both HAProxy
+// controllers.
 import type { Objection } from './settings.ts'
 import { nginxPrefix } from './values.ts'
 

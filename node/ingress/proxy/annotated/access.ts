@@ -1,5 +1,5 @@
-// Whether a client may have what it asks for: by its address, by a password, by the word of an external server; by all of those that
-// a route has, or by any. Source: nginx documentation, `satisfy`.
+// Whether a client may have what it asks for: by its address, by a password, by the word of an external server; by all
+// of those that a route has, or by any. Source: nginx documentation, `satisfy`.
 import { plainAddress } from '../../../objects/address-ranges.ts'
 import { expanded, type RequestFacts } from '../../model/ingress/variables.ts'
 import { isAmong } from '../doors/clients.ts'
@@ -103,7 +103,9 @@ export async function judge(
   return verdict
 }
 
-/** The backend gets no password that was for the proxy, and of the external server's headers none that the client wrote. */
+/**
+ * The backend gets no password that was for the proxy, and of the external server's headers none that the client wrote.
+ */
 export function admissionEdits(
   { realm, external }: Policy,
   { headers }: Admission,

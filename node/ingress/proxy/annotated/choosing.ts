@@ -1,5 +1,6 @@
-// Who serves a request of a route with a canary or with cookie affinity, and the cookie that keeps the client there. Pure: chance is
-// passed in. All peers read a cookie alike. Source: ingress-nginx documentation, "Canary" and "Session Affinity".
+// Who serves a request of a route with a canary or with cookie affinity, and the cookie that keeps the client there.
+// Pure: chance is passed in. All peers read a cookie alike. Source: ingress-nginx documentation, "Canary" and "Session
+// Affinity".
 import { hash } from 'node:crypto'
 import type { Affinity, Canary } from '../../model/ingress/settings.ts'
 import type { Backend } from '../../../network/proxy/model.ts'
@@ -67,7 +68,8 @@ export interface Stay {
 export function stayOf(target: Target, affinity: Affinity, headers: Fields, fresh: string): Stay {
   const known = keyFor(target, affinity, headers)
   const key = known ?? digest(fresh)
-  // A key is the mark of an endpoint, or else finds one by rendezvous hashing: then a new endpoint takes its share of the clients.
+  // A key is the mark of an endpoint, or else finds one by rendezvous hashing: then a new endpoint takes its share of
+  // the clients.
   const scored = target.backends.map((backend) => ({
     backend,
     score: markOf(backend) === key ? '' : digest(key + markOf(backend)),

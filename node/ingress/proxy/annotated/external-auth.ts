@@ -1,5 +1,5 @@
-// External authentication: asks a server about a request, with its headers and without its body. Sources: nginx documentation,
-// ngx_http_auth_request_module; ingress-nginx documentation, "External Authentication".
+// External authentication: asks a server about a request, with its headers and without its body. Sources: nginx
+// documentation, ngx_http_auth_request_module; ingress-nginx documentation, "External Authentication".
 import { lookup } from 'node:dns/promises'
 import { PassThrough } from 'node:stream'
 import { addressRange } from '../../../objects/address-ranges.ts'

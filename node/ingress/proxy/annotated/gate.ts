@@ -1,5 +1,6 @@
-// Takes a request of a route with annotations through all that they ask for, in the order of ingress-nginx: redirects, the size of the
-// body, CORS, rates, access; then the canary, the rewrite and the affinity. Upgrades are requests like others here. Plain routes do not come by.
+// Takes a request of a route with annotations through all that they ask for, in the order of ingress-nginx: redirects,
+// the size of the body, CORS, rates, access; then the canary, the rewrite and the affinity. Upgrades are requests like
+// others here. Plain routes do not come by.
 import { randomUUID } from 'node:crypto'
 import type { RequestFacts } from '../../model/ingress/variables.ts'
 import type { Ask } from '../copying.ts'

@@ -1,4 +1,5 @@
-// Whether a password is the one of a hash in an htpasswd file. It may take a second of processor time: only password-worker.ts loads it.
+// Whether a password is the one of a hash in an htpasswd file. It may take a second of processor time: only
+// password-worker.ts loads it.
 // Source: Apache documentation, "Password Formats".
 import { hash as digest, timingSafeEqual } from 'node:crypto'
 import apacheMd5 from 'apache-md5'

@@ -1,4 +1,5 @@
-// The thread that checks passwords, one after the other, so that a hash that is slow on purpose delays no other request.
+// The thread that checks passwords, one after the other, so that a hash that is slow on purpose delays no other
+// request.
 import { parentPort } from 'node:worker_threads'
 import { required } from '../../../../protocol/base/assert.ts'
 import { isPasswordOf } from './hashes.ts'

@@ -1,5 +1,6 @@
-// Basic authentication: whether a request has the password of a user. Hashes are checked in a thread of their own, which starts with the
-// first route that needs it. Browsers send the password with every request, so one that was right is remembered. Source: RFC 7617.
+// Basic authentication: whether a request has the password of a user. Hashes are checked in a thread of their own,
+// which starts with the first route that needs it. Browsers send the password with every request, so one that was right
+// is remembered. Source: RFC 7617.
 import { createHmac, randomBytes } from 'node:crypto'
 import { Worker } from 'node:worker_threads'
 import {

@@ -1,5 +1,6 @@
-// The regular expressions of Ingresses, compiled when they are first needed. They are RE2's, whose time is linear in the length of the
-// text, so that no request can keep the proxy busy. Source: ingress-nginx documentation, "Ingress Path Matching".
+// The regular expressions of Ingresses, compiled when they are first needed. They are RE2's, whose time is linear in
+// the length of the text, so that no request can keep the proxy busy. Source: ingress-nginx documentation, "Ingress
+// Path Matching".
 import { RE2JS } from 're2js'
 import { asAscii, mostPatternLength } from '../../model/ingress/paths.ts'
 import type { Canary } from '../../model/ingress/settings.ts'

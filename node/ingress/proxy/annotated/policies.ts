@@ -1,4 +1,5 @@
-// Makes the routes of one Ingress out of its rules and annotations, with the Secrets and Services that these name. Pure.
+// Makes the routes of one Ingress out of its rules and annotations, with the Secrets and Services that these name.
+// Pure.
 import type { Secret, Service } from '../../../objects/generated/core-v1.ts'
 import type { Ingress, IngressBackend, IngressClass } from '../../../objects/generated/networking-v1.ts'
 import { patternsFor } from '../../model/hosts/claims.ts'

@@ -1,4 +1,5 @@
-// What the annotations of its Ingress add to a route, as plain data that travels between processes, with Secrets and Services looked up.
+// What the annotations of its Ingress add to a route, as plain data that travels between processes, with Secrets and
+// Services looked up.
 import type { Canary, ExternalAuth, RequestSettings } from '../../model/ingress/settings.ts'
 import type { Target } from '../types.ts'
 

@@ -1,4 +1,5 @@
-// What annotations make of a request and its answer without asking anybody: redirects, the path for the backend, CORS. Pure.
+// What annotations make of a request and its answer without asking anybody: redirects, the path for the backend, CORS.
+// Pure.
 // Sources: ingress-nginx documentation, "Annotations"; nginx documentation, `rewrite`.
 import { challengePrefix } from '../../../acme/model/challenges.ts'
 import { readTarget } from '../../model/ingress/paths.ts'
@@ -43,7 +44,10 @@ export function redirectOf({ redirect, rewrite }: Policy, facts: RequestFacts): 
     : undefined
 }
 
-/** Path and query for the backend; undefined if the client has made a dot segment of a group, to leave the folder of the rewrite. */
+/**
+ * Path and query for the backend; undefined if the client has made a dot segment of a group, to leave the folder of the
+ * rewrite.
+ */
 export function rewrittenTarget(template: string, facts: RequestFacts): string | undefined {
   const target = rewritten(template, facts).replace(/^\/*/, '/')
   return readTarget(target)?.target === target ? target : undefined

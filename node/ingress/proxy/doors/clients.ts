@@ -30,8 +30,8 @@ const partsOf = (headers: readonly string[], name: string): readonly string[] =>
     .map((part) => part.trim())
 
 /**
- * Each proxy adds whom it heard, so the last address that is no trusted proxy's is the client; what stands before that, the client wrote.
- * What is no address stays the client's name, and is on no list: it must not count as the proxy.
+ * Each proxy adds whom it heard, so the last address that is no trusted proxy's is the client; what stands before that,
+ * the client wrote. What is no address stays the client's name, and is on no list: it must not count as the proxy.
  */
 function forwardedFor(headers: readonly string[], proxies: readonly AddressRange[]): string | undefined {
   const withoutPort = (part: string): string => part.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, '$1$2')

@@ -1,5 +1,5 @@
-// The servers that read HTTP/1.1 and HTTP/2 from the connections that the doors hand them, and make an exchange of each request.
-// What a client may take is bounded here: headers, streams, resets, time.
+// The servers that read HTTP/1.1 and HTTP/2 from the connections that the doors hand them, and make an exchange of each
+// request. What a client may take is bounded here: headers, streams, resets, time.
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createHttp2Server, type Http2Server, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
@@ -36,7 +36,10 @@ function hurry(incoming: IncomingMessage, everyMs: number): void {
 /** How many requests of each connection wait for the answers to earlier ones. */
 const waiting = new WeakMap<Socket, number>()
 
-/** Counts a pipelined request; false if its connection has too many. Each takes a connection to a backend, and node:http sets no bound. */
+/**
+ * Counts a pipelined request; false if its connection has too many. Each takes a connection to a backend, and node:http
+ * sets no bound.
+ */
 function mayWait(socket: Socket, outgoing: ServerResponse): boolean {
   const count = (waiting.get(socket) ?? 0) + 1
   waiting.set(socket, count)
@@ -45,8 +48,8 @@ function mayWait(socket: Socket, outgoing: ServerResponse): boolean {
 }
 
 /**
- * Whether a connection may change its protocol. Many clients offer HTTP/2 with any request, bodies included, and are content with
- * an answer in version 1.1; behind a backend that took the offer no route would be looked for any more.
+ * Whether a connection may change its protocol. Many clients offer HTTP/2 with any request, bodies included, and are
+ * content with an answer in version 1.1; behind a backend that took the offer no route would be looked for any more.
  */
 const mayUpgrade = (incoming: IncomingMessage): boolean =>
   !hasBody(incoming) && !/\bh2c\b/i.test(incoming.headers.upgrade ?? '')
@@ -101,7 +104,8 @@ export function createMultiplexed(keeper: RequestKeeper, times: IngressTimes): H
     let streamsThisTurn = 0
     session.on('stream', (stream, _, __, raw) => {
       stream.on('error', () => stream.destroy())
-      // After too many resets nghttp2 says GOAWAY, but first goes through all that it has read, and each request would dial a backend.
+      // After too many resets nghttp2 says GOAWAY, but first goes through all that it has read, and each request would
+      // dial a backend.
       if (streamsThisTurn++ === 0) setImmediate(() => (streamsThisTurn = 0))
       if (streamsThisTurn > ingressStreams + ingressResetBurst) return session.destroy()
       // It was taken back in the packet that brought it.
@@ -110,7 +114,8 @@ export function createMultiplexed(keeper: RequestKeeper, times: IngressTimes): H
       stream.once('close', () => open.delete(stream))
       keeper.asked(new Exchange2(stream, raw, connection), raw)
     })
-    // In this time nothing moved, in neither direction: either nobody waits for an answer, or one is there and is not taken.
+    // In this time nothing moved, in neither direction: either nobody waits for an answer, or one is there and is not
+    // taken.
     session.setTimeout(times.idleMs)
     // Decided a turn later: after a standstill, what has come meanwhile is read first.
     session.on(

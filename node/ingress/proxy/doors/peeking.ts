@@ -1,10 +1,16 @@
 // Reads the first bytes of a connection to decide who serves it, and puts back what that one must read itself.
 import type { Socket } from 'node:net'
 
-/** What some bytes say: a value and how many of them belong to it alone, that more are needed, or that they are something else. */
+/**
+ * What some bytes say: a value and how many of them belong to it alone, that more are needed, or that they are
+ * something else.
+ */
 export type Peeked<T> = { readonly value: T; readonly usedBytes: number } | 'incomplete' | 'invalid'
 
-/** Calls back once `read` knows. A connection that begins otherwise, ends, or is too slow is closed. `read` bounds what is kept. */
+/**
+ * Calls back once `read` knows. A connection that begins otherwise, ends, or is too slow is closed. `read` bounds what
+ * is kept.
+ */
 export function peek<T>(
   socket: Socket,
   timeoutMs: number,

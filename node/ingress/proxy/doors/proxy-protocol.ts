@@ -1,4 +1,5 @@
-// The header by which a load balancer says whose connection it passes on, in version 1 (a line of text) and 2 (binary). Pure.
+// The header by which a load balancer says whose connection it passes on, in version 1 (a line of text) and 2 (binary).
+// Pure.
 // Source: HAProxy, "The PROXY protocol", sections 2.1 and 2.2.
 import { addressText, plainAddress } from '../../../objects/address-ranges.ts'
 import { mayBeginWith, type Peeked } from './peeking.ts'

@@ -1,4 +1,5 @@
-// The servers that end TLS for the connections that the doors hand them, each with the certificate of the name that its client asks for.
+// The servers that end TLS for the connections that the doors hand them, each with the certificate of the name that its
+// client asks for.
 import { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import {
@@ -32,7 +33,10 @@ const pairOf = (served: ServedCertificate | undefined): TlsOptions =>
 /** A certificate that can be shown. */
 interface Prepared {
   readonly context: SecureContext
-  /** Servers for it alone, by whether they are for HTTP. A session that a client resumes is thus one of the same check of clients. */
+  /**
+   * Servers for it alone, by whether they are for HTTP. A session that a client resumes is thus one of the same check
+   * of clients.
+   */
   readonly servers: Map<boolean, Server>
 }
 
@@ -111,7 +115,8 @@ export class TlsServers {
   acceptWith(socket: Socket, served: ServedCertificate, isHttp: boolean): void {
     const servers = this.#preparedOf(served)?.servers
     const { clients } = served
-    // Where any client is served, none is checked: a wrong signature ends a handshake that comes in several packets, whatever Node is told.
+    // Where any client is served, none is checked: a wrong signature ends a handshake that comes in several packets,
+    // whatever Node is told.
     const authorities = clients?.isOptional === true ? undefined : clients?.authorities
     const server =
       servers?.get(isHttp) ??

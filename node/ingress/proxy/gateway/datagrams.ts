@@ -1,5 +1,6 @@
-// The UDP ports of Gateways. Each client gets a socket of its own towards one endpoint, so that answers find their way back, and stays
-// with that endpoint while it serves. What cannot be delivered is dropped, as anywhere in UDP. Source: Gateway API reference, UDPRoute.
+// The UDP ports of Gateways. Each client gets a socket of its own towards one endpoint, so that answers find their way
+// back, and stays with that endpoint while it serves. What cannot be delivered is dropped, as anywhere in UDP. Source:
+// Gateway API reference, UDPRoute.
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
 import { messageOf } from '../../../base/errors.ts'

@@ -1,4 +1,5 @@
-// How the proxy's own refusals are said to clients of gRPC, which read no body: as a call that ends with its headers. Pure.
+// How the proxy's own refusals are said to clients of gRPC, which read no body: as a call that ends with its headers.
+// Pure.
 // Sources: gRPC over HTTP/2, "Responses"; gRPC documentation, "HTTP to gRPC Status Code Mapping".
 import { valuesOf } from '../forwarding.ts'
 import type { OwnAnswer } from '../types.ts'

@@ -1,6 +1,7 @@
-// What Gateways ask of the proxy before any HTTP is read: which certificate a name is shown, whether clients must show one, and where
-// TLSRoutes, TCPRoutes and UDPRoutes lead. All Gateways share their ports, so a handshake is decided by the hosts of routes, which are
-// claimed (node/ingress/model/hosts), before those of listeners, which are not. Pure. Source: Gateway API reference, Listener and these routes.
+// What Gateways ask of the proxy before any HTTP is read: which certificate a name is shown, whether clients must show
+// one, and where TLSRoutes, TCPRoutes and UDPRoutes lead. All Gateways share their ports, so a handshake is decided by
+// the hosts of routes, which are claimed (node/ingress/model/hosts), before those of listeners, which are not. Pure.
+// Source: Gateway API reference, Listener and these routes.
 import { covers } from '../../model/gateway/hostnames.ts'
 import { isServed, lacksCertificates, type ListenerView, terminatesTls } from '../../model/gateway/listeners.ts'
 import { fullName } from '../../model/gateway/names.ts'
@@ -43,7 +44,10 @@ const siblingsOf = (view: ListenerView, { listeners }: PortInput): readonly List
       isTls(one),
   )
 
-/** Each route of a listener with its hosts there, the oldest first. Hosts that a more specific listener of the Gateway has are left out. */
+/**
+ * Each route of a listener with its hosts there, the oldest first. Hosts that a more specific listener of the Gateway
+ * has are left out.
+ */
 function routesAt(
   view: ListenerView,
   input: PortInput,
@@ -93,7 +97,10 @@ function tlsStreams(view: ListenerView, input: PortInput): readonly StreamRoute[
   })
 }
 
-/** What keeps the hosts of a listener from the wider TLSRoutes of its Gateway, and from handshakes without the check of clients. */
+/**
+ * What keeps the hosts of a listener from the wider TLSRoutes of its Gateway, and from handshakes without the check of
+ * clients.
+ */
 function guardsOf(view: ListenerView, input: PortInput): readonly StreamRoute[] {
   const { protocol, port, hostname = '' } = view.listener
   const isOpen =
@@ -134,7 +141,10 @@ export function streamsOf(input: PortInput): readonly StreamRoute[] {
 /** Where datagrams go. */
 export const datagramsOf = (input: PortInput): readonly DatagramRoute[] => oldestRoutes('UDP', input)
 
-/** The certificates of all listeners that are served. Where handshakes differ on a port, those for the hosts of routes come first. */
+/**
+ * The certificates of all listeners that are served. Where handshakes differ on a port, those for the hosts of routes
+ * come first.
+ */
 export function certificatesOf(input: PortInput): readonly ServedCertificate[] {
   const served = input.listeners.filter(isServed)
   const contested = new Set(

@@ -1,5 +1,5 @@
-// Makes the rules of the proxy's table out of those of HTTPRoutes and GRPCRoutes: what they match, what they change, and who gets the
-// requests. Pure. Source: Gateway API reference, HTTPRouteRule, GRPCRouteRule and their filters.
+// Makes the rules of the proxy's table out of those of HTTPRoutes and GRPCRoutes: what they match, what they change,
+// and who gets the requests. Pure. Source: Gateway API reference, HTTPRouteRule, GRPCRouteRule and their filters.
 import { type BackendView, matchesOf, type RuleView } from '../../model/gateway/routes.ts'
 import type {
   CorsFilter,

@@ -1,5 +1,6 @@
-// How a Gateway speaks to the backends of its routes: in which version of HTTP, and by TLS where a BackendTLSPolicy says so. A backend
-// whose TLS cannot be had is not spoken to at all. Pure. Source: Gateway API reference, BackendTLSPolicy, GatewayBackendTLS, GRPCRoute.
+// How a Gateway speaks to the backends of its routes: in which version of HTTP, and by TLS where a BackendTLSPolicy
+// says so. A backend whose TLS cannot be had is not spoken to at all. Pure. Source: Gateway API reference,
+// BackendTLSPolicy, GatewayBackendTLS, GRPCRoute.
 import { policyFor, type PolicyIndex, type PolicyView } from '../../model/gateway/backend-tls.ts'
 import { type CertificateWorld, clientCertificateOf } from '../../model/gateway/certificates.ts'
 import { fullName } from '../../model/gateway/names.ts'

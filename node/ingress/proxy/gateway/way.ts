@@ -1,5 +1,6 @@
-// What becomes of a request that a rule of a Gateway has: it is refused, sent elsewhere, or passed to a backend with the rule's changes.
-// Pure: the chance that picks a backend is passed in. Source: Gateway API reference, Listener (`hostname`), HTTPRouteRule, GRPCRouteRule.
+// What becomes of a request that a rule of a Gateway has: it is refused, sent elsewhere, or passed to a backend with
+// the rule's changes. Pure: the chance that picks a backend is passed in. Source: Gateway API reference, Listener
+// (`hostname`), HTTPRouteRule, GRPCRouteRule.
 import { crossOriginEdits, crossOriginHeaders, isPreflight } from '../cross-origin.ts'
 import { edited } from '../forwarding.ts'
 import { type Candidate, editedTarget, isMisdirected, locationOf, type RuleIndex, shareOf } from '../gateway-rules.ts'

@@ -1,6 +1,7 @@
-// The claims of the Pods of this machine: their drivers prepare them before the first Pod's sandbox is made, and undo that when the last
-// Pod has ended. A claim is on record before a driver hears of it, so a daemon that is killed at any moment leaves nothing prepared that
-// the next one does not know of. A driver that hangs holds up only the Pods of its claims.
+// The claims of the Pods of this machine: their drivers prepare them before the first Pod's sandbox is made, and undo
+// that when the last Pod has ended. A claim is on record before a driver hears of it, so a daemon that is killed at any
+// moment leaves nothing prepared that the next one does not know of. A driver that hangs holds up only the Pods of its
+// claims.
 import { messageOf } from '../../../base/errors.ts'
 import { Slots } from '../../../base/slots.ts'
 import { ifOutOfReach } from '../../../client/errors.ts'
@@ -31,7 +32,10 @@ export class Claims {
   readonly #path: string
   /** By uid. */
   readonly #held = new Map<string, HeldClaim>()
-  /** Uids of those that were prepared in this daemon's life. After a restart of the machine nothing of what drivers did may be left. */
+  /**
+   * Uids of those that were prepared in this daemon's life. After a restart of the machine nothing of what drivers did
+   * may be left.
+   */
   readonly #fresh = new Set<string>()
   /** Uids of Pods whose last try failed. */
   readonly #blocked = new Set<string>()
@@ -128,7 +132,10 @@ export class Claims {
       })
   }
 
-  /** Nothing of the Pod runs any more. Rejects with devicesFailed or pluginCallFailed while a driver has not let go of a claim. */
+  /**
+   * Nothing of the Pod runs any more. Rejects with devicesFailed or pluginCallFailed while a driver has not let go of a
+   * claim.
+   */
   async free(podUid: string): Promise<void> {
     const held = this.#heldBy(podUid)
     this.#blocked.add(podUid)

@@ -1,5 +1,6 @@
-// The connection to one running driver for dynamic resource allocation. It translates calls and answers; which claim is prepared when is
-// decided elsewhere. Source: Kubernetes documentation, "Dynamic Resource Allocation"; the kubelet's interfaces dra/v1 and dra-health.
+// The connection to one running driver for dynamic resource allocation. It translates calls and answers; which claim is
+// prepared when is decided elsewhere. Source: Kubernetes documentation, "Dynamic Resource Allocation"; the kubelet's
+// interfaces dra/v1 and dra-health.
 import { connect } from 'node:net'
 import { devicesFailed, pluginCallFailed, pluginRefused } from '../../errors.ts'
 import type { Plugin } from '../../plugins/types.ts'
@@ -61,7 +62,10 @@ export class ClaimDriver {
     this.#call = this.#client.service(service)
   }
 
-  /** Has the claim's devices made ready on this machine. Safe to repeat. Rejects with pluginCallFailed and devicesFailed. */
+  /**
+   * Has the claim's devices made ready on this machine. Safe to repeat. Rejects with pluginCallFailed and
+   * devicesFailed.
+   */
   async prepare(claim: ClaimName, signal: AbortSignal): Promise<readonly PreparedDevice[]> {
     const { devices = [] } = await this.#ask('NodePrepareResources', claim, signal)
     return devices.map(({ requestNames, poolName, deviceName, cdiDeviceIds, shareId = '' }) => ({
@@ -89,7 +93,10 @@ export class ClaimDriver {
     )
   }
 
-  /** Whether anybody accepts connections at its socket. One that was killed leaves the socket behind, and so stays registered. */
+  /**
+   * Whether anybody accepts connections at its socket. One that was killed leaves the socket behind, and so stays
+   * registered.
+   */
   isListening(): Promise<boolean> {
     return new Promise((resolve) => {
       const socket = connect(this.#endpoint.replace(/^unix:(\/\/)?/, ''), () => {

@@ -1,6 +1,7 @@
-// The drivers for dynamic resource allocation on this machine. During an upgrade two of one name may run; the newer is asked. The slices of
-// a driver that stays away are removed, since it cannot do that itself, and Pods would be sent here to wait for it. It makes them anew
-// when it is back. Source: Kubernetes documentation, "Dynamic Resource Allocation", and its good practices for drivers.
+// The drivers for dynamic resource allocation on this machine. During an upgrade two of one name may run; the newer is
+// asked. The slices of a driver that stays away are removed, since it cannot do that itself, and Pods would be sent
+// here to wait for it. It makes them anew when it is back. Source: Kubernetes documentation, "Dynamic Resource
+// Allocation", and its good practices for drivers.
 import { every, type Timer } from '../../../base/clock.ts'
 import { ifNotFound } from '../../../client/errors.ts'
 import { resourceSlices } from '../../../client/resource-types.ts'

@@ -1,4 +1,5 @@
-// The health of the devices of one driver, as it was told last. What is not repeated in time is unknown again. Pure: times are arguments.
+// The health of the devices of one driver, as it was told last. What is not repeated in time is unknown again. Pure:
+// times are arguments.
 // Source: Kubernetes documentation, "Dynamic Resource Allocation", device health monitoring.
 import type { ResourceHealth } from '../../../objects/generated/core-v1.ts'
 import type { HealthMessage } from './driver.ts'

@@ -58,7 +58,8 @@ export function obstacleTo(
   if (isOwn && !isOwnedBy(claim, pod)) return notOwned(claim, pod)
   if (!isReservedFor(claim, pod))
     return `pod ${pod.metadata.name} (${pod.metadata.uid}) is not allowed to use ResourceClaim ${wanted.name} (${wanted.uid})`
-  // A Pod that was deleted by force, or while this machine was away, has lost its devices in the API before it lost them here.
+  // A Pod that was deleted by force, or while this machine was away, has lost its devices in the API before it lost
+  // them here.
   const devices = exclusiveDevices(wanted)
   const earlier = held.find((other) =>
     other.uid === wanted.uid

@@ -1,5 +1,5 @@
-// One storage driver of this machine: the calls of CSI's Node service behind its socket, and what the driver has said that it can do. When
-// to call what is decided elsewhere. Source: Container Storage Interface 1.x.
+// One storage driver of this machine: the calls of CSI's Node service behind its socket, and what the driver has said
+// that it can do. When to call what is decided elsewhere. Source: Container Storage Interface 1.x.
 import type { status } from '@grpc/grpc-js'
 import { pluginCallFailed } from '../../errors.ts'
 import { csiCallMs, pathTimeoutMs } from '../../limits.ts'

@@ -1,5 +1,5 @@
-// The storage drivers that serve on this machine. They come and go by the plugin watcher; the API is told of them in the Node and its
-// CSINode, in the background: a driver serves this machine's Pods also while nothing can be written.
+// The storage drivers that serve on this machine. They come and go by the plugin watcher; the API is told of them in
+// the Node and its CSINode, in the background: a driver serves this machine's Pods also while nothing can be written.
 import type { Clock, Timer } from '../../../base/clock.ts'
 import { CoalescedRun } from '../../../base/coalesced-run.ts'
 import type { Logger } from '../../../base/logger.ts'
@@ -85,7 +85,10 @@ export class CsiDrivers implements PluginHandler {
     return this.#serving.get(name)?.driver
   }
 
-  /** The Pod needs the driver: if it does not serve here yet, as after a start of the machine, the Pod is woken when it does. */
+  /**
+   * The Pod needs the driver: if it does not serve here yet, as after a start of the machine, the Pod is woken when it
+   * does.
+   */
   expect(name: string, podUid: string): void {
     if (!this.#serving.has(name)) this.#missed.set(name, (this.#missed.get(name) ?? new Set()).add(podUid))
   }
@@ -136,7 +139,10 @@ export class CsiDrivers implements PluginHandler {
     return Promise.resolve()
   }
 
-  /** Asks the driver anew how many volumes fit on this machine, and tells the API if that has changed. Rejects with pluginCallFailed. */
+  /**
+   * Asks the driver anew how many volumes fit on this machine, and tells the API if that has changed. Rejects with
+   * pluginCallFailed.
+   */
   async recount(name: string): Promise<void> {
     const info = await this.get(name)?.learn()
     const known = this.#present.get(name)

@@ -1,4 +1,5 @@
-// Volumes that have grown while their claims say that a Node has to do the rest: when that is so, and what the claim says afterwards. Pure.
+// Volumes that have grown while their claims say that a Node has to do the rest: when that is so, and what the claim
+// says afterwards. Pure.
 // Source: Kubernetes API reference, PersistentVolumeClaim v1 (conditions, allocatedResourceStatuses).
 import type {
   PersistentVolume,

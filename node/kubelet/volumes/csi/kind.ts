@@ -1,5 +1,6 @@
-// Volumes of storage drivers (CSI) as the Pod worker knows volumes. A driver may take minutes, or hang: so the work goes on by itself, and the
-// Pod's worker, which has to look after containers as well, only asks how far it is. Volumes of a running Pod are looked after in the same way.
+// Volumes of storage drivers (CSI) as the Pod worker knows volumes. A driver may take minutes, or hang: so the work
+// goes on by itself, and the Pod's worker, which has to look after containers as well, only asks how far it is. Volumes
+// of a running Pod are looked after in the same way.
 import { delay, timestamp } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { isConflict } from '../../../client/errors.ts'
@@ -91,7 +92,10 @@ class CsiPodVolumes {
     return end
   }
 
-  /** Begins the work, unless it is on its way already, and waits a moment for it. Rejects with what it fails by, or with what takes so long. */
+  /**
+   * Begins the work, unless it is on its way already, and waits a moment for it. Rejects with what it fails by, or with
+   * what takes so long.
+   */
   async #wait(
     { pod, volume }: PodVolume,
     begin: (report: (doing: () => Promise<string>) => void) => Promise<void>,
@@ -130,7 +134,10 @@ class CsiPodVolumes {
     return attempt
   }
 
-  /** What a volume in use needs now and then. Nobody waits for it, and its failure harms nobody at once: the Pod is told, and it is done again. */
+  /**
+   * What a volume in use needs now and then. Nobody waits for it, and its failure harms nobody at once: the Pod is
+   * told, and it is done again.
+   */
   #lookAfter(wanted: PodVolume, source: CsiSource, context: VolumeContext, signal: AbortSignal): void {
     const { uid } = identityOf(wanted.pod)
     const ofPod = this.#attempts.get(uid) ?? new Map<string, Attempt>()

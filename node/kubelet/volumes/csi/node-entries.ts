@@ -1,5 +1,6 @@
-// What the API says of the storage drivers of a machine: the entries of its CSINode, and the Node's labels for their topology. Schedulers,
-// provisioners and attachers read them. Pure. Source: Kubernetes API reference, CSINode v1; the annotation is the reference's.
+// What the API says of the storage drivers of a machine: the entries of its CSINode, and the Node's labels for their
+// topology. Schedulers, provisioners and attachers read them. Pure. Source: Kubernetes API reference, CSINode v1; the
+// annotation is the reference's.
 import type { Node } from '../../../objects/generated/core-v1.ts'
 import type { CSINodeDriver } from '../../../objects/generated/storage-v1.ts'
 import type { NodeInfo, Texts } from './driver.ts'
@@ -13,7 +14,10 @@ const countMost = 2 ** 31 - 1
 export interface Drivers {
   /** Those that serve now, by name. */
   readonly present: ReadonlyMap<string, NodeInfo>
-  /** Those that this daemon has seen go. What one before it has written stays until then: after a restart they come back in a moment. */
+  /**
+   * Those that this daemon has seen go. What one before it has written stays until then: after a restart they come back
+   * in a moment.
+   */
   readonly gone: ReadonlySet<string>
 }
 
@@ -45,7 +49,10 @@ export function driverEntries(
   return text(entries) === text([...old].sort((a, b) => (a.name < b.name ? -1 : 1))) ? undefined : entries
 }
 
-/** The entries that may take the place of the old ones at once: one whose machine or topology is another has to be removed first. */
+/**
+ * The entries that may take the place of the old ones at once: one whose machine or topology is another has to be
+ * removed first.
+ */
 export function withoutReplaced(
   entries: readonly CSINodeDriver[],
   old: readonly CSINodeDriver[],

@@ -1,6 +1,7 @@
-// Where volumes of storage drivers lie, and what is written beside them, so that a later daemon takes down what this one has set up, and
-// only that. The layout is the reference's, where drivers and people look for it, under the folders that charts mount. Each volume has a
-// home for what all its Pods share, with the place where the driver stages it; each Pod has a mark and a target of its own:
+// Where volumes of storage drivers lie, and what is written beside them, so that a later daemon takes down what this
+// one has set up, and only that. The layout is the reference's, where drivers and people look for it, under the folders
+// that charts mount. Each volume has a home for what all its Pods share, with the place where the driver stages it;
+// each Pod has a mark and a target of its own:
 //
 //   folder: pods/UID/volumes/kubernetes.io~csi/NAME/{vol_data.json, mount}   home: plugins/kubernetes.io/csi/DRIVER/HASH/{vol_data.json, globalmount}
 //   device: pods/UID/volumeDevices/kubernetes.io~csi/NAME -> target          home: plugins/kubernetes.io/csi/volumeDevices/NAME/data/vol_data.json,
@@ -43,8 +44,8 @@ interface VolumeData {
 }
 
 /**
- * How far a driver has come: it was not asked; it was, and nobody knows what it has done, for it failed or the machine has started anew; or
- * it has done it.
+ * How far a driver has come: it was not asked; it was, and nobody knows what it has done, for it failed or the machine
+ * has started anew; or it has done it.
  */
 export type Progress = 'none' | 'begun' | 'done'
 
@@ -52,7 +53,10 @@ const escaped = 'kubernetes.io~csi'
 const dataFile = 'vol_data.json'
 const usersFolder = 'users'
 
-/** A machine that loses its power may leave an empty file. Nothing of the volume is mounted then, and it counts as missing. */
+/**
+ * A machine that loses its power may leave an empty file. Nothing of the volume is mounted then, and it counts as
+ * missing.
+ */
 async function readData(folder: string): Promise<VolumeData | undefined> {
   const text = await readFile(join(folder, dataFile), 'utf8').catch(ifMissing(''))
   return text === '' ? undefined : JSON.parse(text)

@@ -1,5 +1,6 @@
 // What a driver is told of a volume: how it is to be reached, for whom, and who gives it to the Pod's group. Pure.
-// Source: Kubernetes documentation, CSIDriver (fsGroupPolicy, podInfoOnMount, tokenRequests, volumeLifecycleModes); CSI, VolumeCapability.
+// Source: Kubernetes documentation, CSIDriver (fsGroupPolicy, podInfoOnMount, tokenRequests, volumeLifecycleModes);
+// CSI, VolumeCapability.
 import { createHash } from 'node:crypto'
 import type { PersistentVolume, Pod, SecretReference } from '../../../objects/generated/core-v1.ts'
 import type { CSIDriver } from '../../../objects/generated/storage-v1.ts'

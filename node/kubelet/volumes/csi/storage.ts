@@ -1,5 +1,5 @@
-// All that the kubelet has to do with storage drivers, put together: the drivers of this machine, the volumes that they make, and what the
-// API is told of both. The folders that charts mount must exist before it starts.
+// All that the kubelet has to do with storage drivers, put together: the drivers of this machine, the volumes that they
+// make, and what the API is told of both. The folders that charts mount must exist before it starts.
 import type { Clock } from '../../../base/clock.ts'
 import type { Logger } from '../../../base/logger.ts'
 import type { Client } from '../../../client/client.ts'

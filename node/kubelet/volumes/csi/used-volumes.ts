@@ -1,6 +1,6 @@
-// Says in the Node's status which attached volumes this machine uses (volumesInUse), before it uses them. Who detaches volumes takes none
-// that is listed there, and shows in the same status (volumesAttached) which ones are attached: one that is listed at a version of the Node
-// that names it as in use stays until it is let go here.
+// Says in the Node's status which attached volumes this machine uses (volumesInUse), before it uses them. Who detaches
+// volumes takes none that is listed there, and shows in the same status (volumesAttached) which ones are attached: one
+// that is listed at a version of the Node that names it as in use stays until it is let go here.
 import type { Clock } from '../../../base/clock.ts'
 import { CoalescedRun } from '../../../base/coalesced-run.ts'
 import type { Logger } from '../../../base/logger.ts'
@@ -62,7 +62,8 @@ export class UsedVolumes {
     const isListed = (node: Node | undefined): boolean =>
       node?.status?.volumesAttached?.some((each) => each.name === name) === true
     if (!isListed(this.#deps.node()) && !isListed(this.#written)) return false
-    // This peer's own copy may be from before a time in which others held this machine for dead, and took the volume away.
+    // This peer's own copy may be from before a time in which others held this machine for dead, and took the volume
+    // away.
     const agreed = await this.#deps.client.resource(nodes).get(this.#nodeName)
     return isListed(agreed) && agreed.status?.volumesInUse?.includes(name) === true
   }

@@ -1,6 +1,6 @@
-// Sets up and takes down the volumes of storage drivers, call by call: attached, staged once for the machine, published for each Pod, and
-// back. Each step is on disk before the driver hears of it (places.ts), and each may be repeated: CSI demands that of drivers. What happens
-// to one volume happens in order, and to others meanwhile.
+// Sets up and takes down the volumes of storage drivers, call by call: attached, staged once for the machine, published
+// for each Pod, and back. Each step is on disk before the driver hears of it (places.ts), and each may be repeated: CSI
+// demands that of drivers. What happens to one volume happens in order, and to others meanwhile.
 import { mkdir, stat } from 'node:fs/promises'
 import { type Clock, delay, timestamp } from '../../../base/clock.ts'
 import type { EventRecorder } from '../../../client/event-recorder.ts'
@@ -65,7 +65,9 @@ export class CsiVolumes {
     return isThere ? target : undefined
   }
 
-  /** Makes the volume ready for the Pod. Rejects with volumeFailed, csiFailed, pluginCallFailed, or the signal's reason. */
+  /**
+   * Makes the volume ready for the Pod. Rejects with volumeFailed, csiFailed, pluginCallFailed, or the signal's reason.
+   */
   async setUp(wanted: PodVolume, source: CsiSource, signal: AbortSignal, report: Report): Promise<void> {
     const declared = await this.declared(source.driver)
     checkLifecycle(wanted.volume.name, source, declared)
@@ -92,7 +94,8 @@ export class CsiVolumes {
         volumeCapability: capabilityOf(wanted.pod, source, driver),
         stagingTargetPath: isStaging ? places.staging(placed) : '',
       }
-      // Somebody may have unmounted it since. A driver that mounts nothing there is asked once more for each Pod, which it allows.
+      // Somebody may have unmounted it since. A driver that mounts nothing there is asked once more for each Pod, which
+      // it allows.
       const isStaged =
         (await places.staged(placed)) === 'done' && (source.isDevice || (await isMountPoint(request.stagingTargetPath)))
       if (isStaging && !isStaged) {
@@ -282,7 +285,10 @@ export class CsiVolumes {
     return { 'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(Object.fromEntries(tokens)) }
   }
 
-  /** Waits until the volume is attached to this machine; answers what the driver's controller has to say to its node plugin. */
+  /**
+   * Waits until the volume is attached to this machine; answers what the driver's controller has to say to its node
+   * plugin.
+   */
   async #attached(
     wanted: PodVolume,
     source: CsiSource,
@@ -307,7 +313,10 @@ export class CsiVolumes {
     }
   }
 
-  /** A driver whose limit of volumes changes may find the machine full after the Pod was put there. Then the scheduler must learn the new limit. */
+  /**
+   * A driver whose limit of volumes changes may find the machine full after the Pod was put there. Then the scheduler
+   * must learn the new limit.
+   */
   async #giveUpIfFull({ pod }: PodVolume, source: CsiSource): Promise<void> {
     if ((await this.declared(source.driver))?.spec.nodeAllocatableUpdatePeriodSeconds === undefined) return
     if ((await this.#attachment(source))?.status?.attachError?.errorCode !== resourceExhausted) return

@@ -1,6 +1,7 @@
-// Takes volumes as of one instant. After the hook, the volume's Pods are frozen for a snapshot if it is a subvolume of btrfs, and otherwise
-// for the last pass over a staging folder. Also a snapshot needs the freeze: btrfs writes dirty pages out file by file before it, and
-// leaves out what is written to a file after its turn. It moves nothing off the machine.
+// Takes volumes as of one instant. After the hook, the volume's Pods are frozen for a snapshot if it is a subvolume of
+// btrfs, and otherwise for the last pass over a staging folder. Also a snapshot needs the freeze: btrfs writes dirty
+// pages out file by file before it, and leaves out what is written to a file after its turn. It moves nothing off the
+// machine.
 import { chmod, lstat, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
@@ -108,7 +109,10 @@ export class Instants implements VolumeInstants {
     return this.#turns.run(volume, () => this.#remove(this.#places(volume)))
   }
 
-  /** Begins to remove what was kept for volumes that are gone, and what a daemon left that was killed. It costs nothing while nothing is kept. */
+  /**
+   * Begins to remove what was kept for volumes that are gone, and what a daemon left that was killed. It costs nothing
+   * while nothing is kept.
+   */
   sweep(): void {
     if (!this.#mayHaveFolders || this.#isSweeping) return
     this.#isSweeping = true

@@ -2,7 +2,10 @@
 
 /** Pods are thawed after this long, whatever happens; that instant is given up. */
 export const freezeMostMs = 10_000
-/** Pods stay frozen for at least one tick of the file system's clock (HZ=100), so that the next write gives a file another time. */
+/**
+ * Pods stay frozen for at least one tick of the file system's clock (HZ=100), so that the next write gives a file
+ * another time.
+ */
 export const freezeLeastMs = 10
 /** A freeze waits this long for containers that are just being started; then that instant is given up. */
 export const startsPatienceMs = 30_000
@@ -18,11 +21,17 @@ export const shortPassMs = 250
 export const passProgressShare = 0.75
 /** or with this many. */
 export const livePassesMost = 5
-/** A file that changed less than this before a pass is looked at again in the next: a write sets its time first, and then takes a while. */
+/**
+ * A file that changed less than this before a pass is looked at again in the next: a write sets its time first, and
+ * then takes a while.
+ */
 export const settleMs = 1_000
 /** While Pods are frozen, smaller files are copied though they could share blocks: sharing waits for the disk. */
 export const cloneLeastBytes = 1024 * 1024
-/** About so fast two files in memory are compared. A file whose reflink was slower is compared from then on, as long as it is being written. */
+/**
+ * About so fast two files in memory are compared. A file whose reflink was slower is compared from then on, as long as
+ * it is being written.
+ */
 export const compareBytesPerMs = 3_000_000
 
 /** A staging folder leaves this share of its disk free, so that no Pod is evicted for it; otherwise it is given up. */

@@ -1,5 +1,5 @@
-// Room for a staging folder. A copy of living data is worth more than the folders of deleted volumes that are kept for `shoal undo`; but
-// those do not go for a staging folder that would not fit without them either.
+// Room for a staging folder. A copy of living data is worth more than the folders of deleted volumes that are kept for
+// `shoal undo`; but those do not go for a staging folder that would not fit without them either.
 import type { Node } from '../../../objects/generated/core-v1.ts'
 import { folderReportOf } from '../../../objects/volumes/deleted.ts'
 import { noInstant } from './errors.ts'

@@ -1,5 +1,6 @@
-// Volumes on btrfs are subvolumes, of which the file system makes a snapshot at once, however many files they have. Otherwise a
-// subvolume is a folder like any other: since Linux 4.18 `rmdir` removes an empty one, also for an ordinary user.
+// Volumes on btrfs are subvolumes, of which the file system makes a snapshot at once, however many files they have.
+// Otherwise a subvolume is a folder like any other: since Linux 4.18 `rmdir` removes an empty one, also for an ordinary
+// user.
 import { lstat, mkdir, statfs } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { ifMissing } from '../../../platform/failures.ts'
@@ -9,7 +10,10 @@ import { mountsIn } from '../mount-table.ts'
 
 /** BTRFS_SUPER_MAGIC of statfs(2). */
 const btrfsType = 0x9123683e
-/** The inode of every subvolume's top, and of what a snapshot has in place of a subvolume that lay inside (btrfs-subvolume(8)). */
+/**
+ * The inode of every subvolume's top, and of what a snapshot has in place of a subvolume that lay inside
+ * (btrfs-subvolume(8)).
+ */
 const [topInode, stubInode] = [256, 2]
 
 const isOnBtrfs = async (path: string): Promise<boolean> => (await statfs(path)).type === btrfsType
@@ -19,7 +23,10 @@ async function isSubvolume(folder: string): Promise<boolean> {
   return found?.ino === topInode && found.isDirectory() && (await isOnBtrfs(folder))
 }
 
-/** Makes the folder of a volume, for root alone, unless it is there; answers whether it did. Without the program `btrfs` it is a plain one. */
+/**
+ * Makes the folder of a volume, for root alone, unless it is there; answers whether it did. Without the program `btrfs`
+ * it is a plain one.
+ */
 export async function makeVolumeFolder(folder: string): Promise<boolean> {
   if ((await lstat(folder).catch(ifMissing(undefined))) !== undefined) return false
   await mkdir(dirname(folder), { recursive: true })
@@ -30,7 +37,10 @@ export async function makeVolumeFolder(folder: string): Promise<boolean> {
   return (await mkdir(folder, { recursive: true, mode: 0o700 })) !== undefined
 }
 
-/** Whether a snapshot would hold all that is in the folder. It leaves out what is mounted there, and subvolumes that a Pod has made. */
+/**
+ * Whether a snapshot would hold all that is in the folder. It leaves out what is mounted there, and subvolumes that a
+ * Pod has made.
+ */
 export async function canSnapshot(folder: string): Promise<boolean> {
   if (!(await isSubvolume(folder)) || (await mountsIn(folder)).length > 0) return false
   if ((await runCommand('btrfs', ['--version'])).status !== 0) return false
@@ -55,7 +65,10 @@ async function hasFolderWithInode(folder: string, inode: number): Promise<boolea
 /** Whether a snapshot lacks a subvolume that was made since `canSnapshot`. */
 export const lacksSubvolume = (snapshot: string): Promise<boolean> => hasFolderWithInode(snapshot, stubInode)
 
-/** Makes a snapshot. It is writable, so that it can become a volume, and an ordinary user can remove it. Rejects with pathFailed. */
+/**
+ * Makes a snapshot. It is writable, so that it can become a volume, and an ordinary user can remove it. Rejects with
+ * pathFailed.
+ */
 export async function makeSnapshot(folder: string, snapshot: string, signal: AbortSignal): Promise<void> {
   const { status, stderr } = await runCommand('btrfs', ['subvolume', 'snapshot', '--', folder, snapshot], { signal })
   if (status !== 0) throw pathFailed.make({ path: folder, reason: `btrfs makes no snapshot: ${stderr.trim()}` })

@@ -1,7 +1,10 @@
-// What those who copy a volume ask for: a folder that holds all its files as they were at one instant, while its Pods go on.
-// How that folder comes about is the affair of instants.ts.
+// What those who copy a volume ask for: a folder that holds all its files as they were at one instant, while its Pods
+// go on. How that folder comes about is the affair of instants.ts.
 
-/** A command that runs in a container of the volume's Pod before the instant. If it fails or takes too long, there is no instant. */
+/**
+ * A command that runs in a container of the volume's Pod before the instant. If it fails or takes too long, there is no
+ * instant.
+ */
 export interface Hook {
   readonly command: readonly string[]
   /** Without it, the first container that mounts the volume. */
@@ -14,7 +17,10 @@ export interface InstantWish {
   readonly hook?: Hook | undefined
   /** Whether more instants will follow. What makes the next one quick then stays on the disk, until `forget`. */
   readonly isRepeated?: boolean | undefined
-  /** For who would rather have the files as they change than nothing. An event of the volume says when that happens, and why. */
+  /**
+   * For who would rather have the files as they change than nothing. An event of the volume says when that happens, and
+   * why.
+   */
   readonly acceptsLive?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
@@ -22,8 +28,8 @@ export interface InstantWish {
 /** A volume as of one instant. */
 export interface Instant {
   /**
-   * Only to be read. It is the same path each time. A file whose content differs from the instant before has another inode, size,
-   * mtime or ctime, and the others keep theirs: so restic must not be told to ignore inodes or ctimes.
+   * Only to be read. It is the same path each time. A file whose content differs from the instant before has another
+   * inode, size, mtime or ctime, and the others keep theirs: so restic must not be told to ignore inodes or ctimes.
    */
   readonly folder: string
   /** By the wall clock. All that was written before is in the folder. */
@@ -35,16 +41,19 @@ export interface Instant {
 /** Instants of the `local-path` volumes of this machine, which are named as their PersistentVolumes are. */
 export interface VolumeInstants {
   /**
-   * Takes an instant and lends it to `read`. Calls for one volume take turns. A volume that no Pod has used yet is an empty folder.
-   * Rejects with noInstant, whose message says why, and with what `read` rejects with.
+   * Takes an instant and lends it to `read`. Calls for one volume take turns. A volume that no Pod has used yet is an
+   * empty folder. Rejects with noInstant, whose message says why, and with what `read` rejects with.
    */
   use<T>(volume: string, wish: InstantWish, read: (instant: Instant) => Promise<T>): Promise<T>
   /**
-   * Makes a new folder beside the volumes that holds this one as of one instant, or else as `acceptsLive` has it. Rejects with noInstant
-   * if the disk has no room, and with pathFailed.
+   * Makes a new folder beside the volumes that holds this one as of one instant, or else as `acceptsLive` has it.
+   * Rejects with noInstant if the disk has no room, and with pathFailed.
    */
   copyTo(volume: string, target: string): Promise<void>
-  /** Resolves when no container runs with the volume: those of a Pod without a grace period outlive its object. Rejects with noInstant if one stays. */
+  /**
+   * Resolves when no container runs with the volume: those of a Pod without a grace period outlive its object. Rejects
+   * with noInstant if one stays.
+   */
   whenUnused(volume: string, signal: AbortSignal): Promise<void>
   /** No more instants will follow: frees what was kept for them. It is quick if nothing was. */
   forget(volume: string): Promise<void>

@@ -1,5 +1,6 @@
-// Looks after the folders of this peer as a whole: keeps those of deleted volumes, has all measured, and says on the Node what there is.
-// It has no timer: the kubelet has it look. A peer without volumes in a cluster without deleted ones reads and writes nothing.
+// Looks after the folders of this peer as a whole: keeps those of deleted volumes, has all measured, and says on the
+// Node what there is. It has no timer: the kubelet has it look. A peer without volumes in a cluster without deleted
+// ones reads and writes nothing.
 import type { Clock } from '../../../base/clock.ts'
 import { CoalescedRun } from '../../../base/coalesced-run.ts'
 import type { Logger } from '../../../base/logger.ts'
@@ -77,7 +78,10 @@ export class FolderKeeper {
     this.#reporting = repeated('report', () => this.#report())
   }
 
-  /** Keeps the folder of a volume that is being deleted, and says so before the volume is gone. False if it is to be removed now. */
+  /**
+   * Keeps the folder of a volume that is being deleted, and says so before the volume is gone. False if it is to be
+   * removed now.
+   */
   async keep(volume: PersistentVolume): Promise<boolean> {
     await this.#load()
     if (!(await this.#kept.keep(volume))) return false
@@ -149,7 +153,8 @@ export class FolderKeeper {
     const isAnyKept =
       deleted.length > 0 || this.#deps.nodes().some((other) => (folderReportOf(other)?.deleted.length ?? 0) > 0)
     const earlier = folderReportOf(node)
-    // A daemon that has just started has not opened its journal yet. To say that it has none would end all kept folders.
+    // A daemon that has just started has not opened its journal yet. To say that it has none would end all kept
+    // folders.
     const journalSinceMs = this.#deps.journalSinceMs() ?? earlier?.journalSinceMs
     const text = folderReportText({
       sizes: this.#sizes.of([...this.#living(), ...deleted.map(({ volume }) => volume)], earlier?.sizes),

@@ -1,4 +1,5 @@
-// The folders of deleted volumes on this peer, which are kept so that `shoal undo` brings their data back. It does what plan.ts decides.
+// The folders of deleted volumes on this peer, which are kept so that `shoal undo` brings their data back. It does what
+// plan.ts decides.
 import { statfs } from 'node:fs/promises'
 import type { Clock } from '../../../base/clock.ts'
 import type { Logger } from '../../../base/logger.ts'
@@ -57,7 +58,10 @@ export class KeptFolders {
     return [...this.#notes.values()].sort((a, b) => a.deletedMs - b.deletedMs)
   }
 
-  /** Keeps the folder of a volume that is being deleted. False if there is nothing that could come back, or no room even for the note. */
+  /**
+   * Keeps the folder of a volume that is being deleted. False if there is nothing that could come back, or no room even
+   * for the note.
+   */
   async keep({ metadata, spec }: PersistentVolume): Promise<boolean> {
     const { name: volume = '', uid = '', annotations } = metadata
     if (this.#notes.get(volume)?.uid === uid) return true
@@ -92,7 +96,10 @@ export class KeptFolders {
     await this.#finish(volume)
   }
 
-  /** Removes the oldest folders while the disk is short, and at least one if `shortFolder` lies on it. Answers whether it removed any. */
+  /**
+   * Removes the oldest folders while the disk is short, and at least one if `shortFolder` lies on it. Answers whether
+   * it removed any.
+   */
   async makeRoom(shortFolder: string | undefined): Promise<boolean> {
     const before = this.#notes.size
     if (before === 0) return false

@@ -2,7 +2,10 @@
 
 /** A folder stays so long whatever the journals say: the other peers need a moment to tell how far theirs reach. */
 export const keptLeastMs = 3_600_000
-/** Folders of deleted volumes on one peer; beyond that the oldest go. With `sizesMost` it fits into the annotations of a Node. */
+/**
+ * Folders of deleted volumes on one peer; beyond that the oldest go. With `sizesMost` it fits into the annotations of a
+ * Node.
+ */
 export const keptMost = 300
 /** Sizes that one peer reports; further volumes have none. */
 export const sizesMost = 1_500

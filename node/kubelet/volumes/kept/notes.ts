@@ -1,5 +1,6 @@
-// The notes on disk that say which folders belong to deleted volumes. A kept folder stays where it is, so a volume that comes back
-// under its name simply has it. Of a Pod that takes a folder back and a removal only one wins: both begin by moving the same note away.
+// The notes on disk that say which folders belong to deleted volumes. A kept folder stays where it is, so a volume that
+// comes back under its name simply has it. Of a Pod that takes a folder back and a removal only one wins: both begin by
+// moving the same note away.
 import { readdir, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringIn } from '../../../objects/access.ts'
@@ -88,7 +89,10 @@ export async function finishRemoval(volumesDirectory: string, volume: string): P
   await rm(notePath(volumesDirectory, volume, removingEnding), { force: true })
 }
 
-/** Makes sure that the folder is not removed as a deleted one, before a Pod gets it. Answers why no Pod may have it, if that is so. */
+/**
+ * Makes sure that the folder is not removed as a deleted one, before a Pod gets it. Answers why no Pod may have it, if
+ * that is so.
+ */
 export async function takeBack(
   volumesDirectory: string,
   { metadata, spec }: PersistentVolume,

@@ -1,5 +1,5 @@
-// Which folders of deleted volumes go: those that somebody wants gone, those that no peer's journal reaches any more, and the oldest
-// while the disk is short. Pure.
+// Which folders of deleted volumes go: those that somebody wants gone, those that no peer's journal reaches any more,
+// and the oldest while the disk is short. Pure.
 import type { Node } from '../../../objects/generated/core-v1.ts'
 import { type DeletedVolume, folderReportOf, purgeKeyOf, purgeKeysOf } from '../../../objects/volumes/deleted.ts'
 import { imageRemovalFromShare } from '../../limits.ts'

@@ -1,5 +1,5 @@
-// Measures how much the folders of this peer's volumes hold, one after the other and in the background. A volume that takes long to
-// measure is measured seldom.
+// Measures how much the folders of this peer's volumes hold, one after the other and in the background. A volume that
+// takes long to measure is measured seldom.
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
 import { runCommand } from '../../../platform/processes.ts'

@@ -1,5 +1,5 @@
-// Carries Pods' packets by the kernel's VXLAN: one device, and for each other machine what plan.ts says. It works wherever UDP gets
-// from machine to machine, and hides nothing from the network between them.
+// Carries Pods' packets by the kernel's VXLAN: one device, and for each other machine what plan.ts says. It works
+// wherever UDP gets from machine to machine, and hides nothing from the network between them.
 import { interfacesNow } from '../../../platform/kernel/interfaces.ts'
 import { runCommand } from '../../../platform/processes.ts'
 import { batch, ip } from '../../iproute.ts'

@@ -1,5 +1,6 @@
-// The dashboard in Debian's chromium before 1,000 Nodes with 30,000 Pods, of which a hundred change each second: how much each page draws,
-// and what share of its thread it takes. The objects are put straight into the state of a real API server.
+// The dashboard in Debian's chromium before 1,000 Nodes with 30,000 Pods, of which a hundred change each second: how
+// much each page draws, and what share of its thread it takes. The objects are put straight into the state of a real
+// API server.
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Page } from 'playwright-core'

@@ -1,5 +1,6 @@
-// The rows of `bench size` about failure detection, on a simulated network with round trips of 20 ms that loses one message in a hundred.
-// Deaths are timed with the whole engines. For the hour without a false one only their membership runs, or it would take ten minutes.
+// The rows of `bench size` about failure detection, on a simulated network with round trips of 20 ms that loses one
+// message in a hundred. Deaths are timed with the whole engines. For the hour without a false one only their membership
+// runs, or it would take ten minutes.
 import type { PeerId } from '../../../../protocol/base/ids.ts'
 import { arrivalMs } from '../../../../protocol/membership/limits.ts'
 import { LargeCluster } from '../../../../sim/large.ts'

@@ -1,6 +1,7 @@
-// One machine of endpoints.part.ts, in a network namespace of its own: the daemon's Service proxy with the real nft and conntrack, its DNS
-// zone, load balancer addresses and Ingress with its thread. For each number that it is sent it follows so many changed endpoints, one
-// after the other, and answers the processor time for one: its own, and that of its programs and of the kernel on their behalf.
+// One machine of endpoints.part.ts, in a network namespace of its own: the daemon's Service proxy with the real nft and
+// conntrack, its DNS zone, load balancer addresses and Ingress with its thread. For each number that it is sent it
+// follows so many changed endpoints, one after the other, and answers the processor time for one: its own, and that of
+// its programs and of the kernel on their behalf.
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { silentLogger } from '../../../../node/base/logger.ts'

@@ -1,5 +1,5 @@
-// The rows of `bench size` about one changed endpoint: what it costs a machine with the rules for 30,000 Pods, and one with those for
-// 1,000, in turns. The machines are endpoints-machine.ts.
+// The rows of `bench size` about one changed endpoint: what it costs a machine with the rules for 30,000 Pods, and one
+// with those for 1,000, in turns. The machines are endpoints-machine.ts.
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { podsPerMachine } from '../../../support/network/served-cluster.ts'

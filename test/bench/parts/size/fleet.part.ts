@@ -1,5 +1,6 @@
-// What people and their commands meet in a large cluster: how long `shoal status` is and what it costs, whom `shoal doctor` asks, what the
-// dashboard gets of the peers, and in how many batches the real upgraders bring played machines to another version.
+// What people and their commands meet in a large cluster: how long `shoal status` is and what it costs, whom
+// `shoal doctor` asks, what the dashboard gets of the peers, and in how many batches the real upgraders bring played
+// machines to another version.
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { machineLines } from '../../../../node/cli/machine-words.ts'
 import { clusterStatus } from '../../../../node/control/status.ts'

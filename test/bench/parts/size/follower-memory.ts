@@ -1,5 +1,5 @@
-// The row of `bench size` about the memory of a machine that does not hold the state: a whole daemon that follows in the hollow cluster,
-// beside what the peers of that cluster took while they were three and idle.
+// The row of `bench size` about the memory of a machine that does not hold the state: a whole daemon that follows in
+// the hollow cluster, beside what the peers of that cluster took while they were three and idle.
 import { readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { required } from '../../../../protocol/base/assert.ts'

@@ -1,4 +1,5 @@
-// The row of `bench size` about gossip over real connections, by which the leader of a small cluster reaches every peer itself.
+// The row of `bench size` about gossip over real connections, by which the leader of a small cluster reaches every peer
+// itself.
 import { join } from 'node:path'
 import { besideReference, referenced } from '../reference.ts'
 import type { WireAnswer } from '../size-wire.ts'

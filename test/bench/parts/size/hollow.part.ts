@@ -1,5 +1,5 @@
-// The rows of `bench size` about a real cluster: three whole peers, hollow machines, and 30 Pods for each of these. Kubernetes' own
-// objectives must hold in it. `--machines N` says how many there are.
+// The rows of `bench size` about a real cluster: three whole peers, hollow machines, and 30 Pods for each of these.
+// Kubernetes' own objectives must hold in it. `--machines N` says how many there are.
 import { required } from '../../../../protocol/base/assert.ts'
 import type { ClusterStatus } from '../../../../node/base/control.ts'
 import { controlRequest } from '../../../../node/cli/control-client.ts'

@@ -1,5 +1,6 @@
-// What the tunnel costs at each size of cluster: the daemon's choice of paths among simulated routers (sim/paths/fleet.ts). Counts are of
-// the machines that hold no state, the worst of them; of 10 machines all hold it, and each has a path to every other.
+// What the tunnel costs at each size of cluster: the daemon's choice of paths among simulated routers
+// (sim/paths/fleet.ts). Counts are of the machines that hold no state, the worst of them; of 10 machines all hold it,
+// and each has a path to every other.
 import { required } from '../../../../protocol/base/assert.ts'
 import { Fleet, pathCount } from '../../../../sim/paths/fleet.ts'
 import type { Machine } from '../../../../sim/paths/machine.ts'
@@ -48,7 +49,10 @@ function beginToTalk(fleet: Fleet): Pick<Costs, 'lost' | 'directMs'> {
   return { lost, directMs }
 }
 
-/** For each machine and virtual second. The least of some samples: one is only milliseconds long, and a garbage collection can double it. */
+/**
+ * For each machine and virtual second. The least of some samples: one is only milliseconds long, and a garbage
+ * collection can double it.
+ */
 function processorMsOf(fleet: Fleet, size: number): number {
   const samples = Array.from({ length: processorSamples }, () => {
     const began = process.cpuUsage()

@@ -1,5 +1,6 @@
-// The rows of `bench size` about agreement, with the daemon's own engines on a simulated network: what the leader sends, how changes
-// spread, and how the cluster gets over the loss of many machines. Times are virtual, so they are the same everywhere.
+// The rows of `bench size` about agreement, with the daemon's own engines on a simulated network: what the leader
+// sends, how changes spread, and how the cluster gets over the loss of many machines. Times are virtual, so they are
+// the same everywhere.
 import { smallMachines } from '../../../../protocol/engine/size.ts'
 import { type Recovery, SizeTrial } from '../../../sim/size.ts'
 import { count, type Figure, ratio, shown, timer } from '../../figures.ts'

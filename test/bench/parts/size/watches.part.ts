@@ -1,5 +1,6 @@
-// The rows of `bench size` about serving machines: what one change of a Pod, and one machine's list of its Pods, cost an API server at
-// which all machines watch their Nodes and Pods. Each machine has 30 Pods. The sizes take turns in one process.
+// The rows of `bench size` about serving machines: what one change of a Pod, and one machine's list of its Pods, cost
+// an API server at which all machines watch their Nodes and Pods. Each machine has 30 Pods. The sizes take turns in one
+// process.
 import { setMaxListeners } from 'node:events'
 import { type Client, createClient } from '../../../../node/client/client.ts'
 import { nodes, pods } from '../../../../node/client/resource-types.ts'

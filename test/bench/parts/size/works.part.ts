@@ -1,4 +1,5 @@
-// The rows of `bench size` about the main thread of a peer that holds the state, with Pods that no machine runs, 30 on each Node.
+// The rows of `bench size` about the main thread of a peer that holds the state, with Pods that no machine runs, 30 on
+// each Node.
 import { join } from 'node:path'
 import { count, type Figure, ratio, shown } from '../../figures.ts'
 import { besideReference, referenced, type Referenced } from '../reference.ts'

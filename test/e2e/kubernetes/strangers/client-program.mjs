@@ -1,4 +1,5 @@
-// Runs in a Pod: what an operator does with the official JavaScript client. It prints what it has found as one line of JSON.
+// Runs in a Pod: what an operator does with the official JavaScript client. It prints what it has found as one line of
+// JSON.
 import { once } from 'node:events'
 import { PassThrough } from 'node:stream'
 import * as k8s from '@kubernetes/client-node'

@@ -1,4 +1,5 @@
-// The real kube-controller-manager in a Pod, with all its controllers. It may only read, or it would contend with Shoal's own.
+// The real kube-controller-manager in a Pod, with all its controllers. It may only read, or it would contend with
+// Shoal's own.
 import { deepEqual, ok } from 'node:assert/strict'
 import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { condaProgram } from '../../../support/conda.ts'

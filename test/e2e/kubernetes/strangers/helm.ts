@@ -1,4 +1,5 @@
-// Helm 4 with the chart that `helm create` writes, and what charts add to that: a definition, a hook, a lookup, a least version.
+// Helm 4 with the chart that `helm create` writes, and what charts add to that: a definition, a hook, a lookup, a least
+// version.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

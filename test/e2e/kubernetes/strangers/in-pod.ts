@@ -1,5 +1,6 @@
-// Runs a program of this machine in a Pod of a test's cluster, under a service account. The machines of `shoal up` see this machine's
-// files, so the program and the C library are mounted, and no image of hundreds of megabytes has to be made and spread.
+// Runs a program of this machine in a Pod of a test's cluster, under a service account. The machines of `shoal up` see
+// this machine's files, so the program and the C library are mounted, and no image of hundreds of megabytes has to be
+// made and spread.
 import { existsSync } from 'node:fs'
 import type { TestCluster } from '../../../support/clusters/cluster.ts'
 

@@ -1,4 +1,5 @@
-// Traefik in a Pod as the controller of a second IngressClass, behind a Service of type LoadBalancer, as its chart installs it.
+// Traefik in a Pod as the controller of a second IngressClass, behind a Service of type LoadBalancer, as its chart
+// installs it.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Service } from '../../../../node/objects/generated/core-v1.ts'
 import type { Ingress } from '../../../../node/objects/generated/networking-v1.ts'

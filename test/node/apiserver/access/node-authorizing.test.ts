@@ -1,5 +1,6 @@
 // What a node may ask for: the cases of the reference's own tests that concern kinds which are served here, as tables.
-// Source: kubernetes/kubernetes, plugin/pkg/auth/authorizer/node/node_authorizer_test.go (with AuthorizeNodeWithSelectors).
+// Source: kubernetes/kubernetes, plugin/pkg/auth/authorizer/node/node_authorizer_test.go (with
+// AuthorizeNodeWithSelectors).
 import { deepEqual, equal } from 'node:assert/strict'
 import { decideForNode } from '../../../../node/apiserver/access/node-authorizing.ts'
 import type { NodeView } from '../../../../node/apiserver/access/node-authorizing.ts'
@@ -71,7 +72,10 @@ const view: NodeView = {
   isGuest: () => false,
 }
 
-/** `verb group/resource/subresource namespace/name`, as node0; `@node` at the end is the field selector for `spec.nodeName`. */
+/**
+ * `verb group/resource/subresource namespace/name`, as node0; `@node` at the end is the field selector for
+ * `spec.nodeName`.
+ */
 function ask(question: string, from = view): string {
   const [verb = '', what = '', where = '/', selected] = question.split(' ')
   const [group = '', resource = '', subresource = ''] = what.split('/')

@@ -1,4 +1,5 @@
-// Selectors in a SubjectAccessReview: a node may list the Pods that are selected by its own name. The answers are those of Kubernetes.
+// Selectors in a SubjectAccessReview: a node may list the Pods that are selected by its own name. The answers are those
+// of Kubernetes.
 import { deepEqual } from 'node:assert/strict'
 import { objectIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'

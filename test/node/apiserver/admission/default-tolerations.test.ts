@@ -1,4 +1,5 @@
-// Tolerations that Pods get by themselves: of dead peers as the option says, of those that live but are not ready as in Kubernetes.
+// Tolerations that Pods get by themselves: of dead peers as the option says, of those that live but are not ready as in
+// Kubernetes.
 import { deepEqual } from 'node:assert/strict'
 import { defaultTolerations } from '../../../../node/apiserver/admission/default-tolerations.ts'
 

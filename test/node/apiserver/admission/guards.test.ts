@@ -1,4 +1,5 @@
-// What guards the cluster judges the object that is stored: neither a mutating policy nor a field that is sent and then dropped gets past it.
+// What guards the cluster judges the object that is stored: neither a mutating policy nor a field that is sent and then
+// dropped gets past it.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { createPrivateKeyPem } from '../../../../node/identity/ca.ts'
 import { createCsr } from '../../../../node/identity/certificates.ts'

@@ -1,4 +1,5 @@
-// Mutating and validating policies give the answers of the real server, and a mutation cannot make more than a request may hold.
+// Mutating and validating policies give the answers of the real server, and a mutation cannot make more than a request
+// may hold.
 import { match } from 'node:assert/strict'
 import { policyStatusController } from '../../../../node/works/policy-status.ts'
 import { Server } from '../../../compare/server.ts'

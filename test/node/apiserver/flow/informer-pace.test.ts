@@ -1,4 +1,5 @@
-// The daemon's own watches wait only in a long stream while processors are short, all together, and never beyond one of its requests.
+// The daemon's own watches wait only in a long stream while processors are short, all together, and never beyond one of
+// its requests.
 import { deepEqual, equal } from 'node:assert/strict'
 import { InformerPace } from '../../../../node/apiserver/flow/informer-pace.ts'
 import { streamBatches, watchGatherMs } from '../../../../node/apiserver/limits.ts'

@@ -1,4 +1,5 @@
-// A thousand machines that start at once all get their watches and their turn, and none of them can take what the others need.
+// A thousand machines that start at once all get their watches and their turn, and none of them can take what the
+// others need.
 import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { Room } from '../../../../node/apiserver/flow/room.ts'
 import {

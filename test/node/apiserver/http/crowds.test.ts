@@ -1,4 +1,5 @@
-// What many clients at once do to each other, against an API server that this test starts: slow bodies, watches, connections that say nothing.
+// What many clients at once do to each other, against an API server that this test starts: slow bodies, watches,
+// connections that say nothing.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { connect as connectHttp2 } from 'node:http2'
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2'

@@ -1,5 +1,5 @@
-// The OpenAPI documents without a real server beside them: references lead somewhere, version 2 has no word of version 3, kubectl reads
-// all forms, and they show the release that the cluster speaks.
+// The OpenAPI documents without a real server beside them: references lead somewhere, version 2 has no word of version
+// 3, kubectl reads all forms, and they show the release that the cluster speaks.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { definitionsOf } from '../../../../node/apiserver/openapi/version-2.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'

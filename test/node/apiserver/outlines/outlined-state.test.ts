@@ -1,4 +1,5 @@
-// What a machine without the state gets of Nodes, Services and endpoints when it asks for outlines, and which changes it is spared.
+// What a machine without the state gets of Nodes, Services and endpoints when it asks for outlines, and which changes
+// it is spared.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { type Client, createClient } from '../../../../node/client/client.ts'
 import { withOutlines } from '../../../../node/client/remote/outlines.ts'

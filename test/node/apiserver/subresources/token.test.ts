@@ -1,4 +1,5 @@
-// Who gets a token of which account: the uid that a request names, Pods and Nodes that it is bound to, and the audiences of a node.
+// Who gets a token of which account: the uid that a request names, Pods and Nodes that it is bound to, and the
+// audiences of a node.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { objectIn, stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'

@@ -1,4 +1,5 @@
-// A peer of an earlier release does not guard the ConfigMaps of the settings, so what was stored in its time never counts.
+// A peer of an earlier release does not guard the ConfigMaps of the settings, so what was stored in its time never
+// counts.
 import { deepEqual, equal } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { releaseAt } from '../../../../node/base/releases.ts'

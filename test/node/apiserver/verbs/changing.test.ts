@@ -1,4 +1,5 @@
-// A request that would change nothing in this peer's copy may still change what the cluster has: the copy may be behind.
+// A request that would change nothing in this peer's copy may still change what the cluster has: the copy may be
+// behind.
 import { equal, match } from 'node:assert/strict'
 import type { Write } from '../../../../protocol/message/transaction.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
@@ -23,7 +24,10 @@ describe('apiserver / verbs / changing', () => {
     )
   const stored = (): string => Buffer.from(fixture.agreed.store.get(key)?.value ?? []).toString()
 
-  /** Another peer has acknowledged this version of the object. This one learns of it when it next speaks with the others. */
+  /**
+   * Another peer has acknowledged this version of the object. This one learns of it when it next speaks with the
+   * others.
+   */
   function acknowledgedElsewhere(text: string): void {
     const { agreed } = fixture
     const [commit, barrier] = [agreed.commit.bind(agreed), agreed.barrier.bind(agreed)]

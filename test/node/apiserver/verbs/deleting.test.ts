@@ -1,4 +1,5 @@
-// The deletion of a collection: in few transactions, whatever some of its objects wait for and whoever writes to them meanwhile.
+// The deletion of a collection: in few transactions, whatever some of its objects wait for and whoever writes to them
+// meanwhile.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { ConfigMap } from '../../../../node/objects/generated/core-v1.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'

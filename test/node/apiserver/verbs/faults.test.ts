@@ -1,4 +1,5 @@
-// An object that an earlier release accepted, and that is invalid today, stays usable; nobody can make a new one that way.
+// An object that an earlier release accepted, and that is invalid today, stays usable; nobody can make a new one that
+// way.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import type { UndoStep } from '../../../../node/base/control.ts'
 import { objectsIn, stringIn, withFields } from '../../../../node/objects/access.ts'

@@ -1,4 +1,5 @@
-// Lists and watches that ask for one Node, name or label show what the selector says, and cost nothing for what they do not ask for.
+// Lists and watches that ask for one Node, name or label show what the selector says, and cost nothing for what they do
+// not ask for.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { placeToRead, placeToWatch } from '../../../../node/apiserver/verbs/narrowing.ts'
 import { readListOptions } from '../../../../node/apiserver/verbs/list-options.ts'

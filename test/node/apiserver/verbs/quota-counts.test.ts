@@ -1,4 +1,5 @@
-// Counts that are kept and corrected give the same as looking at every whole object, whatever changed between two questions.
+// Counts that are kept and corrected give the same as looking at every whole object, whatever changed between two
+// questions.
 import { deepEqual, equal } from 'node:assert/strict'
 import fc from 'fast-check'
 import { quotaFollowsFrom } from '../../../../node/apiserver/limits.ts'

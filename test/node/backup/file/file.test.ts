@@ -1,4 +1,5 @@
-// A backup is read as it was written, and whatever happened to it on the way is told apart. Files of earlier formats lie beside this test.
+// A backup is read as it was written, and whatever happened to it on the way is told apart. Files of earlier formats
+// lie beside this test.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { createReadStream, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// Buckets by Amazon's documentation of S3: its examples of signatures, and what a server may answer. test/e2e/unattended has a real one.
+// Buckets by Amazon's documentation of S3: its examples of signatures, and what a server may answer.
+// test/e2e/unattended has a real one.
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,5 @@
-// What becomes of one object of a backup: above all claims and their volumes, whose data may be elsewhere, and what belongs to machines.
+// What becomes of one object of a backup: above all claims and their volumes, whose data may be elsewhere, and what
+// belongs to machines.
 import { deepEqual, equal } from 'node:assert/strict'
 import { type Candidate, inOrder, kinshipOf } from '../../../../node/backup/restoring/order.ts'
 import { differing, planObject, type RestoreView } from '../../../../node/backup/restoring/plan.ts'

@@ -1,4 +1,5 @@
-// A backup of a peer's own copy: one revision whatever is written meanwhile, with Secrets as the file's reader can use them.
+// A backup of a peer's own copy: one revision whatever is written meanwhile, with Secrets as the file's reader can use
+// them.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { badPassphrase } from '../../../../node/backup/errors.ts'

@@ -1,5 +1,5 @@
-// Backups with volumes, between APIs in this process: what is asked of volumes, what a backup says of them, and what a restore makes of
-// that. The test answers in the place of the volumes' peers; test/e2e/unattended has the real ones.
+// Backups with volumes, between APIs in this process: what is asked of volumes, what a backup says of them, and what a
+// restore makes of that. The test answers in the place of the volumes' peers; test/e2e/unattended has the real ones.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

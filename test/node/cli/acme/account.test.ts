@@ -1,4 +1,5 @@
-// The account, by the command and against pebble: terms, what an authority asks for, a change that fails, another directory, removal.
+// The account, by the command and against pebble: terms, what an authority asks for, a change that fails, another
+// directory, removal.
 import { deepEqual, equal, match, notEqual, rejects } from 'node:assert/strict'
 import { ensureAccount } from '../../../../node/cli/acme/account.ts'
 import { createClient } from '../../../../node/client/client.ts'

@@ -1,4 +1,5 @@
-// The order of the steps of `shoal add`, and what one machine's failure means for the others; the machines only note what they are asked.
+// The order of the steps of `shoal add`, and what one machine's failure means for the others; the machines only note
+// what they are asked.
 import { deepEqual, equal } from 'node:assert/strict'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { carryOut, severalAtOnce } from '../../../../node/cli/adding/carry-out.ts'

@@ -1,4 +1,5 @@
-// The kubeconfig that `shoal add` brings back: which server it names, tried against a TLS server on loopback, and what it must not contain.
+// The kubeconfig that `shoal add` brings back: which server it names, tried against a TLS server on loopback, and what
+// it must not contain.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'

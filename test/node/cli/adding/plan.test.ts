@@ -1,4 +1,5 @@
-// What `shoal add` decides from what the machines say: the cluster, the steps that are left, names, addresses, and refusals.
+// What `shoal add` decides from what the machines say: the cluster, the steps that are left, names, addresses, and
+// refusals.
 import { deepEqual, equal, throws } from 'node:assert/strict'
 import type { Route } from '../../../../node/cli/adding/destination.ts'
 import { differentClusters, machineUnfit, nameInUse, nobodyInvites } from '../../../../node/cli/adding/errors.ts'

@@ -1,5 +1,5 @@
-// The launcher and the programs of the tunnel and of copies: it installs them without recommends, and goes on where it cannot get them.
-// It runs with stand-ins for apt and dpkg, and finds no program that the test has not given it.
+// The launcher and the programs of the tunnel and of copies: it installs them without recommends, and goes on where it
+// cannot get them. It runs with stand-ins for apt and dpkg, and finds no program that the test has not given it.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,5 @@
-// The launcher where npm has put it: Node strips no types there, so what runs is a copy elsewhere, which is renewed with each installation.
+// The launcher where npm has put it: Node strips no types there, so what runs is a copy elsewhere, which is renewed
+// with each installation.
 import { equal, match } from 'node:assert/strict'
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { spawnSync } from 'node:child_process'

@@ -1,4 +1,5 @@
-// shoal backup and shoal restore by the command: where files go, what people are told, and that nothing is set back without a yes.
+// shoal backup and shoal restore by the command: where files go, what people are told, and that nothing is set back
+// without a yes.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// Replacing the keys of a cluster: what has to be made anew is named before anything happens, and the command waits for the end.
+// Replacing the keys of a cluster: what has to be made anew is named before anything happens, and the command waits for
+// the end.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { RotationView } from '../../../../node/base/control.ts'
 import { rotationUnderWay, rotationView } from '../../../../node/control/rotation-routes.ts'

@@ -1,4 +1,5 @@
-// `shoal why` for objects of every kind and for all at once, as an administrator and as somebody with rights in one namespace.
+// `shoal why` for objects of every kind and for all at once, as an administrator and as somebody with rights in one
+// namespace.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { everyPortLabel } from '../../../../node/objects/services/every-port.ts'
 import { onPeersAnnotation } from '../../../../node/objects/services/on-peers.ts'

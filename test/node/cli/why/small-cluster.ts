@@ -1,5 +1,6 @@
-// A cluster in one process for `shoal why`: the real API server, controllers, scheduler and kubelet, on a fake runtime. So the objects that
-// are explained are those that the product writes. The Node n1 runs Pods; n2 is only an object, and tainted.
+// A cluster in one process for `shoal why`: the real API server, controllers, scheduler and kubelet, on a fake runtime.
+// So the objects that are explained are those that the product writes. The Node n1 runs Pods; n2 is only an object, and
+// tainted.
 import { ok } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// `shoal why` for Ingresses, routes and URLs. A server of the test stands where the proxy would, and answers as it is told.
+// `shoal why` for Ingresses, routes and URLs. A server of the test stands where the proxy would, and answers as it is
+// told.
 import { deepEqual, doesNotMatch, match } from 'node:assert/strict'
 import { createServer } from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'

@@ -1,4 +1,5 @@
-// Whose volume can be saved and restored, asked of the control socket; the content itself is the kubelet's (contents.test.ts).
+// Whose volume can be saved and restored, asked of the control socket; the content itself is the kubelet's
+// (contents.test.ts).
 import { rejects } from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { createClient } from '../../../../node/client/client.ts'

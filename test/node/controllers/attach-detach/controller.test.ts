@@ -1,5 +1,6 @@
-// Volumes of a CSI driver with all controllers and the scheduler on the fake API: from a bound Pod to an attached volume, and to another
-// Node when the first one is gone. The driver's attacher is a few lines; what a kubelet says in its Node's status the tests write.
+// Volumes of a CSI driver with all controllers and the scheduler on the fake API: from a bound Pod to an attached
+// volume, and to another Node when the first one is gone. The driver's attacher is a few lines; what a kubelet says in
+// its Node's status the tests write.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Event, Node, PersistentVolumeClaim, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import type { CSIDriver, VolumeAttachment } from '../../../../node/objects/generated/storage-v1.ts'

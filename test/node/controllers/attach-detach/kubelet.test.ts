@@ -1,5 +1,5 @@
-// The controller, a driver's attacher and a kubelet's volumes on one API, in real time: they meet in the status of the Node, and none gets ahead
-// of another. Needs root, for the mounts.
+// The controller, a driver's attacher and a kubelet's volumes on one API, in real time: they meet in the status of the
+// Node, and none gets ahead of another. Needs root, for the mounts.
 import { deepEqual, equal } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// Which budgets a change concerns: those that select the Pod, or that count on the owner's size, and no others of the namespace.
+// Which budgets a change concerns: those that select the Pod, or that count on the owner's size, and no others of the
+// namespace.
 import { deepEqual, equal } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createClient } from '../../../../node/client/client.ts'

@@ -1,4 +1,5 @@
-// Which Services hear of a change, and which Pods a Service has: the same as if all were compared, and without comparing all.
+// Which Services hear of a change, and which Pods a Service has: the same as if all were compared, and without
+// comparing all.
 import { deepEqual, ok } from 'node:assert/strict'
 import fc from 'fast-check'
 import type { ChangeListener } from '../../../../node/client/informer.ts'

@@ -1,4 +1,5 @@
-// What a queue for Jobs does: it suspends a Job that has run, gives it other resources and another place, and lets it go on.
+// What a queue for Jobs does: it suspends a Job that has run, gives it other resources and another place, and lets it
+// go on.
 import { deepEqual, rejects } from 'node:assert/strict'
 import type { Startable } from '../../../../node/base/lifecycle.ts'
 import { createClient } from '../../../../node/client/client.ts'

@@ -1,4 +1,5 @@
-// How a namespace is emptied: kinds are searched side by side, but not all at once, and later looks ask only where something was left.
+// How a namespace is emptied: kinds are searched side by side, but not all at once, and later looks ask only where
+// something was left.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createClient } from '../../../../node/client/client.ts'

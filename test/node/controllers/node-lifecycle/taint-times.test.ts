@@ -1,4 +1,5 @@
-// Taints as `kubectl taint` sets them, without a time: Pods tolerate them as long as they say, each from its own beginning.
+// Taints as `kubectl taint` sets them, without a time: Pods tolerate them as long as they say, each from its own
+// beginning.
 import { deepEqual } from 'node:assert/strict'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { ControlPlane } from '../../../support/controllers/control-plane.ts'

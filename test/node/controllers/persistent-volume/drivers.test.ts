@@ -1,5 +1,6 @@
-// Claims of a class that a CSI driver's own programs serve, with all controllers and the scheduler on the fake API: made for the Node that was
-// chosen, bound, attached, grown, and deleted by the driver. What a kubelet says in its Node's status the tests write.
+// Claims of a class that a CSI driver's own programs serve, with all controllers and the scheduler on the fake API:
+// made for the Node that was chosen, bound, attached, grown, and deleted by the driver. What a kubelet says in its
+// Node's status the tests write.
 import { deepEqual, equal } from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Snapshots with all controllers and the scheduler on the fake API: from a VolumeSnapshot to its copy, to a claim that begins with it, and to the
-// end. The kubelet's part, copying folders, is two lines here.
+// Snapshots with all controllers and the scheduler on the fake API: from a VolumeSnapshot to its copy, to a claim that
+// begins with it, and to the end. The kubelet's part, copying folders, is two lines here.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../node/objects/generated/core-v1.ts'
 import type { VolumeSnapshot, VolumeSnapshotContent } from '../../../../node/objects/volumes/snapshots.ts'

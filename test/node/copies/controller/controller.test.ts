@@ -1,4 +1,5 @@
-// Keys and assignments as people annotate claims and machines come and go, and the removal of what nobody needs. Holders are lists of names.
+// Keys and assignments as people annotate claims and machines come and go, and the removal of what nobody needs.
+// Holders are lists of names.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { required } from '../../../../protocol/base/assert.ts'
 import { seededRandom } from '../../../../protocol/base/random.ts'

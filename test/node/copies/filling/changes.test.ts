@@ -1,4 +1,5 @@
-// From what `restic diff` prints to what is removed and restored. test/e2e/unattended/last-pass.long.test.ts does the same with restic itself.
+// From what `restic diff` prints to what is removed and restored. test/e2e/unattended/last-pass.long.test.ts does the
+// same with restic itself.
 import { deepEqual, equal } from 'node:assert/strict'
 import { changesIn } from '../../../../node/copies/filling/changes.ts'
 

@@ -1,4 +1,5 @@
-// Who fills a volume: which copy it takes, what it says, and that it never touches a volume that Pods may have. Restic is a few lines here.
+// Who fills a volume: which copy it takes, what it says, and that it never touches a volume that Pods may have. Restic
+// is a few lines here.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { mkdir, rm } from 'node:fs/promises'

@@ -1,4 +1,5 @@
-// Requests for repositories between two full peers and two guests, over TLS: what arrives, what a guest may do, and what is passed on.
+// Requests for repositories between two full peers and two guests, over TLS: what arrives, what a guest may do, and
+// what is passed on.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'

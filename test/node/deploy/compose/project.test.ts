@@ -1,5 +1,5 @@
-// Reading projects: which files count, what is said about mistakes, and files as people save them. Docker Compose itself judges what
-// the keys mean, in test/e2e/sites/conda-compose.test.ts.
+// Reading projects: which files count, what is said about mistakes, and files as people save them. Docker Compose
+// itself judges what the keys mean, in test/e2e/sites/conda-compose.test.ts.
 import { deepEqual, equal, throws } from 'node:assert/strict'
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// What the sender says when it cannot begin, and the decisions that need no builder. Real builders are in test/contract/image-builder.ts.
+// What the sender says when it cannot begin, and the decisions that need no builder. Real builders are in
+// test/contract/image-builder.ts.
 import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

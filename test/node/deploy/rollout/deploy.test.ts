@@ -1,5 +1,5 @@
-// Deployments against the real API server and controllers: what is written and in which order, what is removed, and what runs after
-// each kind of failure.
+// Deployments against the real API server and controllers: what is written and in which order, what is removed, and
+// what runs after each kind of failure.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { createClient } from '../../../../node/client/client.ts'
 import {

@@ -1,5 +1,5 @@
-// The definitions that come with a cluster: what kubectl makes of routes by them, that others can take their place in either way, and
-// that what people delete does not come back.
+// The definitions that come with a cluster: what kubectl makes of routes by them, that others can take their place in
+// either way, and that what people delete does not come back.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// Connections to backends: TLS that is checked or not, passthrough, how long they are kept, and what their answers keep.
+// Connections to backends: TLS that is checked or not, passthrough, how long they are kept, and what their answers
+// keep.
 import { deepEqual, equal, notEqual, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'

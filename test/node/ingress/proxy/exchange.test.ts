@@ -1,4 +1,5 @@
-// Exchanges that begin or end oddly, over real sockets: nothing that was cut off looks whole, nothing hangs, and nothing stays behind.
+// Exchanges that begin or end oddly, over real sockets: nothing that was cut off looks whole, nothing hangs, and
+// nothing stays behind.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// From HTTPRoutes to the proxy's table: what rules match, what they change, and where they lead. Which routes hold where is tested with
-// node/ingress/model/gateway.
+// From HTTPRoutes to the proxy's table: what rules match, what they change, and where they lead. Which routes hold
+// where is tested with node/ingress/model/gateway.
 import { deepEqual, equal } from 'node:assert/strict'
 import { type GatewayInput, gatewayParts } from '../../../../node/ingress/proxy/gateway-model.ts'
 import type { Gateway, HttpRoute, HttpRule, Listener } from '../../../../node/ingress/model/gateway/types.ts'

@@ -158,7 +158,8 @@ describe('network / ingress / gateway rules', () => {
     equal(shareOf({ ...rule, shares: [{ weight: 0, fault: 'b' }] }, 0.5), undefined)
   })
 
-  // Gateway API reference, HTTPPathModifier, `replacePrefixMatch`: path of the request, prefix, replacement, path after it.
+  // Gateway API reference, HTTPPathModifier, `replacePrefixMatch`: path of the request, prefix, replacement, path after
+  // it.
   const prefixes: readonly (readonly [path: string, prefix: string, to: string, after: string])[] = [
     ['/foo/bar', '/foo', '/xyz', '/xyz/bar'],
     ['/foo/bar', '/foo', '/xyz/', '/xyz/bar'],

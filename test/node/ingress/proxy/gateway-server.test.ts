@@ -1,4 +1,5 @@
-// Rules of Gateways over real sockets of this machine: edits both ways, redirects, shares, deadlines, further ports and their certificates.
+// Rules of Gateways over real sockets of this machine: edits both ways, redirects, shares, deadlines, further ports and
+// their certificates.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, request, type Server } from 'node:http'

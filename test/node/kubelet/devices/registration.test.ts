@@ -1,4 +1,5 @@
-// How plugins come into service: by the kubelet's socket, through the watcher, and again after another one took their place.
+// How plugins come into service: by the kubelet's socket, through the watcher, and again after another one took their
+// place.
 import { equal } from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'

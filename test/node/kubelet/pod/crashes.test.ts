@@ -1,4 +1,5 @@
-// Containers that do not stay up, through the whole kubelet: however they fail, they back off as in Kubernetes (at once, 10 s, 20 s).
+// Containers that do not stay up, through the whole kubelet: however they fail, they back off as in Kubernetes (at
+// once, 10 s, 20 s).
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { ContainerStatus, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'

@@ -1,4 +1,5 @@
-// What the probes of running containers are given: commands with variables expanded, and the verdicts of the daemon before.
+// What the probes of running containers are given: commands with variables expanded, and the verdicts of the daemon
+// before.
 import { deepEqual, equal } from 'node:assert/strict'
 import { probedContainers } from '../../../../node/kubelet/probes/probed.ts'
 import type { Labels } from '../../../../node/kubelet/runtime/types.ts'

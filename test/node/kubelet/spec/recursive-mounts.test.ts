@@ -1,4 +1,5 @@
-// Recursive read-only mounts: where they are made, refused and told of (Kubernetes documentation, Recursive read-only mounts).
+// Recursive read-only mounts: where they are made, refused and told of (Kubernetes documentation, Recursive read-only
+// mounts).
 import { deepEqual, equal, throws } from 'node:assert/strict'
 import type { VolumeMount } from '../../../../node/objects/generated/core-v1.ts'
 import { isRecursive, mountStatuses, recursiveMountsNote } from '../../../../node/kubelet/spec/recursive-mounts.ts'

@@ -1,4 +1,5 @@
-// The text of /metrics/cadvisor: names and labels that rules for Kubernetes join on, and no figure that nobody has counted.
+// The text of /metrics/cadvisor: names and labels that rules for Kubernetes join on, and no figure that nobody has
+// counted.
 import { deepEqual } from 'node:assert/strict'
 import { containerMetricsText, parseInterfaces } from '../../../../node/kubelet/stats/container-metrics.ts'
 import type { ContainerUse, Readings } from '../../../../node/kubelet/stats/container-metrics.ts'

@@ -1,4 +1,5 @@
-// Volumes that begin as copies, on real folders: filled once, by their own peer, also after a crash between any two steps.
+// Volumes that begin as copies, on real folders: filled once, by their own peer, also after a crash between any two
+// steps.
 import { deepEqual, equal } from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

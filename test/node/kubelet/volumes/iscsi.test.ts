@@ -1,4 +1,5 @@
-// iSCSI volumes with stand-ins for open-iscsi and mount: what they are told, and what stays. Needs root. A real target is in test/machines.
+// iSCSI volumes with stand-ins for open-iscsi and mount: what they are told, and what stays. Needs root. A real target
+// is in test/machines.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

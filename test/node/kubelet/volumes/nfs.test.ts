@@ -1,4 +1,5 @@
-// NFS volumes with a stand-in for `mount`, and with a mount whose server is gone. Needs root. A real server is in test/machines.
+// NFS volumes with a stand-in for `mount`, and with a mount whose server is gone. Needs root. A real server is in
+// test/machines.
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

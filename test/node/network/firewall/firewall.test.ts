@@ -1,5 +1,5 @@
-// Beside other programs' firewalls, with a real nft and iptables and a Pod in a network namespace: the Pod asks for names, and reaches
-// nothing else of the machine that they close.
+// Beside other programs' firewalls, with a real nft and iptables and a Pod in a network namespace: the Pod asks for
+// names, and reaches nothing else of the machine that they close.
 import { deepEqual } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// Two Pods of one machine and a Service, in network namespaces with the kernel's bridge: who asks is seen as who he is, and a Pod reaches
-// itself through its own Service.
+// Two Pods of one machine and a Service, in network namespaces with the kernel's bridge: who asks is seen as who he is,
+// and a Pod reaches itself through its own Service.
 import { deepEqual, doesNotMatch } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'

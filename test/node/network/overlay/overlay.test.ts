@@ -1,5 +1,5 @@
-// The Pod network with the kernel's own devices, in a network namespace: what is there once a machine's Node has its Pod CIDR, and
-// what becomes of it when machines come and go.
+// The Pod network with the kernel's own devices, in a network namespace: what is there once a machine's Node has its
+// Pod CIDR, and what becomes of it when machines come and go.
 import { deepEqual, equal } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'

@@ -1,5 +1,5 @@
-// The enforcer with a real nft in a network namespace: a Pod that a policy selects waits until the kernel has taken its rules, hears why
-// it waits, and others do not wait for it. Nor do other policies wait for one that is refused.
+// The enforcer with a real nft in a network namespace: a Pod that a policy selects waits until the kernel has taken its
+// rules, hears why it waits, and others do not wait for it. Nor do other policies wait for one that is refused.
 import { deepEqual } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,5 @@
-// The volume with the token is passed over by those who check Pods; a copy of it, which they do look into, gives them nothing to do.
+// The volume with the token is passed over by those who check Pods; a copy of it, which they do look into, gives them
+// nothing to do.
 import { deepEqual, equal } from 'node:assert/strict'
 import { objectsIn } from '../../../../node/objects/access.ts'
 import { tokenProjection } from '../../../../node/objects/pods/token-projection.ts'

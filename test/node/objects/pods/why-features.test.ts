@@ -1,4 +1,5 @@
-// What is said of Pods that use the newer features: where no Node has one, and where a volume's image or a restart rule holds them up.
+// What is said of Pods that use the newer features: where no Node has one, and where a volume's image or a restart rule
+// holds them up.
 import { deepEqual, match } from 'node:assert/strict'
 import type { ContainerStateWaiting } from '../../../../node/objects/generated/core-v1.ts'
 import { placingRemedy } from '../../../../node/objects/pods/placing-remedies.ts'

@@ -1,5 +1,5 @@
-// Objects that were deleted come back in an order in which each can be created, without what the cluster had added, and with the
-// volumes that were kept.
+// Objects that were deleted come back in an order in which each can be created, without what the cluster had added, and
+// with the volumes that were kept.
 import { deepEqual, equal } from 'node:assert/strict'
 import { releasePatch } from '../../../../node/objects/returning/volumes.ts'
 import { withOwners } from '../../../../node/objects/returning/as-new.ts'

@@ -1,5 +1,5 @@
-// Followers of real peers over real connections, in one process: they attach, hold leases, know the time, learn of deaths, and outlive
-// their holder. Then many join at once.
+// Followers of real peers over real connections, in one process: they attach, hold leases, know the time, learn of
+// deaths, and outlive their holder. Then many join at once.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { joinCluster } from '../../../../node/peer/joining/join.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'

@@ -1,4 +1,5 @@
-// Whom a guest asks: who answered last comes first, who fails or takes long is not waited for, and one answer is enough.
+// Whom a guest asks: who answered last comes first, who fails or takes long is not waited for, and one answer is
+// enough.
 import { strict as assert } from 'node:assert'
 import { FullPeers } from '../../../../node/peer/guests/full-peers.ts'
 import { fullPeerPatienceMs } from '../../../../node/peer/limits.ts'

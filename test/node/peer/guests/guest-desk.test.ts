@@ -1,4 +1,5 @@
-// What a full peer has agreed for a guest that was trusted while its write was on the way: nothing, also where only a part of the state is kept.
+// What a full peer has agreed for a guest that was trusted while its write was on the way: nothing, also where only a
+// part of the state is kept.
 import { deepStrictEqual, equal } from 'node:assert/strict'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { GuestDesk } from '../../../../node/peer/guests/guest-desk.ts'

@@ -1,4 +1,5 @@
-// The table on its way from full peers to a guest, without a network between them: what travels, how much, and whose answers count.
+// The table on its way from full peers to a guest, without a network between them: what travels, how much, and whose
+// answers count.
 import { strict as assert } from 'node:assert'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { answerFrameBytes, questionFrameBytes } from '../../../../node/peer/limits.ts'

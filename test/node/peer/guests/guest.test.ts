@@ -1,5 +1,5 @@
-// A guest among real peers: it is alive for the others, has a lease and the table, and nothing else of the state. Neither the loss of the leader
-// nor that of everybody keeps it from going on.
+// A guest among real peers: it is alive for the others, has a lease and the table, and nothing else of the state.
+// Neither the loss of the leader nor that of everybody keeps it from going on.
 import { strict as assert } from 'node:assert'
 import { existsSync } from 'node:fs'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'

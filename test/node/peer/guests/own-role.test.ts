@@ -1,5 +1,5 @@
-// A machine that is trusted, or is not any more, starts again in its new role and with a disk that is fit for it, also if it was away when
-// that was agreed. A guest that was removed is refused.
+// A machine that is trusted, or is not any more, starts again in its new role and with a disk that is fit for it, also
+// if it was away when that was agreed. A guest that was removed is refused.
 import { strict as assert } from 'node:assert'
 import { existsSync } from 'node:fs'
 import { OwnRole, roleAnswer } from '../../../../node/peer/guests/own-role.ts'

@@ -1,5 +1,5 @@
-// A data directory was copied: both machines show one key. The one that lives goes on, the other is told and ends, and may take
-// the place once the first is gone. Real sockets and disks; in one process, so all have one IP address.
+// A data directory was copied: both machines show one key. The one that lives goes on, the other is told and ends, and
+// may take the place once the first is gone. Real sockets and disks; in one process, so all have one IP address.
 import { strict as assert } from 'node:assert'
 import { cpSync, rmSync } from 'node:fs'
 import { silentLogger, type Logger } from '../../../../node/base/logger.ts'

@@ -1,5 +1,5 @@
-// What is agreed of a machine that others remove: that its keys are to be replaced goes with it, and whoever took the machine cannot
-// have it leave to keep them.
+// What is agreed of a machine that others remove: that its keys are to be replaced goes with it, and whoever took the
+// machine cannot have it leave to keep them.
 import { deepStrictEqual, equal, rejects } from 'node:assert/strict'
 import { peerUnknown } from '../../../../node/peer/errors.ts'
 import { noteLeaving, type RemovalDeps, removePeer, removeSelf } from '../../../../node/peer/joining/removal.ts'

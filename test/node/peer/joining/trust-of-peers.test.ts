@@ -1,5 +1,5 @@
-// Trust that changes while machines run: a guest comes to hold the state, a voter loses it, and gets it back under a new id, since it has
-// forgotten what it voted.
+// Trust that changes while machines run: a guest comes to hold the state, a voter loses it, and gets it back under a
+// new id, since it has forgotten what it voted.
 import { deepStrictEqual, equal, notEqual, ok } from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { X509Certificate } from 'node:crypto'

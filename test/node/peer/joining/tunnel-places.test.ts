@@ -1,4 +1,5 @@
-// The place in the tunnel that a joiner gets: no two get the same, even at different desks, and no old build joins a network that it does not know.
+// The place in the tunnel that a joiner gets: no two get the same, even at different desks, and no old build joins a
+// network that it does not know.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { defaultNetwork, defaultTunnelRange, earlierNetwork } from '../../../../node/base/cluster-network.ts'
 import type { Application } from '../../../../node/peer/joining/join-messages.ts'

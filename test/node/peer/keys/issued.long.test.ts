@@ -1,5 +1,5 @@
-// Certificates of people outlive a rotation of the keys, unless a removed machine had them made; what somebody signs himself with a copy of
-// the old authority's key does not.
+// Certificates of people outlive a rotation of the keys, unless a removed machine had them made; what somebody signs
+// himself with a copy of the old authority's key does not.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { createAuthority, createPrivateKeyPem } from '../../../../node/identity/ca.ts'

@@ -1,4 +1,5 @@
-// Whose word ends a daemon that shows the same key as another machine, and how long status tells of one that was refused.
+// Whose word ends a daemon that shows the same key as another machine, and how long status tells of one that was
+// refused.
 import { strict as assert } from 'node:assert'
 import { copyShownMs } from '../../../../node/peer/limits.ts'
 import { KeyCopies } from '../../../../node/peer/keys/key-copies.ts'

@@ -1,5 +1,6 @@
-// All keys are replaced while everything runs: what the old ones signed and encrypted moves over, and then they open nothing. A peer that
-// was away meanwhile comes back, and clients that know only the old authority go on to trust servers.
+// All keys are replaced while everything runs: what the old ones signed and encrypted moves over, and then they open
+// nothing. A peer that was away meanwhile comes back, and clients that know only the old authority go on to trust
+// servers.
 import { deepStrictEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { connect, createServer, type TLSSocket } from 'node:tls'

@@ -1,4 +1,5 @@
-// The proof of a recovery: whose signature counts for a follower, and that it says what it was made for and nothing else.
+// The proof of a recovery: whose signature counts for a follower, and that it says what it was made for and nothing
+// else.
 import { strict as assert } from 'node:assert'
 import { createAuthority, type KeyedCertificate } from '../../../../node/identity/ca.ts'
 import { createPeerKey, type PeerKey } from '../../../../node/identity/peer-key.ts'

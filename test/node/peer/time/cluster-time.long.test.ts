@@ -1,4 +1,5 @@
-// Real peers whose machines' clocks are wrong: what time they go by, what their entries and certificates say, and how all comes right.
+// Real peers whose machines' clocks are wrong: what time they go by, what their entries and certificates say, and how
+// all comes right.
 import assert from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createPrivateKeyPem, createTokenKey, isAuthorityDue } from '../../../../node/identity/ca.ts'

@@ -1,4 +1,5 @@
-// What a state does when the agreed time is set back: the same on every peer and after every restart, and nothing is lost to it.
+// What a state does when the agreed time is set back: the same on every peer and after every restart, and nothing is
+// lost to it.
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,5 @@
-// Datagrams that are carried to the peers' TCP port, beside libp2p on the same port. A UDP echo stands where WireGuard would.
+// Datagrams that are carried to the peers' TCP port, beside libp2p on the same port. A UDP echo stands where WireGuard
+// would.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'

@@ -1,4 +1,5 @@
-// Which of two machines with one key is heard: connections are plain objects here, and each says which run is behind it.
+// Which of two machines with one key is heard: connections are plain objects here, and each says which run is behind
+// it.
 import { strict as assert } from 'node:assert'
 import { setImmediate } from 'node:timers/promises'
 import { Copies, type CopiesConnection } from '../../../../node/peer/wire/copies.ts'

@@ -203,7 +203,8 @@ describe('peer / gossip between hosts', function () {
     await linked([leader, ...others])
     // Offers end after three seconds, in which a busy machine may not connect anybody.
     Object.assign(Reflect.get(leader.host.gossip, 'mcache') as object, { shift: () => undefined })
-    // They are made to those only to whom not everything is sent anyway, which the late one would ask for at a moment of its own.
+    // They are made to those only to whom not everything is sent anyway, which the late one would ask for at a moment
+    // of its own.
     Object.assign(Reflect.get(late.host.gossip, 'opts') as object, { D: 0, Dlo: 0, Dout: 0 })
     for (let first = 1; first <= 20; first++) leader.gossip.publish(batchOf(leader, first, 40_000))
     await eventually('the others have it', () => others.every(({ got }) => got.length === 20))

@@ -1,4 +1,5 @@
-// The lanes of two real hosts on loopback, when the clock of one shows that its machine slept, and whom an attached machine stays connected with.
+// The lanes of two real hosts on loopback, when the clock of one shows that its machine slept, and whom an attached
+// machine stays connected with.
 import { deepEqual, equal } from 'node:assert/strict'
 import { seededRandom } from '../../../../protocol/base/random.ts'
 import type { PeerRole } from '../../../../protocol/base/roles.ts'

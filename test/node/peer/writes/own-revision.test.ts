@@ -1,4 +1,5 @@
-// Two who change one of the cluster's own records at once: the second finds it changed, also if nobody wrote an object in between.
+// Two who change one of the cluster's own records at once: the second finds it changed, also if nobody wrote an object
+// in between.
 import { deepStrictEqual, equal } from 'node:assert/strict'
 import { putJson, unchanged } from '../../../../node/peer/records.ts'
 import { withOwnRevision } from '../../../../node/peer/writes/own-revision.ts'

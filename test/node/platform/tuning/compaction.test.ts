@@ -1,4 +1,5 @@
-// When holes in a heap are worth a pause; and that V8 leaves them while it is told to, and closes them when a daemon rests.
+// When holes in a heap are worth a pause; and that V8 leaves them while it is told to, and closes them when a daemon
+// rests.
 import { deepEqual, equal } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'

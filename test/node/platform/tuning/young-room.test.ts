@@ -19,7 +19,8 @@ describe('platform / tuning / young room', () => {
       new (require('node:worker_threads').Worker)(${JSON.stringify(fill)}, { eval: true, resourceLimits: ${JSON.stringify(youngRoom(2))} })`
     const said = execFileSync(process.execPath, ['--max-semi-space-size=16', '-e', script], { encoding: 'utf8' })
     const [main = 0, worker = 0] = said.split(' ').map(Number)
-    // V8 counts pages that it is moving as well, and more of them on a busy machine: so the upper quartile is taken, not the most.
+    // V8 counts pages that it is moving as well, and more of them on a busy machine: so the upper quartile is taken,
+    // not the most.
     ok(main >= 8 && worker >= 1 && worker < 4, said)
   })
 })

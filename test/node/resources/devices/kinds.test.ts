@@ -1,5 +1,5 @@
-// The kinds of dynamic resource allocation through the API server: what the comparison with the real server cannot show, because it
-// takes several objects or users, or is new in 1.36.
+// The kinds of dynamic resource allocation through the API server: what the comparison with the real server cannot
+// show, because it takes several objects or users, or is new in 1.36.
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { createClient } from '../../../../node/client/client.ts'
 import {

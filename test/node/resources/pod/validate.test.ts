@@ -1,4 +1,5 @@
-// The rules for what a Pod can ask for since Kubernetes 1.33. test/compare holds all other rules against the real server.
+// The rules for what a Pod can ask for since Kubernetes 1.33. test/compare holds all other rules against the real
+// server.
 import { deepEqual } from 'node:assert/strict'
 import { valueIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'

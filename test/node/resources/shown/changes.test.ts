@@ -1,4 +1,5 @@
-// A refusal tells what was changed: by a diff that can be applied, and by the names of the fields where a diff would be long work.
+// A refusal tells what was changed: by a diff that can be applied, and by the names of the fields where a diff would be
+// long work.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import fc from 'fast-check'
 import { shownChange } from '../../../../node/resources/shown/changes.ts'

@@ -1,5 +1,5 @@
-// Pods with claims through the whole scheduler, in virtual time: what is written to claims, and what happens when writes fail, drivers
-// take their time, or the work moves to another peer.
+// Pods with claims through the whole scheduler, in virtual time: what is written to claims, and what happens when
+// writes fail, drivers take their time, or the work moves to another peer.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { failure } from '../../../../node/apiserver/status.ts'
 import type { ApiRequest } from '../../../../node/client/types.ts'

@@ -1,4 +1,5 @@
-// Reading a file whose end was only prepared: everything that was written, wherever it lies, and not the zeros behind it.
+// Reading a file whose end was only prepared: everything that was written, wherever it lies, and not the zeros behind
+// it.
 import { equal, ok } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

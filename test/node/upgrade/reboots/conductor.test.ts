@@ -1,5 +1,5 @@
-// Whole turns to reboot in virtual time: real upgraders over one agreed state, on machines whose systems are played, with Nodes, Pods and
-// disruption budgets in a fake API.
+// Whole turns to reboot in virtual time: real upgraders over one agreed state, on machines whose systems are played,
+// with Nodes, Pods and disruption budgets in a fake API.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createClient } from '../../../../node/client/client.ts'

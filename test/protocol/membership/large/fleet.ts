@@ -1,5 +1,6 @@
-// The membership of a whole cluster on a simulated network, without the rest of the engine: light enough for an hour of a thousand machines.
-// Each machine ticks as the daemon's does: when it wants to, and before it hears anything after a sleep.
+// The membership of a whole cluster on a simulated network, without the rest of the engine: light enough for an hour of
+// a thousand machines. Each machine ticks as the daemon's does: when it wants to, and before it hears anything after a
+// sleep.
 import type { PeerId } from '../../../../protocol/base/ids.ts'
 import { quietTickMs, tickMs } from '../../../../protocol/engine/limits.ts'
 import { type Listed, Tiers, type TiersOutput } from '../../../../protocol/membership/large/tiers.ts'

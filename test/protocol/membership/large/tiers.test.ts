@@ -1,4 +1,5 @@
-// The membership of large clusters as a whole: who is found dead and how soon, who is not, and what it costs each machine.
+// The membership of large clusters as a whole: who is found dead and how soon, who is not, and what it costs each
+// machine.
 import { strict as assert } from 'node:assert'
 import { attachedHolders, holdersDeadMs, searchSlowMs } from '../../../../protocol/membership/large/limits.ts'
 import { arrivalMs } from '../../../../protocol/membership/limits.ts'

@@ -1,5 +1,6 @@
-// The note that says what is frozen on this machine, written before it is. Whoever thaws reads it by thaw.sh: the shell that stands by
-// during a freeze, the next daemon, or the warden. It lies on tmpfs beside the warden's files, so it ends with the machine's processes.
+// The note that says what is frozen on this machine, written before it is. Whoever thaws reads it by thaw.sh: the shell
+// that stands by during a freeze, the next daemon, or the warden. It lies on tmpfs beside the warden's files, so it
+// ends with the machine's processes.
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -17,7 +18,9 @@ export class FreezeNote {
     this.#file = join(wardenDirectory, 'frozen')
   }
 
-  /** Begins a note, and starts the shell that thaws after `mostMs`, or when this process ends. Rejects with pathFailed. */
+  /**
+   * Begins a note, and starts the shell that thaws after `mostMs`, or when this process ends. Rejects with pathFailed.
+   */
   async open(mostMs: number): Promise<void> {
     await this.thaw()
     mkdirSync(dirname(this.#file), { recursive: true, mode: 0o700 })
@@ -42,7 +45,9 @@ export class FreezeNote {
     return existsSync(this.#file) && !/^thawed$/m.test(readFileSync(this.#file, 'utf8'))
   }
 
-  /** Thaws all that is noted, also by an earlier daemon, and ends the note. Rejects with pathFailed, and the note stays. */
+  /**
+   * Thaws all that is noted, also by an earlier daemon, and ends the note. Rejects with pathFailed, and the note stays.
+   */
   async thaw(): Promise<void> {
     const standby = this.#standby
     this.#standby = undefined

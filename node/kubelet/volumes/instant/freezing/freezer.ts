@@ -1,5 +1,6 @@
-// Has Pods stand still while something short is done, one freeze at a time on a machine, and keeps the rest of the kubelet from
-// stumbling over that: no container starts meanwhile, and no probe fails for it. The Pods thaw whatever becomes of this process.
+// Has Pods stand still while something short is done, one freeze at a time on a machine, and keeps the rest of the
+// kubelet from stumbling over that: no container starts meanwhile, and no probe fails for it. The Pods thaw whatever
+// becomes of this process.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Clock } from '../../../../base/clock.ts'
 import { Slots } from '../../../../base/slots.ts'
@@ -63,7 +64,10 @@ export class Freezer {
     return this.#turns.run(() => this.#note.thaw())
   }
 
-  /** Does the work while its Pods stand still. Rejects with noInstant if they did not for all of it, and with what the work rejects with. */
+  /**
+   * Does the work while its Pods stand still. Rejects with noInstant if they did not for all of it, and with what the
+   * work rejects with.
+   */
   whileFrozen(work: FrozenWork): Promise<Standstill> {
     return this.#turns.run(async () => {
       const over = Promise.withResolvers<void>()
@@ -81,7 +85,10 @@ export class Freezer {
     })
   }
 
-  /** Starts a container when nothing is frozen: it could write to the volume, and runc refuses to start one in a frozen group. */
+  /**
+   * Starts a container when nothing is frozen: it could write to the volume, and runc refuses to start one in a frozen
+   * group.
+   */
   async starting<T>(start: () => Promise<T>): Promise<T> {
     while (this.#freeze !== undefined) await this.#freeze.over
     const started = start()
@@ -89,7 +96,10 @@ export class Freezer {
     return started.finally(() => this.#starts.delete(started))
   }
 
-  /** Makes an attempt of a probe or a hook when its container is not frozen, and again if it failed and a freeze came between. */
+  /**
+   * Makes an attempt of a probe or a hook when its container is not frozen, and again if it failed and a freeze came
+   * between.
+   */
   async undisturbed<T extends { readonly ok: boolean }>(containerId: string, make: () => Promise<T>): Promise<T> {
     for (let repeats = 0; ; repeats++) {
       while (this.#freeze !== undefined && has(this.#freeze.pods, containerId)) await this.#freeze.over
@@ -100,7 +110,10 @@ export class Freezer {
     }
   }
 
-  /** Gives up the freeze if it holds this Pod, which has to stop now: under cgroup v1 not even SIGKILL ends a frozen process. */
+  /**
+   * Gives up the freeze if it holds this Pod, which has to stop now: under cgroup v1 not even SIGKILL ends a frozen
+   * process.
+   */
   release(podUid: string): void {
     if (this.#freeze?.pods.some(({ uid }) => uid === podUid) === true) this.#freeze.interruption.abort()
   }

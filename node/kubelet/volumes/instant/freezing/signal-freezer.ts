@@ -33,11 +33,16 @@ function shimOf(pid: number): number | undefined {
   return commandLine(parent)[0]?.includes('containerd-shim') === true ? parent : undefined
 }
 
-/** What freezes the Pod whose containers began with these processes. One that was stopped before stays so afterwards. */
+/**
+ * What freezes the Pod whose containers began with these processes. One that was stopped before stays so afterwards.
+ */
 export function signalFreezer(firstProcesses: readonly number[], note: FreezeNote): FreezeStep {
   const shims = new Set(firstProcesses.flatMap((pid) => shimOf(pid) ?? []))
   const seen = new Set<number>()
-  /** Whether it and all below it were known and still. Its children wait for that: a parent in vfork(2) stops only when its child goes on. */
+  /**
+   * Whether it and all below it were known and still. Its children wait for that: a parent in vfork(2) stops only when
+   * its child goes on.
+   */
   const stop = (pid: number): boolean => {
     // It could not go on to thaw anything.
     if (pid === process.pid) return true

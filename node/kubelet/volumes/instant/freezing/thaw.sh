@@ -1,7 +1,7 @@
 #!/bin/bash
-# Thaws the Pods that are frozen for an instant of a volume: `thaw.sh NOTE` at once, `thaw.sh NOTE SECONDS` when a line arrives, when its
-# input ends because the daemon was killed, or after so many seconds because the daemon hangs. The note (freeze-note.ts) has a line for
-# all that may be frozen. It starts no process: the machine may have none to spare.
+# Thaws the Pods that are frozen for an instant of a volume: `thaw.sh NOTE` at once, `thaw.sh NOTE SECONDS` when a line
+# arrives, when its input ends because the daemon was killed, or after so many seconds because the daemon hangs. The
+# note (freeze-note.ts) has a line for all that may be frozen. It starts no process: the machine may have none to spare.
 set -u
 note=$1 seconds=${2:-}
 
@@ -24,7 +24,8 @@ thaw() {
 
 if [ -n "$seconds" ]; then
   read -r _ && echo 'ready.'
-  # A daemon that hung may go on freezing when it wakes, so this goes on too. A status above 128 says that the time is over.
+  # A daemon that hung may go on freezing when it wakes, so this goes on too. A status above 128 says that the time is
+  # over.
   until read -rt "$seconds" _ || [ $? -le 128 ]; do
     thaw
     seconds=1

@@ -1,5 +1,6 @@
-// Gives a file in a staging folder the content of its original: by sharing its blocks where the file system can, else by comparing the two
-// and writing what differs. rsync can do neither in time: it copies or hashes all of a file, which takes seconds for a database's gigabyte.
+// Gives a file in a staging folder the content of its original: by sharing its blocks where the file system can, else
+// by comparing the two and writing what differs. rsync can do neither in time: it copies or hashes all of a file, which
+// takes seconds for a database's gigabyte.
 import { closeSync, constants, copyFileSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs'
 import { expecting } from '../../../../platform/failures.ts'
 import { bytesOf, unlessMoved } from './listing.ts'
@@ -35,7 +36,10 @@ export function withListedFile(path: string, listed: Entry, use: (pinned: string
   )
 }
 
-/** Makes a new file that shares the blocks of the original (a reflink); false if the file system does not do that for this one. */
+/**
+ * Makes a new file that shares the blocks of the original (a reflink); false if the file system does not do that for
+ * this one.
+ */
 export function clone(original: string, copy: string): boolean {
   try {
     copyFileSync(original, bytesOf(copy), constants.COPYFILE_FICLONE_FORCE | constants.COPYFILE_EXCL)
@@ -66,7 +70,10 @@ function writeDifferingPages(descriptor: number, length: number, position: numbe
   }
 }
 
-/** Makes the copy equal to the first `size` bytes of the original. One that is equal already is not touched, and holes stay holes. */
+/**
+ * Makes the copy equal to the first `size` bytes of the original. One that is equal already is not touched, and holes
+ * stay holes.
+ */
 export function patch(original: string, copy: string, size: number): void {
   withOpen(openSync(original, 'r'), (from) =>
     withOpen(openSync(bytesOf(copy), constants.O_RDWR | constants.O_CREAT, 0o600), (to) => {

@@ -1,5 +1,6 @@
-// What is known of a staging folder from one instant to the next, in a file that is there as long as the folder is to be kept. It only
-// saves work: without it every file is compared. Nothing of the folder is forced to the disk, so it counts for one boot of the machine.
+// What is known of a staging folder from one instant to the next, in a file that is there as long as the folder is to
+// be kept. It only saves work: without it every file is compared. Nothing of the folder is forced to the disk, so it
+// counts for one boot of the machine.
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { unlessMoved } from './listing.ts'
 import type { Staged } from './plan.ts'

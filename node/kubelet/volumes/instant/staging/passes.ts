@@ -1,6 +1,6 @@
-// The passes that make a staging folder equal to its volume. plan.ts says which files; file-content.ts brings their content, and rsync all
-// else: owners, modes, times, attributes, links and special files. It blocks, so it runs in a program of its own (stager.ts), whose
-// working folder is that of all volumes.
+// The passes that make a staging folder equal to its volume. plan.ts says which files; file-content.ts brings their
+// content, and rsync all else: owners, modes, times, attributes, links and special files. It blocks, so it runs in a
+// program of its own (stager.ts), whose working folder is that of all volumes.
 import { spawnSync } from 'node:child_process'
 import { lstatSync, mkdirSync, rmSync, statfsSync, utimesSync, writeFileSync } from 'node:fs'
 import { noInstant, type Obstacle } from '../errors.ts'
@@ -36,7 +36,9 @@ export interface PassReport {
 
 type Changes = PassPlan['changed']
 
-/** TMPFS_MAGIC of statfs(2). It writes no pages back, so nothing tells of writes through mmap, and no file ever settles. */
+/**
+ * TMPFS_MAGIC of statfs(2). It writes no pages back, so nothing tells of writes through mmap, and no file ever settles.
+ */
 const tmpfsType = 0x01021994
 const [blockBytes, mebibyte] = [512, 1024 * 1024]
 /** By `--size-only` it leaves alone the content that is there already. */
@@ -100,7 +102,10 @@ export class Passes {
     this.#canClone = this.#tryClone()
   }
 
-  /** A pass while Pods write. What is not quiet gets only its content, so that little of that is left for later. Throws noInstant. */
+  /**
+   * A pass while Pods write. What is not quiet gets only its content, so that little of that is left for later. Throws
+   * noInstant.
+   */
   live(): PassReport {
     const startMs = performance.now()
     const fromMs = this.#now()
@@ -165,8 +170,8 @@ export class Passes {
   }
 
   /**
-   * Removes what is gone, makes folders, and fills files: by a reflink if it can, unless `isToCompare` says otherwise. Answers the changes
-   * but those whose files were moved meanwhile.
+   * Removes what is gone, makes folders, and fills files: by a reflink if it can, unless `isToCompare` says otherwise.
+   * Answers the changes but those whose files were moved meanwhile.
    */
   #copyContent({ gone, changed }: PassPlan, isToCompare: (path: string, entry: Entry) => boolean): Changes {
     voidNotes(this.#notes)

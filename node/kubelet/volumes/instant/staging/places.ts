@@ -1,4 +1,5 @@
-// Where the instants of volumes lie, as paths from the folder of all volumes. No volume has a name that begins with a dot.
+// Where the instants of volumes lie, as paths from the folder of all volumes. No volume has a name that begins with a
+// dot.
 
 /** Holds each volume's staging folder or snapshot, under the volume's name. */
 export const instantFolders = '.instants/folders'

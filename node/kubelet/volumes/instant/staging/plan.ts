@@ -1,7 +1,8 @@
-// What a pass has to do to make a staging folder equal to its volume. Size and mtime do not tell that: programs set mtime as they like,
-// a second write within one tick of the clock leaves it alone, and so does a write through mmap to a page that is dirty already.
-// So a file counts as copied only once it has *settled*: it had been quiet for a while when a pass wrote its dirty pages to the disk and
-// then copied it. From then on every write gives it another ctime. Pure.
+// What a pass has to do to make a staging folder equal to its volume. Size and mtime do not tell that: programs set
+// mtime as they like, a second write within one tick of the clock leaves it alone, and so does a write through mmap to
+// a page that is dirty already. So a file counts as copied only once it has *settled*: it had been quiet for a while
+// when a pass wrote its dirty pages to the disk and then copied it. From then on every write gives it another ctime.
+// Pure.
 import { settleMs, spareDiskShare, triflingFreeShare } from '../limits.ts'
 
 /** What lstat(2) says of a file of any kind. */
@@ -25,7 +26,10 @@ export type Listing = ReadonlyMap<string, Entry>
 export type Staged = ReadonlyMap<string, string>
 
 export const unsettled = ''
-/** Unsettled, and in so many pieces that a reflink takes long, during which nobody can write to it. Databases' files become so. */
+/**
+ * Unsettled, and in so many pieces that a reflink takes long, during which nobody can write to it. Databases' files
+ * become so.
+ */
 export const fragmented = 'fragmented'
 
 const formatBits = 0o170000

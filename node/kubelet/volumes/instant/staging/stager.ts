@@ -1,5 +1,6 @@
-// A program of its own, which staging.ts starts for one instant of one volume. Each line of its input names a step, and is answered by a
-// line of JSON. It holds a list of all the volume's files and blocks on the disk; the daemon must do neither.
+// A program of its own, which staging.ts starts for one instant of one volume. Each line of its input names a step, and
+// is answered by a line of JSON. It holds a list of all the volume's files and blocks on the disk; the daemon must do
+// neither.
 import { createInterface } from 'node:readline'
 import { messageOf } from '../../../../base/errors.ts'
 import { failureCode } from '../../../../platform/failures.ts'

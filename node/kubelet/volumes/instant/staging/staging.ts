@@ -1,6 +1,6 @@
-// Keeps a volume's staging folder for one instant: passes while its Pods run, until little is left, and a last one while they are frozen.
-// They are done by a program (stager.ts) to which the kernel refuses to follow links: it reads as root, and a Pod may put a link to the
-// machine's own files in place of a folder at any moment.
+// Keeps a volume's staging folder for one instant: passes while its Pods run, until little is left, and a last one
+// while they are frozen. They are done by a program (stager.ts) to which the kernel refuses to follow links: it reads
+// as root, and a Pod may put a link to the machine's own files in place of a folder at any moment.
 import { fileURLToPath } from 'node:url'
 import { required } from '../../../../../protocol/base/assert.ts'
 import { Dialogue } from '../../../../platform/dialogue.ts'
@@ -12,7 +12,10 @@ import type { Answer, Step } from './stager.ts'
 
 const stager = fileURLToPath(new URL('stager.ts', import.meta.url))
 
-/** Arguments: the folder of all volumes, the volume, and the program. It has a mount namespace of its own, and waits for a pass that a killed daemon left. */
+/**
+ * Arguments: the folder of all volumes, the volume, and the program. It has a mount namespace of its own, and waits for
+ * a pass that a killed daemon left.
+ */
 const withoutLinks = `
 guard() {
   mount -o remount,bind,nosymfollow,nodev -- "$1" && findmnt -n -o VFS-OPTIONS -M "$1" | tail -n 1 | grep -q nosymfollow && return
@@ -61,7 +64,10 @@ export class Staging {
     this.#program = new Dialogue({ file: 'unshare', args, mark: /\nanswered\.\n$/ })
   }
 
-  /** Makes passes while they get shorter. `onPass` is told before each. True if the last found nothing to do, so that no freeze is needed. */
+  /**
+   * Makes passes while they get shorter. `onPass` is told before each. True if the last found nothing to do, so that no
+   * freeze is needed.
+   */
   async approach(onPass: () => void, signal: AbortSignal): Promise<boolean> {
     let beforeMs = Infinity
     for (let count = 1; ; count++) {

@@ -1,4 +1,5 @@
-// A process with hollow machines. It does what its parent orders, for all its machines, and answers each order when it is done.
+// A process with hollow machines. It does what its parent orders, for all its machines, and answers each order when it
+// is done.
 import { Slots } from '../../../../../node/base/slots.ts'
 import type { ServersDeps } from '../../../../../node/client/remote/servers.ts'
 import { createLogger } from '../../../../../node/telemetry/logger.ts'
@@ -22,7 +23,10 @@ export interface HostAnswer extends Readonly<Received> {
   readonly failures: readonly string[]
 }
 
-/** The machines share a thread: if all shook hands at once, each would give up on its handshakes before they were done, again and again. */
+/**
+ * The machines share a thread: if all shook hands at once, each would give up on its handshakes before they were done,
+ * again and again.
+ */
 const atOnce = new Slots(4)
 const logger = createLogger('warn')
 const ways: ServersDeps[] = []

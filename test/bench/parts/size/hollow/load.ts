@@ -1,5 +1,6 @@
-// What is asked of the hollow cluster: it is filled with Pods, and then new ones start and objects are written at steady rates, whether
-// or not the earlier ones are done. Source: Kubernetes' scalability objectives (API call latency, Pod startup latency) and its load test.
+// What is asked of the hollow cluster: it is filled with Pods, and then new ones start and objects are written at
+// steady rates, whether or not the earlier ones are done. Source: Kubernetes' scalability objectives (API call latency,
+// Pod startup latency) and its load test.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { required } from '../../../../../protocol/base/assert.ts'
 import { silentLogger } from '../../../../../node/base/logger.ts'
@@ -25,7 +26,10 @@ const podsPerNamespace = 3_000
 /** Of those that fill the cluster; each has a Service. */
 const podsPerApp = 30
 const createsAtOnce = 24
-/** No further Pod is made while so many wait: a thread of hollow machines that falls behind sends no heartbeats, and they all die. */
+/**
+ * No further Pod is made while so many wait: a thread of hollow machines that falls behind sends no heartbeats, and
+ * they all die.
+ */
 const pendingMost = 50
 const pendingLookMs = 20
 const createAttempts = 30
@@ -41,7 +45,10 @@ const turnOf = (clients: readonly Client[], number: number): Client =>
 const namespaceOf = (pod: number): string => `filled-${Math.floor(pod / podsPerNamespace)}`
 const appOf = (pod: number): string => `app-${Math.floor(pod / podsPerApp)}`
 
-/** The cluster is filled as fast as it can, so it may say that it has too much to do. A new namespace gets its service account in a moment. */
+/**
+ * The cluster is filled as fast as it can, so it may say that it has too much to do. A new namespace gets its service
+ * account in a moment.
+ */
 async function insist(create: () => Promise<unknown>): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {

@@ -1,6 +1,7 @@
-// A hollow machine: a follower in a real cluster, without containers and without a network of Pods. Its peer, its client of the API and the
-// reports of its Node are the daemon's own, over real connections. Many run in one process, so its peer has no thread of its own, and its
-// copy of the member table is in memory and has only the holders and itself.
+// A hollow machine: a follower in a real cluster, without containers and without a network of Pods. Its peer, its
+// client of the API and the reports of its Node are the daemon's own, over real connections. Many run in one process,
+// so its peer has no thread of its own, and its copy of the member table is in memory and has only the holders and
+// itself.
 import { join } from 'node:path'
 import type { Logger } from '../../../../../node/base/logger.ts'
 import { noMetrics } from '../../../../../node/base/metrics.ts'
@@ -108,7 +109,10 @@ export class HollowMachine {
     }
   }
 
-  /** Resolves when its Node is Ready, with how it reaches the API. `machines`: how many the cluster has. `failed` hears why it cannot go on. */
+  /**
+   * Resolves when its Node is Ready, with how it reaches the API. `machines`: how many the cluster has. `failed` hears
+   * why it cannot go on.
+   */
   async start(machines: number, failed: (why: string) => void): Promise<ServersDeps> {
     const store = memoryStore({ clock, metrics: noMetrics })
     const peer = this.#peerOn(store, failed)

@@ -1,4 +1,5 @@
-// What a hollow machine does about its Pods: it runs nothing, and writes what a kubelet writes about a Pod that starts at once.
+// What a hollow machine does about its Pods: it runs nothing, and writes what a kubelet writes about a Pod that starts
+// at once.
 import { type Clock, timestamp } from '../../../../../node/base/clock.ts'
 import type { Logger } from '../../../../../node/base/logger.ts'
 import { noMetrics } from '../../../../../node/base/metrics.ts'
@@ -31,7 +32,10 @@ const told = [
   ['Started', 'Container started'],
 ] as const
 
-/** Follows the Pods of this Node from now on. Those without an owner only fill the cluster: of them it writes the last status alone. */
+/**
+ * Follows the Pods of this Node from now on. Those without an owner only fill the cluster: of them it writes the last
+ * status alone.
+ */
 export function reportPods(deps: PodsDeps, nodeName: string, hostIP: string): void {
   const { client, clock, logger } = deps
   const events = createEventRecorder({ ...deps, metrics: noMetrics }, 'kubelet', nodeName)

@@ -1,5 +1,5 @@
-// The watches of a hollow machine's network. The peers serve them as to any machine; what arrives is counted and not read, as one process
-// cannot keep a copy of all Nodes, Services and endpoints for each of hundreds of machines.
+// The watches of a hollow machine's network. The peers serve them as to any machine; what arrives is counted and not
+// read, as one process cannot keep a copy of all Nodes, Services and endpoints for each of hundreds of machines.
 import { BackOff, shortBackOff } from '../../../../../node/base/back-off.ts'
 import { delay } from '../../../../../node/base/clock.ts'
 import { ApiError, connectionLost } from '../../../../../node/client/errors.ts'
@@ -48,7 +48,10 @@ export async function watchNetwork(way: ServersDeps, received: Received): Promis
   }
 }
 
-/** From the present version on, and all on one connection, for those on another would be left. Undefined if it is lost or refused. */
+/**
+ * From the present version on, and all on one connection, for those on another would be left. Undefined if it is lost
+ * or refused.
+ */
 async function begin(session: Session): Promise<readonly AsyncIterable<Uint8Array>[] | undefined> {
   try {
     const list = await session.send(

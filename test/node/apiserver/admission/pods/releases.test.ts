@@ -1,4 +1,5 @@
-// What Pods get and may have in a cluster that speaks Kubernetes 1.36, in one that still speaks 1.32, and across the upgrade.
+// What Pods get and may have in a cluster that speaks Kubernetes 1.36, in one that still speaks 1.32, and across the
+// upgrade.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { numberIn, objectsIn, valueIn } from '../../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../../node/objects/json.ts'

@@ -1,4 +1,5 @@
-// The subresource pods/resize from request to answer: what it changes, and what the Pod, its Node, limit ranges and quotas refuse.
+// The subresource pods/resize from request to answer: what it changes, and what the Pod, its Node, limit ranges and
+// quotas refuse.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { numberIn, objectIn, objectsIn, valueIn } from '../../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../../node/objects/json.ts'

@@ -1,4 +1,5 @@
-// Coming back and moving by the command, through the daemon's routes and the controllers: what is said first, what is asked, and how it ends.
+// Coming back and moving by the command, through the daemon's routes and the controllers: what is said first, what is
+// asked, and how it ends.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createClient } from '../../../../../node/client/client.ts'

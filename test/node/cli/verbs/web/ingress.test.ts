@@ -1,4 +1,5 @@
-// What people are told of their Ingresses, against a real API: the warnings of a write, `shoal ingress`, and `shoal upgrade`.
+// What people are told of their Ingresses, against a real API: the warnings of a write, `shoal ingress`, and
+// `shoal upgrade`.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

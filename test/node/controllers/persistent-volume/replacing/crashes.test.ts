@@ -1,5 +1,6 @@
-// Moves and recoveries under controllers that die after any write, with requests that are withdrawn and made again, and peers that go and
-// return, all by a seed. The world itself checks that nothing runs twice and no Pod gets half a folder.
+// Moves and recoveries under controllers that die after any write, with requests that are withdrawn and made again, and
+// peers that go and return, all by a seed. The world itself checks that nothing runs twice and no Pod gets half a
+// folder.
 import assert from 'node:assert/strict'
 import { isSetAside } from '../../../../../node/objects/volumes/set-aside.ts'
 import { notAsking, requestOf } from '../../../../../node/copies/model/replacing/request.ts'

@@ -1,4 +1,5 @@
-// Claims that come back from a copy, when a person asks or by themselves, and what becomes of the volumes that they had.
+// Claims that come back from a copy, when a person asks or by themselves, and what becomes of the volumes that they
+// had.
 import assert from 'node:assert/strict'
 import { createClient } from '../../../../../node/client/client.ts'
 import { persistentVolumes, storageClasses } from '../../../../../node/client/resource-types.ts'

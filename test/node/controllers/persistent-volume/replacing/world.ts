@@ -1,5 +1,6 @@
-// A cluster for tests of volumes that come back or move: the real controllers and scheduler, and kubelets in a few lines each. The data of a
-// volume is a number that its Pod raises at each step. The world fails at once if two Pods have a claim, or one gets a folder that is not whole.
+// A cluster for tests of volumes that come back or move: the real controllers and scheduler, and kubelets in a few
+// lines each. The data of a volume is a number that its Pod raises at each step. The world fails at once if two Pods
+// have a claim, or one gets a folder that is not whole.
 import assert from 'node:assert/strict'
 import { timestamp } from '../../../../../node/base/clock.ts'
 import { createClient } from '../../../../../node/client/client.ts'

@@ -1,4 +1,5 @@
-// The annotations of a replacement as the first version writes them, which every later one reads; and what is said of a copy.
+// The annotations of a replacement as the first version writes them, which every later one reads; and what is said of a
+// copy.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { fillingFrom } from '../../../../../node/copies/model/copies.ts'
 import { ageWords, choiceOf, choiceWords } from '../../../../../node/copies/model/replacing/choices.ts'

@@ -1,5 +1,5 @@
-// What ListenerSets, the further kinds of routes and policies say of themselves, and their Gateways of them, by the reasons that the
-// conformance tests of Gateway API expect.
+// What ListenerSets, the further kinds of routes and policies say of themselves, and their Gateways of them, by the
+// reasons that the conformance tests of Gateway API expect.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { supportedFeatures } from '../../../../../node/ingress/model/gateway/features.ts'
 import type {

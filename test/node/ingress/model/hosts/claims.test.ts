@@ -1,4 +1,5 @@
-// Who keeps a host, whatever the order in which claims are heard of: the namespace that had it first, by time and then by name.
+// Who keeps a host, whatever the order in which claims are heard of: the namespace that had it first, by time and then
+// by name.
 import { deepEqual, equal } from 'node:assert/strict'
 import { HostClaims } from '../../../../../node/ingress/model/hosts/claims.ts'
 import type { Claim } from '../../../../../node/ingress/model/hosts/claims.ts'

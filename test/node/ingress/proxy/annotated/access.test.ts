@@ -1,5 +1,5 @@
-// Who gets through an Ingress with guards, over real sockets: closed routes, spellings of paths, addresses, passwords, an external
-// server, rates. WebSockets and canaries have the same guards.
+// Who gets through an Ingress with guards, over real sockets: closed routes, spellings of paths, addresses, passwords,
+// an external server, rates. WebSockets and canaries have the same guards.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { connect, createServer as createTcpServer } from 'node:net'

@@ -1,5 +1,5 @@
-// What annotations do to requests that are admitted, over real sockets: redirects, rewrites, sizes, times, CORS, affinity, canaries,
-// and the defaults of a class that Shoal has taken over.
+// What annotations do to requests that are admitted, over real sockets: redirects, rewrites, sizes, times, CORS,
+// affinity, canaries, and the defaults of a class that Shoal has taken over.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { createServer } from 'node:http'
 import { reservePort } from '../../../../support/network/ports.ts'

@@ -1,4 +1,5 @@
-// Who the client is behind other proxies, by headers and by the PROXY protocol, and the first bytes that the doors read themselves.
+// Who the client is behind other proxies, by headers and by the PROXY protocol, and the first bytes that the doors read
+// themselves.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect as connect2 } from 'node:http2'

@@ -1,5 +1,5 @@
-// From objects of Gateway API to answers over real sockets: what is refused instead of falling to a wider rule, filters on redirects and
-// upgrades, and TLS towards clients and backends.
+// From objects of Gateway API to answers over real sockets: what is refused instead of falling to a wider rule, filters
+// on redirects and upgrades, and TLS towards clients and backends.
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
@@ -46,7 +46,9 @@ const answers = (status: number, ...asked: Parameters<typeof ask>): Promise<Answ
     return answer?.status === status ? answer : undefined
   })
 
-/** A way to the port on which a client's bytes arrive in small pieces, as a handshake does that fills several packets. */
+/**
+ * A way to the port on which a client's bytes arrive in small pieces, as a handshake does that fills several packets.
+ */
 async function slowLine(to: number): Promise<{ readonly port: number; readonly close: () => void }> {
   const port = await reservePort()
   async function* pieces(client: AsyncIterable<Buffer>): AsyncIterable<Buffer> {

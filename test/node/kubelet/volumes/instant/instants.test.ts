@@ -1,5 +1,6 @@
-// Instants of volumes on the file system of the temporary folder, with Pods that signals freeze. Needs root, for owners and mounts.
-// test/e2e/unattended/instant-disks.long.test.ts has the other file systems, control groups, and random changes.
+// Instants of volumes on the file system of the temporary folder, with Pods that signals freeze. Needs root, for owners
+// and mounts. test/e2e/unattended/instant-disks.long.test.ts has the other file systems, control groups, and random
+// changes.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import {

@@ -1,4 +1,5 @@
-// Freezing real processes by signals: they thaw whatever becomes of the work or the daemon, and starts and probes keep out of the way.
+// Freezing real processes by signals: they thaw whatever becomes of the work or the daemon, and starts and probes keep
+// out of the way.
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
