@@ -21,6 +21,7 @@ async function start(): Promise<void> {
     out: (line) => process.stdout.write(`${line}\n`),
     err: (line) => process.stderr.write(`${line}\n`),
     isWatched: process.stderr.isTTY,
+    nameCluster: (description) => void process.stderr.write(`Cluster: ${description}\n`),
     home: defaultHome(environment),
     node: process.execPath,
     main: fileURLToPath(new URL('main.ts', import.meta.url)),

@@ -26,6 +26,7 @@ import type { AdmissionOptions } from './admission/types.ts'
 import { Auditing } from './audit/auditing.ts'
 import type { AuditPlace } from './audit/desk.ts'
 import type { Call, Fence } from './call.ts'
+import type { RunCommand } from './commands/gate.ts'
 import { Aggregation } from './aggregation.ts'
 import { Cohorts } from './flow/cohorts.ts'
 import { FlowControl } from './flow/flow-control.ts'
@@ -91,6 +92,8 @@ export interface ApiServerDeps {
   readonly audit?: AuditPlace
   /** Without it no image can be uploaded. */
   readonly images?: ImageUploads
+  /** Runs the routes of the control socket. Without it they are not served. */
+  readonly commands?: RunCommand
   /** What paths of our own, such as `/shoal/peers`, answer to those who may read them. */
   readonly views?: { readonly [path: string]: () => Promise<JsonObject> }
 }
@@ -137,6 +140,8 @@ export class ApiServer implements Startable {
       authenticator, auditing,
       openStreams: new OpenStreams({ ...common, authenticator, hasQuorum: () => deps.agreed.quorum() }),
       teamPaths: (call: Call) => answerTeamPath({ rest, authenticator, auditing }, call),
+      commands: async (call: Call, certificate: ClientCertificate | undefined) =>
+        (await import('./commands/gate.ts')).answerCommand({ rest, run: deps.commands }, call, certificate),
     }
     const bearers = { verify: (token: string, audiences: readonly string[]) => authenticator.review(token, audiences) }
     const aggregation = new Aggregation({ rest, clock: deps.clock, certificate: deps.proxyCertificate })

@@ -1,6 +1,8 @@
 // What a request asks for, read from its method and path alone: a resource with a verb, or a path of the server itself.
 // Authorisation and dispatch both use it, so that what was allowed is what is done. It looks at no state.
 // Source: Kubernetes' request attributes (Kubernetes documentation, "Authorization: determine the request verb").
+import { controlPrefix } from '../base/control.ts'
+import { openRouteOf } from './commands/routes.ts'
 
 export interface ResourceRequest {
   readonly kind: 'resource'
@@ -15,6 +17,8 @@ export interface ResourceRequest {
   readonly name: string
   /** What follows the subresource, for proxies. */
   readonly rest: string
+  /** It is for a route of the control socket. */
+  readonly isCommand?: true
 }
 
 export interface PathRequest {
@@ -43,7 +47,7 @@ export function requestInfo(method: string, path: string, query: URLSearchParams
   const verb = verbOf[method] ?? method.toLowerCase()
   const core = parts[0] === 'api' && parts.length >= 3
   const grouped = parts[0] === 'apis' && parts.length >= 4
-  if (!core && !grouped) return { kind: 'path', verb, path }
+  if (!core && !grouped) return path.startsWith(`${controlPrefix}/`) ? commandInfo(method, path) : { kind: 'path', verb, path }
   const group = core ? '' : parts[1] ?? ''
   const version = (core ? parts[1] : parts[2]) ?? ''
   const tail = parts.slice(core ? 2 : 3)
@@ -53,6 +57,17 @@ export function requestInfo(method: string, path: string, query: URLSearchParams
   if (watched?.subresource === '') return { kind: 'resource', group, version, ...watched, verb: 'watch' }
   const place = placeOf(tail, path)
   return { kind: 'resource', group, version, ...place, verb: resourceVerb(verb, place.name, place.subresource, query) }
+}
+
+/**
+ * To RBAC and the audit policy a command is a resource, and its verb is `get` only if it shows nothing secret. Many
+ * roles may get every path, and many policies do not record that.
+ */
+function commandInfo(method: string, path: string): ResourceRequest {
+  const routePath = path.slice(controlPrefix.length)
+  const verb = openRouteOf(method, routePath)?.clearance === 'reader' ? 'get' : method === 'DELETE' ? 'delete' : 'create'
+  const place = { namespace: '', resource: 'commands', name: routePath.slice(1), subresource: '', rest: '' }
+  return { kind: 'resource', verb, group: 'shoal.dev', version: 'v1', ...place, isCommand: true }
 }
 
 interface Place {

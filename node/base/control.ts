@@ -387,3 +387,16 @@ export const fieldOf = (body: unknown, field: string): unknown => (typeof body =
 
 /** In every answer on the control socket. An edge process gives its ports up to a daemon that lacks it. */
 export const edgeHeader = 'shoal-edge'
+
+/** Below this path the API server serves the routes of the socket. */
+export const controlPrefix = '/shoal/control'
+
+/** Who sends a request to a route. */
+export interface ControlCaller {
+  readonly name: string
+  /** Came over the socket or with the admin certificate, and not with a credential that can be revoked by itself. */
+  readonly isOwner: boolean
+}
+
+/** Whoever may open the socket. */
+export const socketCaller: ControlCaller = { name: 'shoal-admin', isOwner: true }

@@ -1,7 +1,9 @@
 // Speaks to a daemon, or to the yard, over its unix socket: HTTP with JSON bodies. A refusal becomes an error with the
 // daemon's own words.
 import type { Readable } from 'node:stream'
-import { request } from 'node:http'
+import { type ClientRequest, type IncomingMessage, request } from 'node:http'
+import type { Socket } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { dirname, basename } from 'node:path'
 import { messageOf, type ShoalError } from '../base/errors.ts'
 import { failureCode } from '../platform/failures.ts'
@@ -19,6 +21,17 @@ export interface ControlRequest {
   /** Answers a Readable with the bytes as they come, unless the request is refused. */
   readonly takesStream?: boolean
   readonly timeoutMs?: number
+  /** The length of the stream that is sent, for the progress. */
+  readonly sizeBytes?: number
+  /** Is told of the request's connection, which no other request shares. */
+  readonly onSocket?: (socket: Socket) => void
+}
+
+/** One way to a daemon: its socket, or its API server. */
+export interface Endpoint {
+  readonly open: (head: Required<Pick<ControlRequest, 'method' | 'path' | 'headers'>>) => ClientRequest
+  readonly unreachable: (error: unknown) => Error
+  readonly refused: (status: number, body: unknown) => Error
 }
 
 /** Longest path that a unix socket's address holds. */
@@ -39,29 +52,40 @@ export function controlRequest<Answer = unknown>(socket: string, options: Contro
     }
     socketPath = basename(socket)
   }
+  const endpoint: Endpoint = {
+    open: ({ headers, ...head }) => request({ ...head, socketPath, headers: { ...headers, connection: 'keep-alive' }, agent: false }),
+    unreachable: (error) => unopened(socket, error),
+    refused: (_status, body) => requestRefused.make(refusal(body)),
+  }
+  return sendRequest(endpoint, options)
+}
+
+/** The same through any endpoint. */
+export async function sendRequest<Answer = unknown>(endpoint: Endpoint, options: ControlRequest): Promise<Answer> {
+  const contentType = options.stream === undefined ? 'application/json' : 'application/octet-stream'
+  const outgoing = endpoint.open({ method: options.method ?? 'GET', path: options.path, headers: { ...options.headers, 'content-type': contentType } })
+  const response = await responseTo(outgoing, endpoint, options)
+  const { statusCode = 500 } = response
+  if (options.takesStream === true && statusCode < 300) return response as Answer
+  try {
+    const content = await text(response).catch((error: unknown) => Promise.reject(endpoint.unreachable(error)))
+    const isJson = (response.headers['content-type'] ?? '').startsWith('application/json')
+    const body: unknown = isJson && content !== '' ? JSON.parse(content) : content
+    if (statusCode >= 300) throw endpoint.refused(statusCode, body)
+    // The one place where the daemon is trusted to answer what the path promises.
+    return body as Answer
+  } finally {
+    // The rest of a file that was refused is not sent.
+    outgoing.destroy()
+  }
+}
+
+function responseTo(outgoing: ClientRequest, endpoint: Endpoint, options: ControlRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const outgoing = request(
-      { socketPath, method: options.method ?? 'GET', path: options.path, headers: { ...options.headers, 'content-type': options.stream === undefined ? 'application/json' : 'application/octet-stream' } },
-      (response) => {
-        if (options.takesStream === true && (response.statusCode ?? 500) < 300) {
-          resolve(response as Answer)
-          return
-        }
-        const chunks: Buffer[] = []
-        response.on('data', (chunk: Buffer) => chunks.push(chunk))
-        response.on('error', (error) => reject(daemonUnreachable.make({ socket, reason: error.message }, error)))
-        response.on('end', () => {
-          const text = Buffer.concat(chunks).toString()
-          const isJson = (response.headers['content-type'] ?? '').startsWith('application/json')
-          const body: unknown = isJson && text !== '' ? JSON.parse(text) : text
-          // The one place where the daemon is trusted to answer what the path promises.
-          if ((response.statusCode ?? 500) < 300) resolve(body as Answer)
-          else reject(requestRefused.make(refusal(body)))
-        })
-      },
-    )
+    outgoing.once('response', resolve)
+    if (options.onSocket !== undefined) outgoing.once('socket', options.onSocket)
     if (options.timeoutMs !== undefined) outgoing.setTimeout(options.timeoutMs, () => outgoing.destroy(new TypeError(`no answer within ${options.timeoutMs} ms`)))
-    outgoing.on('error', (error) => reject(unopened(socket, error)))
+    outgoing.on('error', (error) => reject(endpoint.unreachable(error)))
     const { stream } = options
     if (stream !== undefined) {
       // What cannot be read to its end is told as it is, and nobody takes the part that was sent for all of it.
@@ -69,6 +93,8 @@ export function controlRequest<Answer = unknown>(socket: string, options: Contro
         reject(error)
         outgoing.destroy()
       })
+      // A daemon may answer before the first byte of the stream.
+      outgoing.flushHeaders()
       outgoing.once('socket', (connection) => {
         if (connection.connecting) connection.once('connect', () => stream.pipe(outgoing))
         else stream.pipe(outgoing)
@@ -85,7 +111,7 @@ function unopened(socket: string, error: unknown): ShoalError {
 }
 
 /** The daemon's words, and the code of the error behind them if it has one. */
-function refusal(body: unknown): { readonly message: string; readonly code?: string } {
+export function refusal(body: unknown): { readonly message: string; readonly code?: string } {
   if (typeof body === 'object' && body !== null && 'error' in body && typeof body.error === 'string') {
     return { message: body.error, ...('code' in body && typeof body.code === 'string' ? { code: body.code } : {}) }
   }

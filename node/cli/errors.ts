@@ -112,7 +112,7 @@ export const daemonStarts = defineError<Record<string, never>>({
 export const daemonForbidden = defineError<{ socket: string }>({
   code: 'SHOAL_DAEMON_FORBIDDEN',
   message: ({ socket }) => `${socket} may be opened only by the user who runs the daemon`,
-  remedy: 'Run the same command as root (`sudo shoal …`), or as that user.',
+  remedy: 'Run the same command as root (`sudo shoal …`), or as that user, or name a kubeconfig with --kubeconfig.',
 })
 
 export const keysWouldBeLost = defineError<{ chosen: string; holders: readonly string[] }>({

@@ -22,6 +22,12 @@ export interface KubeconfigAccess {
   readonly renewedToken?: () => Promise<string | undefined>
 }
 
+/** The same with the name of its context. */
+export interface NamedAccess {
+  readonly name: string
+  readonly access: KubeconfigAccess
+}
+
 const field = (value: unknown, name: string): unknown => (typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined)
 
 const text = (value: unknown, name: string): string | undefined => {
@@ -96,7 +102,7 @@ function execIn(user: Entry | undefined, cluster: Entry | undefined, { server, s
 }
 
 /** What the files themselves give, and the program to ask if that is no credential. */
-function accessIn(sources: readonly Source[], wantedContext: string | undefined): { readonly access: KubeconfigAccess; readonly exec: ExecConfig | undefined } {
+function accessIn(sources: readonly Source[], wantedContext: string | undefined): NamedAccess & { readonly exec: ExecConfig | undefined } {
   const refuse = (reason: string): Error => badKubeconfig.make({ file: sources.map(({ file }) => file).join(':'), reason })
   const currentContext = sources.map(({ config }) => text(config, 'current-context')).find((name) => name !== undefined)
   const context = named(sources, 'context', wantedContext ?? currentContext)
@@ -119,17 +125,22 @@ function accessIn(sources: readonly Source[], wantedContext: string | undefined)
     key: pemIn(user, 'client-key'),
     token,
   }
-  return { access, exec: hasCredential ? undefined : execIn(user, cluster, access) }
+  return { name: wantedContext ?? currentContext ?? '', access, exec: hasCredential ? undefined : execIn(user, cluster, access) }
 }
 
 /** Reads several files as one, as KUBECONFIG lists them: the first to name something counts. Throws SHOAL_BAD_KUBECONFIG. */
 export async function readKubeconfigs(files: readonly string[], context?: string): Promise<KubeconfigAccess> {
+  return (await readContext(files, context)).access
+}
+
+/** The same, and says which context it has taken. */
+export async function readContext(files: readonly string[], context?: string): Promise<NamedAccess> {
   const sources = await Promise.all(files.map((file) => sourceOf(readText(file, file), file)))
-  const { access, exec } = accessIn(sources, context)
-  if (exec === undefined) return access
+  const { name, access, exec } = accessIn(sources, context)
+  if (exec === undefined) return { name, access }
   const credentials = execCredentials(exec)
   const { certificate, key, token } = await credentials()
-  return { ...access, certificate, key, token, renewedToken: async () => (await credentials()).token }
+  return { name, access: { ...access, certificate, key, token, renewedToken: async () => (await credentials()).token } }
 }
 
 /** Reads the file. Throws SHOAL_BAD_KUBECONFIG. */

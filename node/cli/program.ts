@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { ShoalError } from '../base/errors.ts'
 import { flagOf } from '../config/read.ts'
+import { namingOnce } from './remote/naming.ts'
 import type { CliContext, FlagLists, Verb } from './verb.ts'
 import { daemonVerb } from './verbs/run-daemon.ts'
 
@@ -50,7 +51,7 @@ function attach(parent: Command, verb: Verb, context: CliContext, finish: (statu
     const declared = received.slice(0, command.registeredArguments.length).flat().filter((value) => typeof value === 'string')
     const args = verb.passThrough === true ? command.args : declared
     const home = typeof flags['home'] === 'string' ? flags['home'] : context.home
-    finish(await verb.run({ ...context, home }, args, flags, lists))
+    finish(await verb.run(namingOnce({ ...context, home }, verb, flags), args, flags, lists))
   })
 }
 

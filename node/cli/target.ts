@@ -1,22 +1,103 @@
-// Which daemon a verb speaks to: the one named by --data-dir, one of `shoal up`, or the one of this machine.
-import { join } from 'node:path'
+// Which daemon a verb speaks to: the one that its flags name, one of `shoal up`, the one of this machine, or else that of
+// the user's kubeconfig, through the API.
+import { readdirSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { failureCode } from '../platform/failures.ts'
 import { askAny } from './asking.ts'
 import type { ControlRequest } from './control-client.ts'
-import { clusterStopped, daemonStarts, daemonUnreachable } from './errors.ts'
-import { machineLayout } from './machines/layout.ts'
+import { badArgument, clusterStopped, daemonStarts, daemonUnreachable } from './errors.ts'
+import type { KubeconfigAccess } from './kubeconfig.ts'
+import { machineLayout, yardLayout } from './machines/layout.ts'
 import { readYardConfig, yardRuns } from './machines/yard-process.ts'
+import { kubeconfigsOf, readAccess } from './remote/access.ts'
+import { clusterOutOfReach, noCluster, onMachineOnly } from './remote/errors.ts'
+import { remoteRequest } from './remote/request.ts'
+import { reportTransfer } from './remote/transfer.ts'
 import { isOnItsWay } from './service.ts'
 import type { CliContext, Flags } from './verb.ts'
 
 /** Of the daemon that systemd runs. */
 const machineSocket = '/var/lib/shoal/shoal.sock'
 
-/** Flags of every verb that speaks to a daemon. */
-export const targetFlags = [
+/** Flags of verbs that speak only to a daemon on this machine. */
+export const socketFlags = [
   ['--data-dir <folder>', 'of the daemon to ask (default: that of `shoal up` when it runs, else /var/lib/shoal)'],
   ['--home <folder>', 'of `shoal up`'],
   ['--peer <n>', 'which peer of `shoal up` to ask (default: the first that answers)'],
 ] as const
+
+/** The same with those that name a kubeconfig, for verbs that have their own --server. */
+export const kubeconfigFlags = [
+  ['--kubeconfig <file>', 'use the cluster of this kubeconfig (default if this machine is not a peer: KUBECONFIG, or ~/.kube/config)'],
+  ['--context <name>', 'of the kubeconfig (default: its current one)'],
+  ...socketFlags,
+] as const
+
+/** Flags of verbs that work from anywhere. */
+export const targetFlags = [['--server <url>', "another peer's API, in place of the kubeconfig's"], ...kubeconfigFlags] as const
+
+/** Whether this machine has a daemon of its own, also one that is stopped or that only root may ask. */
+function hasOwnDaemon(): boolean {
+  try {
+    return readdirSync(dirname(machineSocket)).length > 0
+  } catch (error) {
+    return failureCode(error) !== 'ENOENT'
+  }
+}
+
+/** Whether a command goes through a kubeconfig. On a peer, and beside `shoal up`, it does only if a flag says so. */
+export function isRemote(context: CliContext, flags: Flags, isPeer = hasOwnDaemon()): boolean {
+  const given = (names: readonly string[]): string | undefined => names.find((name) => flags[name] !== undefined)
+  const local = given(['data-dir', 'peer'])
+  const remote = given(['kubeconfig', 'context', 'server'])
+  if (local !== undefined && remote !== undefined) throw badArgument.make({ argument: `--${local} --${remote}`, expected: 'only one of the two' })
+  if (remote !== undefined) return true
+  if (local !== undefined || flags['home'] !== undefined || isPeer || yardRuns(context.home)) return false
+  const [file] = kubeconfigsOf(context, flags)
+  // That of a stopped `shoal up` leads nowhere, and the socket's error says why.
+  return file !== undefined && resolve(file) !== resolve(yardLayout(context.home).kubeconfig)
+}
+
+/** For verbs whose --server is an address to print: it is connected to only by a command that is remote anyway. */
+export function withPrintedServer(context: CliContext, flags: Flags): Flags {
+  const others = { ...flags, server: undefined }
+  return isRemote(context, others) ? flags : others
+}
+
+/** Throws SHOAL_ON_MACHINE_ONLY if the command would go through a kubeconfig. `hint` says what to do from there. */
+export function requireOwnMachine(context: CliContext, flags: Flags, command: string, hint: string): void {
+  if (isRemote(context, flags)) throw onMachineOnly.make({ command, hint })
+}
+
+/** By the flags of a running command, which stays with its cluster if the current context is switched meanwhile. */
+const targets = new WeakMap<Flags, Promise<KubeconfigAccess | undefined>>()
+
+/** Finds the command's cluster, and names it. Answers the way through the API; undefined for a socket. */
+export function findTarget(context: CliContext, flags: Flags): Promise<KubeconfigAccess | undefined> {
+  const target = targets.get(flags) ?? readTarget(context, flags)
+  targets.set(flags, target)
+  return target
+}
+
+async function readTarget(context: CliContext, flags: Flags): Promise<KubeconfigAccess | undefined> {
+  if (!isRemote(context, flags)) {
+    nameLocalCluster(context, flags)
+    return undefined
+  }
+  const files = kubeconfigsOf(context, flags)
+  if (files.length === 0) throw badArgument.make({ argument: '--server', expected: 'a kubeconfig with it' })
+  return readAccess(context, flags, files)
+}
+
+function nameLocalCluster(context: CliContext, flags: Flags): void {
+  const directory = flags['data-dir']
+  if (typeof directory === 'string') context.nameCluster?.(`this machine's (${directory})`)
+  else if (yardRuns(context.home)) context.nameCluster?.(`shoal up (${context.home})`)
+  else if (hasOwnDaemon()) context.nameCluster?.(`this machine's (${dirname(machineSocket)})`)
+}
+
+/** Whether nobody has answered, as while a daemon restarts. */
+export const isUnanswered = (error: unknown): boolean => daemonUnreachable.is(error) || daemonStarts.is(error) || clusterOutOfReach.is(error)
 
 /** Sockets to try, best first. */
 export function sockets(context: CliContext, flags: Flags): readonly string[] {
@@ -45,15 +126,47 @@ export function sayWhileWaiting({ err, isWatched }: Pick<CliContext, 'err' | 'is
   return () => clearTimeout(timer)
 }
 
-/** Asks the first daemon that answers and can do it. */
-export async function askDaemon<Answer = unknown>(context: CliContext, flags: Flags, request: ControlRequest): Promise<Answer> {
-  const end = sayWhileWaiting(context)
+/** Runs `send`, and shows a person who waits how far it is. */
+async function withProgress<Answer>(context: CliContext, request: ControlRequest, send: (request: ControlRequest) => Promise<Answer>): Promise<Answer> {
+  let isMoving = false
+  const onSocket: ControlRequest['onSocket'] = (socket) => {
+    const print = (line: string): void => {
+      isMoving = true
+      context.err(line)
+    }
+    if (context.isWatched === true) reportTransfer(socket, print, request.sizeBytes)
+  }
+  const unlessMoving = (line: string): void => {
+    if (!isMoving) context.err(line)
+    isMoving = false
+  }
+  const end = sayWhileWaiting({ ...context, err: unlessMoving })
   try {
-    return await askAny<Answer>(sockets(context, flags), { timeoutMs: 30_000, ...request })
-  } catch (failure) {
-    throw await explained(context, failure)
+    return await send({ timeoutMs: 30_000, onSocket, ...request })
   } finally {
     end()
+  }
+}
+
+/** Asks the command's cluster, over a socket or through the API. */
+export async function askDaemon<Answer = unknown>(context: CliContext, flags: Flags, request: ControlRequest): Promise<Answer> {
+  const access = await findTarget(context, flags)
+  if (access !== undefined) return withProgress(context, request, (whole) => remoteRequest<Answer>(access, whole))
+  try {
+    return await askSocket<Answer>(context, flags, request)
+  } catch (failure) {
+    const hasNone = daemonUnreachable.is(failure) && failure.details.socket === machineSocket && !hasOwnDaemon()
+    throw hasNone && kubeconfigsOf(context, flags).length === 0 ? noCluster.make({}, failure) : failure
+  }
+}
+
+/** Asks the first daemon on this machine that answers and can do it. */
+export async function askSocket<Answer = unknown>(context: CliContext, flags: Flags, request: ControlRequest): Promise<Answer> {
+  nameLocalCluster(context, flags)
+  try {
+    return await withProgress(context, request, (whole) => askAny<Answer>(sockets(context, flags), whole))
+  } catch (failure) {
+    throw await explained(context, failure)
   }
 }
 

@@ -9,6 +9,8 @@ export interface CliContext {
   readonly err: (line: string) => void
   /** Whether a person watches `err`, and not a script. */
   readonly isWatched?: boolean
+  /** Tells the user which cluster is about to be changed. */
+  readonly nameCluster?: (description: string) => void
   /** Width of help texts; that of the terminal when absent. */
   readonly columns?: number
   /** Folder of `shoal up`. */
@@ -38,6 +40,8 @@ export interface Verb {
   readonly usage: string
   readonly summary: string
   readonly flags: readonly (readonly [flag: string, help: string])[]
+  /** It changes a cluster, unless with --dry-run, and so names that cluster when it connects. */
+  readonly changes?: boolean | ((flags: Flags) => boolean)
   /** Takes the daemon's options as flags, too. */
   readonly takesOptions?: boolean
   readonly examples: readonly string[]

@@ -10,10 +10,11 @@ import { checkVolumesLevel } from '../backup/state/saving.ts'
 import { scheduleRecordKey } from '../backup/state/scheduled.ts'
 import { saveSingle } from '../backup/state/single.ts'
 import { type Sealed, takeBackup, type TakingParts } from '../backup/state/taking.ts'
-import { fieldOf, passphraseHeader, placeHeader } from '../base/control.ts'
+import { type ControlCaller, fieldOf, passphraseHeader, placeHeader } from '../base/control.ts'
 import { ifNotFound } from '../client/errors.ts'
 import { secrets } from '../client/resource-types.ts'
 import type { ControlRoutes } from './control-server.ts'
+import { needsAdminCertificate } from './errors.ts'
 
 const listSnapshots: ListSnapshots = async (...asked) =>
   (await import('../copies/restic/place-snapshots.ts')).listSnapshots(...asked)
@@ -25,21 +26,28 @@ function fieldsIn(asked: unknown): PlaceFields {
     : {}
 }
 
-function sealedIn(asked: unknown): Sealed | undefined {
+/** Whoever has the cluster's keys, or chooses them, can sign any credential. */
+function checkKeys(withKeys: boolean, caller: ControlCaller | undefined): void {
+  if (withKeys && caller?.isOwner === false) throw needsAdminCertificate.make({ what: '--keys' })
+}
+
+function sealedIn(asked: unknown, caller: ControlCaller | undefined): Sealed | undefined {
+  const withKeys = fieldOf(asked, 'keys') === true
+  checkKeys(withKeys, caller)
   const passphrase = fieldOf(asked, 'passphrase')
-  return typeof passphrase === 'string' ? { passphrase, withKeys: fieldOf(asked, 'keys') === true } : undefined
+  return typeof passphrase === 'string' ? { passphrase, withKeys } : undefined
 }
 
 /** Routes of `shoal backup` and `shoal restore`. */
 export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnapshots'>): ControlRoutes {
   return {
-    'POST /backup': async ({ body }) => {
-      const { content } = await takeBackup(parts, sealedIn(await body()))
+    'POST /backup': async ({ body, caller }) => {
+      const { content } = await takeBackup(parts, sealedIn(await body(), caller))
       return Readable.from(content, { objectMode: false })
     },
-    'POST /backup/volumes': async ({ body }) => {
+    'POST /backup/volumes': async ({ body, caller }) => {
       const asked = await body()
-      return saveSingle(parts, fieldsIn(asked), sealedIn(asked) ?? { passphrase: '', withKeys: false })
+      return saveSingle(parts, fieldsIn(asked), sealedIn(asked, caller) ?? { passphrase: '', withKeys: false })
     },
     'PUT /backup/schedule': async ({ body }) => {
       const fields = fieldsIn(await body())
@@ -56,10 +64,12 @@ export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnap
         .resource(secrets)
         .delete(scheduleSecret.name, scheduleSecret.namespace)
         .then(() => undefined, ifNotFound(undefined)),
-    'POST /restore': ({ query, headers, stream }) => {
+    'POST /restore': ({ query, headers, stream, caller }) => {
+      checkKeys(query.has('keys'), caller)
       const passphrase = headers?.[passphraseHeader]
       const place = headers?.[placeHeader]
       return restoreBackup({ ...parts, listSnapshots }, stream, {
+        user: caller?.name,
         namespace: query.get('namespace') ?? undefined,
         selector: query.get('selector') ?? undefined,
         passphrase: typeof passphrase === 'string' ? decodeURIComponent(passphrase) : undefined,

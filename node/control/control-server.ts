@@ -7,7 +7,7 @@ import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
-import { edgeHeader } from '../base/control.ts'
+import { type ControlCaller, edgeHeader } from '../base/control.ts'
 import { ShoalError } from '../base/errors.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
@@ -22,6 +22,8 @@ export interface ControlCall {
   /** Its method, and its path with the query, as they came. */
   readonly line?: { readonly method: string; readonly target: string }
   readonly headers?: IncomingMessage['headers']
+  /** Who asks through the API server; absent on the socket. */
+  readonly caller?: ControlCaller
   /** Parsed JSON body; undefined when there was none. */
   readonly body: () => Promise<unknown>
   /** The body as it comes. */
@@ -58,7 +60,8 @@ export class Relayed {
   }
 }
 
-async function readBody(request: IncomingMessage): Promise<unknown> {
+/** The JSON of a request; undefined if it has no body. */
+export async function readBody(request: Readable): Promise<unknown> {
   const chunks: Buffer[] = []
   let bytes = 0
   for await (const chunk of request) {
@@ -163,11 +166,14 @@ function refuse(response: ServerResponse, error: unknown, logger: Logger): void 
     response.destroy()
     return
   }
-  if (error instanceof ShoalError) {
-    response.writeHead(409, { 'content-type': 'application/json' }).end(JSON.stringify({ error: `${error.message}. ${error.remedy} (${error.code})`, code: error.code }))
-    return
-  }
+  const { status, body } = refusalOf(error, logger)
+  response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body))
+}
+
+/** The answer to a request whose route has thrown. */
+export function refusalOf(error: unknown, logger: Logger): { readonly status: number; readonly body: object } {
+  if (error instanceof ShoalError) return { status: 409, body: { error: `${error.message}. ${error.remedy} (${error.code})`, code: error.code } }
   const isInput = error instanceof SyntaxError || error instanceof RangeError
   if (!isInput) logger.error('a request on the control socket failed', { error })
-  response.writeHead(isInput ? 400 : 500, { 'content-type': 'application/json' }).end(JSON.stringify({ error: error instanceof Error ? error.message : 'the request failed' }))
+  return { status: isInput ? 400 : 500, body: { error: error instanceof Error ? error.message : 'the request failed' } }
 }

@@ -97,3 +97,9 @@ export const keysNotLost = defineError<{ holders: readonly string[] }>({
   message: ({ holders }) => `the keys that the cluster signs by are not lost: ${holders.join(', ')} can open them`,
   remedy: 'Nothing was changed, and nothing needs to be: a peer that has the keys gives them to the voters.',
 })
+
+export const needsAdminCertificate = defineError<{ what: string }>({
+  code: 'SHOAL_NEEDS_ADMIN_CERTIFICATE',
+  message: ({ what }) => `${what} would give access that outlasts the revocation of your credential`,
+  remedy: 'Use the admin kubeconfig from `shoal add` or `shoal kubeconfig`, or run the command as root on a peer.',
+})

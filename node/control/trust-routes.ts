@@ -9,9 +9,12 @@ import { changeTrust } from '../peer/joining/trust-change.ts'
 import type { Peer } from '../peer/peer.ts'
 import { readPeers } from '../peer/records.ts'
 import { agreedLevel } from '../peer/writes/feature-levels.ts'
+import { needsAdminCertificate } from './errors.ts'
 import { levelLookMs, newClusterLevelMs } from './limits.ts'
 import { type ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../base/control.ts'
+
+const daySeconds = 86_400
 
 export interface TrustParts {
   readonly peer: Pick<Peer, 'agreed' | 'identity' | 'keys' | 'role'>
@@ -36,9 +39,11 @@ export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoute
           hasExpired: Date.parse(one.expires) <= manage.clock.wallMs(),
         })),
       ),
-    'POST /tokens': async ({ body }) => {
+    'POST /tokens': async ({ body, caller }) => {
       const asked = await body()
-      const ttlSeconds = Number(fieldOf(asked, 'ttlSeconds') ?? 86_400)
+      const ttlSeconds = Number(fieldOf(asked, 'ttlSeconds') ?? daySeconds)
+      if (caller?.isOwner === false && !(ttlSeconds <= daySeconds))
+        throw needsAdminCertificate.make({ what: 'an invitation for more than a day' })
       const uses = Number(fieldOf(asked, 'uses') ?? 1)
       const role = peerRole(fieldOf(asked, 'role'))
       if (role === 'guest') await whenGuestsAreKnown(manage)

@@ -1,4 +1,4 @@
-// What the control socket answers about past changes. Whoever may open that socket is an administrator of the cluster already.
+// What the control socket answers about past changes. Only administrators of the cluster get here.
 import type { ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../base/control.ts'
 import type { ChangeDesk, DeskDeps } from '../undo/desk.ts'
@@ -30,11 +30,12 @@ export function changeRoutes(deps: DeskDeps): ControlRoutes {
       const asked = await body()
       return (await opened()).list(wishOf(asked, deps.clock.wallMs()), fieldOf(asked, 'all') === true)
     },
-    'POST /undo': async ({ body }) => {
+    'POST /undo': async ({ body, caller }) => {
       const asked = await body()
       return (await opened()).undo(wishOf(asked, deps.clock.wallMs()), {
         isForced: fieldOf(asked, 'force') === true,
         isDone: fieldOf(asked, 'do') === true,
+        user: caller?.name,
       })
     },
   }

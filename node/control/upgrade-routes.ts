@@ -1,5 +1,5 @@
 // What the control socket answers about upgrades: whether one may begin, its beginning with a package, how it stands, and its end on
-// somebody's wish. Only who may open the socket gets here. Everything that forbids an upgrade is found before anything is changed.
+// somebody's wish. Only administrators can begin or end one. Everything that forbids an upgrade is found before anything is changed.
 import { sizeLevel } from '../../protocol/message/limits.ts'
 import { fewMachines } from '../base/many.ts'
 import type { Build } from '../platform/build.ts'

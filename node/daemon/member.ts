@@ -78,6 +78,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   recordVolumes(metrics, { store, access, clock })
   let history: AutoscalerHistory | undefined
   const uploads = await run(uploadsOnDemand())
+  let routes: ControlRoutes = {}
   const api = createApiServer(
     {
       store: shown, agreed: concealing(peer.agreed, dataKey), resources, clock, random, metrics, kubelets: access, logger, mainWaitedMs: mainThreadWait(),
@@ -85,6 +86,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input), proxyCertificate: () => access.frontProxy(), isMember: (certificate) => isMember(store, certificate), judgePerson: judgeOfPeople(store, () => peer.keys.formerAuthorities()),
       ...nodeTrust(() => peer.peers()),
       images: uploads.answer,
+      commands: async (command) => (await import('../control/through-api.ts')).runCommand({ name, routes, logger: logger.child('daemon') }, command),
       release: agreedRelease(store),
       featureLevel: () => agreedLevel(store),
       isWorking: (work) => isWorking(status(), work),
@@ -139,7 +141,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   await run(new Succession({ store, peer, clock, logger: logger.child('peer'), fitness }, options))
   const changes = changeRoutes({
     name, journal, store: shown, resources, clock, reveal: (row) => revealed(row, dataKey, earlierKey), fresh: () => api.storage.fresh(),
-    transport: (session) => api.transport({ name: 'shoal-admin', groups: [mastersGroup], extra: { [commandFact]: ['shoal undo'], [sessionFact]: [session] } }),
+    transport: (session, user) => api.transport({ name: user, groups: [mastersGroup], extra: { [commandFact]: ['shoal undo'], [sessionFact]: [session] } }),
   })
   const leave = async (): Promise<void> => {
     const isMember = !peer.removed()
@@ -156,7 +158,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     }
     clock.after(farewellMs, deps.farewell)
   }
-  const routes: ControlRoutes = {
+  routes = {
     ...memberRoutes({
       store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
       ranges: location.network, examineNetwork: (isExamined) => network.examine(isExamined), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { timestamp } from '../base/clock.ts'
 import type { Clock } from '../base/clock.ts'
 import type { ChangesView, ChangeView, FieldChange, UndoLeft, UndoStep, UndoView } from '../base/control.ts'
+import { socketCaller } from '../base/control.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Transport } from '../client/types.ts'
 import { mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
@@ -36,7 +37,7 @@ export interface DeskDeps {
   /** Resolves once the state here shows every write that was acknowledged before. */
   readonly fresh: () => Promise<unknown>
   /** The API for an administrator, whose writes belong together by `session`. */
-  readonly transport: (session: string) => Transport
+  readonly transport: (session: string, user: string) => Transport
   readonly clock: Clock
 }
 
@@ -89,10 +90,15 @@ export class ChangeDesk {
   /** What would be done, and with `isDone` what was done. */
   async undo(
     wish: Wish,
-    { isForced, isDone }: { readonly isForced: boolean; readonly isDone: boolean },
+    {
+      isForced,
+      isDone,
+      user = socketCaller.name,
+    }: { readonly isForced: boolean; readonly isDone: boolean; readonly user?: string | undefined },
   ): Promise<UndoView> {
     const { plan, selection, kinds, lost, isThere } = await this.#plan(wish, isForced)
-    const steps = isDone && plan.going.length === 0 ? await this.#act(plan, selection, kinds, isThere) : shownPlan(plan)
+    const steps =
+      isDone && plan.going.length === 0 ? await this.#act(plan, selection, kinds, isThere, user) : shownPlan(plan)
     return {
       changes: selection.changes.map((change) => shownChange(change, kinds, selection.wants)),
       steps,
@@ -265,6 +271,7 @@ export class ChangeDesk {
     { changes }: Selection,
     kinds: KindTable,
     isThere: (uid: string) => boolean,
+    user: string,
   ): Promise<readonly UndoStep[]> {
     const { transport, clock } = this.#deps
     const pathOf = (object: JsonObject): string => {
@@ -274,7 +281,7 @@ export class ChangeDesk {
     }
     const done: UndoStep[] = []
     try {
-      await act(plan, { transport: transport(randomUUID()), clock, pathOf, isThere }, done)
+      await act(plan, { transport: transport(randomUUID(), user), clock, pathOf, isThere }, done)
     } catch (error) {
       const all = plan.returns.length + plan.revisions.length + plan.removals.length
       throw undoBrokeOff.make(

@@ -57,6 +57,8 @@ export interface FrontDeps {
   readonly auditing: Auditing
   /** Answers at the paths for personal kubeconfigs, providers and the audit log; undefined at all others. */
   readonly teamPaths: (call: Call) => Promise<Answer> | undefined
+  /** Answers for the routes of the control socket. */
+  readonly commands: (call: Call, certificate: Exchange['certificate']) => Promise<Answer>
   readonly storage: Storage
   readonly readableNamespaces: (user: User) => ReadableNamespaces
   readonly renderer: Renderer
@@ -229,11 +231,12 @@ export class Front {
   }
 
   async #answer(exchange: Exchange, call: Call, { info, trail }: Served, limit: TimeLimit): Promise<number> {
-    const { handler, teamPaths } = this.#deps
+    const { handler, teamPaths, commands } = this.#deps
     const form = negotiate(exchange.headers.accept, formsOf(info))
     // kubectl's binary OpenAPI and other server paths read Accept themselves.
     const aggregated = form.as === 'APIGroupDiscoveryList' ? form.version : undefined
-    const answer = await limit.holds(teamPaths(call) ?? handler.handle(call, info, { aggregated, accept: exchange.headers.accept ?? '' }))
+    const own = info.kind === 'resource' && info.isCommand === true ? commands(call, exchange.certificate) : teamPaths(call)
+    const answer = await limit.holds(own ?? handler.handle(call, info, { aggregated, accept: exchange.headers.accept ?? '' }))
     trail?.answered(answer)
     return this.#send(exchange, answer, form, call)
   }
@@ -338,9 +341,9 @@ function splitTarget(target: string): readonly [string, string] {
   return at < 0 ? [target, ''] : [target.slice(0, at), target.slice(at + 1)]
 }
 
-/** Watches and streams have no time limit and are not counted among the requests in flight. */
+/** Watches, streams and commands have no time limit and are not counted among the requests in flight. */
 export function isLongRunning(info: RequestInfo): boolean {
-  return info.kind === 'resource' && (info.verb === 'watch' || longRunningSubresources.has(info.subresource))
+  return info.kind === 'resource' && (info.verb === 'watch' || info.isCommand === true || longRunningSubresources.has(info.subresource))
 }
 
 function limitOf(info: RequestInfo, isLong = isLongRunning(info)): Limit {

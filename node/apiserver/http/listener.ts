@@ -32,6 +32,9 @@ export interface ListenerHandlers {
   readonly upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 }
 
+/** Node would end an upload after five minutes. Requests that should be short have their limit in front.ts. */
+const http1Options = { keepAliveTimeout: idleConnectionMs, requestTimeout: 0, headersTimeout: 60_000 }
+
 export class Listener {
   readonly #server: Http2SecureServer
   readonly #sockets = new Set<Socket>()
@@ -43,7 +46,7 @@ export class Listener {
     this.#server = createSecureServer({
       ...secureContext(serving), allowHTTP1: true, requestCert: true, rejectUnauthorized: false,
       // Unlike Node's other HTTP servers, this one leaves Nagle's algorithm on: a packet would wait up to 40 ms for the receipt of the last.
-      noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs, http1Options: { keepAliveTimeout: idleConnectionMs },
+      noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs, http1Options,
       handshakeTimeout: handshakeMostMs, maxSessionMemory: 64, settings: { maxConcurrentStreams: 250, initialWindowSize: 1 << 20 },
     })
     const server = this.#server

@@ -6,6 +6,8 @@ import type { PlaceFields } from './place-secrets.ts'
 
 /** What is to be restored, and how. */
 export interface RestoreWish {
+  /** Who restores, for the journal of changes. */
+  readonly user?: string | undefined
   /** Only what is in this namespace, with the namespace itself and the volumes of its claims. */
   readonly namespace?: string | undefined
   /** Only objects with these labels. */

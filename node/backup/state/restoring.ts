@@ -3,6 +3,7 @@
 // write has the state that was planned for as its condition; what others change meanwhile is planned anew. Safe to repeat.
 import { randomUUID } from 'node:crypto'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
+import { socketCaller } from '../../base/control.ts'
 import { readBackup } from '../file/reader.ts'
 import type { Backup, ReadEntry } from '../file/types.ts'
 import { type Candidate, inOrder, kinshipOf } from '../restoring/order.ts'
@@ -114,12 +115,7 @@ class Restorer {
   /** What comes back under the uid that it had. */
   readonly #returning = new Set<string>()
   /** All of it is one change for `shoal diff` and `shoal undo`. */
-  readonly #author = authorWrite({
-    user: 'shoal-admin',
-    agent: 'shoal',
-    command: 'shoal restore',
-    session: randomUUID(),
-  })
+  readonly #author: ReturnType<typeof authorWrite>
   readonly #data: RestoredData
   readonly #attempt: string
   readonly #notes: string[] = []
@@ -138,6 +134,8 @@ class Restorer {
     this.#writePace = new Pace(parts.clock, restoreWritePace)
     this.#backup = backup
     this.#wish = wish
+    const { user = socketCaller.name } = wish
+    this.#author = authorWrite({ user, agent: 'shoal', command: 'shoal restore', session: randomUUID() })
     this.#selector = selector
     this.#state = revealing(
       parts.store,

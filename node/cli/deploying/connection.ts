@@ -14,7 +14,7 @@ import { accessOf, transportOptionsOf } from '../kube-client.ts'
 import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { lineProgress } from '../progress.ts'
 import type { CliContext, Flags } from '../verb.ts'
-import { clusterOutOfReach, noCluster } from './errors.ts'
+import { clusterOutOfReach, noCluster } from '../remote/errors.ts'
 
 /** A cluster that has answered. */
 export interface Connection {

@@ -1,19 +1,5 @@
-// Why `shoal deploy` finds no cluster to deploy to, or no place in it.
+// Why `shoal deploy` finds no place in the cluster.
 import { defineError } from '../../base/errors.ts'
-
-export const noCluster = defineError<Record<string, never>>({
-  code: 'SHOAL_NO_CLUSTER',
-  message: () => 'there is no kubeconfig here, and no daemon on this machine answers',
-  remedy:
-    '`shoal add HOST` makes a cluster and fetches its kubeconfig; `shoal up` makes one on this machine; --kubeconfig names one that you have.',
-})
-
-export const clusterOutOfReach = defineError<{ readonly server: string; readonly reason: string }>({
-  code: 'SHOAL_CLUSTER_OUT_OF_REACH',
-  message: ({ server, reason }) => `the cluster at ${server} cannot be reached: ${reason}`,
-  remedy:
-    'Check that this peer runs and that its port is open to you. Any other peer does as well: name it with --server.',
-})
 
 export const hostTaken = defineError<{ readonly text: string }>({
   code: 'SHOAL_HOST_TAKEN',

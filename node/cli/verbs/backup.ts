@@ -152,6 +152,7 @@ export const backupVerb: Verb = {
   usage: 'backup [target]',
   summary:
     'save all objects into a file, a folder or a bucket, or - for a pipe; any full peer can, without a majority too',
+  changes: (flags) => flags['every'] !== undefined || flags['volumes'] === true,
   flags: [
     ['--every <time>', 'on a schedule, by the peers themselves: 30m, 6h, 1d; never ends that'],
     ['--keep <n>', 'how many of the schedule are kept (default 30)'],

@@ -11,24 +11,26 @@ import { mergeKubeconfig, ownKubeconfig } from '../merging.ts'
 import { journalWords } from '../change-words.ts'
 import { lineProgress } from '../progress.ts'
 import { sizeText } from '../sizes.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { askDaemon, findTarget, kubeconfigFlags, requireOwnMachine, socketFlags, targetFlags, withPrintedServer } from '../target.ts'
 import { table } from '../table.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 import { complaintLines, volumeLines } from '../volume-words.ts'
 import { renewOwn, sayMadeAnew } from './keys.ts'
 import { moveVolumesOff } from './replacing/following.ts'
+import { checkKeepsAccess, renewedKubeconfig } from './team/admin-kubeconfig.ts'
 
 /** Those of seven machines. */
 const pairsShown = 21
 
 async function readStatus(context: CliContext, flags: Flags): Promise<ClusterStatus> {
   const status = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
+  const isLocal = (await findTarget(context, flags)) === undefined
   const pids = await machinePids(context.home)
   const peers = status.peers.map((peer): PeerStatus => {
     const { pid: inner, ...rest } = peer
     // Without machines the daemon may live where we do: then its number is ours too.
     const seen = pids.size === 0 && inner !== undefined && isDaemon(inner) ? { pid: inner } : pids.get(peer.name)
-    return { ...rest, ...seen }
+    return isLocal ? { ...rest, ...seen } : rest
   })
   // In a large cluster that takes questions to some dozen machines, and tells of those alone.
   const wantsPaths = peers.length <= fewMachines || flags['verbose'] === true
@@ -113,18 +115,25 @@ function relayOf(context: CliContext, flags: Flags): string | undefined {
   return config?.rootless === true ? `https://127.0.0.1:${config.apiPort}` : undefined
 }
 
+async function adminKubeconfig(context: CliContext, flags: Flags): Promise<string> {
+  const target = withPrintedServer(context, flags)
+  const access = await findTarget(context, target)
+  if (access !== undefined) return renewedKubeconfig(context, target, access)
+  const server = typeof flags['server'] === 'string' ? flags['server'] : relayOf(context, flags)
+  return askDaemon<string>(context, target, { path: `/kubeconfig${server === undefined ? '' : `?server=${encodeURIComponent(server)}`}` })
+}
+
 export const kubeconfigVerb: Verb = {
   usage: 'kubeconfig',
   summary: 'print an admin kubeconfig, or put it where kubectl looks for it',
   flags: [
-    ['--server <url>', 'the address to put into it (default: the one that live peers share, or else this peer)'],
+    ['--server <url>', 'the address to put into it (default: the one that live peers share, or else this peer); with a kubeconfig also the peer to ask'],
     ['--merge', "add it to kubectl's own file (the first of KUBECONFIG, or ~/.kube/config) and make it current"],
-    ...targetFlags,
+    ...kubeconfigFlags,
   ],
   examples: ['shoal kubeconfig --merge', 'shoal kubeconfig > shoal.kubeconfig'],
   run: async (context, _args, flags) => {
-    const server = typeof flags['server'] === 'string' ? flags['server'] : relayOf(context, flags)
-    const text = String(await askDaemon(context, flags, { path: `/kubeconfig${server === undefined ? '' : `?server=${encodeURIComponent(server)}`}` }))
+    const text = await adminKubeconfig(context, flags)
     if (flags['merge'] !== true) {
       context.out(text.trimEnd())
       return 0
@@ -141,9 +150,11 @@ const leaveTimeoutMs = 3_600_000
 export const leaveVerb: Verb = {
   usage: 'leave',
   summary: 'this peer moves its volumes and Pods to others, hands over and is removed from the cluster',
-  flags: [['--force', 'without moving its volumes, and though it has images or copies that are nowhere else'], ...targetFlags],
+  changes: true,
+  flags: [['--force', 'without moving its volumes, and though it has images or copies that are nowhere else'], ...socketFlags],
   examples: ['shoal leave'],
   run: async (context, _args, flags) => {
+    requireOwnMachine(context, flags, 'leave', '`shoal peer remove NAME` removes a machine that is gone for good')
     if (flags['force'] !== true) await moveVolumesOff(context, flags)
     await askDaemon(context, flags, { method: 'POST', path: '/leave', body: { force: flags['force'] === true }, timeoutMs: leaveTimeoutMs })
     context.out('this peer has left the cluster')
@@ -154,9 +165,11 @@ export const leaveVerb: Verb = {
 export const peerRemoveVerb: Verb = {
   usage: 'peer remove <name>',
   summary: 'remove a peer that is gone for good, and replace the keys that are on its disk',
+  changes: true,
   flags: [['--force', 'though it has the last copy of a volume, or is alive; then `shoal leave` there is the better way'], ['--keep-keys', 'nobody else can get at its disk: the keys stay as they are'], ...targetFlags],
   examples: ['shoal peer remove beta'],
   run: async (context, [name = ''], flags) => {
+    await checkKeepsAccess(context, flags, name)
     const query = new URLSearchParams({ ...(flags['force'] === true ? { force: 'true' } : {}), ...(flags['keep-keys'] === true ? { 'keep-keys': 'true' } : {}) })
     // A daemon of an earlier version answers nothing.
     const path = `/peers/${encodeURIComponent(name)}${query.size === 0 ? '' : `?${query}`}`
@@ -177,10 +190,12 @@ export const peerRemoveVerb: Verb = {
 export const peerTrustVerb: Verb = {
   usage: 'peer trust <name>',
   summary: 'make a guest a full peer, or with --revoke a full peer a guest; its Pods run on',
+  changes: true,
   flags: [['--revoke', 'make it a guest: state and keys are deleted from its disk'], ...targetFlags],
   examples: ['shoal peer trust beta', 'shoal peer trust beta --revoke && shoal keys rotate'],
   run: async (context, [name = ''], flags) => {
     const trusted = flags['revoke'] !== true
+    if (!trusted) await checkKeepsAccess(context, flags, name)
     // A daemon of an earlier version answers nothing.
     const answer = await askDaemon<{ readonly follows?: true } | null | undefined>(context, flags, { method: 'PUT', path: `/peers/${encodeURIComponent(name)}`, body: { trusted } })
     if (answer?.follows === true) context.out(`${name} is trusted: it follows, and gets the state and the keys when the cluster needs it to`)

@@ -6,9 +6,10 @@ import { httpTransport } from '../../client/http-transport.ts'
 import { openInBrowser } from '../browser.ts'
 import { badKubeconfig } from '../errors.ts'
 import { transportOptionsOf } from '../kube-client.ts'
-import { readKubeconfig } from '../kubeconfig.ts'
+import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { commandForbidden, noRemoteCommands } from '../remote/errors.ts'
+import { askDaemon, findTarget, kubeconfigFlags, withPrintedServer } from '../target.ts'
 import { integerFlag, type CliContext, type Flags, type Verb } from '../verb.ts'
 
 /** What the daemon answers when a token for the dashboard is asked for. */
@@ -40,15 +41,15 @@ interface Door {
   readonly expires: string
 }
 
-async function byDaemon(context: CliContext, flags: Flags): Promise<Door> {
+async function byDaemon(context: CliContext, flags: Flags, reachedAt: (answered: string) => string): Promise<Door> {
   const { token, expires, address } = await askToken(context, flags)
-  return { url: `${addressOf(context, flags, address)}/dashboard/#token=${token}`, expires }
+  return { url: `${reachedAt(address)}/dashboard/#token=${token}`, expires }
 }
 
 /** By a person's credential for a code, so that it stays out of the browser; or by the token of a service account itself. */
-async function byKubeconfig(file: string, flags: Flags): Promise<Door> {
+async function byKubeconfig(access: KubeconfigAccess, flags: Flags): Promise<Door> {
   const ttlSeconds = integerFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
-  const access = await readKubeconfig(file)
+  const file = String(flags['kubeconfig'] ?? `for ${access.server}`)
   const { server, certificate, key, token, renewedToken } = access
   const address = typeof flags['server'] === 'string' ? flags['server'].replace(/\/+$/, '') : server
   const byToken = { url: `${address}/dashboard/#token=${token}`, expires: 'the end of its token' }
@@ -68,13 +69,28 @@ async function byKubeconfig(file: string, flags: Flags): Promise<Door> {
   }
 }
 
+async function doorOf(context: CliContext, flags: Flags): Promise<Door> {
+  const isNamed = typeof flags['kubeconfig'] === 'string'
+  const target = isNamed ? { ...flags, 'data-dir': undefined, peer: undefined } : withPrintedServer(context, flags)
+  const access = await findTarget(context, target)
+  if (access === undefined) return byDaemon(context, target, (answered) => addressOf(context, flags, answered))
+  if (isNamed || access.certificate === undefined) return byKubeconfig(access, flags)
+  try {
+    // Unlike a code, a token also signs in without a quorum.
+    return await byDaemon(context, target, () => access.server)
+  } catch (error) {
+    if (!commandForbidden.is(error) && !noRemoteCommands.is(error)) throw error
+    return byKubeconfig(access, flags)
+  }
+}
+
 export const dashboardVerb: Verb = {
   usage: 'dashboard',
   summary: 'print the address of the dashboard, already signed in, and open it',
-  flags: [['--ttl <seconds>', 'how long the session lasts (default 3600)'], ['--server <url>', 'the API\'s address as your browser reaches it (default: this peer)'], ['--no-open', 'only print the address'], ['--kubeconfig <file>', 'sign in as the user of this kubeconfig, from any machine (without it: as administrator, on a peer)'], ...targetFlags],
+  flags: [['--ttl <seconds>', 'how long the session lasts (default 3600)'], ['--server <url>', 'the API\'s address as your browser reaches it (default: that of the kubeconfig, or this peer)'], ['--no-open', 'only print the address'], ...kubeconfigFlags],
   examples: ['shoal dashboard', 'shoal dashboard --server https://peer-2.example:6443 --no-open', 'shoal dashboard --kubeconfig ~/.kube/config'],
   run: async (context, _args, flags) => {
-    const { url, expires } = typeof flags['kubeconfig'] === 'string' ? await byKubeconfig(flags['kubeconfig'], flags) : await byDaemon(context, flags)
+    const { url, expires } = await doorOf(context, flags)
     context.out(url)
     context.err(`the session is valid until ${expires}; the browser does not know the cluster's authority and asks once whether to go on`)
     if (flags['open'] !== false) openInBrowser(context, url)

@@ -21,6 +21,7 @@ export const projectFlags = [
 export const deployVerb: Verb = {
   usage: 'deploy [image]',
   summary: 'run the compose file or the Dockerfile of this folder, or an image, in the cluster',
+  changes: true,
   flags: [
     [
       '--host <name>',
@@ -55,6 +56,7 @@ export const deployVerb: Verb = {
 export const undeployVerb: Verb = {
   usage: 'undeploy [project]',
   summary: 'remove what `shoal deploy` made of a project, by default the one of this folder; its volumes stay',
+  changes: true,
   flags: [
     ['--volumes', 'also delete its volumes, with their data'],
     ['--yes', 'do not ask'],

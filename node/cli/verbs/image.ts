@@ -1,23 +1,20 @@
 // shoal image load: an image archive for all peers.
 import { Readable } from 'node:stream'
 import { openImageArchive } from '../machines/image-archive.ts'
-import { lineProgress, type Progress, seldom } from '../progress.ts'
+import { lineProgress, type Progress } from '../progress.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import type { Verb } from '../verb.ts'
 
 /** Without a word. A large image takes long on slow disks, and a daemon that ends closes the connection. */
 const loadTimeoutMs = 3_600_000
-const progressMs = 2_000
 
-/** The same stream, which says now and then how much of it has been sent. */
+/** The same stream, which says when all of it has been sent. */
 function told(archive: Readable, progress: Progress): Readable {
-  const now = seldom(progress, progressMs, () => performance.now())
   let bytes = 0
   const sent = (): string => `${Math.ceil(bytes / 1_000_000)} MB sent`
   async function* counted(): AsyncGenerator<Buffer> {
     for await (const chunk of archive) {
       bytes += chunk.length
-      now.step(sent())
       yield chunk
     }
     progress.step(`${sent()}; all peers load the image`)
@@ -28,6 +25,7 @@ function told(archive: Readable, progress: Progress): Readable {
 export const imageLoadVerb: Verb = {
   usage: 'image load <archive>',
   summary: 'load an image onto every peer: an archive (docker save), packed or not, an OCI folder, or - for a pipe',
+  changes: true,
   flags: targetFlags,
   examples: ['shoal image load nginx.tar.gz', 'docker save app:1 | shoal image load -'],
   run: async (context, [archive = ''], flags) => {

@@ -6,17 +6,17 @@ import type { DaemonState } from '../../base/control.ts'
 import { linkProgram } from '../installing/linking.ts'
 import { containerdConfig, runcWithoutGroups } from '../machines/containerd-config.ts'
 import { buildImage, pauseRecipe } from '../machines/images.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { askSocket, socketFlags } from '../target.ts'
 import type { Verb } from '../verb.ts'
 
 export const stateVerb: Verb = {
   usage: 'state',
   summary: 'print how the running daemon stands: fresh, joining, member or left',
-  flags: targetFlags,
+  flags: socketFlags,
   examples: [],
   hidden: true,
   run: async (context, _args, flags) => {
-    context.out((await askDaemon<DaemonState>(context, flags, { path: '/state' })).state)
+    context.out((await askSocket<DaemonState>(context, flags, { path: '/state' })).state)
     return 0
   },
 }

@@ -6,7 +6,7 @@ import { writeOwnKubeconfig } from '../machines/own-kubeconfig.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { poll } from '../polling.ts'
 import { lineProgress, type Progress, seldom } from '../progress.ts'
-import { askDaemon, sockets, targetFlags } from '../target.ts'
+import { askDaemon, findTarget, sockets, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 
 const pollMs = 1_000
@@ -37,6 +37,7 @@ export function madeAnew(
 
 /** Of a cluster of `shoal up` the home has a kubeconfig, which is made anew by whoever made it. */
 export async function renewOwn(context: CliContext, flags: Flags, progress: Progress): Promise<void> {
+  if ((await findTarget(context, flags)) !== undefined) return
   const config = typeof flags['data-dir'] === 'string' ? undefined : readYardConfig(context.home)
   if (config === undefined || !yardRuns(context.home)) return
   progress.step(`${await writeOwnKubeconfig(config, sockets(context, flags), ownTimeoutMs)} is made anew`)
@@ -57,6 +58,7 @@ export async function sayMadeAnew(context: CliContext, flags: Flags): Promise<vo
 export const keysRotateVerb: Verb = {
   usage: 'keys rotate',
   summary: 'replace the keys by which the cluster signs and encrypts, while everything runs',
+  changes: true,
   flags: [['--yes', 'do not ask'], ...targetFlags],
   examples: ['shoal peer remove beta && shoal keys rotate'],
   run: async (context, _args, flags) => {

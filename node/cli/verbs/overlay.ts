@@ -5,9 +5,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type OverlayKind, overlays } from '../../base/cluster-network.ts'
 import { memberStartsCode, type MoveProgress } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
-import { badArgument, daemonStarts, daemonUnreachable, moveStuck, moveUndone, requestRefused } from '../errors.ts'
+import { badArgument, moveStuck, moveUndone, requestRefused } from '../errors.ts'
 import { lineProgress, type Progress } from '../progress.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { askDaemon, isUnanswered, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 
 const askEveryMs = 500
@@ -34,9 +34,7 @@ async function ask(context: CliContext, flags: Flags, { timeoutMs: _timeoutMs, .
     })
   } catch (error) {
     const isPassing =
-      daemonUnreachable.is(error) ||
-      daemonStarts.is(error) ||
-      (requestRefused.is(error) && passingCodes.includes(error.details.code ?? ''))
+      isUnanswered(error) || (requestRefused.is(error) && passingCodes.includes(error.details.code ?? ''))
     if (!isPassing) throw error
     return { kind: 'wait', name: '', why: messageOf(error) }
   }
@@ -69,6 +67,7 @@ async function takeSteps(
 export const overlayVerb: Verb = {
   usage: 'overlay <kind>',
   summary: 'move the cluster onto the tunnel (wireguard), or back to vxlan: machine by machine, while Pods run',
+  changes: true,
   flags: [
     ['--tunnel-range <cidr>', 'addresses of the machines in the tunnel (default: a range that no machine uses)'],
     [

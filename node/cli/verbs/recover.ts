@@ -3,11 +3,12 @@
 import { existsSync } from 'node:fs'
 import type { ClusterStatus, RecoveryPreview } from '../../base/control.ts'
 import { confirmed } from '../confirming.ts'
-import { controlRequest } from '../control-client.ts'
-import { daemonUnreachable, keysWouldBeLost, notReady, requestRefused } from '../errors.ts'
+import { type ControlRequest, controlRequest } from '../control-client.ts'
+import { keysWouldBeLost, notReady, requestRefused } from '../errors.ts'
 import { poll } from '../polling.ts'
+import { remoteRequest } from '../remote/request.ts'
 import { table } from '../table.ts'
-import { askDaemon, sockets, targetFlags } from '../target.ts'
+import { askDaemon, findTarget, isUnanswered, requireOwnMachine, sockets, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 
 /** Asking all others takes as long as dialling the dead ones. */
@@ -36,16 +37,25 @@ export function describePreview(preview: RecoveryPreview): readonly string[] {
   ]
 }
 
-/** Waits until a daemon answers that has left the incarnation `before`; answers on which socket. */
-async function waitForIncarnation(context: CliContext, flags: Flags, before: number): Promise<{ readonly socket: string; readonly incarnation: number }> {
+/** Sends a request to one daemon. */
+type Ask = <Answer>(request: ControlRequest) => Promise<Answer>
+
+async function daemonsOf(context: CliContext, flags: Flags): Promise<readonly Ask[]> {
+  const access = await findTarget(context, flags)
+  if (access !== undefined) return [(request) => remoteRequest(access, request)]
+  return sockets(context, flags).filter((path) => existsSync(path)).map((socket): Ask => (request) => controlRequest(socket, request))
+}
+
+/** Waits until a daemon answers that has left the incarnation `before`; answers which one. */
+async function waitForIncarnation(context: CliContext, flags: Flags, before: number): Promise<{ readonly ask: Ask; readonly incarnation: number }> {
   const found = await poll(async () => {
-    for (const socket of sockets(context, flags).filter((path) => existsSync(path))) {
+    for (const ask of await daemonsOf(context, flags)) {
       try {
-        const status = await controlRequest<ClusterStatus>(socket, { path: '/status', timeoutMs: 2_000 })
-        if (status.incarnation !== before && status.leader !== '') return { socket, incarnation: status.incarnation }
+        const status = await ask<ClusterStatus>({ path: '/status', timeoutMs: 2_000 })
+        if (status.incarnation !== before && status.leader !== '') return { ask, incarnation: status.incarnation }
       } catch (error) {
         // It ends, starts, or has no state yet.
-        if (!daemonUnreachable.is(error) && !requestRefused.is(error)) throw error
+        if (!isUnanswered(error) && !requestRefused.is(error)) throw error
       }
     }
     return undefined
@@ -59,6 +69,7 @@ const newKeys = 'The cluster signs by new keys. Make kubeconfigs anew now (`shoa
 export const recoverVerb: Verb = {
   usage: 'recover',
   summary: 'a majority of the voters is lost for good: the most advanced survivor goes on alone',
+  changes: (flags) => ['alone', 'rejoin', 'new-keys'].some((name) => flags[name] === true),
   flags: [
     ['--alone', 'show what may be lost, ask, and begin a new incarnation of the cluster'],
     ['--rejoin', 'this peer agreed apart from the recovered cluster: give that up and take its newer incarnation'],
@@ -69,6 +80,9 @@ export const recoverVerb: Verb = {
   ],
   examples: ['shoal recover', 'shoal recover --alone', 'shoal recover --rejoin'],
   run: async (context, _args, flags) => {
+    if (flags['rejoin'] === true) requireOwnMachine(context, flags, 'recover --rejoin', 'It is for the peer that went on apart from the others')
+    if (flags['new-keys'] === true) requireOwnMachine(context, flags, 'recover --new-keys', 'New keys end all kubeconfigs, so it needs a surviving peer')
+    await findTarget(context, flags)
     if (flags['rejoin'] === true) {
       await askDaemon(context, flags, { method: 'POST', path: '/rejoin' })
       context.out('this peer takes the newer incarnation; what it held stays beside it on its disk')
@@ -100,9 +114,9 @@ export const recoverVerb: Verb = {
       return 1
     }
     await askDaemon(context, flags, { method: 'POST', path: '/recovery', body: { incarnation: preview.incarnation }, timeoutMs: surveyTimeoutMs })
-    const { socket, incarnation } = await waitForIncarnation(context, flags, preview.incarnation)
+    const { ask, incarnation } = await waitForIncarnation(context, flags, preview.incarnation)
     if (preview.keysLost) {
-      await controlRequest(socket, { method: 'POST', path: '/keys', timeoutMs: surveyTimeoutMs })
+      await ask({ method: 'POST', path: '/keys', timeoutMs: surveyTimeoutMs })
       context.out(newKeys)
     }
     context.out(`${preview.chosen} went on alone: incarnation ${incarnation}. Peers that come back fetch its state; remove the lost ones with \`shoal peer remove\`.`)

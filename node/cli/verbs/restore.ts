@@ -81,6 +81,7 @@ async function finished(context: CliContext, flags: Flags, { failed, volumes = [
 export const restoreVerb: Verb = {
   usage: 'restore <source>',
   summary: 'bring back what a backup has: into a new cluster, or what is missing or was changed in a running one',
+  changes: true,
   flags: [
     ['--dry-run', 'show what would happen, and do nothing'],
     ['--namespace <name>', 'only this namespace, with the volumes of its claims'],

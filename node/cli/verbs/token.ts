@@ -8,6 +8,8 @@ import { askToken } from './dashboard.ts'
 import { table } from '../table.ts'
 import { type Flags, integerFlag, type Verb } from '../verb.ts'
 
+const longestId = 64
+
 /** As what the machines join that come by an invitation. */
 function roleAsked(flags: Flags): PeerRole {
   if (flags['witness'] === true && flags['guest'] === true) throw badArgument.make({ argument: '--witness --guest', expected: 'one of the two: a witness votes and runs no Pods, a guest runs Pods and does not vote' })
@@ -17,6 +19,7 @@ function roleAsked(flags: Flags): PeerRole {
 export const tokenCreateVerb: Verb = {
   usage: 'token create',
   summary: 'make an invitation and print it: all that another machine needs to join',
+  changes: true,
   flags: [['--uses <n>', 'how many machines may join by it (default 1)'], ['--ttl <seconds>', 'how long it is valid (default 86400)'], ['--witness', 'for a witness: log and vote, no state and no Pods'], ['--guest', 'for a guest, a machine that you do not trust: Pods, no state, no vote and no keys'], ['--dashboard', 'not an invitation: a token for signing in to the dashboard (--ttl 600 to 43200, default 3600)'], ...targetFlags],
   examples: ['shoal token create', 'shoal token create --uses 5 --ttl 3600', 'shoal token create --guest', 'shoal token create --dashboard'],
   run: async (context, _args, flags) => {
@@ -53,9 +56,12 @@ export const tokenListVerb: Verb = {
 export const tokenDeleteVerb: Verb = {
   usage: 'token delete <id>',
   summary: 'take an invitation back',
+  changes: true,
   flags: targetFlags,
   examples: ['shoal token delete 3f2a9c'],
   run: async (context, [id = ''], flags) => {
+    // A whole invitation is a secret, and the path goes into the audit log.
+    if (id.length > longestId) throw badArgument.make({ argument: `${id.slice(0, 8)}…`, expected: 'an ID from `shoal token list`' })
     await askDaemon(context, flags, { method: 'DELETE', path: `/tokens/${encodeURIComponent(id)}` })
     context.out(`invitation ${id} is void`)
     return 0

@@ -43,6 +43,7 @@ async function settledPlan(context: CliContext, flags: Flags, wish: Wish): Promi
 export const undoVerb: Verb = {
   usage: 'undo [what] [name]',
   summary: 'take back the last change of a person, the change of this number, or the last one of an object (KIND/NAME)',
+  changes: true,
   flags: [
     ['--since <time>', 'all changes of people since then: how long ago (90m, 2d) or when (14:05, 2026-01-31)'],
     ['-n, --namespace <name>', 'only in this namespace'],

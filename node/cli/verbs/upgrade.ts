@@ -1,18 +1,18 @@
 // shoal upgrade: another version for all machines of the cluster, one after the other or, of many, in batches. The peers do it by themselves; the command gives
 // them the package and shows how far they are. It asks again and again, since the daemon that it asks is upgraded too.
-import { createReadStream, existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { createReadStream, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { OtherProcessor, UpgradeStatus } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
 import { fewMachines, namesByText, someOf } from '../../base/many.ts'
-import { badArgument, daemonStarts, daemonUnreachable, requestRefused, upgradeWentBack } from '../errors.ts'
+import { badArgument, requestRefused, upgradeWentBack } from '../errors.ts'
 import { makeBundle } from '../installing/bundle.ts'
 import { firstLines } from '../machine-words.ts'
 import { poll } from '../polling.ts'
 import { lineProgress, type Progress, seldom } from '../progress.ts'
 import { table } from '../table.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { askDaemon, findTarget, isUnanswered, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 import { closedRoutesAt } from './web/ingress.ts'
 
@@ -51,7 +51,8 @@ async function send(context: CliContext, flags: Flags, file: string | undefined,
     return await askDaemon(context, flags, {
       method: 'POST',
       path: '/upgrade',
-      stream: createReadStream(archive),
+      openStream: () => Promise.resolve(createReadStream(archive)),
+      sizeBytes: statSync(archive).size,
       timeoutMs: sendTimeoutMs,
     })
   } finally {
@@ -62,7 +63,9 @@ async function send(context: CliContext, flags: Flags, file: string | undefined,
 /** Older versions serve routes that this one closes. An upgrade may be what mends an API that does not answer, so it goes on without this. */
 async function nameClosedRoutes(context: CliContext, flags: Flags): Promise<void> {
   try {
-    const lines = await closedRoutesAt(String(await askDaemon(context, flags, { path: '/kubeconfig' })))
+    const cluster =
+      (await findTarget(context, flags)) ?? String(await askDaemon(context, flags, { path: '/kubeconfig' }))
+    const lines = await closedRoutesAt(cluster)
     if (lines.length > 0) context.out(['These routes answer 503 in this version:', ...lines].join('\n'))
   } catch (error) {
     context.err(
@@ -99,7 +102,7 @@ async function follow(context: CliContext, flags: Flags, progress: Progress): Pr
         }
         return status === undefined || status.over ? { status } : undefined
       } catch (error) {
-        const mayReturn = daemonUnreachable.is(error) || daemonStarts.is(error) || requestRefused.is(error)
+        const mayReturn = isUnanswered(error) || requestRefused.is(error)
         if (!mayReturn || performance.now() - heardMs > silentMostMs) throw error
         return undefined
       }
@@ -149,6 +152,7 @@ export const upgradeVerb: Verb = {
   usage: 'upgrade [file]',
   summary:
     'bring all machines of the cluster to another version, one after the other (of many, several at a time), while Pods run on; back again if one fails. Without a file: to the version of this command',
+  changes: (flags) => flags['status'] !== true,
   flags: [
     ['--status', 'show how far the last upgrade is'],
     ['--json', 'with --status: as JSON'],

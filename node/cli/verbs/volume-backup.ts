@@ -8,7 +8,7 @@ import { isArchiveName, newestArchive, volumeFileName, volumePrefix } from '../.
 import { saveAt, sourceAt } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { askDaemon, findTarget, targetFlags } from '../target.ts'
 import type { Verb } from '../verb.ts'
 
 /** Without a byte; a pipe may be read slowly, and a slow disk be written slowly. */
@@ -50,6 +50,7 @@ export const volumeRestoreVerb: Verb = {
   usage: 'volume restore <claim> <source>',
   summary:
     'put what was saved in place of all that is in the volume of a claim; from a file, a pipe (-), or the newest in a folder or bucket',
+  changes: true,
   flags: [['--yes', 'do not ask'], ...targetFlags],
   examples: ['shoal volume restore default/data-counter-1 /mnt/nas/backups'],
   run: async (context, [claim = '', given = ''], flags) => {
@@ -66,6 +67,8 @@ export const volumeRestoreVerb: Verb = {
       given === '-'
         ? undefined
         : (await sourceAt(context, given, { prefix: volumePrefix(claim), isFile: isArchiveName, choose })).open
+    // Names the cluster before the question.
+    await findTarget(context, flags)
     context.out(`All that is in the volume of ${claim} now is replaced.`)
     if (!(await confirmed(flags, 'volume restore', claim))) {
       context.out('Nothing was done.')

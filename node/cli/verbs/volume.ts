@@ -68,6 +68,7 @@ export const volumeListVerb: Verb = {
 export const volumeAbandonVerb: Verb = {
   usage: 'volume abandon <claim>',
   summary: 'give up the data of a claim whose peer is gone for good; it begins empty elsewhere',
+  changes: true,
   flags: [['--yes', 'do not ask'], ['--force', 'though its peer is alive'], ...targetFlags],
   examples: ['shoal volume abandon default/data-counter-1'],
   run: async (context, [claim = ''], flags) => {

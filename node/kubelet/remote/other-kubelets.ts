@@ -5,7 +5,7 @@ import { createWriteStream } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { request } from 'node:https'
 import { dirname } from 'node:path'
-import type { Readable } from 'node:stream'
+import { finished, type Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type KubeletConnections, type KubeletEndpoint, requestTo } from '../../apiserver/kubelets/kubelet-connection.ts'
 import { type Clock, delay } from '../../base/clock.ts'
@@ -38,7 +38,11 @@ function openKubelet(node: string, at: KubeletEndpoint, options: CallOptions): P
     outgoing.on('timeout', () => outgoing.destroy(new RangeError(`no answer within ${options.timeoutMs} ms`)))
     outgoing.on('error', (error) => fail(error.message, error))
     if (options.stream === undefined) outgoing.end()
-    else options.stream.pipe(outgoing)
+    else {
+      // Otherwise the kubelet would wait for the rest of an upload that was interrupted.
+      finished(options.stream, (error) => error instanceof Error && outgoing.destroy(error))
+      options.stream.pipe(outgoing)
+    }
   })
 }
 

@@ -82,6 +82,7 @@ const volumeCopiesVerb: Verb = {
 const volumeRecoverVerb: Verb = {
   usage: 'volume recover <claim>',
   summary: 'start a claim from its newest copy, or a chosen one; the volume that it has is set aside',
+  changes: true,
   flags: [
     ['--from <name>', 'a copy, or a volume that is set aside, as `shoal volume copies` names them'],
     toFlag,
@@ -124,6 +125,7 @@ const volumeRecoverVerb: Verb = {
 const volumeMoveVerb: Verb = {
   usage: 'volume move <claim>',
   summary: 'move the volume of a claim to another peer, with all its data; its Pods stop only for the last changes',
+  changes: true,
   flags: [toFlag, yesFlag, ...targetFlags],
   examples: ['shoal volume move default/data-db-0', 'shoal volume move default/data-db-0 --to beta'],
   run: async (context, [claim = ''], flags) => {
@@ -145,6 +147,7 @@ const volumeMoveVerb: Verb = {
 const volumeCancelVerb: Verb = {
   usage: 'volume cancel <claim>',
   summary: 'end a move or a recovery that has not finished; the claim keeps its volume',
+  changes: true,
   flags: targetFlags,
   examples: ['shoal volume cancel default/data-db-0'],
   run: async (context, [claim = ''], flags) => {
@@ -162,6 +165,7 @@ const volumeCancelVerb: Verb = {
 const volumeDiscardVerb: Verb = {
   usage: 'volume discard <volume>',
   summary: 'delete a volume that is set aside, with its data and its copies',
+  changes: true,
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal volume discard pvc-6e1f0c52-8a7b-4d0e-9c3f-2b5a7d9e1c44'],
   run: async (context, [volume = ''], flags) => {

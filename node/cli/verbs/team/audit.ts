@@ -8,6 +8,7 @@ const audit = (): Promise<typeof import('../../team/audit.ts')> => import('../..
 const setupVerb: Verb = {
   usage: 'audit setup [file]',
   summary: "record who does what, by a ready-made policy or by a file with Kubernetes' Policy",
+  changes: true,
   flags: [['--megabytes <n>', "room on each peer's disk; the oldest events give way (default: 100)"], ...clusterFlags],
   examples: ['shoal audit setup', 'shoal audit setup policy.yaml --megabytes 1000'],
   run: connected(async ({ context, connection, args: [file], flags }) =>
@@ -52,6 +53,7 @@ const policyVerb: Verb = {
 const offVerb: Verb = {
   usage: 'audit off',
   summary: 'record no more; what is recorded stays',
+  changes: true,
   flags: clusterFlags,
   examples: ['shoal audit off'],
   run: connected(async ({ context, connection }) => (await audit()).switchAuditOff(context, connection)),

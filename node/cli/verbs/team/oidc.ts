@@ -18,6 +18,7 @@ const clientFlags = [
 const setupVerb: Verb = {
   usage: 'oidc setup [file]',
   summary: "let people sign in at an OpenID provider, named by flags or by Kubernetes' AuthenticationConfiguration",
+  changes: true,
   flags: [
     ...clientFlags,
     ['--ca <file>', "PEM of who signed the provider's certificate, if that is a private authority"],
@@ -72,6 +73,7 @@ const configVerb: Verb = {
 const removeVerb: Verb = {
   usage: 'oidc remove',
   summary: 'believe no provider any more; their tokens and sessions end at once',
+  changes: true,
   flags: clusterFlags,
   examples: ['shoal oidc remove'],
   run: connected(async ({ context, connection }) => (await providers()).removeProviders(context, connection)),

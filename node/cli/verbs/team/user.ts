@@ -8,6 +8,7 @@ const users = (): Promise<typeof import('../../team/users.ts')> => import('../..
 const addVerb: Verb = {
   usage: 'user add <name>',
   summary: 'print a kubeconfig for a person, with a role and an end',
+  changes: true,
   flags: [
     ['--role <name>', 'view, edit, admin, cluster-admin, or a role of your own'],
     ['-n, --namespace <name>', 'where the role holds; may be repeated (default: in the whole cluster)'],
@@ -36,6 +37,7 @@ const listVerb: Verb = {
 const revokeVerb: Verb = {
   usage: 'user revoke <name>',
   summary: 'take back all kubeconfigs of a person, or one by its id; open watches and shells end too',
+  changes: true,
   flags: clusterFlags,
   examples: ['shoal user revoke ann'],
   run: connected(async ({ context, connection, args: [name = ''] }) =>

@@ -59,6 +59,7 @@ export const volumeDeletedVerb: Verb = {
 export const volumePurgeVerb: Verb = {
   usage: 'volume purge [claim]',
   summary: 'delete for good what is kept of a deleted claim or volume, or of all claims of a namespace (shop/)',
+  changes: true,
   flags: [['--all', 'of all deleted claims'], ['--yes', 'do not ask'], ...targetFlags],
   examples: ['shoal volume purge shop/data-db-0', 'shoal volume purge shop/', 'shoal volume purge --all'],
   run: async (context, [what], flags) => {

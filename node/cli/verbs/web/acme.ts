@@ -16,6 +16,7 @@ const ownObjects = { namespace: acmeNamespace, labelSelector: acmeLabel }
 const setupVerb: Verb = {
   usage: 'acme setup',
   summary: 'make or change the account by which hosts get their certificates',
+  changes: true,
   flags: [...accountFlags, ...authorityFlags, ...clusterFlags],
   examples: [
     'shoal acme setup --email you@example.org',
@@ -90,6 +91,7 @@ const statusVerb: Verb = {
 const retryVerb: Verb = {
   usage: 'acme retry',
   summary: 'try failed orders again now, after you have mended their cause',
+  changes: true,
   flags: clusterFlags,
   examples: ['shoal acme retry'],
   run: (context, _args, flags) =>
@@ -107,6 +109,7 @@ const retryVerb: Verb = {
 const removeVerb: Verb = {
   usage: 'acme remove',
   summary: 'forget the account and its key; certificates stay, and are not renewed',
+  changes: true,
   flags: [['--yes', 'do not ask'], ...clusterFlags],
   examples: ['shoal acme remove'],
   run: (context, _args, flags) =>

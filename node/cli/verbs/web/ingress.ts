@@ -18,7 +18,7 @@ import { addresses } from '../../../ingress/model/ingress/values.ts'
 import { alsoServesAnnotation, isOwnIngress, ownIngressClass } from '../../../objects/services/ingress-class.ts'
 import { badArgument } from '../../errors.ts'
 import { clusterFlags, transportOptionsOf, withClient } from '../../kube-client.ts'
-import { parseKubeconfig } from '../../kubeconfig.ts'
+import { type KubeconfigAccess, parseKubeconfig } from '../../kubeconfig.ts'
 import { table } from '../../table.ts'
 import type { Flags, Verb } from '../../verb.ts'
 
@@ -60,9 +60,10 @@ async function findingsOf(client: Client, classes: readonly IngressClass[]): Pro
 const linesOf = (title: string, texts: readonly string[]): readonly string[] =>
   texts.length === 0 ? [] : [title, ...texts.map((text) => `  ${text}`)]
 
-/** The Ingresses with routes that answer 503, each with the reasons, in the cluster of a kubeconfig's text. */
-export async function closedRoutesAt(kubeconfig: string): Promise<readonly string[]> {
-  const transport = httpTransport(transportOptionsOf(await parseKubeconfig(kubeconfig, 'of this machine')))
+/** The Ingresses with routes that answer 503, each with the reasons, in the cluster of a kubeconfig or its text. */
+export async function closedRoutesAt(kubeconfig: string | KubeconfigAccess): Promise<readonly string[]> {
+  const access = typeof kubeconfig === 'string' ? await parseKubeconfig(kubeconfig, 'of this machine') : kubeconfig
+  const transport = httpTransport(transportOptionsOf(access))
   try {
     const client = createClient(transport)
     const { items: classes } = await client.resource(ingressClasses).list()
@@ -118,6 +119,7 @@ export const ingressVerb: Verb = {
   usage: 'ingress',
   summary:
     'show or change what holds for the proxy of Ingresses and Gateways, and name the annotations that it does not honour',
+  changes: (flags) => Object.keys(changesOf(flags)).length > 0,
   flags: [
     ['--also-serve <classes>', 'serve the Ingresses of these classes too, such as nginx; or none'],
     [

@@ -1,0 +1,48 @@
+// Finds the kubeconfig that a command uses: by --kubeconfig, KUBECONFIG, the cluster of `shoal up`, or kubectl's own
+// file, in this order.
+import { existsSync } from 'node:fs'
+import { badArgument } from '../errors.ts'
+import { type KubeconfigAccess, readContext } from '../kubeconfig.ts'
+import { yardLayout } from '../machines/layout.ts'
+import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
+import { ownKubeconfig } from '../merging.ts'
+import type { CliContext, Flags } from '../verb.ts'
+
+/** The kubeconfigs to read; none where only the daemon of this machine is left to ask. */
+export function kubeconfigsOf({ environment, home }: CliContext, flags: Flags): readonly string[] {
+  if (typeof flags['kubeconfig'] === 'string') return [flags['kubeconfig']]
+  const own = ownKubeconfig(environment)
+  const listed = (environment['KUBECONFIG'] ?? '').split(':').filter((path) => path !== '')
+  // As kubectl does, it passes over listed files that are not there.
+  const present = listed.filter((path) => existsSync(path))
+  if (present.length > 0) return present
+  if (listed.length > 0 || flags['context'] !== undefined) return [own]
+  const config = readYardConfig(home)
+  if (config !== undefined && yardRuns(home)) return [yardLayout(config.home).kubeconfig]
+  return existsSync(own) ? [own] : []
+}
+
+/** What --server replaces in a kubeconfig. Throws SHOAL_BAD_ARGUMENT. */
+export function serverOverride({ server }: Flags): { readonly server?: string } {
+  if (typeof server !== 'string') return {}
+  const url = URL.parse(server)
+  if (url?.protocol === 'https:') return { server: url.origin }
+  throw badArgument.make({
+    argument: `--server ${server}`,
+    expected: 'an address such as https://peer-2.example.org:6443',
+  })
+}
+
+/** Reads these kubeconfigs as the flags say, and names their cluster if the command changes it. */
+export async function readAccess(
+  context: CliContext,
+  flags: Flags,
+  files: readonly string[],
+): Promise<KubeconfigAccess> {
+  const override = serverOverride(flags)
+  const wanted = typeof flags['context'] === 'string' ? flags['context'] : undefined
+  const found = await readContext(files, wanted)
+  const access = { ...found.access, ...override }
+  context.nameCluster?.(`${found.name} (${access.server})`)
+  return access
+}

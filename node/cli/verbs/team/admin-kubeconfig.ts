@@ -1,0 +1,33 @@
+// Keeps the admin kubeconfig of a machine outside the cluster working: it is valid only while the peer that issued it
+// is trusted.
+import { X509Certificate } from 'node:crypto'
+import type { ClusterStatus } from '../../../base/control.ts'
+import { withAddress } from '../../adding/api-address.ts'
+import { isPlainKubeconfig } from '../../adding/fetch-kubeconfig.ts'
+import { badKubeconfig } from '../../errors.ts'
+import type { KubeconfigAccess } from '../../kubeconfig.ts'
+import { wouldLockOut } from '../../remote/errors.ts'
+import { askDaemon, findTarget } from '../../target.ts'
+import type { CliContext, Flags } from '../../verb.ts'
+
+/** A new admin kubeconfig, with the address by which this machine reaches the cluster. */
+export async function renewedKubeconfig(
+  context: CliContext,
+  flags: Flags,
+  { server, serverName }: KubeconfigAccess,
+): Promise<string> {
+  const text = await askDaemon<string>(context, flags, { path: '/kubeconfig' })
+  if (!isPlainKubeconfig(text))
+    throw badKubeconfig.make({ file: `of ${server}`, reason: 'it has more than a server and certificates' })
+  return withAddress(text, { server, tlsServerName: serverName })
+}
+
+/** Throws SHOAL_WOULD_LOCK_OUT if the command signs in with a certificate that this peer has issued. */
+export async function checkKeepsAccess(context: CliContext, flags: Flags, peer: string): Promise<void> {
+  const certificate = (await findTarget(context, flags))?.certificate
+  if (certificate === undefined) return
+  const { peers } = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
+  const peerId = peers.find(({ name }) => name === peer)?.peerId
+  const { subjectAltName = '' } = new X509Certificate(certificate)
+  if (peerId !== undefined && subjectAltName.includes(peerId)) throw wouldLockOut.make({ peer })
+}
