@@ -40,9 +40,11 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // Interfaces of store and peer, and the transaction that it hands them.
   'node/apiserver': ['node/cel', 'node/copies/api.ts', 'node/identity/model', 'node/images/model', 'node/ingress/model', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'protocol/base', 'protocol/message', 'node:*'],
   'node/client': ['node/ingress/model', 'node/why', 'node/base', 'node/objects', 'protocol/base', 'node:*'],
+  // The registry lists the controllers of Ingress too.
   'node/controllers': ['node/copies/api.ts', 'node/ingress/controllers', 'node/base', 'node/objects', 'node/client', 'protocol/base'],
   'node/scheduler': ['node/cel', 'node/copies/api.ts', 'node/base', 'node/objects', 'node/client', 'protocol/base'],
   'node/kubelet': ['node/copies/api.ts', 'node/images/model', 'node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
+  // The edge process hosts the Ingress proxy.
   'node/network': ['node/ingress/proxy', 'node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
   // It lies below the peer, and knows nothing of it. Of the network it uses the runners of `ip` and `nft`, and is a back end of the overlay.
   'node/tunnel': ['node/base', 'node/objects', 'node/platform', 'node/network', 'protocol/base', 'protocol/message', 'protocol/paths', 'node:*'],
@@ -64,6 +66,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/dashboard': ['node/why', 'node/base', 'node/objects'],
   'node/acme/model': ['node/base', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/cel': ['node/base', 'node/objects', 'protocol/base'],
+  // Its routes answer for all other parts, so it lies directly below the daemon.
   'node/control': ['node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
   'node/copies/api.ts': ['node/copies/model'],
   'node/copies/model': ['node/base', 'node/objects', 'protocol/base'],
@@ -75,8 +78,10 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/ingress/definitions': ['node/apiserver', 'node/base', 'node/client', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/ingress/model': ['node/base', 'node/objects', 'protocol/base'],
   'node/ingress/proxy': ['node/acme/model', 'node/base', 'node/client', 'node/ingress/model', 'node/network', 'node/objects', 'node/platform', 'node:*', 'protocol/base'],
+  // Calls the kubelets of other machines, over the API server's connections.
   'node/kubelet/remote': ['node/apiserver', 'node/base', 'node/kubelet', 'node/objects', 'node/platform', 'node:*', 'protocol/base'],
   'node/shutdown': ['node/base', 'node/client', 'node/control', 'node/kubelet', 'node/objects', 'node/peer', 'node/store', 'node:*', 'protocol/base', 'protocol/engine'],
+  // Unlike the rest of the tunnel, it knows the peer and its table of members.
   'node/tunnel/member': ['node/base', 'node/config', 'node/identity', 'node/kubelet', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/tunnel', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message', 'protocol/paths'],
   'node/why': ['node/acme/model', 'node/base', 'node/copies/api.ts', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/daemon': ['node/apiserver', 'node/base', 'node/client', 'node/config', 'node/control', 'node/copies', 'node/guests', 'node/identity', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/resources', 'node/shutdown', 'node/store', 'node/telemetry', 'node/tunnel', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/works', 'node:*', 'protocol/base'],

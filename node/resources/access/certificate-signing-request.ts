@@ -1,5 +1,5 @@
 // Requests to sign certificates, as people make them for users of their own. Somebody approves one, a signer then signs it: that of the
-// cluster's users is part of every peer (daemon/certificate-signer.ts). Source: Kubernetes API reference, CertificateSigningRequest v1.
+// cluster's users is part of every peer (works/certificate-signer.ts). Source: Kubernetes API reference, CertificateSigningRequest v1.
 import { timestamp } from '../../base/clock.ts'
 import { has, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
 import type { CertificateSigningRequest, CertificateSigningRequestCondition, CertificateSigningRequestStatus } from '../../objects/generated/certificates-v1.ts'
