@@ -6,7 +6,7 @@ user=shoal-tester
 id "$user" > /dev/null 2>&1 || useradd --create-home --shell /bin/bash "$user"
 copy=$(mktemp -d /tmp/shoal-rootless.XXXXXX)
 trap 'rm -rf "$copy"' EXIT
-cp -a README.md LICENSE package.json package-lock.json tsconfig.json .mocharc.json .oxlintrc.json shoal node protocol sim test docs node_modules "$copy/"
+cp -a README.md LICENSE package.json package-lock.json tsconfig.json .mocharc.json .oxlintrc.json .oxfmtrc.json .prettierignore .ci shoal node protocol sim test docs node_modules "$copy/"
 # Of the cache only what is finished: other jobs write into the rest.
 cp -a --parents .cache/e2e-images .cache/kubectl .cache/forky/containerd "$copy/"
 chown -R "$user" "$copy"
