@@ -31,7 +31,7 @@ const map = (value: JsonObject, most?: number): JsonObject => ({
   ...(most === undefined ? {} : { maxProperties: most }),
 })
 
-describe('objects / cel / costs', () => {
+describe('cel / costs', () => {
   it('are estimated from what a schema allows', () => {
     const rows: readonly (readonly [string, JsonObject, number])[] = [
       ['self.all(x, true)', list('number'), 4_718_591],

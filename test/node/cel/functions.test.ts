@@ -99,7 +99,7 @@ const rows: { readonly [library: string]: readonly string[] } = {
   ],
 }
 
-describe('objects / cel / functions', () => {
+describe('cel / functions', () => {
   for (const [library, expressions] of Object.entries(rows)) {
     it(`${library}: hold as on a real server`, () => {
       for (const expression of expressions)

@@ -14,7 +14,7 @@ import { FakeApi } from '../../support/api/fake-api.ts'
 import { eventually } from '../../support/eventually.ts'
 import { TestCluster, type TestPeer } from '../../support/peer/peers.ts'
 
-describe('daemon / cluster access', () => {
+describe('control / cluster access', () => {
   const cluster = new TestCluster()
   let one: TestPeer
   let access: ClusterAccess

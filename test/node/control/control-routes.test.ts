@@ -26,7 +26,7 @@ import { FakeApi } from '../../support/api/fake-api.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 import { TestCluster } from '../../support/peer/peers.ts'
 
-describe('daemon / control routes / member', () => {
+describe('control / control routes / member', () => {
   const cluster = new TestCluster()
   const timers = new ManualClock()
   const api = new FakeApi()

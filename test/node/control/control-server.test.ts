@@ -19,7 +19,7 @@ interface Answer {
   readonly text: string
 }
 
-describe('daemon / control server', () => {
+describe('control / control server', () => {
   let folder: string
   let socketPath: string
   let server: ControlServer

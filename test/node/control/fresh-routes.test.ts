@@ -6,7 +6,7 @@ import { freshRoutes } from '../../../node/control/fresh-routes.ts'
 import { alreadyMember, memberStarts, notAMember } from '../../../node/control/errors.ts'
 import { ask } from '../../support/cli/control-call.ts'
 
-describe('daemon / fresh routes', () => {
+describe('control / fresh routes', () => {
   const done: string[] = []
   const routes = (state: 'fresh' | 'joining'): ControlRoutes =>
     freshRoutes({ name: 'ant', state, waitsFor: undefined, found: () => Promise.resolve(void done.push('found')), join: (invitation) => Promise.resolve(void done.push(`join ${invitation}`)) })

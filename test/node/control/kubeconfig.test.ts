@@ -5,7 +5,7 @@ import { kubeconfig } from '../../../node/control/kubeconfig.ts'
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
 
-describe('daemon / kubeconfig', () => {
+describe('control / kubeconfig', () => {
   it('is one cluster, one administrator, one context in use', () => {
     const text = kubeconfig({ cluster: '0123456789abcdef', server: 'https://127.0.0.1:6443', authority: 'CA\n', certificate: 'CERT\n', privateKey: 'KEY\n' })
     deepEqual(load(text), {

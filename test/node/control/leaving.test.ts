@@ -7,7 +7,7 @@ import { dismissTimeoutMs, drainTimeoutMs } from '../../../node/control/limits.t
 import { FakeApi, settle } from '../../support/api/fake-api.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
-describe('daemon / leaving', () => {
+describe('control / leaving', () => {
   const clock = new ManualClock()
   let api: FakeApi
   beforeEach(() => {

@@ -22,7 +22,7 @@ const input: StatusInput = {
   }] as unknown as StatusInput['nodes'],
 }
 
-describe('daemon / status', () => {
+describe('control / status', () => {
   it('sorts peers by name and says of each role, state and lag', () => {
     const status = clusterStatus(input)
     deepEqual(status.peers.map((peer) => [peer.name, peer.role, peer.state, peer.lag]), [

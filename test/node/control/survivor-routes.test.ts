@@ -9,7 +9,7 @@ const sight = (name: string, more: Partial<Sight> = {}): Sight => ({
 })
 const record = (name: string) => ({ peer: `id-${name}`, name, role: 'peer' as const, addresses: [], zone: '' })
 
-describe('daemon / survivor routes', () => {
+describe('control / survivor routes', () => {
   it('shows indices, ages and who of the missing votes', () => {
     const ant = sight('ant')
     const wit = sight('wit', { role: 'witness', lastIndex: 120, newestMs: 86_405_000 })

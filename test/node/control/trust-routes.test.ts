@@ -12,7 +12,7 @@ import { ask } from '../../support/cli/control-call.ts'
 import { eventually } from '../../support/eventually.ts'
 import { TestCluster, type TestPeer } from '../../support/peer/peers.ts'
 
-describe('daemon / trust routes', () => {
+describe('control / trust routes', () => {
   const cluster = new TestCluster()
   let ant: TestPeer
   let routes: ControlRoutes
@@ -67,7 +67,7 @@ describe('daemon / trust routes', () => {
   })
 })
 
-describe('daemon / trust routes / a peer makes itself a guest and gets no answer', function () {
+describe('control / trust routes / a peer makes itself a guest and gets no answer', function () {
   this.timeout(60_000)
   const cluster = new TestCluster()
   before(async () => {

@@ -18,7 +18,7 @@ const machine = (name: string, more: Partial<Machine> = {}): Machine => ({
 })
 const two = [machine('a'), machine('b')]
 
-describe('daemon / upgrading / routes', () => {
+describe('control / routes', () => {
   it('an upgrade needs machines that can take it', () => {
     deepEqual(checkUpgrade(undefined, two, 2, build('new')), two)
     deepEqual(

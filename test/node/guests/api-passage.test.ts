@@ -11,7 +11,7 @@ import { reservePort } from '../../support/network/ports.ts'
 const guest = '127.0.0.1'
 const [first, second] = ['127.0.0.2', '127.0.0.3'] as const
 
-describe('daemon / api passage', () => {
+describe('guests / api passage', () => {
   let port = 0
   let hosts: readonly string[] = []
   let changed: () => void = () => undefined

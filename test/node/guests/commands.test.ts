@@ -44,7 +44,7 @@ const statusOf = (term: number, ...peers: readonly PeerStatus[]): ClusterStatus 
   works: [],
 })
 
-describe('daemon / commands of followers', () => {
+describe('guests / commands of followers', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-commands-'))
   const socketPath = join(folder, 'shoal.sock')
   const clock = new ManualClock()

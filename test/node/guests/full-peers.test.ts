@@ -5,7 +5,7 @@ import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { MemberView } from '../../../node/base/views.ts'
 import { fullPeerHosts, fullPeers } from '../../../node/guests/full-peers.ts'
 
-describe('daemon / full peers', () => {
+describe('guests / full peers', () => {
   const record = (name: string, host: number, role: PeerRole = 'peer'): PeerRecord => ({
     peer: name,
     name,

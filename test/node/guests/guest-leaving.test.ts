@@ -17,7 +17,7 @@ const newId = async (): Promise<PeerId> => (await createPeerKey()).peerId
 
 const podPath = '/api/v1/namespaces/default/pods/a'
 
-describe('daemon / guest leaving', () => {
+describe('guests / guest leaving', () => {
   const cluster = new TestCluster()
   const clock = systemClock()
   let manage: RemovalDeps

@@ -6,7 +6,7 @@ import { statusAnswerMs } from '../../../node/guests/limits.ts'
 import { settle } from '../../support/api/fake-api.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
-describe('daemon / guest status', () => {
+describe('guests / guest status', () => {
   const peer = (name: string, role: PeerStatus['role']): PeerStatus => ({
     name,
     peerId: name,

@@ -5,7 +5,7 @@ import { nameKeyOf, peerKeyOf, putJson, readPeers } from '../../../node/peer/rec
 import type { Write } from '../../../protocol/message/transaction.ts'
 import { AgreedTable } from '../../support/peer/agreed-table.ts'
 
-describe('daemon / trust in Nodes', () => {
+describe('guests / trust in Nodes', () => {
   it('a guest stays one without the row of its name, and beside a follower that has got that name since', () => {
     const table = new AgreedTable()
     let peers = readPeers(table.store)

@@ -12,7 +12,7 @@ import { ManualClock } from '../../support/manual-clock.ts'
 
 const unusedMs = 4 * imageLookMs
 
-describe('daemon / images / keeper', () => {
+describe('images / keeper', () => {
   let clock: ManualClock
   let cluster: ImageCluster
   let keepers: Map<string, ImageKeeper>

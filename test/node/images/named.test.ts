@@ -14,7 +14,7 @@ const workload = (image: string): object => ({
   spec: { selector: { matchLabels: { app: 'web' } }, template: template(image) },
 })
 
-describe('daemon / images / named', () => {
+describe('images / named', () => {
   let api: ApiFixture
   before(async () => {
     api = await ApiFixture.start()

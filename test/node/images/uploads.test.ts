@@ -20,7 +20,7 @@ const hasCode =
   (error: unknown): boolean =>
     error instanceof ApiError && error.code === code && text.test(error.message)
 
-describe('daemon / images / uploads', () => {
+describe('images / uploads', () => {
   let clock: ManualClock
   let cluster: ImageCluster
   let lines: string[]

@@ -10,7 +10,7 @@ import type { CertificateRequest } from '../../../node/identity/certificates.ts'
 import { peerKeyOf, putJson } from '../../../node/peer/records.ts'
 import { ApiFixture } from '../../support/api/api-fixture.ts'
 
-describe('daemon / removal watch', () => {
+describe('peer / removal watch', () => {
   let fixture: ApiFixture
   let watch: RemovalWatch
 

@@ -19,7 +19,7 @@ const own: Node = {
   spec: { taints: [{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }] },
 }
 
-describe('daemon / shutdown', () => {
+describe('shutdown', () => {
   let bench: KubeletBench
   let shutdown: Shutdown
   let nodes: readonly Node[]

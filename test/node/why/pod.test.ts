@@ -15,7 +15,7 @@ const textOf = (causes: readonly Cause[]): string =>
   causes.map(({ what, figures = [], remedy }) => [what, ...figures, remedy].join(' | ')).join('\n')
 const restartsOf = (pod: Pod | undefined): number => pod?.status?.containerStatuses?.[0]?.restartCount ?? 0
 
-describe('objects / why / pod', () => {
+describe('why / pod', () => {
   let bench: KubeletBench
   beforeEach(async () => {
     bench = new KubeletBench()

@@ -17,7 +17,7 @@ const aside = {
 const troubles = (objects: readonly Stored[], namespace = '') =>
   whyAll([namespace], worldOf([node, ...objects], Date.parse(since) + 40 * 86_400_000))
 
-describe('objects / why / set aside', () => {
+describe('why / set aside', () => {
   it('the claim names it however long ago that was, with the choices', () => {
     const answers = troubles([...storage, aside])
     deepEqual(

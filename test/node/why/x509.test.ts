@@ -7,7 +7,7 @@ import { createAuthority, createPrivateKeyPem } from '../../../node/identity/ca.
 import { createCsr, issueCertificate } from '../../../node/identity/certificates.ts'
 import { readCertificate } from '../../../node/why/x509.ts'
 
-describe('objects / why / x509', () => {
+describe('why / x509', () => {
   it('the dates and issuers of all authorities that Node knows', () => {
     for (const pem of rootCertificates) {
       const { validFromDate, validToDate, issuer } = new X509Certificate(pem)

@@ -49,7 +49,7 @@ const at = (namespace: string, year: number, more: ObjectMeta = {}): ObjectMeta 
   ...more,
 })
 
-describe('objects / acme / wanted', () => {
+describe('acme / model / wanted', () => {
   it('a host gets the Secret that its namespace names for it, else one of its own', () => {
     const shop = ingressOf(
       'shop',
@@ -194,7 +194,7 @@ describe('objects / acme / wanted', () => {
   })
 })
 
-describe('objects / acme / serving', () => {
+describe('acme / model / serving', () => {
   const ingresses = [
     ingressOf('plain', ['a.test']),
     ingressOf('named', ['b.test', 'c.test'], [{ secretName: 'named' }]),

@@ -15,7 +15,7 @@ const scaler = (uid: string, desiredReplicas: number, measured?: number): Horizo
   status: { desiredReplicas, currentReplicas: 3, ...(measured === undefined ? {} : { currentMetrics: [used(measured)] }) },
 })
 
-describe('daemon / autoscaler history', () => {
+describe('apiserver / dashboard / autoscaler history', () => {
   let clock: ManualClock
   let history: AutoscalerHistory
   let tell: ChangeListener<HorizontalPodAutoscaler>

@@ -11,7 +11,7 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 const status: ClusterStatus = { cluster: 'c', incarnation: 1, term: 1, leader: 'a', revision: 5, featureLevel: 1, removed: false, peers: [], works: [] }
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-describe('daemon / peer views', () => {
+describe('apiserver / dashboard / peer views', () => {
   it('the first reader gets the status, the next one the answers', async () => {
     const clock = new ManualClock()
     let asked = 0

@@ -60,7 +60,7 @@ async function statusLines(parts: OverviewParts): Promise<readonly string[]> {
   return status === undefined ? [] : [...volumeLines(status, false), ...complaintLines(status)]
 }
 
-describe('daemon / volumes / overview', () => {
+describe('control / volumes / overview', () => {
   it('says nothing in a cluster without volumes', async () => {
     deepEqual(await statusLines(partsOf([], [makeNode('amber')])), [])
   })

@@ -7,7 +7,7 @@ import { volumeContentRoutes } from '../../../../node/control/volumes/volume-con
 import { FakeApi } from '../../../support/api/fake-api.ts'
 import { makeClaim, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
-describe('daemon / volume content routes', () => {
+describe('control / volumes / volume content routes', () => {
   it('refuse claims without a volume of their own, and restore none that is used', async () => {
     const api = new FakeApi()
     const routes = volumeContentRoutes({

@@ -14,7 +14,7 @@ const claim = makeClaim({ volumeName: 'v' }, { annotations: { 'pv.kubernetes.io/
 const volume = makeVolume('v', { nodeAffinity: onNode('n1'), claimRef: { namespace: 'default', name: 'data', uid: 'c1' } })
 const nowMs = Date.parse('2026-01-01T02:00:00Z')
 
-describe('daemon / volume routes', () => {
+describe('control / volumes / volume routes', () => {
   it('says where the data lies and who uses it', () => {
     deepEqual(summaryOf(claim, volume, [makeNode('n1', { gone: true })], [makeUser('data', 'n1'), makeUser('other')], nowMs), {
       claim: 'default/data', uid: 'c1', phase: 'Bound', volume: 'v', size: '1Gi', storageClass: 'local-path', reclaimPolicy: 'Delete', age: '120m', peer: 'n1', peerState: 'gone', pods: [{ name: 'web', node: 'n1' }],

@@ -16,7 +16,7 @@ import {
 
 const assignment = makeAssignment({ holders: ['b', 'c'] })
 
-describe('objects / volumes / copies', () => {
+describe('copies / model', () => {
   it('reads what version 1 has stored', () => {
     const volume = copiedVolume({
       annotations: {

@@ -6,7 +6,7 @@ import { makeClaim, makeClass } from '../../../support/volumes/volume-fixtures.t
 const claimWith = (annotations: { readonly [name: string]: string }): ReturnType<typeof makeClaim> =>
   makeClaim({}, { annotations })
 
-describe('objects / volumes / copies / settings', () => {
+describe('copies / model / settings', () => {
   const copied = makeClass({ parameters: { 'shoal.dev/copies': '2' } })
 
   it('asks for no copy unless somebody says so, and never comes back by itself by default', () => {

@@ -17,7 +17,7 @@ const withOne = (url: string, extra: readonly JsonObject[] = []): JsonObject => 
   jwt: [{ issuer: { url, audiences: ['a'] }, claimMappings: { username: { claim: 'sub', prefix: '' }, extra } }],
 })
 
-describe('objects / team / authentication', () => {
+describe('identity / model / authentication', () => {
   it('refuses what Kubernetes refuses', () => {
     for (const [file, words] of wrongConfigurations)
       ok(problemsOf(file).includes(words), `${words}\n${problemsOf(file)}`)

@@ -19,7 +19,7 @@ import { ApiFixture } from '../../../support/api/api-fixture.ts'
 const path = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 const pathOf = (definition: JsonObject): string => `${path}/${stringIn(definition, 'metadata', 'name')}`
 
-describe('apiserver / gateway / bootstrap', () => {
+describe('ingress / definitions / bootstrap', () => {
   let fixture: ApiFixture
 
   /** What the controller of definitions does. */
@@ -179,7 +179,7 @@ describe('apiserver / gateway / bootstrap', () => {
   })
 })
 
-describe('apiserver / gateway / upgrade', () => {
+describe('ingress / definitions / upgrade', () => {
   const [classes = {}, gateways = {}, routes = {}] = gatewayDefinitions
   const versionAnnotation = 'gateway.networking.k8s.io/bundle-version'
   let fixture: ApiFixture

@@ -15,7 +15,7 @@ function passed(names: readonly string[], edits: readonly HeaderEdits[] = []): r
   )
 }
 
-describe('network / ingress / client headers', () => {
+describe('ingress / proxy / client headers', () => {
   it('drops those of proxies, and those that a backend would read as them', () => {
     const ofProxies = ['X-Scheme', 'X-Forwarded-Scheme', 'Proxy', 'X-Original-Forwarded-For']
     const lookalikes = ['X_Forwarded_For', 'x-real_ip', 'X.Forwarded.Host', 'Content_Length', 'Transfer_Encoding']

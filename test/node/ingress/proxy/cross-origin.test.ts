@@ -18,7 +18,7 @@ const from = (origin: string, ...more: readonly string[]): readonly string[] => 
 const told = (one: CrossOrigin, method: string, headers: readonly string[]): { readonly [name: string]: string } =>
   Object.fromEntries(crossOriginHeaders(one, method, headers))
 
-describe('network / ingress / cross origin', () => {
+describe('ingress / proxy / cross origin', () => {
   it('allows an origin with its port, hosts below a name at any depth, and nobody else', () => {
     const origins = [
       'https://a.test',

@@ -16,7 +16,7 @@ import { type TestCertificates, testCertificates } from '../../../support/identi
 
 const post = { method: 'POST', body: ['x'] }
 
-describe('network / ingress / dialing', function () {
+describe('ingress / proxy / dialing', function () {
   this.timeout(20_000)
   let site: IngressSite
   let certificates: TestCertificates

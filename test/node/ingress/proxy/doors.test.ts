@@ -23,7 +23,7 @@ interface Answer {
   readonly trailers: IncomingHttpHeaders
 }
 
-describe('network / ingress / doors', () => {
+describe('ingress / proxy / doors', () => {
   let proxy: IngressServer
   let impatient: IngressServer
   let restless: IngressServer

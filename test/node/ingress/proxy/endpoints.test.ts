@@ -87,7 +87,7 @@ function outcome(table: ReturnType<typeof tableOf>, endpoints: Endpoints) {
   return { targets, inService: endpoints.inService() }
 }
 
-describe('network / ingress / endpoints', () => {
+describe('ingress / proxy / endpoints', () => {
   it('after any changes, routes, rules and copies have the backends of a new table', () => {
     const some = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 3 })
     fc.assert(

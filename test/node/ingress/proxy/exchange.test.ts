@@ -36,7 +36,7 @@ function headerBlock(fields: { readonly [name: string]: string }): Buffer {
   )
 }
 
-describe('network / ingress / exchange', function () {
+describe('ingress / proxy / exchange', function () {
   this.timeout(20_000)
   let site: IngressSite
   let session: ClientHttp2Session

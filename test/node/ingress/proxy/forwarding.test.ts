@@ -5,7 +5,7 @@ import { endToEnd, namesTwoHosts, requestFields, requestHeaders } from '../../..
 const client = { address: '192.0.2.9', isEncrypted: true, host: 'web.test', port: 443 }
 const tail = ['X-Forwarded-For', '192.0.2.9', 'X-Real-IP', '192.0.2.9', 'X-Forwarded-Proto', 'https', 'X-Forwarded-Host', 'web.test', 'X-Forwarded-Port', '443']
 
-describe('network / ingress / forwarding', () => {
+describe('ingress / proxy / forwarding', () => {
   it('keeps what goes from end to end, and drops what Connection names', () => {
     deepEqual(endToEnd(['Host', 'a', 'Connection', 'close, X-Hop', 'x-hop', '1', 'Keep-Alive', '5', 'TE', 'trailers', 'Cookie', 'a=b', 'Cookie', 'c=d']), ['Host', 'a', 'Cookie', 'a=b', 'Cookie', 'c=d'])
   })

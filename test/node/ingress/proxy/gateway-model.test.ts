@@ -53,7 +53,7 @@ function parts(
 }
 const shares = (rule: HttpRule) => parts([rule])?.gateways.routes[0]?.rules[0]?.shares
 
-describe('network / ingress / gateway model', () => {
+describe('ingress / proxy / gateway model', () => {
   it('no Gateway of the own class is nothing at all', () => equal(parts([], [http], { gatewayClasses: [] }), undefined))
   it('a match by path, method, headers and parameters; of two for one name the first', () => {
     const matches = [

@@ -44,7 +44,7 @@ function finder(routes: readonly GatewayRoute[], listeners = [listener('')]) {
   ): string => findRule(index, port, host, { method, target, headers })?.rule.shares[0]?.fault ?? 'none'
 }
 
-describe('network / ingress / gateway rules', () => {
+describe('ingress / proxy / gateway rules', () => {
   it('exact paths go before patterns, these before prefixes, longer ones first, then method, headers, parameters and age', () => {
     const find = finder([
       route([''], {

@@ -12,7 +12,7 @@ import { IngressServer } from '../../../../node/ingress/proxy/server.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { reservePort } from '../../../support/network/ports.ts'
 
-describe('network / ingress / gateway server', () => {
+describe('ingress / proxy / gateway server', () => {
   const closed: number[] = []
   let proxy: IngressServer
   let backend: Server

@@ -32,7 +32,7 @@ async function site() {
   return { web, port, answers }
 }
 
-describe('network / ingress / ingress', () => {
+describe('ingress / proxy', () => {
   let api: FakeApi
   let informers: Informers
   let told: string[]

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers'
 import { HeadRepair } from '../../../../node/ingress/proxy/line-ends.ts'
 import { ingressOf, IngressSite } from '../../../support/ingress/ingress-site.ts'
 
-describe('network / ingress / line ends', () => {
+describe('ingress / proxy / line ends', () => {
   let site: IngressSite
   let answer = ''
   let connections = 0

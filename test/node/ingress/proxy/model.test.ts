@@ -21,7 +21,7 @@ const input = (ingresses: readonly Ingress[], change: Partial<IngressInput> = {}
 })
 const backends = (table: ReturnType<typeof routeTable>): readonly string[] => table.routes.map((route) => route.backends.map(({ address, port }) => `${address}:${port}`).join(' '))
 
-describe('network / ingress / model', () => {
+describe('ingress / proxy / model', () => {
   const plain = ingress('i', { ingressClassName: 'shoal', rules: [{ host: 'Web.test', http: { paths: [to('web', { number: 80 }), to('web', { name: 'http' }, '', 'ImplementationSpecific'), to('web', { number: 81 }), to('none', { number: 80 })] } }] })
 
   it('leads host and path to the endpoints of the Service port; a missing Service or port to none', () => {

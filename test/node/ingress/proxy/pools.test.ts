@@ -21,7 +21,7 @@ interface Told {
 
 const plain = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi'
 
-describe('network / ingress / pools', () => {
+describe('ingress / proxy / pools', () => {
   const pools = new Pools(ingressTimes)
   const servers: Server[] = []
   /** Connections that backends accepted, in this order. */

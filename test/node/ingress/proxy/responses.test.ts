@@ -87,7 +87,7 @@ const responses = fc
     return { method, text, endsWithConnection: hasBody && framing === 'close' }
   })
 
-describe('network / ingress / responses', () => {
+describe('ingress / proxy / responses', () => {
   it('reads the same whichever way the bytes are cut', () => {
     const whole = { result: 'whole', status: 200, trailers: '', keptMs: Number.POSITIVE_INFINITY }
     const cases = [

@@ -6,7 +6,7 @@ const route = (host: string, path: string, service: string, change: Partial<Rout
 const exact = { match: 'exact' } as const
 const found = (routes: readonly Route[], host: string, target: string): string => findRoute(indexRoutes(routes), host, target)?.service ?? 'none'
 
-describe('network / ingress / routing', () => {
+describe('ingress / proxy / routing', () => {
   // Kubernetes documentation, "Ingress", examples of path types: prefix, path of the request, whether it matches.
   const prefixes: readonly (readonly [prefix: string, path: string, matches: boolean])[] = [
     ['/', '/anything', true], ['/foo', '/foo', true], ['/foo', '/foo/', true], ['/foo/', '/foo', true], ['/foo/', '/foo/', true], ['/aaa/bb', '/aaa/bbb', false],

@@ -24,7 +24,7 @@ interface Asked {
   readonly body?: readonly string[]
 }
 
-describe('network / ingress / server', () => {
+describe('ingress / proxy / server', () => {
   const broken: (readonly string[])[] = []
   let proxy: IngressServer
   let backend: Server

@@ -19,7 +19,7 @@ const method = (name: string, requestStream: boolean, responseStream: boolean) =
   ({ path: `/echo.Echo/${name}`, requestStream, responseStream, requestSerialize: asIs, requestDeserialize: asIs, responseSerialize: asIs, responseDeserialize: asIs })
 const echo = { Say: method('Say', false, false), Talk: method('Talk', true, true) }
 
-describe('network / ingress / sessions', () => {
+describe('ingress / proxy / sessions', () => {
   const seen: { cancelled: number; metadata: Metadata | undefined } = { cancelled: 0, metadata: undefined }
   let proxy: IngressServer
   let backend: Server

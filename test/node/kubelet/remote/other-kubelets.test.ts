@@ -17,7 +17,7 @@ import { ManualClock } from '../../../support/manual-clock.ts'
 import { settle } from '../../../support/api/fake-api.ts'
 import { type TestCertificates, testCertificates } from '../../../support/identity/test-certificates.ts'
 
-describe('daemon / other kubelets', () => {
+describe('kubelet / remote / other kubelets', () => {
   let certificates: TestCertificates
   let server: Server
   let listener: RequestListener

@@ -4,7 +4,7 @@ import { silentLogger } from '../../../../node/base/logger.ts'
 import { AddressWatch } from '../../../../node/network/address/address-watch.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
-describe('daemon / address watch', () => {
+describe('network / address / address watch', () => {
   const clock = new ManualClock()
   let now: { readonly all: readonly string[]; readonly preferred: string | undefined }
   let moves: number

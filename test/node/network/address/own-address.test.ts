@@ -10,7 +10,7 @@ const four = (address: string, bits = 24): NetworkInterfaceInfo => ({
   family: 'IPv4', address, cidr: `${address}/${bits}`, netmask: bits === 32 ? '255.255.255.255' : '255.255.255.0', mac: '', internal: false,
 })
 
-describe('daemon / own address', () => {
+describe('network / address / own address', () => {
   it('is the named one', () => equal(ownAddress('192.0.2.7'), '192.0.2.7'))
 
   it('is that of the default route, whatever else there is', () => {

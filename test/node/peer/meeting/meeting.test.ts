@@ -82,7 +82,7 @@ class Stage {
   }
 }
 
-describe('daemon / meeting / meeting', () => {
+describe('peer / meeting', () => {
   let stage: Stage
   beforeEach(() => void (stage = new Stage()))
   afterEach(() => stage.end())

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { MeetingPlace } from '../../../../node/peer/meeting/place.ts'
 
-describe('daemon / meeting / place', () => {
+describe('peer / meeting / place', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-place-'))
   after(() => rmSync(folder, { recursive: true }))
   const alpha = { peer: 'A', name: 'alpha', addresses: ['/ip4/192.0.2.1/tcp/7447'] }

@@ -2,7 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { planMeeting, type MeetingStep, type OwnPeer } from '../../../../node/peer/meeting/plan.ts'
 
-describe('daemon / meeting / plan', () => {
+describe('peer / meeting / plan', () => {
   const cases: readonly (readonly [what: string, own: OwnPeer | undefined, invitedTo: string | undefined, step: MeetingStep])[] = [
     ['the first of all founds', undefined, undefined, { kind: 'found' }],
     ['an empty peer joins and never founds a second cluster', undefined, 'a', { kind: 'join' }],

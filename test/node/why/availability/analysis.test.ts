@@ -101,7 +101,7 @@ const siteRows: readonly (readonly [keyof typeof layouts, { readonly [site: stri
   ['lan', { home: '' }],
 ]
 
-describe('objects / availability / analysis', () => {
+describe('why / availability / analysis', () => {
   for (const [title, members, objects, wanted, says] of hostRows) {
     it(`a host: ${title}`, () => {
       const { hosts } = analyse(members, objects)

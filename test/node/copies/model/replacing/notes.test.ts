@@ -17,7 +17,7 @@ const running = (progress: string) =>
     ),
   )
 
-describe('objects / volumes / replacing', () => {
+describe('copies / model / replacing', () => {
   it('reads the progress and the answer of version 1', () => {
     const progress = `{"version":1,"state":"running","message":"m","at":"${at}","request":"v newest","attempt":"7","from":"a","place":"b","noPlace":"","only":"","preferred":["a","b"]}`
     deepEqual(running(progress), {

@@ -8,7 +8,7 @@ const root = '/apis/gateway.networking.k8s.io/v1'
 const text = (conditions: readonly Condition[] = []): readonly string[] =>
   conditions.map(({ type, status, reason }) => `${type}=${status} ${reason}`)
 
-describe('controllers / gateway / controller', () => {
+describe('ingress / controllers / gateway / controller', () => {
   let plane: ControlPlane
   const put = (path: string, object: object): void => void plane.api.put(path, object as never)
   const gateway = (): Gateway | undefined => plane.api.get<Gateway>(`${root}/namespaces/default/gateways/web`)

@@ -22,7 +22,7 @@ const amiss = (conditions: readonly Condition[] = []): string =>
     .map(({ type, status, reason }) => `${type}=${status} ${reason}`)
     .join(', ')
 
-describe('controllers / gateway / write all', () => {
+describe('ingress / controllers / gateway / write all', () => {
   let plane: ControlPlane
   const pathOf = (plural: string, key: string): string =>
     `${root}/namespaces/${key.includes('/') ? key.replace('/', `/${plural}/`) : `default/${plural}/${key}`}`

@@ -8,7 +8,7 @@ import { discoveredCatalog } from '../../../../../node/controllers/resource-cata
 import { HandMembership, HandTakeover } from '../../../../support/controllers/control-plane.ts'
 import { FakeApi, settle } from '../../../../support/api/fake-api.ts'
 
-describe('controllers / ingress / controller', () => {
+describe('ingress / controllers / ingress / controller', () => {
   it('looks again at the Ingresses that name a new Service or Secret', async () => {
     const api = new FakeApi()
     const client = createClient(api)

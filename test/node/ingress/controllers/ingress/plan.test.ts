@@ -15,7 +15,7 @@ const spec = (service: string, port: number, secretName: string): Ingress => ({
 })
 const faults = (ingress: Ingress): readonly string[] => ingressFaults(ingress, (name) => services[name], (name) => secrets[name]).map(({ reason }) => reason)
 
-describe('controllers / ingress / plan', () => {
+describe('ingress / controllers / ingress / plan', () => {
   it('is reached at every peer that is Ready and no guest', () => {
     const guest = node('10.0.0.4', 'True')
     deepEqual(ingressAddresses([node('10.0.0.2', 'True'), node('10.0.0.1', 'True'), node('10.0.0.3', 'Unknown'), { ...guest, metadata: { ...guest.metadata, labels: { 'shoal.dev/guest': 'true' } } }]), [{ ip: '10.0.0.1' }, { ip: '10.0.0.2' }])
@@ -31,7 +31,7 @@ describe('controllers / ingress / plan', () => {
   })
 })
 
-describe('controllers / ingress', () => {
+describe('ingress / controllers / ingress', () => {
   let plane: ControlPlane
   beforeEach(async () => {
     plane = new ControlPlane()

@@ -39,7 +39,7 @@ const grant = (kind: string, to: object, from = 'default'): ReferenceGrant => ({
   },
 })
 
-describe('objects / gateway / listeners', () => {
+describe('ingress / model / gateway / listeners', () => {
   const see = (gateways: readonly Gateway[], grants: readonly ReferenceGrant[] = []) =>
     viewListeners({ classes, gateways, grants, secret }).map((view) => [
       view.unacceptable?.reason ?? view.conflict?.reason ?? view.unresolved?.reason,
@@ -143,7 +143,7 @@ describe('objects / gateway / listeners', () => {
   })
 })
 
-describe('objects / gateway / routes', () => {
+describe('ingress / model / gateway / routes', () => {
   const service = { metadata: { name: 'web', namespace: 'default' }, spec: { ports: [{ port: 80 }] } }
   const services: { readonly [key: string]: object } = { 'default/web': service, 'far/web': service }
   const labels: { readonly [name: string]: { readonly [key: string]: string } } = { far: { team: 'a' } }

@@ -53,7 +53,7 @@ function refused(all: HostWorld): readonly (string | undefined)[] {
   )
 }
 
-describe('objects / hosts / all claims', () => {
+describe('ingress / model / hosts / all claims', () => {
   it('a route gets no host that an Ingress of another namespace had before, and the other way round', () => {
     deepEqual(refused(world([ingress('a', '/', 1)], [route('b', 'b', '/login', 2)])), ['HostnameConflict'])
     deepEqual(refused(world([ingress('a', '/', 1)], [route('a', 'a', '/login', 2)])), [undefined])

@@ -26,7 +26,7 @@ function served(...all: readonly Claim[]): readonly string[] {
   return answers[0] ?? []
 }
 
-describe('objects / hosts / claims', () => {
+describe('ingress / model / hosts / claims', () => {
   it('the first by time keeps the path, and at the same time the first by name', () => {
     deepEqual(served(claim('b', 'x.test', '/', 1), claim('a', 'x.test', '/', 2)), ['b'])
     deepEqual(served(claim('b', 'x.test', '/', 1), claim('a', 'x.test', '/', 1)), ['a'])

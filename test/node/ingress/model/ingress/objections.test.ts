@@ -20,7 +20,7 @@ const each = (all: Texts, expected: readonly string[]): void =>
   Object.entries(all).forEach(([name, value]) => deepEqual(closed({ [name]: value }), expected, name))
 const passwords = (secret: string): Texts => ({ 'auth-type': 'basic', 'auth-secret': secret })
 
-describe('objects / ingress / objections', () => {
+describe('ingress / model / ingress / objections', () => {
   it('closes for what protects at other proxies', () =>
     each(
       {

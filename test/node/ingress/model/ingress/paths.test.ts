@@ -8,7 +8,7 @@ import {
   readTarget,
 } from '../../../../../node/ingress/model/ingress/paths.ts'
 
-describe('objects / ingress / paths', () => {
+describe('ingress / model / ingress / paths', () => {
   const cases: readonly (readonly [written: string, path: string, sent?: string])[] = [
     ['/a/b.html?x=/../y', '/a/b.html'],
     ['/.well-known/x', '/.well-known/x'],

@@ -19,7 +19,7 @@ const external = {
 }
 const ann = { headers: basic('ann', 'secret') }
 
-describe('network / ingress / annotated / access', function () {
+describe('ingress / proxy / annotated / access', function () {
   this.timeout(20_000)
   let site: IngressSite
   let authPort = 0

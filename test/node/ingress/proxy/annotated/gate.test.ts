@@ -7,7 +7,7 @@ import { type Answer, type Asked, classOf, ingressOf, IngressSite } from '../../
 
 const cookieIn = ({ headers }: Answer): string => headers['set-cookie']?.[0]?.split(';')[0] ?? ''
 
-describe('network / ingress / annotated / gate', function () {
+describe('ingress / proxy / annotated / gate', function () {
   this.timeout(20_000)
   let site: IngressSite
   const redirect = async (path: string, asked?: Asked): Promise<string> =>

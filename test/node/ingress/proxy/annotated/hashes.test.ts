@@ -17,7 +17,7 @@ const hashes = {
   plain: `{PLAIN}${password}`,
 }
 
-describe('network / ingress / annotated / hashes', () => {
+describe('ingress / proxy / annotated / hashes', () => {
   for (const [maker, hash] of Object.entries(hashes)) {
     it(`takes the password of ${maker}, and no other`, () => {
       deepEqual(

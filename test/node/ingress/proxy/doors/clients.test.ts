@@ -22,7 +22,7 @@ function helloFor(servername: string): Promise<Buffer> {
   )
 }
 
-describe('network / ingress / doors / clients', () => {
+describe('ingress / proxy / doors / clients', () => {
   let site: IngressSite
   before(async () => {
     site = await IngressSite.start()

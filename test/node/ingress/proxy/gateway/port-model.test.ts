@@ -19,7 +19,7 @@ const says =
   (socket: Socket): void =>
     void socket.on('error', () => socket.destroy()).end(words)
 
-describe('network / ingress / gateway / port model', () => {
+describe('ingress / proxy / gateway / port model', () => {
   const site = new GatewaySite()
   const sockets: DatagramSocket[] = []
   const route = (

@@ -63,7 +63,7 @@ async function slowLine(to: number): Promise<{ readonly port: number; readonly c
   return { port, close: () => void server.close() }
 }
 
-describe('network / ingress / gateway / way', () => {
+describe('ingress / proxy / gateway / way', () => {
   const site = new GatewaySite()
   let authority: KeyedCertificate
   let pair: Pair
