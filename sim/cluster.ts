@@ -3,11 +3,11 @@
 // back, stand still and lose each other, as the run wants it.
 import { assert, required } from '../protocol/base/assert.ts'
 import type { PeerId } from '../protocol/base/ids.ts'
+import { rightsLevel, sizeLevel, timeLevel } from '../protocol/base/levels.ts'
 import type { PeerRole } from '../protocol/base/roles.ts'
 import { decodeGossipBatch, decodeMessage, encodeGossipBatch, encodeMessage } from '../protocol/message/codec.ts'
 import type { GossipBatch, Message } from '../protocol/message/message.ts'
 import type { EngineOptions, PeerRecord } from '../protocol/engine/types.ts'
-import { rightsLevel, sizeLevel, timeLevel } from '../protocol/message/limits.ts'
 import type { Transaction, Write } from '../protocol/message/transaction.ts'
 import { featureLevelKey, removedPrefix } from '../protocol/state/rows.ts'
 import { describeMessage } from './describe.ts'

@@ -1,10 +1,11 @@
 // The releases of Kubernetes that a cluster can speak. It speaks the newest one that all its peers know, so the agreed feature level
 // decides. docs/internals/versions.md says what is held back while that is not the newest of this build.
+import { kubernetes136Level } from '../../protocol/base/levels.ts'
 
 /** Oldest first. `level` is the feature level from which on it is spoken. */
 const releases = [
   { release: '1.32', version: 'v1.32.3', level: 0 },
-  { release: '1.36', version: 'v1.36.3', level: 7 },
+  { release: '1.36', version: 'v1.36.3', level: kubernetes136Level },
 ] as const
 
 /** A minor version of Kubernetes. */

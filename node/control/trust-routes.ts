@@ -1,6 +1,6 @@
 // What the control socket answers about who belongs to the cluster as what: invitations, and the trust in a machine that is there.
+import { guestLevel } from '../../protocol/base/levels.ts'
 import { isFollower, peerRole } from '../../protocol/base/roles.ts'
-import { guestLevel } from '../../protocol/message/limits.ts'
 import { delay } from '../base/clock.ts'
 import { noAgreement } from '../peer/errors.ts'
 import { deleteInvitation, invite, listInvitations, manageTimeoutMs } from '../peer/joining/invitations.ts'

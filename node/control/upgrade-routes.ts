@@ -1,6 +1,6 @@
 // What the control socket answers about upgrades: whether one may begin, its beginning with a package, how it stands, and its end on
 // somebody's wish. Only administrators can begin or end one. Everything that forbids an upgrade is found before anything is changed.
-import { sizeLevel } from '../../protocol/message/limits.ts'
+import { sizeLevel } from '../../protocol/base/levels.ts'
 import { fewMachines } from '../base/many.ts'
 import type { Build } from '../platform/build.ts'
 import { agreedLevel, levelUnchanged } from '../peer/writes/feature-levels.ts'

@@ -95,7 +95,6 @@ export {
   bucketSetting,
   comeBackSetting,
   copiedStorageClass,
-  copiesLevel,
   copiesSetting,
   copySettingsOf,
   everySetting,

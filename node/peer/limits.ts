@@ -411,22 +411,7 @@ export const renewAfterMs = 3_000
 export const renewWithinMs = 10_000
 
 /**
- * The highest feature level that this build knows. 1: sealed keys of the cluster, and levels themselves; 2: removed peers are forgotten;
- * 3: recoveries are proved, and what is signed for newcomers too, and the data key may change; 4: guests; 5: the tunnel, and ranges of a cluster's own;
- * 6: all kinds of Gateway API 1.6; 7: Kubernetes 1.36, see node/base/releases.ts;
- * 8: copies of volumes, turns to reboot, and an agreed time that can be set back; 9: large clusters, in which few peers hold the state;
- * 10: Pods that a volume ties to one machine run without a lease.
+ * The highest feature level that this build knows; protocol/base/levels.ts lists them. It must stay in this file, as a
+ * plain number: released daemons read it from the source text of a build that is offered to them (platform/build.ts).
  */
 export const highestLevel = 10
-
-/** From this level on peers tell each other of full disks. */
-export const fullDiskLevel = 8
-
-/** From this level on every peer serves all kinds of Gateway API 1.6; earlier builds would send in plain text what a BackendTLSPolicy wants encrypted. */
-export const gatewayKindsLevel = 6
-
-/** From this feature level on a peer follows no recovery that is not proved: every build that may have made one signs it. */
-export const provenLevel = 3
-
-/** From this level on nobody has certificates signed for a newcomer without the newcomer's own word. */
-export const joinProofLevel = 3

@@ -15,8 +15,6 @@ export const rebootSettleMs = 60_000
 export const rebootLeaderWaitMs = 3 * looksWithoutWish * upgradeLookMs
 /** No machine has another turn sooner, whatever its system asks: less than a day, so that a daily window is not missed. */
 export const rebootPauseMs = 20 * 3_600_000
-/** From this feature level on every peer that may lead knows turns to reboot, and keeps upgrades apart from them. */
-export const rebootsLevel = 8
 
 /** In a large cluster this share of the machines may have a turn at once, and no more than `atOnceMost`. */
 export const atOnceShare = 0.1

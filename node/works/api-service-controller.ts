@@ -1,5 +1,6 @@
 // Keeps what every cluster begins with, and the endpoints of the API's own Services: the peers whose Nodes are known, without guests, followers and those that shut down. It is a
 // controller like the others, from the composition root, because it joins the API server's plan with the controllers' loop.
+import { gatewayKindsLevel } from '../../protocol/base/levels.ts'
 import { bootstrapCluster, makeApiBalancer, planApiEndpoints } from '../apiserver/bootstrap.ts'
 import { bootstrapGatewayApi, upgradeGatewayApi } from '../ingress/definitions/bootstrap.ts'
 import { bootstrapSnapshots } from '../apiserver/snapshots/bootstrap.ts'
@@ -20,7 +21,6 @@ import { holdsState } from '../objects/guest-nodes.ts'
 import { internalAddress } from '../objects/node-address.ts'
 import { isShutDown } from '../objects/pods/shutdown.ts'
 import { sameJson } from '../objects/pods/fnv.ts'
-import { gatewayKindsLevel } from '../peer/limits.ts'
 
 const bootstrapKey = 'bootstrap'
 const gatewayKey = 'gateway-api'

@@ -1,4 +1,51 @@
-// The feature levels that both the protocol and the controllers go by.
+// The feature level of each feature, oldest first. Each comment says what holds from that level on; level 1 brought
+// sealed cluster keys and the levels themselves. See docs/internals/versions.md.
+// A new level also raises `highestLevel` in node/peer/limits.ts, where released daemons look for it.
 
-/** From this feature level on, every member knows which Pods run without a lease, and keeps them running without a quorum. */
+/** Nothing that a removed peer proposes is applied, and the results of its proposals are forgotten. */
+export const forgettingLevel = 2
+
+/** A proposal is applied only if its proposer has the right to it (`protocol/state/rights.ts`). */
+export const rightsLevel = 3
+
+/** A peer follows only recoveries that are proved: every build that may have made one signs it. */
+export const provenLevel = 3
+
+/** Certificates are signed for a joining peer only with proof that it asked for them. */
+export const joinProofLevel = 3
+
+/** The data key may change. Earlier builds decrypt Secrets with one key only. */
+export const keyRotationLevel = 3
+
+/** Machines may be guests. Earlier builds take them for peers, and would give them the state. */
+export const guestLevel = 4
+
+/** A cluster may have a tunnel and ranges of its own, and no member changes its own place in the tunnel. */
+export const tunnelLevel = 5
+
+/** All kinds of Gateway API 1.6 are served. Earlier builds would ignore a BackendTLSPolicy and send plain text. */
+export const gatewayKindsLevel = 6
+
+/** The cluster speaks Kubernetes 1.36 (`node/base/releases.ts`). */
+export const kubernetes136Level = 7
+
+/** Volumes may have copies. */
+export const copiesLevel = 8
+
+/** Peers tell each other of full disks. */
+export const fullDiskLevel = 8
+
+/** Every peer that may lead knows turns to reboot, and keeps upgrades apart from them. */
+export const rebootsLevel = 8
+
+/** The cluster has a time of its own (`protocol/time`), and the agreed time can be set back. */
+export const timeLevel = 8
+
+/** A cluster may be large: it has followers, entries travel along a tree, and leases are renewed in bulk. */
+export const sizeLevel = 9
+
+/** Stored settings may have any duration, such as `1h30m` or `1w`. Earlier builds read one number and one unit. */
+export const durationsLevel = 10
+
+/** Every member knows which Pods run without a lease, and keeps them running without a quorum. */
 export const servingLevel = 10

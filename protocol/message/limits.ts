@@ -46,23 +46,3 @@ export const maxDepth = 12
  * needs a new feature level.
  */
 export const proposalWindow = 512
-
-/** From this feature level on a cluster may be large: it has followers, entries travel along a tree, and leases are renewed in bulk. */
-export const sizeLevel = 9
-
-export { servingLevel } from '../base/levels.ts'
-
-/** From this feature level on the cluster has a time of its own (`protocol/time`), and the agreed time can be set back. */
-export const timeLevel = 8
-
-/** From this feature level on a cluster may have a tunnel and ranges of its own, and no member changes its own place in the tunnel. */
-export const tunnelLevel = 5
-
-/** From this feature level on machines may be guests; earlier builds take them for peers, and would give them the state. */
-export const guestLevel = 4
-
-/** From this feature level on, nothing is applied that is not among the rights of its proposer (`state/rights.ts`). */
-export const rightsLevel = 3
-
-/** From this feature level on, nothing is applied that a removed peer proposes, and what became of its proposals is forgotten. */
-export const forgettingLevel = 2

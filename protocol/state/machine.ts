@@ -2,9 +2,9 @@
 // It is all that a transaction does to the key space: conditions, writes, revisions, repetitions, the hash of the set.
 // It keeps no history and no queue, and does not know where its rows are stored.
 import { assert } from '../base/assert.ts'
+import { forgettingLevel, rightsLevel, tunnelLevel } from '../base/levels.ts'
 import { decodeTransaction } from '../message/codec.ts'
 import { MessageError } from '../message/errors.ts'
-import { forgettingLevel, rightsLevel, tunnelLevel } from '../message/limits.ts'
 import { featureLevel, firstFailing } from './conditions.ts'
 import { KeySpace } from './key-space.ts'
 import { ProposalResults, tooOld } from './proposal-results.ts'

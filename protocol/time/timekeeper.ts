@@ -1,7 +1,7 @@
 // One machine's part in keeping the cluster's time. Each tells the leader what its clock shows and is told the time; the leader decides it
 // (`verdict.ts`). In between the time runs on by the boot-time clock, so it is kept as an offset to that. No clock is ever set.
 import type { BootMs, PeerId, WallMs } from '../base/ids.ts'
-import { timeLevel } from '../message/limits.ts'
+import { timeLevel } from '../base/levels.ts'
 import type { Transaction } from '../message/transaction.ts'
 import { timeKey } from '../state/rows.ts'
 import {

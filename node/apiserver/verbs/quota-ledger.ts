@@ -4,7 +4,7 @@
 // *ticket*, an empty key. Its conditions are that the note is the one that it saw, and that there are no more tickets which it did not see than
 // units that fit into the room it leaves. So the last write of any order proves that all of them fit. Any other write puts a new note and
 // removes the tickets, and all that were counted under the old note count again.
-import { sizeLevel } from '../../../protocol/message/limits.ts'
+import { sizeLevel } from '../../../protocol/base/levels.ts'
 import type { Condition, Write } from '../../../protocol/message/transaction.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { StoredValue } from '../../store/types.ts'

@@ -1,6 +1,6 @@
 // Makes a backup in a folder or bucket, with the data of volumes if that is asked for: first their copies, then the marks that hold
 // these, and last the file that names them. So whatever file is there has all that it names.
-import { copiesLevel } from '../../copies/api.ts'
+import { copiesLevel } from '../../../protocol/base/levels.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { StateReader } from '../../store/types.ts'
 import { volumesTooEarly } from '../errors.ts'

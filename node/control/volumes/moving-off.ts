@@ -1,5 +1,6 @@
 // Moves all volumes off a peer that is about to go. It only asks, as people do, and looks how far the controllers are; so whoever waits for
 // it may be interrupted, and ask again.
+import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { Client } from '../../client/client.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import {
@@ -11,15 +12,7 @@ import type { PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
-import {
-  copiesLevel,
-  current,
-  isReplaceable,
-  type MovesReport,
-  progressOf,
-  requestOf,
-  requestPatch,
-} from '../../copies/api.ts'
+import { current, isReplaceable, type MovesReport, progressOf, requestOf, requestPatch } from '../../copies/api.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { isLastPeer } from '../../peer/joining/removal.ts'
 import { readPeers } from '../../peer/records.ts'

@@ -1,5 +1,6 @@
 // What the control socket answers about volumes that come back or move. It writes the request on the claim, as the dashboard and kubectl
 // do; the controllers do the rest, so that it goes on whoever dies meanwhile.
+import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { Clock } from '../../base/clock.ts'
 import { fieldOf } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
@@ -16,15 +17,7 @@ import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { claimKeysOf, lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
-import {
-  type ClaimReport,
-  copiesLevel,
-  discarding,
-  type MovesReport,
-  notAsking,
-  requestOf,
-  requestPatch,
-} from '../../copies/api.ts'
+import { type ClaimReport, discarding, type MovesReport, notAsking, requestOf, requestPatch } from '../../copies/api.ts'
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import type { Peer } from '../../peer/peer.ts'

@@ -1,10 +1,11 @@
 // Which of the cluster's own storage classes have still to be made. Pure. Each is made once in a cluster's life, also in clusters that
 // began without it; an annotation of the namespace kube-system says that this was done. Who changes or deletes a class has
 // the last word: unlike an add-on that is applied again at every start, it neither comes back nor is it changed back.
+import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { Namespace } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { defaultClassAnnotation, isDefaultClass, ownProvisioner, ownStorageClass } from '../../objects/volumes/classes.ts'
-import { copiedStorageClass, copiesLevel, copiesSetting } from '../../copies/api.ts'
+import { copiedStorageClass, copiesSetting } from '../../copies/api.ts'
 
 /** The namespace that carries the marks. */
 export const markedNamespace = 'kube-system'

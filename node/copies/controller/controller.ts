@@ -1,6 +1,7 @@
 // Gives each volume that is to have copies a key and its assignment (plan.ts), and sweeps the holders while there are keys (sweeper.ts).
 // Its keys are the names of volumes, and one for the sweep.
 import { randomBytes } from 'node:crypto'
+import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ifNotFound } from '../../client/errors.ts'
@@ -19,7 +20,6 @@ import { assignmentAnnotation, assignmentOf, receiversOf } from '../model/assign
 import { isToBeFilled, sourcesOf } from '../model/copies.ts'
 import { bucketHolder, copiesNamespace, keyField, keySecretName, keySecretType, placeSecretOf } from '../model/names.ts'
 import { recordOf } from '../model/record.ts'
-import { copiesLevel } from '../model/settings.ts'
 import { sweepEveryMs } from '../limits.ts'
 import { planAssignment } from './plan.ts'
 import { keyClusterAnnotation, keyFinalizer, keyVolumeAnnotation, type SweepView } from './sweep-plan.ts'

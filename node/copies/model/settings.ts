@@ -8,8 +8,6 @@ import { jsonIn } from './stored.ts'
 
 /** The class with copies that comes with Shoal. */
 export const copiedStorageClass = 'copied'
-/** The feature level from which volumes have copies. */
-export const copiesLevel = 8
 
 /** How many other peers keep a copy. */
 export const copiesSetting = 'shoal.dev/copies'

@@ -1,9 +1,9 @@
 // What a full peer does for guests: it tells them the table and their own role, and has agreed what they may write of themselves. Who may ask at all was
 // looked at before (question-rights.ts).
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { sizeLevel } from '../../../protocol/base/levels.ts'
 import { type StoredRole, storedRole } from '../../../protocol/base/roles.ts'
 import { isLarge } from '../../../protocol/engine/size.ts'
-import { sizeLevel } from '../../../protocol/message/limits.ts'
 import type { Condition, Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import { transactionOf } from '../../../protocol/state/machine.ts'
 import { keepsPlace, memberIn, mayPropose } from '../../../protocol/state/rights.ts'

@@ -1,8 +1,8 @@
 // Whether a machine that is trusted from now on holds the state or follows, and the writes that give a member another role. Pure but for its reads.
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { sizeLevel } from '../../../protocol/base/levels.ts'
 import { isFollower, peerRole, type StoredRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
-import { sizeLevel } from '../../../protocol/message/limits.ts'
 import type { Condition, Write } from '../../../protocol/message/transaction.ts'
 import { isPublic } from '../../../protocol/paths/endpoints.ts'
 import type { StateReader } from '../../store/types.ts'

@@ -1,9 +1,9 @@
 // Invitations in the agreed state: making, listing and deleting them. The string with the secret is shown once, when the
 // invitation is made; the state keeps what is needed to recognise it.
+import { guestLevel } from '../../../protocol/base/levels.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import type { PeerRole } from '../../../protocol/base/roles.ts'
-import { guestLevel } from '../../../protocol/message/limits.ts'
 import { isPublic } from '../../../protocol/paths/endpoints.ts'
 import { delay, timestamp, type Clock } from '../../base/clock.ts'
 import type { InvitationSummary } from '../../base/control.ts'

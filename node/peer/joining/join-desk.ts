@@ -4,9 +4,9 @@
 // which takes the place of the old one in the same way. It never sees a socket; frames come from the door.
 import { randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { timeLevel } from '../../../protocol/base/levels.ts'
 import { isFollower, standingOf, storedRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
-import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import { ipv4Number } from '../../../protocol/paths/endpoints.ts'
 import type { Clock } from '../../base/clock.ts'

@@ -1,10 +1,10 @@
 // Trusting a guest, and the reverse, while the machine runs: its record in the agreed table gets another role, and the data key comes or
 // goes with it in the same transaction. The machine sees that in the table, makes its disk fit for it and starts again.
 // What a machine had before it became a guest it may have kept: only a rotation of the keys ends that.
+import { guestLevel } from '../../../protocol/base/levels.ts'
 import { isFollower, isUntrustedGuest, type StoredRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Condition } from '../../../protocol/message/transaction.ts'
-import { guestLevel } from '../../../protocol/message/limits.ts'
 import { isApiName } from '../../identity/certificates.ts'
 import { guestsNotYet, lastTrustedPeer, noAgreement, peerUnknown, trustFixed } from '../errors.ts'
 import { defaultHolders } from '../holders/limits.ts'

@@ -1,8 +1,8 @@
 // Gives a machine that joins its place in the tunnel, in the transaction of joining. Pure but for its reads.
+import { tunnelLevel } from '../../../protocol/base/levels.ts'
 import type { PeerRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Condition } from '../../../protocol/message/transaction.ts'
-import { tunnelLevel } from '../../../protocol/message/limits.ts'
 import { freeAddress } from '../../../protocol/paths/addresses.ts'
 import { peersPrefix, removedPrefix } from '../../../protocol/state/rows.ts'
 import { type ClusterNetwork, earlierNetwork } from '../../base/cluster-network.ts'

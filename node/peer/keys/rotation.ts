@@ -3,7 +3,7 @@
 // Secrets move over; then the old ones open nothing any more. Each step is agreed, so that any peer goes on if another dies.
 import { randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
-import { timeLevel } from '../../../protocol/message/limits.ts'
+import { keyRotationLevel, timeLevel } from '../../../protocol/base/levels.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import { patienceMs } from '../../../protocol/time/limits.ts'
 import { isAhead } from '../../base/ahead.ts'
@@ -26,8 +26,6 @@ import {
 import { agreedLevel } from '../writes/feature-levels.ts'
 import { type ClusterKeys, type DataKeys, dataKeyWrite, generationOf } from './cluster-keys.ts'
 
-/** Older builds open Secrets by one key only. */
-const levelNeeded = 3
 const dataKeyBytes = 32
 
 /** There once a rotation has begun. Two peers that begin it at once would each make a data key, and Secrets under the first would be lost. */
@@ -135,7 +133,7 @@ export class Rotation {
     const done = [...lost, ...(present === undefined || isUnderWay ? [] : [begunKeyOf(present)])]
     const result = await commit(
       {
-        conditions: [{ kind: 'featureLevel', atLeast: levelNeeded }, unchanged(store, rotationKey)],
+        conditions: [{ kind: 'featureLevel', atLeast: keyRotationLevel }, unchanged(store, rotationKey)],
         // Also if it is the same: whoever begins at this moment has to look again who is there.
         writes: [putJson(rotationKey, record), ...done.map((key) => ({ kind: 'delete' as const, key }))],
       },

@@ -2,13 +2,14 @@
 // nothing is believed of what the asker says about itself. Nobody has anything signed for another peer, except who lets a
 // machine in: that one shows what the newcomer signed. Pure but for its reads.
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { joinProofLevel } from '../../../protocol/base/levels.ts'
 import { isFollower } from '../../../protocol/base/roles.ts'
 import type { NodeRequest } from '../../identity/certificates.ts'
 import { readUnsigned, tokenRefusal } from '../../identity/tokens.ts'
 import { clientSigner } from '../../identity/user-certificates.ts'
 import type { StateReader } from '../../store/types.ts'
 import { endpointsOf, hostsOf } from '../addresses.ts'
-import { guestAddressesMost, guestsAddressesMost, joinProofLevel } from '../limits.ts'
+import { guestAddressesMost, guestsAddressesMost } from '../limits.ts'
 import { isObject, parseObject, peerKeyOf, peerRecord, readPeers, type Json } from '../records.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
 

@@ -3,7 +3,7 @@
 // sure that it knows the newest state, and looks there what the asker may have (signing-rules.ts).
 import { required } from '../../../protocol/base/assert.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
-import { timeLevel } from '../../../protocol/message/limits.ts'
+import { timeLevel } from '../../../protocol/base/levels.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'

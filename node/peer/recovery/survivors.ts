@@ -2,6 +2,7 @@
 // finds out who should recover a cluster that lost its majority, and follows a newer incarnation when it meets one.
 // It never recovers by itself; a person says so. The act is in recovery.ts, when the peer has stopped.
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { provenLevel } from '../../../protocol/base/levels.ts'
 import type { EngineStatus, PeerRecord } from '../../../protocol/engine/types.ts'
 import { messageVersion } from '../../../protocol/message/codec-version.ts'
 import { timestamp, type Clock } from '../../base/clock.ts'
@@ -18,7 +19,7 @@ import { incarnationLeft, noNewerIncarnation, recoveryImpossible, recoveryNotNee
 import { diagnose, type Diagnosis, withUnasked } from './diagnosis.ts'
 import { chooseExamined, type Examined } from './examined.ts'
 import { mayFollow, standing, type Lineage } from '../lineage.ts'
-import { longQuestionBytes, provenLevel } from '../limits.ts'
+import { longQuestionBytes } from '../limits.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
 import { isProven } from './proof.ts'
 import { planRecovery, type RecoveryPlan } from './recovery-plan.ts'

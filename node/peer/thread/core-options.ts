@@ -1,6 +1,6 @@
 // What the peer thread is told when it starts: who this peer is, what it knows of the others, and where its log must go on.
+import { sizeLevel } from '../../../protocol/base/levels.ts'
 import { isFollower } from '../../../protocol/base/roles.ts'
-import { sizeLevel } from '../../../protocol/message/limits.ts'
 import type { StateStore } from '../../store/types.ts'
 import { peerKeyBytes } from '../../identity/peer-key.ts'
 import { noticeMemory } from '../../platform/notice-board.ts'

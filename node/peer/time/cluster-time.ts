@@ -1,8 +1,8 @@
 // Drives the timekeeper (`protocol/time`) in a daemon: asks the leader, answers as the leader, and has the daemon's clock and the peer
 // thread's follow. It has no timer of its own, and decides nothing about the time.
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { timeLevel } from '../../../protocol/base/levels.ts'
 import type { Attachment } from '../../../protocol/membership/large/tiers.ts'
-import { timeLevel } from '../../../protocol/message/limits.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'
 import { Timekeeper, type TimeReport, type TimeView } from '../../../protocol/time/timekeeper.ts'
 import { areTogether } from '../../../protocol/time/verdict.ts'

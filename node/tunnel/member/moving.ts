@@ -1,8 +1,8 @@
 // Takes one step of a move between VXLAN and the tunnel, for `shoal overlay`, which asks again and again: this daemon starts anew in its
 // own turn. node/tunnel/move.ts says which step; each is one transaction, and the machines follow their records by themselves.
+import { tunnelLevel } from '../../../protocol/base/levels.ts'
 import type { TunnelPlace } from '../../../protocol/base/tunnel-place.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
-import { tunnelLevel } from '../../../protocol/message/limits.ts'
 import { addressOf, idOf } from '../../../protocol/paths/addresses.ts'
 import { isIn } from '../../../protocol/paths/endpoints.ts'
 import type { ClusterNetwork, OverlayKind } from '../../base/cluster-network.ts'

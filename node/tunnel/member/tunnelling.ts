@@ -2,10 +2,10 @@
 // Only a daemon whose machine has a place in the tunnel loads it. It decides nothing itself.
 import { required } from '../../../protocol/base/assert.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
+import { sizeLevel, tunnelLevel } from '../../../protocol/base/levels.ts'
 import type { Random } from '../../../protocol/base/random.ts'
 import { isTrusted } from '../../../protocol/base/roles.ts'
 import type { TunnelPlace } from '../../../protocol/base/tunnel-place.ts'
-import { sizeLevel, tunnelLevel } from '../../../protocol/message/limits.ts'
 import { addressIpv6Of, idOf } from '../../../protocol/paths/addresses.ts'
 import { safeMtu } from '../../../protocol/paths/limits.ts'
 import { chooseZone, type SiteMember } from '../../../protocol/paths/sites.ts'

@@ -1,7 +1,7 @@
 // The leader's part in turns to reboot: it has the next step agreed, keeps new Pods off the machines whose turn it is, and evicts those that are under
 // a disruption budget. It keeps nothing between two looks, and is loaded when the first machine asks for a turn.
 import { isDeepStrictEqual } from 'node:util'
-import { sizeLevel } from '../../../protocol/message/limits.ts'
+import { rebootsLevel, sizeLevel } from '../../../protocol/base/levels.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
 import { fewMachines } from '../../base/many.ts'
 import type { Client } from '../../client/client.ts'
@@ -14,7 +14,7 @@ import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { StateReader } from '../../store/types.ts'
 import { readShares } from '../budget-reading.ts'
 import { fitsBeside } from '../budget-shares.ts'
-import { judgedMost, looksWithoutWish, rebootsLevel, upgradeCommitMs, upgradeLookMs } from '../limits.ts'
+import { judgedMost, looksWithoutWish, upgradeCommitMs, upgradeLookMs } from '../limits.ts'
 import type { Machine } from '../machines.ts'
 import type { UpgradeGround } from '../types.ts'
 import { judgeBudgets } from './budgets.ts'

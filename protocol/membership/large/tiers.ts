@@ -2,8 +2,8 @@
 // all other machines are attached to a holder. Members notice at different moments that the size has changed; until then each answers
 // the other's probes, and a holder gives machines as much time to attach as it gives newcomers.
 import type { BootMs, PeerId } from '../../base/ids.ts'
+import { servingLevel } from '../../base/levels.ts'
 import { type AttachmentMessage, isAttachmentMessage } from '../../message/attachment.ts'
-import { servingLevel } from '../../message/limits.ts'
 import type { MembershipMessage } from '../../message/membership.ts'
 import type { ConnectionLoss, Member, MembershipMachine } from '../types.ts'
 import { AttachedSide } from './attached-side.ts'

@@ -1,10 +1,11 @@
 // Leases in bulk: the machine that asks, its relay, and real engines whose leader answers.
 import { strict as assert } from 'node:assert'
+import { sizeLevel } from '../../../protocol/base/levels.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { LeaseRelay } from '../../../protocol/engine/lease-relay.ts'
 import { Outbox } from '../../../protocol/engine/outbox.ts'
 import { RelayedLease } from '../../../protocol/engine/relayed-lease.ts'
-import { maxPeersInList, sizeLevel } from '../../../protocol/message/limits.ts'
+import { maxPeersInList } from '../../../protocol/message/limits.ts'
 import {
   bulkPeriodMs,
   leaseAskPeriodMs,

@@ -1,9 +1,9 @@
 // The tree of a large cluster: its shape, and real engines that pass entries along it while parents fail.
 import { strict as assert } from 'node:assert'
+import { sizeLevel } from '../../../protocol/base/levels.ts'
 import { treeDigestMs, treeFanout, treePatienceMs } from '../../../protocol/engine/limits.ts'
 import { isLarge } from '../../../protocol/engine/size.ts'
 import { parentOf } from '../../../protocol/engine/tree.ts'
-import { sizeLevel } from '../../../protocol/message/limits.ts'
 import { record, TestCluster } from './harness.ts'
 
 const names = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, at) => `${prefix}${at}`)

@@ -1,7 +1,7 @@
 // What a witness may have agreed: what its builds write, and nothing by which its key would get further.
 import { strict as assert } from 'node:assert'
+import { rightsLevel, tunnelLevel } from '../../../protocol/base/levels.ts'
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
-import { rightsLevel, tunnelLevel } from '../../../protocol/message/limits.ts'
 import type { Condition, Transaction, Write } from '../../../protocol/message/transaction.ts'
 import { StateMachine } from '../../../protocol/state/machine.ts'
 import { mayPropose, memberIn, type Member } from '../../../protocol/state/rights.ts'

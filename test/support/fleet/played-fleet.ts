@@ -14,7 +14,7 @@ import { readReboots, rebootTurnsOf } from '../../../node/upgrade/reboots/record
 import { type Attempt, readShortWish, turnsOf, wishWrites } from '../../../node/upgrade/records.ts'
 import type { StationView } from '../../../node/upgrade/station.ts'
 import { Upgrader } from '../../../node/upgrade/upgrader.ts'
-import { sizeLevel } from '../../../protocol/message/limits.ts'
+import { sizeLevel } from '../../../protocol/base/levels.ts'
 import { featureLevelKey } from '../../../protocol/state/rows.ts'
 import { FakeApi } from '../api/fake-api.ts'
 import { ManualClock } from '../manual-clock.ts'

@@ -1,6 +1,7 @@
 // The part of the volume controller that gives claims other volumes: it gathers what the plans of this folder see, and takes their steps.
 // Every write names the version that was seen, and what stops a Pod's data or deletes a volume is asked of the API first.
 import { required } from '../../../../protocol/base/assert.ts'
+import { copiesLevel } from '../../../../protocol/base/levels.ts'
 import type { WorkResult } from '../../../base/work-queue.ts'
 import { ifNotFound } from '../../../client/errors.ts'
 import { type EventRecorder, referenceTo } from '../../../client/event-recorder.ts'
@@ -13,7 +14,7 @@ import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { abandonVolume } from '../../../objects/volumes/annotations.ts'
 import { claimKeysOf, lastingClaimKeysOf } from '../../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../../objects/volumes/classes.ts'
-import { copiesLevel, copySettingsOf, discarding, isReplaceable, moveFinalizer } from '../../../copies/api.ts'
+import { copySettingsOf, discarding, isReplaceable, moveFinalizer } from '../../../copies/api.ts'
 import { classNameOf } from '../../../objects/volumes/matching.ts'
 import { type ControllerDeps, settled } from '../../controller.ts'
 import { setFinalizers } from '../../finalizers.ts'

@@ -12,7 +12,7 @@ import { isPodActive, isPodReady, podCondition } from '../../../../node/objects/
 import { isRetained } from '../../../../node/objects/pods/retention.ts'
 import { grantedTie, tieAnnotation } from '../../../../node/objects/pods/tie.ts'
 import { taintUnreachable } from '../../../../node/objects/pods/tolerations.ts'
-import { servingLevel } from '../../../../protocol/message/limits.ts'
+import { servingLevel } from '../../../../protocol/base/levels.ts'
 import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const containers = [{ name: 'main', image: 'nginx' }]

@@ -3,7 +3,7 @@ import { deepStrictEqual, equal, notEqual } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { dataKeyKeyOf } from '../../../../node/peer/records.ts'
 import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
-import { guestLevel } from '../../../../protocol/message/limits.ts'
+import { guestLevel } from '../../../../protocol/base/levels.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 

@@ -12,7 +12,7 @@ import { changeTrust } from '../../../../node/peer/joining/trust-change.ts'
 import { dataKeyKeyOf } from '../../../../node/peer/records.ts'
 import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { guestLevel } from '../../../../protocol/message/limits.ts'
+import { guestLevel } from '../../../../protocol/base/levels.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { oneDay, TestCluster } from '../../../support/peer/peers.ts'
 

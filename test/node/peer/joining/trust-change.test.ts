@@ -5,7 +5,7 @@ import { changeTrust, type TrustDeps } from '../../../../node/peer/joining/trust
 import { dataKeyKeyOf, parseObject, peerKeyOf, putJson, readPeers } from '../../../../node/peer/records.ts'
 import { withOwnRevision } from '../../../../node/peer/writes/own-revision.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { guestLevel } from '../../../../protocol/message/limits.ts'
+import { guestLevel } from '../../../../protocol/base/levels.ts'
 import type { Transaction } from '../../../../protocol/message/transaction.ts'
 import { featureLevelKey } from '../../../../protocol/state/rows.ts'
 import { AgreedTable } from '../../../support/peer/agreed-table.ts'

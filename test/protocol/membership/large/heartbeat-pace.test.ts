@@ -1,6 +1,6 @@
 // Under overload holders slow the heartbeats down. That must spare messages and false deaths, and cause none.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { servingLevel, sizeLevel } from '../../../../protocol/message/limits.ts'
+import { servingLevel, sizeLevel } from '../../../../protocol/base/levels.ts'
 import { Fleet, type Machine } from './fleet.ts'
 
 const holders = 3

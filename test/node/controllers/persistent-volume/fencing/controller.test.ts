@@ -7,7 +7,7 @@ import { isPodReady } from '../../../../../node/objects/pods/lifecycle.ts'
 import { grantedTie, isTied, tieOf, tiePatch } from '../../../../../node/objects/pods/tie.ts'
 import { isUnfenced } from '../../../../../node/objects/volumes/fencing.ts'
 import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
-import { servingLevel } from '../../../../../protocol/message/limits.ts'
+import { servingLevel } from '../../../../../protocol/base/levels.ts'
 import { atHome, onInternet } from '../../../../support/volumes/volume-fixtures.ts'
 import { type Workload, World } from '../replacing/world.ts'
 
