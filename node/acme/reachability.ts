@@ -1,7 +1,15 @@
 // Whether a name leads to the cluster, judged by what DNS and each of its addresses answered, and what people are told
 // if it does not. The authority may pick any of the addresses, IPv6 first, so one wrong address is enough to wait.
 // Pure.
-import { BlockList, isIPv6 } from 'node:net'
+import { isIPv6 } from 'node:net'
+import {
+  carrierNatRange,
+  privateRanges,
+  uniqueLocalRange,
+  unroutedIPv4,
+  unroutedRanges,
+} from '../../protocol/base/address-ranges.ts'
+import { rangeMatcher } from '../platform/outside/range-matcher.ts'
 import type { Problem } from './model/account.ts'
 
 /** What one address did with a challenge. */
@@ -18,34 +26,19 @@ export type Finding = Probe & { readonly address: string }
 /** A problem of a name, before it has a time. */
 export type Obstacle = Pick<Problem, 'reason' | 'message'>
 
-function rangesOf(...ranges: readonly string[]): (address: string) => boolean {
-  const list = new BlockList()
-  const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIPv6(address) ? 'ipv6' : 'ipv4')
-  for (const [network = '', length] of ranges.map((range) => range.split('/')))
-    list.addSubnet(network, Number(length), familyOf(network))
-  return (address) => list.check(address, familyOf(address))
-}
+const awsMetadataRange = 'fd00:ec2::/32'
 
 /** No site has such an address, and a cloud's metadata has: it is never asked, whatever a tenant's DNS says. */
-export const isNoSite = rangesOf(
-  '0.0.0.0/8',
-  '169.254.0.0/16',
-  '224.0.0.0/3',
-  '::/128',
-  'fe80::/10',
-  'ff00::/8',
-  'fd00:ec2::/32',
+export const isNoSite = rangeMatcher(
+  ...unroutedRanges('unspecified'),
+  ...unroutedRanges('link-local'),
+  ...unroutedRanges('multicast'),
+  unroutedIPv4.reserved,
+  awsMetadataRange,
 )
 
-const isPrivate = rangesOf(
-  '10.0.0.0/8',
-  '100.64.0.0/10',
-  '127.0.0.0/8',
-  '172.16.0.0/12',
-  '192.168.0.0/16',
-  '::1/128',
-  'fc00::/7',
-)
+/** Loopback is among them because a private authority may run on this machine. */
+const isPrivate = rangeMatcher(...privateRanges, uniqueLocalRange, carrierNatRange, ...unroutedRanges('loopback'))
 
 /** Whether the authority is known to validate from the internet, and to issue for public names only. */
 export const isPublicAuthority = (directory: string): boolean =>

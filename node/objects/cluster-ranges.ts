@@ -1,6 +1,7 @@
 // The rules for the settings of a cluster's network: what `shoal init` accepts, what counts as sound when it is read
 // back, and which networks of a machine stand in the way of a range. Pure: the caller asks the machine for its
 // networks.
+import { privateRanges, unroutedIPv4 } from '../../protocol/base/address-ranges.ts'
 import { required } from '../../protocol/base/assert.ts'
 import {
   type ClusterNetwork,
@@ -57,13 +58,7 @@ const rules: { readonly [name in RangeName]: RangeRule } = {
 }
 
 /** Addresses that are not routed between machines (RFC 6890). */
-const specialRanges = [
-  ['0.0.0.0/8', 'unspecified'],
-  ['127.0.0.0/8', 'loopback'],
-  ['169.254.0.0/16', 'link-local'],
-  ['224.0.0.0/4', 'multicast'],
-  ['240.0.0.0/4', 'reserved'],
-] as const
+const specialRanges = Object.entries(unroutedIPv4).map(([purpose, range]) => [range, purpose] as const)
 
 /** A Service with one of these as its node port would take it away from every machine. */
 const portsOfMachines: ReadonlyMap<number, string> = new Map([
@@ -242,9 +237,6 @@ function isInTheWay({ cidr, isOnLink = false }: MachineNetwork, range: AddressRa
   if (own === undefined || !overlaps(own, range)) return false
   return isOnLink || sizeOf(own) <= sizeOf(range)
 }
-
-/** RFC 1918. */
-const privateRanges = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'] as const
 
 /** The highest private range of that size that overlaps none of these: LANs and clouds begin at the low end. */
 function highestFree(bits: number, taken: readonly AddressRange[]): string | undefined {

@@ -1,5 +1,6 @@
 // IPv4 addresses and endpoints as the choice of paths needs them: which are in the own network, which are public, and
 // which may be dialled at all. Pure.
+import { carrierNatRange, privateRanges, unroutedIPv4 } from '../base/address-ranges.ts'
 import { hostMostChars } from './limits.ts'
 import type { Endpoint } from './types.ts'
 
@@ -8,10 +9,8 @@ const ipv4 = new RegExp(`^${octet}(?:\\.${octet}){3}$`)
 /** The last label begins with a letter, so that no resolver reads the name as a number. */
 const dnsName = /^(?:[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?\.)*[a-z](?:[a-z\d-]{0,61}[a-z\d])?$/
 
-/** RFC 1918, and RFC 6598 for carriers. */
-const privateNetworks = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10']
-/** "This network", loopback, link-local with the metadata services of clouds, multicast and reserved (RFC 6890). */
-const specialNetworks = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3']
+const privateNetworks = [...privateRanges, carrierNatRange]
+const specialNetworks = Object.values(unroutedIPv4)
 
 /** Whether the text is an IPv4 address. */
 export const isIpv4 = (host: string): boolean => ipv4.test(host)

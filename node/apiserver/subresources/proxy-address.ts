@@ -2,9 +2,11 @@
 // server into his hand: addresses of the machine itself and of its link are refused (CVE-2020-8562), and a Node is reached only
 // at its kubelet, never at an address or port that the request names (CVE-2022-3294).
 // Source: Kubernetes documentation, "Access Services Running on Clusters" (manually constructing API server proxy URLs).
-import { BlockList, isIPv4 } from 'node:net'
+import { isIPv4 } from 'node:net'
+import { unroutedIPv4 } from '../../../protocol/base/address-ranges.ts'
 import { listIn, numberIn, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { rangeMatcher } from '../../platform/outside/range-matcher.ts'
 import { badRequest, serviceUnavailable } from '../status.ts'
 
 /** `[scheme:]name[:port]`, as the name in a proxy's path. */
@@ -22,8 +24,7 @@ export interface ProxyAddress {
   readonly port: number
 }
 
-const forbidden = new BlockList()
-for (const [network, prefix] of [['0.0.0.0', 8], ['127.0.0.0', 8], ['169.254.0.0', 16], ['224.0.0.0', 4], ['240.0.0.0', 4]] as const) forbidden.addSubnet(network, prefix)
+const isUnrouted = rangeMatcher(...Object.values(unroutedIPv4))
 
 /** Reads the name of a proxy's path. Throws BadRequest. */
 export function proxyName(text: string): ProxyName {
@@ -60,6 +61,6 @@ export function podAddress(asked: ProxyName, pod: JsonObject): ProxyAddress {
 
 function checked(address: ProxyAddress): ProxyAddress {
   if (!Number.isInteger(address.port) || address.port < 1 || address.port > 65_535) throw badRequest(`${address.port} is not a port`)
-  if (!isIPv4(address.host) || forbidden.check(address.host)) throw badRequest('address not allowed')
+  if (!isIPv4(address.host) || isUnrouted(address.host)) throw badRequest('address not allowed')
   return address
 }

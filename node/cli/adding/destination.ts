@@ -1,5 +1,13 @@
 // Where ssh is to go: checks what the user has typed, and reads what their configuration makes of it. Pure.
-import { BlockList, isIPv4 } from 'node:net'
+import { isIPv4 } from 'node:net'
+import {
+  benchmarkingRange,
+  carrierNatRange,
+  privateRanges,
+  protocolAssignmentsRange,
+  unroutedIPv4,
+} from '../../../protocol/base/address-ranges.ts'
+import { rangeMatcher } from '../../platform/outside/range-matcher.ts'
 import { badArgument } from '../errors.ts'
 
 /** How ssh reaches a host. */
@@ -38,20 +46,13 @@ export function routeOf(configuration: string): Route {
 /**
  * RFC 6890. The ranges for documentation count as public: they stand for such addresses, and no real network has them.
  */
-const notPublic = new BlockList()
-const specialRanges = [
-  ['0.0.0.0', 8],
-  ['10.0.0.0', 8],
-  ['100.64.0.0', 10],
-  ['127.0.0.0', 8],
-  ['169.254.0.0', 16],
-  ['172.16.0.0', 12],
-  ['192.0.0.0', 24],
-  ['192.168.0.0', 16],
-  ['198.18.0.0', 15],
-  ['224.0.0.0', 3],
-] as const
-for (const [network, prefix] of specialRanges) notPublic.addSubnet(network, prefix)
+const isNotPublic = rangeMatcher(
+  ...privateRanges,
+  carrierNatRange,
+  benchmarkingRange,
+  protocolAssignmentsRange,
+  ...Object.values(unroutedIPv4),
+)
 
 /** Whether this is an IPv4 address that means the same machine everywhere. */
-export const isPublicIPv4 = (address: string): boolean => isIPv4(address) && !notPublic.check(address)
+export const isPublicIPv4 = (address: string): boolean => isIPv4(address) && !isNotPublic(address)

@@ -1,5 +1,6 @@
 // The networks from which Services get addresses: the cluster's own, and those that ServiceCIDRs add. A Service's
 // address takes the place of whatever else has it, so a further network must lie apart from all that is in use. Pure.
+import { unroutedIPv4, unroutedIPv6 } from '../../../protocol/base/address-ranges.ts'
 import type { ObjectRanges } from '../../base/cluster-network.ts'
 import { addressRange, overlaps } from '../address-ranges.ts'
 import { familyOf, podNetworkIpv6 } from './ip-families.ts'
@@ -27,16 +28,7 @@ export interface Occupied {
 /** Addresses that are not routed (RFC 6890). */
 const special: Occupied = {
   by: 'special uses',
-  ranges: [
-    '0.0.0.0/8',
-    '127.0.0.0/8',
-    '169.254.0.0/16',
-    '224.0.0.0/4',
-    '240.0.0.0/4',
-    '::/127',
-    'fe80::/10',
-    'ff00::/8',
-  ],
+  ranges: [...Object.values(unroutedIPv4), ...Object.values(unroutedIPv6)],
 }
 
 /** What a machine has: its networks as its Node's annotation lists them, and the addresses of its status. */

@@ -2,6 +2,14 @@
 // for them; Shoal reads them as Go does (golang.org/x/net/http/httpproxy), so that the daemon, containerd and restic
 // agree.
 import { BlockList, isIP } from 'node:net'
+import {
+  benchmarkingRange,
+  carrierNatRange,
+  privateRanges,
+  uniqueLocalRange,
+  unroutedIPv4,
+  unroutedIPv6,
+} from '../../../protocol/base/address-ranges.ts'
 import { badProxy } from './errors.ts'
 
 /** Variables by their names. */
@@ -18,16 +26,14 @@ export const alwaysDirect: readonly string[] = [
   'localhost',
   '.svc',
   '.cluster.local',
-  '127.0.0.0/8',
-  '10.0.0.0/8',
-  '172.16.0.0/12',
-  '192.168.0.0/16',
-  '100.64.0.0/10',
-  '169.254.0.0/16',
-  '198.18.0.0/15',
-  '::1/128',
-  'fc00::/7',
-  'fe80::/10',
+  unroutedIPv4.loopback,
+  ...privateRanges,
+  carrierNatRange,
+  unroutedIPv4['link-local'],
+  benchmarkingRange,
+  unroutedIPv6.loopback,
+  uniqueLocalRange,
+  unroutedIPv6['link-local'],
 ]
 
 /** Docker and systemd pass on the quotes that a shell would have taken off. */

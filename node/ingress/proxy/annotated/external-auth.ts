@@ -2,6 +2,7 @@
 // documentation, ngx_http_auth_request_module; ingress-nginx documentation, "External Authentication".
 import { lookup } from 'node:dns/promises'
 import { PassThrough } from 'node:stream'
+import { unroutedRanges } from '../../../../protocol/base/address-ranges.ts'
 import { addressRange } from '../../../objects/address-ranges.ts'
 import { expanded, type RequestFacts } from '../../model/ingress/variables.ts'
 import { ingressAuthAnswerMs, ingressRemembered, ingressResolvedMs, ingressTries } from '../../../network/limits.ts'
@@ -18,8 +19,8 @@ import { Recent } from './recent.ts'
 export type AuthAnswer = Pick<BackendAnswer, 'status' | 'headers'>
 
 const rangesOf = (...texts: readonly string[]) => texts.flatMap((text) => addressRange(text) ?? [])
-const ofMachine = rangesOf('127.0.0.0/8', '0.0.0.0/8', '::1', '::')
-const ofLink = rangesOf('169.254.0.0/16', 'fe80::/10')
+const ofMachine = rangesOf(...unroutedRanges('loopback'), ...unroutedRanges('unspecified'))
+const ofLink = rangesOf(...unroutedRanges('link-local'))
 
 /** Whoever may write an Ingress may not ask what only the machine can reach. The proxy itself is open to all. */
 export function mayBeAsked({ address, port }: Backend, ownPorts: ReadonlySet<number>): boolean {
