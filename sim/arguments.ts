@@ -1,5 +1,6 @@
 // What the command `shoal sim` may be told, read and checked. Pure: it answers the arguments, or what is wrong with them.
 
+import { secondsOrDurationMs } from '../node/base/durations.ts'
 import type { Weather } from './options.ts'
 
 export const usage = `shoal sim: runs clusters in virtual time from seeds, with faults, and checks what must hold.
@@ -42,14 +43,6 @@ export interface Arguments {
 const flags = ['--timeline', '--speed', '--loops', '--calm']
 const values = ['--seed', '--seeds', '--peers', '--time', '--hours', '--days', '--jobs', '--scenario', '--faults', '--history']
 
-/** Milliseconds of `45s`, `30m`, `2h` or a number of seconds; undefined when it is none. */
-export function durationMs(text: string): number | undefined {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text)
-  if (match === null) return undefined
-  const unitMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }[match[2] ?? 's']
-  return unitMs === undefined ? undefined : Number(match[1]) * unitMs
-}
-
 /** The arguments, or what is wrong with them. */
 export function readArguments(words: readonly string[]): Arguments | string {
   const given = new Map<string, string>()
@@ -60,7 +53,7 @@ export function readArguments(words: readonly string[]): Arguments | string {
     else return `unknown argument ${name}`
   }
   const number = (name: string): number | undefined => (given.has(name) ? Number(given.get(name)) : undefined)
-  const faultyMs = durationMs(given.get('--time') ?? '20s')
+  const faultyMs = secondsOrDurationMs(given.get('--time') ?? '20s')
   const seed = number('--seed') ?? 1
   const seeds = number('--seeds') ?? 1
   const [peers, hours, days, jobs] = [number('--peers'), number('--hours'), number('--days'), number('--jobs')]

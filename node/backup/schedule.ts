@@ -1,5 +1,7 @@
 // Backups on a schedule: what the cluster is told in a Secret, and when the next one is due. Pure.
+import { durationsLevel } from '../../protocol/base/levels.ts'
 import { isAhead } from '../base/ahead.ts'
+import { durationMs, inSingleUnit } from '../base/durations.ts'
 import { badSchedule } from './errors.ts'
 import { everyLeastMs, everyMostMs, keepDefault, keepMost, retryMs } from './limits.ts'
 
@@ -38,15 +40,29 @@ export interface ScheduleRecord {
   readonly reason?: string | undefined
 }
 
-const units: { readonly [unit: string]: number } = { m: 60_000, h: 3_600_000, d: 86_400_000 }
-
-/** `30m`, `6h`, `1d`. Throws SHOAL_BAD_SCHEDULE. */
+/** Milliseconds of `30m`, `1h30m` or `1w`. Throws SHOAL_BAD_SCHEDULE. */
 export function everyIn(text: string): number {
-  const [, count = '', unit = ''] = /^(\d{1,4})([mhd])$/.exec(text) ?? []
-  const ms = Number(count) * (units[unit] ?? Number.NaN)
+  const ms = Math.round(durationMs(text) ?? 0)
   if (!(ms >= everyLeastMs && ms <= everyMostMs))
     throw badSchedule.make({ given: `--every ${text}`, expected: 'a time from 5m to 30d, such as 6h' })
   return ms
+}
+
+/** The only intervals that builds below `durationsLevel` read. */
+const olderSpelling = /^\d{1,4}[mhd]$/
+
+/** The interval as every build reads it, if it has such a spelling: `7d` for `1w`. Throws SHOAL_BAD_SCHEDULE. */
+export function compatibleEvery(text: string): string {
+  return [text, inSingleUnit(everyIn(text))].find((spelling) => olderSpelling.test(spelling)) ?? text
+}
+
+/** Throws SHOAL_BAD_SCHEDULE if a peer at this feature level might not read the interval, and so make no backups. */
+export function checkEveryLevel(text: string, featureLevel: number): void {
+  if (featureLevel >= durationsLevel || olderSpelling.test(text)) return
+  throw badSchedule.make({
+    given: `--every ${text}`,
+    expected: 'whole days, hours or minutes (at most 9999m) until all peers are upgraded',
+  })
 }
 
 /** How many are kept. Throws SHOAL_BAD_SCHEDULE. */

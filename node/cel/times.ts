@@ -1,20 +1,11 @@
 // Times and durations: how they are written, and what of a calendar they name in a zone. Source: the CEL language
 // definition, "Timestamps" and "Duration"; RFC 3339; Go's notation of durations.
+import { goDurationNs } from '../base/durations.ts'
 import { global, method } from './functions.ts'
 import type { Overload } from './functions.ts'
 import { CelError, Duration, Timestamp } from './values.ts'
 
 const second = 1_000_000_000n
-const units: { readonly [unit: string]: bigint } = {
-  ns: 1n,
-  us: 1_000n,
-  µs: 1_000n,
-  μs: 1_000n,
-  ms: 1_000_000n,
-  s: second,
-  m: 60n * second,
-  h: 3600n * second,
-}
 
 const times = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.(\d+))?(?:[Zz]|([+-])(\d\d):(\d\d))$/
 
@@ -44,21 +35,9 @@ export function timestampOf(text: string): Timestamp {
 
 /** Reads a duration such as `1h30m` or `-1.5s`. */
 export function durationOf(text: string): Duration {
-  const [, sign, rest = ''] = /^([+-]?)(.*)$/.exec(text) ?? []
-  const parts = [...rest.matchAll(/(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/gy)]
-  const isWhole =
-    parts.reduce((length, [part]) => length + part.length, 0) === rest.length &&
-    parts.every(([, whole, fraction = '']) => `${whole}${fraction}` !== '')
-  if (rest !== '0' && (parts.length === 0 || !isWhole)) throw new CelError(`invalid duration "${text}"`)
-  const ns = parts.reduce((sum, [, whole = '', fraction = '', unit = 's']) => {
-    const scale = units[unit] ?? 1n
-    return (
-      sum +
-      BigInt(whole || '0') * scale +
-      (fraction === '' ? 0n : (BigInt(fraction) * scale) / 10n ** BigInt(fraction.length))
-    )
-  }, 0n)
-  return new Duration(sign === '-' ? -ns : ns)
+  const ns = goDurationNs(text)
+  if (ns === undefined) throw new CelError(`invalid duration "${text}"`)
+  return new Duration(ns)
 }
 
 const fractionOf = (ns: bigint): string => (ns === 0n ? '' : `.${String(ns).padStart(9, '0').replace(/0+$/, '')}`)

@@ -1,26 +1,12 @@
 // A time in the past as people give it: how long ago (`90m`, `1h30m`, `2d`), or when (`14:05`, `2026-01-31`, RFC 3339).
 // Pure.
+import { durationMs } from '../base/durations.ts'
 import { badArgument } from './errors.ts'
-
-const unitMs: { readonly [unit: string]: number } = {
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-  w: 7 * 86_400_000,
-}
-
-/** The length of a time such as `1h30m`; undefined for what is none. */
-export function durationMs(text: string): number | undefined {
-  const parts = [...text.matchAll(/(\d+)([smhdw])/g)]
-  if (parts.length === 0 || parts.map(([part]) => part).join('') !== text) return undefined
-  return parts.reduce((sum, [, count = '', unit = '']) => sum + Number(count) * (unitMs[unit] ?? 0), 0)
-}
 
 /** Throws `badArgument`, naming `flag`, for what is no time, and for what is still to come. */
 export function pastTime(text: string, nowMs: number, flag = 'since'): number {
   const agoMs = durationMs(text)
-  if (agoMs !== undefined) return nowMs - agoMs
+  if (agoMs !== undefined) return nowMs - Math.round(agoMs)
   const clock = /^(\d{1,2}):(\d{2})$/.exec(text)
   const today = new Date(nowMs)
   const atMs =

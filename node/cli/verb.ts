@@ -1,5 +1,6 @@
 // What a verb of the command is: its call, its help, and the function that does it. Verbs live in verbs/, by subject, and
 // have a line each in verbs/registry.ts.
+import { secondsOrDurationMs } from '../base/durations.ts'
 import type { OptionSpec } from '../base/options.ts'
 import { badArgument } from './errors.ts'
 
@@ -51,6 +52,18 @@ export interface Verb {
   readonly passThrough?: boolean
   /** Answers the exit status. */
   readonly run: (context: CliContext, args: readonly string[], flags: Flags, lists?: FlagLists) => Promise<number>
+}
+
+/** Whole seconds from a flag that has a number of seconds or a duration such as `1h30m`, within bounds. */
+export function secondsFlag(flags: Flags, name: string, fallback: number, least: number, most: number): number {
+  if (flags[name] === undefined) return fallback
+  const text = String(flags[name])
+  const seconds = (secondsOrDurationMs(text) ?? Number.NaN) / 1_000
+  if (Number.isInteger(seconds) && seconds >= least && seconds <= most) return seconds
+  throw badArgument.make({
+    argument: `--${name} ${text}`,
+    expected: `from ${least} to ${most} whole seconds, as a number or as a duration such as 1h30m`,
+  })
 }
 
 /** A whole number from a flag, within bounds. */

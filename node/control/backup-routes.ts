@@ -1,6 +1,6 @@
 // What the control socket answers about backups.
 import { Readable } from 'node:stream'
-import { scheduleIn, scheduleSecret } from '../backup/schedule.ts'
+import { checkEveryLevel, scheduleIn, scheduleSecret } from '../backup/schedule.ts'
 import { fillingVolumes } from '../backup/state/filling.ts'
 import type { ListSnapshots } from '../backup/state/finding-data.ts'
 import { restoreCommitMs } from '../backup/state/limits.ts'
@@ -13,6 +13,7 @@ import { type Sealed, takeBackup, type TakingParts } from '../backup/state/takin
 import { type ControlCaller, fieldOf, passphraseHeader, placeHeader } from '../base/control.ts'
 import { ifNotFound } from '../client/errors.ts'
 import { secrets } from '../client/resource-types.ts'
+import { agreedLevel } from '../peer/writes/feature-levels.ts'
 import type { ControlRoutes } from './control-server.ts'
 import { needsAdminCertificate } from './errors.ts'
 
@@ -51,7 +52,9 @@ export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnap
     },
     'PUT /backup/schedule': async ({ body }) => {
       const fields = fieldsIn(await body())
-      if (scheduleIn(fields).withVolumes) checkVolumesLevel(parts.store)
+      const { every, withVolumes } = scheduleIn(fields)
+      checkEveryLevel(every, agreedLevel(parts.store))
+      if (withVolumes) checkVolumesLevel(parts.store)
       await saveSecret(parts.client, scheduleSecret.name, fields)
       // The first one is due at once, also where there was such a schedule already.
       await parts.peer.agreed.commit(

@@ -102,6 +102,7 @@ export {
   hookContainerSetting,
   hookSetting,
   isOn,
+  olderSpellingOf,
   oneLineSetting,
   settingNames,
   settingRefusal,

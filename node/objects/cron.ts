@@ -1,6 +1,7 @@
 // Cron schedules as CronJobs write them: five fields, names of months and days, the @descriptors and @every. Reads the text,
 // and answers the next moment of a schedule in a time zone. It never asks what time it is.
 // Source: Kubernetes concepts, CronJob (schedule syntax); the messages are those that clients of the reference see.
+import { goDurationMs } from '../base/durations.ts'
 
 /** When a schedule comes due. */
 export interface CronSchedule {
@@ -66,15 +67,12 @@ export function isTimeZone(zone: string): boolean {
   }
 }
 
-const unitsMs: { readonly [unit: string]: number } = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000, m: minuteMs, h: 60 * minuteMs }
-
 function parseEvery(text: string): ParsedSchedule {
   const length = text.slice('@every '.length)
-  const parts = [...length.matchAll(/(\d+(?:\.\d+)?)(ns|us|\u00b5s|ms|s|m|h)/g)]
-  if (parts.length === 0 || parts.map((part) => part[0]).join('') !== length) {
+  const sumMs = goDurationMs(length)
+  if (sumMs === undefined) {
     return { ok: false, message: `failed to parse duration ${text}: time: invalid duration ${JSON.stringify(length)}` }
   }
-  const sumMs = parts.reduce((sum, part) => sum + Number(part[1]) * (unitsMs[part[2] ?? ''] ?? 0), 0)
   const everyMs = Math.max(1000, Math.floor(sumMs / 1000) * 1000)
   return { ok: true, schedule: { next: (afterMs) => Math.floor(afterMs / 1000) * 1000 + everyMs } }
 }

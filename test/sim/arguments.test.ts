@@ -1,14 +1,15 @@
 // The simulator's arguments: what is understood and what is refused.
 import assert from 'node:assert/strict'
-import { durationMs, readArguments } from '../../sim/arguments.ts'
+import { secondsOrDurationMs } from '../../node/base/durations.ts'
+import { readArguments } from '../../sim/arguments.ts'
 
 describe('sim / arguments', () => {
   it('reads durations', () => {
-    assert.equal(durationMs('30m'), 1_800_000)
-    assert.equal(durationMs('45s'), 45_000)
-    assert.equal(durationMs('1.5h'), 5_400_000)
-    assert.equal(durationMs('7'), 7000)
-    assert.equal(durationMs('soon'), undefined)
+    assert.equal(secondsOrDurationMs('30m'), 1_800_000)
+    assert.equal(secondsOrDurationMs('45s'), 45_000)
+    assert.equal(secondsOrDurationMs('1.5h'), 5_400_000)
+    assert.equal(secondsOrDurationMs('7'), 7000)
+    assert.equal(secondsOrDurationMs('soon'), undefined)
   })
   it('reads the arguments and names what is wrong', () => {
     assert.deepEqual(readArguments(['--seed', '9', '--peers', '5', '--time', '1m', '--seeds', '3']), {

@@ -1,6 +1,7 @@
 // `shoal user`: personal kubeconfigs. The API server makes the token. Its role is bound, by ordinary bindings, to a
 // group that only this token is in: so a binding that is left over, or that undo or a restore brings back, gives nobody
 // anything.
+import { durationMs } from '../../base/durations.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { clusterRoleBindings, clusterRoles, namespaces, roleBindings, roles } from '../../client/resource-types.ts'
 import type { Client } from '../../client/client.ts'
@@ -10,7 +11,6 @@ import type { JsonObject } from '../../objects/json.ts'
 import { kubeconfigGroup, kubeconfigMostSeconds, teamPaths } from '../../objects/team/settings.ts'
 import type { Connection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
-import { durationMs } from '../past-time.ts'
 import { table } from '../table.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { noSuchKubeconfig } from './errors.ts'
@@ -94,7 +94,7 @@ async function bind(client: Client, id: string, user: string, { kind, role, name
 
 function secondsOf(flags: Flags): number {
   const text = String(flags['for'] ?? '30d')
-  const seconds = (durationMs(text) ?? 0) / 1000
+  const seconds = Math.floor((durationMs(text) ?? 0) / 1000)
   if (seconds < 1 || seconds > kubeconfigMostSeconds)
     throw badArgument.make({ argument: `--for ${text}`, expected: 'a time of at most a year, such as 8h, 30d or 12w' })
   return seconds

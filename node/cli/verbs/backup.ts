@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
 import { backupName } from '../../backup/places/names.ts'
-import { everyIn, keepIn } from '../../backup/schedule.ts'
+import { compatibleEvery, keepIn } from '../../backup/schedule.ts'
 import type { ClusterStatus } from '../../base/control.ts'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { placeFields, saveAt } from '../backup-places.ts'
@@ -87,13 +87,13 @@ export function describeSaved(
 }
 
 /** Sets the schedule, and waits for its first backup. */
-async function schedule(context: CliContext, flags: Flags, target: string, every: string): Promise<number> {
-  if (every === 'never') {
+async function schedule(context: CliContext, flags: Flags, target: string, interval: string): Promise<number> {
+  if (interval === 'never') {
     await askDaemon(context, flags, { method: 'DELETE', path: '/backup/schedule' })
     context.out('There are no backups on a schedule any more. Those that were made stay.')
     return 0
   }
-  everyIn(every)
+  const every = compatibleEvery(interval)
   const keep = keepIn(typeof flags['keep'] === 'string' ? flags['keep'] : undefined)
   if (flags['keys'] === true)
     throw badArgument.make({ argument: '--keys', expected: 'a backup without --every: keys belong in a drawer' })

@@ -10,7 +10,7 @@ import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { commandForbidden, noRemoteCommands } from '../remote/errors.ts'
 import { askDaemon, findTarget, kubeconfigFlags, withPrintedServer } from '../target.ts'
-import { integerFlag, type CliContext, type Flags, type Verb } from '../verb.ts'
+import { secondsFlag, type CliContext, type Flags, type Verb } from '../verb.ts'
 
 /** What the daemon answers when a token for the dashboard is asked for. */
 export interface DashboardToken {
@@ -24,7 +24,7 @@ export interface DashboardToken {
 export const dashboardLife = { defaultSeconds: 3_600, leastSeconds: 600, mostSeconds: 43_200 } as const
 
 export function askToken(context: CliContext, flags: Flags): Promise<DashboardToken> {
-  const ttlSeconds = integerFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
+  const ttlSeconds = secondsFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
   return askDaemon(context, flags, { method: 'POST', path: '/dashboard-token', body: { ttlSeconds } })
 }
 
@@ -48,7 +48,7 @@ async function byDaemon(context: CliContext, flags: Flags, reachedAt: (answered:
 
 /** By a person's credential for a code, so that it stays out of the browser; or by the token of a service account itself. */
 async function byKubeconfig(access: KubeconfigAccess, flags: Flags): Promise<Door> {
-  const ttlSeconds = integerFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
+  const ttlSeconds = secondsFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
   const file = String(flags['kubeconfig'] ?? `for ${access.server}`)
   const { server, certificate, key, token, renewedToken } = access
   const address = typeof flags['server'] === 'string' ? flags['server'].replace(/\/+$/, '') : server

@@ -1,7 +1,8 @@
 // The verb that says what was changed lately, by whom, and which fields: from the journal of the peer that answers.
 import type { ChangesView } from '../../base/control.ts'
+import { durationMs } from '../../base/durations.ts'
 import { diffLines } from '../change-words.ts'
-import { durationMs, pastTime } from '../past-time.ts'
+import { pastTime } from '../past-time.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 

@@ -4,6 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type OverlayKind, overlays } from '../../base/cluster-network.ts'
 import { memberStartsCode, type MoveProgress } from '../../base/control.ts'
+import { secondsOrDurationMs } from '../../base/durations.ts'
 import { messageOf } from '../../base/errors.ts'
 import { badArgument, moveStuck, moveUndone, requestRefused } from '../errors.ts'
 import { lineProgress, type Progress } from '../progress.ts'
@@ -80,9 +81,12 @@ export const overlayVerb: Verb = {
   run: async (context, [kind = ''], flags) => {
     const to = overlays.find((known) => known === kind.toLowerCase())
     if (to === undefined) throw badArgument.make({ argument: kind, expected: overlays.join(' or ') })
-    const seconds = Number(flags['timeout'] ?? usualTimeoutSeconds)
+    const seconds = (secondsOrDurationMs(String(flags['timeout'] ?? usualTimeoutSeconds)) ?? 0) / 1_000
     if (!(seconds > 0))
-      throw badArgument.make({ argument: `--timeout ${String(flags['timeout'])}`, expected: 'a number of seconds' })
+      throw badArgument.make({
+        argument: `--timeout ${String(flags['timeout'])}`,
+        expected: 'a number of seconds, or a duration such as 5m',
+      })
     const range = typeof flags['tunnel-range'] === 'string' ? flags['tunnel-range'] : ''
     if (range !== '' && to === 'vxlan')
       throw badArgument.make({ argument: '--tunnel-range', expected: 'it only with wireguard' })

@@ -6,7 +6,7 @@ import { badArgument } from '../errors.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import { askToken } from './dashboard.ts'
 import { table } from '../table.ts'
-import { type Flags, integerFlag, type Verb } from '../verb.ts'
+import { type Flags, integerFlag, secondsFlag, type Verb } from '../verb.ts'
 
 const longestId = 64
 
@@ -27,7 +27,7 @@ export const tokenCreateVerb: Verb = {
       context.out((await askToken(context, flags)).token)
       return 0
     }
-    const body = { uses: integerFlag(flags, 'uses', 1, 1, 1000), ttlSeconds: integerFlag(flags, 'ttl', 86_400, 1, 31_536_000), role: roleAsked(flags) }
+    const body = { uses: integerFlag(flags, 'uses', 1, 1, 1000), ttlSeconds: secondsFlag(flags, 'ttl', 86_400, 1, 31_536_000), role: roleAsked(flags) }
     const { invitation } = await askDaemon<{ invitation: string }>(context, flags, { method: 'POST', path: '/tokens', body })
     context.out(invitation)
     // Beside the invitation, so that scripts read nothing else.

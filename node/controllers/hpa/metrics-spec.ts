@@ -1,18 +1,13 @@
 // One metric of an autoscaler's specification: what it proposes, and how its status shows it. What kubelets measure is worked out here, what
 // others do in outside-metrics.ts. Pure.
 // Source: API reference, autoscaling/v2 MetricSpec; messages are those of the reference.
+import { goDurationMs } from '../../base/durations.ts'
 import type { MetricSpec, MetricStatus, MetricTarget } from '../../objects/generated/autoscaling-v2.ts'
 import { formatQuantity, quantity, quantityMillis } from '../../objects/quantity.ts'
 import type { MetricResult, MetricWorld } from './metric-world.ts'
 import { outsideMetric } from './outside-metrics.ts'
 import { proposeReplicas } from './replicas.ts'
 import type { PodUse, Target } from './replicas.ts'
-
-const unitMs: { readonly [unit: string]: number } = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
-
-function durationMs(text: string): number {
-  return [...text.matchAll(/([\d.]+)(ms|h|m|s)/g)].reduce((sum, [, number, unit = '']) => sum + Number(number) * (unitMs[unit] ?? 0), 0)
-}
 
 /** Use by Pod, or what is wrong. A Pod of which a container has no figure is left out. */
 function usesOf(world: MetricWorld, resource: string, container: string): ReadonlyMap<string, PodUse> | string {
@@ -26,7 +21,7 @@ function usesOf(world: MetricWorld, resource: string, container: string): Readon
     const amounts = chosen.map((one) => one.usage[resource])
     if (amounts.includes(undefined)) continue
     const millis = amounts.reduce((sum, amount) => sum + quantityMillis(quantity(amount ?? '0')), 0)
-    uses.set(pod.metadata.name, { millis, atMs: Date.parse(pod.timestamp), windowMs: durationMs(pod.window) })
+    uses.set(pod.metadata.name, { millis, atMs: Date.parse(pod.timestamp), windowMs: goDurationMs(pod.window) ?? 0 })
   }
   return uses
 }

@@ -1,5 +1,6 @@
 // What people say about the copies of a volume: as parameters or annotations of its StorageClass, or as annotations of its claim, under the
 // same names everywhere. The claim has the last word, then the class's annotations, which unlike its parameters can be changed. Pure.
+import { durationMs, inSingleUnit } from '../../base/durations.ts'
 import { listIn } from '../../objects/access.ts'
 import type { PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
@@ -49,11 +50,9 @@ const hookMostChars = 4_096
 const defaultEveryMs = 300_000
 const leastMs = 10_000
 const mostMs = 30 * 86_400_000
-const unitMs: { readonly [unit: string]: number } = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
 function durationIn(text: string | undefined): number | undefined {
-  const [, count, unit = ''] = /^(\d{1,7})([smhd])$/.exec(text ?? '') ?? []
-  const ms = Number(count) * (unitMs[unit] ?? Number.NaN)
+  const ms = Math.round(durationMs(text ?? '') ?? 0)
   return ms >= leastMs && ms <= mostMs ? ms : undefined
 }
 
@@ -113,6 +112,12 @@ export const settingNames: readonly string[] = [...rules.keys()]
 export function settingRefusal(name: string, text: string): string | undefined {
   const rule = rules.get(name)
   return rule === undefined || rule.accepts(text) ? undefined : `must be ${rule.expected}`
+}
+
+/** How to write a valid duration that builds below `durationsLevel` would ignore; undefined for all other settings. */
+export function olderSpellingOf(name: string, text: string): string | undefined {
+  const ms = name === everySetting || name === comeBackSetting ? durationIn(text) : undefined
+  return ms === undefined || /^\d{1,7}[smhd]$/.test(text) ? undefined : inSingleUnit(ms)
 }
 
 type Layers = readonly (WrittenSettings | undefined)[]

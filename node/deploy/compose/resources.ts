@@ -28,7 +28,7 @@ function resourceOf(key: string, field: Field): Resource {
   }
 }
 
-/** A time as Compose writes it, such as `1h30m`, in the one unit that a setting takes. */
+/** A time as Compose writes it, such as `1h30m`, in one unit, which daemons of every version read. */
 function inOneUnit(text: string): string {
   const seconds = parseDuration(text)
   return seconds === undefined || /^\d+[smhd]$/.test(text) ? text : `${seconds}s`

@@ -1,24 +1,10 @@
 // The small languages inside values: durations, sizes, and commands that are written as one string. Pure.
-
-const secondsPer: Readonly<Record<string, number>> = {
-  ns: 1e-9,
-  us: 1e-6,
-  µs: 1e-6,
-  ms: 1e-3,
-  s: 1,
-  m: 60,
-  h: 3600,
-  d: 86_400,
-  w: 604_800,
-}
-const durationPart = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h|d|w)/gy
+import { durationMs } from '../../base/durations.ts'
 
 /** `1m30s` in seconds; undefined if it is no duration. */
 export function parseDuration(text: string): number | undefined {
-  if (text === '0') return 0
-  const parts = [...text.matchAll(durationPart)]
-  if (text === '' || parts.map(([whole]) => whole).join('') !== text) return undefined
-  return parts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (secondsPer[unit] ?? 0), 0)
+  const ms = durationMs(text)
+  return ms === undefined ? undefined : ms / 1_000
 }
 
 /** `512m` or `1.5GB` in bytes, by powers of 1024; undefined if it is no size. */

@@ -1,6 +1,7 @@
 // Formats that texts of custom resources may have to keep, and patterns, which are matched in time that grows with the text only.
 // Source: OpenAPI 3.0, data types; Kubernetes API reference, JSONSchemaProps.format; RE2 syntax.
 import { RE2JS } from 're2js'
+import { goDurationNs } from '../../base/durations.ts'
 import { dnsLabel, dnsSubdomain } from '../../objects/names.ts'
 import { parseTime } from '../../objects/times.ts'
 import { patternsMost } from './limits.ts'
@@ -38,7 +39,7 @@ const rgb = new RegExp(`^rgb\\(${colour},${colour},${colour}\\)$`)
 const formats = new Map<string, (text: string) => boolean>(Object.entries({
   datetime: (text) => parseTime(text, 'Time').ok,
   date: (text) => /^\d{4}-\d{2}-\d{2}$/.test(text) && !Number.isNaN(Date.parse(text)),
-  duration: (text) => /^[-+]?(\d+(\.\d*)?|\.\d+)(ns|us|\u00b5s|ms|s|m|h)((\d+(\.\d*)?|\.\d+)(ns|us|\u00b5s|ms|s|m|h))*$|^[-+]?0$/.test(text) || inWords.test(text),
+  duration: (text) => goDurationNs(text) !== undefined || inWords.test(text),
   byte: (text) => /^[A-Za-z0-9+/]+={0,2}$/.test(text) && text.length % 4 === 0,
   ipv4: (text) => ipv4.test(text.replaceAll(/\b0+(?=\d)/g, '')) || (text.includes('.') && isIpv6(text)),
   ipv6: isIpv6,

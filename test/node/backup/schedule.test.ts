@@ -2,7 +2,8 @@
 import { deepEqual, equal, throws } from 'node:assert/strict'
 import { badSchedule } from '../../../node/backup/errors.ts'
 import { backupName, clusterPrefix, newestOf } from '../../../node/backup/places/names.ts'
-import { dueMs, everyIn, scheduleIn } from '../../../node/backup/schedule.ts'
+import { checkEveryLevel, compatibleEvery, dueMs, everyIn, scheduleIn } from '../../../node/backup/schedule.ts'
+import { durationsLevel } from '../../../protocol/base/levels.ts'
 
 const minute = 60_000
 const hour = 60 * minute
@@ -42,9 +43,26 @@ describe('backup / schedule', () => {
     for (const volumes of ['true', 'yes']) throws(() => scheduleIn({ ...fields, volumes }), badSchedule.is)
   })
 
+  it('stores an interval so that older peers read it, or refuses it while there may be any', () => {
+    deepEqual(['1w', '1h30m'].map(everyIn), [168 * hour, 90 * minute])
+    deepEqual(['1w', '1h30m', '24h', '43200m', '5m30s', '1w1m'].map(compatibleEvery), [
+      '7d',
+      '90m',
+      '24h',
+      '30d',
+      '5m30s',
+      '1w1m',
+    ])
+    checkEveryLevel('90m', durationsLevel - 1)
+    for (const text of ['1w', '330s', '10081m']) {
+      throws(() => checkEveryLevel(text, durationsLevel - 1), badSchedule.is, text)
+      checkEveryLevel(text, durationsLevel)
+    }
+  })
+
   it('takes times and numbers within bounds', () => {
     deepEqual(['5m', '6h', '30d'].map(everyIn), [5 * minute, 6 * hour, 720 * hour])
-    for (const text of ['4m', '31d', '6', 'h', '6 h', '1w']) throws(() => everyIn(text), badSchedule.is, text)
+    for (const text of ['4m', '31d', '6', 'h', '6 h', '5w']) throws(() => everyIn(text), badSchedule.is, text)
     equal(scheduleIn({ to: '/nas', every: '1d' }).keep, 30)
     for (const keep of ['0', '1001', 'all']) throws(() => scheduleIn({ to: '/nas', every: '1d', keep }), badSchedule.is)
     throws(() => scheduleIn({ every: '1d' }), badSchedule.is)

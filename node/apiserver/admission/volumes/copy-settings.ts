@@ -1,6 +1,6 @@
 // Checks the settings for the copies of volumes where they are written: in a claim, in the claim templates of a StatefulSet, in a class.
 // Wrong ones are refused, and those that would have no effect are warned of. What an object had before is left alone.
-import { copiesLevel } from '../../../../protocol/base/levels.ts'
+import { copiesLevel, durationsLevel } from '../../../../protocol/base/levels.ts'
 import { authorize } from '../../../identity/rbac.ts'
 import { objectsIn, stringIn } from '../../../objects/access.ts'
 import type { JsonObject } from '../../../objects/json.ts'
@@ -14,6 +14,7 @@ import {
   fencingSetting,
   hookContainerSetting,
   hookSetting,
+  olderSpellingOf,
   oneLineSetting,
   placeSecretOf,
   settingNames,
@@ -72,6 +73,8 @@ function refusalOf(name: string, text: string, world: AdmissionWorld): string | 
   if (!settingNames.includes(name)) return `is no setting of copies, which are: ${settingNames.join(', ')}`
   if (world.featureLevel() < copiesLevel)
     return 'volumes have copies only when all peers run a Shoal that can make them: see `shoal upgrade`'
+  const spelling = world.featureLevel() < durationsLevel ? olderSpellingOf(name, text) : undefined
+  if (spelling !== undefined) return `must be written as ${spelling} until all peers are upgraded`
   return settingRefusal(name, text)
 }
 

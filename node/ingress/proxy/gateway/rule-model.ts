@@ -1,5 +1,6 @@
 // Makes the rules of the proxy's table out of those of HTTPRoutes and GRPCRoutes: what they match, what they change,
 // and who gets the requests. Pure. Source: Gateway API reference, HTTPRouteRule, GRPCRouteRule and their filters.
+import { goDurationMs } from '../../../base/durations.ts'
 import { type BackendView, matchesOf, type RuleView } from '../../model/gateway/routes.ts'
 import type {
   CorsFilter,
@@ -89,18 +90,16 @@ const crossOriginOf = ({
 })
 
 /** `1h30m` or `500ms` in milliseconds; undefined if nothing ends the wait. Source: GEP-2257. */
-function durationMs(text: string | undefined): number | undefined {
-  const units: { readonly [unit: string]: number } = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
-  const total = [...(text ?? '').matchAll(/(\d+)(ms|h|m|s)/g)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (units[unit] ?? 0),
-    0,
-  )
+function timeoutMsOf(text: string | undefined): number | undefined {
+  const total = goDurationMs(text ?? '')
   return total === 0 ? undefined : total
 }
 
 /** The shorter of the two times: a request is sent to one backend only. */
 function wholeMsOf({ timeouts }: HttpRule): number | undefined {
-  const all = [durationMs(timeouts?.request), durationMs(timeouts?.backendRequest)].filter((time) => time !== undefined)
+  const all = [timeoutMsOf(timeouts?.request), timeoutMsOf(timeouts?.backendRequest)].filter(
+    (time) => time !== undefined,
+  )
   return all.length === 0 ? undefined : Math.min(...all)
 }
 

@@ -39,7 +39,7 @@ describe('copies / model / settings', () => {
   it('says what a wrong setting must be', () => {
     const wrong = {
       copies: ['', '6', '-1', '1.5', 'true'],
-      'copy-every': ['5', '9s', '31d', '5 m', '1h30m'],
+      'copy-every': ['5', '9s', '31d', '5 m', '5w'],
       'copy-to-bucket': ['yes'],
       'before-copy': ['[1]', '["a",]'],
     }

@@ -5,6 +5,7 @@ import { nodes, persistentVolumeClaims, persistentVolumes, secrets } from '../..
 import type { JsonObject } from '../../../../../node/objects/json.ts'
 import { fillingFrom } from '../../../../../node/copies/model/copies.ts'
 import { keySecretName } from '../../../../../node/copies/model/names.ts'
+import { durationsLevel } from '../../../../../protocol/base/levels.ts'
 import { ApiFixture } from '../../../../support/api/api-fixture.ts'
 import { write, type Written } from '../../../../support/api/api-writes.ts'
 import {
@@ -119,6 +120,17 @@ describe('apiserver / admission / volumes', () => {
     const metadata = { name: 'anew', annotations: { 'shoal.dev/on-peer-loss': 'recreate' } }
     const { warnings } = await write(api, 'POST', classes, { metadata, provisioner: 'shoal.dev/local-path' })
     match(warnings.join(), /no effect for a volume on server/)
+  })
+
+  it('takes a duration of several units only when every peer reads it', async () => {
+    for (const name of ['shoal.dev/copy-every', 'shoal.dev/come-back-after']) {
+      const withDuration = (text: string): Promise<Written> => claim({ 'shoal.dev/copies': '1', [name]: text })
+      api.featureLevel = durationsLevel - 1
+      match((await withDuration('1h30m')).message, /must be written as 90m until all peers are upgraded/)
+      equal((await withDuration('90m')).status, 201)
+      api.featureLevel = durationsLevel
+      equal((await withDuration('1h30m')).status, 201)
+    }
   })
 
   it('refuses them while a peer runs an older version', async () => {
