@@ -1,9 +1,10 @@
 // Puts a cluster into the kubeconfig that people have: its cluster, its user and its context, in the place of earlier
 // ones of these names. Everything else in the file stays, but for comments, as with `kubectl config`.
-import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { messageOf } from '../base/errors.ts'
 import { savedText } from '../base/saved-text.ts'
+import { writeFileAtomicSync } from '../platform/files/atomic-write.ts'
 import { badKubeconfig } from './errors.ts'
 
 type Fields = { readonly [field: string]: unknown }
@@ -53,12 +54,7 @@ export async function mergeKubeconfig(file: string, text: string): Promise<strin
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
   // People keep the file elsewhere and link to it.
   const target = existsSync(file) ? realpathSync(file) : file
-  const fresh = `${target}.${process.pid}`
-  try {
-    writeFileSync(fresh, dump(merged(present, added), { lineWidth: -1 }), { mode: 0o600 })
-    renameSync(fresh, target)
-  } finally {
-    rmSync(fresh, { force: true })
-  }
+  const content = dump(merged(present, added), { lineWidth: -1 })
+  writeFileAtomicSync(target, content, { mode: 0o600, temporary: `${target}.${process.pid}` })
   return String(added['current-context'])
 }

@@ -2,10 +2,11 @@
 // never again, so a peer that lost its disk comes back as somebody else and cannot vote twice.
 // The key never leaves the machine; this file only makes it, reads it and tells the id.
 import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 'node:crypto'
-import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import type { Ed25519PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
+import { replaceFileSync } from '../platform/files/atomic-write.ts'
 import { keyDamaged } from './errors.ts'
 
 /** A peer's key pair and the id made of it. */
@@ -66,10 +67,10 @@ export function peerKeyFromBytes(bytes: Uint8Array, path: string): PeerKey {
 
 /** Writes the key readable for its owner only, whole or not at all. */
 export function writePeerKey(path: string, key: PeerKey): void {
-  const part = `${path}.part`
-  writeFileSync(part, peerKeyBytes(key), { mode: 0o600, flush: true })
-  chmodSync(part, 0o600)
-  renameSync(part, path)
+  replaceFileSync(path, `${path}.part`, (part) => {
+    writeFileSync(part, peerKeyBytes(key), { mode: 0o600, flush: true })
+    chmodSync(part, 0o600)
+  })
 }
 
 /** The key at `path`, or undefined when there is none. Throws SHOAL_KEY_DAMAGED. */

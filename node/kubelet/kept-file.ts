@@ -1,8 +1,9 @@
 // Small files in which the kubelet keeps what the next daemon must know. Each is replaced as a whole, so that a crash
 // or a loss of power leaves the old text or the new one.
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { ifMissing } from '../platform/failures.ts'
+import { writeFileAtomic } from '../platform/files/atomic-write.ts'
 
 /** The value that was kept last; undefined if there is none. The caller knows what it has put there. */
 export async function readKept<T>(path: string): Promise<T | undefined> {
@@ -13,6 +14,5 @@ export async function readKept<T>(path: string): Promise<T | undefined> {
 /** Resolves when the value is on the disk. Calls for one path must not overlap. */
 export async function keep(path: string, value: unknown): Promise<void> {
   await mkdir(dirname(path), { recursive: true })
-  await writeFile(`${path}.new`, JSON.stringify(value), { mode: 0o600, flush: true })
-  await rename(`${path}.new`, path)
+  await writeFileAtomic(path, JSON.stringify(value), { mode: 0o600, flush: true })
 }

@@ -1,9 +1,10 @@
 // The copy on disk of a Pod's service account token. With it the Pod starts after a reboot while no machine that
 // signs tokens can be reached. Only root can read it, and it goes with the Pod's volumes when the Pod has ended.
 import { createHash } from 'node:crypto'
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expecting, ifMissing } from '../platform/failures.ts'
+import { writeFileAtomic } from '../platform/files/atomic-write.ts'
 
 /** The file for the token at this path of this volume. */
 export function keptTokenFile(podDirectory: string, volume: string, path: string): string {
@@ -25,6 +26,5 @@ export async function keepToken(file: string, token: string): Promise<void> {
 
 async function replace(file: string, token: string): Promise<void> {
   await mkdir(dirname(file), { recursive: true })
-  await writeFile(`${file}.new`, token, { mode: 0o600 })
-  await rename(`${file}.new`, file)
+  await writeFileAtomic(file, token, { mode: 0o600 })
 }

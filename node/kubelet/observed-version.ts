@@ -1,8 +1,9 @@
 // The newest version of a Pod that the kubelet has seen, kept across restarts: a new daemon never acts on an older
 // state than that.
-import { readFile, rename, writeFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ifMissing } from '../platform/failures.ts'
+import { writeFileAtomic } from '../platform/files/atomic-write.ts'
 
 /** The version, in memory and on disk. */
 export class ObservedVersion {
@@ -36,8 +37,7 @@ export class ObservedVersion {
     if (version === this.#saved) return
     // Without a quorum, a state that a power cut has left behind this version would never reach it.
     await this.#flushState?.()
-    await writeFile(`${this.#path}.new`, String(version))
-    await rename(`${this.#path}.new`, this.#path)
+    await writeFileAtomic(this.#path, String(version))
     this.#saved = version
   }
 }

@@ -9,6 +9,7 @@ import type { ClusterNetwork } from '../base/cluster-network.ts'
 import type { KeyedCertificate } from '../identity/ca.ts'
 import { readPeerKey, writePeerKey, type PeerKey } from '../identity/peer-key.ts'
 import { readNetwork } from '../objects/cluster-ranges.ts'
+import { writeFilesAtomicSync } from '../platform/files/atomic-write.ts'
 import { segmentNumbers } from '../store/log/segment-file.ts'
 import { Reserve } from '../store/reserve.ts'
 import { clusterFileDamaged, dataDirectoryEmpty, dataDirectoryTaken } from './errors.ts'
@@ -345,8 +346,10 @@ export class DataDirectory {
   }
 
   #write(...files: readonly (readonly [name: string, text: string, mode: number])[]): void {
-    for (const [name, text, mode] of files) writeFileSync(join(this.path, `${name}.part`), text, { mode, flush: true })
-    for (const [name] of files) renameSync(join(this.path, `${name}.part`), join(this.path, name))
+    writeFilesAtomicSync(files.map(([name, data, mode]) => {
+      const path = join(this.path, name)
+      return { path, data, mode, flush: true, temporary: `${path}.part` }
+    }))
   }
 }
 

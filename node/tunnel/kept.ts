@@ -1,11 +1,12 @@
 // What the tunnel keeps on disk: the last path to each machine, and which Pod range is whose. With it a daemon that
 // starts leaves the running device as it is, and one that starts after a power cut knows where to dial. All of it is a
 // hint: what is broken counts as absent.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { isHost } from '../../protocol/paths/endpoints.ts'
 import { type KeptPath, type MachineId, noRelay, type Target } from '../../protocol/paths/types.ts'
 import { fieldOf } from '../base/control.ts'
 import { expecting } from '../platform/failures.ts'
+import { writeFileAtomicSync } from '../platform/files/atomic-write.ts'
 
 export interface Kept {
   /** By WireGuard's key. */
@@ -77,6 +78,5 @@ export function readKept(file: string): Kept {
 
 /** Whole or not at all. */
 export function writeKept(file: string, text: string): void {
-  writeFileSync(`${file}.part`, text, { mode: 0o600, flush: true })
-  renameSync(`${file}.part`, file)
+  writeFileAtomicSync(file, text, { mode: 0o600, flush: true, temporary: `${file}.part` })
 }

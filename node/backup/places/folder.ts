@@ -3,11 +3,12 @@
 // its files would fill the disk below.
 import { randomInt } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises'
+import { mkdir, open, readdir, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { expecting, failureCode, ifMissing } from '../../platform/failures.ts'
+import { replaceFile } from '../../platform/files/atomic-write.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { placeFailed, placeRefused } from '../errors.ts'
 import { unfinishedMs } from '../limits.ts'
@@ -118,9 +119,8 @@ async function tidy(folder: string): Promise<void> {
 
 /** Writes a file that only its owner reads, whole or not at all; answers its size. */
 async function saveFile(path: string, content: AsyncIterable<Uint8Array>): Promise<number> {
-  const beside = `${path}.${randomInt(2 ** 32)}${unfinished}`
   const written = new Written()
-  try {
+  await replaceFile(path, `${path}.${randomInt(2 ** 32)}${unfinished}`, async (beside) => {
     const handle = await open(beside, 'wx', 0o600)
     try {
       for await (const chunk of written.passing(content)) await handle.writeFile(chunk)
@@ -131,13 +131,9 @@ async function saveFile(path: string, content: AsyncIterable<Uint8Array>): Promi
     await forgetCached(beside)
     const reason = await written.differenceTo(createReadStream(beside))
     if (reason !== undefined) throw placeRefused.make({ reason, code: '', isPassing: false })
-    await rename(beside, path)
-    await syncFolder(dirname(path))
-    return written.sizeBytes
-  } catch (error) {
-    await rm(beside, { force: true })
-    throw error
-  }
+  })
+  await syncFolder(dirname(path))
+  return written.sizeBytes
 }
 
 /**

@@ -1,9 +1,10 @@
 // Makes one archive that installs Shoal where no network is: the project with its packages and Node, Debian packages of the
 // system programs with all that they need, and the images of the first steps. It is unpacked anywhere, and `./shoal install` in it
 // fetches nothing. It is for machines of this processor and this release of Debian or Ubuntu.
-import { mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { replaceFile } from '../../platform/files/atomic-write.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import { buildImage, busyboxRecipe, nginxRecipe, pauseRecipe } from '../machines/images.ts'
@@ -62,8 +63,8 @@ export async function makeBundle({ project, node, archive, packages }: BundleOpt
       progress.step(`${wanted.length} Debian packages are downloaded`)
     }
     for (const [name, recipe] of packages.length > 0 ? bundledImages : []) await buildImage(recipe, join(tree, 'bundle/images', `${name}.tar`), join(work, 'for-images'))
-    await must('write the archive', 'tar', ['--owner=0', '--group=0', '-I', 'gzip -1', '-cf', resolve(`${archive}.part`), '-C', work, 'shoal'], process.cwd())
-    renameSync(`${archive}.part`, archive)
+    await replaceFile(archive, resolve(`${archive}.part`), (part) =>
+      must('write the archive', 'tar', ['--owner=0', '--group=0', '-I', 'gzip -1', '-cf', part, '-C', work, 'shoal'], process.cwd()))
     progress.step(`${archive} is written`)
   } finally {
     rmSync(work, { recursive: true, force: true })

@@ -7,13 +7,13 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
+import { replaceFile } from '../../platform/files/atomic-write.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import type { Progress } from '../progress.ts'
@@ -112,14 +112,10 @@ export async function makeDebianPackage(
     for (const script of scripts) chmodSync(join(root, 'DEBIAN', script), 0o755)
     // What a private umask made would be closed to the users of the machine.
     await must('open the package to all users', 'chmod', ['--recursive', 'u=rwX,go=rX', root])
-    await must('write the package', 'dpkg-deb', [
-      '--root-owner-group',
-      ...(staysHere ? ['-Znone'] : ['-Zgzip', '-z3']),
-      '--build',
-      root,
-      resolve(`${archive}.part`),
-    ])
-    renameSync(`${archive}.part`, archive)
+    const compression = staysHere ? ['-Znone'] : ['-Zgzip', '-z3']
+    await replaceFile(archive, resolve(`${archive}.part`), (part) =>
+      must('write the package', 'dpkg-deb', ['--root-owner-group', ...compression, '--build', root, part]),
+    )
     progress.step(`${archive} is written`)
   } finally {
     rmSync(work, { recursive: true, force: true })

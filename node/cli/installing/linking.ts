@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { BuildOptions, BuildResult, Plugin } from 'esbuild'
 import { required } from '../../../protocol/base/assert.ts'
 import { expecting, failureCode } from '../../platform/failures.ts'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import {
   installedPackages,
   linkedFolder,
@@ -299,8 +300,9 @@ async function linkInto(project: string, fresh: string): Promise<boolean> {
       continue
     }
     const program: LinkedProgram = { folder: write(project, fresh, results), inputs }
-    writeFileSync(join(top, `current.${process.pid}`), JSON.stringify(program))
-    renameSync(join(top, `current.${process.pid}`), join(top, 'current.json'))
+    writeFileAtomicSync(join(top, 'current.json'), JSON.stringify(program), {
+      temporary: join(top, `current.${process.pid}`),
+    })
     tidyUp(top)
     return true
   }

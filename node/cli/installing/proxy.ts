@@ -1,10 +1,11 @@
 // Takes a machine's HTTP proxy and its company's certificate authorities over from the shell, since services inherit
 // neither. node/platform/outside/kept-settings.ts reads what is written here.
 import { X509Certificate } from 'node:crypto'
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { rootCertificates } from 'node:tls'
 import { messageOf } from '../../base/errors.ts'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { authorityFolder, proxyFile, variablesInFile } from '../../platform/outside/kept-settings.ts'
 import { directIn, proxyIn, speaksOfProxy, type Variables } from '../../platform/outside/proxy-settings.ts'
 import { certificatesIn } from '../acme/settings.ts'
@@ -51,12 +52,12 @@ export function proxyFileText(variables: Variables): string | undefined {
   ].join('\n')
 }
 
-function replaceFile(file: string, text: string, mode: number): void {
+function writeSettings(file: string, text: string, mode: number): void {
   mkdirSync(dirname(file), { recursive: true })
-  const fresh = `${file}.new`
-  rmSync(fresh, { force: true })
-  writeFileSync(fresh, text, { mode })
-  renameSync(fresh, file)
+  const temporary = `${file}.new`
+  // One that was left behind would keep its mode.
+  rmSync(temporary, { force: true })
+  writeFileAtomicSync(file, text, { mode, temporary })
 }
 
 /**
@@ -74,7 +75,7 @@ export function takeProxy({ root, environment, asksMachine }: ProxySources): rea
     rmSync(file, { force: true })
     return hadOne ? ['no proxy is used any more'] : []
   }
-  replaceFile(file, text, 0o600)
+  writeSettings(file, text, 0o600)
   const proxy = proxyIn(variables, 'HTTPS_PROXY')
   return [
     proxy === undefined
@@ -114,7 +115,7 @@ export function takeAuthorities({ root, environment, ca }: ProxySources): readon
       `${certificate.fingerprint256.replaceAll(':', '').slice(0, 16).toLowerCase()}.pem`,
     )
     if (existsSync(join(root, path))) continue
-    replaceFile(join(root, path), certificate.toString(), 0o644)
+    writeSettings(join(root, path), certificate.toString(), 0o644)
     notes.push(`the authority ${JSON.stringify(certificate.subject.replaceAll('\n', ', '))} is trusted (${path})`)
   }
   return notes

@@ -6,6 +6,7 @@ import { copyFileSync, createReadStream, existsSync, mkdirSync, mkdtempSync, rea
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
+import { replaceFile } from '../../platform/files/atomic-write.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { yardFailed } from '../errors.ts'
 
@@ -228,9 +229,10 @@ export async function buildImage(recipe: ImageRecipe, archive: string, cache: st
     const configName = `${createHash('sha256').update(config).digest('hex')}.json`
     writeFileSync(join(work, 'archive', configName), config)
     writeFileSync(join(work, 'archive', 'manifest.json'), JSON.stringify([{ Config: configName, RepoTags: [recipe.name], Layers: ['layer.tar'] }]))
-    await must(step, 'tar', ['-cf', `${archive}.part`, '-C', join(work, 'archive'), 'manifest.json', configName, 'layer.tar'], work)
-    rmSync(note, { force: true })
-    renameSync(`${archive}.part`, archive)
+    await replaceFile(archive, `${archive}.part`, async (part) => {
+      await must(step, 'tar', ['-cf', part, '-C', join(work, 'archive'), 'manifest.json', configName, 'layer.tar'], work)
+      rmSync(note, { force: true })
+    })
     writeFileSync(note, digest)
   } finally {
     rmSync(work, { recursive: true, force: true })

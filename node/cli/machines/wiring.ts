@@ -1,8 +1,9 @@
 // The networks of the yard as devices: its bridges, the routers of homes, and each machine's link. It acts on what
 // networks.ts decides, and keeps that in a file, so that a machine that has moved is still there after `shoal down`.
 // With homes, the yard's own namespace is the router in the middle. One call at a time: the yard sees to that.
-import { renameSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { required } from '../../../protocol/base/assert.ts'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { isIpv6On } from '../../platform/ipv6.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { ip, nft, type Namespace } from './commands.ts'
@@ -123,8 +124,7 @@ export class Wiring {
     this.#networks = networks
     const file = yardLayout(this.#config.home).networks
     // Others read it at any moment.
-    writeFileSync(`${file}.new`, `${JSON.stringify(networks, null, 2)}\n`)
-    renameSync(`${file}.new`, file)
+    writeFileAtomicSync(file, `${JSON.stringify(networks, null, 2)}\n`)
   }
 
   /** Gives places to further machines, until there are `count`. */

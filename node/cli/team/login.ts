@@ -3,7 +3,7 @@
 // Source: Kubernetes documentation, "client-go credential plugins".
 import { createHash } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
-import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rm } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { timestamp } from '../../base/clock.ts'
@@ -11,6 +11,7 @@ import { numberIn, stringIn } from '../../objects/access.ts'
 import type { Json } from '../../objects/json.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { withFileLock } from '../../platform/file-lock.ts'
+import { writeFileAtomic } from '../../platform/files/atomic-write.ts'
 import type { ProviderTokens } from '../../platform/openid/code-flow.ts'
 import { signInRefused } from '../../platform/openid/errors.ts'
 import { badArgument } from '../errors.ts'
@@ -110,8 +111,7 @@ async function tokensFor(context: CliContext, login: Login): Promise<ProviderTok
     const meanwhile = await cachedTokens(file)
     if (isGood(meanwhile)) return meanwhile
     const tokens = await newTokens(context, login, meanwhile.refreshToken)
-    await writeFile(`${file}.new`, JSON.stringify(tokens), { mode: 0o600 })
-    await rename(`${file}.new`, file)
+    await writeFileAtomic(file, JSON.stringify(tokens), { mode: 0o600 })
     return tokens
   })
 }

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
+import { replaceFile } from '../../platform/files/atomic-write.ts'
 import { isRepositoryName } from '../model/names.ts'
 import { failureCode, ifMissing } from '../../platform/failures.ts'
 import { holderFull } from '../errors.ts'
@@ -57,7 +58,7 @@ export class FolderFiles implements RepositoryFiles {
     try {
       const passing = await this.#passingPath()
       await this.#keepReserve(file, sizeBytes)
-      await this.#write(passing, this.#path(repository, file), content).finally(() => rm(passing, { force: true }))
+      await this.#write(passing, this.#path(repository, file), content)
     } catch (error) {
       if (!['ENOSPC', 'EDQUOT'].includes(failureCode(error) ?? '')) throw error
       throw holderFull.make({ reason: 'its disk is full' }, error)
@@ -78,9 +79,10 @@ export class FolderFiles implements RepositoryFiles {
   }
 
   async #write(passing: string, path: string, content: AsyncIterable<Uint8Array>): Promise<void> {
-    await writeFile(passing, content, { mode: 0o600, flush: true })
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-    await rename(passing, path)
+    await replaceFile(path, passing, async () => {
+      await writeFile(passing, content, { mode: 0o600, flush: true })
+      await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+    })
     // Also those above: another request may have made them a moment ago.
     for (let folder = dirname(path); folder.startsWith(this.#directory); folder = dirname(folder))
       await syncFolder(folder)

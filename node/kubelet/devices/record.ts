@@ -1,9 +1,10 @@
 // Who has which devices, in memory and on disk: a daemon that is killed must not give away what containers use. The
 // file has the name and the form of Kubernetes' kubelet (release 1.32), since tools read it; its checksum, which only
 // that kubelet looks at, is left at 0.
-import { readFile, rename, writeFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ifMissing } from '../../platform/failures.ts'
+import { writeFileAtomic } from '../../platform/files/atomic-write.ts'
 import { messageShape } from '../rpc.ts'
 import { devicePluginDefinitions } from './plugin.ts'
 import type { Device, DeviceFittings } from './types.ts'
@@ -108,8 +109,7 @@ export class DeviceRecord {
       Data: { PodDeviceEntries: entries, RegisteredDevices: this.#registered() },
       Checksum: 0,
     }
-    await writeFile(`${this.#path}.new`, JSON.stringify(checkpoint), { mode: 0o600 })
-    await rename(`${this.#path}.new`, this.#path)
+    await writeFileAtomic(this.#path, JSON.stringify(checkpoint), { mode: 0o600 })
   }
 
   /** In place of what the container had of the resource. */

@@ -1,11 +1,12 @@
 // Reports the status of this machine's Pods to its own network. Each report is also noted in the Pod's folder on
 // tmpfs, so that a daemon that restarts without a quorum goes on from it and not from an older stored status.
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Logger } from '../../base/logger.ts'
 import { type PodReport, PodReports } from '../../client/local/pod-reports.ts'
 import { isEqual } from '../../objects/access.ts'
 import type { Pod, PodStatus } from '../../objects/generated/core-v1.ts'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { identityOf, type PodView, specOf } from '../view.ts'
 
 interface Note extends Omit<PodReport, 'pod'> {
@@ -91,8 +92,7 @@ export class LocalReporter {
     const note: Note = { version: 1, status, isEnding }
     try {
       mkdirSync(dirname(path), { recursive: true, mode: 0o755 })
-      writeFileSync(`${path}.new`, JSON.stringify(note), { mode: 0o600 })
-      renameSync(`${path}.new`, path)
+      writeFileAtomicSync(path, JSON.stringify(note), { mode: 0o600 })
     } catch (error) {
       this.#logger.warn('the status of a Pod could not be noted for the next daemon', { uid, error })
     }

@@ -1,9 +1,10 @@
 // What the warden is told: until when this peer has its lease, and which Pods must be unique, with the sandboxes that they run
 // in. It lies on tmpfs, so it ends with the machine's life as the Pods do, and outlives the daemon as they do. A new daemon
 // finds there until when the lease of the one before it runs. warden.sh reads it.
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { ifMissing } from '../../platform/failures.ts'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 
 /** The lease as it is written: its end by the boot-time clock of one boot of the machine, and whose it is. */
 export interface NotedLease {
@@ -60,9 +61,6 @@ export class WardenFiles {
 
   /** Whole or not at all: the warden may look at any moment. */
   #write(name: string, text: string): void {
-    const path = join(this.#directory, name)
-    const partial = join(this.#directory, 'partial')
-    writeFileSync(partial, text)
-    renameSync(partial, path)
+    writeFileAtomicSync(join(this.#directory, name), text, { temporary: join(this.#directory, 'partial') })
   }
 }

@@ -1,8 +1,9 @@
 // The files by which edge processes are found, in a directory that only the daemon's user may enter. Each process
 // listens on PID.sock, and the link `current` leads to the one that has the ports. No table or key is stored here.
-import { readdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { readdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { ifMissing } from '../../platform/failures.ts'
+import { replaceFileSync } from '../../platform/files/atomic-write.ts'
 import { hasEnded } from '../../platform/process-table.ts'
 
 /** The name of an edge process in `ps`. */
@@ -30,8 +31,7 @@ export function currentPid(directory: string): number | undefined {
 export function becomeCurrent(directory: string): void {
   const link = join(directory, `${process.pid}.link`)
   rmSync(link, { force: true })
-  symlinkSync(socketOf('.', process.pid), link)
-  renameSync(link, join(directory, 'current'))
+  replaceFileSync(join(directory, 'current'), link, () => symlinkSync(socketOf('.', process.pid), link))
   for (const name of readdirSync(directory)) {
     const pid = Number.parseInt(name, 10)
     if (pid > 0 && hasEnded(pid)) rmSync(join(directory, name), { force: true })

@@ -1,6 +1,7 @@
 // What the CNI plug-ins are told: on which bridge Pods sit, which addresses they get, and which one comes next.
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { addressBefore } from './ranges.ts'
 
 /** Name of the bridge on which a machine's Pods sit. */
@@ -53,8 +54,7 @@ export function configureCni(
   mkdirSync(cniDirectory, { recursive: true })
   mkdirSync(ipamDirectory, { recursive: true })
   const file = fileIn(cniDirectory)
-  writeFileSync(`${file}.new`, cniConfiguration(podCidrs, mtu, ipamDirectory))
-  renameSync(`${file}.new`, file)
+  writeFileAtomicSync(file, cniConfiguration(podCidrs, mtu, ipamDirectory))
 }
 
 /** Makes the address manager give this address next, if it is free and one of these ranges. */

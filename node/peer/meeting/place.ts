@@ -1,8 +1,9 @@
 // The folder in which the peers of a cluster meet: the invitation by which newcomers join, and a file of each peer with the
 // addresses that it had when it last started. Files are written whole or not at all. What cannot be read counts as absent;
 // the next peer that starts writes it anew.
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import type { KnownPeer } from '../types.ts'
 
 /** An invitation as it lies in the place. */
@@ -74,7 +75,6 @@ export class MeetingPlace {
   #write(name: string, value: unknown): void {
     const path = join(this.#folder, name)
     // Two peers never write the same file: the invitation is written under the lock.
-    writeFileSync(`${path}.part`, `${JSON.stringify(value)}\n`, { mode: 0o600, flush: true })
-    renameSync(`${path}.part`, path)
+    writeFileAtomicSync(path, `${JSON.stringify(value)}\n`, { mode: 0o600, flush: true, temporary: `${path}.part` })
   }
 }

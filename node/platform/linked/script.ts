@@ -2,12 +2,13 @@
 // of a module only what V8 compiles before the module runs, so each start would compile anew whatever it calls, and
 // look for a hundred files. V8 itself refuses code that another version of it has made, or one with other flags.
 // Linking says what such a script looks like.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
 import { expecting, ifMissing } from '../failures.ts'
+import { writeFileAtomicSync } from '../files/atomic-write.ts'
 
 /**
  * What each script is: a function of how it loads packages, of its own address, and of what keeps the code made so far.
@@ -32,8 +33,7 @@ function keep(file: string, code: Buffer): void {
   const checksum = Buffer.alloc(checksumBytes)
   checksum.writeUInt32LE(crc32(code))
   try {
-    writeFileSync(`${file}.${process.pid}`, Buffer.concat([checksum, code]))
-    renameSync(`${file}.${process.pid}`, file)
+    writeFileAtomicSync(file, Buffer.concat([checksum, code]), { temporary: `${file}.${process.pid}` })
   } catch (error) {
     // Who may not write there starts more slowly.
     expecting(['EACCES', 'EPERM', 'EROFS', 'ENOSPC', 'EDQUOT', 'ENOENT'], undefined)(error)

@@ -2,7 +2,7 @@
 // in files of its own beside the state, which it outlives: `shoal diff` and `shoal undo` read it hours or days later.
 // Entries are written some at a time, before the state that they lead to, so that whatever is applied again after a
 // crash is known here or comes again. The oldest file goes first.
-import { appendFile, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -10,6 +10,7 @@ import { ifMissing } from '../../platform/failures.ts'
 import type { SnapshotMark } from '../../../protocol/message/entry.ts'
 import type { AppliedEntry } from '../../../protocol/state/machine.ts'
 import type { Row } from '../../../protocol/state/rows.ts'
+import { writeFileAtomic } from '../../platform/files/atomic-write.ts'
 import { journalFileBytes, journalFrameLeastBytes, journalPendingBytes } from '../limits.ts'
 import type { ChangeRecorder } from '../types.ts'
 import { journalEntry, type JournalEntry } from './entry.ts'
@@ -247,8 +248,7 @@ export class Journal implements ChangeRecorder {
   async #pack(file: JournalFile, change: (row: Row) => Row = (row) => row): Promise<void> {
     const path = this.#path(file.number)
     const bytes = await packFrames(changed(this.#read(file.number), change))
-    await writeFile(`${path}.part`, bytes, { mode: 0o600, flush: true })
-    await rename(`${path}.part`, path)
+    await writeFileAtomic(path, bytes, { mode: 0o600, flush: true, temporary: `${path}.part` })
     file.sizeBytes = bytes.length
     file.frames = 1
   }

@@ -9,9 +9,10 @@
 //
 // NAME is that of the PersistentVolume, or of the Pod's volume if the Pod itself declares it.
 import { createHash } from 'node:crypto'
-import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm, symlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expecting, ifMissing } from '../../../platform/failures.ts'
+import { writeFileAtomic } from '../../../platform/files/atomic-write.ts'
 import { removeUnmounted } from '../mount-table.ts'
 
 /** One volume of a driver for one Pod. */
@@ -64,8 +65,7 @@ async function readData(folder: string): Promise<VolumeData | undefined> {
 
 async function writeWhole(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o750 })
-  await writeFile(`${path}.new`, text)
-  await rename(`${path}.new`, path)
+  await writeFileAtomic(path, text)
 }
 
 export class CsiPlaces {

@@ -46,6 +46,7 @@ describe('cli / installing / linking', () => {
       'node/platform/linked/kept-code.ts',
       'node/platform/source-positions.ts',
       'node/platform/failures.ts',
+      'node/platform/files/atomic-write.ts',
     ])
       cpSync(join(root, path), join(project, path), { preserveTimestamps: true })
     put('package.json', '{"type":"module"}')
