@@ -5,14 +5,9 @@
 // Source: POSIX, pax interchange format.
 import { createHash, type Hash } from 'node:crypto'
 import { closeSync, openSync, readSync } from 'node:fs'
+import { eraseTarTime, isTarEnd, paddedSize, readTarHeader, tarBlockBytes, tarTypes } from '../../platform/files/tar.ts'
 
-const blockBytes = 512
 const readBytes = 1 << 20
-
-/** Where the fields of a header begin and end. The checksum follows the time, and changes with it. */
-const sizeField = [124, 136] as const
-const timeAndChecksum = [136, 156] as const
-const typeAt = 156
 
 const timeRecord = /^\d+ [mac]time=[-\d.]+$/
 const sizeRecord = /^\d+ size=/
@@ -37,19 +32,18 @@ export function layerFingerprint(path: string): string | undefined {
 function hashEntries(read: Read): string | undefined {
   const sum = createHash('sha256')
   for (;;) {
-    const header = read(blockBytes)
-    if (header.every((byte) => byte === 0)) return sum.digest('hex')
-    const octal = /^([0-7]{11})[\0 ]$/.exec(header.toString('latin1', ...sizeField))?.[1]
-    if (octal === undefined || header.length < blockBytes) return undefined
-    const size = Number.parseInt(octal, 8)
-    const paddedSize = Math.ceil(size / blockBytes) * blockBytes
-    if (header.toString('latin1', typeAt, typeAt + 1) === 'x') {
-      const lines = read(paddedSize).toString('latin1', 0, size).split('\n')
-      if (paddedSize > readBytes || lines.some((line) => sizeRecord.test(line))) return undefined
+    const block = read(tarBlockBytes)
+    if (isTarEnd(block)) return sum.digest('hex')
+    const header = readTarHeader(block)
+    if (header === undefined) return undefined
+    const contentBytes = paddedSize(header.sizeBytes)
+    if (header.type === tarTypes.extendedHeader) {
+      const lines = read(contentBytes).toString('latin1', 0, header.sizeBytes).split('\n')
+      if (contentBytes > readBytes || lines.some((line) => sizeRecord.test(line))) return undefined
       sum.update(lines.filter((line) => !timeRecord.test(line)).join('\n'), 'latin1')
     } else {
-      sum.update(header.fill(0, ...timeAndChecksum))
-      hashContent(read, paddedSize, sum)
+      sum.update(eraseTarTime(block))
+      hashContent(read, contentBytes, sum)
     }
   }
 }

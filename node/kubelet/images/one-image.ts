@@ -8,11 +8,10 @@ import type { FileHandle } from 'node:fs/promises'
 import { numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
+import { isTarEnd, paddedSize, readTarHeader, tarBlockBytes, tarEntry, tarTypes } from '../../platform/files/tar.ts'
 import { peerImageRefused } from '../errors.ts'
 import { archiveIndexBytes } from '../limits.ts'
 import { withoutTag } from './names.ts'
-
-const blockBytes = 512
 
 /** An entry of the archive; `at` is where its content begins. */
 interface Entry {
@@ -38,7 +37,7 @@ export async function keepOneImage(archive: string, image: string): Promise<void
     const descriptions = [
       entryOf('index.json', { schemaVersion: 2, manifests: [descriptor] }),
       entryOf('oci-layout', { imageLayoutVersion: '1.0.0' }),
-      Buffer.alloc(2 * blockBytes),
+      Buffer.alloc(2 * tarBlockBytes),
     ]
     await file.write(Buffer.concat(descriptions), 0, undefined, blobsEnd)
   } finally {
@@ -60,7 +59,7 @@ async function survey(
     if (!entry.name.startsWith('blobs/')) blobsEnd ??= at
     else if (blobsEnd !== undefined) throw refused('its archive has blobs behind the descriptions')
     if (entry.name === 'index.json') index = entry
-    at = entry.at + Math.ceil(entry.sizeBytes / blockBytes) * blockBytes
+    at = entry.at + paddedSize(entry.sizeBytes)
   }
   if (blobsEnd === undefined || index === undefined || index.sizeBytes > archiveIndexBytes)
     throw refused('its archive has no index.json, or a very long one')
@@ -68,7 +67,7 @@ async function survey(
 }
 
 /** What an image's archive has, and nothing else: another reader must not find other names here than we do. */
-const names = /^(blobs\/(?:sha256\/(?:[0-9a-f]{64})?)?|index\.json|manifest\.json|oci-layout)\0+$/
+const names = /^(blobs\/(?:sha256\/(?:[0-9a-f]{64})?)?|index\.json|manifest\.json|oci-layout)$/
 
 /** The entry whose header is here; undefined at the end. Its size may have been said before. */
 async function entryAt(
@@ -77,32 +76,29 @@ async function entryAt(
   refused: (reason: string) => Error,
   saidBytes?: number,
 ): Promise<Entry | undefined> {
-  const header = await blockAt(file, at)
-  if (header === undefined) return undefined
-  const type = header.slice(156, 157)
-  const size = /^([0-7]{11})\0$/.exec(header.slice(124, 136))?.[1]
-  // Where some forms have the begin of a long name, there is none.
-  const isPlain = header.startsWith('ustar\x0000', 257) && /^\0*$/.test(header.slice(345, 500))
-  if (!isPlain || size === undefined) throw refused('its archive is of another form than peers write')
-  const sizeBytes = saidBytes ?? Number.parseInt(size, 8)
-  if (type === 'x' && saidBytes === undefined) {
+  const block = await blockAt(file, at)
+  if (block === undefined) return undefined
+  const header = readTarHeader(block)
+  if (header?.isPlain !== true) throw refused('its archive is of another form than peers write')
+  const { name, type } = header
+  const sizeBytes = saidBytes ?? header.sizeBytes
+  if (type === tarTypes.extendedHeader && saidBytes === undefined) {
     // A size that has no room in the header stands before it, in a block of its own that begins with its length.
     const [, text = '', length, large] =
-      /^((\d+) size=(\d+)\n)\0*$/.exec((await blockAt(file, at + blockBytes)) ?? '') ?? []
+      /^((\d+) size=(\d+)\n)\0*$/.exec((await blockAt(file, at + tarBlockBytes))?.toString('latin1') ?? '') ?? []
     if (Number(length) === text.length && sizeBytes === text.length)
-      return entryAt(file, at + 2 * blockBytes, refused, Number(large))
+      return entryAt(file, at + 2 * tarBlockBytes, refused, Number(large))
   }
-  const name = names.exec(header.slice(0, 100))?.[1]
-  const isFolder = name?.endsWith('/') === true
-  if (name === undefined || type !== (isFolder ? '5' : '0') || (isFolder && sizeBytes > 0))
+  const isFolder = name.endsWith('/')
+  if (!names.test(name) || type !== (isFolder ? tarTypes.folder : tarTypes.file) || (isFolder && sizeBytes > 0))
     throw refused('its archive has something that belongs to no image')
-  return { name, at: at + blockBytes, sizeBytes }
+  return { name, at: at + tarBlockBytes, sizeBytes }
 }
 
-/** One character a byte; undefined at the end, which is a block of zeros. */
-async function blockAt(file: FileHandle, at: number): Promise<string | undefined> {
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(blockBytes), 0, blockBytes, at)
-  return bytesRead < blockBytes || buffer.every((byte) => byte === 0) ? undefined : buffer.toString('latin1')
+/** Undefined at the end, which is a block of zeros. */
+async function blockAt(file: FileHandle, at: number): Promise<Buffer | undefined> {
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(tarBlockBytes), 0, tarBlockBytes, at)
+  return bytesRead < tarBlockBytes || isTarEnd(buffer) ? undefined : buffer
 }
 
 function parse(text: Buffer): Json | undefined {
@@ -141,33 +137,5 @@ export const nameAnnotation = 'io.containerd.image.name'
 
 /** An entry with this content, filled up to whole blocks. */
 function entryOf(name: string, content: JsonObject): Buffer {
-  const text = JSON.stringify(content)
-  const header = Buffer.alloc(blockBytes)
-  const octal = (value: number, digits: number): string => value.toString(8).padStart(digits, '0')
-  for (const [at, field] of [
-    [0, name],
-    [100, octal(0o644, 7)],
-    [108, octal(0, 7)],
-    [116, octal(0, 7)],
-    [124, octal(text.length, 11)],
-    [136, octal(0, 11)],
-    [148, ' '.repeat(8)],
-    [156, '0'],
-    [257, 'ustar\x0000'],
-  ] as const)
-    header.write(field, at, 'latin1')
-  // The sum counts its own field as spaces.
-  header.write(
-    `${octal(
-      header.reduce((sum, byte) => sum + byte, 0),
-      6,
-    )}\0 `,
-    148,
-    'latin1',
-  )
-  return Buffer.concat([
-    header,
-    Buffer.from(text),
-    Buffer.alloc((blockBytes - (Buffer.byteLength(text) % blockBytes)) % blockBytes),
-  ])
+  return tarEntry(name, Buffer.from(JSON.stringify(content)))
 }
