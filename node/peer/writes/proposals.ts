@@ -1,12 +1,13 @@
 // Writes on their way: each has a number that is never used twice in the life of the data directory, waits for its result
 // in the applied log, and ends with exactly one outcome. Numbers are reserved on disk in blocks, before they are used.
 // Whether a write is proposed at all is decided by the caller.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { NoAgreement } from '../../base/agreed-state.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { TransactionResult } from '../../../protocol/message/transaction.ts'
 import { failureCode } from '../../platform/failures.ts'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { realFileCalls, syncDirectory, type FileCalls } from '../../store/log/file-calls.ts'
 import { noAgreement } from '../errors.ts'
 import { counterBlock, pendingProposals } from '../limits.ts'
@@ -39,8 +40,7 @@ export class ProposalCounter {
   #reserve(): void {
     const reserved = this.#next + counterBlock
     try {
-      writeFileSync(`${this.#path}.part`, `${reserved}\n`, { flush: true })
-      this.#calls.rename(`${this.#path}.part`, this.#path)
+      writeFileAtomicSync(this.#path, `${reserved}\n`, { flush: true, temporary: `${this.#path}.part` })
       // The old reservation may be back after a power cut until the name is durable too.
       syncDirectory(this.#calls, dirname(this.#path))
     } catch (error) {

@@ -127,9 +127,9 @@ describe('apiserver / admission / volumes', () => {
       const withDuration = (text: string): Promise<Written> => claim({ 'shoal.dev/copies': '1', [name]: text })
       api.featureLevel = durationsLevel - 1
       match((await withDuration('1h30m')).message, /must be written as 90m until all peers are upgraded/)
-      equal((await withDuration('90m')).status, 201)
+      equal((await withDuration('90m')).code, 201)
       api.featureLevel = durationsLevel
-      equal((await withDuration('1h30m')).status, 201)
+      equal((await withDuration('1h30m')).code, 201)
     }
   })
 
