@@ -4,7 +4,7 @@ import type { WorkResult } from '../../base/work-queue.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { nodes as nodeType, persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType, storageClasses as classType } from '../../client/resource-types.ts'
+import { persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType } from '../../client/resource-types.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import { isOnInternet } from '../../objects/node-address.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
@@ -17,6 +17,7 @@ import { type Controller, type ControllerDeps, type KeySink, settled } from '../
 import { volumeRetellMs } from '../limits.ts'
 import { Telling } from '../telling.ts'
 import { actOnClaim, actOnVolume } from './act.ts'
+import { type StorageInformers, storageInformers } from './informers.ts'
 import { beginsEmpty, waitingMessage } from './loss.ts'
 import { planClaim } from './plan.ts'
 import { Replacer } from './replacing/replacer.ts'
@@ -46,11 +47,7 @@ export function persistentVolumeController(deps: ControllerDeps): Controller {
 class PersistentVolumeController implements Controller {
   readonly name = 'persistentvolume'
   readonly #deps: ControllerDeps
-  readonly #claims
-  readonly #volumes
-  readonly #classes
-  readonly #nodes
-  readonly #pods
+  readonly #informers: StorageInformers
   readonly #events
   readonly #telling: Telling
   readonly #replacer: Replacer
@@ -58,33 +55,29 @@ class PersistentVolumeController implements Controller {
   constructor(deps: ControllerDeps) {
     this.#deps = deps
     this.#telling = new Telling(deps.clock)
-    this.#claims = deps.informers.of(claimType)
-    this.#volumes = deps.informers.of(volumeType)
-    this.#classes = deps.informers.of(classType)
-    this.#nodes = deps.informers.of(nodeType)
-    this.#pods = deps.informers.of(podType)
-    this.#volumes.addIndex(claimIndex, (volume) => [claimRefOf(volume)])
-    this.#volumes.addIndex(homeIndex, (volume) => [homeOf(volume) ?? ''])
-    this.#pods.addIndex(claimIndex, claimKeysOf)
+    this.#informers = storageInformers(deps)
+    this.#informers.volumes.addIndex(claimIndex, (volume) => [claimRefOf(volume)])
+    this.#informers.volumes.addIndex(homeIndex, (volume) => [homeOf(volume) ?? ''])
+    this.#informers.pods.addIndex(claimIndex, claimKeysOf)
     this.#events = deps.events('persistentvolume-controller')
     this.#replacer = new Replacer({
       ...deps, events: this.#events,
-      claims: this.#claims, volumes: this.#volumes, classes: this.#classes, nodes: this.#nodes, pods: this.#pods,
-      meantFor: (key) => this.#volumes.cache.byIndex(claimIndex, key),
-      usersOf: (key) => this.#pods.cache.byIndex(claimIndex, key),
+      ...this.#informers,
+      meantFor: (key) => this.#informers.volumes.cache.byIndex(claimIndex, key),
+      usersOf: (key) => this.#informers.pods.cache.byIndex(claimIndex, key),
     })
   }
 
   watch(sink: KeySink): () => void {
     return together(
-      this.#claims.onChange(({ object }) => this.#claimChanged(sink, object)),
-      this.#volumes.onChange(({ object, previous }) => this.#volumeChanged(sink, object, previous)),
-      this.#classes.onChange(() => this.#claims.cache.keys().forEach((key) => sink.add(key))),
-      this.#nodes.onChange(({ kind, object, previous }) => {
+      this.#informers.claims.onChange(({ object }) => this.#claimChanged(sink, object)),
+      this.#informers.volumes.onChange(({ object, previous }) => this.#volumeChanged(sink, object, previous)),
+      this.#informers.classes.onChange(() => this.#informers.claims.cache.keys().forEach((key) => sink.add(key))),
+      this.#informers.nodes.onChange(({ kind, object, previous }) => {
         const isSame = kind === 'updated' && isUnreachable(object) === isUnreachable(previous) && object.metadata.annotations?.[volumesDirectory] === previous.metadata.annotations?.[volumesDirectory]
         if (!isSame || object.spec?.unschedulable !== previous?.spec?.unschedulable) this.#nodeChanged(sink, object)
       }),
-      this.#pods.onChange(({ object }) => {
+      this.#informers.pods.onChange(({ object }) => {
         const keys = claimKeysOf(object)
         keys.forEach((key) => sink.add(key))
         if (keys.length > 0) sink.add(`${podPrefix}${keyOf(object)}`)
@@ -95,10 +88,10 @@ class PersistentVolumeController implements Controller {
   #claimChanged(sink: KeySink, claim: PersistentVolumeClaim): void {
     const key = keyOf(claim)
     sink.add(key)
-    for (const pod of this.#pods.cache.byIndex(claimIndex, key)) sink.add(`${podPrefix}${keyOf(pod)}`)
+    for (const pod of this.#informers.pods.cache.byIndex(claimIndex, key)) sink.add(`${podPrefix}${keyOf(pod)}`)
     const named = claim.spec?.volumeName ?? ''
     if (named !== '') sink.add(`${volumePrefix}${named}`)
-    for (const volume of this.#volumes.cache.byIndex(claimIndex, key)) sink.add(`${volumePrefix}${volume.metadata.name}`)
+    for (const volume of this.#informers.volumes.cache.byIndex(claimIndex, key)) sink.add(`${volumePrefix}${volume.metadata.name}`)
   }
 
   #volumeChanged(sink: KeySink, volume: PersistentVolume, previous: PersistentVolume | undefined): void {
@@ -111,33 +104,33 @@ class PersistentVolumeController implements Controller {
 
   /** A free volume may be what a claim waits for. */
   #unbound(sink: KeySink): void {
-    for (const claim of this.#claims.cache.list()) if (!isBound(claim)) sink.add(keyOf(claim))
+    for (const claim of this.#informers.claims.cache.list()) if (!isBound(claim)) sink.add(keyOf(claim))
   }
 
   #nodeChanged(sink: KeySink, node: Node): void {
     this.#replacer.nodeChanged(node)
     this.#unbound(sink)
     // Whether the volumes of a public machine that is gone may be given up depends on which others are there.
-    const homes = [node, ...this.#nodes.cache.list().filter((one) => isUnreachable(one) && isOnInternet(one))]
-    for (const volume of homes.flatMap(({ metadata }) => this.#volumes.cache.byIndex(homeIndex, metadata.name ?? ''))) {
+    const homes = [node, ...this.#informers.nodes.cache.list().filter((one) => isUnreachable(one) && isOnInternet(one))]
+    for (const volume of homes.flatMap(({ metadata }) => this.#informers.volumes.cache.byIndex(homeIndex, metadata.name ?? ''))) {
       sink.add(`${volumePrefix}${volume.metadata.name}`)
       const key = claimRefOf(volume)
       if (key === freeVolumes) continue
       sink.add(key)
-      for (const pod of this.#pods.cache.byIndex(claimIndex, key)) sink.add(`${podPrefix}${keyOf(pod)}`)
+      for (const pod of this.#informers.pods.cache.byIndex(claimIndex, key)) sink.add(`${podPrefix}${keyOf(pod)}`)
     }
   }
 
   async reconcile(key: string): Promise<WorkResult> {
     if (key.startsWith(volumePrefix)) return this.#volume(key, key.slice(volumePrefix.length))
     if (key.startsWith(podPrefix)) return this.#waiting(key, key.slice(podPrefix.length))
-    const claim = this.#claims.cache.get(key)
+    const claim = this.#informers.claims.cache.get(key)
     if (claim === undefined) {
       this.#telling.tell(key, [])
       return settled
     }
-    const volumes = this.#volumes.cache
-    const classes = this.#classes.cache
+    const volumes = this.#informers.volumes.cache
+    const classes = this.#informers.classes.cache
     const plan = planClaim({
       claim,
       named: volumes.get(claim.spec?.volumeName ?? ''),
@@ -145,37 +138,37 @@ class PersistentVolumeController implements Controller {
       free: volumes.byIndex(claimIndex, freeVolumes),
       storageClass: classes.get(classNameOf(claim)),
       defaultClass: defaultClassOf(classes.list()),
-      nodes: this.#nodes.cache.list(),
+      nodes: this.#informers.nodes.cache.list(),
       volumesOn: (node) => volumes.byIndex(homeIndex, node).length,
-      users: this.#pods.cache.byIndex(claimIndex, key),
+      users: this.#informers.pods.cache.byIndex(claimIndex, key),
     })
     this.#tell(key, plan.tell, (tell) => this.#events.event(referenceTo(claimType, claim), tell.type, tell.reason, tell.message))
     if (plan.step === undefined) return await this.#replacer.claim(claim) ?? retold(plan.tell)
-    await actOnClaim({ client: this.#deps.client, claims: this.#claims, volumes: this.#volumes }, claim, plan.step)
+    await actOnClaim({ client: this.#deps.client, ...this.#informers }, claim, plan.step)
     if (plan.step.kind === 'provision') this.#events.event(referenceTo(claimType, claim), 'Normal', 'ProvisioningSucceeded', `Successfully provisioned volume ${plan.step.volume.metadata.name}`)
     return settled
   }
 
   async #volume(key: string, name: string): Promise<WorkResult> {
-    const volume = this.#volumes.cache.get(name)
+    const volume = this.#informers.volumes.cache.get(name)
     if (volume === undefined) {
       this.#telling.tell(key, [])
       return settled
     }
-    const claim = this.#claims.cache.get(claimRefOf(volume))
+    const claim = this.#informers.claims.cache.get(claimRefOf(volume))
     if (await this.#replacer.volume(volume, claim)) return settled
-    const plan = planVolume({ volume, claim, nodes: this.#nodes.cache.list() })
+    const plan = planVolume({ volume, claim, nodes: this.#informers.nodes.cache.list() })
     this.#tell(key, plan.tell, (tell) => this.#events.event(referenceTo(volumeType, volume), tell.type, tell.reason, tell.message))
     if (plan.step === undefined) return retold(plan.tell)
-    await actOnVolume({ client: this.#deps.client, claims: this.#claims, volumes: this.#volumes }, volume, plan.step)
+    await actOnVolume({ client: this.#deps.client, ...this.#informers }, volume, plan.step)
     return settled
   }
 
   async #waiting(key: string, podKey: string): Promise<WorkResult> {
-    const pod = this.#pods.cache.get(podKey)
+    const pod = this.#informers.pods.cache.get(podKey)
     if (pod !== undefined) await this.#replacer.pod(pod)
-    const whyNot = (volume: PersistentVolume): string | undefined => this.#replacer.whyNotAutomatic(this.#claims.cache.get(claimRefOf(volume)))
-    const message = pod === undefined ? undefined : waitingMessage(pod, this.#awaitedBy(pod), this.#nodes.cache.list(), whyNot)
+    const whyNot = (volume: PersistentVolume): string | undefined => this.#replacer.whyNotAutomatic(this.#informers.claims.cache.get(claimRefOf(volume)))
+    const message = pod === undefined ? undefined : waitingMessage(pod, this.#awaitedBy(pod), this.#informers.nodes.cache.list(), whyNot)
     const tell: Tell | undefined = message === undefined ? undefined : { type: 'Warning', reason: 'WaitingForPeer', message }
     this.#tell(key, tell, ({ type, reason }) => {
       if (pod !== undefined) this.#events.event(referenceTo(podType, pod), type, reason, tell?.message ?? '')
@@ -186,10 +179,10 @@ class PersistentVolumeController implements Controller {
   /** The Pod's volumes, without those that are being replaced or are given up by themselves. */
   #awaitedBy(pod: Pod): readonly PersistentVolume[] {
     return claimKeysOf(pod).flatMap((key) => {
-      const claim = this.#claims.cache.get(key)
-      const volume = this.#volumes.cache.get(claim?.spec?.volumeName ?? '')
+      const claim = this.#informers.claims.cache.get(key)
+      const volume = this.#informers.volumes.cache.get(claim?.spec?.volumeName ?? '')
       if (claim === undefined || volume === undefined || requestOf(claim) !== undefined) return []
-      const isRecreated = beginsEmpty(claim, volume, this.#classes.cache.get(classNameOf(volume)))
+      const isRecreated = beginsEmpty(claim, volume, this.#informers.classes.cache.get(classNameOf(volume)))
       return isRecreated && this.#replacer.whyNotMovable(claim, volume) === undefined ? [] : [volume]
     })
   }

@@ -4,13 +4,7 @@ import { servingLevel } from '../../../../protocol/base/levels.ts'
 import type { WorkResult } from '../../../base/work-queue.ts'
 import { together } from '../../../client/informer.ts'
 import { keyOf } from '../../../client/object-cache.ts'
-import {
-  nodes,
-  persistentVolumeClaims,
-  persistentVolumes,
-  pods,
-  storageClasses,
-} from '../../../client/resource-types.ts'
+import { pods } from '../../../client/resource-types.ts'
 import type { Node, PersistentVolume, Pod } from '../../../objects/generated/core-v1.ts'
 import { fencedPods } from '../../../objects/pods/fence.ts'
 import { isTied, tiePatch } from '../../../objects/pods/tie.ts'
@@ -22,6 +16,7 @@ import { classNameOf } from '../../../objects/volumes/matching.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../../controller.ts'
 import { featureLevelPollMs } from '../../limits.ts'
 import { patchVolume } from '../act.ts'
+import { type StorageInformers, storageInformers } from '../informers.ts'
 import { type FencingView, isFencedNow, planTie, type Storage } from './plan.ts'
 
 const keyIndex = 'fencing'
@@ -43,35 +38,27 @@ export function fencingController(deps: ControllerDeps): Controller {
 class FencingController implements Controller {
   readonly name = 'fencing'
   readonly #deps: ControllerDeps
-  readonly #claims
-  readonly #volumes
-  readonly #classes
-  readonly #nodes
-  readonly #pods
+  readonly #informers: StorageInformers
   /** Kept until a Node changes: making it reads all of them. */
   #view: FencingView | undefined
 
   constructor(deps: ControllerDeps) {
     this.#deps = deps
-    this.#claims = deps.informers.of(persistentVolumeClaims)
-    this.#volumes = deps.informers.of(persistentVolumes)
-    this.#classes = deps.informers.of(storageClasses)
-    this.#nodes = deps.informers.of(nodes)
-    this.#pods = deps.informers.of(pods)
-    this.#pods.addIndex(keyIndex, keysOf)
+    this.#informers = storageInformers(deps)
+    this.#informers.pods.addIndex(keyIndex, keysOf)
   }
 
   watch(sink: KeySink): () => void {
-    const addAll = (): void => this.#claims.cache.keys().forEach((key) => sink.add(key))
+    const addAll = (): void => this.#informers.claims.cache.keys().forEach((key) => sink.add(key))
     return together(
-      this.#claims.onChange(({ object }) => sink.add(keyOf(object))),
-      this.#classes.onChange(addAll),
-      this.#pods.onChange(({ object }) => keysOf(object).forEach((key) => sink.add(key))),
-      this.#volumes.onChange(({ object }) => {
+      this.#informers.claims.onChange(({ object }) => sink.add(keyOf(object))),
+      this.#informers.classes.onChange(addAll),
+      this.#informers.pods.onChange(({ object }) => keysOf(object).forEach((key) => sink.add(key))),
+      this.#informers.volumes.onChange(({ object }) => {
         const claim = object.spec?.claimRef
         if (claim !== undefined) sink.add(`${claim.namespace}/${claim.name}`)
       }),
-      this.#nodes.onChange(({ kind, object, previous }) => {
+      this.#informers.nodes.onChange(({ kind, object, previous }) => {
         if (kind === 'updated' && summaryOf(object) === summaryOf(previous)) return
         this.#view = undefined
         addAll()
@@ -80,8 +67,8 @@ class FencingController implements Controller {
   }
 
   async reconcile(key: string): Promise<WorkResult> {
-    const users = (): readonly Pod[] => this.#pods.cache.byIndex(keyIndex, key)
-    if (this.#claims.cache.get(key) === undefined && !users().some(isTied)) return settled
+    const users = (): readonly Pod[] => this.#informers.pods.cache.byIndex(keyIndex, key)
+    if (this.#informers.claims.cache.get(key) === undefined && !users().some(isTied)) return settled
     // The controllers of an older build would replace a tied Pod while it runs.
     if ((this.#deps.featureLevel?.() ?? servingLevel) < servingLevel) return { againAfterMs: featureLevelPollMs }
     for (const pod of users()) await this.#tie(pod)
@@ -97,27 +84,29 @@ class FencingController implements Controller {
     const { name = '', namespace } = pod.metadata
     // Through the status, as kubelets write: webhooks for Pods have no say in it.
     const client = this.#deps.client.resource(pods)
-    this.#pods.assume(await client.patch(name, namespace, tiePatch(pod, step.value), { subresource: 'status' }))
+    this.#informers.pods.assume(
+      await client.patch(name, namespace, tiePatch(pod, step.value), { subresource: 'status' }),
+    )
   }
 
   #mark(volume: PersistentVolume, value: string | null): Promise<void> {
-    const deps = { client: this.#deps.client, claims: this.#claims, volumes: this.#volumes }
+    const deps = { client: this.#deps.client, ...this.#informers }
     return patchVolume(deps, volume, { metadata: { annotations: { [unfencedAnnotation]: value } } })
   }
 
   #look(): FencingView {
     this.#view ??= {
       storage: (key) => this.#storage(key),
-      node: (name) => this.#nodes.cache.get(name),
-      lonePublicMachine: lonePublicMachine(this.#nodes.cache.list()),
+      node: (name) => this.#informers.nodes.cache.get(name),
+      lonePublicMachine: lonePublicMachine(this.#informers.nodes.cache.list()),
     }
     return this.#view
   }
 
   #storage(key: string): Storage | undefined {
-    const claim = this.#claims.cache.get(key)
-    const volume = this.#volumes.cache.get(claim?.spec?.volumeName ?? '')
+    const claim = this.#informers.claims.cache.get(key)
+    const volume = this.#informers.volumes.cache.get(claim?.spec?.volumeName ?? '')
     if (claim === undefined || volume === undefined) return undefined
-    return { claim, volume, storageClass: this.#classes.cache.get(classNameOf(claim)) }
+    return { claim, volume, storageClass: this.#informers.classes.cache.get(classNameOf(claim)) }
   }
 }
