@@ -1,5 +1,5 @@
 // How a peer paces a backup or a restore, so that it goes on serving others meanwhile.
-import type { PaceOptions } from '../../base/pace.ts'
+import type { PaceOptions } from './pace.ts'
 
 /** A backup reads so many objects before it looks whether others should get their turn. */
 export const backupPortion = 250

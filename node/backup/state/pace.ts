@@ -2,7 +2,7 @@
 // through several turns of the event loop, and in each it would wait for a slice if there were no rest. Timers that
 // ring late show that processors are short; then it rests longer, up to a bound, so that it always comes to its end. It
 // knows nothing of the work.
-import { type Clock, delay } from './clock.ts'
+import { type Clock, delay } from '../../base/clock.ts'
 
 export interface PaceOptions {
   /** How long a slice may last. Longer: sooner done; shorter: others wait less. 0 rests each time. */

@@ -1,7 +1,7 @@
 // Work in slices: how long it works, how long it rests, and how much longer where timers ring late.
 import { deepEqual, equal } from 'node:assert/strict'
-import type { Clock } from '../../../node/base/clock.ts'
-import { Pace } from '../../../node/base/pace.ts'
+import type { Clock } from '../../../../node/base/clock.ts'
+import { Pace } from '../../../../node/backup/state/pace.ts'
 
 /** A clock whose timers ring at once, each so much too late. */
 class LateClock implements Clock {
@@ -23,7 +23,7 @@ class LateClock implements Clock {
   }
 }
 
-describe('base / pace', () => {
+describe('backup / pace', () => {
   const options = { workMs: 4, restMs: 10, restMostMs: 40 }
 
   it('works for a slice, and rests after it', async () => {
