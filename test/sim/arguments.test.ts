@@ -1,15 +1,19 @@
 // The simulator's arguments: what is understood and what is refused.
 import assert from 'node:assert/strict'
-import { secondsOrDurationMs } from '../../node/base/durations.ts'
 import { readArguments } from '../../sim/arguments.ts'
+
+function timeOf(text: string): number | undefined {
+  const read = readArguments(['--time', text])
+  return typeof read === 'string' ? undefined : read.faultyMs
+}
 
 describe('sim / arguments', () => {
   it('reads durations', () => {
-    assert.equal(secondsOrDurationMs('30m'), 1_800_000)
-    assert.equal(secondsOrDurationMs('45s'), 45_000)
-    assert.equal(secondsOrDurationMs('1.5h'), 5_400_000)
-    assert.equal(secondsOrDurationMs('7'), 7000)
-    assert.equal(secondsOrDurationMs('soon'), undefined)
+    assert.equal(timeOf('30m'), 1_800_000)
+    assert.equal(timeOf('45s'), 45_000)
+    assert.equal(timeOf('1.5h'), 5_400_000)
+    assert.equal(timeOf('7'), 7000)
+    assert.equal(timeOf('soon'), undefined)
   })
   it('reads the arguments and names what is wrong', () => {
     assert.deepEqual(readArguments(['--seed', '9', '--peers', '5', '--time', '1m', '--seeds', '3']), {
