@@ -11,6 +11,7 @@ import { planReturn, inOrder, type Return, type ReturnPlan } from '../objects/re
 import { undeletedAnnotation } from '../objects/volumes/deleted.ts'
 import { awaitedBy, restoringFrom, unnamedPlaceholder } from '../copies/api.ts'
 import { type ClaimData, type CopiedData, dataOf, type KeptData, typed, type VolumeWorld } from './claim-data.ts'
+import { withCompletedJobs } from './completed-jobs.ts'
 
 /** One object that the changes touched, as it was before them, after them, and as it is. */
 export interface ObjectStates {
@@ -258,12 +259,6 @@ export function planUndo(states: readonly ObjectStates[], view: UndoView, isForc
     else if (after !== undefined) conflicts.push({ object: now, why: since ?? 'it was deleted and made again since' })
   }
   const { returns, left } = planComebacks(isForced ? gone : withTheirOwners(gone, view.isThere), view, going)
-  return {
-    returns: [...refilled, ...returns],
-    left,
-    revisions,
-    removals: inOrder(removals).toReversed(),
-    conflicts,
-    going,
-  }
+  const steps = { returns: [...refilled, ...returns], left, removals: inOrder(removals).toReversed() }
+  return { ...withCompletedJobs(steps), revisions, conflicts, going }
 }

@@ -3,8 +3,7 @@
 import type { Client } from '../../client/client.ts'
 import { ApiError, ifOutOfReach } from '../../client/errors.ts'
 import { nodes } from '../../client/resource-types.ts'
-import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'
-import { hostsOf } from '../../deploy/rollout/kinds.ts'
+import type { Conversion } from '../../deploy/convert/types.ts'
 import { takenText } from '../../ingress/model/hosts/route-claims.ts'
 import { imagesPath, platformsName } from '../../images/model/upload.ts'
 import { comeBackSetting, oneLineSetting } from '../../copies/api.ts'
@@ -12,10 +11,7 @@ import { lonePublicMachine } from '../../objects/node-address.ts'
 import { oneLineWarning } from '../../objects/volumes/fencing.ts'
 import { claimsIn } from '../../why/ingress.ts'
 import { explained } from '../why/reading.ts'
-import { hostMoves, hostTaken } from './errors.ts'
-
-/** Those that programs write. */
-const ownAnnotations = /^(shoal\.dev\/(host-flags|hosts-since)$|kubectl\.kubernetes\.io\/)/
+import { hostTaken } from './errors.ts'
 
 /**
  * Throws SHOAL_HOST_TAKEN if another namespace gets the requests for a host. A user who may not see that is not held
@@ -26,35 +22,6 @@ export async function checkHosts(client: Client, { namespace, hosts }: Conversio
   for (const { host } of hosts) {
     const keeper = claims?.keeperOf({ host, path: '/', match: 'prefix', port: 0, namespace })
     if (keeper !== undefined) throw hostTaken.make({ text: takenText({ host }, keeper) })
-  }
-}
-
-const addedAnnotations = (ingress: ProjectObject | undefined): readonly string[] =>
-  Object.keys(ingress?.metadata.annotations ?? {}).filter((key) => !ownAnnotations.test(key))
-
-/**
- * One warning for each of these Ingresses that has annotations of people: the next Ingress for its host will lack them.
- */
-export function lostAnnotations(removed: readonly ProjectObject[]): readonly string[] {
-  const annotated = removed.filter((object) => object.kind === 'Ingress' && addedAnnotations(object).length > 0)
-  return annotated.map((ingress) => {
-    const names = addedAnnotations(ingress).join(', ')
-    return `warning: these annotations are gone with the Ingress ${ingress.metadata.name}; if they guarded it, set them again when its host returns: ${names}`
-  })
-}
-
-/**
- * People guard a site by annotations of its Ingress. Throws SHOAL_HOST_MOVES if its host would go to another Ingress
- * that lacks one of them.
- */
-export function checkAnnotations({ namespace, hosts }: Conversion, live: readonly ProjectObject[]): void {
-  for (const { host, ingress } of hosts) {
-    const next =
-      live.find(({ kind, metadata }) => kind === 'Ingress' && metadata.name === ingress)?.metadata.annotations ?? {}
-    const present = live.find((object) => hostsOf(object).includes(host))
-    const annotations = addedAnnotations(present).filter((key) => !(key in next))
-    if (present !== undefined && annotations.length > 0)
-      throw hostMoves.make({ host, namespace, from: present.metadata.name, to: ingress, annotations })
   }
 }
 

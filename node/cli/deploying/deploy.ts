@@ -1,41 +1,44 @@
 // `shoal deploy`, step by step: read the project, refuse what can be refused before anything is built, build, deploy,
 // and say where it is. Progress and warnings go to standard error; standard output has the addresses, or the YAML of
 // --dry-run.
-import { messageOf } from '../../base/errors.ts'
-import { createClient } from '../../client/client.ts'
 import { persistentVolumeClaims } from '../../client/resource-types.ts'
 import { findingText } from '../../deploy/compose/errors.ts'
-import type { Project } from '../../deploy/compose/types.ts'
 import { convert } from '../../deploy/convert/convert.ts'
-import type { Conversion, ConvertOptions, ProjectObject, Workload } from '../../deploy/convert/types.ts'
+import { selectServices, withDependencies, withFollowed } from '../../deploy/convert/selection.ts'
+import { importsIn } from '../../deploy/convert/storage/imports.ts'
+import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
+import { recorder } from '../../deploy/history/recording.ts'
+import { readRecord } from '../../deploy/history/store.ts'
 import { imageSender } from '../../deploy/images/sender.ts'
-import { deploy, type Deployed, type DeployOptions } from '../../deploy/rollout/deploy.ts'
+import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotations.ts'
+import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
 import { deployInterrupted, servicesUnwell } from '../../deploy/rollout/errors.ts'
-import { hostsOf, isWorkload, serviceOf } from '../../deploy/rollout/kinds.ts'
+import { hostsOf, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
+import { readOtherWriters, writersIn } from '../../deploy/rollout/other-projects.ts'
 import { readOwn } from '../../deploy/rollout/ownership.ts'
 import { ensureAccount } from '../acme/account.ts'
-import { confirmed } from '../confirming.ts'
-import { type CliContext, type FlagLists, type Flags, integerFlag } from '../verb.ts'
-import { whyLines } from '../why/lines.ts'
+import { badArgument } from '../errors.ts'
+import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { addressesOf, notesOf } from './addresses.ts'
 import { sendImages } from './building.ts'
-import { checkAnnotations, checkHosts, comeBackWarnings, isOlderCluster, lostAnnotations } from './checks.ts'
+import { checkHosts, comeBackWarnings, isOlderCluster } from './checks.ts'
+import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
 import { readEntrances } from './entrances.ts'
-import { hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
+import { checkHostsStay, hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
 import { manifestsOf } from './manifests.ts'
-import { callersEnvironment, requestedOptions, requestedProject } from './request.ts'
+import { callersEnvironment, requestedOptions } from './request.ts'
+import { deployedAsImage, remarksOf, requestedSubject, type Subject } from './subject.ts'
+import { deployDeps, timeoutMsOf, untilInterrupted } from './watching.ts'
 
 /** One run of the command. The environment of its context is the caller's. */
-interface Run {
+interface Run extends Subject {
   readonly context: CliContext
   readonly flags: Flags
-  readonly project: Project
+  readonly remarks: ReturnType<typeof remarksOf>
   readonly converting: ConvertOptions
   readonly deploying: DeployOptions
 }
-
-const dayInSeconds = 86_400
 
 const olderClusterWarning =
   'warning: this cluster runs an older Shoal or another Kubernetes, which opens no published port on its machines and gets no certificates; see `shoal upgrade`'
@@ -44,46 +47,15 @@ function warn({ err }: CliContext, { warnings }: Conversion): void {
   for (const finding of warnings) err(`warning: ${findingText(finding)}`)
 }
 
-function printManifests({ context, project, converting }: Run): void {
-  const conversion = convert(project, converting)
+function printManifests({ context, flags, project, services, converting }: Run): void {
+  const whole = convert(project, converting)
+  const selected = services === undefined || flags['deps'] === false ? services : withDependencies(whole, services, [])
+  const conversion = selectServices(whole, selected, [])
   warn(context, conversion)
   const unbuilt = conversion.builds.flatMap(({ services }) => services)
   if (unbuilt.length > 0)
     context.err(`nothing is built, so these have a placeholder for their image: ${unbuilt.join(', ')}`)
   context.out(manifestsOf(conversion.objects))
-}
-
-/** Two folders of one name are one project to the cluster, and the second would remove all of the first. */
-async function mayReplace(
-  { context, flags }: Run,
-  { namespace, workloads, inactive }: Conversion,
-  live: readonly ProjectObject[],
-): Promise<boolean> {
-  const running = new Set(live.filter(isWorkload).map(serviceOf))
-  const named = new Set([...workloads.map(({ name }) => name), ...inactive])
-  if (running.size === 0 || !running.isDisjointFrom(named)) return true
-  context.err(
-    `The cluster has a project ${namespace} with other services, which would all be removed: ${[...running].join(', ')}.`,
-  )
-  context.err('If that is another application, give this one a name of its own with --project-name.')
-  return confirmed(flags, 'deploy', namespace)
-}
-
-/** The first Ctrl-C asks `work` to end in good order; the second ends the process, as usual. */
-async function untilInterrupted<T>({ say }: Connection, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const interruption = new AbortController()
-  const forget = (): void => void process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
-  const interrupt = (): void => {
-    forget()
-    say('interrupted; once more ends the command at once')
-    interruption.abort()
-  }
-  process.on('SIGINT', interrupt).on('SIGTERM', interrupt)
-  try {
-    return await work(interruption.signal)
-  } finally {
-    forget()
-  }
 }
 
 async function build(
@@ -106,20 +78,6 @@ async function build(
   } catch (error) {
     throw signal.aborted ? deployInterrupted.make({ aftermath: 'nothing was changed' }, error) : error
   }
-}
-
-/** An explanation that cannot be had must not keep the deployment from going back, so it is asked for once. */
-async function explain(
-  { err }: CliContext,
-  { transport }: Connection,
-  namespace: string,
-  { object }: Workload,
-): Promise<void> {
-  const subject = { kind: object.kind, namespace, name: object.metadata.name }
-  const lines = await whyLines(createClient(transport), subject).catch((error: unknown) => [
-    `Why it fails cannot be told: ${messageOf(error)}`,
-  ])
-  for (const line of ['', ...lines, '']) err(line)
 }
 
 function volumeNotes(namespace: string, { unusedVolumes }: Deployed): readonly string[] {
@@ -147,67 +105,106 @@ async function optionsAfter(
   return { ...converting, ...kept, claims, served }
 }
 
-async function deployTo(run: Run, connection: Connection, draft: Conversion): Promise<number> {
-  const { context, flags, project } = run
+/** The folders that other projects write. The cluster is asked only if this project has such folders too. */
+async function otherWritersOf(
+  { context }: Run,
+  { client }: Connection,
+  { namespace, objects }: Conversion,
+): Promise<ConvertOptions['otherWriters']> {
+  const folders = new Set(objects.flatMap((object) => writersIn(object)).map(({ folder }) => folder))
+  if (folders.size === 0 && importsIn(objects).length === 0) return []
+  const writers = await readOtherWriters({ client, namespace })
+  if (writers === undefined && folders.size > 0)
+    context.err(`warning: you may not list other projects, so make sure that none writes ${[...folders].join(', ')}`)
+  return writers
+}
+
+async function printDiff({ context }: Run, connection: Connection, conversion: Conversion): Promise<number> {
+  const lines = await previewDeployment(conversion, connection)
+  for (const line of lines) context.out(line)
+  connection.say(lines.length === 0 ? `${conversion.namespace} is up to date` : 'nothing was changed')
+  return 0
+}
+
+async function rollOutAndReport(
+  { context, services, remarks, deploying }: Run,
+  connection: Connection,
+  conversion: Conversion,
+  live: readonly ProjectObject[],
+  signal: AbortSignal,
+): Promise<number> {
   const { client, say } = connection
+  const { namespace } = conversion
+  const deps = { ...deployDeps(context, connection, signal), history: recorder(conversion, remarks) }
+  const deployed = await deploy(conversion, deps, deploying)
+  const entrances = await readEntrances(connection, conversion, live, signal)
+  const subject = services === undefined ? namespace : `${namespace} (${services.join(', ')})`
+  say(`${subject} ${deployed.hasChanged ? 'is deployed' : 'is up to date'}`)
+  const left = new Set((await readOwn({ client, namespace }, conversion)).map(keyOf))
+  const removed = live.filter((object) => !left.has(keyOf(object)))
+  for (const note of [...volumeNotes(namespace, deployed), ...lostAnnotations(removed), ...notesOf(entrances)])
+    context.err(note)
+  for (const address of addressesOf(entrances)) context.out(address)
+  if (deployed.unwell.length > 0) throw servicesUnwell.make({ services: deployed.unwell })
+  return 0
+}
+
+async function deployTo(run: Run, connection: Connection, draft: Conversion): Promise<number> {
+  const { context, flags, project, services } = run
+  const { client, say, server } = connection
   const { namespace } = draft
-  say(`deploying ${namespace} to ${connection.server}`)
+  const isDiff = flags['diff'] === true
+  say(isDiff ? `comparing ${namespace} with ${server}` : `deploying ${namespace} to ${server}`)
   const live = await readOwn({ client, namespace }, draft)
-  const converting = await optionsAfter(run, connection, namespace, live)
-  const unbuilt = convert(project, converting)
+  const selected =
+    services === undefined || flags['deps'] === false ? services : withDependencies(draft, services, live)
+  const otherWriters = await otherWritersOf(run, connection, draft)
+  const converting = { ...(await optionsAfter(run, connection, namespace, live)), live, selected, otherWriters }
+  const whole = convert(project, converting)
+  const unbuilt = selectServices(whole, selected, live)
   warn(context, unbuilt)
   if (await isOlderCluster(client, namespace)) context.err(olderClusterWarning)
   for (const warning of await comeBackWarnings(client, unbuilt)) context.err(warning)
+  if (selected !== undefined && flags['host'] !== undefined) checkHostsStay(whole, selected, live)
   await checkHosts(client, unbuilt)
   checkAnnotations(unbuilt, live)
-  if (!(await mayReplace(run, unbuilt, live))) return 1
-  if (flags['email'] !== undefined) await ensureAccount(context, client, flags)
+  const { source: last } = await readRecord({ client, namespace })
+  const concerns = concernsOf({ ...run, draft, conversion: unbuilt, live, last, source: run.remarks.source })
+  if (!(await mayGoOn(context, flags, concerns, 'deploy', namespace))) return 1
+  if (isDiff && live.length === 0) return printDiff(run, connection, unbuilt)
+  if (flags['email'] !== undefined && !isDiff) await ensureAccount(context, client, flags)
   return untilInterrupted(connection, async (signal) => {
-    const built = await build(run, connection, unbuilt, signal)
-    const conversion = withHostFlags(convert(project, { ...converting, ...built }), converting)
-    const deps = {
-      ...connection,
-      signal,
-      explain: (workload: Workload) => explain(context, connection, namespace, workload),
-    }
-    const deployed = await deploy(conversion, deps, run.deploying)
-    const entrances = await readEntrances(connection, conversion, live, signal)
-    say(`${namespace} ${deployed.hasChanged ? 'is deployed' : 'is up to date'}`)
-    const left = await readOwn({ client, namespace }, draft)
-    const removed = live.filter(
-      ({ metadata }) => !left.some((object) => object.kind === 'Ingress' && object.metadata.name === metadata.name),
-    )
-    for (const note of [...volumeNotes(namespace, deployed), ...lostAnnotations(removed), ...notesOf(entrances)])
-      context.err(note)
-    for (const address of addressesOf(entrances)) context.out(address)
-    if (deployed.unwell.length > 0) throw servicesUnwell.make({ services: deployed.unwell })
-    return 0
+    const built = await build(run, connection, selectServices(whole, withFollowed(project, selected), live), signal)
+    const final = withHostFlags(convert(project, { ...converting, ...built }), converting)
+    const conversion = selectServices(final, selected, live)
+    return isDiff ? printDiff(run, connection, conversion) : rollOutAndReport(run, connection, conversion, live, signal)
   })
 }
 
-/** Answers the exit status. `argument` is an image or a folder. */
+/** Answers the exit status. The arguments are an image, or a folder, or services, or a folder and its services. */
 export async function runDeploy(
   given: CliContext,
-  argument: string | undefined,
+  argument: string | readonly string[] | undefined,
   flags: Flags,
   lists: FlagLists,
 ): Promise<number> {
   const context = { ...given, environment: callersEnvironment(given.environment) }
-  const timeoutMs =
-    flags['timeout'] === undefined ? undefined : integerFlag(flags, 'timeout', 0, 1, dayInSeconds) * 1000
+  if (flags['diff'] === true && flags['dry-run'] === true)
+    throw badArgument.make({ argument: '--diff', expected: 'no --dry-run beside it; --diff alone changes nothing' })
+  const deploying = { timeoutMs: timeoutMsOf(flags), goesBack: flags['rollback'] !== false }
   const converting = requestedOptions(context.environment, flags, lists)
-  const project = requestedProject(context.environment, argument, flags, lists)
-  const run: Run = {
-    context,
-    flags,
-    project,
-    converting,
-    deploying: { timeoutMs, goesBack: flags['rollback'] !== false },
+  const runOf = (subject: Subject): Run => {
+    return { ...subject, context, flags, converting, deploying, remarks: remarksOf(subject, lists) }
   }
+  const run = runOf(requestedSubject(context, [argument ?? []].flat(), flags, lists))
   if (flags['dry-run'] === true) {
     printManifests(run)
     return 0
   }
-  const draft = convert(project, converting)
-  return withConnection(context, flags, (connection) => deployTo(run, connection, draft))
+  const draft = convert(run.project, converting)
+  return withConnection(context, flags, async (connection) => {
+    const image = await deployedAsImage(connection, run)
+    if (image === undefined) return deployTo(run, connection, draft)
+    return deployTo(runOf(image), connection, convert(image.project, converting))
+  })
 }

@@ -1,6 +1,9 @@
 // `--host` and its `--port` hold until they are given anew: whoever forgets them once must not take the site off the
 // web. They are kept in an annotation of the Ingresses that they have led to. Pure.
+import { objectName } from '../../deploy/convert/names.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
+import { hostsOf, serviceOf } from '../../deploy/rollout/kinds.ts'
+import { badArgument } from '../errors.ts'
 
 const annotation = 'shoal.dev/host-flags'
 
@@ -31,4 +34,21 @@ export function withHostFlags(conversion: Conversion, flags: HostFlags): Convers
     return { ...object, metadata: { ...object.metadata, annotations } }
   }
   return { ...conversion, objects: conversion.objects.map(noted) }
+}
+
+/** Throws if the flags would change the hosts of a service that is not among the `selected` ones. */
+export function checkHostsStay(
+  { objects, inactive }: Conversion,
+  selected: readonly string[],
+  live: readonly ProjectObject[],
+): void {
+  const exempt = [...selected.map(objectName), ...inactive]
+  const hostsOfOthers = (all: readonly ProjectObject[]): ReadonlySet<string> =>
+    new Set(all.filter((object) => !exempt.includes(serviceOf(object))).flatMap(hostsOf))
+  const [changed] = hostsOfOthers(objects).symmetricDifference(hostsOfOthers(live))
+  if (changed !== undefined)
+    throw badArgument.make({
+      argument: '--host',
+      expected: `a deployment of the whole project, since ${changed} belongs to another service`,
+    })
 }

@@ -26,7 +26,7 @@ export function callersEnvironment(environment: Environment): Environment {
 }
 
 /** No image's name begins with a dot or a slash, so such an argument is the project's folder. */
-const isPath = (argument: string): boolean => /^[./]/.test(argument)
+export const isPath = (argument: string): boolean => /^[./]|\.ya?ml$/.test(argument)
 
 function folderOf(argument: string | undefined): string {
   const folder = resolve(argument ?? '.')
@@ -45,7 +45,7 @@ export function requestedProject(
   lists: FlagLists,
 ): Project {
   const name = typeof flags['project-name'] === 'string' ? flags['project-name'] : undefined
-  if (argument === undefined || isPath(argument) || /\.ya?ml$/.test(argument)) {
+  if (argument === undefined || isPath(argument)) {
     return readProject({
       folder: folderOf(argument),
       environment,

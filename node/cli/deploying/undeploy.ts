@@ -1,13 +1,16 @@
 // `shoal undeploy`: removes a project from the cluster. Data goes only with --volumes, and after the person has seen
 // which.
 import { namespaceOf } from '../../deploy/convert/names.ts'
+import { deleteHistory, readRecord } from '../../deploy/history/store.ts'
+import { lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { isVolume } from '../../deploy/rollout/kinds.ts'
 import { readDeployed, undeploy } from '../../deploy/rollout/undeploy.ts'
 import { confirmed } from '../confirming.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
-import { lostAnnotations } from './checks.ts'
+import { mayGoOn, originConcern } from './concerns.ts'
 import { withConnection } from './connection.ts'
 import { requestedProject } from './request.ts'
+import { originOf } from './subject.ts'
 
 /** Answers the exit status. Without a `name` it is the project of this folder. */
 export async function runUndeploy(
@@ -16,18 +19,24 @@ export async function runUndeploy(
   flags: Flags,
   lists: FlagLists,
 ): Promise<number> {
-  const namespace = namespaceOf(name ?? requestedProject(context.environment, undefined, flags, lists).name)
+  const project = name === undefined ? requestedProject(context.environment, undefined, flags, lists) : undefined
+  const namespace = namespaceOf(name ?? project?.name ?? '')
   return withConnection(context, flags, async (connection) => {
     const objects = await readDeployed(connection.client, namespace)
     const doomed = flags['volumes'] === true ? objects.filter(isVolume).map(({ metadata }) => metadata.name) : []
     connection.say(`taking ${namespace} out of ${connection.server}`)
+    if (project !== undefined) {
+      const { source } = await readRecord({ client: connection.client, namespace })
+      const concerns = originConcern(project, source?.origin, originOf(project), flags)
+      if (!(await mayGoOn(context, flags, concerns, 'undeploy', namespace))) return 1
+    }
     if (doomed.length > 0) {
       context.err(
         `These volumes will be deleted with their data: ${doomed.join(', ')}. \`shoal undo\` brings it back only while the disks have room to keep it.`,
       )
       if (!(await confirmed(flags, 'undeploy --volumes', namespace))) return 1
     }
-    const kept = await undeploy(namespace, doomed, connection)
+    const kept = await undeploy(namespace, doomed, connection, deleteHistory)
     for (const warning of lostAnnotations(objects)) context.err(warning)
     context.out(`${namespace} is removed.`)
     if (kept.length > 0)

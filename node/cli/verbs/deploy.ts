@@ -11,6 +11,8 @@ const fileFlags = [
   ['--env-file <file>', 'variables for the compose files, in place of .env; may be repeated'],
 ] as const
 
+const timeoutFlag = ['--timeout <seconds>', 'how long a service may take to get ready (default 300)'] as const
+
 /** The flags by which a command finds a deployed project and its cluster. */
 export const projectFlags = [
   ['-p, --project-name <name>', 'the project (default: the one of this folder)'],
@@ -19,9 +21,9 @@ export const projectFlags = [
 ] as const
 
 export const deployVerb: Verb = {
-  usage: 'deploy [image]',
-  summary: 'run the compose file or the Dockerfile of this folder, or an image, in the cluster',
-  changes: true,
+  usage: 'deploy [image|service...]',
+  summary: 'run the compose file or the Dockerfile of this folder, some of its services, or an image in the cluster',
+  changes: (flags) => flags['diff'] !== true,
   flags: [
     [
       '--host <name>',
@@ -38,19 +40,22 @@ export const deployVerb: Verb = {
       'of the project and its namespace (default: `name` in the file, else that of the folder or image)',
     ],
     ['--dry-run', 'print the objects as YAML; it needs no cluster and builds nothing'],
-    ['--timeout <seconds>', 'how long a service may take to get ready (default 300)'],
+    ['--diff', 'build, and show what would change in the cluster, without the values of secrets'],
+    ['--no-deps', 'with services: deploy neither the Jobs they wait for nor their missing dependencies'],
+    timeoutFlag,
     ['--no-rollback', 'leave a deployment that fails as it is'],
     ['--verbose', 'show what the builder writes'],
-    ['--yes', 'do not ask before replacing all services of a project'],
+    ['--yes', 'do not ask if the origin, the flags or all services differ from last time'],
     ...clusterFlags,
   ],
   examples: [
     'shoal deploy --host app.example.org --email you@example.org',
     'shoal deploy -f compose.yaml -f compose.production.yaml',
+    'shoal deploy web --diff',
     'shoal deploy ghcr.io/you/app:1.4 --host app.example.org --port 3000',
   ],
-  run: async (context, [image], flags, lists = {}) =>
-    (await import('../deploying/deploy.ts')).runDeploy(context, image, flags, lists),
+  run: async (context, args, flags, lists = {}) =>
+    (await import('../deploying/deploy.ts')).runDeploy(context, args, flags, lists),
 }
 
 export const undeployVerb: Verb = {
@@ -66,4 +71,28 @@ export const undeployVerb: Verb = {
   examples: ['shoal undeploy', 'shoal undeploy shop --volumes'],
   run: async (context, [project], flags, lists = {}) =>
     (await import('../deploying/undeploy.ts')).runUndeploy(context, project, flags, lists),
+}
+
+export const historyVerb: Verb = {
+  usage: 'history',
+  summary: 'list the revisions of a project: when, by whom, and which images changed',
+  flags: [['--json', 'print the revisions as JSON'], ...projectFlags],
+  examples: ['shoal history', 'shoal history -p shop'],
+  run: async (context, _args, flags, lists = {}) =>
+    (await import('../deploying/history.ts')).runHistory(context, flags, lists),
+}
+
+export const rollbackVerb: Verb = {
+  usage: 'rollback [revision]',
+  summary: 'run an earlier revision of a project, by default the previous one; its data stays as it is',
+  changes: true,
+  flags: [
+    ['--no-jobs', 'do not run the Jobs of that revision that write to volumes'],
+    timeoutFlag,
+    ['--yes', 'go on even if that revision mounts other volumes'],
+    ...projectFlags,
+  ],
+  examples: ['shoal rollback', 'shoal rollback 3 -p shop'],
+  run: async (context, [revision], flags, lists = {}) =>
+    (await import('../deploying/history.ts')).runRollback(context, revision, flags, lists),
 }

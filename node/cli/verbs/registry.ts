@@ -1,7 +1,7 @@
 // The list of verbs. To add one: a file in this folder and a line here.
 import type { Verb } from '../verb.ts'
 import { addVerb } from './add.ts'
-import { deployVerb, undeployVerb } from './deploy.ts'
+import { deployVerb, historyVerb, rollbackVerb, undeployVerb } from './deploy.ts'
 import { backupVerb } from './backup.ts'
 import { benchVerb } from './bench.ts'
 import { diffVerb } from './diff.ts'
@@ -37,7 +37,7 @@ import { ingressVerb } from './web/ingress.ts'
 import { whyVerb } from './why.ts'
 
 export const verbs: readonly Verb[] = [
-  upVerb, demoVerb, downVerb, addVerb, deployVerb, undeployVerb, installVerb, useProxyVerb, bundleVerb, upgradeVerb, initVerb, joinVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, overlayVerb, doctorVerb, whyVerb, logsVerb, recoverVerb, keysRotateVerb, backupVerb, restoreVerb, diffVerb, undoVerb, tokenCreateVerb, tokenListVerb, tokenDeleteVerb, statusVerb, dashboardVerb, kubeconfigVerb,
+  upVerb, demoVerb, downVerb, addVerb, deployVerb, historyVerb, rollbackVerb, undeployVerb, installVerb, useProxyVerb, bundleVerb, upgradeVerb, initVerb, joinVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, overlayVerb, doctorVerb, whyVerb, logsVerb, recoverVerb, keysRotateVerb, backupVerb, restoreVerb, diffVerb, undoVerb, tokenCreateVerb, tokenListVerb, tokenDeleteVerb, statusVerb, dashboardVerb, kubeconfigVerb,
   ...userVerbs, ...oidcVerbs, ...auditVerbs,
   ...acmeVerbs, ingressVerb, volumeListVerb, ...replacingVerbs, volumeBackupVerb, volumeRestoreVerb, volumeAbandonVerb, volumeDeletedVerb, volumePurgeVerb, imageLoadVerb, simVerb, benchVerb, completionVerb(() => verbs), machineVerb, daemonVerb, yardVerb, relayVerb, whereVerb, stateVerb, runtimeConfigVerb, pauseImageVerb, linkVerb,
 ]

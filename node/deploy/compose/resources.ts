@@ -128,7 +128,7 @@ export function readResources(
   return {
     volumes: section(
       'volumes',
-      mounts.map(({ source }) => source),
+      mounts.map(({ source, volumeName }) => volumeName ?? source),
       volumeOf,
     ),
     networks: section(

@@ -114,6 +114,10 @@ export interface Mount extends Written {
   readonly sizeBytes: number | undefined
   /** `x-shoal.data`: whether the container keeps data in a bound path. Undefined: judged by its name. */
   readonly isData: boolean | undefined
+  /** `x-shoal.shared`: whether other projects are meant to write this folder too. */
+  readonly isShared?: boolean | undefined
+  /** `x-shoal.volume`: the key of the volume that takes the place of this path of the machine. */
+  readonly volumeName?: string | undefined
   /** The service whose mount this is, if it came by `volumes_from`. */
   readonly lender?: string
 }

@@ -4,6 +4,7 @@ import type { Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
 import { isMentioned } from './mentions.ts'
 import type { Exposure } from './network/exposure.ts'
+import { looksLikeTask } from './one-off.ts'
 import { isDatabaseServer } from './storage/databases.ts'
 import type { Storage } from './storage/mounts.ts'
 
@@ -18,19 +19,21 @@ export interface Replacement {
  * Whether the service is meant to end: others wait for that, or it says so, or it runs a command once and offers
  * nothing.
  */
-export function isJob(service: Service, exposure: Exposure, { project, findings }: Converting): boolean {
+export function isJob(service: Service, exposure: Exposure, converting: Converting): boolean {
+  const { project, findings } = converting
   const { deploy, command, entrypoint, healthcheck } = service
   const conditions = project.services.flatMap(({ dependsOn }) =>
     dependsOn.filter((each) => each.service === service.name).map(({ condition }) => condition),
   )
   if (deploy.mode === 'replicated-job' || conditions.includes('service_completed_successfully')) return true
-  const runsOnce = deploy.restart === 'no' && deploy.mode === 'replicated' && (command ?? entrypoint) !== undefined
+  const isNotRestarted = deploy.restart === undefined ? looksLikeTask(service, converting) : deploy.restart === 'no'
+  const runsOnce = isNotRestarted && deploy.mode === 'replicated' && (command ?? entrypoint) !== undefined
   const isServer =
     exposure.known.length > 0 || healthcheck !== undefined || conditions.length > 0 || isDatabaseServer(service)
   if (!runsOnce || isServer || isMentioned(service, project)) return false
   findings.warn(
     service.at('restart'),
-    'the service is taken for one that runs once and ends; if it keeps running, remove this key',
+    'the service is taken for one that runs once and ends; if it keeps running, say `restart: always`',
   )
   return true
 }

@@ -38,6 +38,25 @@ export interface ConvertOptions {
   readonly environment?: Readonly<Record<string, string>> | undefined
   /** Names of the claims that the namespace has, if the cluster was asked. A bound folder that has one keeps it. */
   readonly claims?: ReadonlySet<string> | undefined
+  /** The project's objects in the cluster, if it was asked. */
+  readonly live?: readonly ProjectObject[] | undefined
+  /** The folders that other projects write, if the cluster was asked. */
+  readonly otherWriters?: readonly FolderWriter[] | undefined
+  /** The services that are to be deployed, if not all. */
+  readonly selected?: readonly string[] | undefined
+}
+
+/** A service that writes a folder of a machine or of an NFS server. */
+export interface FolderWriter {
+  readonly namespace: string
+  readonly service: string
+  readonly image: string
+  /** An absolute path, or `SERVER:PATH`. */
+  readonly folder: string
+  /** Where the container has it. */
+  readonly target: string
+  /** Undefined: it may be any. */
+  readonly machine: string | undefined
 }
 
 /** An object with the two fields that say what it is. */

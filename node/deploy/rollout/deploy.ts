@@ -5,9 +5,11 @@ import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Client } from '../../client/client.ts'
 import type { Conversion, ProjectObject, Workload } from '../convert/types.ts'
+import { diffLines } from './diff.ts'
 import { clusterSilent, deployFailed, deployInterrupted, lockLost } from './errors.ts'
 import { goBack } from './going-back.ts'
 import { healthOf, isWell, type Running } from './health.ts'
+import { importFolder, planImports, type PlannedImport, unfilledClaims } from './importing.ts'
 import { isVolume, isWorkload, keyOf } from './kinds.ts'
 import { withLock } from './lock.ts'
 import { ensureNamespace, readOwn } from './ownership.ts'
@@ -15,9 +17,17 @@ import { type Earlier, earlierOf, type Plan, planDeployment, unusedVolumes } fro
 import { prune } from './pruning.ts'
 import { readRunning } from './reading.ts'
 import { type Failure, rollOut, type RolloutResult, type Step } from './rollout.ts'
-import type { Session } from './session.ts'
+import { type Session, type SessionDeps, sessionOf } from './session.ts'
 import { markFinished, noteUnfinished, readUnfinished } from './unfinished.ts'
 import { apply, rehearseAll, remove } from './writing.ts'
+
+/** Keeps the project's history. It is called under the lock. */
+export interface Recorder {
+  /** Before the first write. `replaced` is what has run so far, unless that stays as it is or was never finished. */
+  readonly begin: (session: Session, replaced: readonly ProjectObject[]) => Promise<void>
+  /** When all runs. `live` is from before. Answers the keys of the objects that must not be pruned. */
+  readonly finish: (session: Session, live: readonly ProjectObject[]) => Promise<ReadonlySet<string>>
+}
 
 /** What a deployment uses of the command that it runs in. */
 export interface DeployDeps {
@@ -30,6 +40,7 @@ export interface DeployDeps {
   readonly holder: string
   /** Ends the deployment as a failure does. */
   readonly signal: AbortSignal
+  readonly history?: Recorder
 }
 
 /** What the user has chosen. */
@@ -54,21 +65,40 @@ interface Prepared {
   readonly live: readonly ProjectObject[]
   readonly running: Running
   readonly plan: Plan
+  readonly imports: readonly PlannedImport[]
   readonly earlier: readonly Earlier[]
+  /** Whether what runs is the result of a deployment that has worked. */
+  readonly hasWorkedOut: boolean
+}
+
+/** What a deployment would change, as lines for people. Writes nothing. */
+export async function previewDeployment(conversion: Conversion, deps: SessionDeps): Promise<readonly string[]> {
+  const session = sessionOf(conversion.namespace, deps)
+  const wanted = conversion.objects.filter(({ kind }) => kind !== 'Namespace')
+  const live = await readOwn(session, conversion)
+  // A new project may have no namespace in which to rehearse.
+  const rehearsed = await rehearseAll(session, live.length === 0 ? [] : wanted)
+  const plan = planDeployment({ wanted, live, rehearsed, inactive: conversion.inactive })
+  const copies = planImports(conversion, live).map(({ folder, claim }) => `+ a copy of ${folder} in ${keyOf(claim)}`)
+  return [...diffLines(plan, live, rehearsed), ...copies]
 }
 
 async function prepare(session: Session, conversion: Conversion): Promise<Prepared> {
   const wanted = conversion.objects.filter(({ kind }) => kind !== 'Namespace')
   const live = await readOwn(session, conversion)
   const rehearsed = await rehearseAll(session, wanted)
-  const plan = planDeployment({ wanted, live, rehearsed, inactive: conversion.inactive })
+  const changes = planDeployment({ wanted, live, rehearsed, inactive: conversion.inactive })
+  const imports = planImports(conversion, live)
+  const plan = { ...changes, obstacles: [...new Set([...changes.obstacles, ...imports.flatMap(({ users }) => users)])] }
   const running = await readRunning(session)
   const unfinished = (await readUnfinished(session)) ?? []
   // What an unfinished deployment wrote may have run well for weeks. Then that is what ran, and not what was before it.
   const touched = running.workloads.filter((object) => unfinished.some(({ key }) => key === keyOf(object)))
-  const hasWorkedOut = touched.every((object) => isWell(healthOf(object, running)))
+  const hasWorkedOut = unfilledClaims(live).length === 0 && touched.every((object) => isWell(healthOf(object, running)))
   if (!hasWorkedOut) session.say('the last deployment was not finished; this one takes its place')
-  return { live, running, plan, earlier: earlierOf(plan, live, hasWorkedOut ? [] : unfinished) }
+  const writes = [...plan.writes, ...imports.map(({ job }) => job)]
+  const earlier = earlierOf({ ...plan, writes }, live, hasWorkedOut ? [] : unfinished)
+  return { live, running, plan, imports, earlier, hasWorkedOut }
 }
 
 function stepsOf(session: Session, { workloads }: Conversion, { running, plan, earlier }: Prepared): readonly Step[] {
@@ -91,7 +121,7 @@ function stepsOf(session: Session, { workloads }: Conversion, { running, plan, e
 /** Routes come last, so that they never lead to what does not run yet. */
 async function goForward(
   session: Session,
-  plan: Plan,
+  { plan, imports }: Prepared,
   steps: readonly Step[],
   timeoutMs: number | undefined,
 ): Promise<RolloutResult> {
@@ -99,6 +129,10 @@ async function goForward(
   const foundations = plan.writes.filter((object) => object.kind !== 'Ingress' && !isWorkload(object))
   for (const object of plan.obstacles.filter(isWorkload)) session.say(`${keyOf(object)} makes way`)
   await remove(session, plan.obstacles)
+  for (const planned of imports) {
+    const fatal = await importFolder(session, planned)
+    if (fatal !== undefined) return { fatal, tolerated: [] }
+  }
   for (const object of foundations) await apply(session, object)
   const result = await rollOut(session, steps, timeoutMs)
   if (result.fatal !== undefined) return result
@@ -130,7 +164,7 @@ async function recover(
 }
 
 /** `steady` is the session that no interruption ends: going back and cleaning up are done to their end. */
-async function deployUnderLock(
+export async function deployUnderLock(
   steady: Session,
   conversion: Conversion,
   deps: DeployDeps,
@@ -139,9 +173,12 @@ async function deployUnderLock(
   const session = interruptible(steady, deps.signal)
   const prepared = await prepare(session, conversion)
   const { live, plan, earlier } = prepared
+  const hasChanged =
+    plan.writes.length > 0 || plan.leaving.some(({ kind }) => kind !== 'ConfigMap' && kind !== 'Secret')
+  await deps.history?.begin(session, hasChanged && prepared.hasWorkedOut ? live : [])
   if (earlier.length > 0) await noteUnfinished(session, earlier)
   const steps = stepsOf(session, conversion, prepared)
-  const { fatal, tolerated } = await goForward(session, plan, steps, options.timeoutMs).catch(
+  const { fatal, tolerated } = await goForward(session, prepared, steps, options.timeoutMs).catch(
     async (error: unknown) => {
       if (clusterSilent.is(error) || lockLost.is(error)) throw error
       const aftermath = await recover(steady, prepared, deps, options)
@@ -155,12 +192,15 @@ async function deployUnderLock(
     const aftermath = await recover(steady, prepared, deps, options)
     throw deployFailed.make({ reason: `${fatal.workload.service} ${fatal.reason}`, aftermath })
   }
+  const kept = await deps.history?.finish(steady, live)
   await markFinished(steady)
-  await prune(steady, plan.leaving)
+  await prune(
+    steady,
+    plan.leaving.filter((object) => kept?.has(keyOf(object)) !== true),
+  )
   for (const { workload } of tolerated) await deps.explain(workload)
-  const hasRemoved = plan.leaving.some(({ kind }) => kind !== 'ConfigMap' && kind !== 'Secret')
   return {
-    hasChanged: plan.writes.length > 0 || hasRemoved,
+    hasChanged,
     unwell: namesOf(tolerated),
     unusedVolumes: unusedVolumes({ wanted: conversion.objects, live, inactive: conversion.inactive }),
   }
@@ -174,14 +214,16 @@ function interruptible(session: Session, signal: AbortSignal): Session {
   return { ...session, checkpoint }
 }
 
+/** Runs `work` under the project's lock. An interruption ends the wait for the lock, but not the session of `work`. */
+export function underLock<T>(namespace: string, deps: DeployDeps, work: (steady: Session) => Promise<T>): Promise<T> {
+  const session = sessionOf(namespace, deps)
+  return withLock(interruptible(session, deps.signal), deps.holder, (keep) => work({ ...session, checkpoint: keep }))
+}
+
 /** Makes the cluster run the project. Throws what errors.ts declares. */
 export async function deploy(conversion: Conversion, deps: DeployDeps, options: DeployOptions): Promise<Deployed> {
-  const { client, clock, say } = deps
-  const session: Session = { client, clock, say, namespace: conversion.namespace, checkpoint: () => Promise.resolve() }
-  const waiting = interruptible(session, deps.signal)
-  await waiting.checkpoint()
+  const session = interruptible(sessionOf(conversion.namespace, deps), deps.signal)
+  await session.checkpoint()
   await ensureNamespace(session, conversion)
-  return withLock(waiting, deps.holder, (keep) =>
-    deployUnderLock({ ...session, checkpoint: keep }, conversion, deps, options),
-  )
+  return underLock(conversion.namespace, deps, (steady) => deployUnderLock(steady, conversion, deps, options))
 }

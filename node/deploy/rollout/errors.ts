@@ -74,3 +74,24 @@ export const notDeployed = defineError<{ readonly project: string; readonly depl
     `the cluster has no project ${project}${deployed.length === 0 ? '' : `; it has ${deployed.join(', ')}`}`,
   remedy: 'Name the project as `shoal deploy` did, and check that the kubeconfig leads to the right cluster.',
 })
+
+export const hostMoves = defineError<{
+  readonly host: string
+  readonly namespace: string
+  readonly from: string
+  readonly to: string
+  readonly annotations: readonly string[]
+}>({
+  code: 'SHOAL_HOST_MOVES',
+  message: ({ host, namespace, from, to, annotations }) =>
+    `${host} would move from the Ingress ${namespace}/${from} to ${to}, without what may guard it: ${annotations.join(', ')}`,
+  remedy:
+    'Deploy the new service under another host first, and give its Ingress these annotations. Or remove them from the old one.',
+})
+
+export const folderStillUsed = defineError<{ readonly folder: string; readonly services: readonly string[] }>({
+  code: 'SHOAL_FOLDER_STILL_USED',
+  message: ({ folder, services }) =>
+    `${folder} cannot become a volume while these services keep using it: ${services.join(', ')}`,
+  remedy: 'Deploy the whole project, with the profiles of these services. Nothing was changed.',
+})

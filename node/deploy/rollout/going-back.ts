@@ -1,6 +1,8 @@
 // Takes a deployment back: what it changed becomes what it was, and what it added is removed, except for volumes.
 import type { WorkloadObject } from '../convert/types.ts'
-import { isWorkload, serviceOf } from './kinds.ts'
+import { unfilledClaims } from './importing.ts'
+import { hasLeftResult } from './jobs.ts'
+import { isWorkload, keyOf, serviceOf } from './kinds.ts'
 import { type Earlier, planGoingBack } from './plan.ts'
 import { prune } from './pruning.ts'
 import { readObjects } from './reading.ts'
@@ -15,7 +17,13 @@ export async function goBack(
   earlier: readonly Earlier[],
   timeoutMs: number | undefined,
 ): Promise<readonly Failure[]> {
-  const { obstacles, writes, leaving } = planGoingBack(earlier, await readObjects(session))
+  const live = await readObjects(session)
+  const { obstacles, writes, leaving } = planGoingBack(earlier, live)
+  const unfilled = unfilledClaims(live)
+  for (const job of [...obstacles, ...leaving].filter(hasLeftResult)) {
+    if (unfilled.length === 0 && earlier.some(({ key }) => key === keyOf(job)))
+      session.say(`warning: what ${serviceOf(job)} has written is not taken back; the next deployment runs it again`)
+  }
   const stepOf = (object: WorkloadObject): Step => ({
     workload: { service: serviceOf(object), name: serviceOf(object), object, dependsOn: [], startSeconds: 0 },
     write: () => putBack(session, object),
@@ -25,6 +33,7 @@ export async function goBack(
   for (const object of writes.filter((each) => !isWorkload(each))) await putBack(session, object)
   const { tolerated } = await rollOut(session, writes.filter(isWorkload).map(stepOf), timeoutMs)
   await prune(session, leaving)
+  await remove(session, unfilled)
   await markFinished(session)
   return tolerated
 }

@@ -4,8 +4,10 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { hostPorts, portsConflict } from '../../objects/pods/host-ports.ts'
 import { podReferences } from '../../objects/pods/references.ts'
+import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
 import type { ProjectObject, WorkloadObject } from '../convert/types.ts'
 import { endOf, type Running } from './health.ts'
+import { isSuperseded } from './jobs.ts'
 import { isVolume, isWorkload, keyOf, serviceOf } from './kinds.ts'
 
 /** From what is to what should be. */
@@ -38,14 +40,15 @@ const byKey = (objects: readonly ProjectObject[]): ReadonlyMap<string, ProjectOb
   new Map(objects.map((object) => [keyOf(object), object]))
 
 /** An object without what the cluster notes in it. */
-function contentOf(object: unknown): unknown {
+export function contentOf(object: unknown): unknown {
   if (typeof object !== 'object' || object === null || !('metadata' in object)) return undefined
   const { labels, annotations }: { readonly labels?: unknown; readonly annotations?: unknown } = Object(object.metadata)
   return { ...object, metadata: { labels, annotations }, status: undefined }
 }
 
 const podOf = (object: WorkloadObject): Pod => ({ metadata: {}, spec: object.spec?.template.spec })
-const asJson = (value: unknown): JsonObject => JSON.parse(JSON.stringify(value ?? {}))
+/** A copy that the functions for untyped objects can read. */
+export const asJson = (value: unknown): JsonObject => JSON.parse(JSON.stringify(value ?? {}))
 const claimsOf = (object: WorkloadObject): ReadonlySet<string> => podReferences(asJson(podOf(object))).claims
 const hasEnded = (object: ProjectObject): boolean => object.kind === 'Job' && endOf(object) !== undefined
 
@@ -74,16 +77,17 @@ function planOf(
 /** What makes the cluster run the project. */
 export function planDeployment(view: DeploymentView): Plan {
   const [wanted, live] = [byKey(view.wanted), byKey(view.live)]
-  // Neither a failed Job nor what is being deleted can be brought back by a write.
+  // Neither a Job that must run again nor what is being deleted can be brought back by a write.
   const isSpent = (object: ProjectObject): boolean =>
-    object.metadata.deletionTimestamp !== undefined || (object.kind === 'Job' && endOf(object) === 'failed')
+    object.metadata.deletionTimestamp !== undefined ||
+    (object.kind === 'Job' && endOf(object) === 'failed') ||
+    isSuperseded(object, view.live)
   const differs = (object: ProjectObject): boolean => {
     const present = live.get(keyOf(object))
-    return (
-      present === undefined ||
-      isSpent(present) ||
-      !isEqual(contentOf(present), contentOf(view.rehearsed.get(keyOf(object))))
-    )
+    if (present === undefined || isSpent(present)) return true
+    // In this form `shoal undo` brings back a Job that had completed.
+    if (present.kind === 'Job' && present.spec?.completions === 0) return false
+    return !isEqual(contentOf(present), contentOf(view.rehearsed.get(keyOf(object))))
   }
   const unwanted = view.live.filter(
     (object) => !wanted.has(keyOf(object)) && !view.inactive.includes(serviceOf(object)),
@@ -116,19 +120,23 @@ export function earlierOf(
   return [...unfinished, ...[...keys].map((key) => ({ key, object: restorable.get(key) }))]
 }
 
-/** What makes the cluster run what it ran before. */
+/** What makes the cluster run what it ran before. Data that has moved into a volume may have changed there, so it stays there. */
 export function planGoingBack(earlier: readonly Earlier[], live: readonly ProjectObject[]): Plan {
   const present = byKey(live)
-  const wanted = earlier.flatMap(({ object }) => object ?? [])
+  const wanted = earlier
+    .flatMap(({ object }) => object ?? [])
+    .map((object) => onImportedVolumes(object, importsIn(live)))
   const added = earlier.flatMap(({ key, object }) => (object === undefined ? (present.get(key) ?? []) : []))
   const ending = wanted
     .flatMap((object) => present.get(keyOf(object)) ?? [])
     .filter(({ metadata }) => metadata.deletionTimestamp !== undefined)
   const differs = (object: ProjectObject): boolean => !isEqual(contentOf(object), contentOf(present.get(keyOf(object))))
+  // Without its Job, the earlier version of a service runs again when it is deployed.
+  const superseded = live.filter((object) => !added.includes(object) && isSuperseded(object, added))
   const endingKeys = new Set(ending.map(keyOf))
   return planOf(
     wanted.filter((object) => differs(object) || endingKeys.has(keyOf(object))),
-    added,
+    [...superseded, ...added],
     ending,
   )
 }

@@ -6,7 +6,8 @@ import type { ProjectObject, Typed, WorkloadObject } from '../convert/types.ts'
 import type { Running } from './health.ts'
 import type { Session } from './session.ts'
 
-type Place = Pick<Session, 'client' | 'namespace'>
+/** Without a namespace it is the whole cluster. */
+type Place = Pick<Session, 'client'> & { readonly namespace: string | undefined }
 
 async function itemsOf<T extends ApiObject>(
   { client, namespace }: Place,
@@ -30,7 +31,8 @@ async function typed<Kind extends string, T extends ApiObject>(
   }))
 }
 
-async function readWorkloads(place: Place): Promise<readonly WorkloadObject[]> {
+/** The objects that run Pods. */
+export async function readWorkloads(place: Place): Promise<readonly WorkloadObject[]> {
   const lists = await Promise.all([
     typed(place, 'Deployment', types.deployments),
     typed(place, 'DaemonSet', types.daemonSets),

@@ -15,6 +15,8 @@ export interface Step {
   readonly write: (() => Promise<void>) | undefined
   /** Whether the others go on if it fails. */
   readonly isTolerated: boolean
+  /** Whether a Job must end although no other step waits for it. */
+  readonly isAwaited?: boolean
 }
 
 /** A service that did not make it. */
@@ -97,6 +99,7 @@ class Rollout {
   }
 
   #isSettled({ service, condition }: Dependency): boolean {
+    if (!this.#steps.some(({ workload }) => workload.service === service)) return true
     const verdict = this.#verdicts.get(service)
     return verdict !== undefined && (meets(verdict, condition) || verdict.failure !== undefined)
   }
@@ -127,7 +130,9 @@ class Rollout {
     const verdict = judge(last, {
       workload,
       health: healthOf(live ?? workload.object, running),
-      isAwaited: this.#steps.flatMap(needs).some(({ condition }) => condition === 'service_completed_successfully'),
+      isAwaited:
+        step.isAwaited ??
+        this.#steps.flatMap(needs).some(({ condition }) => condition === 'service_completed_successfully'),
       areOthersStarting: isExcusable && others.flatMap((other) => this.#verdictOf(other) ?? []).some(isStarting),
       timeoutMs: this.#timeoutMs,
       nowMs: this.#session.clock.bootMs(),

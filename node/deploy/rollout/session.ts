@@ -18,6 +18,14 @@ export interface Session {
   readonly checkpoint: () => Promise<void>
 }
 
+/** What a session is made of. */
+export type SessionDeps = Pick<Session, 'client' | 'clock' | 'say'>
+
+/** A session that holds no lock, and that nothing interrupts. */
+export function sessionOf(namespace: string, { client, clock, say }: SessionDeps): Session {
+  return { client, clock, say, namespace, checkpoint: () => Promise.resolve() }
+}
+
 /** Waits until it is time for the next look at the cluster. */
 export async function pause({ clock, checkpoint }: Session): Promise<void> {
   await delay(clock, lookEveryMs)

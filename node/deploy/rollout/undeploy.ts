@@ -10,18 +10,23 @@ import { isVolume, manager, projectOf } from './kinds.ts'
 import { withLock } from './lock.ts'
 import { prune } from './pruning.ts'
 import { readObjects } from './reading.ts'
-import type { Session } from './session.ts'
+import { type Session, sessionOf } from './session.ts'
 import { markFinished } from './unfinished.ts'
 import { remove } from './writing.ts'
 
-/** The objects of the project that has this namespace. Throws SHOAL_NOT_DEPLOYED. */
-export async function readDeployed(client: Client, namespace: string): Promise<readonly ProjectObject[]> {
+/** The name of the project that has this namespace. Throws SHOAL_NOT_DEPLOYED. */
+export async function deployedProject(client: Client, namespace: string): Promise<string> {
   const api = client.resource(namespaces)
   const project = await api.get(namespace).then(projectOf, ifNotFound(undefined))
-  if (project !== undefined)
-    return (await readObjects({ client, namespace })).filter((object) => projectOf(object) === project)
+  if (project !== undefined) return project
   const { items } = await api.list({ labelSelector: `${managerLabel}=${manager}` }).catch(ifOutOfReach({ items: [] }))
   throw notDeployed.make({ project: namespace, deployed: items.map(({ metadata }) => metadata.name ?? '') })
+}
+
+/** The objects of the project that has this namespace. Throws SHOAL_NOT_DEPLOYED. */
+export async function readDeployed(client: Client, namespace: string): Promise<readonly ProjectObject[]> {
+  const project = await deployedProject(client, namespace)
+  return (await readObjects({ client, namespace })).filter((object) => projectOf(object) === project)
 }
 
 /** Of its volumes only the claims named in `volumes` are deleted. Answers the names of those that stay. */
@@ -29,9 +34,10 @@ export function undeploy(
   namespace: string,
   volumes: readonly string[],
   deps: Omit<DeployDeps, 'explain' | 'signal'>,
+  deleteHistory?: (session: Session, hasVolumes: boolean) => Promise<void>,
 ): Promise<readonly string[]> {
-  const { client, clock, say } = deps
-  const waiting: Session = { client, clock, say, namespace, checkpoint: () => Promise.resolve() }
+  const { client, say } = deps
+  const waiting = sessionOf(namespace, deps)
   return withLock(waiting, deps.holder, async (keep) => {
     const session = { ...waiting, checkpoint: keep }
     const objects = await readDeployed(client, namespace)
@@ -44,6 +50,7 @@ export function undeploy(
     )
     await remove(session, doomed)
     for (const { metadata } of doomed) say(`volume ${metadata.name}: deleted`)
+    await deleteHistory?.(session, doomed.length < claims.length)
     return claims.filter((claim) => !doomed.includes(claim)).map(({ metadata }) => metadata.name)
   })
 }

@@ -92,7 +92,7 @@ export async function putBack(session: Session, object: ProjectObject): Promise<
 }
 
 /** A Job's selector names its uid, which a Job that is made anew does not have. */
-function withoutSelector(object: ProjectObject): ProjectObject {
+export function withoutSelector(object: ProjectObject): ProjectObject {
   if (object.kind !== 'Job' || object.spec === undefined) return object
   const { template } = object.spec
   const labels = Object.entries(template.metadata?.labels ?? {}).filter(([key]) => !key.endsWith('controller-uid'))

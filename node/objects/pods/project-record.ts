@@ -40,7 +40,7 @@ export interface ProjectSource {
 /** One successful deployment or rollback. */
 export interface RevisionSummary {
   readonly number: number
-  /** RFC 3339, by the cluster's clock. */
+  /** RFC 3339, by the clock of the machine that deployed. */
   readonly time: string
   readonly user: string
   /** Such as `deploy web` or `rollback to 3`. */

@@ -177,11 +177,11 @@ export class DeployBench {
     await eventually('a whole round of the kubelet', () => this.#rounds >= enough)
   }
 
-  /** Of the project's namespace, without what the cluster puts into each. */
+  /** Of the project's namespace, without its history and what the cluster puts into each. */
   async keys(): Promise<readonly string[]> {
     return (await readObjects(this))
       .map(keyOf)
-      .filter((key) => key !== 'configmap/kube-root-ca.crt')
+      .filter((key) => key !== 'configmap/kube-root-ca.crt' && !/\/shoal-(project|revision-\d+)$/.test(key))
       .toSorted()
   }
 

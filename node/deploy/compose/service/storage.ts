@@ -58,14 +58,23 @@ function sourceOf(
   return { source, sourceName: '', isOfMachine: false }
 }
 
+function volumeNameOf(field: Field, isOfMachine: boolean): string | undefined {
+  const name = field.text()
+  if (name === undefined) return undefined
+  if (!isOfMachine) throw field.mistake('applies only to a bind of an absolute path outside the project')
+  if (!/^(?!true$|false$)[a-z0-9][\w.-]*$/i.test(name)) throw field.mistake('must be a name for the volume, such as db')
+  return name
+}
+
 function mountOf(item: Field, reading: Reading): Mount {
   const type = item.get('type').oneOf('volume', 'bind', 'tmpfs') ?? 'volume'
   const subpath = item.get('volume').get('subpath')
   if (/^\/|(^|\/)\.\.(\/|$)/.test(subpath.text() ?? '')) throw subpath.mistake('must be a path within the volume')
+  const source = sourceOf(type, item.get('source'), reading)
   return {
     at: item.at,
     type,
-    ...sourceOf(type, item.get('source'), reading),
+    ...source,
     target: cleanPath(item.get('target').requiredText()),
     readOnly: item.get('read_only').flag() ?? false,
     createHostPath: item.get('bind').get('create_host_path').flag() ?? true,
@@ -74,6 +83,8 @@ function mountOf(item: Field, reading: Reading): Mount {
     subpath: subpath.text(),
     sizeBytes: item.get('tmpfs').get('size').bytes(),
     isData: item.get('x-shoal').get('data').flag(),
+    isShared: item.get('x-shoal').get('shared').flag(),
+    volumeName: volumeNameOf(item.get('x-shoal').get('volume'), source.isOfMachine),
   }
 }
 

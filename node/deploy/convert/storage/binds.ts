@@ -7,6 +7,7 @@ import { isWithin } from '../../compose/disk.ts'
 import type { Bound, Mount, ProjectFile, Service } from '../../compose/types.ts'
 import { isConfidential, isPrivateKey } from '../contents.ts'
 import type { Converting } from '../converting.ts'
+import { mountsOf } from '../live.ts'
 import { objectName } from '../names.ts'
 import { addClaim } from './claims.ts'
 import type { Mounting } from './types.ts'
@@ -46,12 +47,34 @@ function coversCopy({ target }: Mount, path: string, bound: Bound, service: Serv
   return isCopied && (isSourceOf(path, service) || isLargePart)
 }
 
+/** Whether the running service has files of the project at the mount's target. */
+function wasSentAsFiles({ target }: Mount, service: Service, { options }: Converting): boolean {
+  const mounts = (options.live ?? []).flatMap(mountsOf)
+  const last = mounts.find((each) => each.service === objectName(service.name) && each.target === target)
+  if (last === undefined) return false
+  const { name, configMap, secret } = last.volume
+  const isCarried = last.pod.initContainers?.some((container) => container.name === `copy-${name}`) === true
+  return isCarried || (configMap ?? secret) !== undefined
+}
+
+/** A build that was forgotten must neither empty a site, nor turn its folder into a volume. */
+function checkStillThere(mount: Mount, bound: Bound, service: Service, converting: Converting): void {
+  const isEmptied = bound.kind === 'folder' && bound.files.length === 0 && !mount.readOnly
+  const isDeployed = converting.options.selected?.includes(service.name) ?? true
+  if (!isDeployed || !(bound.kind === 'missing' || isEmptied) || !wasSentAsFiles(mount, service, converting)) return
+  const fact = `${mount.sourceName} was sent as files last time, and is ${isEmptied ? 'empty' : 'missing'} now`
+  const others = 'For an empty folder, create it and add :ro; for a volume, add `x-shoal: { data: true }`'
+  converting.findings.refuse(mount.at(), `${fact}: build or restore it. ${others}`)
+}
+
 function writesData(mount: Mount, path: string, service: Service, converting: Converting): boolean {
   if (mount.isData !== undefined) return mount.isData
   if (mount.readOnly || isSourceOf(path, service)) return false
   // What appears at the local path later must not take the place of the data in the cluster.
   if (hasClaim(path, converting)) return true
   const bound = boundAt(path, converting)
+  const isBlank = bound.kind !== 'large' && filesAt(path, converting).every(({ bytes }) => bytes.length === 0)
+  if (isBlank && wasSentAsFiles(mount, service, converting)) return false
   if (isFile(bound))
     return dataFile.test(path) || (bound.kind === 'file' && bound.files.every(({ bytes }) => bytes.length === 0))
   if (bound.kind === 'missing' || (bound.kind === 'folder' && bound.files.length === 0)) return true
@@ -101,6 +124,12 @@ function dataMounting(mount: Mount, path: string, root: string, converting: Conv
     findings.warn(
       mount.at(),
       `the volume ${claim} starts empty: ${name} ${bound.reason}. \`shoal volume restore\` fills it from an archive`,
+    )
+  } else if (mount.isData === undefined && hasClaim(root, converting) && (files.length > 0 || bound.kind === 'large')) {
+    const remedy = 'add :ro to send them with every deployment, or `x-shoal: { data: true }` if it is data'
+    findings.warn(
+      mount.at(),
+      `${name} is the volume ${claim}, so changes to the local files are not deployed; ${remedy}`,
     )
   } else if (mount.isData === undefined) {
     const start =
@@ -169,6 +198,7 @@ export function bindMounting(
   const roots = isShared ? data.filter((each) => isWithin(path, each)) : []
   const root = roots.findLast((each) => hasClaim(each, converting)) ?? roots[0]
   if (root !== undefined) return dataMounting(mount, path, root, converting)
+  checkStillThere(mount, bound, service, converting)
   if (coversCopy(mount, path, bound, service)) {
     findings.warn(
       mount.at(),

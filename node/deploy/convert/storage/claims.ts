@@ -4,6 +4,7 @@ import { comeBackSetting, everySetting, oneLineSetting, settingsIn } from '../..
 import type { Mount, Origin, Service, Volume } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { objectName, quantityOf } from '../names.ts'
+import { importFromAnnotation, requestedImports } from './imports.ts'
 import type { Mounting, OtherBacking } from './types.ts'
 
 /** The class `local-path` does not enforce it. */
@@ -17,11 +18,17 @@ const systemFile = /^\/etc\/(localtime|timezone|machine-id)$/
 /** Adds a claim. `what` it stands for keeps two things with similar names from sharing one. */
 export function addClaim(name: string, what: string, origin: Origin, converting: Converting, volume?: Volume): void {
   const storage = quantityOf(volume?.sizeBytes ?? defaultClaimBytes)
+  const folder = requestedImports(converting.project).find(({ claim }) => claim === name)?.folder
+  const imported = folder === undefined ? undefined : { [importFromAnnotation]: folder }
   converting.add(
     {
       apiVersion: 'v1',
       kind: 'PersistentVolumeClaim',
-      metadata: converting.metadata(name, undefined, { 'shoal.dev/source': what, ...volume?.copySettings }),
+      metadata: converting.metadata(name, undefined, {
+        'shoal.dev/source': what,
+        ...imported,
+        ...volume?.copySettings,
+      }),
       spec: {
         accessModes: ['ReadWriteOnce'],
         storageClassName: volume?.storageClass,
@@ -98,7 +105,8 @@ function checkCopies(volume: Volume, { findings, namespace }: Converting): void 
   }
 }
 
-function namedVolume(key: string, converting: Converting): string | OtherBacking {
+/** The claim of a top-level volume, which it adds, or what else stands behind that volume. */
+export function namedVolume(key: string, converting: Converting): string | OtherBacking {
   const { findings, options, project } = converting
   const volume = required(project.volumes.get(key), 'a volume that a service uses')
   const claim = objectName(volume.name)

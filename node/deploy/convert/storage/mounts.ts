@@ -11,6 +11,7 @@ import { isPinned } from '../placement.ts'
 import { bindMounting, dataPaths } from './binds.ts'
 import { addClaim, machinePath, memory, volumeMounting } from './claims.ts'
 import { isDatabaseFolder, isDatabaseServer, unmountedData } from './databases.ts'
+import { checkHostFolders, importedMounting } from './host-folders.ts'
 import type { Mounting } from './types.ts'
 
 /** The storage of one service. */
@@ -25,7 +26,7 @@ export interface Storage {
 }
 
 /** An empty claim. It lies on one machine, and so holds those Pods there that keep data in paths of the machine. */
-const machineClaim = 'machine'
+export const machineClaim = 'machine'
 
 function mountingOf(
   mount: Mount,
@@ -41,6 +42,8 @@ function mountingOf(
     return undefined
   }
   if (!mount.isOfMachine) return bindMounting(mount, service, data, converting)
+  const imported = importedMounting(mount, service, converting)
+  if (imported !== undefined) return imported
   if (!mount.createHostPath) {
     converting.findings.warn(
       mount.at('bind', 'create_host_path'),
@@ -120,6 +123,7 @@ function storageOf(service: Service, data: readonly string[], converting: Conver
     if (second !== undefined)
       findings.refuse(second.origin, `line ${first?.origin.line} mounts something at ${second.target} too`)
   }
+  checkHostFolders(service, all, converting)
   const mounted = all.flatMap(({ backing }) => (backing.kind === 'claim' ? [backing.claim] : []))
   const written = all.filter(
     ({ backing, readOnly }) =>

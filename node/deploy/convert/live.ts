@@ -1,0 +1,45 @@
+// Reads from converted or live objects what their Pods run and mount. Pure.
+import { posix } from 'node:path'
+import type { PodSpec, Volume } from '../../objects/generated/core-v1.ts'
+import { type ProjectObject, serviceLabel } from './types.ts'
+
+/** A mount of a service's own container. */
+export interface LiveMount {
+  /** The value of `serviceLabel`. */
+  readonly service: string
+  readonly target: string
+  readonly readOnly: boolean
+  readonly volume: Volume
+  readonly subPath: string
+  readonly pod: PodSpec
+}
+
+/** The spec of the object's Pods, if it runs any. */
+export function podSpecOf(object: ProjectObject): PodSpec | undefined {
+  const hasTemplate = object.kind === 'Deployment' || object.kind === 'DaemonSet' || object.kind === 'Job'
+  return hasTemplate ? object.spec?.template.spec : undefined
+}
+
+/** A copy of the object whose Pods have this spec. */
+export function withPodSpec<T extends ProjectObject>(object: T, changes: Partial<PodSpec>): T {
+  const copy = structuredClone(object)
+  Object.assign(podSpecOf(copy) ?? {}, changes)
+  return copy
+}
+
+/** The mounts of the object's main container. */
+export function mountsOf(object: ProjectObject): readonly LiveMount[] {
+  const pod = podSpecOf(object)
+  if (pod === undefined) return []
+  const service = object.metadata.labels?.[serviceLabel] ?? ''
+  return (pod.containers[0]?.volumeMounts ?? []).flatMap(({ name, mountPath, readOnly = false, subPath = '' }) => {
+    const volume = pod.volumes?.find((each) => each.name === name)
+    return volume === undefined ? [] : [{ service, target: mountPath, readOnly, volume, subPath, pod }]
+  })
+}
+
+/** The folder behind a mount: a path of the machine, or `SERVER:PATH` for NFS. Undefined for other volumes. */
+export function folderOf({ hostPath, nfs }: Omit<Volume, 'name'>, subPath = ''): string | undefined {
+  if (nfs !== undefined) return `${nfs.server}:${posix.resolve('/', nfs.path, subPath)}`
+  return hostPath === undefined ? undefined : posix.resolve('/', hostPath.path, subPath)
+}

@@ -1,0 +1,78 @@
+// Narrows a converted project to some of its services, for `shoal deploy SERVICE`. The others stay as they are. Pure.
+import type { Project } from '../compose/types.ts'
+import { podSpecOf } from './live.ts'
+import { objectName } from './names.ts'
+import { type Conversion, type ProjectObject, serviceLabel, type WantedBuild } from './types.ts'
+
+const serviceOf = ({ metadata }: ProjectObject): string | undefined => metadata.labels?.[serviceLabel]
+
+/** The named services, the Jobs that they wait for, and those of their dependencies that are not deployed yet. */
+export function withDependencies(
+  { workloads }: Conversion,
+  named: readonly string[],
+  live: readonly ProjectObject[],
+): readonly string[] {
+  const deployed = new Set(live.filter((object) => podSpecOf(object) !== undefined).map(serviceOf))
+  const chosen = new Set(named)
+  for (const name of chosen) {
+    for (const { service, condition } of workloads.find((each) => each.service === name)?.dependsOn ?? []) {
+      if (condition === 'service_completed_successfully' || !deployed.has(objectName(service))) chosen.add(service)
+    }
+  }
+  return [...chosen]
+}
+
+/** The services, and those with which they restart: their Pod templates depend on the images of those. */
+export function withFollowed(
+  { services }: Project,
+  selected: readonly string[] | undefined,
+): readonly string[] | undefined {
+  if (selected === undefined) return undefined
+  const all = new Set(selected)
+  for (const name of all) {
+    for (const followed of services.find((service) => service.name === name)?.restartsWith ?? []) all.add(followed)
+  }
+  return [...all]
+}
+
+/** The builds of the services, of the images that carry their files, and of the images that they build on. */
+function buildsFor(all: readonly WantedBuild[], services: readonly string[], images: string): readonly WantedBuild[] {
+  const isNeeded = (key: string): boolean =>
+    services.includes(key) || (key.startsWith('files-') && images.includes(key))
+  const needed = new Set(all.filter((build) => build.services.some(isNeeded)))
+  for (const { additionalContexts } of needed) {
+    const contexts = Object.values(additionalContexts)
+    for (const base of all) if (base.services.some((key) => contexts.includes(`service:${key}`))) needed.add(base)
+  }
+  return all.filter((build) => needed.has(build))
+}
+
+/** The conversion of only these services. Nothing of any other is written or removed, even if it has left the file. */
+export function selectServices(
+  conversion: Conversion,
+  services: readonly string[] | undefined,
+  live: readonly ProjectObject[],
+): Conversion {
+  if (services === undefined) return conversion
+  const isChosen = ({ service }: { readonly service: string }): boolean => services.includes(service)
+  const names = services.map(objectName)
+  const own = conversion.objects.filter((object) => names.includes(serviceOf(object) ?? ''))
+  const pods = own.flatMap((object) => podSpecOf(object) ?? [])
+  const claims = pods.flatMap(({ volumes = [] }) => volumes).map((volume) => volume.persistentVolumeClaim?.claimName)
+  const initImages = pods.flatMap(({ initContainers = [] }) => initContainers).map(({ image }) => image)
+  const isWanted = (object: ProjectObject): boolean =>
+    object.kind === 'PersistentVolumeClaim'
+      ? claims.includes(object.metadata.name)
+      : serviceOf(object) === undefined || own.includes(object)
+  const others = live.map((object) => serviceOf(object) ?? '').filter((name) => !names.includes(name))
+  return {
+    ...conversion,
+    objects: conversion.objects.filter(isWanted),
+    workloads: conversion.workloads.filter(isChosen),
+    inactive: [...new Set([...conversion.inactive, ...others])],
+    builds: buildsFor(conversion.builds, services, initImages.join(' ')),
+    images: conversion.images.filter((image) => image.services.some((service) => services.includes(service))),
+    hosts: conversion.hosts.filter(isChosen),
+    ports: conversion.ports.filter(isChosen),
+  }
+}

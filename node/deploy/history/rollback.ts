@@ -1,0 +1,82 @@
+// Makes a whole project run an earlier revision, from what the cluster has stored. It is a deployment like any other: it takes
+// the project's lock, goes back if it fails, and adds a revision.
+import type { RevisionSummary } from '../../objects/pods/project-record.ts'
+import type { Conversion } from '../convert/types.ts'
+import { checkAnnotations } from '../rollout/annotations.ts'
+import { type DeployDeps, type Deployed, deployUnderLock, underLock } from '../rollout/deploy.ts'
+import { keyOf, projectOf, serviceOf } from '../rollout/kinds.ts'
+import { readObjects } from '../rollout/reading.ts'
+import type { Session } from '../rollout/session.ts'
+import { deployedProject } from '../rollout/undeploy.ts'
+import { readUnfinished } from '../rollout/unfinished.ts'
+import { noSuchRevision, revisionIncomplete, revisionUsesOtherData } from './errors.ts'
+import { planRollback, storageChanges } from './plan.ts'
+import { recorder } from './recording.ts'
+import { needsOf } from './revisions.ts'
+import { readRecord, readRevision, revisionName } from './store.ts'
+
+/** What the user has chosen. */
+export interface RollbackOptions {
+  /** By default the one before what runs now. */
+  readonly revision?: number | undefined
+  readonly timeoutMs?: number | undefined
+  /** False: not even the Jobs that write to volumes run. */
+  readonly runsJobs?: boolean
+  /** Whether the revision may mount other volumes than those that the services write now. */
+  readonly acceptsOtherData?: boolean
+  /** Throws if the revision must not be deployed. */
+  readonly check?: (conversion: Conversion) => Promise<void>
+}
+
+/** How a rollback has ended. */
+export interface RolledBack extends Deployed {
+  /** The revision to which it went. */
+  readonly revision: number
+  readonly conversion: Conversion
+}
+
+async function chooseRevision(session: Session, number: number | undefined): Promise<RevisionSummary> {
+  const { revisions } = await readRecord(session)
+  // An unfinished deployment has no revision, so the last one is the one before it.
+  const before = (await readUnfinished(session)) === undefined ? revisions.at(-2) : revisions.at(-1)
+  const chosen = number === undefined ? before : revisions.find((each) => each.number === number)
+  if (chosen !== undefined) return chosen
+  const wanted = number === undefined ? 'earlier revision' : `revision ${number}`
+  throw noSuchRevision.make({ project: session.namespace, wanted, kept: revisions.map((each) => each.number) })
+}
+
+/** Throws what errors.ts and ../rollout/errors.ts declare. */
+export async function rollBack(
+  namespace: string,
+  deps: DeployDeps,
+  options: RollbackOptions = {},
+): Promise<RolledBack> {
+  const { timeoutMs, runsJobs = true, acceptsOtherData = false } = options
+  const project = await deployedProject(deps.client, namespace)
+  return underLock(namespace, deps, async (session) => {
+    const { number, commit, source } = await chooseRevision(session, options.revision)
+    const revision = await readRevision(session, number)
+    if (revision === undefined)
+      throw revisionIncomplete.make({ revision: number, missing: [`secret/${revisionName(number)}`] })
+    const all = await readObjects(session)
+    const present = new Set(all.map(keyOf))
+    const live = all.filter((object) => projectOf(object) === project)
+    const conversion = planRollback({ namespace, project }, revision, live, runsJobs)
+
+    const missing = needsOf(conversion.objects).filter((key) => !present.has(key))
+    if (missing.length > 0) throw revisionIncomplete.make({ revision: number, missing })
+    const changes = storageChanges(conversion, live)
+    if (changes.length > 0 && !acceptsOtherData) throw revisionUsesOtherData.make({ revision: number, changes })
+    checkAnnotations(conversion, live)
+    await options.check?.(conversion)
+
+    session.say(`rolling ${namespace} back to revision ${number}`)
+    for (const job of revision.objects.filter((object) => object.kind === 'Job' && !present.has(keyOf(object)))) {
+      if (conversion.inactive.includes(serviceOf(job)))
+        session.say(`${serviceOf(job)}: not run again; what later versions of it did to the data stays`)
+    }
+    const history = recorder(revision, { description: `rollback to ${number}`, commit, source })
+    const deployed = await deployUnderLock(session, conversion, { ...deps, history }, { timeoutMs, goesBack: true })
+    return { ...deployed, revision: number, conversion }
+  })
+}

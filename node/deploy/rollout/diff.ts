@@ -1,0 +1,106 @@
+// Describes what a deployment would change, for `shoal deploy --diff`. It shows no content of Secrets or files, and no commands
+// or annotations either, since variables from an env file may have gone into those. Pure.
+import { podSpecOf } from '../convert/live.ts'
+import type { ProjectObject } from '../convert/types.ts'
+import { keyOf, serviceOf } from './kinds.ts'
+import { contentOf, type Plan } from './plan.ts'
+
+/** Values as JSON, by their paths. */
+type Fields = ReadonlyMap<string, string>
+
+const hiddenPath = /\b(command|args|annotations|httpGet|valueFrom)\b|^(variable|file) /
+/** Names of Secrets and ConfigMaps, which change with their content, and what the cluster adds to a Job. */
+const derivedPath = /\.(secretKeyRef|secret|configMap)\.(name|key|secretName)$|controller-uid$|job-name$/
+
+const isFiles = ({ kind }: ProjectObject): boolean => kind === 'Secret' || kind === 'ConfigMap'
+
+function leavesOf(value: unknown, path: string): readonly (readonly [string, string])[] {
+  if (value === undefined) return []
+  if (typeof value !== 'object' || value === null) return [[path, JSON.stringify(value)]]
+  if (!Array.isArray(value))
+    return Object.entries(value).flatMap(([key, each]) => leavesOf(each, path === '' ? key : `${path}.${key}`))
+  if (value.every((item) => typeof item !== 'object')) return [[path, JSON.stringify(value)]]
+  return value.flatMap((item: Readonly<Record<string, unknown>>, index) => {
+    const key = 'mountPath' in item ? 'mountPath' : 'name'
+    const name = item[key]
+    return leavesOf({ ...item, [key]: undefined }, `${path}[${typeof name === 'string' ? name : index}]`)
+  })
+}
+
+/** The variables and files that a workload gets from the Secrets and ConfigMaps among `all`. */
+function contentsOf(object: ProjectObject, all: readonly ProjectObject[]): Fields {
+  const valueOf = (source: string, key: string): string => {
+    const found = all.find((each) => keyOf(each) === source)
+    if (found?.kind === 'ConfigMap') return found.data?.[key] ?? found.binaryData?.[key] ?? ''
+    return found?.kind === 'Secret' ? (found.data?.[key] ?? '') : source
+  }
+  const { containers = [], volumes = [] } = podSpecOf(object) ?? {}
+  const contents = new Map<string, string>()
+  for (const { name, valueFrom } of containers[0]?.env ?? []) {
+    const reference = valueFrom?.secretKeyRef
+    if (reference !== undefined) contents.set(`variable ${name}`, valueOf(`secret/${reference.name}`, reference.key))
+  }
+  for (const { name, secret, configMap } of volumes) {
+    const source = secret === undefined ? `configmap/${configMap?.name}` : `secret/${secret.secretName}`
+    const mount = containers[0]?.volumeMounts?.find((each) => each.name === name)
+    for (const { key, path, mode } of (secret ?? configMap)?.items ?? []) {
+      const shown = mount?.subPath === undefined ? `${mount?.mountPath ?? name}/${path}` : mount.mountPath
+      contents.set(`file ${shown}`, `${mode} ${valueOf(source, key)}`)
+    }
+  }
+  return contents
+}
+
+function fieldsOf(stored: unknown, object: ProjectObject, all: readonly ProjectObject[]): Fields {
+  const leaves = leavesOf(contentOf(stored), '')
+    .filter(([path]) => !derivedPath.test(path) && !/\.(secret|configMap)\.items\[/.test(path))
+    .map(([path, value]) => [path.replace(/^spec\.(template\.spec\.)?/, ''), value] as const)
+  return new Map([...leaves, ...contentsOf(object, all)])
+}
+
+function fieldLines(before: Fields, after: Fields): readonly string[] {
+  const paths = [...new Set([...before.keys(), ...after.keys()])]
+  const isHidden = (path: string): boolean =>
+    hiddenPath.test(path) || paths.includes(`variable ${/\.env\[(.*)\]\.value$/.exec(path)?.[1]}`)
+  return paths.flatMap((path) => {
+    const [old, next] = [before.get(path), after.get(path)]
+    if (old === next) return []
+    const sign = old === undefined ? '+' : next === undefined ? '-' : '~'
+    const values = isHidden(path) ? '(not shown)' : [old, next].filter((value) => value !== undefined).join(' -> ')
+    return [`    ${sign} ${path}: ${values}`]
+  })
+}
+
+/** The key of an object, with what it runs or opens. */
+function headline(object: ProjectObject): string {
+  const facts = podSpecOf(object)?.containers.map(({ image }) => image) ?? []
+  if (object.kind === 'Ingress') facts.push(...(object.spec?.rules ?? []).map(({ host }) => host))
+  if (object.kind === 'Service' && ['LoadBalancer', 'NodePort'].includes(object.spec?.type ?? ''))
+    facts.push(...(object.spec?.ports ?? []).map(({ port }) => `publishes port ${port}`))
+  return facts.length === 0 ? keyOf(object) : `${keyOf(object)} (${facts.join(', ')})`
+}
+
+/** One line for each object that is added (+), changed (~) or removed (-), and below it one for each field that differs. */
+export function diffLines(
+  { obstacles, writes, leaving }: Plan,
+  live: readonly ProjectObject[],
+  rehearsed: ReadonlyMap<string, unknown>,
+): readonly string[] {
+  const predecessorOf = (object: ProjectObject): ProjectObject | undefined =>
+    live.find((other) => keyOf(other) === keyOf(object)) ??
+    live.find((other) => object.kind === 'Job' && other.kind === 'Job' && serviceOf(other) === serviceOf(object))
+  const linesOf = (object: ProjectObject): readonly string[] => {
+    const key = keyOf(object)
+    const present = predecessorOf(object)
+    // New Secrets and ConfigMaps show as the variables and files of their workloads.
+    if (isFiles(object)) return present === undefined ? [] : [`~ ${key}`]
+    if (present === undefined) return [`+ ${headline(object)}`]
+    const title = object.kind === 'Job' ? `~ ${key} (runs again)` : `~ ${key}`
+    const next = rehearsed.get(key)
+    if (next === undefined) return [`${title} (replaced)`]
+    return [title, ...fieldLines(fieldsOf(present, present, live), fieldsOf(next, object, [...writes, ...live]))]
+  }
+  const succeeded = writes.map(predecessorOf)
+  const removed = [...obstacles, ...leaving].filter((object) => !isFiles(object) && !succeeded.includes(object))
+  return [...writes.flatMap(linesOf), ...removed.map((object) => `- ${headline(object)}`)]
+}

@@ -1,0 +1,44 @@
+// Asks the cluster which folders of machines and NFS servers the other projects write.
+import { ifOutOfReach } from '../../client/errors.ts'
+import { pods } from '../../client/resource-types.ts'
+import type { Pod, PodSpec } from '../../objects/generated/core-v1.ts'
+import { folderOf, mountsOf } from '../convert/live.ts'
+import { machinePath } from '../convert/storage/claims.ts'
+import { type FolderWriter, managerLabel, type ProjectObject } from '../convert/types.ts'
+import { manager, projectOf, serviceOf } from './kinds.ts'
+import { readWorkloads } from './reading.ts'
+import type { Session } from './session.ts'
+
+function pinnedMachine({ affinity }: PodSpec): string | undefined {
+  const [term] = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
+  const pin = term?.matchExpressions?.find(({ key, operator }) => key === 'kubernetes.io/hostname' && operator === 'In')
+  return pin?.values?.length === 1 ? pin.values[0] : undefined
+}
+
+/** The folders that a workload writes. `running` tells where it is if it names no machine. Pure. */
+export function writersIn(object: ProjectObject, running: readonly Pod[] = []): readonly FolderWriter[] {
+  const { namespace = '' } = object.metadata
+  return mountsOf(object).flatMap(({ service, target, readOnly, volume, subPath, pod }) => {
+    const folder = folderOf(volume, subPath)
+    if (folder === undefined || readOnly || !machinePath(folder).isLasting) return []
+    const placed = running.find((each) => each.metadata.namespace === namespace && serviceOf(each) === service)
+    const machine = pinnedMachine(pod) ?? (object.kind === 'DaemonSet' ? undefined : placed?.spec?.nodeName)
+    return [{ namespace, service, image: pod.containers[0]?.image ?? '', folder, target, machine }]
+  })
+}
+
+/** Undefined if the user may not look into other namespaces. */
+export async function readOtherWriters({
+  client,
+  namespace,
+}: Pick<Session, 'client' | 'namespace'>): Promise<readonly FolderWriter[] | undefined> {
+  const found = await Promise.all([
+    readWorkloads({ client, namespace: undefined }),
+    client.resource(pods).list({ labelSelector: `${managerLabel}=${manager}` }),
+  ]).catch(ifOutOfReach(undefined))
+  if (found === undefined) return undefined
+  const [workloads, { items }] = found
+  return workloads
+    .filter((object) => projectOf(object) !== undefined && object.metadata.namespace !== namespace)
+    .flatMap((object) => writersIn(object, items))
+}
