@@ -6,6 +6,7 @@
 //   convert(project, { ...options, images })            with the references of what `builds` asked for
 //
 // The same project and options give the same objects, byte for byte.
+import type { ImageConfig } from '../../images/model/config.ts'
 import type { DaemonSet, Deployment } from '../../objects/generated/apps-v1.ts'
 import type { Job } from '../../objects/generated/batch-v1.ts'
 import type { ConfigMap, Namespace, PersistentVolumeClaim, Secret, Service } from '../../objects/generated/core-v1.ts'
@@ -23,6 +24,10 @@ export interface ConvertOptions {
   readonly images?: ReadonlyMap<string, string> | undefined
   /** The processors for which each of `images` was built, as in the label `kubernetes.io/arch`. */
   readonly architectures?: ReadonlyMap<string, readonly string[]> | undefined
+  /** The configuration of each service's image, as far as it is known. */
+  readonly imageConfigs?: ReadonlyMap<string, ImageConfig> | undefined
+  /** The Secret with which a service's image is pulled, if it needs a login. */
+  readonly pullSecrets?: ReadonlyMap<string, string> | undefined
   /** `--host`, each as `HOST` or `SERVICE=HOST`. They take the place of that service's `x-shoal.host`. */
   readonly hosts?: readonly string[] | undefined
   /**
