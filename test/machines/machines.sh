@@ -46,7 +46,9 @@ image() {
   tools
   rm -rf root made
   [ -e key ] || ssh-keygen -q -t ed25519 -N '' -f key
-  local mirror; mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' 'Label: Debian' | head -1)
+  local mirror
+  # shellcheck disable=SC2016 # apt-get expands it.
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' 'Label: Debian' | head -1)
   mmdebstrap --quiet --variant=minbase --include="$(IFS=,; echo "${packages[*]}")" "$release" root "$mirror"
   install -D -m 600 key.pub root/root/.ssh/authorized_keys
   # Each machine finds an identity of its own.

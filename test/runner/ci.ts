@@ -42,4 +42,7 @@ export const inCi: readonly string[] = [
   'e2e-edge',
   'e2e-conda-ingress',
   'e2e-conda-gateway',
+
+  // Shell scripts install and upgrade Shoal as root, and this takes seconds.
+  'shellcheck',
 ]

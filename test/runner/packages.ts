@@ -33,6 +33,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'test/machines/': emulator,
   'as-user': ['e2fsprogs'],
   integration: ['e2fsprogs', 'git', 'iptables', 'openssh-client'],
+  shellcheck: ['shellcheck'],
   'e2e-anywhere': ['tcpdump'],
   'e2e-builders': ['docker.io', 'podman'],
   'e2e-clocks': ['faketime'],

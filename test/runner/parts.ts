@@ -32,6 +32,7 @@ const hostNetwork = 'host network'
 const clusterCores = 0.6
 
 const types: Job = { name: 'types', command: 'npm run -s check', cores: 1 }
+const shellcheck: Job = { name: 'shellcheck', command: 'npm run -s check:shell', cores: 1 }
 
 /** Made once, ahead of the jobs that would make them at the same time. */
 const images: Job = { name: 'images', command: 'node test/runner/images.ts', cores: 1, lock: hostNetwork }
@@ -254,6 +255,7 @@ const samples = [simSample, mutantsSample, browserSample]
 const all = [
   ...new Set([
     types,
+    shellcheck,
     sim,
     unit,
     integration,

@@ -75,6 +75,7 @@ step_survey() {
   echo "name=$(option SHOAL_NAME)"
   echo "address=$(option SHOAL_ADDRESS)"
   echo "installed=$(installed_build)"
+  # shellcheck disable=SC2012 # Only the ids of builds matter, and they are hexadecimal.
   echo "received=$(ls "$copies" 2> /dev/null | tr '\n' ' ')"
   daemon=$(settled_state 60)
   echo "daemon=$daemon"
@@ -115,6 +116,7 @@ step_install() {
 # configure [NAME=VALUE…]: adds options, and waits for a daemon that has read them all and belongs to no cluster.
 step_configure() {
   # The file may lack its last line break.
+  # shellcheck disable=SC2016 # The backquotes are text.
   [ $# = 0 ] || printf '\n# Set by `shoal add`.\n' >> "$options"
   for line; do echo "$line" >> "$options"; done
   [ "$(settled_state 300)" != silent ] || fail "the daemon does not answer"
