@@ -155,3 +155,10 @@ export const dataMissing = defineError<{ claims: number; first: string; reason: 
   remedy:
     'Nothing was changed. Restore from the folder or bucket that has the folder `volumes` beside the backup, or let such claims begin empty with --without-volumes.',
 })
+
+export const folderNotConnected = defineError<{ address: string }>({
+  code: 'SHOAL_FOLDER_NOT_CONNECTED',
+  message: ({ address }) =>
+    `${address} can be reached only while \`shoal backup\` or \`shoal restore\` runs on that machine`,
+  remedy: 'Run the same command there again, and leave it running until it ends.',
+})

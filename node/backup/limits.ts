@@ -7,6 +7,11 @@
 export const partBytes = 16 * 1024 * 1024
 export const partsMost = 10_000
 
+/** Files travel between a peer and the folder of a command in parts of this size. Both sides must agree on it. */
+export const clientPartBytes = 1024 * 1024
+/** A longer message between them ends the connection. This is a listing of some 400,000 files. */
+export const clientMessageMostBytes = 64 * 1024 * 1024
+
 /** What a killed process was writing into a folder is deleted when it is this old. */
 export const unfinishedMs = 24 * 3_600_000
 

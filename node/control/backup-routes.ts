@@ -1,5 +1,6 @@
 // What the control socket answers about backups.
 import { Readable } from 'node:stream'
+import { clientScheme, openPlace } from '../backup/places/place.ts'
 import { checkEveryLevel, scheduleIn, scheduleSecret } from '../backup/schedule.ts'
 import { fillingVolumes } from '../backup/state/filling.ts'
 import type { ListSnapshots } from '../backup/state/finding-data.ts'
@@ -50,6 +51,10 @@ export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnap
       const asked = await body()
       return saveSingle(parts, fieldsIn(asked), sealedIn(asked, caller) ?? { passphrase: '', withKeys: false })
     },
+    'POST /backup/folder': async ({ query, stream }) => {
+      const { connectFolder } = await import('../backup/places/client/client-place.ts')
+      return connectFolder(query.get('address') ?? '', stream)
+    },
     'PUT /backup/schedule': async ({ body }) => {
       const fields = fieldsIn(await body())
       const { every, withVolumes } = scheduleIn(fields)
@@ -67,10 +72,13 @@ export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnap
         .resource(secrets)
         .delete(scheduleSecret.name, scheduleSecret.namespace)
         .then(() => undefined, ifNotFound(undefined)),
-    'POST /restore': ({ query, headers, stream, caller }) => {
+    'POST /restore': async ({ query, headers, stream, caller }) => {
       checkKeys(query.has('keys'), caller)
       const passphrase = headers?.[passphraseHeader]
       const place = headers?.[placeHeader]
+      const source = typeof place === 'string' ? Object.fromEntries(new URLSearchParams(place)) : undefined
+      // If the command's folder is connected to another peer, its data must not be taken for missing.
+      if (source?.['to']?.startsWith(clientScheme) === true) await openPlace(source['to'], source)
       return restoreBackup({ ...parts, listSnapshots }, stream, {
         user: caller?.name,
         namespace: query.get('namespace') ?? undefined,
@@ -80,7 +88,7 @@ export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnap
         mayChange: query.has('change'),
         withoutSecrets: query.has('without-secrets'),
         takesKeys: query.has('keys'),
-        source: typeof place === 'string' ? Object.fromEntries(new URLSearchParams(place)) : undefined,
+        source,
         wantsNewest: query.has('newest'),
         withoutVolumes: query.has('without-volumes'),
       })

@@ -65,7 +65,8 @@ export async function feed(file: string, args: readonly string[], input: Readabl
     await pipeline(input, child.stdin)
   } catch (error) {
     // A program that fails closes its input: its own words say more than that.
-    if (failureCode(error) !== 'EPIPE') {
+    const hasFailed = child.exitCode !== null && child.exitCode !== 0
+    if (failureCode(error) !== 'EPIPE' && !hasFailed) {
       child.kill('SIGKILL')
       throw new TypeError(messageOf(error), { cause: error })
     }

@@ -15,6 +15,9 @@ export const isFileName = (name: string): boolean => nameRule.test(name)
 /** Whether it names a bucket and not a file or folder. */
 export const isBucket = (address: string): boolean => address.startsWith('s3:')
 
+/** In front of the host and path of a folder on the machine of a command. */
+export const clientScheme = 'client://'
+
 /**
  * The place that people name: an absolute path of a folder, or `s3://bucket/prefix`, with `?endpoint=` and `?region=`
  * for servers other than Amazon's. Access to a bucket comes from the environment. Throws SHOAL_BAD_BACKUP_PLACE,
@@ -22,6 +25,7 @@ export const isBucket = (address: string): boolean => address.startsWith('s3:')
  */
 export async function openPlace(address: string, environment: Environment): Promise<Place> {
   if (isBucket(address)) return new BucketPlace(address, await bucketAccess(address, environment))
+  if (address.startsWith(clientScheme)) return (await import('./client/client-place.ts')).connectedFolder(address)
   if (!isAbsolute(address))
     throw badPlace.make({ address, expected: 'the whole path of a folder, or s3://BUCKET/PREFIX' })
   return new FolderPlace(address)

@@ -5,7 +5,7 @@ import type { Client } from '../../client/client.ts'
 import { isAlreadyExists } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
 import { copiesNamespace } from '../../copies/api.ts'
-import { isBucket } from '../places/place.ts'
+import { clientScheme, isBucket } from '../places/place.ts'
 
 /** The address of a place as `to`, with the variables that open it. */
 export type PlaceFields = { readonly [name: string]: string }
@@ -27,7 +27,9 @@ export interface PlaceSecret {
  */
 export function placeSecretFor(given: PlaceFields, peer: string): PlaceSecret {
   const fields = isBucket(given['to'] ?? '') ? given : { ...given, peer }
-  const id = hash('sha256', JSON.stringify([given['to'], given['AWS_ENDPOINT_URL'], fields['peer']])).slice(0, 12)
+  // The folder of a command is the same place through whichever peer it is connected.
+  const owner = given['to']?.startsWith(clientScheme) === true ? undefined : fields['peer']
+  const id = hash('sha256', JSON.stringify([given['to'], given['AWS_ENDPOINT_URL'], owner])).slice(0, 12)
   return { id, name: placeSecretPrefix + id, fields }
 }
 

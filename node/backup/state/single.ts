@@ -1,7 +1,7 @@
 // One backup with volumes, as `shoal backup --volumes` asks for it. Its requests stay on the volumes, so that the next
 // backup to the same place saves only what has changed.
 import type { SavedReport } from '../../base/control.ts'
-import { bucketHolder, placeHolder } from '../../copies/api.ts'
+import { answersTo, bucketHolder, placeHolder, requestsOf } from '../../copies/api.ts'
 import { revealing } from '../../peer/keys/secrets-at-rest.ts'
 import { openPlace } from '../places/place.ts'
 import { lacksOf, scheduleAsker } from '../volumes/saving.ts'
@@ -12,6 +12,14 @@ import { checkVolumesLevel, saveWithVolumes } from './saving.ts'
 import { type SavingParts, withdraw } from './saving-volumes.ts'
 import { scheduleFields } from './scheduled.ts'
 import type { Sealed, TakingParts } from './taking.ts'
+
+/** After a backup that broke off: its place may be gone, like the folder of a command that was interrupted. */
+async function withdrawUnanswered({ store, client }: SavingParts, by: string): Promise<void> {
+  for (const { volume } of subjectsIn(store)) {
+    const request = requestsOf(volume).find((one) => one.by === by)
+    if (request !== undefined && answersTo(volume, request).length === 0) await withdraw(client, volume, by)
+  }
+}
 
 /** Makes it. `name` is this peer's. Throws as `saveWithVolumes`. */
 export async function saveSingle(
@@ -39,7 +47,15 @@ export async function saveSingle(
     sizeBytes,
     head,
     volumes = [],
-  } = await saveWithVolumes(parts, place, sealed, { by, to, patienceMs: shortPatienceMs, timeoutMs: singleTimeoutMs })
+  } = await saveWithVolumes(parts, place, sealed, {
+    by,
+    to,
+    patienceMs: shortPatienceMs,
+    timeoutMs: singleTimeoutMs,
+  }).catch(async (error: unknown) => {
+    await withdrawUnanswered(parts, by)
+    throw error
+  })
   // A request that is not answered would be tried for ever.
   const lacking = new Set(volumes.filter(({ lack }) => lack !== undefined).map(({ claim }) => claim))
   for (const { claim, volume } of subjectsIn(store)) if (lacking.has(claim)) await withdraw(client, volume, by)

@@ -30,10 +30,14 @@ export async function openImageArchive(path: string, input: () => Readable): Pro
   return unpacked(path, path === '-' ? input() : createReadStream(path))
 }
 
-async function unpacked(path: string, source: Readable): Promise<Readable> {
+/** The beginning of a stream, at least `sizeBytes` of it unless it is shorter, and all of it again. */
+export async function peek(
+  source: Readable,
+  sizeBytes: number,
+): Promise<{ readonly head: Buffer; readonly whole: AsyncIterable<Buffer> }> {
   const chunks = source[Symbol.asyncIterator]()
   let head = Buffer.alloc(0)
-  while (head.length < longestMagic) {
+  while (head.length < sizeBytes) {
     const { done, value } = await chunks.next()
     if (done === true) break
     head = Buffer.concat([head, value])
@@ -42,15 +46,20 @@ async function unpacked(path: string, source: Readable): Promise<Readable> {
     yield head
     yield* { [Symbol.asyncIterator]: () => chunks }
   }
+  return { head, whole: whole() }
+}
+
+async function unpacked(path: string, source: Readable): Promise<Readable> {
+  const { head, whole } = await peek(source, longestMagic)
   const packing = packings.find(({ magic }) => head.toString('hex').startsWith(magic))
-  if (packing === undefined) return Readable.from(whole())
+  if (packing === undefined) return Readable.from(whole)
   if (packing.unpack === undefined)
     throw badArgument.make({
       argument: path,
       expected: `an archive that is plain, or packed with gzip or zstd; this one is packed with ${packing.name}`,
     })
   const unpack = packing.unpack()
-  const packed = Readable.from(whole())
+  const packed = Readable.from(whole)
   packed.on('error', (error) => unpack.destroy(error))
   async function* plain(): AsyncGenerator<Buffer> {
     try {

@@ -33,7 +33,7 @@ export const commandForbidden = defineError<{ readonly reason: string }>({
 export const onMachineOnly = defineError<{ readonly command: string; readonly hint: string }>({
   code: 'SHOAL_ON_MACHINE_ONLY',
   message: ({ command, hint }) =>
-    `\`shoal ${command}\` applies to the machine on which it runs, and does not work through a kubeconfig. ${hint}`,
+    `\`shoal ${command}\` works only on a machine of the cluster, and not through a kubeconfig. ${hint}`,
   remedy: 'Log in to that machine and run the command there as root.',
 })
 

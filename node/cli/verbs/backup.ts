@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream/promises'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
 import { backupName } from '../../backup/places/names.ts'
+import { isBucket } from '../../backup/places/place.ts'
 import { compatibleEvery, keepIn } from '../../backup/schedule.ts'
 import type { ClusterStatus } from '../../base/control.ts'
 import { messageOf, ShoalError } from '../../base/errors.ts'
@@ -12,8 +13,9 @@ import { placeFields, saveAt } from '../backup-places.ts'
 import { badArgument, notReady, requestRefused } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
 import { poll } from '../polling.ts'
+import { scheduleNeedsPeers } from '../remote/errors.ts'
 import { sizeText } from '../sizes.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { askDaemon, isRemote, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 import { backUpWithVolumes, checkHoldsVolumes } from './backups/with-volumes.ts'
 
@@ -99,6 +101,8 @@ async function schedule(context: CliContext, flags: Flags, target: string, inter
     throw badArgument.make({ argument: '--keys', expected: 'a backup without --every: keys belong in a drawer' })
   const place = await placeFields(context, target)
   const { to } = place
+  if (isRemote(context, flags) && !isBucket(to) && flags['on-peers'] !== true)
+    throw scheduleNeedsPeers.make({ folder: to })
   const passphrase = await sealingOf(flags)
   const withVolumes = flags['volumes'] === true
   const fields = {
@@ -156,6 +160,7 @@ export const backupVerb: Verb = {
   flags: [
     ['--every <time>', 'on a schedule, by the peers themselves: 30m, 6h, 1d; never ends that'],
     ['--keep <n>', 'how many of the schedule are kept (default 30)'],
+    ['--on-peers', 'with --every, from outside the cluster: the folder is one that all full peers have mounted'],
     ['--seal', 'seal it by a passphrase: then its Secrets open in another cluster, too'],
     [
       '--volumes',
@@ -173,6 +178,7 @@ export const backupVerb: Verb = {
   ],
   run: async (context, [target = '.'], flags) => {
     if (typeof flags['every'] === 'string') return schedule(context, flags, target, flags['every'])
+    if (flags['on-peers'] === true) throw badArgument.make({ argument: '--on-peers', expected: '--every with it' })
     if (target === '-' && process.stdout.isTTY)
       throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
     if (flags['volumes'] === true) await checkHoldsVolumes(target)

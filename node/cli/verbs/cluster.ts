@@ -154,7 +154,7 @@ export const leaveVerb: Verb = {
   flags: [['--force', 'without moving its volumes, and though it has images or copies that are nowhere else'], ...socketFlags],
   examples: ['shoal leave'],
   run: async (context, _args, flags) => {
-    requireOwnMachine(context, flags, 'leave', '`shoal peer remove NAME` removes a machine that is gone for good')
+    requireOwnMachine(context, flags, 'leave', 'It takes that machine out; `shoal peer remove NAME` removes one that is gone for good')
     if (flags['force'] !== true) await moveVolumesOff(context, flags)
     await askDaemon(context, flags, { method: 'POST', path: '/leave', body: { force: flags['force'] === true }, timeoutMs: leaveTimeoutMs })
     context.out('this peer has left the cluster')

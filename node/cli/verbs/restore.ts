@@ -4,13 +4,14 @@ import { notABackup } from '../../backup/errors.ts'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import { backupPrefix, isBackupName, newestOf } from '../../backup/places/names.ts'
 import { passphraseHeader, placeHeader, type RestoredVolume, type RestoreReport } from '../../base/control.ts'
-import { placeFields, sourceAt, type Naming, type Source } from '../backup-places.ts'
+import { sourceAt, type Naming, type Source } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { requireOwnMachine, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 import { awaitData } from './backups/filling.ts'
+import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
 
 /** While it reads and writes, the daemon says nothing. */
 const silenceMs = 3_600_000
@@ -69,13 +70,67 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
 }
 
 /** The exit status of a restore that was done, once its claims have their data. */
-async function finished(context: CliContext, flags: Flags, { failed, volumes = [] }: RestoreReport): Promise<number> {
+async function finished(
+  context: CliContext,
+  flags: Flags,
+  { failed, volumes = [] }: RestoreReport,
+  place?: SharedPlace,
+): Promise<number> {
   const isFilled = await awaitData(
     context,
     flags,
     volumes.map(({ claim }) => claim),
+    place?.idleMs,
   )
   return isFilled && failed.length === 0 ? 0 : 1
+}
+
+/** What is restored. A pipe has neither a source nor a place. */
+interface Input {
+  readonly passphrase: string | undefined
+  readonly source?: Source
+  readonly place?: SharedPlace
+}
+
+async function restore(context: CliContext, flags: Flags, { passphrase, source, place }: Input): Promise<number> {
+  const isTrial = flags['dry-run'] === true
+  const headers = {
+    ...(passphrase === undefined ? {} : { [passphraseHeader]: encodeURIComponent(passphrase) }),
+    ...(place === undefined ? {} : { [placeHeader]: String(new URLSearchParams(place.fields)) }),
+  }
+  const ask = async (mayChange: boolean): Promise<RestoreReport> => {
+    const query = new URLSearchParams()
+    for (const name of ['namespace', 'selector'] as const)
+      if (typeof flags[name] === 'string') query.set(name, flags[name])
+    if (isTrial) query.set('trial', '')
+    if (mayChange) query.set('change', '')
+    for (const name of ['keys', 'without-secrets', 'without-volumes'] as const)
+      if (flags[name] === true) query.set(name, '')
+    if (source?.isChosen === true) query.set('newest', '')
+    return askWithPlace<RestoreReport>(context, flags, {
+      method: 'POST',
+      path: `/restore?${query}`,
+      headers,
+      ...(source === undefined ? { stream: process.stdin } : { openStream: source.open }),
+      timeoutMs: silenceMs,
+    })
+  }
+  const first = await ask(flags['yes'] === true)
+  for (const line of describeRestore(first, isTrial)) context.out(line)
+  if (isTrial) return first.failed.length === 0 ? 0 : 1
+  if (!first.asks) return finished(context, flags, first, place)
+  if (source === undefined)
+    throw badArgument.make({
+      argument: '-',
+      expected: '--yes with it, or a file: a pipe cannot be read again after you were asked',
+    })
+  if (!(await confirmed(flags, 'restore', 'restore'))) {
+    context.out('Nothing was done.')
+    return 1
+  }
+  const done = await ask(true)
+  for (const line of describeRestore(done, false)) context.out(line)
+  return finished(context, flags, done, place)
 }
 
 export const restoreVerb: Verb = {
@@ -99,47 +154,18 @@ export const restoreVerb: Verb = {
     'shoal restore s3://backups/home',
   ],
   run: async (context, [given = ''], flags) => {
+    if (flags['keys'] === true)
+      requireOwnMachine(
+        context,
+        flags,
+        'restore --keys',
+        'It would end the kubeconfig in use. Without --keys, all else is restored from here',
+      )
     const source = given === '-' ? undefined : await sourceAt(context, given, namingOf(given))
     const passphrase = await passphraseOf(flags, source)
-    const isTrial = flags['dry-run'] === true
-    const headers = {
-      ...(passphrase === undefined ? {} : { [passphraseHeader]: encodeURIComponent(passphrase) }),
-      ...(source === undefined
-        ? {}
-        : { [placeHeader]: String(new URLSearchParams(await placeFields(context, source.place))) }),
-    }
-    const ask = async (mayChange: boolean): Promise<RestoreReport> => {
-      const query = new URLSearchParams()
-      for (const name of ['namespace', 'selector'] as const)
-        if (typeof flags[name] === 'string') query.set(name, flags[name])
-      if (isTrial) query.set('trial', '')
-      if (mayChange) query.set('change', '')
-      for (const name of ['keys', 'without-secrets', 'without-volumes'] as const)
-        if (flags[name] === true) query.set(name, '')
-      if (source?.isChosen === true) query.set('newest', '')
-      return askDaemon<RestoreReport>(context, flags, {
-        method: 'POST',
-        path: `/restore?${query}`,
-        headers,
-        ...(source === undefined ? { stream: process.stdin } : { openStream: source.open }),
-        timeoutMs: silenceMs,
-      })
-    }
-    const first = await ask(flags['yes'] === true)
-    for (const line of describeRestore(first, isTrial)) context.out(line)
-    if (isTrial) return first.failed.length === 0 ? 0 : 1
-    if (!first.asks) return finished(context, flags, first)
-    if (source === undefined)
-      throw badArgument.make({
-        argument: '-',
-        expected: '--yes with it, or a file: a pipe cannot be read again after you were asked',
-      })
-    if (!(await confirmed(flags, 'restore', 'restore'))) {
-      context.out('Nothing was done.')
-      return 1
-    }
-    const done = await ask(true)
-    for (const line of describeRestore(done, false)) context.out(line)
-    return finished(context, flags, done)
+    if (source === undefined) return restore(context, flags, { passphrase })
+    return withSharedPlace(context, flags, { address: source.place, isWritable: false }, (place) =>
+      restore(context, flags, { passphrase, source, place }),
+    )
   },
 }

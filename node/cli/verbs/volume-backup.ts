@@ -10,6 +10,7 @@ import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
 import { askDaemon, findTarget, targetFlags } from '../target.ts'
 import type { Verb } from '../verb.ts'
+import { gzipIfPlain } from './volumes/archive.ts'
 
 /** Without a byte; a pipe may be read slowly, and a slow disk be written slowly. */
 const silenceMs = 600_000
@@ -77,7 +78,9 @@ export const volumeRestoreVerb: Verb = {
     await askDaemon(context, flags, {
       method: 'POST',
       path,
-      ...(openStream === undefined ? { stream: process.stdin } : { openStream }),
+      ...(openStream === undefined
+        ? { stream: await gzipIfPlain(process.stdin) }
+        : { openStream: () => openStream().then(gzipIfPlain) }),
       timeoutMs: silenceMs,
     })
     context.out(`${claim} has what was saved. Start its Pods again.`)

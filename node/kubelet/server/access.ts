@@ -78,8 +78,8 @@ const subresources: { readonly [kind in KubeletRequest['kind']]: readonly string
   sendImagePart: ['proxy'], heldImages: ['proxy'], keepImage: ['proxy'], volumeCopies: ['proxy'], command: ['proxy'],
 }
 
-/** They run and reach programs in containers. A WebSocket makes such a request a GET, and who may read a node may not do that. */
-const streams: readonly KubeletRequest['kind'][] = ['exec', 'attach', 'portForward']
+/** They reach programs in containers, or the data of volumes. Such a request may be a GET, and who may read a node may not do that. */
+const streams: readonly KubeletRequest['kind'][] = ['exec', 'attach', 'portForward', 'volumeContent']
 
 /** What somebody must be allowed to do for this request. */
 export const attributesOf = (method: string, kind: KubeletRequest['kind']): NodeAttributes =>

@@ -71,7 +71,9 @@ describe('e2e / installed machines', function () {
     )
     edit('node/peer/limits.ts', (text) => text.replace(/highestLevel = \d+/, `highestLevel = ${highestLevel + 1}`))
     const newer = (await buildIn(folder))?.id
-    const { status, stdout, stderr } = await upgrade()
+    // As from a laptop, through a peer that restarts in its turn.
+    const server = `https://${cluster.address(leader)}:6443`
+    const { status, stdout, stderr } = await upgrade('--kubeconfig', cluster.kubeconfig, '--server', server)
     equal(status, 0, stdout + stderr)
     match(stdout, new RegExp(`all machines that are on run version .*; ${off} will when they return`))
     deepEqual(await containers(rest), before)

@@ -18,6 +18,8 @@ import { reportingLogger } from '../../../node/base/exceptions.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { Logger } from '../../../node/base/logger.ts'
 import type { Transport } from '../../../node/client/types.ts'
+import type { ControlRoutes } from '../../../node/control/control-server.ts'
+import { runCommand } from '../../../node/control/through-api.ts'
 import { concealing, revealing } from '../../../node/peer/keys/secrets-at-rest.ts'
 import type { IsMember } from '../../../node/identity/authentication.ts'
 import { createAuthority, createPrivateKeyPem, createTokenKey } from '../../../node/identity/ca.ts'
@@ -69,6 +71,8 @@ export class ApiFixture {
   readonly otherPeers = new Map<string, KubeletEndpoint | undefined>()
   /** Followers that have held the state. */
   formerPeers: readonly string[] = []
+  /** Those of the daemon's control socket. */
+  routes: ControlRoutes = {}
   /** Nodes of guests. */
   readonly guests = new Set<string>()
 
@@ -84,6 +88,7 @@ export class ApiFixture {
       release: () => this.release,
       featureLevel: () => this.featureLevel,
       isWorking: (work) => !this.idleWorks.has(work),
+      commands: (command) => runCommand({ name, routes: this.routes, logger }, command),
       audit: {
         directory: join(this.directory, 'audit'), self: name, endpoint: (peer) => this.otherPeers.get(peer),
         peers: () => [name, ...this.otherPeers.keys()], formerPeers: () => this.formerPeers,

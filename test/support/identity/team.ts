@@ -17,6 +17,8 @@ export const bearing = (token: string): { readonly [name: string]: string } => (
 
 export class TeamBench {
   readonly api: ApiFixture
+  /** Is told when a command names its cluster. */
+  nameCluster: (description: string) => void = () => undefined
   readonly #command = new TestCommand()
   #files = 0
 
@@ -52,7 +54,13 @@ export class TeamBench {
         heard(line)
       }
     return {
-      status: await runCli(argv, { ...this.#command.context, environment, out: keep(out), err: keep(err) }),
+      status: await runCli(argv, {
+        ...this.#command.context,
+        environment,
+        nameCluster: this.nameCluster,
+        out: keep(out),
+        err: keep(err),
+      }),
       out,
       err,
     }

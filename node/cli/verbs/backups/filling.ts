@@ -1,5 +1,5 @@
 // `shoal restore` ends when the claims have their data, not when they were promised it. The peers go on without the
-// command.
+// command, unless it serves the backup's folder to them.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FillingVolume } from '../../../base/control.ts'
 import { askDaemon } from '../../target.ts'
@@ -10,6 +10,8 @@ const lookMs = 500
  * A claim whose Pod has found no machine after so long waits for something that people have to do, such as adding one.
  */
 const placingMs = 60_000
+/** Longer than a peer waits before it tries a volume again. */
+const folderPatienceMs = 90_000
 
 /** Why the command waits for a claim no longer; undefined while it does. Pure. */
 export function whyLeft({ claim, peer, failure }: FillingVolume, waitedMs: number): string | undefined {
@@ -19,23 +21,35 @@ export function whyLeft({ claim, peer, failure }: FillingVolume, waitedMs: numbe
 }
 
 /** Waits for these claims, and says what became of each; answers whether none has failed. */
-export async function awaitData(context: CliContext, flags: Flags, claims: readonly string[]): Promise<boolean> {
+export async function awaitData(
+  context: CliContext,
+  flags: Flags,
+  claims: readonly string[],
+  folderIdleMs?: () => number,
+): Promise<boolean> {
   const awaited = new Set(claims)
   const startMs = performance.now()
   let isWell = true
-  if (awaited.size > 0)
-    context.out('The volumes are being filled, and their Pods wait for that. It goes on if you end this command.')
+  let isComplete = true
+  const needsCommand = folderIdleMs !== undefined
+  const advice = needsCommand ? 'Leave this command running.' : 'It goes on if you end this command.'
+  if (awaited.size > 0) context.out(`The volumes are being filled, and their Pods wait for that. ${advice}`)
   while (awaited.size > 0) {
     const filling = await askDaemon<readonly FillingVolume[]>(context, flags, { path: '/restore/volumes' })
     for (const claim of awaited) {
       const volume = filling.find((one) => one.claim === claim)
+      // A failure may be that of an earlier run, which was interrupted.
+      if (volume !== undefined && needsCommand && folderIdleMs() < folderPatienceMs) continue
       const said = volume === undefined ? `${claim} has its data` : whyLeft(volume, performance.now() - startMs)
       if (said === undefined) continue
       context.out(said)
       awaited.delete(claim)
+      isComplete &&= volume === undefined
       isWell &&= volume?.failure === undefined
     }
     if (awaited.size > 0) await sleep(lookMs)
   }
-  return isWell
+  if (isComplete || !needsCommand) return isWell
+  context.out('The peers can read the backup only while this command runs. Run it again for the remaining volumes.')
+  return false
 }

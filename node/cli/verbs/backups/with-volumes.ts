@@ -3,11 +3,11 @@
 import { isBackupName } from '../../../backup/places/names.ts'
 import { isBucket } from '../../../backup/places/place.ts'
 import type { SavedReport } from '../../../base/control.ts'
-import { isFolder, placeFields } from '../../backup-places.ts'
+import { isFolder } from '../../backup-places.ts'
 import { badArgument } from '../../errors.ts'
 import { sizeText } from '../../sizes.ts'
-import { askDaemon } from '../../target.ts'
 import type { CliContext, Flags } from '../../verb.ts'
+import { askWithPlace, withSharedPlace } from './sharing.ts'
 
 /** The daemon answers at the end, and gives up before this. */
 const silenceMs = 24 * 3_600_000
@@ -49,14 +49,15 @@ export async function backUpWithVolumes(
   target: string,
   passphrase: string | undefined,
 ): Promise<number> {
-  const fields = await placeFields(context, target)
-  const body = { fields, passphrase, keys: flags['keys'] === true }
-  const report = await askDaemon<SavedReport>(context, flags, {
-    method: 'POST',
-    path: '/backup/volumes',
-    body,
-    timeoutMs: silenceMs,
+  return withSharedPlace(context, flags, { address: target, isWritable: true }, async ({ fields, name }) => {
+    const body = { fields, passphrase, keys: flags['keys'] === true }
+    const report = await askWithPlace<SavedReport>(context, flags, {
+      method: 'POST',
+      path: '/backup/volumes',
+      body,
+      timeoutMs: silenceMs,
+    })
+    for (const line of describeWithVolumes(report, name)) context.out(line)
+    return report.lacks.length === 0 ? 0 : 1
   })
-  for (const line of describeWithVolumes(report, fields.to)) context.out(line)
-  return report.lacks.length === 0 ? 0 : 1
 }

@@ -7,6 +7,9 @@ import { buffer } from 'node:stream/consumers'
 import { badPlace, noBucketAccess, placeFailed } from '../../../../node/backup/errors.ts'
 import { bucketAccess } from '../../../../node/backup/places/access.ts'
 import { BucketPlace, inParts } from '../../../../node/backup/places/bucket.ts'
+import { connectFolder } from '../../../../node/backup/places/client/client-place.ts'
+import { FolderServer } from '../../../../node/backup/places/client/folder-server.ts'
+import { FolderPlace } from '../../../../node/backup/places/folder.ts'
 import { openPlace } from '../../../../node/backup/places/place.ts'
 import type { Place } from '../../../../node/backup/places/types.ts'
 import { BucketServer } from '../../../support/buckets/bucket-server.ts'
@@ -24,6 +27,9 @@ describe('backup / places', () => {
   const server = new BucketServer()
   before(() => {
     mkdirSync(shelf)
+    const served = new FolderPlace(mkdtempSync(join(folder, 'served-')))
+    const command = new FolderServer(served, { isWritable: true, isShared: () => true }, () => 0)
+    void command.serve(connectFolder('client://laptop/served', command.replies))
     return server.start()
   })
   after(async () => {
@@ -34,6 +40,7 @@ describe('backup / places', () => {
   const kinds: readonly (readonly [string, () => Promise<Place>])[] = [
     ['a folder', () => openPlace(shelf, {})],
     ['a bucket', () => openPlace('s3://backups/at/home', server.environment)],
+    ["a command's folder", () => openPlace('client://laptop/served', {})],
   ]
   for (const [kind, open] of kinds) {
     describe(kind, () => {

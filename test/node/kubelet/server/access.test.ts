@@ -16,6 +16,7 @@ describe('kubelet / server / access', () => {
     deepEqual(attributesOf('POST', 'loadImage'), { verb: 'create', subresources: ['proxy'] })
   })
   it('takes the right to read for none to run programs', () => {
+    deepEqual(attributesOf('GET', 'volumeContent'), { verb: 'create', subresources: ['proxy'] })
     deepEqual(attributesOf('GET', 'exec'), { verb: 'create', subresources: ['proxy'] })
   })
 })

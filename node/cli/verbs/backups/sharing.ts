@@ -1,0 +1,94 @@
+// Lets the peers use the folder or bucket that a command names. They read and write the data of volumes themselves, so
+// a command that runs outside the cluster serves its folder to them for as long as it runs.
+import type { IncomingMessage } from 'node:http'
+import { hostname } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { folderNotConnected } from '../../../backup/errors.ts'
+import { FolderServer } from '../../../backup/places/client/folder-server.ts'
+import { FolderPlace } from '../../../backup/places/folder.ts'
+import { clientScheme, isBucket } from '../../../backup/places/place.ts'
+import { messageOf } from '../../../base/errors.ts'
+import { isRepositoryName } from '../../../copies/api.ts'
+import { placeFields } from '../../backup-places.ts'
+import type { ControlRequest } from '../../control-client.ts'
+import { requestRefused } from '../../errors.ts'
+import { askDaemon, findTarget } from '../../target.ts'
+import type { CliContext, Flags } from '../../verb.ts'
+
+/** A peer checks and prunes a repository after its backup is complete. It is done when it has been quiet for so long. */
+const quietMs = 3_000
+/** Behind an address that the peers share, each connection may reach another one. */
+const mostAttempts = 100
+
+/** A folder or bucket that the peers can use. */
+export interface SharedPlace {
+  /** What to tell the peers of it. */
+  readonly fields: Awaited<ReturnType<typeof placeFields>>
+  /** As the user knows it. */
+  readonly name: string
+  /** Only if the command serves it: for how long no peer has used it. */
+  readonly idleMs?: () => number
+}
+
+/** Whether a file in a backup folder is Shoal's. A project may have folders named `volumes` and `images` too. Pure. */
+export function isBackupFile(name: string): boolean {
+  const [, folder] = /^volumes\/([^/]+)\//.exec(name) ?? []
+  if (folder !== undefined) return folder === 'in-backups' || isRepositoryName(folder)
+  return /^shoal-[\w-]+\.backup$/.test(name)
+}
+
+/** Asks the daemon that the folder is connected to. Any other refuses before it does anything. */
+export async function askWithPlace<Answer>(
+  context: CliContext,
+  flags: Flags,
+  request: ControlRequest,
+): Promise<Answer> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await askDaemon<Answer>(context, flags, request)
+    } catch (error) {
+      const isOtherPeer = requestRefused.is(error) && error.details.code === folderNotConnected.spec.code
+      if (!isOtherPeer || attempt === mostAttempts) throw error
+    }
+  }
+}
+
+/** Runs `use` while the peers can reach the folder or bucket `address`. */
+export async function withSharedPlace<T>(
+  context: CliContext,
+  flags: Flags,
+  { address, isWritable }: { readonly address: string; readonly isWritable: boolean },
+  use: (place: SharedPlace) => Promise<T>,
+): Promise<T> {
+  const fields = await placeFields(context, address)
+  const name = fields.to
+  const access = await findTarget(context, flags)
+  if (access === undefined || isBucket(address)) return use({ fields, name })
+
+  const to = `${clientScheme}${hostname()}${name}`
+  const server = new FolderServer(new FolderPlace(name), { isWritable, isShared: isBackupFile }, () =>
+    performance.now(),
+  )
+  const requests = await askDaemon<IncomingMessage>(context, flags, {
+    method: 'POST',
+    path: `/backup/folder?address=${encodeURIComponent(to)}`,
+    stream: server.replies,
+    takesStream: true,
+  })
+  // The peer may have nothing to ask for a long time.
+  requests.setTimeout(0)
+  let isNeeded = true
+  const serving = server.serve(requests).catch((error: unknown) => {
+    // The peer then fails what it was doing, and `use` reports that.
+    if (isNeeded) context.err(`The connection that serves ${name} to the cluster was lost: ${messageOf(error)}`)
+  })
+  try {
+    const result = await use({ fields: { to }, name, idleMs: () => server.idleMs() })
+    if (isWritable) while (server.idleMs() < quietMs) await sleep(quietMs - server.idleMs())
+    return result
+  } finally {
+    isNeeded = false
+    requests.destroy()
+    await serving
+  }
+}
