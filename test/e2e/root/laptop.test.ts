@@ -164,7 +164,7 @@ describe('e2e / laptop', function () {
     )
     equal(await inPod('md5sum /data/file'), checksum)
     match(await succeeds('shoal diff'), /\bann\b.*shoal restore/)
-    const log = await succeeds('shoal audit log --json')
+    const log = await succeeds('shoal audit log --json --since 1h')
     match(log, /control\/restore\?.*"username":"ann"/)
     doesNotMatch(log, /nobody.{1,3}says/)
   })

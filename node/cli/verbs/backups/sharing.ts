@@ -34,6 +34,7 @@ export interface SharedPlace {
 export function isBackupFile(name: string): boolean {
   const [, folder] = /^volumes\/([^/]+)\//.exec(name) ?? []
   if (folder !== undefined) return folder === 'in-backups' || isRepositoryName(folder)
+  if (name.startsWith('images/')) return /[\da-f]{64}|shoal-[\w-]+\.backup/.test(name)
   return /^shoal-[\w-]+\.backup$/.test(name)
 }
 

@@ -145,13 +145,16 @@ describe('apiserver / commands / gate', function () {
     const sender = { headers: { [passphraseHeader]: 'sesame' }, body: '{"passphrase":"sesame"}' }
     await bench.shoal('audit', 'setup')
     await reachedBy(sender)
-    const log = await bench.shoal('audit', 'log', '--json')
+    const log = await bench.shoal('audit', 'log', '--json', '--since', '1h')
     for (const route of routes) ok(log.includes(`"requestURI":"${requestFor(route).path}"`), route)
-    match(await bench.shoal('audit', 'log'), /kubernetes-admin +create +200 +commands\/kubeconfig/)
+    match(
+      await bench.shoal('audit', 'log', '--name', 'kubeconfig'),
+      /kubernetes-admin +create +200 +commands\/kubeconfig/,
+    )
 
     const everything = { apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules: [{ level: 'RequestResponse' }] }
     await bench.shoal('audit', 'setup', bench.file(everything))
     await reachedBy(sender)
-    doesNotMatch(await bench.shoal('audit', 'log', '--json'), /sesame/)
+    doesNotMatch(await bench.shoal('audit', 'log', '--json', '--since', '1h'), /sesame/)
   })
 })

@@ -13,7 +13,7 @@ import type { ControlRoutes } from '../../../../node/control/control-server.ts'
 import { alreadyMember } from '../../../../node/control/errors.ts'
 import { TestCommand } from '../../../support/cli/command.ts'
 import { TeamBench } from '../../../support/identity/team.ts'
-import { reservePort } from '../../../support/ports.ts'
+import { reservePort } from '../../../support/network/ports.ts'
 
 const upload = { method: 'POST', path: '/images' } as const
 const large = randomBytes(16 * 1024 * 1024)
