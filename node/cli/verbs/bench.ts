@@ -23,6 +23,7 @@ export const benchVerb: Verb = {
   examples: ['shoal bench start', 'shoal bench heal --json', 'shoal bench idle --quick --home /var/opt/shoal'],
   run: (context, [name = ''], flags) => {
     if (!benches.some((known) => known === name)) throw badArgument.make({ argument: name, expected: `one of ${benches.join(', ')}` })
-    return runScript(context, join(folder, `${name}.ts`), wordsOf(flags, ['json', 'quick', 'home', 'machines', 'only', 'seed']))
+    const words = wordsOf(flags, ['json', 'quick', 'home', 'machines', 'only', 'seed'])
+    return runScript(context, join(folder, 'parts/supervisor.ts'), [join(folder, `${name}.ts`), ...words])
   },
 }

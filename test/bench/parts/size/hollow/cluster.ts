@@ -3,8 +3,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
+import { availableParallelism, tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
 import { required } from '../../../../../protocol/base/assert.ts'
 import { controlRequest } from '../../../../../node/cli/control-client.ts'
 import { yardPid } from '../../../../../node/cli/machines/yard-process.ts'
@@ -59,7 +59,8 @@ export class HollowCluster {
   /** One for each of the three peers. */
   readonly clients: readonly Client[]
   /** In memory: a thousand machines have a thousand disks. */
-  readonly #root = mkdtempSync('/dev/shm/shoal-hollow-')
+  /** Named after the run's TMPDIR, by which supervisor.ts finds it. */
+  readonly #root = mkdtempSync(`/dev/shm/${basename(tmpdir())}-hollow-`)
   readonly #hosts: ChildProcess[] = []
   readonly #unrank = rankClients()
 

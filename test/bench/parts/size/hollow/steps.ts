@@ -103,10 +103,8 @@ type Measure = (cluster: HollowCluster, machines: number, quick: boolean) => Pro
 export function runHollowPart(measure: Measure, options: { readonly measuresMemory: boolean }): Promise<void> {
   return runPart(async ({ quick, machines = quick ? usualMachines.quick : usualMachines.full }) => {
     const cluster = await HollowCluster.open(quick || !options.measuresMemory)
-    const interrupted = Promise.withResolvers<never>()
-    process.once('SIGINT', () => interrupted.reject(new Error('interrupted')))
     try {
-      return await Promise.race([measure(cluster, machines, quick), interrupted.promise])
+      return await measure(cluster, machines, quick)
     } catch (error) {
       process.stderr.write(`the last warnings of the hollow machines:\n${cluster.lastWarnings()}\n`)
       throw error
