@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { yardId } from '../../node/cli/machines/yard-process.ts'
 import { commandLine } from '../../node/platform/process-table.ts'
-import { rootless } from '../support/cluster.ts'
+import { rootless } from '../support/clusters/cluster.ts'
 import { eventually } from '../support/eventually.ts'
 
 const launcher = join(import.meta.dirname, '../../shoal')

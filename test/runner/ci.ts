@@ -7,7 +7,7 @@ export const inCi: readonly string[] = [
   'integration',
 
   // Every user upgrades a cluster that has data in it, and cannot go back: from the released version to a restore.
-  'e2e-uptime',
+  'e2e-story',
 
   // A fault in consensus loses or splits the state of the whole cluster.
   'sim',

@@ -110,7 +110,7 @@ const heavy = [
   'e2e-uptime',
   'e2e-return',
   'e2e-alone',
-  'e2e-upgraded.long', // visitors wait for Pods, which get the processor after all daemons
+  'e2e-story', // visitors wait for Pods, which get the processor after all daemons
 ]
 const withCoresItNeeds = (job: Job): Job => (heavy.includes(job.name) ? { ...job, cores: 2 } : job)
 

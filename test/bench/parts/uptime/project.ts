@@ -13,6 +13,10 @@ export interface ProjectOptions {
   readonly replicas: number
   /** Whether the volume has a copy, from which it starts by itself if its machine is gone. */
   readonly comesBack: boolean
+  /** Whether the volume has a copy, from which a person can recover it. */
+  readonly hasCopy?: boolean
+  /** Of the web service. Another number replaces its Pods. */
+  readonly version?: number
 }
 
 /** The shortest `come_back_after` that Shoal accepts. */
@@ -20,7 +24,12 @@ export const comeBackSeconds = 10
 
 const comeBack = `{ x-shoal: { copies: 1, copy_every: 1m, come_back_after: ${comeBackSeconds}s } }`
 
-const composeFile = ({ replicas, comesBack }: ProjectOptions): string => `
+function volumeOf({ comesBack, hasCopy = false }: ProjectOptions): string {
+  if (comesBack) return comeBack
+  return hasCopy ? '{ x-shoal: { copies: 1 } }' : ''
+}
+
+const composeFile = (options: ProjectOptions): string => `
 name: shop
 x-common: &common
   image: localhost/postgres-node:1
@@ -40,14 +49,14 @@ services:
     depends_on: { db: { condition: service_healthy } }
   web:
     <<: *common
-    command: node /web-service.cjs
+    command: node /web-service.cjs v${options.version ?? 1}
     volumes: [./web-service.cjs:/web-service.cjs:ro]
     networks: [front, back]
-    deploy: { replicas: ${replicas} }
+    deploy: { replicas: ${options.replicas} }
     depends_on: { migrate: { condition: service_completed_successfully } }
     x-shoal: { host: ${host}, port: 8080 }
 volumes:
-  data: ${comesBack ? comeBack : ''}
+  data: ${volumeOf(options)}
 networks: { front: , back: }
 `
 

@@ -9,6 +9,7 @@ import { nodes, persistentVolumes, pods } from '../../../../node/client/resource
 import type { Node, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { newestCopy } from '../../../../node/copies/model/copies.ts'
 import { isUnfenced } from '../../../../node/objects/volumes/fencing.ts'
+import { required } from '../../../../protocol/base/assert.ts'
 import { freshHome, run, TestCluster } from '../../../support/clusters/cluster.ts'
 import { postgresAndNodeImage } from '../../../support/images/postgres-image.ts'
 import { isServing, secondsUntil } from '../../cluster.ts'
@@ -63,14 +64,15 @@ export class Site {
     this.#client = cluster.local.client()
   }
 
-  /** Makes the cluster from this checkout or from an earlier commit, and deploys the project. */
-  static async open(layout: Layout, commit?: string): Promise<Site> {
+  /** Makes the cluster from this checkout or from an earlier commit, and deploys the project, on `machine` if given. */
+  static async open(layout: Layout, commit?: string, machine?: string): Promise<Site> {
     const folder = await copyOfSources(commit)
     const site = new Site(layout, await TestCluster.upFrom(folder, freshHome(), ...layout.up), folder)
+    site.server = machine ?? site.server
     try {
       await site.shoal('image', 'load', await postgresAndNodeImage())
       // Earlier versions scatter a project over the machines.
-      const cordoned = commit === undefined ? [] : site.boxes
+      const cordoned = commit === undefined && machine === undefined ? [] : site.boxes
       for (const box of cordoned) await site.cluster.kubectl.ok(['cordon', box])
       await site.deploy({})
       for (const box of cordoned) await site.cluster.kubectl.ok(['uncordon', box])
@@ -90,12 +92,13 @@ export class Site {
     return this.cluster.others(this.server)
   }
 
-  /** Runs a command that must succeed. */
-  async shoal(...args: readonly string[]): Promise<void> {
+  /** Runs a command that must succeed, and returns what it has printed. */
+  async shoal(...args: readonly string[]): Promise<string> {
     const environment = { ...process.env, SHOAL_HOME: this.cluster.home, KUBECONFIG: this.cluster.kubeconfig }
     const launcher = join(this.folder, 'shoal')
     const { status, stdout, stderr } = await run(launcher, args, environment, undefined, patienceSeconds * 1000)
     if (status !== 0) throw new Error(`shoal ${args.join(' ')} ended with ${status}\n${stdout}${stderr}`)
+    return stdout
   }
 
   /** Deploys the project with these changes, and waits for the first copy if it is to have one. */
@@ -104,7 +107,7 @@ export class Site {
     const project = join(this.folder, namespace)
     await writeProject(project, this.#options)
     await this.shoal('deploy', project)
-    if (!this.#options.comesBack) return
+    if (!this.#options.comesBack && this.#options.hasCopy !== true) return
     await until('a copy of the volume', async () => {
       const { items } = await this.#client.resource(persistentVolumes).list()
       const copied = items.find((volume) => newestCopy(volume) !== undefined)
@@ -117,6 +120,14 @@ export class Site {
   async pods(): Promise<readonly Pod[]> {
     const { items } = await this.#client.resource(pods).list({ namespace })
     return items.filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
+  }
+
+  /** The ids of all rows, asked of the database itself. */
+  async rows(): Promise<readonly number[]> {
+    const database = (await this.pods()).filter(isServing).find(isOf('db'))
+    const name = required(database?.metadata.name, 'a running database')
+    const query = ['psql', '-h', '127.0.0.1', '-Atc', "select coalesce(json_agg(id), '[]') from visits"]
+    return JSON.parse(await this.cluster.kubectl.ok(['exec', '--namespace', namespace, name, '--', ...query]))
   }
 
   /** From now on the machine that runs the database is the server. */
