@@ -17,7 +17,9 @@ describe('e2e / an interrupted benchmark', () => {
   after(() => rmSync(folder, { recursive: true }))
 
   const processes = (): readonly string[] =>
-    readdirSync('/proc').map((pid) => commandLine(Number(pid)).join(' ')).filter((line) => line.includes(folder))
+    readdirSync('/proc')
+      .map((pid) => commandLine(Number(pid)).join(' '))
+      .filter((line) => line.includes(folder))
 
   const hasLink = (home: string): boolean => execFileSync('ip', ['link'], { encoding: 'utf8' }).includes(yardId(home))
 

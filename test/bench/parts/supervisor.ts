@@ -32,7 +32,10 @@ function killProcesses(): void {
   const killed = new Set<number>()
   for (;;) {
     const all = readdirSync('/proc').map(Number).filter(Number.isInteger)
-    const found = all.filter(belongsToRun).flatMap(withDescendants).filter((pid) => !killed.has(pid))
+    const found = all
+      .filter(belongsToRun)
+      .flatMap(withDescendants)
+      .filter((pid) => !killed.has(pid))
     if (found.length === 0) return
     for (const pid of found) {
       killProcess(pid)
@@ -76,5 +79,6 @@ killProcesses()
 const keepsFiles = typeof ending === 'number' && ending !== 0 && readdirSync(folder).length > 0
 await stopClusters(keepsFiles ? [] : ['--purge'])
 const inMemory = globSync(`/dev/shm/${basename(folder)}-*`)
-for (const path of keepsFiles ? inMemory : [...inMemory, folder]) rmSync(path, { recursive: true, force: true, maxRetries: 5 })
+for (const path of keepsFiles ? inMemory : [...inMemory, folder])
+  rmSync(path, { recursive: true, force: true, maxRetries: 5 })
 process.exitCode = typeof ending === 'number' ? ending : 128 + constants.signals[ending]

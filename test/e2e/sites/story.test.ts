@@ -35,7 +35,11 @@ describe('e2e / sites / story', function () {
 
   async function assertHasRows(expected: readonly number[]): Promise<void> {
     const stored = new Set(await site.rows())
-    deepEqual(expected.filter((row) => !stored.has(row)), [], 'rows are lost')
+    deepEqual(
+      expected.filter((row) => !stored.has(row)),
+      [],
+      'rows are lost',
+    )
   }
 
   /** A step after which the database has all earlier rows, and all that were acknowledged meanwhile. */
