@@ -5,9 +5,11 @@ import type { Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
 import { objectName } from './names.ts'
 
-const taskWord =
-  /^(seed(s|er|ing)?|migrat(e|ions?|or)|init(db)?|setup|bootstrap|fixtures?|loaddata|collectstatic|alembic|flyway)$/i
-const lastingWord = /^(worker|work|serve|server|runserver|start|daemon|watch|crond?|consumer?|while|infinity|tail)$/i
+const taskWord = /^(seed(s|er|ing)?|migrat(e|ions?|or)|initdb|fixtures?|loaddata|collectstatic|alembic|flyway)$/i
+/** In a command these often name a script that goes on to start a server. */
+const taskName = /^(init|setup|bootstrap)$/
+const lastingWord =
+  /^(and|worker|work|serve|server|runserver|start|daemon|watch|crond?|consumer?|while|infinity|tail)$/i
 
 /** Programs that end by themselves. */
 const endingPrograms = new Set(
@@ -30,8 +32,8 @@ function ends(command: string): boolean {
   const [program = '', ...args] = command.split(/\s+/)
   if (program === 'sleep') return Number(args[0]) < 60
   if (endingPrograms.has(basename(program))) return program !== 'cat' || args.length > 0
-  // In `dumb-init app` and `app --bootstrap-server kafka` the word does not name what is done.
-  const operands = [program, ...args].filter((word) => !word.startsWith('-') && !/(^|[/-])init$/.test(word))
+  // In `app --seed 42` the word does not name what is done.
+  const operands = [program, ...args].filter((word) => !word.startsWith('-'))
   return hasWord(operands.map((word) => basename(word)).join(' '), taskWord) && !hasWord(command, lastingWord)
 }
 
@@ -43,5 +45,6 @@ export function looksLikeTask(service: Service, { options }: Converting): boolea
   const commands = commandsOf(service)
   if (commands.every(ends)) return true
   const last = commands.at(-1) ?? ''
-  return hasWord(name, taskWord) && !hasWord(`${name} ${last}`, lastingWord) && !/^(exec )?(sleep|done)\b/.test(last)
+  const isNamedSo = hasWord(name, taskWord) || hasWord(name, taskName)
+  return isNamedSo && !hasWord(`${name} ${last}`, lastingWord) && !/^(exec )?(sleep|done)\b/.test(last)
 }

@@ -7,6 +7,12 @@ import { writesFiles } from '../rollout/jobs.ts'
 import { hostsOf, isWorkload, serviceOf } from '../rollout/kinds.ts'
 import type { Revision } from './revisions.ts'
 
+/** Whether a Job puts back files that a later version of it may have overwritten. */
+function restoresFiles(job: ProjectObject, live: readonly ProjectObject[]): boolean {
+  const service = serviceOf(job)
+  return writesFiles(job) && !/migrat|seed/.test(service) && live.some((object) => serviceOf(object) === service)
+}
+
 /**
  * The conversion that makes a revision run again; its `inactive` are the Jobs that are not run. A Job that writes files, such as
  * assets, must run for the revision to be served. An old migration often fails on a newer database, and never takes it back.
@@ -17,7 +23,8 @@ export function planRollback(
   live: readonly ProjectObject[],
   runsJobs: boolean,
 ): Conversion {
-  const isSkipped = (object: ProjectObject): boolean => object.kind === 'Job' && !(runsJobs && writesFiles(object))
+  const isSkipped = (object: ProjectObject): boolean =>
+    object.kind === 'Job' && !(runsJobs && restoresFiles(object, live))
   const objects = revision.objects
     .filter((object) => !isSkipped(object))
     .map((object) => onImportedVolumes(object, importsIn(live)))

@@ -11,7 +11,7 @@ import { isWorkload } from '../rollout/kinds.ts'
 import { asJson } from '../rollout/plan.ts'
 import type { Session } from '../rollout/session.ts'
 import { maxRevisions } from './limits.ts'
-import { factsOf, type Revision, revisionOf, revisionOfLive } from './revisions.ts'
+import { factsOf, hasDrifted, type Revision, revisionOf, revisionOfLive } from './revisions.ts'
 import { pruneRevisions, readRecord, readRevision, writeRecord, writeRevision } from './store.ts'
 
 /** What the command knows about a deployment. */
@@ -46,9 +46,11 @@ const warnIfRefused = (session: Session) => (error: unknown) => {
   session.say(`warning: the history is not updated, since ${messageOf(error)}`)
 }
 
+/** Records what runs now if the history lacks it, so that a rollback can return to it. */
 async function begin(session: Session, replaced: readonly ProjectObject[], { source }: Remarks): Promise<void> {
   const record = await readRecord(session)
-  if (record.revisions.length > 0) return
+  const last = record.revisions.at(-1)
+  if (last !== undefined && !hasDrifted(last, replaced)) return
   if (replaced.some(isWorkload)) {
     const writes = replaced.flatMap(({ metadata }) => metadata.managedFields ?? [])
     const times = writes.filter(({ operation }) => operation === 'Apply').map(({ time }) => time ?? '')

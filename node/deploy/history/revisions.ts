@@ -97,3 +97,12 @@ export function factsOf({ objects }: Revision): Pick<RevisionSummary, 'images' |
     digest: createHash('sha256').update(texts.join('\n')).digest('hex'),
   }
 }
+
+/** Whether a service runs another image than in the revision, because something that keeps no history has changed it. */
+export function hasDrifted({ images }: RevisionSummary, live: readonly ProjectObject[]): boolean {
+  const recorded = new Map(Object.entries(images))
+  return live.some((object) => {
+    const running = object.kind === 'Job' ? undefined : podSpecOf(object)?.containers[0]?.image
+    return running !== undefined && running !== recorded.get(serviceOf(object))
+  })
+}

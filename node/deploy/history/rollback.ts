@@ -1,7 +1,7 @@
 // Makes a whole project run an earlier revision, from what the cluster has stored. It is a deployment like any other: it takes
 // the project's lock, goes back if it fails, and adds a revision.
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
-import type { Conversion } from '../convert/types.ts'
+import type { Conversion, ProjectObject } from '../convert/types.ts'
 import { checkAnnotations } from '../rollout/annotations.ts'
 import { type DeployDeps, type Deployed, deployUnderLock, underLock } from '../rollout/deploy.ts'
 import { keyOf, projectOf, serviceOf } from '../rollout/kinds.ts'
@@ -12,7 +12,7 @@ import { readUnfinished } from '../rollout/unfinished.ts'
 import { noSuchRevision, revisionIncomplete, revisionUsesOtherData } from './errors.ts'
 import { planRollback, storageChanges } from './plan.ts'
 import { recorder } from './recording.ts'
-import { needsOf } from './revisions.ts'
+import { hasDrifted, needsOf } from './revisions.ts'
 import { readRecord, readRevision, revisionName } from './store.ts'
 
 /** What the user has chosen. */
@@ -35,10 +35,15 @@ export interface RolledBack extends Deployed {
   readonly conversion: Conversion
 }
 
-async function chooseRevision(session: Session, number: number | undefined): Promise<RevisionSummary> {
+async function chooseRevision(
+  session: Session,
+  number: number | undefined,
+  live: readonly ProjectObject[],
+): Promise<RevisionSummary> {
   const { revisions } = await readRecord(session)
-  // An unfinished deployment has no revision, so the last one is the one before it.
-  const before = (await readUnfinished(session)) === undefined ? revisions.at(-2) : revisions.at(-1)
+  const last = revisions.at(-1)
+  const runsLast = last !== undefined && !hasDrifted(last, live) && (await readUnfinished(session)) === undefined
+  const before = runsLast ? revisions.at(-2) : last
   const chosen = number === undefined ? before : revisions.find((each) => each.number === number)
   if (chosen !== undefined) return chosen
   const wanted = number === undefined ? 'earlier revision' : `revision ${number}`
@@ -54,13 +59,13 @@ export async function rollBack(
   const { timeoutMs, runsJobs = true, acceptsOtherData = false } = options
   const project = await deployedProject(deps.client, namespace)
   return underLock(namespace, deps, async (session) => {
-    const { number, commit, source } = await chooseRevision(session, options.revision)
-    const revision = await readRevision(session, number)
-    if (revision === undefined)
-      throw revisionIncomplete.make({ revision: number, missing: [`secret/${revisionName(number)}`] })
     const all = await readObjects(session)
     const present = new Set(all.map(keyOf))
     const live = all.filter((object) => projectOf(object) === project)
+    const { number, commit, source } = await chooseRevision(session, options.revision, live)
+    const revision = await readRevision(session, number)
+    if (revision === undefined)
+      throw revisionIncomplete.make({ revision: number, missing: [`secret/${revisionName(number)}`] })
     const conversion = planRollback({ namespace, project }, revision, live, runsJobs)
 
     const missing = needsOf(conversion.objects).filter((key) => !present.has(key))
