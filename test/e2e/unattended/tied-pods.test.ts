@@ -88,6 +88,7 @@ describe('e2e / unattended / tied Pods', function () {
     const { metadata } = await until('the tied one is not ready', 'db-0', (pod) => !isPodReady(pod))
     ok(fencedPods(await cluster.get<Node>('node', home)).every(({ uid }) => uid !== metadata.uid))
     await cluster.local.setLink(home, true)
+    await writesOn('db-1')
     for (const name of files.keys()) await until('it is ready', name, isPodReady)
     deepEqual([count('db-0', 'started'), count('db-0', 'asked')], [1, 0])
   })
@@ -102,10 +103,10 @@ describe('e2e / unattended / tied Pods', function () {
     equal(status, 0, stderr)
     match(stdout, /set aside, not deleted. If peer-3 is only cut off, its Pods may still be writing/)
     await until('it runs elsewhere', 'db-0', (pod) => isPodReady(pod) && pod.spec?.nodeName !== home)
-    // Only a new Pod has to wait for the old db-0.
-    await until('its neighbour is replaced', 'db-1', (pod) => pod.spec?.nodeName === undefined)
+    const successor = await until('its neighbour is replaced', 'db-1', (pod) => pod.spec?.nodeName === undefined)
     await cluster.local.setLink(home, true)
-    await until('its neighbour runs again', 'db-1', isPodReady)
+    // By uid: until it has caught up, the returning peer answers with the old Pod, which it last saw ready.
+    await until('its neighbour runs again', 'db-1', (pod) => pod.metadata.uid === successor.metadata.uid && isPodReady(pod))
     const last = count('db-0', 'beat')
     await writesOn('db-1')
     equal(count('db-0', 'beat'), last)
