@@ -106,7 +106,11 @@ describe('e2e / unattended / tied Pods', function () {
     const successor = await until('its neighbour is replaced', 'db-1', (pod) => pod.spec?.nodeName === undefined)
     await cluster.local.setLink(home, true)
     // By uid: until it has caught up, the returning peer answers with the old Pod, which it last saw ready.
-    await until('its neighbour runs again', 'db-1', (pod) => pod.metadata.uid === successor.metadata.uid && isPodReady(pod))
+    await until(
+      'its neighbour runs again',
+      'db-1',
+      (pod) => pod.metadata.uid === successor.metadata.uid && isPodReady(pod),
+    )
     const last = count('db-0', 'beat')
     await writesOn('db-1')
     equal(count('db-0', 'beat'), last)

@@ -1,7 +1,17 @@
 // A base image with a real PostgreSQL and busybox, unpacked from Debian's packages, for Dockerfiles of tests: no
 // registry is needed. It is made once a checkout. Only that needs the network.
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, cpSync, existsSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { buildImage, busyboxRecipe, type ImageRecipe } from '../../../node/cli/machines/images.ts'
 
@@ -11,7 +21,7 @@ const cache = join(import.meta.dirname, '../../../.cache/postgres-image')
  * The server, its client and their libraries, but not those of the query compiler and of Perl, which are larger than
  * all the rest.
  */
-function packages(): readonly string[] {
+function askForPackages(): readonly string[] {
   const onEmptyMachine = ['-o', 'Dir::State::status=/dev/null', '--simulate', '--no-install-recommends']
   const planned = execFileSync('apt-get', [...onEmptyMachine, 'install', 'postgresql'], { encoding: 'utf8' })
   const names = [...planned.matchAll(/^Inst (\S+)/gm)].map(([, name = '']) => name)
@@ -19,6 +29,16 @@ function packages(): readonly string[] {
     (name) => /^(lib|zlib|tzdata$|postgresql-(client-)?\d+$)/.test(name) && !/llvm|z3|perl|^libc-|^libdb/.test(name),
   )
   return [...needed.toSorted(), 'busybox-static']
+}
+
+/** apt takes seconds to answer, so the list is kept. */
+function packages(): readonly string[] {
+  const list = join(cache, 'packages.json')
+  if (!existsSync(list)) {
+    mkdirSync(cache, { recursive: true })
+    writeFileSync(list, JSON.stringify(askForPackages()))
+  }
+  return JSON.parse(readFileSync(list, 'utf8'))
 }
 
 function finish(root: string): void {
