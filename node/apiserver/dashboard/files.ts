@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { linkedSource, plainSource } from './sources.ts'
+import { linkedSource, plainSource, unindented } from './sources.ts'
 
 export interface PageFile {
   readonly contentType: string
@@ -64,7 +64,7 @@ function read(name: string): { readonly contentType: string; readonly text: stri
   const contentType = contentTypes[name.slice(name.lastIndexOf('.') + 1)] ?? ''
   try {
     const file = join(pages, name)
-    return { contentType, text: name.endsWith('.ts') ? addressed(plainSource(file)) : readFileSync(file, 'utf8') }
+    return { contentType, text: name.endsWith('.ts') ? addressed(unindented(plainSource(file))) : readFileSync(file, 'utf8') }
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined
     throw error

@@ -26,6 +26,12 @@ export function plainSource(file: string): string {
   return code.replaceAll(comments, (comment) => comment.replaceAll(/[^\n]/g, '')).replaceAll(/ +$/gm, '')
 }
 
+/** JavaScript without its indentation, unless a template may span lines: there the blanks are part of a text. */
+export function unindented(code: string): string {
+  const hasOpenTemplate = code.split('\n').some((line) => line.split('`').length % 2 === 0)
+  return hasOpenTemplate ? code : code.replaceAll(/^ +/gm, '')
+}
+
 /** Where a name of a file comes from. */
 interface Origin {
   readonly file: string

@@ -3,7 +3,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { linkedSource } from '../../../../node/apiserver/dashboard/sources.ts'
+import { linkedSource, unindented } from '../../../../node/apiserver/dashboard/sources.ts'
 import { WebSocket } from 'ws'
 import { dashboardToken } from '../../../../node/control/dashboard-access.ts'
 import * as explanations from '../../../../node/why/for-pages.ts'
@@ -62,6 +62,11 @@ describe('apiserver / dashboard / desk', () => {
     }
     visit('main.ts')
     ok(sizeBytes < 250 * 1024, String(sizeBytes))
+  })
+
+  it('modules lose their indentation, but keep their lines and their texts', () => {
+    equal(unindented('f(\n  `a  b`,\n\n)'), 'f(\n`a  b`,\n\n)')
+    equal(unindented('f(`a:\n  b`)'), 'f(`a:\n  b`)')
   })
 
   it('a linked module has what its entry needs, under whatever name, and nothing else', async () => {
