@@ -1,5 +1,5 @@
-// The process edge: arguments, environment, signals and exit codes. It knows the command and the daemon, and hands the one
-// to the other; everything else starts from there. main.ts runs it.
+// The process edge: arguments, environment, signals and exit codes. It knows the command and the daemon, and hands the
+// one to the other; everything else starts from there. main.ts runs it.
 import { fileURLToPath } from 'node:url'
 import { processEnvironment } from './config/read.ts'
 import { keepTickShape } from './platform/tuning/ticks.ts'
@@ -12,7 +12,8 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.
 
 async function start(): Promise<void> {
   const { PeerThread } = await import('./daemon/peer-thread.ts')
-  // A daemon that comes back is held for dead until its peer thread speaks, so that one begins to load before the command does.
+  // A daemon that comes back is held for dead until its peer thread speaks, so that one begins to load before the
+  // command does.
   const early = process.argv[2] === 'daemon' ? new PeerThread() : undefined
 
   const { defaultHome, runCli } = await import('./cli/program.ts')

@@ -1,5 +1,5 @@
-// The releases of Kubernetes that a cluster can speak. It speaks the newest one that all its peers know, so the agreed feature level
-// decides. docs/internals/versions.md says what is held back while that is not the newest of this build.
+// The releases of Kubernetes that a cluster can speak. It speaks the newest one that all its peers know, so the agreed
+// feature level decides. docs/internals/versions.md says what is held back while that is not the newest of this build.
 import { kubernetes136Level } from '../../protocol/base/levels.ts'
 
 /** Oldest first. `level` is the feature level from which on it is spoken. */

@@ -1,5 +1,5 @@
-// A client of the cluster that kubectl would speak to: by --kubeconfig, KUBECONFIG, the cluster of `shoal up`, kubectl's own file, or the daemon
-// of this machine, in this order.
+// A client of the cluster that kubectl would speak to: by --kubeconfig, KUBECONFIG, the cluster of `shoal up`,
+// kubectl's own file, or the daemon of this machine, in this order.
 import { randomUUID } from 'node:crypto'
 import { createClient } from '../client/client.ts'
 import type { Client } from '../client/client.ts'

@@ -1,4 +1,5 @@
-// What the control socket answers about who belongs to the cluster as what: invitations, and the trust in a machine that is there.
+// What the control socket answers about who belongs to the cluster as what: invitations, and the trust in a machine
+// that is there.
 import { guestLevel } from '../../protocol/base/levels.ts'
 import { isFollower, peerRole } from '../../protocol/base/roles.ts'
 import { delay } from '../base/clock.ts'
@@ -23,7 +24,10 @@ export interface TrustParts {
   readonly holders?: number
 }
 
-/** A new cluster agrees a moment after its first peer started on what all of it knows. Where guests are not known after that, the act itself says why. */
+/**
+ * A new cluster agrees a moment after its first peer started on what all of it knows. Where guests are not known after
+ * that, the act itself says why.
+ */
 async function whenGuestsAreKnown({ store, clock }: RemovalDeps): Promise<void> {
   const endMs = clock.bootMs() + newClusterLevelMs
   while (agreedLevel(store) < guestLevel && clock.bootMs() < endMs) await delay(clock, levelLookMs)
@@ -53,10 +57,12 @@ export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoute
     'PUT /peers/*': async ({ argument, body }) => {
       const trusted = fieldOf(await body(), 'trusted')
       if (typeof trusted !== 'boolean') throw new RangeError('`trusted` is true or false')
-      // If this copy takes the machine for a guest, nothing is written that could be refused; so the copy must not be old.
+      // If this copy takes the machine for a guest, nothing is written that could be refused; so the copy must not be
+      // old.
       await peer.agreed.barrier(manageTimeoutMs)
       await changeTrust({ ...manage, keys: peer.keys, holders }, argument, trusted).catch((error: unknown) => {
-        // The others send a guest no entries, so a peer that makes itself one may hear of its new role instead of the answer.
+        // The others send a guest no entries, so a peer that makes itself one may hear of its new role instead of the
+        // answer.
         const isDone = !trusted && argument === peer.identity.file.name && peer.role.confirmed === 'guest'
         if (!isDone || !noAgreement.is(error)) throw error
       })

@@ -9,7 +9,10 @@ const textOf = (body: unknown, field: string): string | undefined => {
   return typeof value === 'string' && value !== '' ? value : undefined
 }
 
-/** With a span such as `10m` the command says what its own clock shows, which may be wrong: the span counts by the cluster's. */
+/**
+ * With a span such as `10m` the command says what its own clock shows, which may be wrong: the span counts by the
+ * cluster's.
+ */
 function wishOf(body: unknown, nowMs: number): Wish {
   const [sinceMs, until, clockMs] = [fieldOf(body, 'sinceMs'), fieldOf(body, 'until'), fieldOf(body, 'clockMs')]
   const shiftMs = typeof clockMs === 'number' ? nowMs - clockMs : 0

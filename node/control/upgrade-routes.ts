@@ -1,5 +1,6 @@
-// What the control socket answers about upgrades: whether one may begin, its beginning with a package, how it stands, and its end on
-// somebody's wish. Only administrators can begin or end one. Everything that forbids an upgrade is found before anything is changed.
+// What the control socket answers about upgrades: whether one may begin, its beginning with a package, how it stands,
+// and its end on somebody's wish. Only administrators can begin or end one. Everything that forbids an upgrade is found
+// before anything is changed.
 import { sizeLevel } from '../../protocol/base/levels.ts'
 import { fewMachines } from '../base/many.ts'
 import type { Build } from '../platform/build.ts'
@@ -20,8 +21,8 @@ export type UpgradeRouteParts = Pick<UpgraderDeps, 'store' | 'clock' | 'commit'>
 }
 
 /**
- * Throws what forbids an upgrade to a build, or to any while it is not known; answers who is to get it. Machines with another type of processor
- * keep what they have. Pure.
+ * Throws what forbids an upgrade to a build, or to any while it is not known; answers who is to get it. Machines with
+ * another type of processor keep what they have. Pure.
  */
 export function checkUpgrade(
   wish: Wish | undefined,

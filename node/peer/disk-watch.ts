@@ -1,6 +1,6 @@
-// Looks at the disk under the store now and then, and before writes. Once it is full, the peer draws on its reserve, tells the others, and
-// leaves leading and the works to those with room. Once there is room, the reserve is made again. What is refused meanwhile is decided in
-// peer/writes/full-disks.ts.
+// Looks at the disk under the store now and then, and before writes. Once it is full, the peer draws on its reserve,
+// tells the others, and leaves leading and the works to those with room. Once there is room, the reserve is made again.
+// What is refused meanwhile is decided in peer/writes/full-disks.ts.
 import { fullDiskLevel } from '../../protocol/base/levels.ts'
 import { type Clock, every, type Timer } from '../base/clock.ts'
 import type { Startable } from '../base/lifecycle.ts'

@@ -1,5 +1,5 @@
-// A completed Job of a project tells `shoal deploy` that a migration is done. An undo does not take the migration back, so the Job
-// must be there afterwards. It returns with nothing left to do, and starts no Pod. Pure.
+// A completed Job of a project tells `shoal deploy` that a migration is done. An undo does not take the migration back,
+// so the Job must be there afterwards. It returns with nothing left to do, and starts no Pod. Pure.
 import { has, isTrue, mapField, objectIn, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { managerLabel, serviceLabel } from '../objects/pods/projects.ts'
@@ -43,7 +43,8 @@ export function withCompletedJobs<T extends Return & { readonly data?: unknown }
     ({ object, data, note }) => isClaim(object) && data === undefined && note !== undefined,
   )
   const deleted = left.map(({ object }) => object).filter(isCompletedJob)
-  // Only a service that was removed has lost its policy. Otherwise a later version has run, and has overwritten the files.
+  // Only a service that was removed has lost its policy. Otherwise a later version has run, and has overwritten the
+  // files.
   const wasRemoved = (job: JsonObject): boolean =>
     returns.some(({ object }) => kindOf(object).endsWith('/NetworkPolicy') && serviceOf(object) === serviceOf(job))
   const returning = deleted

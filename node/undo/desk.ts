@@ -1,5 +1,6 @@
-// Answers what was changed, and takes it back: reads the journal of this peer, compares with the state as it is, and has the plan carried out
-// through the API. Everything is read anew with each question, since questions are rare and the journal is long.
+// Answers what was changed, and takes it back: reads the journal of this peer, compares with the state as it is, and
+// has the plan carried out through the API. Everything is read anew with each question, since questions are rare and
+// the journal is long.
 import { randomUUID } from 'node:crypto'
 import { timestamp } from '../base/clock.ts'
 import type { Clock } from '../base/clock.ts'
@@ -108,7 +109,9 @@ export class ChangeDesk {
     }
   }
 
-  /** The journal is read before the state. What was deleted in between is in neither, so then the plan is made again. */
+  /**
+   * The journal is read before the state. What was deleted in between is in neither, so then the plan is made again.
+   */
   async #plan(wish: Wish, isForced: boolean, attempt = 1): Promise<Planned> {
     const look = await this.#look(0)
     const { changes, kinds } = look
@@ -163,7 +166,10 @@ export class ChangeDesk {
     }
   }
 
-  /** An object as it was before the changes. A claim that they deleted has its newest volume: it may have got that between them. */
+  /**
+   * An object as it was before the changes. A claim that they deleted has its newest volume: it may have got that
+   * between them.
+   */
   #before(key: string, { before, after, last }: StoredStates, kinds: KindTable): JsonObject | undefined {
     const object = this.#past(before, kinds)
     if (object === undefined || after !== undefined || !key.startsWith(claims)) return object

@@ -1,5 +1,6 @@
-// Whether a cluster is large. A small one is simplest and quickest if the leader speaks to everybody; in a large one that would
-// saturate the leader, so entries travel along a tree (tree.ts) and leases are renewed in bulk (lease-relay.ts).
+// Whether a cluster is large. A small one is simplest and quickest if the leader speaks to everybody; in a large one
+// that would saturate the leader, so entries travel along a tree (tree.ts) and leases are renewed in bulk
+// (lease-relay.ts).
 import { sizeLevel } from '../base/levels.ts'
 import { isFollower } from '../base/roles.ts'
 import type { SystemState } from './types.ts'

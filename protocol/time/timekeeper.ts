@@ -1,5 +1,6 @@
-// One machine's part in keeping the cluster's time. Each tells the leader what its clock shows and is told the time; the leader decides it
-// (`verdict.ts`). In between the time runs on by the boot-time clock, so it is kept as an offset to that. No clock is ever set.
+// One machine's part in keeping the cluster's time. Each tells the leader what its clock shows and is told the time;
+// the leader decides it (`verdict.ts`). In between the time runs on by the boot-time clock, so it is kept as an offset
+// to that. No clock is ever set.
 import type { BootMs, PeerId, WallMs } from '../base/ids.ts'
 import { timeLevel } from '../base/levels.ts'
 import type { Transaction } from '../message/transaction.ts'
@@ -26,7 +27,9 @@ export interface TimeView {
   /** The agreed time in this machine's state. */
   readonly agreedMs: WallMs
   readonly leader: PeerId | undefined
-  /** `leader` is a holder of a large cluster that only passes the time on, so it need not hear of this machine's clock. */
+  /**
+   * `leader` is a holder of a large cluster that only passes the time on, so it need not hear of this machine's clock.
+   */
   readonly isRelayed?: boolean
   /** Whose clocks count: all members but guests. */
   readonly counted: readonly PeerId[]
@@ -68,7 +71,10 @@ function setBack(fromMs: WallMs, toMs: WallMs): Transaction {
   }
 }
 
-/** A daemon that was away for a moment writes at once, and its entries must not seem older than a recovery that happened meanwhile. */
+/**
+ * A daemon that was away for a moment writes at once, and its entries must not seem older than a recovery that happened
+ * meanwhile.
+ */
 const earliestNowMs = ({ machineMs, agreedMs }: TimeView): WallMs =>
   areTogether(machineMs, agreedMs) ? Math.max(machineMs, agreedMs) : agreedMs
 
@@ -86,7 +92,10 @@ export class Timekeeper {
   #asked:
     | { readonly leader: PeerId; readonly atMs: BootMs; readonly machineOffsetMs: number; readonly isRelayed: boolean }
     | undefined
-  /** While this machine decides: the others' clocks, since when it has gathered them, and since when most of them have shown another time. */
+  /**
+   * While this machine decides: the others' clocks, since when it has gathered them, and since when most of them have
+   * shown another time.
+   */
   readonly #readings = new Map<PeerId, { readonly offsetMs: number; readonly atMs: BootMs }>()
   #gathersSinceMs: BootMs | undefined
   #contender: { readonly offsetMs: number; readonly sinceMs: BootMs } | undefined
@@ -151,7 +160,10 @@ export class Timekeeper {
     return this.told(view)
   }
 
-  /** The time as this machine has it, if it knows it. In a large cluster holders pass it on, so that not all ask the leader. */
+  /**
+   * The time as this machine has it, if it knows it. In a large cluster holders pass it on, so that not all ask the
+   * leader.
+   */
   told(view: TimeView): TimeAnswer | undefined {
     return this.isKnown ? { timeMs: this.nowMs(view), isSure: this.#isSure, wrong: this.#wrong } : undefined
   }
@@ -167,7 +179,10 @@ export class Timekeeper {
     if (!isVague) this.#take(offsetMs, isSure)
   }
 
-  /** The last question got no answer: the next tick asks again. A holder that passes the time on is busy, and is not pressed for a known time. */
+  /**
+   * The last question got no answer: the next tick asks again. A holder that passes the time on is busy, and is not
+   * pressed for a known time.
+   */
   unanswered(): void {
     if (this.isKnown && this.#asked?.isRelayed === true) return
     this.#asked = undefined

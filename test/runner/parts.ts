@@ -14,14 +14,14 @@ const needsRoot = (job: Job): Job => (isRoot ? job : { ...job, obstacle: 'needs 
 const asRoot = isRoot ? '' : 'unshare --user --map-root-user --map-auto --mount'
 
 /**
- * A cluster that root makes has routes, rules and forwarding in the network namespace of who made it. In one of its own it disturbs
- * no other cluster, and no packet leaves the machine. An ordinary user's cluster has one anyway.
+ * A cluster that root makes has routes, rules and forwarding in the network namespace of who made it. In one of its own
+ * it disturbs no other cluster, and no packet leaves the machine. An ordinary user's cluster has one anyway.
  */
 const inOwnNetwork = isRoot ? `unshare --net sh -c 'ip link set lo up && exec "$@"' sh` : ''
 
 /**
- * Root's daemons have ten times the weight of other sessions (sched(7), autogroups). Peers that run inside a test get the same, or the
- * clusters beside them would keep them from their heartbeats.
+ * Root's daemons have ten times the weight of other sessions (sched(7), autogroups). Peers that run inside a test get
+ * the same, or the clusters beside them would keep them from their heartbeats.
  */
 const asDaemons = isRoot ? '{ echo -10 > /proc/self/autogroup; } 2> /dev/null;' : ''
 
@@ -67,7 +67,10 @@ const containerd2: Job = {
   after: [images.name],
 }
 
-/** Peers in one process that have to wait for long, as for a server that falls silent. One test has 200 of them, and is a job of its own. */
+/**
+ * Peers in one process that have to wait for long, as for a server that falls silent. One test has 200 of them, and is
+ * a job of its own.
+ */
 const onlyCrowd = "--fgrep 'join at once, and start at once'"
 const waiting: Job = {
   name: 'waiting',
@@ -88,7 +91,10 @@ function testsIn(folder: string): readonly string[] {
   return files.map((file) => file.replace('.test.ts', ''))
 }
 
-/** A job for each test file in a folder of test/e2e. Those named in `longest` come first, so that no long one runs alone at the end. */
+/**
+ * A job for each test file in a folder of test/e2e. Those named in `longest` come first, so that no long one runs alone
+ * at the end.
+ */
 function clusterJobs(folder: string, longest: readonly string[]): readonly Job[] {
   const names = new Set([...longest, ...testsIn(folder)])
   return [...names].map((name) => {

@@ -1,9 +1,11 @@
-// How writes that take of a namespace's quotas keep within them together, on whichever peers they were counted, without waiting for each other.
+// How writes that take of a namespace's quotas keep within them together, on whichever peers they were counted, without
+// waiting for each other.
 //
-// The namespace has a note with a *unit*: the most that one write may take of each limit while this note stands. Such a write leaves a
-// *ticket*, an empty key. Its conditions are that the note is the one that it saw, and that there are no more tickets which it did not see than
-// units that fit into the room it leaves. So the last write of any order proves that all of them fit. Any other write puts a new note and
-// removes the tickets, and all that were counted under the old note count again.
+// The namespace has a note with a *unit*: the most that one write may take of each limit while this note stands. Such a
+// write leaves a *ticket*, an empty key. Its conditions are that the note is the one that it saw, and that there are no
+// more tickets which it did not see than units that fit into the room it leaves. So the last write of any order proves
+// that all of them fit. Any other write puts a new note and removes the tickets, and all that were counted under the
+// old note count again.
 import { sizeLevel } from '../../../protocol/base/levels.ts'
 import type { Condition, Write } from '../../../protocol/message/transaction.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
@@ -20,7 +22,10 @@ export interface Taking {
   readonly amounts: Amounts
   /** What it leaves of the limits that it takes of. */
   readonly room: Amounts
-  /** What it takes depends on what others take, or it changes the limits: it must have seen all before it, and be seen by all after it. */
+  /**
+   * What it takes depends on what others take, or it changes the limits: it must have seen all before it, and be seen
+   * by all after it.
+   */
   readonly isAlone: boolean
 }
 

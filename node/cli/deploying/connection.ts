@@ -1,4 +1,5 @@
-// The way from `shoal deploy`, and from the verbs for a team, to the cluster. What is wrong at the start is said at once; an outage later on is waited out.
+// The way from `shoal deploy`, and from the verbs for a team, to the cluster. What is wrong at the start is said at
+// once; an outage later on is waited out.
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import type { Clock } from '../../base/clock.ts'

@@ -36,7 +36,10 @@ function checkServices({ services, inactiveServices }: Project, named: readonly 
   throw badArgument.make({ argument, expected })
 }
 
-/** Whether the compose project of the current folder has the service. A broken project does not stand in the way of an image. */
+/**
+ * Whether the compose project of the current folder has the service. A broken project does not stand in the way of an
+ * image.
+ */
 function isServiceHere(word: string, { environment, err }: CliContext, flags: Flags, lists: FlagLists): boolean {
   if (!/^[\w.-]+$/.test(word)) return false
   try {

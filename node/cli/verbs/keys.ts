@@ -1,4 +1,5 @@
-// The verb that replaces the cluster's keys while everything runs, after a machine that could open them came into other hands.
+// The verb that replaces the cluster's keys while everything runs, after a machine that could open them came into other
+// hands.
 import type { InvitationSummary, RotationView } from '../../base/control.ts'
 import { confirmed } from '../confirming.ts'
 import { notReady } from '../errors.ts'

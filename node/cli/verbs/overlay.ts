@@ -1,6 +1,6 @@
-// shoal overlay: moves a running cluster from VXLAN onto the WireGuard tunnel, or back. The daemon takes one step for each question; this
-// asks until all are taken, and turns back if a machine does not come along. It may be ended at any time: the cluster works at every
-// step, and the command goes on from there.
+// shoal overlay: moves a running cluster from VXLAN onto the WireGuard tunnel, or back. The daemon takes one step for
+// each question; this asks until all are taken, and turns back if a machine does not come along. It may be ended at any
+// time: the cluster works at every step, and the command goes on from there.
 import { setTimeout as delay } from 'node:timers/promises'
 import { type OverlayKind, overlays } from '../../base/cluster-network.ts'
 import { memberStartsCode, type MoveProgress } from '../../base/control.ts'

@@ -1,5 +1,6 @@
-// The verb that brings back what `shoal backup` has saved: from a file, a pipe, or the newest backup of a folder or bucket. The daemon
-// decides and writes; here the file is found and opened, and people are asked before anything that is there is set back.
+// The verb that brings back what `shoal backup` has saved: from a file, a pipe, or the newest backup of a folder or
+// bucket. The daemon decides and writes; here the file is found and opened, and people are asked before anything that
+// is there is set back.
 import { notABackup } from '../../backup/errors.ts'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import { backupPrefix, isBackupName, newestOf } from '../../backup/places/names.ts'

@@ -1,5 +1,5 @@
-// The verb that takes changes back. It shows what it will do and asks; the daemon does it, and only that: changes that come while the person
-// thinks are not meant.
+// The verb that takes changes back. It shows what it will do and asks; the daemon does it, and only that: changes that
+// come while the person thinks are not meant.
 import type { UndoView } from '../../base/control.ts'
 import { undoLines } from '../change-words.ts'
 import { confirmed } from '../confirming.ts'

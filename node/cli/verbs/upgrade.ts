@@ -1,5 +1,6 @@
-// shoal upgrade: another version for all machines of the cluster, one after the other or, of many, in batches. The peers do it by themselves; the command gives
-// them the package and shows how far they are. It asks again and again, since the daemon that it asks is upgraded too.
+// shoal upgrade: another version for all machines of the cluster, one after the other or, of many, in batches. The
+// peers do it by themselves; the command gives them the package and shows how far they are. It asks again and again,
+// since the daemon that it asks is upgraded too.
 import { createReadStream, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -60,7 +61,10 @@ async function send(context: CliContext, flags: Flags, file: string | undefined,
   }
 }
 
-/** Older versions serve routes that this one closes. An upgrade may be what mends an API that does not answer, so it goes on without this. */
+/**
+ * Older versions serve routes that this one closes. An upgrade may be what mends an API that does not answer, so it
+ * goes on without this.
+ */
 async function nameClosedRoutes(context: CliContext, flags: Flags): Promise<void> {
   try {
     const cluster =
@@ -80,7 +84,10 @@ const countWords = (machines: Standings): string =>
     .map(([standing, names]) => `${standing}: ${names.length}`)
     .join('; ')
 
-/** Says each change until nobody has anything left to do. Of many machines it names only those that fail, and counts the others. */
+/**
+ * Says each change until nobody has anything left to do. Of many machines it names only those that fail, and counts the
+ * others.
+ */
 async function follow(context: CliContext, flags: Flags, progress: Progress): Promise<UpgradeStatus | undefined> {
   const said = new Map<string, string>()
   const counting = seldom(progress, countEveryMs, () => performance.now())

@@ -1,5 +1,5 @@
-// The verbs that save what is in the volume of a claim, and bring it back, at the same places as `shoal backup`. The bytes come from the one
-// peer that has the volume, and are an ordinary archive (tar, gzip).
+// The verbs that save what is in the volume of a claim, and bring it back, at the same places as `shoal backup`. The
+// bytes come from the one peer that has the volume, and are an ordinary archive (tar, gzip).
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { notAVolumeArchive } from '../../backup/errors.ts'

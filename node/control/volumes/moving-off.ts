@@ -1,5 +1,5 @@
-// Moves all volumes off a peer that is about to go. It only asks, as people do, and looks how far the controllers are; so whoever waits for
-// it may be interrupted, and ask again.
+// Moves all volumes off a peer that is about to go. It only asks, as people do, and looks how far the controllers are;
+// so whoever waits for it may be interrupted, and ask again.
 import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { Client } from '../../client/client.ts'
 import { keyOf } from '../../client/object-cache.ts'
@@ -32,7 +32,10 @@ async function movableAt(client: Client, peer: string): Promise<readonly Persist
   return lasting.filter((claim) => here.some((volume) => isReplaceable(claim, volume)))
 }
 
-/** How far the moves are; with `begins` it asks for them first. Nothing moves off a peer that is gone, nor off the last one. */
+/**
+ * How far the moves are; with `begins` it asks for them first. Nothing moves off a peer that is gone, nor off the last
+ * one.
+ */
 export async function moveOff({ client, store }: MovingParts, peer: string, begins: boolean): Promise<MovesReport> {
   const nothing = { moving: [], failed: [] }
   if (agreedLevel(store) < copiesLevel || isLastPeer(readPeers(store), peer)) return nothing

@@ -1,5 +1,5 @@
-// What the control socket answers about volumes that come back or move. It writes the request on the claim, as the dashboard and kubectl
-// do; the controllers do the rest, so that it goes on whoever dies meanwhile.
+// What the control socket answers about volumes that come back or move. It writes the request on the claim, as the
+// dashboard and kubectl do; the controllers do the rest, so that it goes on whoever dies meanwhile.
 import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { Clock } from '../../base/clock.ts'
 import { fieldOf } from '../../base/control.ts'

@@ -1,5 +1,5 @@
-// Gives each volume that is to have copies a key and its assignment (plan.ts), and sweeps the holders while there are keys (sweeper.ts).
-// Its keys are the names of volumes, and one for the sweep.
+// Gives each volume that is to have copies a key and its assignment (plan.ts), and sweeps the holders while there are
+// keys (sweeper.ts). Its keys are the names of volumes, and one for the sweep.
 import { randomBytes } from 'node:crypto'
 import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -51,7 +51,9 @@ const fitnessOf = (node: Node | undefined): string =>
 const repositoryNames = (volume: PersistentVolume): readonly string[] =>
   recordOf(volume).repositories.map(({ name }) => name)
 
-/** Of how many other volumes a peer holds copies. It is counted when it is first asked, which for most volumes is never. */
+/**
+ * Of how many other volumes a peer holds copies. It is counted when it is first asked, which for most volumes is never.
+ */
 function loadBeside(volume: PersistentVolume, all: { list(): readonly PersistentVolume[] }): (node: string) => number {
   let byHolder: ReadonlyMap<string, readonly string[]> | undefined
   return (node) => {

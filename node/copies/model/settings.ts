@@ -1,5 +1,6 @@
-// What people say about the copies of a volume: as parameters or annotations of its StorageClass, or as annotations of its claim, under the
-// same names everywhere. The claim has the last word, then the class's annotations, which unlike its parameters can be changed. Pure.
+// What people say about the copies of a volume: as parameters or annotations of its StorageClass, or as annotations of
+// its claim, under the same names everywhere. The claim has the last word, then the class's annotations, which unlike
+// its parameters can be changed. Pure.
 import { durationMs, inSingleUnit } from '../../base/durations.ts'
 import { listIn } from '../../objects/access.ts'
 import type { PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'

@@ -1,5 +1,6 @@
-// Tells a task such as a seed or a migration from a worker, where the file has no `restart`. Docker restarts neither. Here a task
-// becomes a Job, so that it runs once, and a worker a Deployment, so that it survives the loss of its machine. Pure.
+// Tells a task such as a seed or a migration from a worker, where the file has no `restart`. Docker restarts neither.
+// Here a task becomes a Job, so that it runs once, and a worker a Deployment, so that it survives the loss of its
+// machine. Pure.
 import { basename } from 'node:path'
 import type { Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'

@@ -1,5 +1,5 @@
-// Reads which Git repository and commit a folder belongs to. It reads Git's files itself, since a CI container often has a
-// checkout but no git, or one that distrusts a folder of another user.
+// Reads which Git repository and commit a folder belongs to. It reads Git's files itself, since a CI container often
+// has a checkout but no git, or one that distrusts a folder of another user.
 // Source: gitrepository-layout(5); git-clone(1), "Git URLs".
 import { readFileSync, realpathSync } from 'node:fs'
 import { hostname } from 'node:os'

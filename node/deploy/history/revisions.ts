@@ -1,5 +1,5 @@
-// What a revision holds: the objects of the whole project after a deployment. Volumes are not part of it, and Secrets and
-// ConfigMaps only by their names. Pure.
+// What a revision holds: the objects of the whole project after a deployment. Volumes are not part of it, and Secrets
+// and ConfigMaps only by their names. Pure.
 import { createHash } from 'node:crypto'
 import { has } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -23,7 +23,10 @@ export interface Revision {
 const isStored = ({ kind }: ProjectObject): boolean =>
   !['Namespace', 'PersistentVolumeClaim', 'ConfigMap', 'Secret'].includes(kind)
 
-/** A live object as it can be applied again: without what the cluster has assigned, and what others have set beside its spec. */
+/**
+ * A live object as it can be applied again: without what the cluster has assigned, and what others have set beside its
+ * spec.
+ */
 function asApplied(live: ProjectObject): ProjectObject {
   const { name, namespace, labels, annotations = {}, managedFields = [] } = live.metadata
   const applied = managedFields.find((entry) => entry.manager === manager && entry.operation === 'Apply')
@@ -45,7 +48,9 @@ export function revisionOfLive(live: readonly ProjectObject[]): Revision {
   return { version: 1, objects: current.map(asApplied), services: [] }
 }
 
-/** The revision after a deployment. The services that it left alone are as in the `previous` one, or else as they run. */
+/**
+ * The revision after a deployment. The services that it left alone are as in the `previous` one, or else as they run.
+ */
 export function revisionOf(
   { objects, workloads, inactive }: Conversion,
   previous: Revision | undefined,
@@ -98,7 +103,9 @@ export function factsOf({ objects }: Revision): Pick<RevisionSummary, 'images' |
   }
 }
 
-/** Whether a service runs another image than in the revision, because something that keeps no history has changed it. */
+/**
+ * Whether a service runs another image than in the revision, because something that keeps no history has changed it.
+ */
 export function hasDrifted({ images }: RevisionSummary, live: readonly ProjectObject[]): boolean {
   const recorded = new Map(Object.entries(images))
   return live.some((object) => {

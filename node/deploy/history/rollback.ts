@@ -1,5 +1,5 @@
-// Makes a whole project run an earlier revision, from what the cluster has stored. It is a deployment like any other: it takes
-// the project's lock, goes back if it fails, and adds a revision.
+// Makes a whole project run an earlier revision, from what the cluster has stored. It is a deployment like any other:
+// it takes the project's lock, goes back if it fails, and adds a revision.
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
 import type { Conversion, ProjectObject } from '../convert/types.ts'
 import { checkAnnotations } from '../rollout/annotations.ts'

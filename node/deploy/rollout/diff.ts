@@ -1,5 +1,5 @@
-// Describes what a deployment would change, for `shoal deploy --diff`. It shows no content of Secrets or files, and no commands
-// or annotations either, since variables from an env file may have gone into those. Pure.
+// Describes what a deployment would change, for `shoal deploy --diff`. It shows no content of Secrets or files, and no
+// commands or annotations either, since variables from an env file may have gone into those. Pure.
 import { podSpecOf } from '../convert/live.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { keyOf, serviceOf } from './kinds.ts'
@@ -80,7 +80,9 @@ function headline(object: ProjectObject): string {
   return facts.length === 0 ? keyOf(object) : `${keyOf(object)} (${facts.join(', ')})`
 }
 
-/** One line for each object that is added (+), changed (~) or removed (-), and below it one for each field that differs. */
+/**
+ * One line for each object that is added (+), changed (~) or removed (-), and below it one for each field that differs.
+ */
 export function diffLines(
   { obstacles, writes, leaving }: Plan,
   live: readonly ProjectObject[],

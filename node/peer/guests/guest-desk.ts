@@ -1,5 +1,5 @@
-// What a full peer does for guests: it tells them the table and their own role, and has agreed what they may write of themselves. Who may ask at all was
-// looked at before (question-rights.ts).
+// What a full peer does for guests: it tells them the table and their own role, and has agreed what they may write of
+// themselves. Who may ask at all was looked at before (question-rights.ts).
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { sizeLevel } from '../../../protocol/base/levels.ts'
 import { type StoredRole, storedRole } from '../../../protocol/base/roles.ts'
@@ -37,7 +37,9 @@ export interface GuestDeskDeps
   readonly store: StateReader
   readonly leader: () => PeerId | undefined
   readonly commit: (transaction: Transaction, timeoutMs: number) => Promise<TransactionResult>
-  /** Resolves when this peer's state has everything that was agreed before the call. Rejects with SHOAL_NO_AGREEMENT. */
+  /**
+   * Resolves when this peer's state has everything that was agreed before the call. Rejects with SHOAL_NO_AGREEMENT.
+   */
   readonly barrier: (timeoutMs: number) => Promise<unknown>
 }
 
@@ -55,7 +57,10 @@ export class GuestDesk {
     this.#attachedNews = new AttachedNews({ ...deps, attached, views: () => this.#cut() })
   }
 
-  /** By the table, and not by what the engine said last: the change that makes a cluster small again must reach all at once. */
+  /**
+   * By the table, and not by what the engine said last: the change that makes a cluster small again must reach all at
+   * once.
+   */
   #toldByLeader(): readonly PeerId[] {
     const guests = this.#deps.guests()
     return guests.length === 0 || isLarge(readSystem(this.#deps.store)) ? [] : guests
@@ -117,8 +122,8 @@ export class GuestDesk {
     if (transaction === undefined || member.role !== 'guest' || !mayPropose(member, () => transaction, false))
       return 'overloaded'
     if (!keepsPlace(member, () => transaction)) return 'overloaded'
-    // The log knows it as a write of this peer, which may write everything. Who was trusted meanwhile has a data key, and what it wrote as
-    // a guest would make it one again.
+    // The log knows it as a write of this peer, which may write everything. Who was trusted meanwhile has a data key,
+    // and what it wrote as a guest would make it one again.
     const own = transaction.conditions.length
     // A follower has no data key, so only its record tells that its trust came or went meanwhile.
     const sameTrust =
@@ -143,7 +148,10 @@ export class GuestDesk {
     }
   }
 
-  /** Witnesses keep neither data keys nor versions, so they took a refused write for agreed. The record as it stands puts that right. */
+  /**
+   * Witnesses keep neither data keys nor versions, so they took a refused write for agreed. The record as it stands
+   * puts that right.
+   */
   async #repair(key: string): Promise<void> {
     const { store, commit } = this.#deps
     const record = store.get(key)

@@ -1,4 +1,5 @@
-// Whether a machine that is trusted from now on holds the state or follows, and the writes that give a member another role. Pure but for its reads.
+// Whether a machine that is trusted from now on holds the state or follows, and the writes that give a member another
+// role. Pure but for its reads.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { sizeLevel } from '../../../protocol/base/levels.ts'
 import { isFollower, peerRole, type StoredRole } from '../../../protocol/base/roles.ts'
@@ -25,11 +26,15 @@ export function placeOfTrusted(store: StateReader, limit: number): Place {
   if (agreedLevel(store) < sizeLevel) return { role: 'peer', conditions: [] }
   const free = limit - readPeers(store).filter(({ role }) => role === 'peer').length
   if (free <= 0) return { role: 'follower', conditions: [] }
-  // Many join at once, through several peers. All members are counted, since witnesses must come to the same and have no other rows of holders.
+  // Many join at once, through several peers. All members are counted, since witnesses must come to the same and have
+  // no other rows of holders.
   return { role: 'peer', conditions: [{ kind: 'limit', prefix: peersPrefix, limit: store.count(peersPrefix) + free }] }
 }
 
-/** The member's record with another role, and the data key that comes or goes with it. Undefined while this peer does not have that key. */
+/**
+ * The member's record with another role, and the data key that comes or goes with it. Undefined while this peer does
+ * not have that key.
+ */
 export function roleWrites(
   store: StateReader,
   keys: Pick<ClusterKeys, 'dataKeyFor'>,

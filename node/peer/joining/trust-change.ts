@@ -1,6 +1,7 @@
-// Trusting a guest, and the reverse, while the machine runs: its record in the agreed table gets another role, and the data key comes or
-// goes with it in the same transaction. The machine sees that in the table, makes its disk fit for it and starts again.
-// What a machine had before it became a guest it may have kept: only a rotation of the keys ends that.
+// Trusting a guest, and the reverse, while the machine runs: its record in the agreed table gets another role, and the
+// data key comes or goes with it in the same transaction. The machine sees that in the table, makes its disk fit for it
+// and starts again. What a machine had before it became a guest it may have kept: only a rotation of the keys ends
+// that.
 import { guestLevel } from '../../../protocol/base/levels.ts'
 import { isFollower, isUntrustedGuest, type StoredRole } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
@@ -21,8 +22,9 @@ export interface TrustDeps extends RemovalDeps {
 }
 
 /**
- * Makes the machine of this name trusted, or a guest; does nothing if it is that. It holds the state if there is a place, and follows otherwise. Throws SHOAL_PEER_UNKNOWN, SHOAL_TRUST_FIXED,
- * SHOAL_LAST_TRUSTED_PEER, SHOAL_VOTE_NEEDED, SHOAL_GUESTS_NOT_YET, SHOAL_NO_AGREEMENT.
+ * Makes the machine of this name trusted, or a guest; does nothing if it is that. It holds the state if there is a
+ * place, and follows otherwise. Throws SHOAL_PEER_UNKNOWN, SHOAL_TRUST_FIXED, SHOAL_LAST_TRUSTED_PEER,
+ * SHOAL_VOTE_NEEDED, SHOAL_GUESTS_NOT_YET, SHOAL_NO_AGREEMENT.
  */
 export async function changeTrust(deps: TrustDeps, name: string, trusted: boolean): Promise<void> {
   const record = readPeers(deps.store).find((peer) => peer.name === name)
@@ -43,7 +45,8 @@ export async function changeTrust(deps: TrustDeps, name: string, trusted: boolea
   try {
     await change(deps, record, 'guest')
   } catch (error) {
-    // As a full peer it may go on to vote. But if nobody knows whether it is one, to write its record would undo half of the change.
+    // As a full peer it may go on to vote. But if nobody knows whether it is one, to write its record would undo half
+    // of the change.
     if (!noAgreement.is(error) || error.details.reason !== 'maybe') await noteLeaving(deps, record.peer, false)
     throw error
   }

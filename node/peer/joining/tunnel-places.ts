@@ -22,7 +22,10 @@ export function locationOf(addresses: readonly string[], tunnel: PeerRecord['tun
   return { addresses: [movedTo(tunnel.address, addresses[0])], endpoints: addresses, tunnel }
 }
 
-/** Holds while nobody has joined since this state, but for `joiners` of the transaction itself: a join adds a member, even if a removal took one. */
+/**
+ * Holds while nobody has joined since this state, but for `joiners` of the transaction itself: a join adds a member,
+ * even if a removal took one.
+ */
 export const nobodyJoined = (store: StateReader, joiners: number): readonly Condition[] => [
   { kind: 'limit', prefix: peersPrefix, limit: store.count(peersPrefix) + joiners },
   { kind: 'limit', prefix: removedPrefix, limit: store.count(removedPrefix) },

@@ -1,6 +1,7 @@
-// Rotation: all three keys of the cluster are replaced while everything runs, since whoever once could open them may have kept
-// them. Somebody wishes it; a peer that can open the present keys makes the new ones; both hold for a while, in which certificates, tokens and
-// Secrets move over; then the old ones open nothing any more. Each step is agreed, so that any peer goes on if another dies.
+// Rotation: all three keys of the cluster are replaced while everything runs, since whoever once could open them may
+// have kept them. Somebody wishes it; a peer that can open the present keys makes the new ones; both hold for a while,
+// in which certificates, tokens and Secrets move over; then the old ones open nothing any more. Each step is agreed, so
+// that any peer goes on if another dies.
 import { randomBytes } from 'node:crypto'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { keyRotationLevel, timeLevel } from '../../../protocol/base/levels.ts'
@@ -28,7 +29,10 @@ import { type ClusterKeys, type DataKeys, dataKeyWrite, generationOf } from './c
 
 const dataKeyBytes = 32
 
-/** There once a rotation has begun. Two peers that begin it at once would each make a data key, and Secrets under the first would be lost. */
+/**
+ * There once a rotation has begun. Two peers that begin it at once would each make a data key, and Secrets under the
+ * first would be lost.
+ */
 const begunKeyOf = ({ wishedMs }: RotationRecord): string => `${rotationKey}/begun/${wishedMs}`
 
 /** The newest rotation; wall clock, milliseconds since 1970. Each step has happened if its time is there. */
@@ -44,7 +48,10 @@ export interface RotationRecord {
   readonly againMs?: number
 }
 
-/** What comes next, and is not somebody else's matter. `restamp`: the time was set back, and the overlap counts from now. Pure. */
+/**
+ * What comes next, and is not somebody else's matter. `restamp`: the time was set back, and the overlap counts from
+ * now. Pure.
+ */
 export function nextStep(
   record: RotationRecord | undefined,
   nowMs: number,
@@ -95,12 +102,18 @@ export class Rotation {
     }
   }
 
-  /** Has all keys replaced, unless that is under way. Throws SHOAL_ROTATION_NOT_WISHED while a peer runs an older version, SHOAL_NO_AGREEMENT. */
+  /**
+   * Has all keys replaced, unless that is under way. Throws SHOAL_ROTATION_NOT_WISHED while a peer runs an older
+   * version, SHOAL_NO_AGREEMENT.
+   */
   wish(): Promise<void> {
     return this.#wish([])
   }
 
-  /** Has the keys replaced if the authority is not valid yet, or ends soon. Not at once: NTP may be about to set a clock, and a rotation cannot be undone. */
+  /**
+   * Has the keys replaced if the authority is not valid yet, or ends soon. Not at once: NTP may be about to set a
+   * clock, and a rotation cannot be undone.
+   */
   async #renewAuthority(): Promise<void> {
     const { store, keys, clock, logger } = this.#deps
     this.#authorityLookMs = clock.bootMs() + authorityLookMs
@@ -119,7 +132,10 @@ export class Rotation {
     }
   }
 
-  /** `lost`: notes of machines that could open the present keys and are not to have the next ones; they go with the wish. */
+  /**
+   * `lost`: notes of machines that could open the present keys and are not to have the next ones; they go with the
+   * wish.
+   */
   async #wish(lost: readonly string[]): Promise<void> {
     const { store, clock, commit } = this.#deps
     const present = this.record()
@@ -143,7 +159,10 @@ export class Rotation {
     if (result.kind === 'refused' && result.condition === 0) throw rotationNotWished.make({})
   }
 
-  /** To be called on every beat: takes the step that is due, if it is this peer's. The leader goes first; others if it cannot open the keys. */
+  /**
+   * To be called on every beat: takes the step that is due, if it is this peer's. The leader goes first; others if it
+   * cannot open the keys.
+   */
   async tick(leader: PeerId | undefined): Promise<void> {
     const { store, keys, clock, logger } = this.#deps
     if (leader !== this.#self) this.#dueSinceMs = undefined

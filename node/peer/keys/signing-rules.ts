@@ -1,6 +1,6 @@
-// What a peer may have signed for it. Who asks is proved by the connection; everything else is read in the agreed state, and
-// nothing is believed of what the asker says about itself. Nobody has anything signed for another peer, except who lets a
-// machine in: that one shows what the newcomer signed. Pure but for its reads.
+// What a peer may have signed for it. Who asks is proved by the connection; everything else is read in the agreed
+// state, and nothing is believed of what the asker says about itself. Nobody has anything signed for another peer,
+// except who lets a machine in: that one shows what the newcomer signed. Pure but for its reads.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { joinProofLevel } from '../../../protocol/base/levels.ts'
 import { isFollower } from '../../../protocol/base/roles.ts'
@@ -13,7 +13,10 @@ import { guestAddressesMost, guestsAddressesMost } from '../limits.ts'
 import { isObject, parseObject, peerKeyOf, peerRecord, readPeers, type Json } from '../records.ts'
 import { agreedLevel } from '../writes/feature-levels.ts'
 
-/** What may be asked for. `proof`: what a machine signed that joins, if the certificates are for it. Versions before this one read `index` as the state to wait for. */
+/**
+ * What may be asked for. `proof`: what a machine signed that joins, if the certificates are for it. Versions before
+ * this one read `index` as the state to wait for.
+ */
 export type SignQuestion =
   | ({ readonly what: 'node'; readonly index: number; readonly proof?: Json | undefined } & NodeRequest)
   | { readonly what: 'administrator' | 'front-proxy'; readonly csr: string }
@@ -85,7 +88,8 @@ export function namesOf(store: StateReader, peer: PeerId): ServingNames {
   switch (record?.role) {
     case undefined:
       return nothing
-    // Clients that trust the API at a guest's address must not take the guest for it. Its kubelet is asked for by its name.
+    // Clients that trust the API at a guest's address must not take the guest for it. Its kubelet is asked for by its
+    // name.
     case 'guest':
       return nothing
     case 'witness': {

@@ -1,5 +1,5 @@
-// Drives the timekeeper (`protocol/time`) in a daemon: asks the leader, answers as the leader, and has the daemon's clock and the peer
-// thread's follow. It has no timer of its own, and decides nothing about the time.
+// Drives the timekeeper (`protocol/time`) in a daemon: asks the leader, answers as the leader, and has the daemon's
+// clock and the peer thread's follow. It has no timer of its own, and decides nothing about the time.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { timeLevel } from '../../../protocol/base/levels.ts'
 import type { Attachment } from '../../../protocol/membership/large/tiers.ts'
@@ -68,7 +68,10 @@ export class ClusterTime {
     return this.#deps.clock
   }
 
-  /** Whether the cluster has a time of its own. Below the feature level each machine goes by its clock; a newcomer does not know the level yet. */
+  /**
+   * Whether the cluster has a time of its own. Below the feature level each machine goes by its clock; a newcomer does
+   * not know the level yet.
+   */
   get isShared(): boolean {
     return (this.#deps.file().level ?? timeLevel) >= timeLevel
   }
@@ -126,7 +129,8 @@ export class ClusterTime {
   #view(): TimeView {
     const { leader, attachment, clock } = this.#deps
     const leads = leader()
-    // An attached machine asks its holder. Only with a wrong clock does it ask the leader, who names such clocks to all.
+    // An attached machine asks its holder. Only with a wrong clock does it ask the leader, who names such clocks to
+    // all.
     const isWrong = this.#keeper.isKnown && !areTogether(clock.machine.wallMs(), clock.wallMs())
     const holder = leads === undefined || isWrong ? undefined : attachment?.()?.holders[0]
     return { ...this.#viewUnder(holder ?? leads), isRelayed: holder !== undefined }

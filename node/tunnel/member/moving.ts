@@ -1,5 +1,6 @@
-// Takes one step of a move between VXLAN and the tunnel, for `shoal overlay`, which asks again and again: this daemon starts anew in its
-// own turn. node/tunnel/move.ts says which step; each is one transaction, and the machines follow their records by themselves.
+// Takes one step of a move between VXLAN and the tunnel, for `shoal overlay`, which asks again and again: this daemon
+// starts anew in its own turn. node/tunnel/move.ts says which step; each is one transaction, and the machines follow
+// their records by themselves.
 import { tunnelLevel } from '../../../protocol/base/levels.ts'
 import type { TunnelPlace } from '../../../protocol/base/tunnel-place.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
@@ -47,7 +48,10 @@ const stageWords = {
   inside: 'moves into the tunnel',
 } as const
 
-/** Writes the network and these members' places, unless any of them has changed since it was read: then the next step begins anew. */
+/**
+ * Writes the network and these members' places, unless any of them has changed since it was read: then the next step
+ * begins anew.
+ */
 async function write(
   { store, commit }: MovingDeps,
   network: ClusterNetwork,

@@ -1,5 +1,5 @@
-// Puts the tunnel together with what is around it: the members of the agreed table, this machine's addresses and firewall, and its router.
-// Only a daemon whose machine has a place in the tunnel loads it. It decides nothing itself.
+// Puts the tunnel together with what is around it: the members of the agreed table, this machine's addresses and
+// firewall, and its router. Only a daemon whose machine has a place in the tunnel loads it. It decides nothing itself.
 import { required } from '../../../protocol/base/assert.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { sizeLevel, tunnelLevel } from '../../../protocol/base/levels.ts'
@@ -60,8 +60,9 @@ export interface TunnellingOptions {
 }
 
 /**
- * Whether a large cluster may do without paths that nobody needs. A move from VXLAN checks every pair. A machine that has just joined does not
- * know the level yet, and must not begin by dialling all others; machines that want every path get it from the others in any case.
+ * Whether a large cluster may do without paths that nobody needs. A move from VXLAN checks every pair. A machine that
+ * has just joined does not know the level yet, and must not begin by dialling all others; machines that want every path
+ * get it from the others in any case.
  */
 function maySpare({ network, level = 0 }: PeerIdentity['file']): boolean {
   return network?.overlay === 'wireguard' && (level >= sizeLevel || level < tunnelLevel)
@@ -241,7 +242,9 @@ export class Tunnelling implements Startable {
     await this.#firewall.open(stdout)
   }
 
-  /** A machine that was removed while it was off, or whose cluster has left the tunnel, hears of that only outside it. */
+  /**
+   * A machine that was removed while it was off, or whose cluster has left the tunnel, hears of that only outside it.
+   */
   #noteMissed(): void {
     const nowMs = this.#deps.clock.bootMs()
     this.#missedMs = new Map([...this.#tunnel.unreached()].map((name) => [name, this.#missedMs.get(name) ?? nowMs]))

@@ -1,5 +1,6 @@
-// The leader's part in turns to reboot: it has the next step agreed, keeps new Pods off the machines whose turn it is, and evicts those that are under
-// a disruption budget. It keeps nothing between two looks, and is loaded when the first machine asks for a turn.
+// The leader's part in turns to reboot: it has the next step agreed, keeps new Pods off the machines whose turn it is,
+// and evicts those that are under a disruption budget. It keeps nothing between two looks, and is loaded when the first
+// machine asks for a turn.
 import { isDeepStrictEqual } from 'node:util'
 import { rebootsLevel, sizeLevel } from '../../../protocol/base/levels.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
@@ -90,7 +91,10 @@ export async function conductReboots(
   }
 }
 
-/** Those that have a turn, and some of those that could get one: others at each look, so that a budget that holds some back starves none. */
+/**
+ * Those that have a turn, and some of those that could get one: others at each look, so that a budget that holds some
+ * back starves none.
+ */
 function toJudge(before: Reboots, asking: readonly Machine[], nowMs: number): readonly Machine[] {
   const turns = new Set(rebootTurnsOf(before).map(({ peer }) => peer))
   const mayGo = ({ peer, state, report }: Machine): boolean =>

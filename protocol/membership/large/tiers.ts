@@ -1,6 +1,7 @@
-// Membership of any cluster, behind one door. In a small one all members run SWIM. In a large one only holders and witnesses do, and
-// all other machines are attached to a holder. Members notice at different moments that the size has changed; until then each answers
-// the other's probes, and a holder gives machines as much time to attach as it gives newcomers.
+// Membership of any cluster, behind one door. In a small one all members run SWIM. In a large one only holders and
+// witnesses do, and all other machines are attached to a holder. Members notice at different moments that the size has
+// changed; until then each answers the other's probes, and a holder gives machines as much time to attach as it gives
+// newcomers.
 import type { BootMs, PeerId } from '../../base/ids.ts'
 import { servingLevel } from '../../base/levels.ts'
 import { type AttachmentMessage, isAttachmentMessage } from '../../message/attachment.ts'

@@ -1,5 +1,5 @@
-// What needs the whole API server of the kinds for networks and storage: addresses out of further ranges, what is held back while versions
-// are mixed, and the warnings for settings that have no effect here.
+// What needs the whole API server of the kinds for networks and storage: addresses out of further ranges, what is held
+// back while versions are mixed, and the warnings for settings that have no effect here.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { defaultNetwork } from '../../../node/base/cluster-network.ts'
 import { stringIn } from '../../../node/objects/access.ts'

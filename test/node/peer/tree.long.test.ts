@@ -1,5 +1,5 @@
-// A large cluster of real peers over real connections: three voters, two mirrors that get their entries from one of these, and a follower
-// whose lease is renewed in bulk. The leader and the mirrors' parent are killed in turn.
+// A large cluster of real peers over real connections: three voters, two mirrors that get their entries from one of
+// these, and a follower whose lease is renewed in bulk. The leader and the mirrors' parent are killed in turn.
 import { equal, ok } from 'node:assert/strict'
 import { putJson } from '../../../node/peer/records.ts'
 import { agreedLevel } from '../../../node/peer/writes/feature-levels.ts'

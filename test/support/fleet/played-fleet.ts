@@ -1,5 +1,5 @@
-// Upgrades and turns to reboot of many machines in virtual time: the real upgraders over one agreed state, on machines that are played.
-// Followers read only what the member table would give them.
+// Upgrades and turns to reboot of many machines in virtual time: the real upgraders over one agreed state, on machines
+// that are played. Followers read only what the member table would give them.
 import { silentLogger } from '../../../node/base/logger.ts'
 import { createClient } from '../../../node/client/client.ts'
 import type { Transport } from '../../../node/client/types.ts'
@@ -106,7 +106,9 @@ export class PlayedFleet {
     this.api.put('/apis/policy/v1/namespaces/default/poddisruptionbudgets', budget)
   }
 
-  /** As the route does it, with the package on the first machine; then steps until the upgrade is over, or for so many. */
+  /**
+   * As the route does it, with the package on the first machine; then steps until the upgrade is over, or for so many.
+   */
   async upgrade(mostSteps = 1_000): Promise<void> {
     for (const machine of this.machines.slice(0, 1)) machine.hasPackage = true
     const wish = newWish(build('new'), wanted, this.leader.machines(), this.clock.wallMs(), this.#level)

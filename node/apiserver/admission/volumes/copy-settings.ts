@@ -1,5 +1,6 @@
-// Checks the settings for the copies of volumes where they are written: in a claim, in the claim templates of a StatefulSet, in a class.
-// Wrong ones are refused, and those that would have no effect are warned of. What an object had before is left alone.
+// Checks the settings for the copies of volumes where they are written: in a claim, in the claim templates of a
+// StatefulSet, in a class. Wrong ones are refused, and those that would have no effect are warned of. What an object
+// had before is left alone.
 import { copiesLevel, durationsLevel } from '../../../../protocol/base/levels.ts'
 import { authorize } from '../../../identity/rbac.ts'
 import { objectsIn, stringIn } from '../../../objects/access.ts'

@@ -1,5 +1,6 @@
-// Checks a claim's request for another volume where it is written. The controller says on the claim why one fails; this is for those that
-// it would never see. It also keeps whoever may change a claim from giving it a volume that was not made for it.
+// Checks a claim's request for another volume where it is written. The controller says on the claim why one fails; this
+// is for those that it would never see. It also keeps whoever may change a claim from giving it a volume that was not
+// made for it.
 import { copiesLevel } from '../../../../protocol/base/levels.ts'
 import { objectIn, stringIn } from '../../../objects/access.ts'
 import type { JsonObject } from '../../../objects/json.ts'

@@ -15,7 +15,9 @@ import { requestRefused } from '../../errors.ts'
 import { askDaemon, findTarget } from '../../target.ts'
 import type { CliContext, Flags } from '../../verb.ts'
 
-/** A peer checks and prunes a repository after its backup is complete. It is done when it has been quiet for so long. */
+/**
+ * A peer checks and prunes a repository after its backup is complete. It is done when it has been quiet for so long.
+ */
 const quietMs = 3_000
 /** Behind an address that the peers share, each connection may reach another one. */
 const mostAttempts = 100

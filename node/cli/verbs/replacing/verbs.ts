@@ -1,5 +1,5 @@
-// The verbs that give a claim another volume: from a copy, or its own data on another peer. They show what will happen and ask; the
-// cluster's controllers do it.
+// The verbs that give a claim another volume: from a copy, or its own data on another peer. They show what will happen
+// and ask; the cluster's controllers do it.
 import { keyOf } from '../../../client/object-cache.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import {

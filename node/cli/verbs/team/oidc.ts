@@ -1,4 +1,5 @@
-// The verbs of OpenID Connect: an administrator names the provider and hands out a kubeconfig, and kubectl asks for a person's token.
+// The verbs of OpenID Connect: an administrator names the provider and hands out a kubeconfig, and kubectl asks for a
+// person's token.
 import { clusterFlags } from '../../kube-client.ts'
 import type { Verb } from '../../verb.ts'
 import { addressFlag, connected } from './run.ts'

@@ -1,5 +1,5 @@
-// shoal ingress: what holds for the proxy of all peers, and which annotations of the cluster's Ingresses it does not honour. The settings
-// are annotations of the IngressClass `shoal`, so kubectl can write them as well.
+// shoal ingress: what holds for the proxy of all peers, and which annotations of the cluster's Ingresses it does not
+// honour. The settings are annotations of the IngressClass `shoal`, so kubectl can write them as well.
 import { type Client, createClient } from '../../../client/client.ts'
 import { ifNotFound } from '../../../client/errors.ts'
 import { httpTransport } from '../../../client/http-transport.ts'

@@ -1,6 +1,6 @@
-// What a claim's request for another volume needs next. Pure; one write at a time, and all that is known stands in the objects, so the
-// controller may die between any two. Until one last write the claim has its old volume: an attempt that fails has changed nothing.
-// Shoal's own: in Kubernetes a claim keeps its volume for ever.
+// What a claim's request for another volume needs next. Pure; one write at a time, and all that is known stands in the
+// objects, so the controller may die between any two. Until one last write the claim has its old volume: an attempt
+// that fails has changed nothing. Shoal's own: in Kubernetes a claim keeps its volume for ever.
 import { copiesLevel } from '../../../../protocol/base/levels.ts'
 import { timestamp } from '../../../base/clock.ts'
 import { keyOf } from '../../../client/object-cache.ts'

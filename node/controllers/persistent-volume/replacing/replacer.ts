@@ -1,5 +1,6 @@
-// The part of the volume controller that gives claims other volumes: it gathers what the plans of this folder see, and takes their steps.
-// Every write names the version that was seen, and what stops a Pod's data or deletes a volume is asked of the API first.
+// The part of the volume controller that gives claims other volumes: it gathers what the plans of this folder see, and
+// takes their steps. Every write names the version that was seen, and what stops a Pod's data or deletes a volume is
+// asked of the API first.
 import { required } from '../../../../protocol/base/assert.ts'
 import { copiesLevel } from '../../../../protocol/base/levels.ts'
 import type { WorkResult } from '../../../base/work-queue.ts'
@@ -150,7 +151,10 @@ export class Replacer {
     }
   }
 
-  /** A Pod that is bound after this finds the volume closed. One that was deleted by force may run until the lease of its peer is over. */
+  /**
+   * A Pod that is bound after this finds the volume closed. One that was deleted by force may run until the lease of
+   * its peer is over.
+   */
   async #standsStill({ claim, volume, nodes }: AutomaticView): Promise<boolean> {
     const { client, takeover } = this.#deps
     const { items } = await client.resource(podType).list({ namespace: claim.metadata.namespace })

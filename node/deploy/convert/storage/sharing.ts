@@ -1,5 +1,5 @@
-// Finds folders of the machines that another project writes too. The same program twice on the same files destroys them, so
-// that is refused when it would begin. Folders that different programs share, such as media, are only named.
+// Finds folders of the machines that another project writes too. The same program twice on the same files destroys
+// them, so that is refused when it would begin. Folders that different programs share, such as media, are only named.
 import { posix } from 'node:path'
 import { isWithin } from '../../compose/disk.ts'
 import type { Service } from '../../compose/types.ts'

@@ -1,5 +1,5 @@
-// Writes under a quota that were counted on copies of any age, and are agreed in any order: they never pass it, get all that fits, and
-// do not wait for each other while there is room.
+// Writes under a quota that were counted on copies of any age, and are agreed in any order: they never pass it, get all
+// that fits, and do not wait for each other while there is room.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import fc from 'fast-check'
 import { quotaNoteRevisions } from '../../../../node/apiserver/limits.ts'

@@ -1,4 +1,5 @@
-// Pods on a Node that may only be cut off, with the real controllers and scheduler: which are retained, and for how long.
+// Pods on a Node that may only be cut off, with the real controllers and scheduler: which are retained, and for how
+// long.
 import { deepEqual, equal } from 'node:assert/strict'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { createClient } from '../../../../node/client/client.ts'

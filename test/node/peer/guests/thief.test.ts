@@ -1,5 +1,5 @@
-// What whoever stole a guest's disk hears from a full peer if he speaks with programs of his own: that the guest belongs to the cluster, the
-// table, and nothing else of the state.
+// What whoever stole a guest's disk hears from a full peer if he speaks with programs of his own: that the guest
+// belongs to the cluster, the table, and nothing else of the state.
 import { strict as assert } from 'node:assert'
 import type { PeerIdentity } from '../../../../node/peer/data-directory.ts'
 import { tableQuestion } from '../../../../node/peer/guests/table-messages.ts'

@@ -1,4 +1,5 @@
-// A machine is let in as a guest: only once every peer knows what that is, and with nothing on its disk that others would have to hide.
+// A machine is let in as a guest: only once every peer knows what that is, and with nothing on its disk that others
+// would have to hide.
 import { deepStrictEqual, equal, notEqual, ok, rejects } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { rmSync } from 'node:fs'

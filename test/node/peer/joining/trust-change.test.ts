@@ -1,4 +1,5 @@
-// Who may become a guest or a full peer, and what of the agreed table changes with it: role and data key in one step, or nothing.
+// Who may become a guest or a full peer, and what of the agreed table changes with it: role and data key in one step,
+// or nothing.
 import { deepStrictEqual, equal, ok, rejects } from 'node:assert/strict'
 import { guestsNotYet, lastTrustedPeer, noAgreement, peerUnknown, trustFixed } from '../../../../node/peer/errors.ts'
 import { changeTrust, type TrustDeps } from '../../../../node/peer/joining/trust-change.ts'

@@ -1,5 +1,5 @@
-// What a peer that can open the cluster's keys signs for others: asked over the same frames as between peers, in the name of a
-// full peer, a witness, a removed peer and a stranger. What the asker says of itself counts for nothing.
+// What a peer that can open the cluster's keys signs for others: asked over the same frames as between peers, in the
+// name of a full peer, a witness, a removed peer and a stranger. What the asker says of itself counts for nothing.
 import { strict as assert } from 'node:assert'
 import { X509Certificate } from 'node:crypto'
 import { silentLogger } from '../../../../node/base/logger.ts'

@@ -1,5 +1,6 @@
-// What a peer does not take anybody's word for: that its cluster was recovered, that it was removed, and that it should recover
-// the cluster itself. The one who says so is a witness, a member that holds no state, played by whoever has its key.
+// What a peer does not take anybody's word for: that its cluster was recovered, that it was removed, and that it should
+// recover the cluster itself. The one who says so is a witness, a member that holds no state, played by whoever has its
+// key.
 import { strict as assert } from 'node:assert'
 import type { Stream } from '@libp2p/interface'
 import { silentLogger, type Logger } from '../../../../node/base/logger.ts'

@@ -1,5 +1,6 @@
-// What one machine makes of another's word when agreement is gone. A guest holds no state: nobody does anything because a guest says so,
-// and it follows a cluster that was recovered as soon as that is proved and nobody agrees any more where it is.
+// What one machine makes of another's word when agreement is gone. A guest holds no state: nobody does anything because
+// a guest says so, and it follows a cluster that was recovered as soon as that is proved and nobody agrees any more
+// where it is.
 import { deepStrictEqual, equal, match, rejects } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { provenLevel } from '../../../../protocol/base/levels.ts'

@@ -1,5 +1,6 @@
-// Three whole peers of `shoal up`, and hollow machines in a few processes beside them. These run in the network of the yard, which is the
-// peers' router and takes the machines' addresses as its own. A fourth whole machine follows, and is off until its memory is measured.
+// Three whole peers of `shoal up`, and hollow machines in a few processes beside them. These run in the network of the
+// yard, which is the peers' router and takes the machines' addresses as its own. A fourth whole machine follows, and is
+// off until its memory is measured.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -16,7 +17,10 @@ import { FollowerMemory } from '../follower-memory.ts'
 import type { HostAnswer, HostOrder } from './host.ts'
 import { hollowNetwork } from './objects.ts'
 
-/** A long turn of a process makes the heartbeats of all its machines late. More processes than `hostsMost` would starve the peers instead. */
+/**
+ * A long turn of a process makes the heartbeats of all its machines late. More processes than `hostsMost` would starve
+ * the peers instead.
+ */
 const machinesPerHost = 50
 const hostsMost = 2 * availableParallelism()
 const tickMs = 10
@@ -29,7 +33,10 @@ const upOptions = ['--peers', '4', '--overlay', 'vxlan', '--pod-range', '10.128.
 /** Runs its arguments with the priority that the peers' daemons have, which only root may ask for. */
 const asDaemon = `{ echo ${daemonNice} > /proc/self/autogroup; renice -n ${daemonNice} $$; } > /dev/null 2>&1; exec "$@"`
 
-/** The clients would have machines of their own, so they wait no longer for a processor than the daemons do. Answers how to undo it. */
+/**
+ * The clients would have machines of their own, so they wait no longer for a processor than the daemons do. Answers how
+ * to undo it.
+ */
 function rankClients(): () => void {
   const file = '/proc/self/autogroup'
   if (rootless || !existsSync(file)) return () => undefined
@@ -116,7 +123,8 @@ export class HollowCluster {
       '-n',
       ...program,
     ]
-    // A session for each, as the peers have: Linux shares the processors between sessions first. They end when this process does.
+    // A session for each, as the peers have: Linux shares the processors between sessions first. They end when this
+    // process does.
     while (this.#hosts.length < Math.min(hostsMost, machines / machinesPerHost)) {
       this.#hosts.push(
         spawn('sh', ['-c', asDaemon, 'sh', ...command], { stdio: ['ignore', log, log, 'ipc'], detached: true }),

@@ -13,8 +13,8 @@ import { createPods, createServices } from './load.ts'
 import { hollowLabel } from './objects.ts'
 
 /**
- * All machines share this one's cores. A fast core carries some 400, and a slow one not 150: a thread of hollow machines that falls behind
- * sends their heartbeats late, and the news of their deaths makes it later still.
+ * All machines share this one's cores. A fast core carries some 400, and a slow one not 150: a thread of hollow
+ * machines that falls behind sends their heartbeats late, and the news of their deaths makes it later still.
  */
 const machinesPerCore = 100
 const usualMachines = { full: Math.min(1_000, machinesPerCore * availableParallelism()), quick: 20 } as const
