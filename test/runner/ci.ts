@@ -21,6 +21,7 @@ export const inCi: readonly string[] = [
 
   // Lost data cannot be repaired by a later release, and users notice these faults only when it is too late.
   'e2e-lost-database',
+  'e2e-redeploy',
   'e2e-volumes',
   'e2e-tied-pods',
   'e2e-undo',

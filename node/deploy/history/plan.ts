@@ -1,6 +1,6 @@
 // Decides what a rollback deploys. Data does not go back, so volumes keep their settings and migrations do not run. Pure.
 import { folderOf, type LiveMount, mountsOf } from '../convert/live.ts'
-import { machinePath } from '../convert/storage/claims.ts'
+import { machinePath } from '../convert/storage/machine-paths.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
 import type { Conversion, ProjectObject, Workload } from '../convert/types.ts'
 import { writesFiles } from '../rollout/jobs.ts'

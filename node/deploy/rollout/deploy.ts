@@ -9,7 +9,7 @@ import { diffLines } from './diff.ts'
 import { clusterSilent, deployFailed, deployInterrupted, lockLost } from './errors.ts'
 import { goBack } from './going-back.ts'
 import { healthOf, isWell, type Running } from './health.ts'
-import { importFolder, planImports, type PlannedImport, unfilledClaims } from './importing.ts'
+import { importFolder, importLeftovers, planImports, type PlannedImport } from './importing.ts'
 import { isVolume, isWorkload, keyOf } from './kinds.ts'
 import { withLock } from './lock.ts'
 import { ensureNamespace, readOwn } from './ownership.ts'
@@ -87,14 +87,17 @@ async function prepare(session: Session, conversion: Conversion): Promise<Prepar
   const wanted = conversion.objects.filter(({ kind }) => kind !== 'Namespace')
   const live = await readOwn(session, conversion)
   const rehearsed = await rehearseAll(session, wanted)
-  const changes = planDeployment({ wanted, live, rehearsed, inactive: conversion.inactive })
+  const leftovers = importLeftovers(live)
+  const staying = live.filter((object) => !leftovers.includes(object))
+  const changes = planDeployment({ wanted, live: staying, rehearsed, inactive: conversion.inactive })
   const imports = planImports(conversion, live)
-  const plan = { ...changes, obstacles: [...new Set([...changes.obstacles, ...imports.flatMap(({ users }) => users)])] }
+  const obstacles = new Set([...leftovers, ...changes.obstacles, ...imports.flatMap(({ users }) => users)])
+  const plan = { ...changes, obstacles: [...obstacles] }
   const running = await readRunning(session)
   const unfinished = (await readUnfinished(session)) ?? []
   // What an unfinished deployment wrote may have run well for weeks. Then that is what ran, and not what was before it.
   const touched = running.workloads.filter((object) => unfinished.some(({ key }) => key === keyOf(object)))
-  const hasWorkedOut = unfilledClaims(live).length === 0 && touched.every((object) => isWell(healthOf(object, running)))
+  const hasWorkedOut = leftovers.length === 0 && touched.every((object) => isWell(healthOf(object, running)))
   if (!hasWorkedOut) session.say('the last deployment was not finished; this one takes its place')
   const writes = [...plan.writes, ...imports.map(({ job }) => job)]
   const earlier = earlierOf({ ...plan, writes }, live, hasWorkedOut ? [] : unfinished)

@@ -10,7 +10,7 @@ import {
   importPendingAnnotation,
   importsIn,
 } from '../convert/storage/imports.ts'
-import { machineClaim } from '../convert/storage/mounts.ts'
+import { machineClaim } from '../convert/storage/machine-paths.ts'
 import { type Conversion, type ProjectObject, serviceLabel, type WorkloadObject } from '../convert/types.ts'
 import { folderStillUsed } from './errors.ts'
 import { hasCompleted } from './jobs.ts'
@@ -52,6 +52,14 @@ export function unfilledClaims(live: readonly ProjectObject[]): readonly Project
     const isUsed = live.some((object) => serviceOf(object) !== jobNameOf(name) && mountsClaim(object, name))
     return importPendingAnnotation in annotations && !isUsed
   })
+}
+
+/** What an unfinished copy has left. The next deployment removes it, so that no service gets a partial copy. */
+export function importLeftovers(live: readonly ProjectObject[]): readonly ProjectObject[] {
+  return unfilledClaims(live).flatMap((claim) => [
+    ...live.filter((object) => serviceOf(object) === jobNameOf(claim.metadata.name)),
+    claim,
+  ])
 }
 
 const mountsClaim = (object: ProjectObject, claim: string): boolean =>
@@ -140,8 +148,7 @@ export async function importFolder(
   const api = session.client.resource(typeOf(claim.kind))
   const { name } = claim.metadata
   session.say(`copying ${folder} into the volume ${name}`)
-  // An earlier attempt may have left a partial copy, or a volume on the wrong machine.
-  await remove(session, [job, claim])
+  await session.checkpoint()
   const own = { [importFromAnnotation]: folder, [importPendingAnnotation]: 'true' }
   // These are not applied, so the claim remembers its folder after the compose file has ceased to name it.
   await api.create({ ...claim, metadata: { ...claim.metadata, annotations: own } }).catch(ifAlreadyExists(undefined))

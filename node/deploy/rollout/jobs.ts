@@ -1,6 +1,6 @@
 // When a completed Job no longer counts as done: another version of its service has run since, and has replaced its result. Pure.
 import { mountsOf } from '../convert/live.ts'
-import { machinePath } from '../convert/storage/claims.ts'
+import { machinePath } from '../convert/storage/machine-paths.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { endOf } from './health.ts'
 import { projectOf, serviceOf } from './kinds.ts'

@@ -5,15 +5,11 @@ import type { Mount, Origin, Service, Volume } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { objectName, quantityOf } from '../names.ts'
 import { importFromAnnotation, requestedImports } from './imports.ts'
+import { machinePath } from './machine-paths.ts'
 import type { Mounting, OtherBacking } from './types.ts'
 
 /** The class `local-path` does not enforce it. */
 const defaultClaimBytes = 10 * 1024 ** 3
-
-/** Paths that every machine has, and in which no service keeps its data. */
-const systemFolder =
-  /^\/($|(proc|sys|dev|run|tmp|boot|var\/run|var\/log|(usr\/)?lib\/modules|usr\/src|usr\/share\/zoneinfo)(\/|$))/
-const systemFile = /^\/etc\/(localtime|timezone|machine-id)$/
 
 /** Adds a claim. `what` it stands for keeps two things with similar names from sharing one. */
 export function addClaim(name: string, what: string, origin: Origin, converting: Converting, volume?: Volume): void {
@@ -37,15 +33,6 @@ export function addClaim(name: string, what: string, origin: Origin, converting:
     },
     origin,
   )
-}
-
-/** A path of the machine that runs the Pod. */
-export function machinePath(path: string): OtherBacking {
-  return {
-    kind: 'other',
-    source: { hostPath: { path } },
-    isLasting: !systemFolder.test(path) && !systemFile.test(path),
-  }
 }
 
 /** A folder in memory. */

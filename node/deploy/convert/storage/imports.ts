@@ -7,6 +7,7 @@ import type { Project } from '../../compose/types.ts'
 import { folderOf, podSpecOf, withPodSpec } from '../live.ts'
 import { objectName } from '../names.ts'
 import type { ProjectObject } from '../types.ts'
+import { machineClaim, machinePath } from './machine-paths.ts'
 
 /** On a claim: the folder of the machine from which it gets its first data. */
 export const importFromAnnotation = 'shoal.dev/import-from'
@@ -55,6 +56,9 @@ export function onImportedVolumes<T extends ProjectObject>(object: T, imports: r
   if (claims.size === 0) return object
   for (const { name } of [...changed, ...initContainers].flatMap((each) => each.volumeMounts ?? []))
     replaced.delete(name)
+  const paths = volumes.filter(({ name }) => !replaced.has(name)).flatMap(({ hostPath }) => hostPath?.path ?? [])
+  // The volume may move to another machine, and its Pods must be free to follow.
+  if (!paths.some((path) => machinePath(path).isLasting)) replaced.add(machineClaim)
   const staying = volumes.filter(({ name }) => !replaced.has(name) && !claims.has(name))
   const added = [...claims].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }))
   return withPodSpec(object, { containers: changed, volumes: [...staying, ...added] })

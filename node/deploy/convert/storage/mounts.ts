@@ -9,9 +9,10 @@ import type { Converting } from '../converting.ts'
 import { objectName } from '../names.ts'
 import { isPinned } from '../placement.ts'
 import { bindMounting, dataPaths } from './binds.ts'
-import { addClaim, machinePath, memory, volumeMounting } from './claims.ts'
+import { addClaim, memory, volumeMounting } from './claims.ts'
 import { isDatabaseFolder, isDatabaseServer, unmountedData } from './databases.ts'
 import { checkHostFolders, importedMounting } from './host-folders.ts'
+import { machineClaim, machinePath } from './machine-paths.ts'
 import type { Mounting } from './types.ts'
 
 /** The storage of one service. */
@@ -24,9 +25,6 @@ export interface Storage {
   /** Whether it is a database, of which two on the same files destroy them. */
   readonly isDatabase: boolean
 }
-
-/** An empty claim. It lies on one machine, and so holds those Pods there that keep data in paths of the machine. */
-export const machineClaim = 'machine'
 
 function mountingOf(
   mount: Mount,

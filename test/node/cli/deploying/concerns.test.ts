@@ -1,8 +1,8 @@
 // The second deployment: what it refuses, warns of and shows, against the real API server and controllers.
-import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
+import { deepEqual, doesNotMatch, equal, match, notEqual } from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { deployments } from '../../../../node/client/resource-types.ts'
+import { deployments, persistentVolumeClaims } from '../../../../node/client/resource-types.ts'
 import { readObjects } from '../../../../node/deploy/rollout/reading.ts'
 import { writeFiles } from '../../../support/projects/folders.ts'
 import { Typing } from '../../../support/projects/typing.ts'
@@ -109,6 +109,32 @@ describe('cli / deploying / concerns', function () {
     doesNotMatch((await shoal.bench.keys()).join(), /persistentvolumeclaim/)
   })
 
+  it('says that the files of a folder that was missing at first are not deployed, and how to send them', async () => {
+    shoal.compose({ web: { image: 'one', volumes: ['./dist:/www'] } })
+    await shoal.ok('deploy')
+    shoal.bench.write('dist/index.html', 'one')
+    match((await shoal.ok('deploy --diff')).err, /changes to the local files are not deployed; add :ro/)
+    shoal.compose({ web: { image: 'one', volumes: ['./dist:/www:ro'] } })
+    match((await shoal.ok('deploy --diff')).out, /\+ file \/www\/index.html/)
+  })
+
+  it('starts again with a copy that was cut off', async () => {
+    const { client, namespace } = shoal.bench
+    const claims = client.resource(persistentVolumeClaims)
+    const mount = { type: 'bind', source: '/srv/cut', target: '/data', 'x-shoal': { volume: 'cut' } }
+    shoal.compose({ db: { image: 'one', volumes: [mount] } })
+    await shoal.ok('deploy')
+    await shoal.ok('undeploy')
+    const partial = await claims.patch('cut', namespace, {
+      metadata: { annotations: { 'shoal.dev/import-pending': 'true' } },
+    })
+    await shoal.ok('deploy')
+    notEqual((await claims.get('cut', namespace)).metadata.uid, partial.metadata.uid)
+    await shoal.ok('undeploy')
+    await shoal.ok('deploy')
+    equal(shoal.started('shoal-import-cut').length, 2)
+  })
+
   it('refuses a second database on the same folder', async () => {
     shoal.compose({ db: { image: 'postgres:15', volumes: ['/srv/shop/db:/var/lib/postgresql/data'] } })
     await shoal.ok('deploy')
@@ -122,6 +148,7 @@ describe('cli / deploying / concerns', function () {
     const original = { db: { image: 'one', volumes: ['/srv/moved:/data'] }, reader }
     async function checkOnVolume(): Promise<void> {
       const { items } = await bench.client.resource(deployments).list({ namespace: bench.namespace })
+      doesNotMatch(JSON.stringify(items.map(({ spec }) => spec?.template.spec?.volumes)), /hostPath|machine/)
       const mounts = items.map(({ spec }) => spec?.template.spec?.containers[0]?.volumeMounts?.[0])
       deepEqual(
         mounts.map((each) => `${each?.name}/${each?.subPath ?? ''}`),
