@@ -1,5 +1,6 @@
-// What suggests that a deployment is a mistake: it comes from another application of the same name, or lacks the flags of last
-// time. At a terminal the command asks. A script gets a warning, and is stopped only before it replaces another application.
+// What suggests that a deployment is a mistake: it comes from another application of the same name, or lacks the flags
+// of last time. At a terminal the command asks. A script gets a warning, and is stopped only before it replaces another
+// application.
 import { basename } from 'node:path'
 import type { Project } from '../../deploy/compose/types.ts'
 import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'

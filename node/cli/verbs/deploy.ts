@@ -1,4 +1,5 @@
-// The verbs that put a person's own application into the cluster and take it out again. Their code is loaded when they run.
+// The verbs that put a person's own application into the cluster and take it out again. Their code is loaded when they
+// run.
 import { accountFlags } from '../acme/settings.ts'
 import { clusterFlags } from '../kube-client.ts'
 import type { Verb } from '../verb.ts'

@@ -1,4 +1,5 @@
-// Decides what a rollback deploys. Data does not go back, so volumes keep their settings and migrations do not run. Pure.
+// Decides what a rollback deploys. Data does not go back, so volumes keep their settings and migrations do not run.
+// Pure.
 import { folderOf, type LiveMount, mountsOf } from '../convert/live.ts'
 import { machinePath } from '../convert/storage/machine-paths.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
@@ -14,8 +15,9 @@ function restoresFiles(job: ProjectObject, live: readonly ProjectObject[]): bool
 }
 
 /**
- * The conversion that makes a revision run again; its `inactive` are the Jobs that are not run. A Job that writes files, such as
- * assets, must run for the revision to be served. An old migration often fails on a newer database, and never takes it back.
+ * The conversion that makes a revision run again; its `inactive` are the Jobs that are not run. A Job that writes
+ * files, such as assets, must run for the revision to be served. An old migration often fails on a newer database, and
+ * never takes it back.
  */
 export function planRollback(
   names: Pick<Conversion, 'namespace' | 'project'>,

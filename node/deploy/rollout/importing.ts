@@ -1,5 +1,5 @@
-// Copies a folder of a machine into the volume that takes its place, by a Job, while the services that use it are stopped. The
-// folder is only read.
+// Copies a folder of a machine into the volume that takes its place, by a Job, while the services that use it are
+// stopped. The folder is only read.
 import { ifAlreadyExists } from '../../client/errors.ts'
 import { isWithin } from '../compose/disk.ts'
 import { literal } from '../convert/environment.ts'

@@ -1,4 +1,5 @@
-// When a completed Job no longer counts as done: another version of its service has run since, and has replaced its result. Pure.
+// When a completed Job no longer counts as done: another version of its service has run since, and has replaced its
+// result. Pure.
 import { mountsOf } from '../convert/live.ts'
 import { machinePath } from '../convert/storage/machine-paths.ts'
 import type { ProjectObject } from '../convert/types.ts'
@@ -17,7 +18,9 @@ export function writesFiles(object: ProjectObject): boolean {
   })
 }
 
-/** Whether a Job may have changed data. One that fails and has no volume, like a migration in a transaction, has not. */
+/**
+ * Whether a Job may have changed data. One that fails and has no volume, like a migration in a transaction, has not.
+ */
 export function hasLeftResult(object: ProjectObject): boolean {
   if (object.kind !== 'Job' || object.spec?.completions === 0) return false
   return endOf(object) !== 'failed' || writesFiles(object)

@@ -120,7 +120,10 @@ export function earlierOf(
   return [...unfinished, ...[...keys].map((key) => ({ key, object: restorable.get(key) }))]
 }
 
-/** What makes the cluster run what it ran before. Data that has moved into a volume may have changed there, so it stays there. */
+/**
+ * What makes the cluster run what it ran before. Data that has moved into a volume may have changed there, so it stays
+ * there.
+ */
 export function planGoingBack(earlier: readonly Earlier[], live: readonly ProjectObject[]): Plan {
   const present = byKey(live)
   const wanted = earlier

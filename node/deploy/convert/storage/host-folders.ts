@@ -1,5 +1,5 @@
-// Folders of the machines in which services keep data. They have no copies and no backup, and other projects can reach them:
-// this file says so, and mounts the volume that `x-shoal.volume` puts in the place of one.
+// Folders of the machines in which services keep data. They have no copies and no backup, and other projects can reach
+// them: this file says so, and mounts the volume that `x-shoal.volume` puts in the place of one.
 import { basename, relative } from 'node:path'
 import { isWithin } from '../../compose/disk.ts'
 import type { Mount, Service } from '../../compose/types.ts'

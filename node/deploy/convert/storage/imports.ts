@@ -1,5 +1,6 @@
-// `x-shoal.volume` turns a folder of a machine into a volume. The claim's annotation names the folder, and the rollout copies
-// the data once. From then on the folder is out of date, so earlier versions of the project get the volume too. Pure.
+// `x-shoal.volume` turns a folder of a machine into a volume. The claim's annotation names the folder, and the rollout
+// copies the data once. From then on the folder is out of date, so earlier versions of the project get the volume too.
+// Pure.
 import { relative } from 'node:path'
 import type { VolumeMount } from '../../../objects/generated/core-v1.ts'
 import { isWithin } from '../../compose/disk.ts'
