@@ -195,6 +195,6 @@ describe('e2e / laptop', function () {
 
   it('recovers the cluster, whose daemon restarts for that', async () => {
     match(await succeeds('shoal recover --alone --yes'), /peer-2 went on alone/)
-    match(await succeeds('shoal peer remove peer-1; shoal status'), /peer-1 is removed[^]*incarnation 2/)
+    match(await succeeds('shoal peer remove peer-1; shoal status'), /peer-1 is removed[^]*leader peer-2/)
   })
 })
