@@ -125,8 +125,6 @@ export const deleteCollectionWorkers = 8
 export const deletedTogether = 100
 /** How long the connection to a kubelet may take; then 502 or 500. */
 export const kubeletConnectTimeoutMs = 5_000
-/** Largest SPDY frame accepted from either side; a larger one ends the stream. */
-export const maxSpdyFrameBytes = 16 * 1024 * 1024
 /** Answers of kubelets about use are shared by everybody who asks within this time. */
 export const usageFreshMs = 2_000
 /** Longest wait for one kubelet's answer about use; its node and its Pods are left out then. */

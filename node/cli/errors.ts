@@ -174,3 +174,10 @@ export const moveStuck = defineError<{ name: string; why: string }>({
   message: ({ name, why }) => `the cluster is between VXLAN and the tunnel, and waits for ${name || 'a machine'}: ${why}`,
   remedy: 'The cluster works meanwhile. Start or remove that machine, and run `shoal overlay` again.',
 })
+
+export const flagUnsupported = defineError<{ flag: string; reason: string }>({
+  code: 'SHOAL_FLAG_UNSUPPORTED',
+  message: ({ flag, reason }) => `${flag} is not supported: ${reason}`,
+  remedy: 'Nothing was done. See `shoal <command> --help`.',
+  exitStatus: 2,
+})

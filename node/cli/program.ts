@@ -1,13 +1,14 @@
 // The command: every verb with its arguments, its help and an example, in one table that commander reads.
 // Verbs live in verbs/, by subject; what only one of them needs and is slow to load it loads when it runs.
-import { Command, CommanderError } from 'commander'
+import { Command, CommanderError, Option } from 'commander'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { ShoalError } from '../base/errors.ts'
 import { flagOf } from '../config/read.ts'
+import { flagUnsupported } from './errors.ts'
 import { namingOnce } from './remote/naming.ts'
-import type { CliContext, FlagLists, Verb } from './verb.ts'
+import type { CliContext, FlagLists, Verb, VerbGroup } from './verb.ts'
 import { daemonVerb } from './verbs/run-daemon.ts'
 
 /** Default folder of `shoal up`. */
@@ -26,6 +27,26 @@ function collectValues(command: Command): FlagLists {
   return lists
 }
 
+function refuseFlag(command: Command, option: Option, reason: string): void {
+  command.addOption(option.hideHelp()).on(`option:${option.name()}`, () => {
+    throw flagUnsupported.make({ flag: `--${option.name()}`, reason })
+  })
+}
+
+/** `docker compose` takes these before the verb. After it, `-f` can mean --follow. */
+const leadingFlag = /^(-p|-f|--project-name|--file|--env-file|--context)(=|$)/
+
+/** Makes `logs -p shop web` of `-p shop logs web`. */
+function withVerbFirst(argv: readonly string[]): readonly string[] {
+  const rest = [...argv]
+  const flags: string[] = []
+  while (leadingFlag.test(rest[0] ?? '')) {
+    const flag = rest.shift() ?? ''
+    flags.push(flag === '-f' ? '--file' : flag, ...rest.splice(0, flag.includes('=') ? 0 : 1))
+  }
+  return [...rest.slice(0, 1), ...flags, ...rest.slice(1)]
+}
+
 function attach(parent: Command, verb: Verb, context: CliContext, finish: (status: number) => void): void {
   const words = verb.usage.split(' ')
   const names = words.filter((word) => !/^[<[]/.test(word))
@@ -40,6 +61,8 @@ function attach(parent: Command, verb: Verb, context: CliContext, finish: (statu
   for (const [flag, help] of [...verb.flags, ...options.map(flagOf)]) command.option(flag, help)
   if (verb.examples.length > 0) command.addHelpText('after', `\nExamples:\n${verb.examples.map((example) => `  ${example}`).join('\n')}`)
   if (verb.passThrough === true) command.allowUnknownOption().allowExcessArguments().passThroughOptions()
+  if (verb.takesCommand === true) command.passThroughOptions()
+  for (const [flag, reason] of verb.refusedFlags ?? []) refuseFlag(command, new Option(flag), reason)
   const lists = collectValues(command)
   command.action(async (...received: unknown[]) => {
     const flags: { [name: string]: string | boolean | undefined } = {}
@@ -69,8 +92,8 @@ function ownVersion(): string {
 }
 
 /** The verbs that this command line can mean. */
-async function verbsFor([first]: readonly string[]): Promise<readonly Verb[]> {
-  return first === daemonVerb.usage ? [daemonVerb] : (await import('./verbs/registry.ts')).verbs
+async function verbsFor([first]: readonly string[]): Promise<readonly VerbGroup[]> {
+  return first === daemonVerb.usage ? [{ title: 'Commands', verbs: [daemonVerb] }] : (await import('./verbs/registry.ts')).verbGroups
 }
 
 /** Runs the command line; answers the exit status. */
@@ -80,11 +103,17 @@ export async function runCli(argv: readonly string[], context: CliContext): Prom
   program.description('Kubernetes without masters: every machine runs the same daemon.').enablePositionalOptions().exitOverride().showHelpAfterError('(see `shoal --help`)')
   program.configureOutput({ writeOut: (text) => context.out(text.trimEnd()), writeErr: (text) => context.err(text.trimEnd()), ...(context.columns === undefined ? {} : { getOutHelpWidth: () => context.columns ?? 0 }) })
   program.version(`shoal ${ownVersion()}`, '-V, --version', 'the version of this command')
-  for (const verb of await verbsFor(argv)) attach(program, verb, context, (s) => (status = s))
+  for (const { title, verbs } of await verbsFor(argv)) {
+    program.commandsGroup(`${title}:`)
+    for (const verb of verbs) attach(program, verb, context, (s) => (status = s))
+  }
+  program.helpCommand(true)
+  // With their arguments the names would leave no room for the summaries.
+  program.configureHelp({ subcommandTerm: (command) => command.name() })
   // A first word without a verb of its own says in the list of commands which verbs it leads to.
   for (const group of program.commands) if (group.commands.length > 0) group.summary(group.commands.map((verb) => `${group.name()} ${verb.name()}`).join(', '))
   try {
-    await program.parseAsync(isDeepStrictEqual(argv, []) ? ['--help'] : [...argv], { from: 'user' })
+    await program.parseAsync(isDeepStrictEqual(argv, []) ? ['--help'] : withVerbFirst(argv), { from: 'user' })
     return status
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2

@@ -50,8 +50,18 @@ export interface Verb {
   readonly hidden?: boolean
   /** Flags that are not declared here are passed on as they are. */
   readonly passThrough?: boolean
+  /** Its flags end at the first argument: what follows is a command with flags of its own. */
+  readonly takesCommand?: boolean
+  /** Flags that people know from another program and that cannot be honoured. They are not shown in the help. */
+  readonly refusedFlags?: readonly (readonly [flag: string, reason: string])[]
   /** Answers the exit status. */
   readonly run: (context: CliContext, args: readonly string[], flags: Flags, lists?: FlagLists) => Promise<number>
+}
+
+/** Verbs under one heading of `shoal --help`. */
+export interface VerbGroup {
+  readonly title: string
+  readonly verbs: readonly Verb[]
 }
 
 /** Whole seconds from a flag that has a number of seconds or a duration such as `1h30m`, within bounds. */

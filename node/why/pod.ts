@@ -2,6 +2,7 @@
 // own Node. Pods that fail in the same way are explained once. Pure.
 import type { ContainerStatus, Pod } from '../objects/generated/core-v1.ts'
 import { isPodReady, isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'
+import { oneOffLabel } from '../objects/pods/projects.ts'
 import { whyPod as ownCauses } from '../objects/pods/why.ts'
 import { claimsOf } from '../objects/volumes/claims.ts'
 import { broken, hasLasted, isWell, leadingTo, subjectOf, waiting } from './answer.ts'
@@ -133,6 +134,8 @@ export const whyPod = (pod: Pod, world: World): Answer => ({
 function isSuspect(pod: Pod, nowMs: number): boolean {
   if (pod.metadata.deletionTimestamp !== undefined) return isOverdue(pod, nowMs)
   if (pod.status?.phase === 'Succeeded') return false
+  // The Pod of `shoal run` is never Ready, so that it gets no requests.
+  if (pod.status?.phase === 'Running' && pod.metadata.labels?.[oneOffLabel] !== undefined) return false
   const wasRestarted = ({ restartCount, state }: ContainerStatus): boolean =>
     restartCount > 0 && state?.running !== undefined && !hasLasted(state.running.startedAt, recentRestartMs, nowMs)
   return !isPodReady(pod) || statusesOf(pod).some(wasRestarted)

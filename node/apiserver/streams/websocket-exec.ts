@@ -4,7 +4,7 @@
 import type { WebSocket } from 'ws'
 import { maxStreamBacklogBytes } from '../limits.ts'
 import { failureText, frame, framingOf, unframe } from './framing.ts'
-import { SpdyClient } from './spdy-client.ts'
+import { SpdyClient } from '../../platform/streams/spdy-client.ts'
 import type { Upgraded } from '../kubelets/kubelet-dial.ts'
 
 const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4 } as const

@@ -6,7 +6,7 @@ import { lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { servicesUnwell } from '../../deploy/rollout/errors.ts'
 import { keyOf } from '../../deploy/rollout/kinds.ts'
 import { deployedProject, readDeployed } from '../../deploy/rollout/undeploy.ts'
-import { originText, type RevisionSummary } from '../../objects/pods/project-record.ts'
+import { originText, type RevisionSummary, shortImage } from '../../objects/pods/project-record.ts'
 import { badArgument } from '../errors.ts'
 import { plainLine } from '../pod-words.ts'
 import { table } from '../table.ts'
@@ -16,9 +16,6 @@ import { lostHostWarnings } from './concerns.ts'
 import { withConnection } from './connection.ts'
 import { projectNamespace } from './project-name.ts'
 import { deployDeps, timeoutMsOf, untilInterrupted } from './watching.ts'
-
-const shortImage = (image: string): string =>
-  image.replace(/^shoal\.internal\/[^@]*/, 'built').replace(/@sha256:(\w{8})\w*$/, '@$1')
 
 /** The images that differ from those of the revision before. */
 function changesOf({ images }: RevisionSummary, previous: RevisionSummary | undefined): string {

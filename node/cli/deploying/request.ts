@@ -63,7 +63,8 @@ export function requestedProject(
   })
 }
 
-function variableOf(given: string, environment: Environment): readonly [string, string] {
+/** The name and value that one `--env` gives. */
+export function variableOf(given: string, environment: Environment): readonly [string, string] {
   const equals = given.indexOf('=')
   if (equals > 0) return [given.slice(0, equals), given.slice(equals + 1)]
   const value = equals < 0 && Object.hasOwn(environment, given) ? environment[given] : undefined

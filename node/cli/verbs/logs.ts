@@ -1,6 +1,6 @@
 // The verb that shows what a peer's daemon has said: its lines are JSON, for collectors, and are shown here as people
 // read them. Those of `shoal up` lie in files, those of an installed daemon in the journal; the system's own programs
-// follow both.
+// follow both. The logs of services are in ../running/logs.ts.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +8,9 @@ import { createInterface } from 'node:readline'
 import { badArgument, programMissing } from '../errors.ts'
 import { machineLayout } from '../machines/layout.ts'
 import { readYardConfig } from '../machines/yard-process.ts'
+import { requireOwnMachine } from '../target.ts'
 import { type CliContext, type Flags, integerFlag, type Verb } from '../verb.ts'
+import { projectFlags } from './deploy.ts'
 
 const levels: ReadonlyMap<unknown, string> = new Map([
   [20, 'debug'],
@@ -44,7 +46,7 @@ export function describeLine(line: string): string {
 
 /** The program that reads the log. */
 function reader(context: CliContext, flags: Flags): readonly [string, ...string[]] {
-  const lines = String(integerFlag(flags, 'lines', 200, 1, 1_000_000))
+  const lines = String(integerFlag(flags, flags['tail'] === undefined ? 'lines' : 'tail', 200, 1, 1_000_000))
   const config = readYardConfig(context.home)
   if (config === undefined)
     return [
@@ -67,18 +69,46 @@ function reader(context: CliContext, flags: Flags): readonly [string, ...string[
   return ['tail', '-n', lines, ...(flags['follow'] === true ? ['-F'] : []), log]
 }
 
+const serviceFlags = [
+  ['--since <time>', 'only lines since then, such as 42m or 2026-01-31T14:05'],
+  ['--until <time>', 'only lines before then'],
+  ['-t, --timestamps', 'show the time of each line'],
+  ['--index <n>', 'only this replica, counted from 1 in the order of `shoal ps`'],
+  ['--no-log-prefix', 'leave out the name of the Pod'],
+  ['--no-color', 'do not colour the names'],
+  ...projectFlags.map(([flag, help]) => [flag.replace(/^-f, /, ''), help] as const),
+] as const
+
+const serviceFlagNames = serviceFlags.map(([flag]) => /--(?:no-)?([\w-]+)/.exec(flag)?.[1] ?? '')
+
+function rejectFlags(flags: Flags, names: readonly string[], expected: string): void {
+  // A flag with `--no-` is true unless it is given.
+  const given = names.find((name) => flags[name] !== (['color', 'log-prefix'].includes(name) ? true : undefined))
+  if (given !== undefined)
+    throw badArgument.make({ argument: `--${flags[given] === false ? 'no-' : ''}${given}`, expected })
+}
+
 export const logsVerb: Verb = {
-  usage: 'logs',
-  summary: "what a peer's daemon has said; the logs of Pods are those of kubectl",
+  usage: 'logs [service...]',
+  summary: "show the logs of services; without a service or -p, those of this machine's daemon",
   flags: [
-    ['--follow', 'go on with new lines'],
-    ['--lines <n>', 'how many of the last lines (default 200)'],
-    ['--json', 'as the daemon wrote them'],
-    ['--peer <n>', 'which peer of `shoal up` (default 1)'],
+    ['-f, --follow', 'go on with new lines, also across restarts and deployments'],
+    ['-n, --tail <n>', 'how many of the last lines (default: all of each container, 200 of a daemon)'],
+    ['--lines <n>', 'the same as --tail'],
+    ...serviceFlags,
+    ['--json', "a daemon's lines as it wrote them"],
+    ['--peer <n>', 'the daemon of which peer of `shoal up` (default 1)'],
     ['--home <folder>', 'of `shoal up`'],
   ],
-  examples: ['shoal logs --follow', 'shoal logs --peer 2 --lines 20'],
-  run: async (context, _args, flags) => {
+  examples: ['shoal logs -f web worker', 'shoal logs -p shop --since 10m', 'shoal logs --peer 2 --lines 20'],
+  run: async (context, services, flags, lists = {}) => {
+    if (services.length > 0 || flags['project-name'] !== undefined) {
+      rejectFlags(flags, ['json', 'peer'], 'no service and no -p, since it is for the log of a daemon')
+      return (await import('../running/logs.ts')).runLogs(context, services, flags, lists)
+    }
+    rejectFlags(flags, serviceFlagNames, 'a service or -p with it')
+    if (readYardConfig(context.home) === undefined)
+      requireOwnMachine(context, flags, 'logs', '`shoal logs SERVICE` shows the logs of a service')
     const [program, ...rest] = reader(context, flags)
     const child = spawn(program, rest, { stdio: ['ignore', 'pipe', 'inherit'] })
     const ended = new Promise<number>((resolve, reject) => {

@@ -1,5 +1,5 @@
 // The list of verbs. To add one: a file in this folder and a line here.
-import type { Verb } from '../verb.ts'
+import type { Verb, VerbGroup } from '../verb.ts'
 import { addVerb } from './add.ts'
 import { deployVerb, historyVerb, rollbackVerb, undeployVerb } from './deploy.ts'
 import { backupVerb } from './backup.ts'
@@ -21,6 +21,8 @@ import { overlayVerb } from './overlay.ts'
 import { recoverVerb } from './recover.ts'
 import { restoreVerb } from './restore.ts'
 import { daemonVerb } from './run-daemon.ts'
+import { cpVerb, execVerb, portForwardVerb, runVerb } from './services/access.ts'
+import { lsVerb, psVerb, restartVerb, scaleVerb, startVerb, stopVerb } from './services/lifecycle.ts'
 import { simVerb } from './sim.ts'
 import { auditVerbs } from './team/audit.ts'
 import { oidcVerbs } from './team/oidc.ts'
@@ -36,8 +38,79 @@ import { acmeVerbs } from './web/acme.ts'
 import { ingressVerb } from './web/ingress.ts'
 import { whyVerb } from './why.ts'
 
-export const verbs: readonly Verb[] = [
-  upVerb, demoVerb, downVerb, addVerb, deployVerb, historyVerb, rollbackVerb, undeployVerb, installVerb, useProxyVerb, bundleVerb, upgradeVerb, initVerb, joinVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, overlayVerb, doctorVerb, whyVerb, logsVerb, recoverVerb, keysRotateVerb, backupVerb, restoreVerb, diffVerb, undoVerb, tokenCreateVerb, tokenListVerb, tokenDeleteVerb, statusVerb, dashboardVerb, kubeconfigVerb,
-  ...userVerbs, ...oidcVerbs, ...auditVerbs,
-  ...acmeVerbs, ingressVerb, volumeListVerb, ...replacingVerbs, volumeBackupVerb, volumeRestoreVerb, volumeAbandonVerb, volumeDeletedVerb, volumePurgeVerb, imageLoadVerb, simVerb, benchVerb, completionVerb(() => verbs), machineVerb, daemonVerb, yardVerb, relayVerb, whereVerb, stateVerb, runtimeConfigVerb, pauseImageVerb, linkVerb,
+/** In the order of `shoal --help`. */
+export const verbGroups: readonly VerbGroup[] = [
+  {
+    title: 'Applications',
+    verbs: [
+      deployVerb,
+      lsVerb,
+      psVerb,
+      logsVerb,
+      execVerb,
+      runVerb,
+      restartVerb,
+      stopVerb,
+      startVerb,
+      scaleVerb,
+      cpVerb,
+      portForwardVerb,
+      historyVerb,
+      rollbackVerb,
+      undeployVerb,
+    ],
+  },
+  { title: 'Status and troubleshooting', verbs: [statusVerb, whyVerb, doctorVerb, dashboardVerb, diffVerb, undoVerb] },
+  {
+    title: 'Data',
+    verbs: [
+      backupVerb,
+      restoreVerb,
+      volumeListVerb,
+      ...replacingVerbs,
+      volumeBackupVerb,
+      volumeRestoreVerb,
+      volumeAbandonVerb,
+      volumeDeletedVerb,
+      volumePurgeVerb,
+      imageLoadVerb,
+    ],
+  },
+  {
+    title: 'Machines',
+    verbs: [
+      addVerb,
+      upgradeVerb,
+      installVerb,
+      bundleVerb,
+      initVerb,
+      joinVerb,
+      leaveVerb,
+      peerRemoveVerb,
+      peerTrustVerb,
+      tokenCreateVerb,
+      tokenListVerb,
+      tokenDeleteVerb,
+      recoverVerb,
+      daemonVerb,
+    ],
+  },
+  { title: 'Network', verbs: [...acmeVerbs, ingressVerb, overlayVerb, useProxyVerb] },
+  { title: 'Access', verbs: [kubeconfigVerb, ...userVerbs, ...oidcVerbs, ...auditVerbs, keysRotateVerb] },
+  { title: 'Local clusters and development', verbs: [upVerb, demoVerb, downVerb, machineVerb, simVerb, benchVerb] },
+  {
+    title: 'Other',
+    verbs: [
+      completionVerb(() => verbs),
+      yardVerb,
+      relayVerb,
+      whereVerb,
+      stateVerb,
+      runtimeConfigVerb,
+      pauseImageVerb,
+      linkVerb,
+    ],
+  },
 ]
+
+export const verbs: readonly Verb[] = verbGroups.flatMap((group) => group.verbs)

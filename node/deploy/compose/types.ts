@@ -159,6 +159,7 @@ export interface Amounts {
 
 /** `deploy`, with the older keys that mean the same, such as `mem_limit`, `scale` and `restart`. */
 export interface Deploy {
+  readonly schedule?: Schedule | undefined
   readonly mode: 'replicated' | 'global' | 'replicated-job'
   /** Undefined if the file does not say: one, and whoever scales it later is not overruled. */
   readonly replicas: number | undefined
@@ -176,6 +177,12 @@ export interface Deploy {
   readonly maxAttempts: number | undefined
   readonly endpointMode: 'vip' | 'dnsrr'
   readonly labels: Readonly<Record<string, string>>
+}
+
+/** `x-shoal.schedule` and `x-shoal.timezone` of a service. */
+export interface Schedule {
+  readonly cron: string
+  readonly timeZone: string
 }
 
 /** `x-shoal` of a service: under which names it is on the web. */

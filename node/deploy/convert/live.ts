@@ -1,6 +1,6 @@
 // Reads from converted or live objects what their Pods run and mount. Pure.
 import { posix } from 'node:path'
-import type { PodSpec, Volume } from '../../objects/generated/core-v1.ts'
+import type { PodSpec, PodTemplateSpec, Volume } from '../../objects/generated/core-v1.ts'
 import { type ProjectObject, serviceLabel } from './types.ts'
 
 /** A mount of a service's own container. */
@@ -14,11 +14,15 @@ export interface LiveMount {
   readonly pod: PodSpec
 }
 
-/** The spec of the object's Pods, if it runs any. */
-export function podSpecOf(object: ProjectObject): PodSpec | undefined {
+/** The template of the object's Pods, if it runs any. */
+export function templateOf(object: ProjectObject): PodTemplateSpec | undefined {
+  if (object.kind === 'CronJob') return object.spec?.jobTemplate.spec?.template
   const hasTemplate = object.kind === 'Deployment' || object.kind === 'DaemonSet' || object.kind === 'Job'
-  return hasTemplate ? object.spec?.template.spec : undefined
+  return hasTemplate ? object.spec?.template : undefined
 }
+
+/** The spec of the object's Pods, if it runs any. */
+export const podSpecOf = (object: ProjectObject): PodSpec | undefined => templateOf(object)?.spec
 
 /** A copy of the object whose Pods have this spec. */
 export function withPodSpec<T extends ProjectObject>(object: T, changes: Partial<PodSpec>): T {

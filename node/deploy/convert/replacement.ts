@@ -25,6 +25,7 @@ export function isJob(service: Service, exposure: Exposure, converting: Converti
   const conditions = project.services.flatMap(({ dependsOn }) =>
     dependsOn.filter((each) => each.service === service.name).map(({ condition }) => condition),
   )
+  if (deploy.schedule !== undefined) return true
   if (deploy.mode === 'replicated-job' || conditions.includes('service_completed_successfully')) return true
   const isNotRestarted = deploy.restart === undefined ? looksLikeTask(service, converting) : deploy.restart === 'no'
   const runsOnce = isNotRestarted && deploy.mode === 'replicated' && (command ?? entrypoint) !== undefined

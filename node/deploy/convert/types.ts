@@ -8,7 +8,7 @@
 // The same project and options give the same objects, byte for byte.
 import type { ImageConfig } from '../../images/model/config.ts'
 import type { DaemonSet, Deployment } from '../../objects/generated/apps-v1.ts'
-import type { Job } from '../../objects/generated/batch-v1.ts'
+import type { CronJob, Job } from '../../objects/generated/batch-v1.ts'
 import type { ConfigMap, Namespace, PersistentVolumeClaim, Secret, Service } from '../../objects/generated/core-v1.ts'
 import type { Ingress, NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import type { Build, Dependency, Finding, Protocol } from '../compose/types.ts'
@@ -75,7 +75,11 @@ export type Typed<Kind extends string, Shape> = Shape & {
  * What runs a service. The name of a Job ends with a hash of its spec: a changed one is a new Job, an unchanged one
  * does not run again.
  */
-export type WorkloadObject = Typed<'Deployment', Deployment> | Typed<'DaemonSet', DaemonSet> | Typed<'Job', Job>
+export type WorkloadObject =
+  | Typed<'Deployment', Deployment>
+  | Typed<'DaemonSet', DaemonSet>
+  | Typed<'Job', Job>
+  | Typed<'CronJob', CronJob>
 
 /**
  * ConfigMaps and Secrets are immutable, and their names end with a hash of their content: earlier revisions need the

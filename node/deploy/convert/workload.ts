@@ -1,12 +1,14 @@
-// The Deployment, DaemonSet or Job that runs a service.
+// The Deployment, DaemonSet, Job or CronJob that runs a service.
 import type { DaemonSetSpec, DeploymentSpec } from '../../objects/generated/apps-v1.ts'
 import type { JobSpec } from '../../objects/generated/batch-v1.ts'
 import type { PodTemplateSpec } from '../../objects/generated/core-v1.ts'
-import { surgeElsewhereAnnotation } from '../../objects/pods/projects.ts'
+import { restartsWithAnnotation, surgeElsewhereAnnotation } from '../../objects/pods/projects.ts'
 import type { Converting } from './converting.ts'
+import { templateOf } from './live.ts'
 import { hashOf, objectName } from './names.ts'
 import { annotationsOf, podTemplate, type ServicePlan } from './pod.ts'
 import { startSecondsOf, wholeSeconds } from './readiness.ts'
+import { cronJobSpec } from './schedule.ts'
 import type { WorkloadObject } from './types.ts'
 
 /** A new Pod must stay ready for so long before an old one stops: a program that ends at once then replaces nothing. */
@@ -82,7 +84,7 @@ function following(template: PodTemplateSpec, others: readonly WorkloadObject[])
   if (others.length === 0) return template
   const annotations = {
     ...template.metadata?.annotations,
-    'shoal.dev/restarts-with': hashOf(others.map(({ spec }) => spec?.template)),
+    [restartsWithAnnotation]: hashOf(others.map(templateOf)),
   }
   return { ...template, metadata: { ...template.metadata, annotations } }
 }
@@ -111,6 +113,10 @@ export function workloadOf(
   const annotations = annotationsOf(service.deploy.labels, service.at('deploy', 'labels'), converting)
   const surge = maySurgeElsewhere(plan) ? { [surgeElsewhereAnnotation]: 'true' } : undefined
   const metadata = converting.metadata(name, service, { ...surge, ...annotations })
+  if (service.deploy.schedule !== undefined) {
+    const spec = cronJobSpec(service, service.deploy.schedule, jobSpec(plan, template), converting)
+    return { apiVersion: 'batch/v1', kind: 'CronJob', metadata, spec }
+  }
   if (plan.isJob) {
     const spec = jobSpec(plan, template)
     return { apiVersion: 'batch/v1', kind: 'Job', metadata: { ...metadata, name: `${name}-${hashOf(spec)}` }, spec }

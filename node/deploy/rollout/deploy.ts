@@ -18,8 +18,9 @@ import { prune } from './pruning.ts'
 import { readRunning } from './reading.ts'
 import { type Failure, rollOut, type RolloutResult, type Step } from './rollout.ts'
 import { type Session, type SessionDeps, sessionOf } from './session.ts'
+import { isStopped, replicasOf, startPatch } from './stopping.ts'
 import { markFinished, noteUnfinished, readUnfinished } from './unfinished.ts'
-import { apply, rehearseAll, remove } from './writing.ts'
+import { apply, patch, rehearseAll, remove } from './writing.ts'
 
 /** Keeps the project's history. It is called under the lock. */
 export interface Recorder {
@@ -104,6 +105,23 @@ async function prepare(session: Session, conversion: Conversion): Promise<Prepar
   return { live, running, plan, imports, earlier, hasWorkedOut }
 }
 
+/** As `docker compose up` does, a deployment starts a service that was stopped. */
+async function applyAndStart(
+  session: Session,
+  { service, object }: Workload,
+  present: ProjectObject | undefined,
+): Promise<void> {
+  await apply(session, object)
+  if (present === undefined) return
+  const replicas = replicasOf(object)
+  if (isStopped(present)) {
+    session.say(`${service}: was stopped, and is started again`)
+    await patch(session, present, startPatch(present, replicas))
+  } else if (replicas !== undefined && replicas !== replicasOf(present)) {
+    session.say(`${service}: scaling from ${replicasOf(present)} to ${replicas}, as deploy.replicas says`)
+  }
+}
+
 function stepsOf(session: Session, { workloads }: Conversion, { running, plan, earlier }: Prepared): readonly Step[] {
   return workloads.map((workload) => {
     const key = keyOf(workload.object)
@@ -115,7 +133,7 @@ function stepsOf(session: Session, { workloads }: Conversion, { running, plan, e
     const isWritten = plan.writes.some((object) => keyOf(object) === key)
     return {
       workload,
-      write: isWritten ? () => apply(session, workload.object) : undefined,
+      write: isWritten ? () => applyAndStart(session, workload, present) : undefined,
       isTolerated: wasUnwellAlready || isOptional,
     }
   })

@@ -111,6 +111,7 @@ function rolloutOfJob(job: Job, running: Running): Rollout {
 }
 
 function rolloutOf(object: WorkloadObject, running: Running): Rollout {
+  if (object.kind === 'CronJob') return { stage: 'ready', wantedPods: 0, pods: [] }
   if (object.kind === 'Deployment') return rolloutOfDeployment(object, running)
   return object.kind === 'DaemonSet' ? rolloutOfDaemonSet(object, running) : rolloutOfJob(object, running)
 }

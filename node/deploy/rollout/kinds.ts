@@ -1,6 +1,7 @@
 // The kinds of objects that a project consists of, how they are named to people, and whose they are. Pure.
 import {
   configMaps,
+  cronJobs,
   daemonSets,
   deployments,
   ingresses,
@@ -29,6 +30,7 @@ const types = {
   Deployment: deployments,
   DaemonSet: daemonSets,
   Job: jobs,
+  CronJob: cronJobs,
   Ingress: ingresses,
 } satisfies Record<Kind, unknown>
 
@@ -46,7 +48,7 @@ export const keyOf = ({ kind, metadata }: ProjectObject): string => `${kind.toLo
 
 /** Whether it runs Pods. */
 export const isWorkload = (object: ProjectObject): object is WorkloadObject =>
-  object.kind === 'Deployment' || object.kind === 'DaemonSet' || object.kind === 'Job'
+  object.kind === 'Deployment' || object.kind === 'DaemonSet' || object.kind === 'Job' || object.kind === 'CronJob'
 
 /** Whether it holds data. */
 export const isVolume = ({ kind }: ProjectObject): boolean => kind === 'PersistentVolumeClaim'

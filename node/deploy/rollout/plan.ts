@@ -5,10 +5,12 @@ import type { JsonObject } from '../../objects/json.ts'
 import { hostPorts, portsConflict } from '../../objects/pods/host-ports.ts'
 import { podReferences } from '../../objects/pods/references.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
+import { podSpecOf, templateOf } from '../convert/live.ts'
 import type { ProjectObject, WorkloadObject } from '../convert/types.ts'
 import { endOf, type Running } from './health.ts'
 import { isSuperseded } from './jobs.ts'
 import { isVolume, isWorkload, keyOf, serviceOf } from './kinds.ts'
+import { isStopped } from './stopping.ts'
 
 /** From what is to what should be. */
 export interface Plan {
@@ -46,7 +48,7 @@ export function contentOf(object: unknown): unknown {
   return { ...object, metadata: { labels, annotations }, status: undefined }
 }
 
-const podOf = (object: WorkloadObject): Pod => ({ metadata: {}, spec: object.spec?.template.spec })
+const podOf = (object: WorkloadObject): Pod => ({ metadata: {}, spec: podSpecOf(object) })
 /** A copy that the functions for untyped objects can read. */
 export const asJson = (value: unknown): JsonObject => JSON.parse(JSON.stringify(value ?? {}))
 const claimsOf = (object: WorkloadObject): ReadonlySet<string> => podReferences(asJson(podOf(object))).claims
@@ -86,6 +88,7 @@ export function planDeployment(view: DeploymentView): Plan {
     const present = live.get(keyOf(object))
     if (present === undefined || isSpent(present)) return true
     // In this form `shoal undo` brings back a Job that had completed.
+    if (isStopped(present)) return true
     if (present.kind === 'Job' && present.spec?.completions === 0) return false
     return !isEqual(contentOf(present), contentOf(view.rehearsed.get(keyOf(object))))
   }
@@ -147,7 +150,7 @@ export function planGoingBack(earlier: readonly Earlier[], live: readonly Projec
 /** The keys of the ConfigMaps and Secrets that a Pod needs, or would need after `kubectl rollout undo`. */
 export function filesInUse({ workloads, replicaSets, revisions, pods }: Running): ReadonlySet<string> {
   const ofRevisions = revisions.map(({ data }) => objectIn(asJson(data), 'spec', 'template'))
-  const ofTemplates = [...workloads, ...replicaSets].map(({ spec }) => spec?.template)
+  const ofTemplates = [...workloads.map(templateOf), ...replicaSets.map(({ spec }) => spec?.template)]
   const references = [...ofRevisions, ...ofTemplates, ...pods].map((pod) => podReferences(asJson(pod)))
   return new Set(
     references.flatMap(({ configMaps, secrets }) => [

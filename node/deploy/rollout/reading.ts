@@ -1,4 +1,5 @@
 // Reads what a project's namespace holds, whoever made it.
+import { ifOutOfReach } from '../../client/errors.ts'
 import { groupVersion, type ResourceType } from '../../client/resource-types.ts'
 import * as types from '../../client/resource-types.ts'
 import type { ApiObject } from '../../client/types.ts'
@@ -37,6 +38,8 @@ export async function readWorkloads(place: Place): Promise<readonly WorkloadObje
     typed(place, 'Deployment', types.deployments),
     typed(place, 'DaemonSet', types.daemonSets),
     typed(place, 'Job', types.jobs),
+    // A role that was written for deployments without schedules may not list these.
+    typed(place, 'CronJob', types.cronJobs).catch(ifOutOfReach([])),
   ])
   return lists.flat()
 }

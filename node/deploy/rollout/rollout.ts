@@ -1,6 +1,7 @@
 // Rolls workloads out in the order of `depends_on`, tells how each stands whenever that changes, and ends when all are
 // done or one has failed. It takes nothing back.
 import type { Dependency } from '../compose/types.ts'
+import { podSpecOf } from '../convert/live.ts'
 import type { Workload } from '../convert/types.ts'
 import { healthOf, type Running } from './health.ts'
 import { keyOf } from './kinds.ts'
@@ -42,7 +43,7 @@ export function rollOut(
 }
 
 function hasVolume({ workload }: Step): boolean {
-  const volumes = workload.object.spec?.template.spec?.volumes ?? []
+  const volumes = podSpecOf(workload.object)?.volumes ?? []
   return volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined)
 }
 

@@ -80,6 +80,7 @@ export function meets({ health }: Verdict, condition: Condition): boolean {
 export function wordsOf({ kind }: Workload['object'], { health, isDone, failure }: Verdict): string | undefined {
   const { stage, readyPods, wantedPods, obstacle, isDown, restarts } = health
   if (failure !== undefined) return failure
+  if (kind === 'CronJob') return 'scheduled'
   if (stage === 'completed') return 'completed'
   if (kind === 'Job' && stage !== 'pending') return 'running'
   if (isDone && wantedPods === 0) return 'has no Pod to run'

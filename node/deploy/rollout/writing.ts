@@ -1,6 +1,8 @@
 // The three writes of a deployment: an object is applied, put back as it was, or removed. Each may be done twice.
 import { compact } from '../../client/client.ts'
 import { ApiError, ifAlreadyExists, ifNotFound, isNotFound } from '../../client/errors.ts'
+import type { JsonObject } from '../../objects/json.ts'
+import { podSpecOf } from '../convert/live.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { objectRefused, objectStays } from './errors.ts'
 import { isVolume, isWorkload, keyOf, manager, typeOf } from './kinds.ts'
@@ -74,6 +76,12 @@ async function writeOrReplace(session: Session, object: ProjectObject, write: ()
 export const apply = (session: Session, object: ProjectObject): Promise<void> =>
   writeOrReplace(session, object, () => sendApply(session, object, {}))
 
+/** A merge patch. Later deployments keep the fields that it adds, unless the project sets them too. */
+export async function patch(session: Session, { kind, metadata }: ProjectObject, changes: JsonObject): Promise<void> {
+  await session.checkpoint()
+  await session.client.resource(typeOf(kind)).patch(metadata.name, session.namespace, changes)
+}
+
 /** Makes an object what it was when it was read, with all that others had set in it. Throws SHOAL_OBJECT_REFUSED. */
 export async function putBack(session: Session, object: ProjectObject): Promise<void> {
   const api = session.client.resource(typeOf(object.kind))
@@ -100,8 +108,7 @@ export function withoutSelector(object: ProjectObject): ProjectObject {
   return { ...object, spec: { ...object.spec, selector: undefined, template: { ...template, metadata } } }
 }
 
-const graceMsOf = (object: ProjectObject): number =>
-  (isWorkload(object) ? (object.spec?.template.spec?.terminationGracePeriodSeconds ?? 0) : 0) * 1000
+const graceMsOf = (object: ProjectObject): number => (podSpecOf(object)?.terminationGracePeriodSeconds ?? 0) * 1000
 
 /** Deletes objects, and waits until they are gone; a workload is gone after its Pods. Throws SHOAL_OBJECT_STAYS. */
 export async function remove(session: Session, objects: readonly ProjectObject[]): Promise<void> {

@@ -90,3 +90,7 @@ export function originText(origin: ProjectOrigin): string {
   const { remotes, path } = origin.repository
   return [remotes[0], path].filter((part) => part !== '').join('/')
 }
+
+/** A reference to an image, shortened for a table. */
+export const shortImage = (image: string): string =>
+  image.replace(/^shoal\.internal\/[^@]*/, 'built').replace(/@sha256:(\w{8})\w*$/, '@$1')

@@ -7,6 +7,7 @@ import { findingText } from '../../../node/deploy/compose/errors.ts'
 import { readProject } from '../../../node/deploy/compose/project.ts'
 import type { Project, ReadOptions } from '../../../node/deploy/compose/types.ts'
 import { convert } from '../../../node/deploy/convert/convert.ts'
+import { podSpecOf } from '../../../node/deploy/convert/live.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../../node/deploy/convert/types.ts'
 import type { Container, PodSpec } from '../../../node/objects/generated/core-v1.ts'
 
@@ -73,10 +74,8 @@ export class Converted {
   }
 
   pod(service: string): PodSpec {
-    return required(
-      this.conversion.workloads.find((workload) => workload.service === service)?.object.spec?.template.spec,
-      `a Pod of ${service}`,
-    )
+    const workload = this.conversion.workloads.find((each) => each.service === service)
+    return required(workload && podSpecOf(workload.object), `a Pod of ${service}`)
   }
 
   container(service: string): Container {

@@ -1,6 +1,7 @@
 // Reads `deploy` of a service, with the older keys that say the same (Compose Specification, "Deploy").
+import { isTimeZone, parseSchedule } from '../../../objects/cron.ts'
 import type { Field } from '../field.ts'
-import type { Deploy } from '../types.ts'
+import type { Deploy, Schedule } from '../types.ts'
 import type { Reading } from './reading.ts'
 
 /** How many GPUs the requests for devices ask for. */
@@ -46,6 +47,24 @@ function modeOf(field: Field, { findings }: Reading): Deploy['mode'] {
   return 'replicated-job'
 }
 
+function scheduleOf(service: Field): Schedule | undefined {
+  const schedule = service.get('x-shoal').get('schedule')
+  const zone = service.get('x-shoal').get('timezone')
+  const cron = schedule.text()
+  if (cron === undefined) {
+    if (zone.text() !== undefined) throw zone.mistake('needs x-shoal.schedule')
+    return undefined
+  }
+  const timeZone = zone.text() ?? 'Etc/UTC'
+  if (!isTimeZone(timeZone)) throw zone.mistake('must be a time zone such as Europe/Berlin')
+  if (cron.includes('TZ')) throw schedule.mistake('cannot name a time zone; use x-shoal.timezone')
+  const parsed = parseSchedule(cron, timeZone)
+  if (!parsed.ok) throw schedule.mistake(`must be a cron schedule such as "0 3 * * *": ${parsed.message}`)
+  if (service.get('deploy').get('mode').text() === 'global')
+    throw schedule.mistake('cannot go together with deploy.mode: global')
+  return { cron, timeZone }
+}
+
 /** The first that is given. Docker takes 0 for no limit. */
 const amount = (...given: readonly (number | undefined)[]): number | undefined =>
   given.find((each) => each !== undefined && each > 0)
@@ -64,6 +83,7 @@ export function readDeploy(service: Field, reading: Reading): Deploy {
   const scale = service.get('scale').count()
   return {
     mode: modeOf(deploy.get('mode'), reading),
+    schedule: scheduleOf(service),
     replicas: deploy.get('replicas').count() ?? scale,
     limits: {
       cpus: amount(limits.get('cpus').fraction(), service.get('cpus').fraction()),

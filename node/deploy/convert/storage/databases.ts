@@ -4,7 +4,9 @@ import { isWithin } from '../../compose/disk.ts'
 import { plainMount } from '../../compose/service/storage.ts'
 import type { Mount, Service } from '../../compose/types.ts'
 
-const databaseImage = /(^|\/)(postgres|postgresql|postgis|pgvector|timescaledb|mysql|mariadb|mongo|mongodb)([:@]|$)/
+/** Matches the references of their images. */
+export const databaseImage =
+  /(^|\/)(postgres|postgresql|postgis|pgvector|timescaledb|mysql|mariadb|mongo|mongodb)([:@]|$)/
 
 /** Whether a path in a container is where such a database has its files. */
 export const isDatabaseFolder = (target: string): boolean =>

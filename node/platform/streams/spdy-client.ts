@@ -3,7 +3,9 @@
 // dictionary; those that come back are skipped. There are no flow control windows: the runtime's library keeps none.
 // Source: SPDY Protocol - Draft 3.1, sections 2.2 and 2.6; RFC 1950 and RFC 1951 section 3.2.4 (stored blocks).
 import type { Duplex } from 'node:stream'
-import { maxSpdyFrameBytes } from '../limits.ts'
+
+/** Largest SPDY frame accepted from either side; a larger one ends the stream. */
+const maxSpdyFrameBytes = 16 * 1024 * 1024
 
 const controlBit = 0x80
 const version = 3

@@ -1,0 +1,210 @@
+// `shoal logs SERVICE`: the logs of all replicas. With --follow it keeps looking for new Pods and restarted containers,
+// and continues after the last line when a connection breaks.
+import { once } from 'node:events'
+import { styleText } from 'node:util'
+import { delay } from '../../base/clock.ts'
+import { messageOf } from '../../base/errors.ts'
+import { ApiError, isNotFound } from '../../client/errors.ts'
+import { serviceNotRunning } from '../../deploy/operating/errors.ts'
+import {
+  containerOf,
+  containerStatusOf,
+  isOneOff,
+  readPods,
+  readServices,
+  replicasIn,
+  selectServices,
+} from '../../deploy/operating/services.ts'
+import { serviceOf } from '../../deploy/rollout/kinds.ts'
+import type { Pod } from '../../objects/generated/core-v1.ts'
+import { badArgument } from '../errors.ts'
+import { pastTime } from '../past-time.ts'
+import { plainLine } from '../pod-words.ts'
+import { openBody } from '../streams/dial.ts'
+import { type LogLine, logLines, logTime, mergedByTime } from '../streams/log-lines.ts'
+import { type CliContext, type FlagLists, type Flags, integerFlag } from '../verb.ts'
+import { indexOf, type ProjectConnection, textFlag, withProject } from './project.ts'
+
+const lookEveryMs = 1_000
+const colours = ['cyan', 'yellow', 'green', 'magenta', 'blue'] as const
+
+/** Which lines are wanted. Times are as in `LogLine`. */
+interface Range {
+  readonly tail?: number | undefined
+  readonly since?: string | undefined
+  readonly until?: string | undefined
+}
+
+interface Reading {
+  readonly project: ProjectConnection
+  readonly range: Range
+  readonly findPods: () => Promise<readonly Pod[]>
+  readonly print: (pod: Pod, line: LogLine) => Promise<void>
+  readonly warn: (pod: Pod, error: unknown) => void
+}
+
+/** How far the log of a Pod has been followed. */
+interface Cursor {
+  /** The container that ran when the command began. Only its log is cut by --tail. */
+  readonly initialRun: string | undefined
+  time?: string
+  /** The last container whose log was read to its end. */
+  finishedRun?: string | undefined
+  isOpen?: boolean
+  hasWarned?: boolean
+}
+
+function rangeOf(flags: Flags): Range {
+  const tail = flags['tail'] === undefined ? 'lines' : 'tail'
+  const [since, until] = ['since', 'until'].map((name) => {
+    const text = textFlag(flags, name)
+    return text === undefined ? undefined : logTime(pastTime(text, Date.now(), name))
+  })
+  return { since, until, tail: (flags[tail] ?? 'all') === 'all' ? undefined : integerFlag(flags, tail, 0, 0, 1e9) }
+}
+
+/** The ID of the newest container that has started. */
+function runOf(pod: Pod): string | undefined {
+  const { state, lastState, containerID } = containerStatusOf(pod) ?? {}
+  return state?.waiting === undefined ? containerID : lastState?.terminated?.containerID
+}
+
+/** Without a signal it ends with the lines that there are. */
+async function* linesOf(
+  { access }: ProjectConnection,
+  pod: Pod,
+  { tail, since }: Range,
+  signal?: AbortSignal,
+): AsyncGenerator<LogLine> {
+  const query = new URLSearchParams({
+    container: containerOf(pod),
+    timestamps: 'true',
+    follow: String(signal !== undefined),
+  })
+  if (tail !== undefined) query.set('tailLines', String(tail))
+  if (since !== undefined) query.set('sinceTime', since.replace(/\.\d+/, ''))
+  for await (const line of logLines(await openBody({ access, pod, subresource: 'log', query, signal }))) {
+    if (since === undefined || line.time > since) yield line
+  }
+}
+
+function printer(flags: Flags, pods: readonly Pod[]): Reading['print'] {
+  const prefixes = new Map<string, string>()
+  const width = Math.max(0, ...pods.map(({ metadata }) => metadata.name?.length ?? 0))
+  const prefixOf = (name: string): string => {
+    if (flags['log-prefix'] === false) return ''
+    const plain = `${name.padEnd(width)} | `
+    return flags['color'] === false ? plain : styleText(colours[prefixes.size % colours.length] ?? 'cyan', plain)
+  }
+  let drained: Promise<unknown> | undefined
+  return async ({ metadata: { name = '' } }, { time, text }) => {
+    const prefix = prefixes.get(name) ?? prefixOf(name)
+    prefixes.set(name, prefix)
+    if (process.stdout.write(`${prefix}${flags['timestamps'] === true ? `${time} ` : ''}${text}\n`)) return
+    drained ??= once(process.stdout, 'drain').finally(() => (drained = undefined))
+    await drained
+  }
+}
+
+/** A log that cannot be read does not hide the others, but makes the exit status 1. */
+async function printOnce({ project, range, print, warn }: Reading, pods: readonly Pod[]): Promise<number> {
+  let status = 0
+  async function* read(pod: Pod): AsyncGenerator<LogLine & { readonly pod: Pod }> {
+    try {
+      for await (const line of linesOf(project, pod, range)) {
+        if (range.until !== undefined && line.time >= range.until) return
+        yield { ...line, pod }
+      }
+    } catch (error) {
+      if (isNotFound(error) || pod.metadata.deletionTimestamp !== undefined) return
+      warn(pod, error)
+      status = 1
+    }
+  }
+  for await (const line of mergedByTime(pods.map(read))) await print(line.pod, line)
+  return status
+}
+
+async function followPod(
+  { project, range, print, warn }: Reading,
+  pod: Pod,
+  cursor: Cursor,
+  end: AbortController,
+): Promise<void> {
+  const tail = cursor.time === undefined && cursor.initialRun === runOf(pod) ? range.tail : undefined
+  cursor.isOpen = true
+  try {
+    for await (const line of linesOf(
+      project,
+      pod,
+      { tail, since: cursor.time ?? range.since },
+      AbortSignal.any([end.signal]),
+    )) {
+      if (line.time > (cursor.time ?? '')) cursor.time = line.time
+      cursor.hasWarned = false
+      await print(pod, line)
+    }
+    if (containerStatusOf(pod)?.state?.running === undefined) cursor.finishedRun = runOf(pod)
+  } catch (error) {
+    if (error instanceof ApiError && [401, 403].includes(error.code)) end.abort(error)
+    const isExpected = end.signal.aborted || isNotFound(error) || pod.metadata.deletionTimestamp !== undefined
+    if (!isExpected && cursor.hasWarned !== true) warn(pod, error)
+    cursor.hasWarned = true
+  } finally {
+    cursor.isOpen = false
+  }
+}
+
+async function follow(reading: Reading, initial: readonly Pod[]): Promise<never> {
+  const end = new AbortController()
+  const cursors = new Map<string | undefined, Cursor>(
+    initial.map((pod) => [pod.metadata.uid, { initialRun: runOf(pod) }]),
+  )
+  try {
+    for (let pods = initial; ; pods = await reading.findPods()) {
+      for (const pod of pods) {
+        const cursor = cursors.get(pod.metadata.uid) ?? { initialRun: undefined }
+        cursors.set(pod.metadata.uid, cursor)
+        if (cursor.isOpen !== true && cursor.finishedRun !== runOf(pod)) void followPod(reading, pod, cursor, end)
+      }
+      await delay(reading.project.clock, lookEveryMs)
+      end.signal.throwIfAborted()
+    }
+  } finally {
+    end.abort()
+  }
+}
+
+/** The output of an attached `shoal run` has gone to its caller, and may be a whole dump. */
+const hasLog = (pod: Pod): boolean =>
+  runOf(pod) !== undefined && !(isOneOff(pod) && pod.spec?.containers[0]?.stdin === true)
+
+/** Answers the exit status. */
+export function runLogs(
+  context: CliContext,
+  names: readonly string[],
+  flags: Flags,
+  lists: FlagLists,
+): Promise<number> {
+  const range = rangeOf(flags)
+  const index = indexOf(flags)
+  if (index !== undefined && names.length !== 1)
+    throw badArgument.make({ argument: '--index', expected: 'exactly one service' })
+  return withProject(context, flags, lists, async (project) => {
+    const services = selectServices(project, await readServices(project), names)
+    const findPods = async (): Promise<readonly Pod[]> => {
+      const all = await readPods(project, names.length === 0 ? undefined : services)
+      return (index === undefined ? all : replicasIn(all).slice(index - 1, index)).filter(hasLog)
+    }
+    const pods = await findPods()
+    const service = services.map(serviceOf).join(', ')
+    if (pods.length === 0 && index !== undefined)
+      throw serviceNotRunning.make({ service, reason: `has no replica ${index} with a log` })
+    if (pods.length === 0)
+      context.err(`No container of ${service || project.project} has a log; see \`shoal ps --all\`.`)
+    const warn: Reading['warn'] = (pod, error) =>
+      context.err(plainLine(`warning: cannot read the log of ${pod.metadata.name}: ${messageOf(error)}`))
+    const reading = { project, range, findPods, warn, print: printer(flags, pods) }
+    return flags['follow'] === true && range.until === undefined ? follow(reading, pods) : printOnce(reading, pods)
+  })
+}

@@ -1,0 +1,46 @@
+// What the commands for a deployed project share: the connection to it, and the flags that pick a container.
+import { findService, pickReplica, type ProjectPlace, readPods, readServices } from '../../deploy/operating/services.ts'
+import { deployedProject } from '../../deploy/rollout/undeploy.ts'
+import type { Pod } from '../../objects/generated/core-v1.ts'
+import { type Connection, withConnection } from '../deploying/connection.ts'
+import { projectNamespace } from '../deploying/project-name.ts'
+import { type CliContext, type FlagLists, type Flags, integerFlag } from '../verb.ts'
+
+/** The highest number that `--index` and `shoal scale` take. */
+export const maxReplicas = 10_000
+
+/** A cluster, and a project that is deployed there. */
+export type ProjectConnection = Connection & ProjectPlace
+
+/** Runs `use` with the project of `-p` or of this folder. Throws SHOAL_NOT_DEPLOYED. */
+export function withProject<T>(
+  context: CliContext,
+  flags: Flags,
+  lists: FlagLists,
+  use: (project: ProjectConnection) => Promise<T>,
+): Promise<T> {
+  const namespace = projectNamespace(context, flags, lists)
+  return withConnection(context, flags, async (connection) => {
+    const project = await deployedProject(connection.client, namespace)
+    return use({ ...connection, namespace, project })
+  })
+}
+
+/** The value of a flag that takes one. */
+export function textFlag(flags: Flags, name: string): string | undefined {
+  const value = flags[name]
+  return typeof value === 'string' ? value : undefined
+}
+
+/** `--index`. As for Docker Compose, 0 means any replica. */
+export const indexOf = (flags: Flags): number | undefined => integerFlag(flags, 'index', 0, 0, maxReplicas) || undefined
+
+/** All Pods of a service. Throws SHOAL_NO_SUCH_SERVICE. */
+export async function podsOfService(project: ProjectPlace, service: string): Promise<readonly Pod[]> {
+  return readPods(project, [findService(project, await readServices(project), service)])
+}
+
+/** The running replica that the flags mean. */
+export async function chosenReplica(project: ProjectPlace, service: string, flags: Flags): Promise<Pod> {
+  return pickReplica(service, await podsOfService(project, service), indexOf(flags))
+}

@@ -1,0 +1,222 @@
+// `shoal run`: a command in a new container with the image, variables and volumes of a deployed service.
+import { randomBytes } from 'node:crypto'
+import { Writable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { literal } from '../../deploy/convert/environment.ts'
+import { podSpecOf } from '../../deploy/convert/live.ts'
+import { aloneLabel } from '../../deploy/convert/placement.ts'
+import type { WorkloadObject } from '../../deploy/convert/types.ts'
+import { oneOffJob, type VolumeAccess } from '../../deploy/operating/one-off-job.ts'
+import {
+  containerOf,
+  containerStatusOf,
+  findService,
+  isRunning,
+  readPods,
+  readServices,
+} from '../../deploy/operating/services.ts'
+import { needsExclusiveAccess } from '../../deploy/operating/writers.ts'
+import { serviceOf } from '../../deploy/rollout/kinds.ts'
+import { isStopped, replicasOf } from '../../deploy/rollout/stopping.ts'
+import type { Job } from '../../objects/generated/batch-v1.ts'
+import type { Container, Pod } from '../../objects/generated/core-v1.ts'
+import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
+import { untilInterrupted } from '../deploying/watching.ts'
+import { flagUnsupported } from '../errors.ts'
+import { openBody } from '../streams/dial.ts'
+import { commandNotStarted, streamLost } from '../streams/errors.ts'
+import { type CommandStreams, remoteCommand, runtimeCause } from '../streams/remote-command.ts'
+import { gateCommand, throughGate } from '../streams/start-gate.ts'
+import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import { asUser, ownStreams } from './commands.ts'
+import { OneOffRun } from './one-off.ts'
+import { type ProjectConnection, textFlag, withProject } from './project.ts'
+import { type RunRequest, runRequest } from './run-request.ts'
+
+/** How long a container that has ended stays in `shoal ps --all`. */
+const keptSeconds = 3_600
+const interruptedStatus = 130
+
+/** Without `command`, the entrypoint is the image's and is not known here. */
+type Program = Pick<Container, 'command' | 'args'>
+
+interface Plan {
+  readonly request: RunRequest
+  readonly flags: Flags
+  readonly object: WorkloadObject
+  readonly program: Program
+  readonly volumes: VolumeAccess
+  /** Undefined with --detach. */
+  readonly streams: CommandStreams | undefined
+}
+
+async function programOf(
+  _project: ProjectConnection,
+  object: WorkloadObject,
+  { entrypoint, command }: RunRequest,
+): Promise<Program> {
+  if (entrypoint !== undefined) return { command: [...entrypoint, ...command].map(literal) }
+  const own = podSpecOf(object)?.containers[0]
+  const args = command.length > 0 ? command.map(literal) : own?.args
+  if (own?.command !== undefined) return { command: own.command, args }
+  return { args }
+}
+
+async function volumeAccessOf(
+  project: ProjectConnection,
+  object: WorkloadObject,
+  { entrypoint = [], command }: RunRequest,
+): Promise<VolumeAccess> {
+  if (!needsExclusiveAccess(object, [...entrypoint, ...command])) return 'shared'
+  const writers = (await readPods(project, [object])).filter(
+    (pod) => !isPodTerminal(pod) && pod.metadata.labels?.[aloneLabel] !== undefined,
+  )
+  return writers.length === 0 && (isStopped(object) || replicasOf(object) === 0) ? 'exclusive' : 'read-only'
+}
+
+/** Some shells drop variables with names such as `discovery.type`. The kubelet fills in their values here. */
+function restoringVariables({ object, request }: Plan): readonly string[] {
+  const own = podSpecOf(object)?.containers[0]?.env ?? []
+  const names = [...own.map(({ name }) => name), ...request.variables.keys()].filter(
+    (name) => !/^[a-z_]\w*$/i.test(name),
+  )
+  return names.length === 0 ? [] : ['env', '--', ...names.map((name) => `${name}=$(${name})`)]
+}
+
+function jobOf(plan: Plan, isGated: boolean): Job {
+  const { request, flags, object, program, volumes, streams } = plan
+  const shells = [...(isGated ? gateCommand : []), ...(request.userName === undefined ? [] : asUser(request.userName))]
+  const prefix = shells.length === 0 ? [] : [...shells.map(literal), ...restoringVariables(plan)]
+  const stdin = isGated || streams?.stdin !== undefined
+  return oneOffJob(object, {
+    name: textFlag(flags, 'name') ?? `${serviceOf(object)}-run-${randomBytes(3).toString('hex')}`,
+    container: {
+      command: program.command && [...prefix, ...program.command],
+      args: program.args,
+      stdin,
+      stdinOnce: stdin,
+      tty: stdin && streams?.tty === true,
+      workingDir: textFlag(flags, 'workdir'),
+      imagePullPolicy: request.imagePullPolicy,
+    },
+    variables: [...request.variables.keys()],
+    annotations: request.annotations,
+    security: request.security,
+    volumes,
+    // This command must still find the Pod, to tell whether it started.
+    keptSeconds: flags['rm'] === true && streams === undefined ? 10 : keptSeconds,
+  })
+}
+
+/** For a command that has started already. Its output comes from the log, so nothing is missed. */
+async function joinLate(
+  { access }: ProjectConnection,
+  pod: Pod,
+  { stdin, tty = false, signal }: CommandStreams,
+): Promise<void> {
+  const printLog = async (follow: boolean): Promise<void> => {
+    const query = new URLSearchParams({ container: containerOf(pod), follow: String(follow) })
+    const log = await openBody({ access, pod, subresource: 'log', query, signal })
+    await pipeline(log, process.stdout, { end: false }).catch((error: unknown) => {
+      throw streamLost.make({ pod: pod.metadata.name ?? '' }, error)
+    })
+  }
+  if (stdin === undefined || !isRunning(pod)) return printLog(true)
+  // The container may end at any moment. The caller learns of that from its status.
+  const unlessEnded = (error: unknown): void => {
+    if (!(error instanceof Error && /container not found|CONTAINER_EXITED|no running task/.test(error.message)))
+      throw error
+  }
+  if (tty) {
+    await printLog(false)
+    process.stderr.write('If you see no prompt, press Enter.\n')
+  }
+  const stdout = tty ? process.stdout : new Writable({ write: (_bytes, _encoding, done) => done() })
+  const attached = remoteCommand(access, pod, 'attach', { stdin, stdout, tty, signal }).catch(unlessEnded)
+  await Promise.all([attached, tty ? undefined : printLog(true)])
+}
+
+async function runOnce(
+  context: CliContext,
+  project: ProjectConnection,
+  plan: Plan,
+  isGated: boolean,
+  signal: AbortSignal,
+): Promise<number> {
+  const run = await OneOffRun.create(project, jobOf(plan, isGated), plan.request.variables, signal)
+  let isKept = false
+  try {
+    const pod = await run.started()
+    const { reason, message = '' } = containerStatusOf(pod)?.state?.terminated ?? {}
+    if (reason === 'StartError') throw commandNotStarted.make({ pod: run.name, reason: runtimeCause(message) })
+    if (plan.streams === undefined) {
+      isKept = true
+      context.out(pod.metadata.name ?? '')
+      return 0
+    }
+    const streams = { ...plan.streams, signal }
+    if (isGated) await throughGate(streams, (gated) => remoteCommand(project.access, pod, 'attach', gated))
+    else await joinLate(project, pod, streams)
+    const end = await run.ended()
+    if (end.reason === 'OOMKilled') context.err(`${run.name} ran out of memory.`)
+    isKept = plan.flags['rm'] !== true
+    return end.exitCode
+  } catch (error) {
+    if (signal.aborted) return interruptedStatus
+    // A broken connection must not end a migration half-way.
+    isKept = streamLost.is(error)
+    throw error
+  } finally {
+    if (!isKept) await run.remove()
+  }
+}
+
+async function carryOut(
+  context: CliContext,
+  project: ProjectConnection,
+  plan: Plan,
+  signal: AbortSignal,
+): Promise<number> {
+  if (plan.streams === undefined) return runOnce(context, project, plan, false, signal)
+  const fromLog = (cause: string): Promise<number> => {
+    if (plan.streams?.tty !== true)
+      context.err(`warning: ${cause}, so the output comes from the log: it includes stderr, and binary data is damaged`)
+    return runOnce(context, project, plan, false, signal)
+  }
+  if (plan.program.command === undefined) return fromLog("the image's entrypoint is unknown (--entrypoint sets one)")
+  return runOnce(context, project, plan, true, signal).catch((error: unknown) => {
+    if (!commandNotStarted.is(error) || !error.details.reason.includes('"sh"')) throw error
+    return fromLog('the image has no sh')
+  })
+}
+
+/** Answers the command's exit status. */
+export function runRun(context: CliContext, args: readonly string[], flags: Flags, lists: FlagLists): Promise<number> {
+  const request = runRequest(context, args, flags, lists)
+  const { service, userName } = request
+  const streams = flags['detach'] === true ? undefined : ownStreams(flags)
+  return withProject(context, flags, lists, async (project) => {
+    const all = await readServices(project)
+    const object = findService(project, all, service)
+    const program = await programOf(project, object, request)
+    if (userName !== undefined && program.command === undefined)
+      throw flagUnsupported.make({
+        flag: `--user ${userName}`,
+        reason: "the image's entrypoint is unknown; give a number, or --entrypoint",
+      })
+    const volumes = flags['share-volumes'] === true ? 'shared' : await volumeAccessOf(project, object, request)
+    if (volumes === 'read-only')
+      context.err(
+        `The volumes are read-only here, since ${service} is using them. To write, stop it first, or pass --share-volumes.`,
+      )
+    const stopped = all.filter((other) => other !== object && isStopped(other)).map(serviceOf)
+    if (stopped.length > 0 && flags['deps'] !== false)
+      context.err(`These services stay stopped: ${stopped.join(', ')}.`)
+    const plan = { request, flags, object, program, volumes, streams }
+    try {
+      return await untilInterrupted(project, (signal) => carryOut(context, project, plan, signal))
+    } finally {
+      streams?.stdin?.destroy()
+    }
+  })
+}

@@ -1,0 +1,243 @@
+// Stops, starts, restarts and scales deployed services, in the order of `depends_on`, and waits for the result.
+import { microTimestamp } from '../../base/clock.ts'
+import { ifNotFound, ifOutOfReach } from '../../client/errors.ts'
+import { pods } from '../../client/resource-types.ts'
+import type { Pod } from '../../objects/generated/core-v1.ts'
+import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
+import { restartsWithAnnotation } from '../../objects/pods/projects.ts'
+import { podSpecOf, templateOf } from '../convert/live.ts'
+import type { Workload, WorkloadObject } from '../convert/types.ts'
+import { readRecord, readRevision } from '../history/store.ts'
+import { objectStays } from '../rollout/errors.ts'
+import { serviceOf } from '../rollout/kinds.ts'
+import { removalMs } from '../rollout/limits.ts'
+import { type Failure, rollOut } from '../rollout/rollout.ts'
+import { pause, type Session } from '../rollout/session.ts'
+import { isStopped, replicasOf, startPatch, stopPatch } from '../rollout/stopping.ts'
+import { patch } from '../rollout/writing.ts'
+import { operationRefused } from './errors.ts'
+import { findService, isOneOff, type ProjectPlace, readPods, readServices, selectServices } from './services.ts'
+import { isOnlyWriter } from './writers.ts'
+
+/** A session under the project's lock. */
+export type ProjectSession = Session & ProjectPlace
+
+/** What the user has chosen. */
+export interface LifecycleOptions {
+  /** How long a container may take to stop, in place of `stop_grace_period`. */
+  readonly graceSeconds?: number | undefined
+  /** How long a service may take to get ready. */
+  readonly timeoutMs?: number | undefined
+  /** False: services with `depends_on.restart` are not restarted with their dependency. */
+  readonly withDependents?: boolean
+  readonly isDryRun?: boolean
+}
+
+/** Each after its dependencies, of which only those among `objects` count. A project without history has no order. */
+async function inOrder(session: Session, objects: readonly WorkloadObject[]): Promise<readonly Workload[]> {
+  const current = (await readRecord(session)).revisions.at(-1)
+  const revision = current && (await readRevision(session, current.number).catch(ifOutOfReach(undefined)))
+  const known = (revision?.services ?? []).filter(({ name }) => objects.some((object) => serviceOf(object) === name))
+  const ordered: Workload[] = []
+  const seen = new Set<WorkloadObject>()
+  const visit = (object: WorkloadObject): void => {
+    if (seen.has(object)) return
+    seen.add(object)
+    const name = serviceOf(object)
+    const { service = name, startSeconds = 0, dependsOn = [] } = known.find((each) => each.name === name) ?? {}
+    const needed = known.filter((other) => dependsOn.some((each) => each.service === other.service))
+    for (const other of objects) if (needed.some((each) => each.name === serviceOf(other))) visit(other)
+    const earlier = dependsOn.filter((each) => ordered.some((other) => other.service === each.service))
+    ordered.push({ service, name, object, startSeconds, dependsOn: earlier })
+  }
+  for (const object of objects) visit(object)
+  return ordered
+}
+
+async function livingPods(session: ProjectSession, object: WorkloadObject): Promise<readonly Pod[]> {
+  return (await readPods(session, [object])).filter((pod) => !isPodTerminal(pod))
+}
+
+/** A grace period cannot be made longer afterwards, so this comes before a controller deletes the Pods. */
+async function deletePods(
+  { client, namespace }: Session,
+  doomed: readonly Pod[],
+  graceSeconds: number | undefined,
+): Promise<void> {
+  for (const { metadata, spec } of doomed) {
+    const drainSeconds = graceSeconds === 0 ? 0 : (spec?.containers[0]?.lifecycle?.preStop?.sleep?.seconds ?? 0)
+    // Zero would remove the object while its container still runs.
+    const options = graceSeconds === undefined ? {} : { gracePeriodSeconds: Math.max(1, graceSeconds + drainSeconds) }
+    await client
+      .resource(pods)
+      .delete(metadata.name ?? '', namespace, options)
+      .catch(ifNotFound(undefined))
+  }
+}
+
+async function stopOne(
+  session: ProjectSession,
+  { service, object }: Workload,
+  graceSeconds: number | undefined,
+): Promise<void> {
+  const { clock, namespace } = session
+  const isTask = object.kind === 'Job' || object.kind === 'CronJob'
+  // A migration or a scheduled run is left to finish.
+  const affected = async (): Promise<readonly Pod[]> =>
+    (await livingPods(session, object)).filter((pod) => !isTask || isOneOff(pod))
+  const direct = (await affected()).filter((pod) => isOneOff(pod) || graceSeconds !== undefined)
+  await deletePods(session, direct, graceSeconds)
+  if (object.kind !== 'Job' && replicasOf(object) !== 0) await patch(session, object, stopPatch(object))
+  const untilMs =
+    clock.bootMs() + removalMs + (graceSeconds ?? podSpecOf(object)?.terminationGracePeriodSeconds ?? 0) * 1000
+  for (let [left] = await affected(); left !== undefined; [left] = await affected()) {
+    if (clock.bootMs() > untilMs) throw objectStays.make({ namespace, object: `pod/${left.metadata.name}` })
+    await pause(session)
+  }
+  const isFinishing = isTask && (await livingPods(session, object)).length > 0
+  session.say(`${service}: ${isFinishing ? 'its current run is left to finish' : 'stopped'}`)
+}
+
+/** Stops the named services or all, each before its dependencies. Their containers of `shoal run` end too. */
+export async function stopServices(
+  session: ProjectSession,
+  names: readonly string[],
+  options: LifecycleOptions,
+): Promise<readonly Failure[]> {
+  let left = await inOrder(session, selectServices(session, await readServices(session), names))
+  if (options.isDryRun === true) return preview(session, left, 'stopped')
+  while (left.length > 0) {
+    const needed = new Set(left.flatMap(({ dependsOn }) => dependsOn.map(({ service }) => service)))
+    const due = left.filter(({ service }) => !needed.has(service))
+    await Promise.all(due.map((workload) => stopOne(session, workload, options.graceSeconds)))
+    left = left.filter((workload) => !due.includes(workload))
+  }
+  return []
+}
+
+function preview({ say }: Session, workloads: readonly Workload[], result: string): readonly Failure[] {
+  for (const { service } of workloads) say(`${service}: would be ${result}`)
+  return []
+}
+
+async function writeAndWait(
+  session: Session,
+  workloads: readonly Workload[],
+  write: (object: WorkloadObject) => Promise<void>,
+  { timeoutMs }: LifecycleOptions,
+): Promise<readonly Failure[]> {
+  const steps = workloads.map((workload) => ({ workload, write: () => write(workload.object), isTolerated: true }))
+  const { fatal, tolerated } = await rollOut(session, steps, timeoutMs)
+  return fatal === undefined ? tolerated : [fatal, ...tolerated]
+}
+
+/** Without a name, Jobs and services with `replicas: 0` are left out. */
+function startable(
+  session: ProjectSession,
+  all: readonly WorkloadObject[],
+  names: readonly string[],
+  operation: string,
+): readonly WorkloadObject[] {
+  if (names.length === 0)
+    return all.filter((object) => object.kind !== 'Job' && (replicasOf(object) !== 0 || isStopped(object)))
+  const named = selectServices(session, all, names)
+  const task = named.find(({ kind }) => kind === 'Job' || (kind === 'CronJob' && operation === 'restart'))
+  if (task === undefined) return named
+  const service = serviceOf(task)
+  throw operationRefused.make({
+    operation,
+    service,
+    reason: `it does not keep running; \`shoal run ${service}\` runs it now`,
+  })
+}
+
+const isDown = (object: WorkloadObject): boolean => isStopped(object) || replicasOf(object) === 0
+
+/** Starts the named services or all. Answers those that do not get ready. */
+export async function startServices(
+  session: ProjectSession,
+  names: readonly string[],
+  options: LifecycleOptions,
+): Promise<readonly Failure[]> {
+  const workloads = await inOrder(session, startable(session, await readServices(session), names, 'start'))
+  if (options.isDryRun === true)
+    return preview(
+      session,
+      workloads.filter(({ object }) => isDown(object)),
+      'started',
+    )
+  const start = async (object: WorkloadObject): Promise<void> => {
+    if (isDown(object) || object.kind === 'CronJob') await patch(session, object, startPatch(object))
+  }
+  return writeAndWait(session, workloads, start, options)
+}
+
+function withDependents(all: readonly Workload[], chosen: readonly WorkloadObject[]): readonly WorkloadObject[] {
+  const restarted = new Map<string, WorkloadObject>()
+  for (const { service, object, dependsOn } of all) {
+    const isServer = (object.kind === 'Deployment' || object.kind === 'DaemonSet') && !isDown(object)
+    const follows = isServer && templateOf(object)?.metadata?.annotations?.[restartsWithAnnotation] !== undefined
+    if (chosen.includes(object) || (follows && dependsOn.some((each) => restarted.has(each.service))))
+      restarted.set(service, object)
+  }
+  return [...restarted.values()]
+}
+
+/** Replaces the Pods of the named services or of all, as a deployment would. Answers those that do not get ready. */
+export async function restartServices(
+  session: ProjectSession,
+  names: readonly string[],
+  options: LifecycleOptions,
+): Promise<readonly Failure[]> {
+  const all = await readServices(session)
+  const named = startable(session, all, names, 'restart')
+  const chosen = options.withDependents === false ? named : withDependents(await inOrder(session, all), named)
+  const workloads = await inOrder(session, chosen)
+  if (options.isDryRun === true) return preview(session, workloads, 'restarted')
+  const annotations = { 'kubectl.kubernetes.io/restartedAt': microTimestamp(session.clock.wallMs()) }
+  const restart = async (object: WorkloadObject): Promise<void> => {
+    if (isDown(object)) return patch(session, object, startPatch(object))
+    if (object.kind === 'CronJob') return
+    if (options.graceSeconds !== undefined) {
+      const replicas = (await livingPods(session, object)).filter((pod) => !isOneOff(pod))
+      await deletePods(session, replicas, options.graceSeconds)
+    }
+    await patch(session, object, { spec: { template: { metadata: { annotations } } } })
+  }
+  return writeAndWait(session, workloads, restart, options)
+}
+
+function whyNotScalable(object: WorkloadObject, replicas: number): string | undefined {
+  if (object.kind === 'DaemonSet') return 'it runs once on every machine'
+  if (object.kind !== 'Deployment') return 'it does not keep running'
+  if (replicas <= 1 || !isOnlyWriter(object)) return undefined
+  return 'all replicas would write to the same volume, which destroys a database. If the program can share its files, set deploy.replicas in the compose file'
+}
+
+/** Sets the replicas of services; zero stops one. Answers those that do not get ready. */
+export async function scaleServices(
+  session: ProjectSession,
+  wanted: ReadonlyMap<string, number>,
+  options: LifecycleOptions,
+): Promise<readonly Failure[]> {
+  const all = await readServices(session)
+  const counts = new Map([...wanted].map(([name, replicas]) => [findService(session, all, name), replicas]))
+  for (const [object, replicas] of counts) {
+    const reason = whyNotScalable(object, replicas)
+    if (reason !== undefined) throw operationRefused.make({ operation: 'scale', service: serviceOf(object), reason })
+  }
+  const objects = [...counts.keys()]
+  const stopping = objects.filter((object) => counts.get(object) === 0)
+  if (stopping.length > 0) await stopServices(session, stopping.map(serviceOf), options)
+  const workloads = await inOrder(
+    session,
+    objects.filter((object) => !stopping.includes(object)),
+  )
+  if (options.isDryRun === true) return preview(session, workloads, 'scaled')
+  return writeAndWait(
+    session,
+    workloads,
+    (object) => patch(session, object, startPatch(object, counts.get(object))),
+    options,
+  )
+}
