@@ -1,41 +1,41 @@
 # Who somebody is, and what they may do.
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: plain }
+metadata: {name: plain}
 ---
 apiVersion: authentication.k8s.io/v1
 kind: TokenRequest
-metadata: { name: asking }
-spec: { audiences: [a], expirationSeconds: 3600 }
+metadata: {name: asking}
+spec: {audiences: [a], expirationSeconds: 3600}
 compare:
   subresource: token
-  needs: [{ apiVersion: v1, kind: ServiceAccount, metadata: { name: asking } }]
+  needs: [{apiVersion: v1, kind: ServiceAccount, metadata: {name: asking}}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: { name: plain }
-rules: [{ apiGroups: [''], resources: [pods], verbs: [get] }]
+metadata: {name: plain}
+rules: [{apiGroups: [''], resources: [pods], verbs: [get]}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata: { name: compare }
-rules: [{ nonResourceURLs: [/healthz], verbs: [get] }]
+metadata: {name: compare}
+rules: [{nonResourceURLs: [/healthz], verbs: [get]}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: { name: plain }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: a }
-subjects: [{ kind: ServiceAccount, name: a }]
+metadata: {name: plain}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: a}
+subjects: [{kind: ServiceAccount, name: a}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
-metadata: { name: compare }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: compare }
-subjects: [{ kind: User, name: nobody }]
+metadata: {name: compare}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: compare}
+subjects: [{kind: User, name: nobody}]
 ---
 apiVersion: certificates.k8s.io/v1
 kind: CertificateSigningRequest
-metadata: { name: compare }
+metadata: {name: compare}
 spec:
   signerName: example.com/a
   usages: [client auth]
@@ -43,21 +43,21 @@ spec:
 ---
 apiVersion: authorization.k8s.io/v1
 kind: SubjectAccessReview
-spec: { user: nobody, resourceAttributes: { verb: get, resource: pods } }
+spec: {user: nobody, resourceAttributes: {verb: get, resource: pods}}
 ---
 apiVersion: authorization.k8s.io/v1
 kind: SelfSubjectAccessReview
-spec: { nonResourceAttributes: { verb: get, path: /healthz } }
+spec: {nonResourceAttributes: {verb: get, path: /healthz}}
 ---
 apiVersion: authorization.k8s.io/v1
 kind: LocalSubjectAccessReview
-spec: { user: nobody, resourceAttributes: { namespace: compare-localsubjectaccessreview, verb: get, resource: pods } }
+spec: {user: nobody, resourceAttributes: {namespace: compare-localsubjectaccessreview, verb: get, resource: pods}}
 ---
 apiVersion: authentication.k8s.io/v1
 kind: TokenReview
-spec: { token: wrong }
+spec: {token: wrong}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata: { name: compare-aggregated }
-aggregationRule: { clusterRoleSelectors: [{ matchLabels: { compare: nothing } }] }
+metadata: {name: compare-aggregated}
+aggregationRule: {clusterRoleSelectors: [{matchLabels: {compare: nothing}}]}

@@ -10,22 +10,18 @@ spec:
     metadata: { labels: { app: plain } }
     spec:
       containers:
-        - name: main
-          image: busybox
-          imagePullPolicy: IfNotPresent
-          command: [sleep, '1000000']
-          env:
-            - { name: MEMORY, valueFrom: { resourceFieldRef: { resource: limits.memory } } }
-          resources: { limits: { memory: 32Mi } }
-          volumeMounts: [{ name: scratch, mountPath: /scratch }, { name: nothing, mountPath: /nothing }]
+      - name: main
+        image: busybox
+        imagePullPolicy: IfNotPresent
+        command: [sleep, "1000000"]
+        env:
+        - { name: MEMORY, valueFrom: { resourceFieldRef: { resource: limits.memory } } }
+        resources: { limits: { memory: 32Mi } }
+        volumeMounts: [{ name: scratch, mountPath: /scratch }, { name: nothing, mountPath: /nothing }]
       volumes:
-        - { name: nothing, projected: {} }
-        - name: scratch
-          ephemeral:
-            {
-              volumeClaimTemplate:
-                { spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } } },
-            }
+      - { name: nothing, projected: {} }
+      - name: scratch
+        ephemeral: { volumeClaimTemplate: { spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } } } }
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -40,12 +36,12 @@ spec:
       resourceClaims: [{ name: gpu, resourceClaimTemplateName: gpu }]
       securityContext: { supplementalGroupsPolicy: Strict }
       containers:
-        - name: main
-          image: busybox
-          imagePullPolicy: IfNotPresent
-          command: [sleep, '1000000']
-          resizePolicy: [{ resourceName: cpu, restartPolicy: NotRequired }]
-          resources: { claims: [{ name: gpu }] }
+      - name: main
+        image: busybox
+        imagePullPolicy: IfNotPresent
+        command: [sleep, "1000000"]
+        resizePolicy: [{ resourceName: cpu, restartPolicy: NotRequired }]
+        resources: { claims: [{ name: gpu }] }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -60,16 +56,10 @@ spec:
     spec:
       hostUsers: false
       containers:
-        - {
-            name: main,
-            image: busybox,
-            imagePullPolicy: IfNotPresent,
-            command: [sleep, '1000000'],
-            volumeMounts: [{ name: data, mountPath: /data }],
-          }
+      - { name: main, image: busybox, imagePullPolicy: IfNotPresent, command: [sleep, "1000000"], volumeMounts: [{ name: data, mountPath: /data }] }
   volumeClaimTemplates:
-    - metadata: { name: data }
-      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }
+  - metadata: { name: data }
+    spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -81,13 +71,7 @@ spec:
     spec:
       resources: { requests: { cpu: 10m } }
       containers:
-        - {
-            name: main,
-            image: busybox,
-            imagePullPolicy: IfNotPresent,
-            command: [sleep, '1000000'],
-            resources: { requests: { cpu: 5m } },
-          }
+      - { name: main, image: busybox, imagePullPolicy: IfNotPresent, command: [sleep, "1000000"], resources: { requests: { cpu: 5m } } }
       volumes: [{ name: nothing, projected: {} }]
 ---
 apiVersion: batch/v1
@@ -99,4 +83,4 @@ spec:
       restartPolicy: Never
       hostUsers: false
       containers:
-        - { name: main, image: busybox, imagePullPolicy: IfNotPresent, command: [sleep, '1000000'] }
+      - { name: main, image: busybox, imagePullPolicy: IfNotPresent, command: [sleep, "1000000"] }
