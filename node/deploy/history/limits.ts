@@ -1,4 +1,4 @@
-// How much of a project's past is kept.
+// How much of a project's history is kept, and how far its origin is traced.
 
 /** The oldest revision beyond this number is deleted, with the files and images that only it needs. */
 export const maxRevisions = 10

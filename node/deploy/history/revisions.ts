@@ -66,7 +66,7 @@ export function revisionOf(
     objects: [...new Map(all.map((object) => [keyOf(object), object])).values()],
     services: [
       ...(previous?.services ?? []).filter(({ name }) => names.has(name)),
-      ...workloads.map(({ object: _, ...order }) => order),
+      ...workloads.map(({ service, name, dependsOn, startSeconds }) => ({ service, name, dependsOn, startSeconds })),
     ],
   }
 }
