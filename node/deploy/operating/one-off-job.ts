@@ -7,7 +7,7 @@ import { managerLabel, oneOffLabel, serviceLabel, stoppedKey } from '../../objec
 import { keyOf } from '../convert/contents.ts'
 import { templateOf } from '../convert/live.ts'
 import { aloneLabel } from '../convert/placement.ts'
-import { machinePath } from '../convert/storage/claims.ts'
+import { machinePath } from '../convert/storage/machine-paths.ts'
 import type { WorkloadObject } from '../convert/types.ts'
 import { serviceOf } from '../rollout/kinds.ts'
 
