@@ -120,7 +120,10 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     // A node's own rights do not reach so far.
     volumes: api.transport({ name: 'system:shoal:local-path', groups: [mastersGroup] }),
   })
-  uploads.open({ images: kubelet.images, peers: imagePeers, state: store, nodes: () => access.nodes(), clock, logger: logger.child('daemon'), directory: archivesDirectory(options) })
+  uploads.open({
+    images: kubelet.images, peers: imagePeers, state: store, nodes: () => access.nodes(), clock, logger: logger.child('daemon'),
+    directory: archivesDirectory(options), client, nodeCredentials: () => kubelet.nodeCredentials(),
+  })
   const manage: RemovalDeps = {
     store, clock, commit: peer.commit.bind(peer), voters: () => peer.voters(), own: () => ({ peer: peer.peerId, addresses: location.describe().endpoints ?? peer.addresses() }),
   }

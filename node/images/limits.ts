@@ -24,3 +24,5 @@ export const offersAtOnce = 8
 export const awaitedLayers = 1_024
 /** What has arrived of a layer is removed when nothing was heard of its upload for this long. */
 export const uploadIdleMs = 3_600_000
+/** Images that one peer looks up at a time; one more is refused with 429. */
+export const lookupsAtOnce = 32

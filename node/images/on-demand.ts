@@ -3,18 +3,21 @@
 import type { ImageUploads } from '../apiserver/handler.ts'
 import { serviceUnavailable } from '../apiserver/status.ts'
 import type { Startable } from '../base/lifecycle.ts'
+import type { Lookups, LookupsDeps } from './lookups.ts'
+import { lookupName } from './model/lookup.ts'
 import type { Uploads, UploadsDeps } from './uploads.ts'
 
 export interface UploadsOnDemand extends Startable {
   readonly answer: ImageUploads
   /** Until this is called, requests are answered with 503. */
-  open(deps: UploadsDeps): void
+  open(deps: UploadsDeps & LookupsDeps): void
 }
 
 /** Loads nothing yet. */
 export function uploadsOnDemand(): UploadsOnDemand {
-  let given: UploadsDeps | undefined
+  let given: (UploadsDeps & LookupsDeps) | undefined
   let uploads: Promise<Uploads> | undefined
+  let lookups: Promise<Lookups> | undefined
   return {
     start: () => Promise.resolve(),
     stop: async () => (await uploads)?.stop(),
@@ -24,6 +27,10 @@ export function uploadsOnDemand(): UploadsOnDemand {
     answer: async (call, info) => {
       const deps = given
       if (deps === undefined) throw serviceUnavailable('this peer is starting')
+      if (call.method === 'POST' && info.name === lookupName) {
+        lookups ??= import('./lookups.ts').then(({ Lookups }) => new Lookups(deps))
+        return (await lookups).answer(call, info.namespace)
+      }
       uploads ??= import('./uploads.ts').then(({ Uploads }) => new Uploads(deps))
       return (await uploads).answer(call, info)
     },

@@ -32,6 +32,7 @@ import { Copies } from './copies.ts'
 import { workloadImages } from './named.ts'
 import type { Holders } from './peers.ts'
 import { sameContent } from './plan.ts'
+import { answerWithin, parseRequest } from './requests.ts'
 
 export interface UploadsDeps {
   readonly images: Omit<ImageStore, 'collect'>
@@ -85,7 +86,7 @@ export class Uploads {
   async #serve(call: Call, { namespace, name }: ResourceRequest): Promise<JsonObject> {
     checkLabel('namespace', namespace)
     if (call.method === 'GET' && name === platformsName) return this.#platforms()
-    if (call.method === 'POST' && name === '') return this.#offer(namespace, parse(await call.body.bytes()))
+    if (call.method === 'POST' && name === '') return this.#offer(namespace, parseRequest(await call.body.bytes(), 'an offer'))
     if (call.method !== 'PUT' || !isDigest(name)) throw methodNotAllowed()
     const offset = call.query.get('offset') ?? ''
     if (!/^\d{1,15}$/.test(offset)) throw badRequest('a piece of a layer needs its offset')
@@ -108,13 +109,8 @@ export class Uploads {
     const image = describeImage(stringsIn(offer, 'documents'), measureText)
     const reference = referenceOf(namespace, name, image.index.digest)
     const job = this.#jobs.get(reference) ?? this.#begin(namespace, reference, image)
-    const late = Promise.withResolvers<OfferAnswer>()
-    const timer = this.#deps.clock.after(offerAnswerMs, () => late.resolve({ state: 'working', step: job.step }))
-    try {
-      return await Promise.race([job.outcome ?? late.promise, late.promise])
-    } finally {
-      timer.cancel()
-    }
+    const working = (): OfferAnswer => ({ state: 'working', step: job.step })
+    return job.outcome === undefined ? working() : answerWithin(this.#deps.clock, offerAnswerMs, job.outcome, working)
   }
 
   #begin(namespace: string, reference: string, image: DescribedImage): Job {
@@ -199,13 +195,4 @@ const holderOf = (layer: string, held: readonly Held[]): Held | undefined =>
 function checkLabel(what: string, value: string): void {
   const [mistake] = dnsLabel(value)
   if (mistake !== undefined) throw badRequest(`the ${what} of an image is invalid: ${mistake}`)
-}
-
-function parse(bytes: Uint8Array): Json {
-  try {
-    const value: Json = JSON.parse(new TextDecoder().decode(bytes))
-    return value
-  } catch (error) {
-    throw badRequest(`an offer of an image must be JSON: ${messageOf(error)}`)
-  }
 }

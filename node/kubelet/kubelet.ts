@@ -277,6 +277,11 @@ class NodeKubelet implements Kubelet {
     return this.#images
   }
 
+  /** The registry logins of this machine. */
+  nodeCredentials(): ReturnType<typeof readNodeCredentials> {
+    return readNodeCredentials(credentialFiles(this.#options.knownDirectory))
+  }
+
   async loadImage(archive: string | Readable): Promise<void> {
     await this.#images.load(archive)
     this.#imageAdded()
@@ -324,7 +329,7 @@ class NodeKubelet implements Kubelet {
       recorder: this.#recorder,
       heldNow: (uid) => this.#guard.heldNow(uid),
       startSlot: (run) => this.#starts.container(() => this.instants.freezer.starting(run)),
-      nodeCredentials: () => readNodeCredentials(credentialFiles(options.knownDirectory)),
+      nodeCredentials: () => this.nodeCredentials(),
       machine: () => ({
         hostAddresses: options.addresses,
         allocatable: this.#agent.allocatable(),

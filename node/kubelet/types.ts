@@ -7,7 +7,9 @@ import type { LeaseView, TakeoverView } from '../base/views.ts'
 import type { Transport } from '../client/types.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Readable } from 'node:stream'
-import type { ImageSources, ImageStore } from './images/types.ts'
+import type { Secret } from '../objects/generated/core-v1.ts'
+import type { Images } from './images/images.ts'
+import type { ImageSources } from './images/types.ts'
 import type { LocalReporter } from './pod/local-reporter.ts'
 import type { StoppablePod } from './pod/shutdown.ts'
 import type { NodeStatus } from '../objects/generated/core-v1.ts'
@@ -146,7 +148,9 @@ export interface KubeletOptions {
 
 export interface Kubelet extends Startable {
   /** The images here that no registry has. */
-  readonly images: ImageStore
+  readonly images: Images
+  /** The registry logins of this machine. */
+  nodeCredentials(): Promise<readonly Secret[]>
   /** Its volumes as of one instant, for those who copy them. */
   readonly instants: VolumeInstants
   /** Removes the oldest folder that is kept of a deleted volume; answers whether there was one. */

@@ -66,6 +66,7 @@ export async function sendImages(
   }
   return {
     images: new Map(sent.map(([service, { reference }]) => [service, reference])),
+    imageConfigs: new Map(sent.flatMap(([service, { config }]) => (config === undefined ? [] : [[service, config]]))),
     architectures: new Map(sent.map(([service, { architectures }]) => [service, architectures])),
   }
 }

@@ -97,17 +97,22 @@ export function concernsOf(comparison: Comparison): readonly Concern[] {
   return [settingsConcern, hostsConcern, takeoverConcern, servicesConcern].flatMap((find) => find(comparison))
 }
 
+/**
+ * Whether a person can be asked. Some CI systems give their jobs a terminal, and a script that captures the output
+ * would hide the question.
+ */
+export const isAttended = ({ environment }: CliContext): boolean =>
+  process.stdin.isTTY && process.stdout.isTTY && (environment['CI'] ?? '') === ''
+
 /** Prints the concerns, and asks if one calls for that. Throws where it must ask and cannot. */
 export async function mayGoOn(
-  { err, environment }: CliContext,
+  context: CliContext,
   flags: Flags,
   concerns: readonly Concern[],
   command: string,
   namespace: string,
 ): Promise<boolean> {
-  for (const line of new Set(concerns.flatMap(({ lines }) => lines))) err(line)
-  // Some CI systems give their jobs a terminal, and a script that captures the output would hide the question.
-  const isAttended = process.stdin.isTTY && process.stdout.isTTY && (environment['CI'] ?? '') === ''
-  const mustAsk = concerns.some(({ asks }) => asks === 'everybody' || (asks === 'people' && isAttended))
+  for (const line of new Set(concerns.flatMap(({ lines }) => lines))) context.err(line)
+  const mustAsk = concerns.some(({ asks }) => asks === 'everybody' || (asks === 'people' && isAttended(context)))
   return !mustAsk || flags['diff'] === true || confirmed(flags, command, namespace)
 }

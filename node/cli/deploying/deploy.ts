@@ -9,10 +9,9 @@ import { importsIn } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
 import { recorder } from '../../deploy/history/recording.ts'
 import { readRecord } from '../../deploy/history/store.ts'
-import { imageSender } from '../../deploy/images/sender.ts'
 import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
-import { deployInterrupted, servicesUnwell } from '../../deploy/rollout/errors.ts'
+import { servicesUnwell } from '../../deploy/rollout/errors.ts'
 import { hostsOf, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { readOtherWriters, writersIn } from '../../deploy/rollout/other-projects.ts'
 import { readOwn } from '../../deploy/rollout/ownership.ts'
@@ -20,12 +19,12 @@ import { ensureAccount } from '../acme/account.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { addressesOf, notesOf } from './addresses.ts'
-import { sendImages } from './building.ts'
 import { checkHosts, comeBackWarnings, isOlderCluster } from './checks.ts'
 import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
 import { readEntrances } from './entrances.ts'
 import { checkHostsStay, hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
+import { checkPullFlag, obtainImages } from './images.ts'
 import { manifestsOf } from './manifests.ts'
 import { callersEnvironment, requestedOptions } from './request.ts'
 import { deployedAsImage, remarksOf, requestedSubject, type Subject } from './subject.ts'
@@ -43,8 +42,10 @@ interface Run extends Subject {
 const olderClusterWarning =
   'warning: this cluster runs an older Shoal or another Kubernetes, which opens no published port on its machines and gets no certificates; see `shoal upgrade`'
 
-function warn({ err }: CliContext, { warnings }: Conversion): void {
-  for (const finding of warnings) err(`warning: ${findingText(finding)}`)
+/** Prints the warnings of a conversion, except those that were printed for an earlier one. */
+function warn({ err }: CliContext, { warnings }: Conversion, earlier?: Conversion): void {
+  const printed = new Set(earlier?.warnings.map(findingText))
+  for (const text of warnings.map(findingText)) if (!printed.has(text)) err(`warning: ${text}`)
 }
 
 function printManifests({ context, flags, project, services, converting }: Run): void {
@@ -56,28 +57,6 @@ function printManifests({ context, flags, project, services, converting }: Run):
   if (unbuilt.length > 0)
     context.err(`nothing is built, so these have a placeholder for their image: ${unbuilt.join(', ')}`)
   context.out(manifestsOf(conversion.objects))
-}
-
-async function build(
-  { context, flags, project }: Run,
-  { transport, say }: Connection,
-  conversion: Conversion,
-  signal: AbortSignal,
-): Promise<ConvertOptions> {
-  const { environment, err } = context
-  const builderOutput = flags['verbose'] === true ? err : undefined
-  const sender = imageSender(
-    { transport, environment, progress: say, builderOutput, warn: (line) => err(`warning: ${line}`), signal },
-    conversion.namespace,
-  )
-  const neverPulled = project.services
-    .filter(({ pullPolicy }) => pullPolicy === 'never')
-    .flatMap(({ image }) => image ?? [])
-  try {
-    return await sendImages(sender, { ...conversion, neverPulled }, environment)
-  } catch (error) {
-    throw signal.aborted ? deployInterrupted.make({ aftermath: 'nothing was changed' }, error) : error
-  }
 }
 
 function volumeNotes(namespace: string, { unusedVolumes }: Deployed): readonly string[] {
@@ -174,9 +153,12 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   if (isDiff && live.length === 0) return printDiff(run, connection, unbuilt)
   if (flags['email'] !== undefined && !isDiff) await ensureAccount(context, client, flags)
   return untilInterrupted(connection, async (signal) => {
-    const built = await build(run, connection, selectServices(whole, withFollowed(project, selected), live), signal)
+    const wanted = selectServices(whole, withFollowed(project, selected), live)
+    const built = await obtainImages({ ...run, converting, wanted, connection, signal })
+    if (built === undefined) return 1
     const final = withHostFlags(convert(project, { ...converting, ...built }), converting)
     const conversion = selectServices(final, selected, live)
+    warn(context, conversion, unbuilt)
     return isDiff ? printDiff(run, connection, conversion) : rollOutAndReport(run, connection, conversion, live, signal)
   })
 }
@@ -191,6 +173,7 @@ export async function runDeploy(
   const context = { ...given, environment: callersEnvironment(given.environment) }
   if (flags['diff'] === true && flags['dry-run'] === true)
     throw badArgument.make({ argument: '--diff', expected: 'no --dry-run beside it; --diff alone changes nothing' })
+  checkPullFlag(flags, [argument ?? []].flat())
   const deploying = { timeoutMs: timeoutMsOf(flags), goesBack: flags['rollback'] !== false }
   const converting = requestedOptions(context.environment, flags, lists)
   const runOf = (subject: Subject): Run => {

@@ -2,6 +2,7 @@
 // which.
 import { namespaceOf } from '../../deploy/convert/names.ts'
 import { deleteHistory, readRecord } from '../../deploy/history/store.ts'
+import { deleteLogins } from '../../deploy/registries/stored-logins.ts'
 import { lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { isVolume } from '../../deploy/rollout/kinds.ts'
 import { readDeployed, undeploy } from '../../deploy/rollout/undeploy.ts'
@@ -37,6 +38,7 @@ export async function runUndeploy(
       if (!(await confirmed(flags, 'undeploy --volumes', namespace))) return 1
     }
     const kept = await undeploy(namespace, doomed, connection, deleteHistory)
+    await deleteLogins({ client: connection.client, namespace })
     for (const warning of lostAnnotations(objects)) context.err(warning)
     context.out(`${namespace} is removed.`)
     if (kept.length > 0)

@@ -42,6 +42,8 @@ export const deployVerb: Verb = {
     ],
     ['--dry-run', 'print the objects as YAML; it needs no cluster and builds nothing'],
     ['--diff', 'build, and show what would change in the cluster, without the values of secrets'],
+    ['--pull', 'run the newest image of each tag, in place of the one that is deployed'],
+    ['--with-registry-auth', 'store your `docker login` in the cluster for private images, without asking'],
     ['--no-deps', 'with services: deploy neither the Jobs they wait for nor their missing dependencies'],
     timeoutFlag,
     ['--no-rollback', 'leave a deployment that fails as it is'],

@@ -227,6 +227,8 @@ export interface Service extends Written {
   readonly dnsSearch: readonly string[]
   readonly dnsOptions: readonly string[]
   readonly mounts: readonly Mount[]
+  /** `volumes_from`. What the file mounts in those services is among `mounts` already. */
+  readonly volumesFrom?: readonly { readonly service: string; readonly readOnly: boolean }[]
   readonly configs: readonly Grant[]
   readonly secrets: readonly Grant[]
   readonly healthcheck: Healthcheck | undefined

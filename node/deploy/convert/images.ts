@@ -64,6 +64,31 @@ function checkUser(service: Service, builder: Service | undefined, { findings }:
     findings.refuse(origin, 'Kubernetes takes users by number; write the number, or say USER in the Dockerfile')
 }
 
+const periodicPolicy = /^(daily|weekly|refresh|every_.+)$/
+const plainPolicy = /^(always|never|missing|if_not_present|build)$/
+
+/** When a deployment asks the registry what the service's tag stands for. `pullsAll` is `--pull`. */
+export function pullPolicyOf({ pullPolicy = '' }: Service, pullsAll = false): 'always' | 'missing' | 'never' {
+  if (pullPolicy === 'never') return 'never'
+  return pullsAll || pullPolicy === 'always' || periodicPolicy.test(pullPolicy) ? 'always' : 'missing'
+}
+
+/** The container's `imagePullPolicy`. What a resolved tag stands for never changes, so no node asks twice. */
+export function imagePullPolicyOf(service: Service, { options, findings }: Converting): string {
+  const { name, image, pullPolicy = 'missing' } = service
+  const origin = service.at('pull_policy')
+  if (periodicPolicy.test(pullPolicy)) findings.warn(origin, 'every deployment checks for a newer image, as with always')
+  else if (!plainPolicy.test(pullPolicy)) findings.warn(origin, 'has no effect; use always, missing or never')
+  const isResolved = options.images?.get(name)?.startsWith(`${image}@`) === true
+  return pullPolicy === 'always' && !isResolved ? 'Always' : 'IfNotPresent'
+}
+
+/** The Pod's `imagePullSecrets`. */
+export function pullSecretsOf(service: Service, { options }: Converting): readonly { readonly name: string }[] | undefined {
+  const name = options.pullSecrets?.get(service.name)
+  return name === undefined ? undefined : [{ name }]
+}
+
 /** The reference in the service's container. */
 export function imageOf(service: Service, converting: Converting): string {
   const { project, options, findings } = converting

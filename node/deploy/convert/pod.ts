@@ -12,7 +12,7 @@ import { optionalInitAnnotation } from '../../objects/pods/optional-init.ts'
 import type { Origin, Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
 import { environmentOf, literal } from './environment.ts'
-import { imageOf } from './images.ts'
+import { imageOf, imagePullPolicyOf, pullSecretsOf } from './images.ts'
 import { objectName, quantityOf, unlessBlank, unlessEmpty } from './names.ts'
 import { type Exposure, portNameOf } from './network/exposure.ts'
 import { networkLabels } from './network/policies.ts'
@@ -178,7 +178,7 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
   const { volumes, mounts, copiers, filler } = podVolumes(service, plan.storage, converting)
   const image = {
     image: imageOf(service, converting),
-    imagePullPolicy: service.pullPolicy === 'always' ? 'Always' : 'IfNotPresent',
+    imagePullPolicy: imagePullPolicyOf(service, converting),
   }
   const container: Container = {
     name,
@@ -210,6 +210,7 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
   const spec: PodSpec = {
     initContainers: unlessEmpty([...copiers, ...fillers].map((init) => ({ ...init, args: init.args?.map(literal) }))),
     containers: [container],
+    imagePullSecrets: pullSecretsOf(service, converting),
     volumes: unlessEmpty(volumes),
     restartPolicy: isJob ? 'Never' : undefined,
     terminationGracePeriodSeconds: wholeSeconds(service.stopGraceSeconds + (drains(plan) ? drainSeconds : 0)),

@@ -5,6 +5,7 @@ import type { PodTemplateSpec } from '../../objects/generated/core-v1.ts'
 import { restartsWithAnnotation, surgeElsewhereAnnotation } from '../../objects/pods/projects.ts'
 import type { Converting } from './converting.ts'
 import { templateOf } from './live.ts'
+import { imageAnnotation } from './image-record.ts'
 import { hashOf, objectName } from './names.ts'
 import { annotationsOf, podTemplate, type ServicePlan } from './pod.ts'
 import { startSecondsOf, wholeSeconds } from './readiness.ts'
@@ -112,7 +113,8 @@ export function workloadOf(
   const template = following(podTemplate(plan, converting), followed)
   const annotations = annotationsOf(service.deploy.labels, service.at('deploy', 'labels'), converting)
   const surge = maySurgeElsewhere(plan) ? { [surgeElsewhereAnnotation]: 'true' } : undefined
-  const metadata = converting.metadata(name, service, { ...surge, ...annotations })
+  const record = imageAnnotation(converting.options.imageConfigs?.get(service.name))
+  const metadata = converting.metadata(name, service, { ...surge, ...record, ...annotations })
   if (service.deploy.schedule !== undefined) {
     const spec = cronJobSpec(service, service.deploy.schedule, jobSpec(plan, template), converting)
     return { apiVersion: 'batch/v1', kind: 'CronJob', metadata, spec }

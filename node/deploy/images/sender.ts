@@ -5,6 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { stringIn } from '../../objects/access.ts'
+import { imageConfigOf } from '../../images/model/config.ts'
 import { describeImage } from '../../images/model/documents.ts'
 import { imageCopies } from '../../images/model/limits.ts'
 import { hashOf } from '../../images/model/reference.ts'
@@ -167,6 +168,7 @@ class Sender implements ImageSender {
       sentBytes,
       architectures: packed.architectures,
       ports: packed.ports,
+      config: imageConfigOf(images[0]?.config ?? {}),
       layers: packed.layers.size,
     }
   }

@@ -1,6 +1,7 @@
 // What `shoal deploy` asks of this folder: an image, built here or lying here, put into the cluster. `imageSender` in
 // sender.ts does it.
 import type { Transport } from '../../client/types.ts'
+import type { ImageConfig } from '../../images/model/config.ts'
 
 type Texts = { readonly [name: string]: string }
 
@@ -45,6 +46,7 @@ export interface SentImage {
   readonly architectures: readonly string[]
   /** The TCP ports that it exposes, ascending. */
   readonly ports: readonly number[]
+  readonly config?: ImageConfig | undefined
   /** The machines that keep it. */
   readonly holders: readonly string[]
   /** Of how many layers it consists, and how many of them the cluster lacked. */

@@ -64,7 +64,7 @@ class Retries {
 }
 
 /** What the API answers to a request of this protocol. Pieces of a layer must all reach the same peer. */
-const send = <T>({ transport, signal }: UploadDeps, request: ApiRequest): Promise<T> =>
+export const sendImageRequest = <T>({ transport, signal }: Omit<UploadDeps, 'progress'>, request: ApiRequest): Promise<T> =>
   transport.send({ ...request, isSticky: true }, signal) as Promise<T>
 
 /**
@@ -79,7 +79,7 @@ export async function clusterArchitectures(
   const retries = new Retries()
   for (;;) {
     try {
-      const { architectures } = await send<Platforms>(deps, {
+      const { architectures } = await sendImageRequest<Platforms>(deps, {
         method: 'GET',
         path: `${imagesPath(namespace)}/${platformsName}`,
       })
@@ -120,7 +120,7 @@ export class Upload {
     const offer: Offer = { name: this.#name, documents: this.#image.documents }
     for (;;) {
       try {
-        const answer = await send<OfferAnswer>(this.#deps, { method: 'POST', path: this.#path, body: offer })
+        const answer = await sendImageRequest<OfferAnswer>(this.#deps, { method: 'POST', path: this.#path, body: offer })
         if (answer.state === 'kept') return { ...answer, sentLayers: this.#reached.size, sentBytes: this.#sentBytes }
         if (answer.state === 'working') this.#say(answer.step)
         else await this.#sendLayers(answer.layers)
@@ -144,7 +144,7 @@ export class Upload {
     for (const { file, digest, size, offset } of layers) {
       for await (const piece of piecesOf(file, offset, size)) {
         const query = { offset: String(piece.offset) }
-        await send(this.#deps, {
+        await sendImageRequest(this.#deps, {
           method: 'PUT',
           path: `${this.#path}/${digest}`,
           query,

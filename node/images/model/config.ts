@@ -14,13 +14,15 @@ export type ImageHealthcheck = {
   readonly retries?: number | undefined
 }
 
-/** An image's USER, EXPOSE, VOLUME, STOPSIGNAL and HEALTHCHECK. A text is empty if the image does not set it. */
+/** What an image's Dockerfile has set. A text is empty if the image does not set it. */
 export type ImageConfig = {
   readonly user: string
   /** Such as `80/tcp`. */
   readonly exposedPorts: readonly string[]
   readonly volumes: readonly string[]
   readonly stopSignal: string
+  readonly entrypoint?: readonly string[] | undefined
+  readonly command?: readonly string[] | undefined
   readonly healthcheck?: ImageHealthcheck | undefined
 }
 
@@ -50,6 +52,8 @@ export function imageConfigOf(document: Json): ImageConfig {
     exposedPorts: ports.map((port) => (port.includes('/') ? port : `${port}/tcp`)).toSorted(),
     volumes: Object.keys(objectIn(settings, 'Volumes')).toSorted(),
     stopSignal: stringIn(settings, 'StopSignal'),
+    entrypoint: stringsIn(settings, 'Entrypoint'),
+    command: stringsIn(settings, 'Cmd'),
     healthcheck: healthcheckOf(objectIn(settings, 'Healthcheck')),
   }
 }

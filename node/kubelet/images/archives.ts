@@ -47,6 +47,13 @@ export interface ArchivesOptions {
   readonly archivesDirectory: string
 }
 
+/** A name in the runtime, and the document that it stands for. */
+export interface ListedImage {
+  readonly reference: string
+  readonly mediaType: string
+  readonly digest: string
+}
+
 export class Archives {
   readonly #deps: ArchivesDeps
   readonly #options: ArchivesOptions
@@ -206,13 +213,18 @@ export class Archives {
     )?.reference
   }
 
+  /** The index or manifest that a complete name stands for, if the image is here. */
+  async rootOf(name: string): Promise<ListedImage | undefined> {
+    return (await this.#list()).find(({ reference }) => reference === name)
+  }
+
   /** What the program knows: reference, type, digest and more of each image. */
-  async #list(): Promise<readonly { readonly reference: string; readonly digest: string }[]> {
+  async #list(): Promise<readonly ListedImage[]> {
     const { stdout } = await this.#ctr('list')
     return stdout
       .split('\n')
       .map((line) => line.split(/\s+/))
-      .map(([reference = '', , digest = '']) => ({ reference, digest }))
+      .map(([reference = '', mediaType = '', digest = '']) => ({ reference, mediaType, digest }))
   }
 
   /**

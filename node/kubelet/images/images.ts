@@ -114,6 +114,24 @@ export class Images implements ImageStore {
     return result.ok || refusal === undefined ? result : { ...result, message: `${result.message}; ${refusal}` }
   }
 
+  /** The runtime's store of documents and layers. */
+  get archives(): Archives {
+    return this.#archives
+  }
+
+  /** The image of a complete name, if it is here and these credentials may use it. */
+  async presentFor(name: string, credentials: readonly PullCredentials[]): Promise<RuntimeImage | undefined> {
+    const found = await this.#archives.status(name)
+    return found !== undefined && await this.#rights.allows(name, found, credentials) ? found : undefined
+  }
+
+  /** Pulls an image, without waiting for a silent registry. Answers why that failed, if it did. */
+  async pullNow(asker: string, name: string, credentials: readonly PullCredentials[]): Promise<string | undefined> {
+    const result = await unlessSilent(this.#deps, this.#pull(asker, name, undefined, credentials, () => undefined))
+    if (result === undefined) return 'its registry does not answer'
+    return result.ok ? undefined : result.message
+  }
+
   /** The images that the runtime has. */
   list(): Promise<readonly RuntimeImage[]> {
     return this.#deps.runtime.listImages()

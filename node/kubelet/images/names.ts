@@ -1,25 +1,12 @@
-// Names of images as the registry's reference grammar completes them: `nginx` is `docker.io/library/nginx:latest`. Pure.
-// Source: the grammar of the distribution project's references, which runtimes and kubelets share.
+// What the kubelet reads from the names of images: whether they are valid, who uses them, and their pull policy. Pure.
 import { objectsIn, stringIn } from '../../objects/access.ts'
+import { completeImageName } from '../../images/model/names.ts'
 import { isUploaded } from '../../images/model/reference.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { RuntimeImage } from '../runtime/types.ts'
 
-const defaultRegistry = 'docker.io'
-const libraryFolder = 'library'
-
-/** The complete name with registry, repository and tag or digest. */
-export function completeImageName(name: string): string {
-  const [first = '', ...rest] = name.split('/')
-  const hasRegistry = rest.length > 0 && (first.includes('.') || first.includes(':') || first === 'localhost')
-  const registry = !hasRegistry || first === 'index.docker.io' ? defaultRegistry : first
-  const path = hasRegistry ? rest.join('/') : name
-  // One word under the default registry is an official image.
-  const isOfficial = registry === defaultRegistry && !path.includes('/')
-  const full = `${registry}/${isOfficial ? `${libraryFolder}/` : ''}${path}`
-  return full.includes('@') || /:[^/]*$/.test(path) ? full : `${full}:latest`
-}
+export { completeImageName, repositoryOf, withoutTag } from '../../images/model/names.ts'
 
 /** Whether a container of the Pod runs this image, whose name is complete, or a volume is made of it. */
 export function namesImage(pod: JsonOf<Pod>, image: string): boolean {
@@ -30,12 +17,6 @@ export function namesImage(pod: JsonOf<Pod>, image: string): boolean {
 
 /** Whether the Node's status has this image, whose name is complete. It lists the largest ones only. */
 export const listsImage = (node: Node, image: string): boolean => node.status?.images?.some(({ names }) => names?.includes(image)) === true
-
-/** Without the tag that a name may end with. */
-export const withoutTag = (name: string): string => name.replace(/:[^/:]*$/, '')
-
-/** A complete name without its tag and digest. */
-export const repositoryOf = (name: string): string => withoutTag(name.replace(/@.*$/, ''))
 
 const host = /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*|\[[a-fA-F0-9:]+\])(?::\d+)?$/
 const repository = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*(?:\/[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*)*$/

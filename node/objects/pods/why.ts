@@ -303,7 +303,7 @@ function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
     const wanted =
       ofVolume === null ? `The image ${image} of container ${name}` : `The image ${ofVolume[1]} of ${ofVolume[2]}`
     const remedy =
-      'Is its name right, with registry and tag? A private registry needs imagePullSecrets; `shoal image load` brings an image from a file.'
+      'Is its name right, with registry and tag? A private registry needs imagePullSecrets, or `docker login` and `shoal deploy --with-registry-auth`; `shoal image load` brings an image from a file.'
     return { level: 'broken', what: sentence(`${wanted} cannot be had`, said), remedy }
   }
   if (reason === 'CreateContainerConfigError' || reason === 'CreateContainerError' || reason === 'RunContainerError')

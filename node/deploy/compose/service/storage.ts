@@ -24,6 +24,9 @@ export const plainMount = {
 
 const cleanPath = (path: string): string => posix.resolve('/', path)
 
+/** Whether programs keep only temporary files in this folder. */
+export const isScratchFolder = (target: string): boolean => /^\/(var\/)?(tmp|run|cache|log)(\/|$)/.test(target)
+
 /** The items of a list, without those that a later one replaces. */
 export function uniqueFields(service: Field, key: string): readonly Field[] {
   const items = service.get(key).items()
@@ -123,7 +126,7 @@ function sharedMemory(field: Field): readonly Mount[] {
  */
 function declaredByImage({ volumes }: ImageFacts, { findings }: Reading): readonly Mount[] {
   return volumes.flatMap(({ target, origin }): readonly Mount[] => {
-    if (/^\/(var\/)?(tmp|run|cache|log)(\/|$)/.test(target)) return []
+    if (isScratchFolder(target)) return []
     if (!target.includes('$')) return [{ ...plainMount, at: () => origin, type: 'volume', target: cleanPath(target) }]
     findings.warn(
       origin,

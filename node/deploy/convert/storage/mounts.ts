@@ -13,6 +13,7 @@ import { addClaim, memory, volumeMounting } from './claims.ts'
 import { isDatabaseFolder, isDatabaseServer, unmountedData } from './databases.ts'
 import { checkHostFolders, importedMounting } from './host-folders.ts'
 import { machineClaim, machinePath } from './machine-paths.ts'
+import { imageVolumes } from './image-volumes.ts'
 import type { Mounting } from './types.ts'
 
 /** The storage of one service. */
@@ -117,6 +118,7 @@ function storageOf(service: Service, data: readonly string[], converting: Conver
     ...service.configs.map((grant) => grantMounting(grant, 'configs', converting)),
     ...service.secrets.map((grant) => grantMounting(grant, 'secrets', converting)),
   ]
+  all.push(...imageVolumes(service, all, converting))
   for (const [, [first, second]] of Map.groupBy(all, ({ target }) => target)) {
     if (second !== undefined)
       findings.refuse(second.origin, `line ${first?.origin.line} mounts something at ${second.target} too`)
