@@ -329,11 +329,11 @@ class Daemon {
     // Only now: the others suspect a peer that was killed until it speaks, and the rest takes longer to load than to be heard.
     const [{ runMember }] = await Promise.all([import('./daemon/member.ts'), this.#catchUp(peer, store)])
     logger.child('daemon').debug('the state is caught up')
-    const { api, objects, copying } = this.#member = await runMember(deps, this.#options, address)
+    const { api, objects, copying, images } = this.#member = await runMember(deps, this.#options, address)
     // Clients and Pods are served now; none of them waits for these.
     const { runWorks } = await import('./works/run-works.ts')
     const { defaultTolerationSeconds } = this.#options
-    await runWorks({ ...deps, defaultTolerationSeconds, ranges: location.network, holders: async () => (await copying.station()).holders }, api, this.#options.apiPort, objects)
+    await runWorks({ ...deps, images, defaultTolerationSeconds, ranges: location.network, holders: async () => (await copying.station()).holders }, api, this.#options.apiPort, objects)
     settle(trim)
     this.#tune()
     loaded()

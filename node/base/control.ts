@@ -374,6 +374,9 @@ export interface SavedReport {
   readonly volumes: readonly { readonly claim: string; readonly at: string; readonly sizeBytes: number }[]
   /** One phrase for each volume that it lacks. */
   readonly lacks: readonly string[]
+  /** How many images it has, and one phrase for each that it lacks. Older versions save none, and say neither. */
+  readonly images?: number | undefined
+  readonly imageLacks?: readonly string[]
 }
 
 /** Carries the folder or bucket that a backup is restored from, with what opens it, encoded as the query of an URL. */

@@ -10,6 +10,7 @@ import { messageOf } from '../base/errors.ts'
 import type { Client } from '../client/client.ts'
 import { lastPeer } from '../peer/errors.ts'
 import { readHeld } from '../peer/keys/issued.ts'
+import type { OpenImages } from '../images/model/contents.ts'
 import type { Peer } from '../peer/peer.ts'
 import { readPeers } from '../peer/records.ts'
 import { isLastPeer, type RemovalDeps, removePeer } from '../peer/joining/removal.ts'
@@ -67,6 +68,8 @@ export interface MemberParts {
   readonly holders?: number
   /** Has other peers take the images that would be lost with this one. Throws SHOAL_PEER_HOLDS_IMAGES. */
   readonly handOverImages?: () => Promise<void>
+  /** The images that no registry has. */
+  readonly images?: OpenImages | undefined
   /** What is wrong between Pods. */
   readonly examineNetwork?: ExamineNetwork
   readonly awaitsEdge?: () => boolean

@@ -32,7 +32,7 @@ import { tellStatus } from '../guests/guest-status.ts'
 import { nodeTrust } from '../guests/node-trust.ts'
 import type { NamedImages } from '../images/keeper.ts'
 import { namedImages } from '../images/named.ts'
-import { uploadsOnDemand } from '../images/on-demand.ts'
+import { type UploadsOnDemand, uploadsOnDemand } from '../images/on-demand.ts'
 import { drain, endRest, forgetNode } from '../control/leaving.ts'
 import { farewellMs } from './limits.ts'
 import { archivesDirectory, kubeletCertificates, type Machine, type MemberDeps, runMachine } from './machine.ts'
@@ -58,6 +58,7 @@ export interface Member {
   /** With the informers of its works. */
   readonly objects: SharedObjects
   readonly copying: Machine['copying']
+  readonly images: UploadsOnDemand['contents']
 }
 
 /** Starts everything that a member runs, in the order in which the parts need each other. `address` is this machine's. */
@@ -165,6 +166,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     ...memberRoutes({
       store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
       ranges: location.network, examineNetwork: (isExamined) => network.examine(isExamined), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,
+      images: uploads.contents,
       awaitsEdge: () => network.awaitsEdge(),
     }),
     ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),
@@ -178,7 +180,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     },
   }
   served.resolve(routes)
-  return { peer, manage, api, objects, copying, routes }
+  return { peer, manage, api, objects, copying, routes, images: uploads.contents }
 }
 
 const apiServingOf = ({ identity: { serving, authority }, keys }: Peer): { readonly certificate: string; readonly privateKey: string; readonly clientCa: string } => ({

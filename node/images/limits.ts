@@ -26,3 +26,5 @@ export const awaitedLayers = 1_024
 export const uploadIdleMs = 3_600_000
 /** Images that one peer looks up at a time; one more is refused with 429. */
 export const lookupsAtOnce = 32
+/** A backup of objects waits this long for the list of loaded images. After that it names only uploaded ones. */
+export const ownHoldingsMs = 5_000

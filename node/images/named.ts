@@ -1,12 +1,11 @@
 // Which images the cluster's objects name. Their stored texts are searched, so that every kind counts: workloads, their
 // revisions, and custom resources that make Pods later. Nodes and Events only tell of images.
 import { endOfTurn } from '../platform/turn.ts'
-import { completeImageName } from '../kubelet/images/names.ts'
-import { uploadedPattern } from './model/reference.ts'
 import type { StateReader, StoredValue } from '../store/types.ts'
 import { namingObjectsAtOnce } from './limits.ts'
+import { imagesIn, usesImages } from './model/mentions.ts'
 
-const onlyTelling = ['/registry/core/nodes/', '/registry/core/events/']
+export { imagesIn } from './model/mentions.ts'
 
 /** What makes Pods, that which runs now before its revisions. */
 const workloads = [
@@ -19,17 +18,7 @@ const workloads = [
   'core/pods',
 ]
 
-const uploadedNames = new RegExp(uploadedPattern, 'g')
-/** That of a container is a name; that of a volume has the name as its `reference`. */
-const imageFields = /"image":(?:\{(?:"pullPolicy":"\w*",)?"reference":)?"([^"\\]+)"/g
-
 const decoder = new TextDecoder()
-
-/** The complete names in a JSON text: those of fields `image`, and of uploaded images wherever they stand. Pure. */
-export function imagesIn(text: string): readonly string[] {
-  const inFields = [...text.matchAll(imageFields)].map(([, name = '']) => completeImageName(name))
-  return [...inFields, ...(text.match(uploadedNames) ?? [])]
-}
 
 /** Stored rows never change, so each is searched once, however many followers ask. */
 const found = new WeakMap<StoredValue, readonly string[]>()
@@ -47,7 +36,7 @@ export async function namedImages(state: Pick<StateReader, 'range'>): Promise<Re
   let after = ''
   for (;;) {
     const { items, remaining } = state.range('/registry/', { after, limit: namingObjectsAtOnce })
-    const naming = items.filter(({ key }) => !onlyTelling.some((prefix) => key.startsWith(prefix)))
+    const naming = items.filter(({ key }) => usesImages(key))
     for (const image of naming.flatMap(imagesOf)) named.add(image)
     if (remaining === 0) return named
     after = items.at(-1)?.key ?? after

@@ -11,6 +11,7 @@ import type { SharedObjects } from '../client/shared-objects.ts'
 import { createControllers } from '../controllers/manager.ts'
 import { copiesController, type CopiesParts } from '../copies/controller/controller.ts'
 import { mastersGroup } from '../identity/users.ts'
+import type { OpenImages } from '../images/model/contents.ts'
 import type { Peer } from '../peer/peer.ts'
 import { refuses } from '../platform/refusal.ts'
 import { afterLongTurn } from '../platform/turn.ts'
@@ -40,13 +41,15 @@ export interface WorksDeps {
   readonly defaultTolerationSeconds?: number | undefined
   /** The way to those who hold copies of volumes. */
   readonly holders: CopiesParts['holders']
+  /** The images that no registry has. */
+  readonly images?: OpenImages | undefined
   /** Starts a part, and stops it when the daemon ends. */
   readonly run: <Part extends Startable>(part: Part) => Promise<Part>
 }
 
 /** Runs them here while the table of works says so. */
 export async function runWorks(
-  { clock, logger, metrics, random, peer, ranges, run, store, holders, defaultTolerationSeconds }: WorksDeps,
+  { clock, logger, metrics, random, peer, ranges, run, store, holders, images, defaultTolerationSeconds }: WorksDeps,
   api: ApiServer,
   apiPort: number,
   objects: SharedObjects,
@@ -84,7 +87,7 @@ export async function runWorks(
         aggregationController,
         certificateSigner((csr, seconds) => peer.signing.user(csr, seconds)),
         secretsAnew(store, peer),
-        scheduledBackup({ store, peer, clock, logger: logger.child('daemon') }),
+        scheduledBackup({ store, peer, clock, images, logger: logger.child('daemon') }),
         acmeLoader(metrics),
         policyStatusController,
         copiesController({ cluster: peer.identity.file.cluster, holders, logger: logger.child('controllers') }),

@@ -2,6 +2,7 @@
 // agreed state. The new one is there, and was read back, before old ones go, so a place that is full or away keeps what
 // it has.
 import { scheduleChanged } from '../backup/errors.ts'
+import { imageLacksOf } from '../backup/file/images.ts'
 import { openPlace } from '../backup/places/place.ts'
 import { thinOut } from '../backup/places/thinning.ts'
 import { afterFailure, dueMs, type Schedule, type ScheduleRecord, scheduleSecret } from '../backup/schedule.ts'
@@ -24,6 +25,7 @@ import type { WorkResult } from '../base/work-queue.ts'
 import type { Client } from '../client/client.ts'
 import type { Controller, ControllerDeps, ControllerFactory, KeySink } from '../controllers/controller.ts'
 import { bucketHolder } from '../copies/api.ts'
+import type { OpenImages } from '../images/model/contents.ts'
 import { revealing } from '../peer/keys/secrets-at-rest.ts'
 import type { Peer } from '../peer/peer.ts'
 import { putJson, unchanged } from '../peer/records.ts'
@@ -38,6 +40,8 @@ export interface ScheduledParts {
   readonly peer: Pick<Peer, 'identity' | 'keys' | 'peers' | 'agreed'>
   readonly clock: Clock
   readonly logger: Logger
+  /** The images that no registry has. */
+  readonly images?: OpenImages | undefined
 }
 
 /** Makes the controller. It has two keys, so that it tidies up while a backup takes its time. */
@@ -152,10 +156,10 @@ class ScheduledBackup implements Controller {
   async #finish(
     { to, keep }: Schedule,
     place: Place,
-    { name, savedMs, sizeBytes, volumes, head }: Saved,
+    { name, savedMs, sizeBytes, volumes, images, head }: Saved,
   ): Promise<Partial<ScheduleRecord>> {
     const { logger } = this.#parts
-    const lacks = lacksOf(volumes ?? [])
+    const lacks = volumes === undefined ? [] : [...lacksOf(volumes), ...imageLacksOf(images)]
     const more = lacks.length > lacksNamed ? ` and ${lacks.length - lacksNamed} more` : ''
     const lacking =
       lacks.length === 0 ? undefined : `${name} lacks the data of ${lacks.slice(0, lacksNamed).join(', ')}${more}`

@@ -32,7 +32,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'test/e2e/unattended/': ['e2fsprogs', 'iputils-ping'],
   'test/machines/': emulator,
   'as-user': ['e2fsprogs'],
-  integration: ['e2fsprogs', 'git', 'iptables', 'openssh-client'],
+  integration: ['busybox-static', 'docker-registry', 'e2fsprogs', 'git', 'iptables', 'openssh-client'],
   shellcheck: ['shellcheck'],
   'e2e-anywhere': ['tcpdump'],
   'e2e-builders': ['docker.io', 'podman'],
@@ -45,6 +45,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-instant-disks.long': fileSystems,
   'e2e-mapped-port': ['miniupnpd-nftables'],
   'e2e-packed': ['git'],
+  'e2e-registry': ['docker-registry'],
   'e2e-start': sshServer,
 }
 

@@ -10,6 +10,7 @@ import type { Json, JsonObject } from '../../objects/json.ts'
 import { isRepositoryName, snapshotIn, unlessEmpty } from '../../copies/api.ts'
 import { backupDamaged, backupSealed, backupTooLarge, backupTooNew, notABackup, wrongPassphrase } from '../errors.ts'
 import { frameMostBytes, restoreMostBytes } from '../limits.ts'
+import { type BackupImages, backupImagesIn } from './images.ts'
 import { keyOf, openFrame, readingsOf } from './sealing.ts'
 import {
   type Backup,
@@ -55,8 +56,12 @@ class TextEntry implements ReadEntry {
     return typeof encrypted === 'string' ? Buffer.from(encrypted, 'base64') : undefined
   }
 
+  get text(): string {
+    return this.#text.slice(this.#from, this.#to)
+  }
+
   #read(): JsonObject {
-    return parsed(this.#text.slice(this.#from, this.#to))
+    return parsed(this.text)
   }
 }
 
@@ -89,6 +94,11 @@ class Taker {
   }
 }
 
+const countsIn = (value: Json): NonNullable<BackupHead['volumes']> => ({
+  saved: numberIn(value, 'saved') ?? 0,
+  lacking: numberIn(value, 'lacking') ?? 0,
+})
+
 /** The two lines in front, and their bytes. */
 async function readHead(from: Taker): Promise<{ readonly head: BackupHead; readonly bytes: Buffer }> {
   const start = await from.take(headMostBytes)
@@ -103,7 +113,7 @@ async function readHead(from: Taker): Promise<{ readonly head: BackupHead; reado
   if (first < 0 || second < 0 || !(Number.isInteger(version) && version >= firstVersion))
     throw backupDamaged.make({ found: 'its first lines are not whole' })
   const head = parsed(start.toString('utf8', first + 1, second))
-  const { cluster, revision, objects, made, newest, seal, volumes } = head
+  const { cluster, revision, objects, made, newest, seal, volumes, images } = head
   if (
     typeof cluster !== 'string' ||
     typeof revision !== 'number' ||
@@ -115,9 +125,10 @@ async function readHead(from: Taker): Promise<{ readonly head: BackupHead; reado
   from.giveBack(start.subarray(second + 1))
   const isSealed = isObject(seal) && typeof seal['salt'] === 'string' && typeof seal['cost'] === 'number'
   const sealing = isSealed ? { seal: { salt: String(seal['salt']), cost: Number(seal['cost']) } } : {}
-  const counts = isObject(volumes)
-    ? { volumes: { saved: numberIn(volumes, 'saved') ?? 0, lacking: numberIn(volumes, 'lacking') ?? 0 } }
-    : {}
+  const counts = {
+    ...(isObject(volumes) ? { volumes: countsIn(volumes) } : {}),
+    ...(isObject(images) ? { images: countsIn(images) } : {}),
+  }
   return {
     head: { cluster, revision, objects, made, newest, ...sealing, ...counts },
     bytes: start.subarray(0, second + 1),
@@ -181,6 +192,7 @@ export async function readBackup(
   const entries: ReadEntry[] = []
   const volumes: BackupVolume[] = []
   let keys: BackupKeys | undefined
+  let images: BackupImages | undefined
   let number = 0
   let isWhole = false
   let count = 0
@@ -193,8 +205,10 @@ export async function readBackup(
     for (const line of await linesOf(packed)) {
       if (isWhole) throw backupDamaged.make({ found: 'it goes on after its end' })
       const { end, keys: found, volume, ...entry } = parsed(line)
-      if (isObject(end)) isWhole = end['objects'] === count
-      else if (found !== undefined) keys = keysIn(found)
+      if (isObject(end)) {
+ isWhole = end['objects'] === count
+ images = backupImagesIn(end['images'])
+ } else if (found !== undefined) keys = keysIn(found)
       else if (volume !== undefined) volumes.push(volumeIn(volume))
       else {
         count++
@@ -213,7 +227,7 @@ export async function readBackup(
     await rest?.()
   }
   if (!isWhole) throw cutOff()
-  return { head, entries, keys, volumes }
+  return { head, entries, keys, volumes, ...(images === undefined ? {} : { images }) }
 }
 
 async function linesOf(packed: Buffer): Promise<readonly string[]> {

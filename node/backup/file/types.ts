@@ -2,6 +2,7 @@
 // the file.
 import type { JsonObject } from '../../objects/json.ts'
 import type { Copy } from '../../copies/api.ts'
+import type { BackupImages } from './images.ts'
 
 /**
  * The newest format; this version reads every earlier one. A backup without volumes is written in the first, which all
@@ -31,6 +32,8 @@ export interface BackupHead {
   readonly seal?: Seal
   /** Of a backup with volumes: how many it has, and how many it lacks. */
   readonly volumes?: { readonly saved: number; readonly lacking: number }
+  /** The same for the images that no registry has, if its objects name any. */
+  readonly images?: { readonly saved: number; readonly lacking: number }
 }
 
 /** The data of a claim. It lies beside the file, in a repository of restic. */
@@ -66,6 +69,8 @@ export interface ReadEntry {
   readonly revision: number
   readonly object: JsonObject | undefined
   readonly encrypted: Uint8Array | undefined
+  /** Its line in the file. */
+  readonly text: string
 }
 
 /** All of a file. */
@@ -74,4 +79,5 @@ export interface Backup {
   readonly entries: readonly ReadEntry[]
   readonly keys: BackupKeys | undefined
   readonly volumes: readonly BackupVolume[]
+  readonly images?: BackupImages | undefined
 }

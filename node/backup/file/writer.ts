@@ -6,6 +6,7 @@
 import { promisify } from 'node:util'
 import { constants, zstdCompress } from 'node:zlib'
 import { frameBytes } from '../limits.ts'
+import { type BackupImages, imagesVersion } from './images.ts'
 import { keyOf, newSeal, sealFrame } from './sealing.ts'
 import {
   type BackupEntry,
@@ -48,6 +49,7 @@ export async function* writeBackup(
   entries: Iterable<BackupEntry>,
   sealing?: Sealing,
   rest?: () => Promise<void>,
+  images?: BackupImages,
 ): AsyncGenerator<Uint8Array> {
   const seal = sealing === undefined ? undefined : newSeal(sealing.passphrase)
   const version = about.volumes === undefined ? firstVersion : formatVersion
@@ -57,7 +59,7 @@ export async function* writeBackup(
   const key = seal === undefined || sealing === undefined ? undefined : await keyOf(seal, sealing.passphrase)
   yield head
   let number = 0
-  for (const { lines, isLast } of frames(entries, sealing)) {
+  for (const { lines, isLast } of frames(entries, sealing, images)) {
     const packed = await compress(lines, options)
     const frame = key === undefined ? packed : sealFrame(key, head, number, isLast, packed)
     number++
@@ -110,6 +112,7 @@ class Lines {
 function* frames(
   entries: Iterable<BackupEntry>,
   sealing: Sealing | undefined,
+  images: BackupImages | undefined,
 ): Generator<{ readonly lines: Buffer; readonly isLast: boolean }> {
   const lines = new Lines()
   let count = 0
@@ -121,7 +124,9 @@ function* frames(
     addEntry(lines, entry)
     if (lines.sizeBytes >= frameBytes) yield { lines: lines.take(), isLast: false }
   }
-  yield { lines: lines.text(line({ end: { objects: count } })).take(), isLast: true }
+  // Releases that know no images refuse a new kind of line, but pass over a new field.
+  const end = { objects: count, images: images && { version: imagesVersion, ...images } }
+  yield { lines: lines.text(line({ end })).take(), isLast: true }
 }
 
 const line = (value: object): string => `${JSON.stringify(value)}\n`

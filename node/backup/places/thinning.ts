@@ -1,6 +1,7 @@
-// Keeps a place from filling up: the oldest backups of a cluster go, and with them their hold on copies of volumes.
+// Keeps a place from filling up: the oldest backups of a cluster go, and with them their hold on volumes and images.
 import { isAhead } from '../../base/ahead.ts'
 import { refusalsMost, unfinishedMs } from '../limits.ts'
+import { pruneImages } from './image-lists.ts'
 import { type Mark, marksAt, removeMark } from './marks.ts'
 import { clusterPrefix, madeMs } from './names.ts'
 import type { Place } from './types.ts'
@@ -24,19 +25,21 @@ export function surplusOf(names: readonly string[], { count, newest }: Keeping):
   return ordered.slice(0, Math.max(0, ordered.length + 1 - count))
 }
 
-/**
- * The marks that hold nothing any more. They are written before their backup, so those of a young one that is missing
- * stay. Pure.
- */
+/** Marks and lists are written before their backup, so a young one that is missing may still come. Pure. */
+function isGone(backup: string, present: readonly string[], removed: readonly string[], { newest }: Keeping): boolean {
+  const isYoung = Math.abs((madeMs(newest) ?? 0) - (madeMs(backup) ?? 0)) < unfinishedMs
+  return removed.includes(backup) || (!present.includes(backup) && !isYoung)
+}
+
+/** The marks that hold nothing any more. Pure. */
 export function staleMarks(
   marks: readonly Mark[],
   present: readonly string[],
   removed: readonly string[],
-  { cluster, newest }: Keeping,
+  keeping: Keeping,
 ): readonly Mark[] {
-  const isYoung = (name: string): boolean => Math.abs((madeMs(newest) ?? 0) - (madeMs(name) ?? 0)) < unfinishedMs
-  const isGone = (name: string): boolean => removed.includes(name) || (!present.includes(name) && !isYoung(name))
-  return marks.filter(({ backup }) => backup.startsWith(clusterPrefix(cluster)) && isGone(backup))
+  const own = marks.filter(({ backup }) => backup.startsWith(clusterPrefix(keeping.cluster)))
+  return own.filter(({ backup }) => isGone(backup, present, removed, keeping))
 }
 
 /**
@@ -55,6 +58,7 @@ export async function thinOut(place: Place, keeping: Keeping): Promise<readonly 
     if (refusals.length === refusalsMost) break
   }
   for (const mark of staleMarks(await marksAt(place), present, removed, keeping)) await removeMark(place, mark)
+  await pruneImages(place, keeping.cluster, (backup) => isGone(backup, present, removed, keeping))
   if (refusals.length > 0) throw refusals[0]
   return removed
 }

@@ -48,6 +48,11 @@ export class DataFinder {
     this.#places = places.filter(({ id }, at) => places.findIndex((other) => other.id === id) === at)
   }
 
+  /** Where it looks, in this order. */
+  get places(): readonly PlaceFields[] {
+    return this.#places.map(({ fields }) => fields)
+  }
+
   /** The data of a claim that had this volume; undefined if it was saved nowhere, and was not to be. */
   async find(saved: BackupVolume | undefined, volume: PersistentVolume | undefined): Promise<Data | undefined> {
     const key = bucketKeyOf(volume)

@@ -2,12 +2,15 @@
 // that peers need to fill volumes with it. A claim that is there keeps what it has.
 import type { RestoredVolume } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
+import type { OpenImages } from '../../images/model/contents.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { awaitedBy, keyOfRepository, keySecretName } from '../../copies/api.ts'
 import type { StateReader } from '../../store/types.ts'
 import type { Backup, ReadEntry } from '../file/types.ts'
+import { NamedImages } from '../images/named.ts'
+import type { RestoredImages } from '../images/restoring.ts'
 import { awaitedCopyOf, type Data } from '../restoring/data.ts'
 import { type Candidate, kinshipOf } from '../restoring/order.ts'
 import { placeOf } from '../restoring/staying.ts'
@@ -41,6 +44,8 @@ export class RestoredData {
   /** Claims of an earlier run that still wait for their data. */
   readonly #resumed: RestoredVolume[] = []
   #used: ReadonlySet<string> | undefined
+  /** Those of the objects that are restored. */
+  readonly images = new NamedImages()
   /** Claims that the backup has data of, and that are there. */
   readonly living: string[] = []
 
@@ -96,6 +101,13 @@ export class RestoredData {
         : [{ claim: key.slice(claimsPrefix.length), at: data.copy.at, lack: data.lack }]
     })
     return [...this.#resumed, ...begun]
+  }
+
+  /** Brings back the images, which lie in the same places as the volumes. */
+  async restoreImages(open: OpenImages | undefined, acts: boolean): Promise<RestoredImages> {
+    if (open === undefined) return { notes: [], failed: [] }
+    const { restoreImages } = await import('../images/restoring.ts')
+    return restoreImages(await open(), this.images, { backup: this.#view.backup, places: this.#finder.places, acts })
   }
 
   /** Tells the peers where the copies are. */

@@ -17,6 +17,7 @@ import { messageOf } from '../../base/errors.ts'
 import { Pace } from './pace.ts'
 import type { Client } from '../../client/client.ts'
 import { isAlreadyExists } from '../../client/errors.ts'
+import type { OpenImages } from '../../images/model/contents.ts'
 import { stringIn, valueIn } from '../../objects/access.ts'
 import { decodeObject, metadataOf } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -59,6 +60,8 @@ export interface RestoringParts {
   /** This peer's. */
   readonly name: string
   readonly listSnapshots: ListSnapshots
+  /** The images that no registry has. */
+  readonly images?: OpenImages | undefined
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
 }
@@ -190,6 +193,8 @@ class Restorer {
     const changed = planned.filter(({ kind }) => kind === 'change').length
     const asks = changed > 0 && !this.#wish.mayChange
     const acts = !this.#wish.isTrial && !asks
+    // Images come first, or a Pod would pull whatever a registry has under the name of a loaded one.
+    const images = await this.#data.restoreImages(this.#parts.images, acts)
     if (acts) await this.#act(planned, [...owned])
     const volumes = this.#data.described((acts ? this.#thoseBack(claims.found) : claims.found).map(({ key }) => key))
     return {
@@ -198,8 +203,8 @@ class Restorer {
       asks,
       counts: { made: planned.length - changed, changed, kept: candidates.length - planned.length },
       lines: planned.slice(0, restoreLinesMost).map(lineOf),
-      notes: this.#notes,
-      failed: this.#failed,
+      notes: [...this.#notes, ...images.notes],
+      failed: [...this.#failed, ...images.failed],
       volumes,
     }
   }
@@ -261,6 +266,7 @@ class Restorer {
       if (object === undefined || candidate === undefined) closed.push(`${place.namespace}/${place.name}`)
       else if (staysAway(place, object) === undefined) {
         found.push(candidate)
+        this.#data.images.add(entry.key, entry.text)
         if (place.resource !== podResource) this.#returning.add(entry.key)
       }
     }

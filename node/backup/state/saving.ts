@@ -1,5 +1,5 @@
-// Makes a backup in a folder or bucket, with the data of volumes if that is asked for: first their copies, then the marks that hold
-// these, and last the file that names them. So whatever file is there has all that it names.
+// Makes a backup in a folder or bucket, with the data of volumes if that is asked for: first their copies, then the
+// marks that hold these, then the images, and last the file. So whatever file is there has all that it names.
 import { copiesLevel } from '../../../protocol/base/levels.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { StateReader } from '../../store/types.ts'
@@ -18,6 +18,7 @@ export interface Saved {
   readonly savedMs: number
   readonly sizeBytes: number
   readonly head: Taken['head']
+  readonly images?: Taken['images']
   /** Undefined if none were asked for. */
   readonly volumes: readonly BackupVolume[] | undefined
 }
@@ -27,15 +28,26 @@ export function checkVolumesLevel(store: StateReader): void {
   if (agreedLevel(store) < copiesLevel) throw volumesTooEarly.make({ level: agreedLevel(store), needed: copiesLevel })
 }
 
-/** Saves the objects alone. Throws as `takeBackup`, and SHOAL_BACKUP_PLACE_FAILED. */
-export async function saveObjects(parts: TakingParts, place: Place, sealed: Sealed | undefined): Promise<Saved> {
+/**
+ * Saves the objects, and their images if it is a backup with volumes. Throws as `takeBackup`, and
+ * SHOAL_BACKUP_PLACE_FAILED.
+ */
+export async function saveObjects(parts: TakingParts, place: Place, sealed: Sealed | undefined, check?: () => void): Promise<Saved> {
   const savedMs = parts.clock.wallMs()
-  const name = backupName(parts.peer.identity.file.cluster, savedMs)
-  const { head, content } = await takeBackup(parts, sealed)
+  const { cluster } = parts.peer.identity.file
+  const name = backupName(cluster, savedMs)
   for (const { copy } of sealed?.volumes ?? []) {
     if (copy !== undefined) await saveMark(place, { backup: name, repository: copy.repository, snapshot: copy.id })
   }
-  return { name, savedMs, head, sizeBytes: await place.save(name, content), volumes: sealed?.volumes }
+  const withImages = (given: Sealed): Sealed => ({
+    ...given,
+    saveImages: async (images, named) => {
+      const { saveImages } = await import('../images/saving.ts')
+      return saveImages(images, named, { place, cluster, backup: name, passphrase: given.passphrase, check })
+    },
+  })
+  const { head, images, content } = await takeBackup(parts, sealed?.volumes === undefined ? sealed : withImages(sealed))
+  return { name, savedMs, head, images, sizeBytes: await place.save(name, content), volumes: sealed?.volumes }
 }
 
 /** Saves volumes and objects. A volume that cannot be saved is named in the answer, and keeps nothing else from it. */
@@ -49,5 +61,5 @@ export async function saveWithVolumes(
   checkPassphrase(sealed.passphrase)
   // No Pod is frozen for a place that is not there.
   await place.list(clusterPrefix(parts.peer.identity.file.cluster))
-  return saveObjects(parts, place, { ...sealed, volumes: await saveVolumes(parts, place, order) })
+  return saveObjects(parts, place, { ...sealed, volumes: await saveVolumes(parts, place, order) }, order.check)
 }

@@ -3,6 +3,7 @@
 import type { SavedReport } from '../../base/control.ts'
 import { answersTo, bucketHolder, placeHolder, requestsOf } from '../../copies/api.ts'
 import { revealing } from '../../peer/keys/secrets-at-rest.ts'
+import { imageLacksOf } from '../file/images.ts'
 import { openPlace } from '../places/place.ts'
 import { lacksOf, scheduleAsker } from '../volumes/saving.ts'
 import { shortPatienceMs, singleTimeoutMs } from './limits.ts'
@@ -46,6 +47,7 @@ export async function saveSingle(
     name,
     sizeBytes,
     head,
+    images,
     volumes = [],
   } = await saveWithVolumes(parts, place, sealed, {
     by,
@@ -62,5 +64,5 @@ export async function saveSingle(
   const saved = volumes.flatMap(({ claim, copy, lack }) =>
     copy === undefined || lack !== undefined ? [] : [{ claim, at: copy.at, sizeBytes: copy.bytes }],
   )
-  return { name, sizeBytes, objects: head.objects, newest: head.newest, volumes: saved, lacks: lacksOf(volumes) }
+  return { name, sizeBytes, objects: head.objects, newest: head.newest, volumes: saved, lacks: lacksOf(volumes), images: head.images?.saved, imageLacks: imageLacksOf(images) }
 }

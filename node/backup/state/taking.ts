@@ -1,6 +1,9 @@
 // Takes a backup of what this peer has of the state: all objects, as they were at one revision. It asks nobody, so it
 // works without a majority. The rows are found in portions, between which the daemon serves others; they never change,
 // so they can be written at leisure.
+import type { ClusterImages, OpenImages } from '../../images/model/contents.ts'
+import type { BackupImages } from '../file/images.ts'
+import { NamedImages } from '../images/named.ts'
 import { checkPassphrase } from '../file/sealing.ts'
 import type { BackupEntry, BackupHead, BackupKeys, BackupVolume } from '../file/types.ts'
 import { writeBackup } from '../file/writer.ts'
@@ -21,6 +24,8 @@ export interface TakingParts {
   readonly store: StateReader
   readonly peer: Pick<Peer, 'identity' | 'keys' | 'peers'>
   readonly clock: Clock
+  /** The images that no registry has. */
+  readonly images?: OpenImages | undefined
 }
 
 /** By what a file is sealed, and whether the cluster's keys go with it. */
@@ -29,20 +34,24 @@ export interface Sealed {
   readonly withKeys: boolean
   /** What was saved of the volumes for this backup. */
   readonly volumes?: readonly BackupVolume[] | undefined
+  /** Saves the images that the backup's objects name. Without it they are only listed. */
+  readonly saveImages?: ((images: ClusterImages, named: NamedImages) => Promise<BackupImages>) | undefined
 }
 
 export interface Taken {
   readonly head: Omit<BackupHead, 'seal'>
+  readonly images?: BackupImages | undefined
   readonly content: AsyncIterable<Uint8Array>
 }
 
 /** A backup that can be read once. Throws SHOAL_KEYS_ELSEWHERE, SHOAL_BAD_PASSPHRASE. */
-export async function takeBackup({ store, peer, clock }: TakingParts, sealed?: Sealed): Promise<Taken> {
+export async function takeBackup(parts: TakingParts, sealed?: Sealed): Promise<Taken> {
+  const { store, peer, clock } = parts
   if (sealed !== undefined) checkPassphrase(sealed.passphrase)
   const keys = sealed?.withKeys === true ? keysOf(peer) : undefined
   const pace = new Pace(clock, backupPace)
   const { revision, rows } = await rowsOf(store, pace)
-  const head = {
+  const about = {
     cluster: peer.identity.file.cluster,
     revision,
     objects: rows.length,
@@ -59,12 +68,33 @@ export async function takeBackup({ store, peer, clock }: TakingParts, sealed?: S
     )
   }
   const sealing = sealed === undefined ? undefined : { passphrase: sealed.passphrase, keys, volumes: sealed.volumes }
-  return { head, content: writeBackup(head, entriesOf(rows, open), sealing, () => pace.rest()) }
+  const images = parts.images === undefined ? undefined : await imagesOf(await parts.images(), rows, pace, sealed)
+  const head = images === undefined ? about : { ...about, images: countsOf(images.list) }
+  return { head, images, content: writeBackup(head, entriesOf(rows, open), sealing, () => pace.rest(), images) }
 }
 
-function countsOf(volumes: readonly BackupVolume[]): NonNullable<BackupHead['volumes']> {
-  const lacking = volumes.filter(({ lack }) => lack !== undefined).length
-  return { saved: volumes.length - lacking, lacking }
+/** The images that these very rows name and no registry has; undefined if there are none. */
+async function imagesOf(
+  cluster: ClusterImages,
+  rows: readonly StoredValue[],
+  pace: Pace,
+  sealed: Sealed | undefined,
+): Promise<BackupImages | undefined> {
+  const named = new NamedImages()
+  const decoder = new TextDecoder()
+  for (const [at, { key, value }] of rows.entries()) {
+    if (at % backupPortion === 0) await pace.rest()
+    if (!key.startsWith(secretsPrefix)) named.add(key, decoder.decode(value))
+  }
+  const images = (await sealed?.saveImages?.(cluster, named)) ?? {
+    list: named.own(await cluster.heldHere()).map((image) => ({ ...image, lack: 'it was made without --volumes' })),
+  }
+  return images.list.length === 0 ? undefined : images
+}
+
+function countsOf(items: readonly Pick<BackupVolume, 'lack'>[]): NonNullable<BackupHead['volumes']> {
+  const lacking = items.filter(({ lack }) => lack !== undefined).length
+  return { saved: items.length - lacking, lacking }
 }
 
 /** All objects at one revision. Where so much is written that history forgets it meanwhile, it begins anew. */

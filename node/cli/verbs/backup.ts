@@ -17,7 +17,7 @@ import { scheduleNeedsPeers } from '../remote/errors.ts'
 import { sizeText } from '../sizes.ts'
 import { askDaemon, isRemote, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
-import { backUpWithVolumes, checkHoldsVolumes } from './backups/with-volumes.ts'
+import { backUpWithVolumes, checkHoldsVolumes, imagesText } from './backups/with-volumes.ts'
 
 /** Without a byte; a pipe may be read slowly. */
 const silenceMs = 600_000
@@ -76,7 +76,7 @@ async function next(content: AsyncIterator<Uint8Array>): Promise<Uint8Array | un
 
 /** What was saved, in words. */
 export function describeSaved(
-  { objects, newest, seal }: BackupHead,
+  { objects, newest, seal, images }: BackupHead,
   sizeBytes: number,
   where: string,
 ): readonly string[] {
@@ -85,6 +85,7 @@ export function describeSaved(
     seal === undefined
       ? 'Secrets in it stay encrypted, and open only in this cluster. To restore them into another one, seal the file by a passphrase: --seal'
       : 'It opens in any cluster, and only by its passphrase.',
+    ...(images === undefined ? [] : [`It lacks ${imagesText(images.lacking)}, which a new cluster needs. --volumes includes images and volumes.`]),
   ]
 }
 
@@ -146,6 +147,7 @@ async function schedule(context: CliContext, flags: Flags, target: string, inter
       ? ''
       : `, with the data of ${first.volumes} ${first.volumes === 1 ? 'volume' : 'volumes'}`
   context.out(`${first.name} is there (${sizeText(first.sizeBytes ?? 0)})${data}`)
+  if (!withVolumes) context.err('These backups lack volumes, and built or loaded images. --volumes includes them.')
   if (first.unthinned !== undefined) context.err(`Older backups stay: ${first.unthinned}`)
   if (passphrase === undefined)
     context.out('Secrets in it open only in this cluster. If all machines may be lost at once, add --seal')
@@ -164,7 +166,7 @@ export const backupVerb: Verb = {
     ['--seal', 'seal it by a passphrase: then its Secrets open in another cluster, too'],
     [
       '--volumes',
-      'with the data of all local-path volumes, into a folder or bucket; always sealed, and needs a majority',
+      'with all local-path volumes and built or loaded images, into a folder or bucket; always sealed, and needs a majority',
     ],
     ['--keys', 'with the keys by which the cluster signs and encrypts; always sealed'],
     passphraseFlag,

@@ -12,21 +12,30 @@ import { askWithPlace, withSharedPlace } from './sharing.ts'
 /** The daemon answers at the end, and gives up before this. */
 const silenceMs = 24 * 3_600_000
 
+/** A number of images that no registry has, in words. */
+export const imagesText = (count: number): string => `${count} built or loaded ${count === 1 ? 'image' : 'images'}`
+
 /** What the backup has, and what it lacks. */
 export function describeWithVolumes(
-  { name, sizeBytes, objects, newest, volumes, lacks }: SavedReport,
+  { name, sizeBytes, objects, newest, volumes, lacks, images = 0, imageLacks = [] }: SavedReport,
   to: string,
 ): readonly string[] {
+  const missing = [
+    ...(lacks.length === 0 ? [] : [`${lacks.length} of ${volumes.length + lacks.length} volumes`]),
+    ...(imageLacks.length === 0 ? [] : [imagesText(imageLacks.length)]),
+  ]
   return [
     `${objects} ${objects === 1 ? 'object' : 'objects'} as of ${newest} are in ${name} in ${to} (${sizeText(sizeBytes)})`,
     ...volumes.map((volume) => `  with the data of ${volume.claim} as of ${volume.at} (${sizeText(volume.sizeBytes)})`),
     ...lacks.map((lack) => `  WITHOUT the data of ${lack}`),
+    ...(images === 0 ? [] : [`  with ${imagesText(images)}`]),
+    ...imageLacks.map((lack) => `  WITHOUT ${lack}`),
     ...(volumes.length + lacks.length === 0
       ? ['No claim has a volume of local-path, so there is no data to save.']
       : []),
-    lacks.length === 0
+    missing.length === 0
       ? 'It opens in any cluster, and only by its passphrase.'
-      : `The backup is not whole: it lacks ${lacks.length} of ${volumes.length + lacks.length} volumes.`,
+      : `The backup is not whole: it lacks ${missing.join(' and ')}.`,
   ]
 }
 
@@ -58,6 +67,8 @@ export async function backUpWithVolumes(
       timeoutMs: silenceMs,
     })
     for (const line of describeWithVolumes(report, name)) context.out(line)
-    return report.lacks.length === 0 ? 0 : 1
+    if (report.imageLacks === undefined)
+      context.err('This cluster runs an older Shoal, which saves no built or loaded images; see `shoal upgrade`.')
+    return report.lacks.length + (report.imageLacks?.length ?? 0) === 0 ? 0 : 1
   })
 }
