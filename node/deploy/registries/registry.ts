@@ -13,7 +13,7 @@ import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { Json } from '../../objects/json.ts'
 import { upTo } from '../../platform/disk-room.ts'
 import { failureCode } from '../../platform/failures.ts'
-import { askOutside } from '../../platform/outside/requests.ts'
+import { askOutside, routeTo } from '../../platform/outside/requests.ts'
 import { registryFailed } from './errors.ts'
 import { documentMaxBytes, firstAnswerMs, laterAnswerMs, maxRedirects } from './limits.ts'
 import type { Login } from './local-logins.ts'
@@ -166,6 +166,8 @@ class Repository {
   }
 
   async #request(url: URL, authorization: string | undefined): Promise<Reply> {
+    // The time that this machine needs to load its certificate authorities does not count against the registry.
+    await routeTo(url)
     const waitMs = this.#hasAnswered ? laterAnswerMs : firstAnswerMs
     const timeout = AbortSignal.timeout(waitMs)
     const headers = { accept, 'user-agent': 'shoal', ...(authorization === undefined ? {} : { authorization }) }
