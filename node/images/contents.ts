@@ -103,7 +103,9 @@ export class ImageContents implements ClusterImages {
 
   async #addUploaded(name: string, { documents }: ImageContent, source: BlobSource): Promise<void> {
     const texts = await Promise.all(documents.map((document) => text(source(document))))
-    await this.#deps.images.add(name, describeImage(texts, measureText), (layer, file) => writeFile(file, source(layer)))
+    await this.#deps.images.add(name, describeImage(texts, measureText), (layer, file) =>
+      writeFile(file, source(layer)),
+    )
   }
 
   async #addLoaded(name: string, { root, documents, layers }: ImageContent, source: BlobSource): Promise<void> {

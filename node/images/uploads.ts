@@ -86,7 +86,8 @@ export class Uploads {
   async #serve(call: Call, { namespace, name }: ResourceRequest): Promise<JsonObject> {
     checkLabel('namespace', namespace)
     if (call.method === 'GET' && name === platformsName) return this.#platforms()
-    if (call.method === 'POST' && name === '') return this.#offer(namespace, parseRequest(await call.body.bytes(), 'an offer'))
+    if (call.method === 'POST' && name === '')
+      return this.#offer(namespace, parseRequest(await call.body.bytes(), 'an offer'))
     if (call.method !== 'PUT' || !isDigest(name)) throw methodNotAllowed()
     const offset = call.query.get('offset') ?? ''
     if (!/^\d{1,15}$/.test(offset)) throw badRequest('a piece of a layer needs its offset')

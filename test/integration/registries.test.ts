@@ -79,7 +79,12 @@ describe('integration / registries', () => {
       const foreign = await withTokens('127.0.0.2')
       await rejects(read(foreign.host), /another host/)
       deepEqual(foreign.seen, [])
-      const services = ['https://auth.example.org', 'https://example.org', 'http://example.org', 'https://badexample.org']
+      const services = [
+        'https://auth.example.org',
+        'https://example.org',
+        'http://example.org',
+        'https://badexample.org',
+      ]
       const allowed = services.filter((service) => mayGetLogin(new URL(service), new URL('https://r.example.org')))
       deepEqual(allowed, services.slice(0, 2))
       ok(!mayGetLogin(new URL('https://other.test'), new URL('https://registry.test')))
@@ -126,11 +131,19 @@ describe('integration / registries', () => {
           : transport.send(request),
     })
 
-    function deploy(services: object, flags: Flags = {}): Promise<{ readonly hasChanged: boolean; readonly said: string }> {
+    function deploy(
+      services: object,
+      flags: Flags = {},
+    ): Promise<{ readonly hasChanged: boolean; readonly said: string }> {
       bench.write('compose.yaml', JSON.stringify({ services }))
       const project = readProject({ folder: bench.folder, environment: {} })
       const lines: string[] = []
-      const environment = { KUBECONFIG: `${bench.api.directory}/config`, DOCKER_CONFIG: bench.folder, PATH: bench.folder, CI: '1' }
+      const environment = {
+        KUBECONFIG: `${bench.api.directory}/config`,
+        DOCKER_CONFIG: bench.folder,
+        PATH: bench.folder,
+        CI: '1',
+      }
       const context = { ...command.context, environment, err: (line: string) => void lines.push(line) }
       return withConnection(context, {}, async (direct) => {
         const connection = { ...direct, client: createClient(withLookups(direct.transport)), clock: hurriedClock() }
@@ -143,7 +156,8 @@ describe('integration / registries', () => {
       })
     }
 
-    const podOf = async (name: string) => (await bench.client.resource(deployments).get(name, bench.namespace)).spec?.template.spec
+    const podOf = async (name: string) =>
+      (await bench.client.resource(deployments).get(name, bench.namespace)).spec?.template.spec
     const imageOf = async (name: string) => (await podOf(name))?.containers[0]?.image
 
     it('keeps a digest until --pull or pull_policy asks for a newer one, and gives it to a new service', async () => {
@@ -152,7 +166,10 @@ describe('integration / registries', () => {
       equal((await deploy({ web: { image } })).hasChanged, false)
       const services = { web: { image }, worker: { image }, eager: { image, pull_policy: 'always' } }
       await deploy(services)
-      deepEqual(await Promise.all(Object.keys(services).map(imageOf)), [first, first, second].map((digest) => `${image}@${digest}`))
+      deepEqual(
+        await Promise.all(Object.keys(services).map(imageOf)),
+        [first, first, second].map((digest) => `${image}@${digest}`),
+      )
       equal((await deploy(services)).hasChanged, false)
       await deploy(services, { pull: true })
       equal(await imageOf('web'), `${image}@${second}`)
@@ -186,7 +203,10 @@ describe('integration / registries', () => {
       const changed = await deploy({ ...services, web: { image, command: 'other' } })
       match(changed.said, /web gets a new volume at \/data/)
       equal(await imageOf('web'), `${image}@${first}`)
-      deepEqual((await bench.keys()).filter((key) => key.startsWith('persistent')), ['persistentvolumeclaim/web-data'])
+      deepEqual(
+        (await bench.keys()).filter((key) => key.startsWith('persistent')),
+        ['persistentvolumeclaim/web-data'],
+      )
     })
 
     it('deploys an image that it cannot read by its tag, with the volume that the service had', async () => {

@@ -206,9 +206,9 @@ export async function readBackup(
       if (isWhole) throw backupDamaged.make({ found: 'it goes on after its end' })
       const { end, keys: found, volume, ...entry } = parsed(line)
       if (isObject(end)) {
- isWhole = end['objects'] === count
- images = backupImagesIn(end['images'])
- } else if (found !== undefined) keys = keysIn(found)
+        isWhole = end['objects'] === count
+        images = backupImagesIn(end['images'])
+      } else if (found !== undefined) keys = keysIn(found)
       else if (volume !== undefined) volumes.push(volumeIn(volume))
       else {
         count++

@@ -15,7 +15,8 @@ export class NamedImages {
   add(key: string, text: string): void {
     if (!usesImages(key)) return
     for (const name of imagesIn(text)) {
-      if (this.#isNeeded.get(name) !== true) this.#isNeeded.set(name, !revisionKeys.test(key) && !finishedPod.test(text))
+      if (this.#isNeeded.get(name) !== true)
+        this.#isNeeded.set(name, !revisionKeys.test(key) && !finishedPod.test(text))
     }
   }
 

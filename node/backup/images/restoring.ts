@@ -46,7 +46,11 @@ async function restoreImage(images: ClusterImages, saved: BackupImage, wish: Ima
 }
 
 /** An image that the cluster has under the same name stays as it is. */
-export async function restoreImages(images: ClusterImages, named: NamedImages, wish: ImagesWish): Promise<RestoredImages> {
+export async function restoreImages(
+  images: ClusterImages,
+  named: NamedImages,
+  wish: ImagesWish,
+): Promise<RestoredImages> {
   const listed = new Map(wish.backup.images?.list.map((image) => [image.name, image]))
   const wanted = named.own(new Set(listed.keys()))
   const held = wanted.length === 0 ? new Set() : await images.held()

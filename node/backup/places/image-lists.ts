@@ -11,7 +11,12 @@ const listEnding = '.list'
 export const imagesFolder = (cluster: string): string => `images/${clusterPrefix(cluster).slice(0, -1)}/`
 
 /** From now on these files stay for as long as the backup does. */
-export async function saveImageList(place: Place, cluster: string, backup: string, files: readonly string[]): Promise<void> {
+export async function saveImageList(
+  place: Place,
+  cluster: string,
+  backup: string,
+  files: readonly string[],
+): Promise<void> {
   await place.save(imagesFolder(cluster) + backup + listEnding, Readable.from([Buffer.from(files.join('\n'))]))
 }
 

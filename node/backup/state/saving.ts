@@ -32,7 +32,12 @@ export function checkVolumesLevel(store: StateReader): void {
  * Saves the objects, and their images if it is a backup with volumes. Throws as `takeBackup`, and
  * SHOAL_BACKUP_PLACE_FAILED.
  */
-export async function saveObjects(parts: TakingParts, place: Place, sealed: Sealed | undefined, check?: () => void): Promise<Saved> {
+export async function saveObjects(
+  parts: TakingParts,
+  place: Place,
+  sealed: Sealed | undefined,
+  check?: () => void,
+): Promise<Saved> {
   const savedMs = parts.clock.wallMs()
   const { cluster } = parts.peer.identity.file
   const name = backupName(cluster, savedMs)

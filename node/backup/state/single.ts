@@ -64,5 +64,14 @@ export async function saveSingle(
   const saved = volumes.flatMap(({ claim, copy, lack }) =>
     copy === undefined || lack !== undefined ? [] : [{ claim, at: copy.at, sizeBytes: copy.bytes }],
   )
-  return { name, sizeBytes, objects: head.objects, newest: head.newest, volumes: saved, lacks: lacksOf(volumes), images: head.images?.saved, imageLacks: imageLacksOf(images) }
+  return {
+    name,
+    sizeBytes,
+    objects: head.objects,
+    newest: head.newest,
+    volumes: saved,
+    lacks: lacksOf(volumes),
+    images: head.images?.saved,
+    imageLacks: imageLacksOf(images),
+  }
 }

@@ -33,7 +33,10 @@ export interface ImagesOrder {
 export function checkPullFlag(flags: Flags, args: readonly string[]): void {
   const value = args.find((word) => ['always', 'missing', 'never'].includes(word))
   if (flags['pull'] === true && value !== undefined)
-    throw badArgument.make({ argument: `--pull ${value}`, expected: '--pull without a value, or pull_policy in the file' })
+    throw badArgument.make({
+      argument: `--pull ${value}`,
+      expected: '--pull without a value, or pull_policy in the file',
+    })
 }
 
 function send({ context, flags, project, wanted, connection, signal }: ImagesOrder): Promise<ConvertOptions> {
@@ -90,7 +93,10 @@ function concernOf({ service, target, isAdded }: NewVolume): Concern {
   const copy = `\`shoal cp ${service}:${target} .\``
   if (isAdded) {
     const effect = `warning: ${service} gets a new volume at ${target}, which its image declares`
-    return { lines: [effect, `  The files that it has there now are not carried over; ${copy} saves them.`], asks: 'people' }
+    return {
+      lines: [effect, `  The files that it has there now are not carried over; ${copy} saves them.`],
+      asks: 'people',
+    }
   }
   const risk = `warning: ${service} has no volume at ${target}, which its image declares; a restart loses the files there`
   const remedy = `  Save them with ${copy}. Its next change, or \`shoal deploy ${service} --pull\`, adds the volume.`

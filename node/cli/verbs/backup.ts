@@ -85,7 +85,9 @@ export function describeSaved(
     seal === undefined
       ? 'Secrets in it stay encrypted, and open only in this cluster. To restore them into another one, seal the file by a passphrase: --seal'
       : 'It opens in any cluster, and only by its passphrase.',
-    ...(images === undefined ? [] : [`It lacks ${imagesText(images.lacking)}, which a new cluster needs. --volumes includes images and volumes.`]),
+    ...(images === undefined
+      ? []
+      : [`It lacks ${imagesText(images.lacking)}, which a new cluster needs. --volumes includes images and volumes.`]),
   ]
 }
 

@@ -77,14 +77,18 @@ export function pullPolicyOf({ pullPolicy = '' }: Service, pullsAll = false): 'a
 export function imagePullPolicyOf(service: Service, { options, findings }: Converting): string {
   const { name, image, pullPolicy = 'missing' } = service
   const origin = service.at('pull_policy')
-  if (periodicPolicy.test(pullPolicy)) findings.warn(origin, 'every deployment checks for a newer image, as with always')
+  if (periodicPolicy.test(pullPolicy))
+    findings.warn(origin, 'every deployment checks for a newer image, as with always')
   else if (!plainPolicy.test(pullPolicy)) findings.warn(origin, 'has no effect; use always, missing or never')
   const isResolved = options.images?.get(name)?.startsWith(`${image}@`) === true
   return pullPolicy === 'always' && !isResolved ? 'Always' : 'IfNotPresent'
 }
 
 /** The Pod's `imagePullSecrets`. */
-export function pullSecretsOf(service: Service, { options }: Converting): readonly { readonly name: string }[] | undefined {
+export function pullSecretsOf(
+  service: Service,
+  { options }: Converting,
+): readonly { readonly name: string }[] | undefined {
   const name = options.pullSecrets?.get(service.name)
   return name === undefined ? undefined : [{ name }]
 }

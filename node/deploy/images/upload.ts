@@ -64,8 +64,10 @@ class Retries {
 }
 
 /** What the API answers to a request of this protocol. Pieces of a layer must all reach the same peer. */
-export const sendImageRequest = <T>({ transport, signal }: Omit<UploadDeps, 'progress'>, request: ApiRequest): Promise<T> =>
-  transport.send({ ...request, isSticky: true }, signal) as Promise<T>
+export const sendImageRequest = <T>(
+  { transport, signal }: Omit<UploadDeps, 'progress'>,
+  request: ApiRequest,
+): Promise<T> => transport.send({ ...request, isSticky: true }, signal) as Promise<T>
 
 /**
  * The processors of the cluster's machines. It is the first request, so it also tells whether this user can upload at
@@ -120,7 +122,11 @@ export class Upload {
     const offer: Offer = { name: this.#name, documents: this.#image.documents }
     for (;;) {
       try {
-        const answer = await sendImageRequest<OfferAnswer>(this.#deps, { method: 'POST', path: this.#path, body: offer })
+        const answer = await sendImageRequest<OfferAnswer>(this.#deps, {
+          method: 'POST',
+          path: this.#path,
+          body: offer,
+        })
         if (answer.state === 'kept') return { ...answer, sentLayers: this.#reached.size, sentBytes: this.#sentBytes }
         if (answer.state === 'working') this.#say(answer.step)
         else await this.#sendLayers(answer.layers)

@@ -77,7 +77,11 @@ export async function unchangedServices(
 }
 
 /** The paths at which a running service would get another volume than it has, only because its image declares one. */
-export function newImageVolumes(service: Service, wanted: ProjectObject, live: readonly ProjectObject[]): readonly string[] {
+export function newImageVolumes(
+  service: Service,
+  wanted: ProjectObject,
+  live: readonly ProjectObject[],
+): readonly string[] {
   const running = workloadOf(service.name, live)
   if (running === undefined || running.kind === 'Job') return []
   const declared = recordedConfig(wanted)?.volumes.map((path) => posix.resolve('/', path)) ?? []

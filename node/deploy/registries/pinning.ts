@@ -151,7 +151,8 @@ class Pinning {
       .map((each) => pinnedImage(each, name, this.#live, this.#pods))
       .find((image) => image !== undefined)
     const { failure, ...image } = await this.#lookUp({ name, pinned, policy, mayChange: matters && !isPreview })
-    if (failure !== undefined && pullsAll && policy === 'always') throw pullFailed.make({ image: name, reason: failure })
+    if (failure !== undefined && pullsAll && policy === 'always')
+      throw pullFailed.make({ image: name, reason: failure })
     if (failure !== undefined && matters) this.#deps.warn(failureWarning(name, image, failure))
     // While an image cannot be read, the service keeps the volumes that it has.
     return { ...image, config: image.config ?? before.config }
@@ -167,7 +168,8 @@ class Pinning {
 
 function failureWarning(name: string, { config }: ResolvedImage, failure: string): string {
   if (failure === noLookups) return `tags are not resolved, and the VOLUME of a pulled image is not kept: ${failure}`
-  const effect = config === undefined ? 'its tag is not resolved and its VOLUME is not kept' : 'the deployed image stays'
+  const effect =
+    config === undefined ? 'its tag is not resolved and its VOLUME is not kept' : 'the deployed image stays'
   return `cannot read ${name}, so ${effect}: ${failure}`
 }
 

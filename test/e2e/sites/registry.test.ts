@@ -69,7 +69,11 @@ describe('e2e / sites / registry', function () {
     writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services }))
     const archive = join(laptop, 'loaded.tar')
     const context = writeWebProject(join(laptop, 'loaded'), 'loaded by hand')
-    const built = await run('buildah', ['build', '-t', `docker-archive:${archive}:${services.loaded.image}`, context], builder)
+    const built = await run(
+      'buildah',
+      ['build', '-t', `docker-archive:${archive}:${services.loaded.image}`, context],
+      builder,
+    )
     equal(built.status, 0, built.stderr)
     await shoal(['image', 'load', archive])
   })

@@ -44,7 +44,10 @@ export class DockerRegistry {
   }
 
   /** Serves the same images on another port, in the network namespace of `pid`, or with other `auth` settings. */
-  async serve(port: number, { pid, auth }: { readonly pid?: number | undefined; readonly auth?: object } = {}): Promise<void> {
+  async serve(
+    port: number,
+    { pid, auth }: { readonly pid?: number | undefined; readonly auth?: object } = {},
+  ): Promise<void> {
     const file = join(this.#folder, `config-${this.#servers.length}.yml`)
     const config = {
       version: '0.1',
@@ -68,9 +71,18 @@ export class DockerRegistry {
     const manifests = []
     for (const architecture of ['arm64', 'amd64']) {
       const platform = { architecture, os: 'linux' }
-      const document = { ...platform, config: settings(architecture), rootfs: { type: 'layers', diff_ids: [layer.digest] } }
+      const document = {
+        ...platform,
+        config: settings(architecture),
+        rootfs: { type: 'layers', diff_ids: [layer.digest] },
+      }
       const config = await this.#putBlob(repository, mediaTypes.config, Buffer.from(JSON.stringify(document)))
-      const manifest = await this.#putManifest(repository, mediaTypes.manifest, { config, layers: [layer] }, architecture)
+      const manifest = await this.#putManifest(
+        repository,
+        mediaTypes.manifest,
+        { config, layers: [layer] },
+        architecture,
+      )
       manifests.push({ ...manifest, platform })
     }
     return (await this.#putManifest(repository, mediaTypes.index, { manifests }, tag)).digest

@@ -52,7 +52,10 @@ function readService(name: string, field: Field, reading: Reading): Service {
     ...readNetworking(field, reading),
     imagePorts: facts.exposed,
     mounts: readMounts(field, facts, reading),
-    volumesFrom: referencesIn(field.get('volumes_from')).map(({ service, suffix }) => ({ service, readOnly: suffix === 'ro' })),
+    volumesFrom: referencesIn(field.get('volumes_from')).map(({ service, suffix }) => ({
+      service,
+      readOnly: suffix === 'ro',
+    })),
     configs: readGrants(field, 'configs', reading),
     secrets: readGrants(field, 'secrets', reading),
     ...readHealthcheck(field.get('healthcheck'), facts, reading),

@@ -44,7 +44,11 @@ function mountingOf(mount: Mount, service: Service, converting: Converting): Mou
 }
 
 /** The volumes that the image declares at paths where the service mounts nothing else. Adds their claims. */
-export function imageVolumes(service: Service, others: readonly Mounting[], converting: Converting): readonly Mounting[] {
+export function imageVolumes(
+  service: Service,
+  others: readonly Mounting[],
+  converting: Converting,
+): readonly Mounting[] {
   const taken = new Set([...service.mounts, ...others].map(({ target }) => target))
   return declaredMounts(service, converting)
     .filter(({ target }) => !taken.has(target))

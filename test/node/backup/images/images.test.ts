@@ -45,7 +45,9 @@ class TextImages implements ClusterImages {
 
   contentOf(name: string): Promise<ImageContent> {
     const [root, ...layers] = this.images.get(name)?.map(descriptorOf) ?? []
-    return root === undefined ? Promise.reject(new Error('no peer has it')) : Promise.resolve({ root, documents: [root], layers })
+    return root === undefined
+      ? Promise.reject(new Error('no peer has it'))
+      : Promise.resolve({ root, documents: [root], layers })
   }
 
   async add(name: string, { root, layers }: ImageContent, source: BlobSource): Promise<void> {
@@ -73,7 +75,9 @@ describe('backup / images', () => {
   const restore = (into: ClusterImages, wanted: NamedImages, images: BackupImages | undefined, acts = true) =>
     restoreImages(into, wanted, { backup: { head, images }, places: [{ to: place.address }], acts })
   const largestFirst = async (): Promise<readonly string[]> =>
-    (await place.listBelow('images')).toSorted((a, b) => b.sizeBytes - a.sizeBytes).map(({ name }) => join(place.address, name))
+    (await place.listBelow('images'))
+      .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
+      .map(({ name }) => join(place.address, name))
 
   it('writes each layer once and encrypted, and prunes what no kept or unfinished backup needs', async () => {
     const source = new TextImages('first', 'second', 'third')
@@ -81,7 +85,8 @@ describe('backup / images', () => {
     const second = await save(source, named('second'), 2)
     const unfinished = await save(source, named('third'), 3)
     deepEqual(source.reads, ['first', 'base', 'second', 'third'])
-    for (const file of await largestFirst()) ok(!readFileSync(file).includes('second') && !file.includes(hash('sha256', base)))
+    for (const file of await largestFirst())
+      ok(!readFileSync(file).includes('second') && !file.includes(hash('sha256', base)))
     for (const hour of [1, 2]) writeFileSync(join(place.address, backupOf(hour)), '')
     await thinOut(place, { cluster, count: 1, newest: backupOf(2) })
     const target = new TextImages()
@@ -121,7 +126,8 @@ describe('backup / images', () => {
 
   it('opens the files that version 1 wrote', async () => {
     const files: Record<string, string> = JSON.parse(readFileSync(join(import.meta.dirname, 'version-1.json'), 'utf8'))
-    for (const [name, content] of Object.entries(files)) await place.save(name, Readable.from([Buffer.from(content, 'base64')]))
+    for (const [name, content] of Object.entries(files))
+      await place.save(name, Readable.from([Buffer.from(content, 'base64')]))
     const { images } = await readBackup(await place.open(backupOf(1)), passphrase)
     await thinOut(place, { cluster, count: 1, newest: backupOf(1) })
     const target = new TextImages()

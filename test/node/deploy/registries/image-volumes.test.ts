@@ -44,13 +44,26 @@ describe('deploy / registries / image volumes', () => {
 
   it('reads the annotation of version 1, and takes a damaged one for none', () => {
     const read = (text: string) =>
-      recordedConfig({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'app', annotations: { 'shoal.dev/image-config': text } } })
-    deepEqual(read('{"version":1,"config":{"user":"","exposedPorts":[],"volumes":["/data"],"stopSignal":""}}')?.volumes, ['/data'])
+      recordedConfig({
+        apiVersion: 'apps/v1',
+        kind: 'Deployment',
+        metadata: { name: 'app', annotations: { 'shoal.dev/image-config': text } },
+      })
+    deepEqual(
+      read('{"version":1,"config":{"user":"","exposedPorts":[],"volumes":["/data"],"stopSignal":""}}')?.volumes,
+      ['/data'],
+    )
     for (const text of ['{', 'null', '{"version":1}']) equal(read(text), undefined)
   })
 
   it('takes the digest of a service that was deployed by tag from its Pods', () => {
-    const status = { name: 'app', image: 'one', imageID: 'docker.io/library/one@sha256:12', ready: true, restartCount: 0 }
+    const status = {
+      name: 'app',
+      image: 'one',
+      imageID: 'docker.io/library/one@sha256:12',
+      ready: true,
+      restartCount: 0,
+    }
     const pod = {
       metadata: { labels: { [serviceLabel]: 'app' } },
       spec: { containers: [{ name: 'app', image: 'one' }] },

@@ -28,7 +28,8 @@ describe('deploy / registries / local logins', () => {
   })
 
   it("asks the registry's own helper, or else the general one", async () => {
-    for (const name of ['own', 'store']) writeFileSync(join(folder, `docker-credential-${name}`), helper, { mode: 0o755 })
+    for (const name of ['own', 'store'])
+      writeFileSync(join(folder, `docker-credential-${name}`), helper, { mode: 0o755 })
     save(JSON.stringify({ credsStore: 'store', credHelpers: { 'r.test': 'own', 'broken.test': 'missing' } }))
     deepEqual(await read('r.test'), { username: 'own', password: 'r.test' })
     deepEqual(await read('docker.io'), { username: 'store', password: 'https://index.docker.io/v1/' })
