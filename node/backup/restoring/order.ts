@@ -30,6 +30,9 @@ const early = [
   'core/persistentvolumes',
   'core/configmaps',
   'core/serviceaccounts',
+  // By these the scheduler knows that a project has a host, and belongs on a public node with its new volumes.
+  'core/services',
+  'networking.k8s.io/ingresses',
 ]
 const late = [
   'core/pods',

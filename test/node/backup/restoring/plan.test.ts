@@ -201,6 +201,16 @@ describe('backup / restoring', () => {
     deepEqual((await names(thing('x', 'y'), thing('y', 'x'))).toSorted(), ['x', 'y'])
   })
 
+  it('Services and Ingresses come before the workloads whose placement depends on them', async () => {
+    const resources = ['apps/deployments', 'core/services', 'networking.k8s.io/ingresses']
+    const all = resources.map((resource) => candidate(`/registry/${resource}/shop/web`, { metadata: {} }))
+    const ordered = await inOrder(all, () => Promise.resolve())
+    deepEqual(
+      ordered.map(({ place }) => place.resource),
+      ['core/services', 'networking.k8s.io/ingresses', 'apps/deployments'],
+    )
+  })
+
   it('names the fields that differ', () => {
     deepEqual(differing({ a: { b: 1, c: [1] }, d: 1 }, { a: { b: 2, c: [1, 2] }, e: 1 }), ['a.b', 'a.c', 'd', 'e'])
   })
