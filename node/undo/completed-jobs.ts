@@ -56,12 +56,7 @@ export function withCompletedJobs<T extends Return & { readonly data?: unknown }
     !removals.some((other) => isClaim(other) && namespaceOf(other) === namespaceOf(object))
   return {
     returns: [...returns, ...returning.map(asCompleted)],
-    left: [
-      ...left.filter(({ object }) => !returning.includes(object)),
-      ...removals
-        .filter(stays)
-        .map((object) => ({ object, why: 'it has completed, and what it did to the data stays' })),
-    ],
+    left: left.filter(({ object }) => !returning.includes(object)),
     removals: removals.filter((object) => !stays(object)),
   }
 }
