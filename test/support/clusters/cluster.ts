@@ -4,7 +4,7 @@
 import { execFile, type ExecFileException, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { closeSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { closeSync, copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
@@ -62,8 +62,7 @@ export const hasImages = (): boolean => existsSync(imageCache)
 export function freshHome(): string {
   const home = mkdtempSync(join(tmpdir(), 'shoal-e2e-'))
   if (!existsSync(imageCache)) return home
-  mkdirSync(join(home, 'images'))
-  for (const name of readdirSync(imageCache)) copyFileSync(join(imageCache, name), join(home, 'images', name))
+  cpSync(imageCache, join(home, 'images'), { recursive: true })
   return home
 }
 
@@ -72,6 +71,8 @@ function keepImages(home: string): void {
   const partial = `${imageCache}.${process.pid}`
   mkdirSync(partial, { recursive: true })
   for (const name of readdirSync(join(home, 'images'))) if (/\.(tar|recipe)$/.test(name)) copyFileSync(join(home, 'images', name), join(partial, name))
+  // Another version of Shoal makes the images anew, and a test's network reaches no package archive.
+  cpSync(join(home, 'images/debian'), join(partial, 'debian'), { recursive: true, filter: (path) => !path.endsWith('/apt') })
   if (!existsSync(imageCache)) renameSync(partial, imageCache)
 }
 
