@@ -60,7 +60,7 @@ export async function optionsPage(): Promise<string> {
       for (const option of Object.values(group)) if (isOption(option) && option.hidden !== true) rows.push(optionRow(option))
     }
   }
-  return `# Options\n\nGenerated from the declarations (\`npm run docs\`). A flag wins over the environment, the environment over the default.\n\n| flag | environment | values | default | what it does |\n| --- | --- | --- | --- | --- |\n${rows.sort().join('\n')}\n`
+  return `# Options\n\nGenerated from the declarations (\`npm run docs\`). A flag overrides its environment variable. Set the variables in /etc/default/shoal.\n\n| flag | environment | values | default | what it does |\n| --- | --- | --- | --- | --- |\n${rows.sort().join('\n')}\n`
 }
 
 /** docs/errors.md: what the zones export, not what a test may have declared beside them. */
