@@ -152,12 +152,7 @@ async function withProgress<Answer>(context: CliContext, request: ControlRequest
 export async function askDaemon<Answer = unknown>(context: CliContext, flags: Flags, request: ControlRequest): Promise<Answer> {
   const access = await findTarget(context, flags)
   if (access !== undefined) return withProgress(context, request, (whole) => remoteRequest<Answer>(access, whole))
-  try {
-    return await askSocket<Answer>(context, flags, request)
-  } catch (failure) {
-    const hasNone = daemonUnreachable.is(failure) && failure.details.socket === machineSocket && !hasOwnDaemon()
-    throw hasNone && kubeconfigsOf(context, flags).length === 0 ? noCluster.make({}, failure) : failure
-  }
+  return askSocket<Answer>(context, flags, request)
 }
 
 /** Asks the first daemon on this machine that answers and can do it. */
@@ -176,5 +171,6 @@ async function explained(context: CliContext, failure: unknown): Promise<unknown
   // systemd calls a service started before its daemon can answer.
   if (await isOnItsWay()) return daemonStarts.make({}, failure)
   // After `shoal down` people mean that cluster, unless the machine has a daemon of its own.
-  return readYardConfig(context.home) === undefined ? failure : clusterStopped.make({ home: context.home }, failure)
+  if (readYardConfig(context.home) !== undefined) return clusterStopped.make({ home: context.home }, failure)
+  return hasOwnDaemon() || kubeconfigsOf(context, {}).length > 0 ? failure : noCluster.make({}, failure)
 }

@@ -3,6 +3,7 @@
 import type { SavedReport } from '../../base/control.ts'
 import { answersTo, bucketHolder, placeHolder, requestsOf } from '../../copies/api.ts'
 import { revealing } from '../../peer/keys/secrets-at-rest.ts'
+import { placeFailed } from '../errors.ts'
 import { imageLacksOf } from '../file/images.ts'
 import { openPlace } from '../places/place.ts'
 import { lacksOf, scheduleAsker } from '../volumes/saving.ts'
@@ -55,7 +56,7 @@ export async function saveSingle(
     patienceMs: shortPatienceMs,
     timeoutMs: singleTimeoutMs,
   }).catch(async (error: unknown) => {
-    await withdrawUnanswered(parts, by)
+    if (placeFailed.is(error)) await withdrawUnanswered(parts, by)
     throw error
   })
   // A request that is not answered would be tried for ever.

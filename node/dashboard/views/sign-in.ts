@@ -24,7 +24,7 @@ export function SignIn({ why, enter }: { readonly why: string; readonly enter: (
   return h('main', { class: 'door' }, h('form', { class: 'card', onSubmit: submit },
     h('img', { src: '/dashboard/icon.svg', alt: '', width: 56, height: 56 }), h('h1', null, 'Shoal'),
     issuers.map(linkTo),
-    h('p', { class: 'quiet' }, 'Run ', h('code', null, 'shoal dashboard'), ' on a peer for an address that signs you in, or paste a token.'),
+    h('p', { class: 'quiet' }, 'Run ', h('code', null, 'shoal dashboard'), ' for an address that signs you in, or paste a token.'),
     trouble === '' ? undefined : h('p', { class: 'trouble', role: 'alert' }, trouble),
     h('label', null, 'Token', h('input', { type: 'password', required: true, autocomplete: 'off', spellcheck: false, value: token, onInput: (event: Event) => { if (event.target instanceof HTMLInputElement) setToken(event.target.value) } })),
     h('button', { class: issuers.length === 0 ? 'primary' : '', type: 'submit' }, 'Sign in'),

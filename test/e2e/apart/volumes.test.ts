@@ -129,7 +129,7 @@ describe('e2e / volumes', function () {
     await kubectl('exec', 'first', '--', 'sh', '-c', 'echo bad > /data/file')
     match((await cluster.shoal('volume', 'restore', 'default/kept', folder, '--yes')).stderr, /is used by first/)
     await end('first')
-    equal((await cluster.shoal('volume', 'restore', 'default/kept', folder, '--yes')).stderr, '')
+    equal((await cluster.shoal('volume', 'restore', 'default/kept', folder, '--yes')).stderr, `Cluster: shoal up (${cluster.home})\n`)
     await cluster.kubectl.ok(['apply', '-f', '-'], claimOf('again', 'dataSource: { apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: then }, '))
     await start('second', 'kept')
     await start('third', 'again')

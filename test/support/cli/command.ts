@@ -29,7 +29,9 @@ export class TestCommand {
 
   get context(): CliContext {
     return {
-      out: () => undefined, err: () => undefined, columns: 80, home: join(this.directory, 'home'), node: process.execPath, main: 'node/main.ts', environment: process.env, options: Object.values(settingSpecs),
+      out: () => undefined, err: () => undefined, columns: 80, home: join(this.directory, 'home'), node: process.execPath, main: 'node/main.ts', options: Object.values(settingSpecs),
+      // No command may find the developer's own cluster.
+      environment: { ...process.env, HOME: this.directory, KUBECONFIG: undefined },
       runDaemon: (flags, first) => Promise.resolve(this.daemons.push({ flags, first })).then(() => 0),
     }
   }

@@ -7,6 +7,7 @@ import { once } from 'node:events'
 import { closeSync, copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { yardLayout } from '../../../node/cli/machines/layout.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { LocalCluster } from '../../../node/cli/local-cluster.ts'
 import { yardPid } from '../../../node/cli/machines/yard-process.ts'
@@ -43,7 +44,8 @@ export function shoal(home: string, ...args: readonly string[]): Promise<Command
 
 /** The same of the checkout in `folder`. */
 function launch(folder: string, home: string, args: readonly string[]): Promise<CommandResult> {
-  return run(join(folder, 'shoal'), [...args], { ...process.env, SHOAL_HOME: home })
+  // While the test's cluster is stopped, a command must not find the developer's own.
+  return run(join(folder, 'shoal'), [...args], { ...process.env, SHOAL_HOME: home, KUBECONFIG: yardLayout(home).kubeconfig })
 }
 
 export function run(file: string, args: readonly string[], environment = process.env, input?: string, timeoutMs = commandTimeoutMs): Promise<CommandResult> {
