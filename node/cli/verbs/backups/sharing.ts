@@ -36,7 +36,7 @@ export interface SharedPlace {
 export function isBackupFile(name: string): boolean {
   const [, folder] = /^volumes\/([^/]+)\//.exec(name) ?? []
   if (folder !== undefined) return folder === 'in-backups' || isRepositoryName(folder)
-  if (name.startsWith('images/')) return /[\da-f]{64}|shoal-[\w-]+\.backup/.test(name)
+  if (name.startsWith('images/')) return /^images\/shoal-\w{8}\//.test(name)
   return /^shoal-[\w-]+\.backup$/.test(name)
 }
 

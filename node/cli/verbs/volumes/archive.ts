@@ -1,15 +1,13 @@
 // Prepares the user's archive for `shoal volume restore`. Peers take only tar with gzip.
 import { Readable } from 'node:stream'
 import { createGzip } from 'node:zlib'
+import { readTarHeader, tarBlockBytes } from '../../../platform/files/tar.ts'
 import { peek } from '../../machines/image-archive.ts'
-
-/** POSIX.1-2017, pax, "ustar Interchange Format". */
-const magic = { text: 'ustar', start: 257, end: 262 }
 
 /** Compresses a plain tar archive, and passes anything else on as it is. */
 export async function gzipIfPlain(source: Readable): Promise<Readable> {
-  const { head, whole } = await peek(source, magic.end)
-  const isPlain = head.toString('latin1', magic.start, magic.end) === magic.text
+  const { head, whole } = await peek(source, tarBlockBytes)
+  const isPlain = readTarHeader(head) !== undefined
   const content = Readable.from(whole, { objectMode: false })
   return isPlain ? content.compose(createGzip({ level: 1 })) : content
 }
