@@ -176,6 +176,11 @@ describe('e2e / laptop', function () {
   })
 
   it('reads without a quorum', async () => {
+    await eventually(
+      'three voters',
+      async () => (await cluster.local.status()).peers.every(({ role }) => ['leader', 'voter'].includes(role)),
+      60_000,
+    )
     for (const name of cluster.others('peer-2')) await cluster.local.killMachine(name)
     await eventually('no leader', async () => /leader unknown/.test(await succeeds('shoal status')), 60_000)
     match((await type('shoal doctor')).stdout, /majority|quorum/)
@@ -195,6 +200,7 @@ describe('e2e / laptop', function () {
 
   it('recovers the cluster, whose daemon restarts for that', async () => {
     match(await succeeds('shoal recover --alone --yes'), /peer-2 went on alone/)
+    await eventually('peer-1 to be dead', async () => /peer-1 +\w+ +dead/.test(await succeeds('shoal status')), 60_000)
     match(await succeeds('shoal peer remove peer-1; shoal status'), /peer-1 is removed[^]*leader peer-2/)
   })
 })
