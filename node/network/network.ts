@@ -76,6 +76,7 @@ export class Network implements Startable {
   readonly #policies: PolicyEnforcer
   #driver: NftDriver | undefined
   #proxy: Proxy | undefined
+  #zone: FollowedZone | undefined
   #healthPorts: HealthPorts | undefined
   #edge: EdgeSupervisor | undefined
   #entrances: Entrances | undefined
@@ -157,6 +158,7 @@ export class Network implements Startable {
     const peerPorts = this.#options.entrances ? new PeerPorts({ ...this.#deps, listeningPorts }, this.#options.nodeName) : undefined
     // Before the proxy starts, which waits for all first lists: a partial zone must not replace the last daemon's.
     const zone = new FollowedZone(this.#deps, this.#options.nodeName)
+    this.#zone = zone
     this.#proxy = new Proxy({ ...this.#deps, driver, flows, peerPorts }, this.#options.nodeName)
     for (const begun of this.#proxyWaiters.splice(0)) begun()
     await this.#proxy.start()
@@ -224,6 +226,7 @@ export class Network implements Startable {
 
   /** Resolves to undefined when the network policies hold for a new Pod of this node with these addresses, and to why they don't otherwise. */
   admitPod(uid: string, addresses: readonly string[]): Promise<string | undefined> {
+    this.#zone?.admit(uid, addresses[0])
     return this.#policies.admit(uid, addresses)
   }
 
@@ -251,5 +254,6 @@ export class Network implements Startable {
     this.#entrances = undefined
     this.#healthPorts = undefined
     this.#proxy = undefined
+    this.#zone = undefined
   }
 }

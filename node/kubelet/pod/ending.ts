@@ -6,6 +6,7 @@ import type { EventRecorder } from '../../client/event-recorder.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Logger } from '../../base/logger.ts'
+import { signalAndWait, stopSignalOf } from '../docker/stop-signal.ts'
 import { isRuntimeNotFound } from '../errors.ts'
 import { endpointWithdrawMs, firstRulesMs, unreadLookMs } from '../limits.ts'
 import { type HandlerDeps, runHook } from '../probes/handlers.ts'
@@ -124,7 +125,11 @@ export class Ending {
     await this.#preStop(view, container, target)
     this.#stopping.add(container.id)
     try {
-      await this.#deps.runtime.stopContainer(container.id, this.#remainingSeconds())
+      const signal = stopSignalOf(view.pod, container.name)
+      const earliestKillMs = this.#deps.clock.bootMs() + leastGraceSeconds * 1000
+      const hasTime = (): boolean => this.#deps.clock.bootMs() < Math.max(this.#deadlineMs, earliestKillMs)
+      const hadItsTime = signal !== undefined && await signalAndWait(this.#deps, container.id, signal, hasTime)
+      await this.#deps.runtime.stopContainer(container.id, hadItsTime ? 0 : this.#remainingSeconds())
     } catch (error) {
       if (!isRuntimeNotFound(error)) throw error
     } finally {

@@ -8,6 +8,7 @@ import { pods } from '../../client/resource-types.ts'
 import type { Transport } from '../../client/types.ts'
 import { messageOf } from '../../base/errors.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
+import { dockerResolverAddress, hasDockerDefaults } from '../../objects/docker/annotations.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
 import { type Lack, lackOf, needsAbilities } from '../abilities.ts'
@@ -198,6 +199,7 @@ export class Starter {
         return { waiting: { reason: image.reason, message: image.message }, retryAtMs: isFirst ? this.#deps.clock.bootMs() + showBackOffMs : image.retryAtMs }
       }
       const config = await this.#config(view, action, objects, paths, image, signal)
+      await this.#setUpDockerNetwork(view, sandboxId)
       const id = await this.#deps.runtime.createContainer(sandboxId, config, await this.sandboxConfig(view.pod, sandboxAttempt))
       this.#event(view.pod, container, 'Normal', 'Created', `Created container: ${container.name}`)
       return await this.#start(view, action, id, signal)
@@ -205,6 +207,19 @@ export class Starter {
       // Of a Pod that is being deleted there is no volume to complain about, nor a device.
       return signal.aborted && (volumeFailed.is(error) || hasNoDevices(error)) ? interrupted : this.#failure(view.pod, container, error)
     }
+  }
+
+  /** Few programs need it, so the container also starts if this fails. */
+  async #setUpDockerNetwork({ pod, addresses }: PodView, sandboxId: string): Promise<void> {
+    if (!hasDockerDefaults(pod) || specOf(pod).hostNetwork === true) return
+    const { setUpDockerNetwork } = await import('../docker/network.ts')
+    const { clusterDns, cgroups } = this.#deps.machine()
+    const pid = await this.#deps.runtime.sandboxPid(sandboxId)
+    const network = { pid, address: addresses[0], dnsAddress: clusterDns[0], isRootless: cgroups === undefined }
+    const reason = await setUpDockerNetwork(pod, network)
+    if (reason === undefined) return
+    const message = `The Pod has no DNS server at ${dockerResolverAddress}: ${reason}`
+    this.#deps.recorder.event(referenceTo(pods, pod), 'Warning', 'FailedDockerResolver', message)
   }
 
   /** Has the limits of the whole Pod in force. In the middle of a resize the resizer lowers them, when all containers fit. */

@@ -153,7 +153,7 @@ async function cgroupDriver(call: Call): Promise<CgroupDriver> {
   return containerd.runtimes?.[containerd.defaultRuntimeName ?? 'runc']?.options?.SystemdCgroup === true ? 'systemd' : 'cgroupfs'
 }
 
-function sandboxCalls(call: Call): Pick<Runtime, 'knowsDeviceNames' | 'version' | 'status' | 'listSandboxes' | 'sandboxAddresses' | 'runSandbox' | 'stopSandbox' | 'removeSandbox'> {
+function sandboxCalls(call: Call): Pick<Runtime, 'knowsDeviceNames' | 'version' | 'status' | 'listSandboxes' | 'sandboxAddresses' | 'sandboxPid' | 'runSandbox' | 'stopSandbox' | 'removeSandbox'> {
   return {
     knowsDeviceNames: () => knowsDeviceNames(call),
     version: async () => {
@@ -174,6 +174,7 @@ function sandboxCalls(call: Call): Pick<Runtime, 'knowsDeviceNames' | 'version' 
       const network = answer.status.network
       return network === null || network.ip === '' ? [] : [network.ip, ...network.additionalIps.map((each) => each.ip)]
     },
+    sandboxPid: (id) => pidOf(call, 'PodSandboxStatus', id),
     runSandbox: async (config, runtimeHandler) => (await call<{ podSandboxId: string }>('RunPodSandbox', { config: owned(config), runtimeHandler })).podSandboxId,
     stopSandbox: async (id) => {
       await call('StopPodSandbox', { id })
@@ -254,13 +255,15 @@ function statsCalls(call: Call): Pick<Runtime, 'listContainerStats' | 'writableL
       const { stats } = await call<{ stats: readonly StatsMessage[] }>('ListContainerStats', {})
       return new Map(stats.flatMap(({ attributes, writableLayer }) => (attributes === null || writableLayer === null ? [] : [[attributes.id, writableLayer[count]?.value ?? 0]])))
     },
-    containerPid: async (id) => {
-      // Only the verbose answer names the process: a text of JSON under `info`, as containerd and CRI-O write it.
-      const { info } = await call<{ info: Labels }>('ContainerStatus', { id, verbose: true })
-      const detail: { readonly pid?: number } = JSON.parse(info['info'] ?? '{}')
-      return detail.pid === undefined || detail.pid === 0 ? undefined : detail.pid
-    },
+    containerPid: (id) => pidOf(call, 'ContainerStatus', id),
   }
+}
+
+/** Only the verbose answer names the process: a text of JSON under `info`, as containerd and CRI-O write it. */
+async function pidOf(call: Call, method: 'ContainerStatus' | 'PodSandboxStatus', id: string): Promise<number | undefined> {
+  const { info } = await call<{ info: Labels }>(method, { id, verbose: true })
+  const detail: { readonly pid?: number } = JSON.parse(info['info'] ?? '{}')
+  return detail.pid === undefined || detail.pid === 0 ? undefined : detail.pid
 }
 
 function streamCalls(call: Call): Pick<Runtime, 'execSync' | 'execUrl' | 'attachUrl' | 'portForwardUrl'> {

@@ -258,6 +258,8 @@ export interface Runtime {
   listSandboxes(podUid?: string): Promise<readonly Sandbox[]>
   /** The addresses of a sandbox; empty in the host's network. */
   sandboxAddresses(id: string): Promise<readonly string[]>
+  /** The process that holds the sandbox's namespaces, if the runtime names one. */
+  sandboxPid(id: string): Promise<number | undefined>
   /** `handler` names one of the runtime's handlers; the default one when empty. */
   runSandbox(config: SandboxConfig, handler: string): Promise<string>
   /** Who makes the control groups of containers, and so how they are named. */

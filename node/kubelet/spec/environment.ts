@@ -1,6 +1,7 @@
 // The environment of a container: variables of Services, of envFrom and of env, in that order of precedence, with $(NAME)
 // expanded (Kubernetes documentation, Service environment variables; Define Environment Variables). Pure: config maps,
 // secrets, files and Services are handed in.
+import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
 import type { ConfigMap, Container, EnvVar, FileKeySelector, Pod, Secret, Service } from '../../objects/generated/core-v1.ts'
 import { containerConfigFailed } from '../errors.ts'
 import { textOfBytes } from '../runtime/byte-text.ts'
@@ -103,7 +104,9 @@ export function environment(pod: Pod, container: Container, sources: Environment
   const result = new Map<string, string>()
   const services = new Map<string, string>()
   const links = specOf(pod).enableServiceLinks !== false
-  for (const service of sources.services) {
+  // Programs that see KUBERNETES_SERVICE_HOST try to use the API, and fail without a token.
+  const hidesServices = hasDockerDefaults(pod) && pod.spec?.automountServiceAccountToken === false
+  for (const service of hidesServices ? [] : sources.services) {
     // The API's own Service is announced even where links are off.
     const isApi = service.metadata.name === 'kubernetes' && service.metadata.namespace === 'default'
     if (!isApi && (!links || service.metadata.namespace !== pod.metadata.namespace)) continue

@@ -1,6 +1,7 @@
 // The files of config maps, secrets, downward API and projected volumes, as paths with bytes and modes (Kubernetes
 // documentation, Volumes; Projected Volumes). Pure: the objects and tokens are handed in, writing is the atomic writer's.
 import { posix } from 'node:path'
+import { isPrivateMode, privateFilesOwner } from '../../objects/docker/annotations.ts'
 import type { ConfigMap, Container, DownwardAPIVolumeFile, KeyToPath, Pod, Secret, Volume, VolumeProjection } from '../../objects/generated/core-v1.ts'
 import { volumeFailed } from '../errors.ts'
 import { fieldText, resourceText } from '../spec/downward.ts'
@@ -101,7 +102,12 @@ export function plainPath(volume: string, path: string): string {
 
 /** The volume's files. Throws volumeFailed for what is missing and not optional, and for paths that are not inside it. */
 export const volumePayload = (pod: Pod, volume: Volume, sources: PayloadSources): Payload =>
-  new Map([...filesAsNamed(pod, volume, sources)].map(([path, file]) => [plainPath(volume.name, path), file]))
+  new Map([...filesAsNamed(pod, volume, sources)].map(([path, file]) => [plainPath(volume.name, path), withOwner(file, pod)]))
+
+function withOwner(file: VolumeFile, pod: Pod): VolumeFile {
+  const user = privateFilesOwner(pod)
+  return user !== undefined && isPrivateMode(file.mode) ? { user, ...file } : file
+}
 
 function filesAsNamed(pod: Pod, volume: Volume, sources: PayloadSources): Payload {
   const { configMap, secret, downwardAPI, projected, name } = volume

@@ -2,16 +2,18 @@
 // DNS server. Most endpoints are in no answer, since their Service has an address of its own: they are left out.
 import { isolated } from '../../base/exceptions.ts'
 import type { MembershipView } from '../../base/views.ts'
-import { together } from '../../client/informer.ts'
+import { type Informer, together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { keyOf, splitKey } from '../../client/object-cache.ts'
-import { endpointSlices, namespaces, services } from '../../client/resource-types.ts'
+import { endpointSlices, namespaces, pods, services } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
-import type { Service } from '../../objects/generated/core-v1.ts'
+import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
+import type { Pod, Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { addressOfAnnotation, otherNamesAnnotation } from '../../objects/services/dns-names.ts'
 import { endpointsIn, serviceKeys } from '../../objects/services/endpoints.ts'
 import { suspension } from '../proxy/model.ts'
+import { shortNameClients } from './short-names.ts'
 import type { ZoneEntry, ZoneNews } from './zone-copy.ts'
 import { isHeadless } from './zone.ts'
 
@@ -33,6 +35,10 @@ export class FollowedZone {
   readonly #slicesOf: (key: string) => readonly EndpointSlice[]
   /** Keys of what has changed since the last news. */
   readonly #changed = { services: new Set<string>(), namespaces: new Set<string>() }
+  readonly #ownPods: Informer<Pod>
+  /** By Pod UID: the address with which the kubelet last started a container. */
+  readonly #starting = new Map<string, string>()
+  #clientsChanged = (): void => undefined
   #version = 0
 
   /** `self`: name of this node. */
@@ -43,6 +49,15 @@ export class FollowedZone {
     // Asked for now, so that who waits for the first lists waits for these.
     deps.informers.of(services)
     deps.informers.of(namespaces)
+    this.#ownPods = deps.informers.of(pods, `spec.nodeName=${self}`)
+  }
+
+  /** Notes the address of a Pod of this node before its container starts. */
+  admit(uid: string, address: string | undefined): void {
+    if (address === undefined || this.#starting.get(uid) === address) return
+    for (const [other, used] of this.#starting) if (used === address) this.#starting.delete(other)
+    this.#starting.set(uid, address)
+    if (this.#ownPods.cache.list().some(hasDockerDefaults)) this.#clientsChanged()
   }
 
   /** Another number whenever an answer may have changed. */
@@ -55,7 +70,7 @@ export class FollowedZone {
     const { informers } = this.#deps
     const ofSlices = informers.of(endpointSlices).cache.list().flatMap(serviceKeys)
     const keys = new Set([...informers.of(services).cache.keys(), ...ofSlices])
-    return { ...this.#newsOf(keys, informers.of(namespaces).cache.keys()), isWhole: true }
+    return { ...this.#newsOf(keys, informers.of(namespaces).cache.keys()), isWhole: true, clients: this.#clients() }
   }
 
   /** Calls `tell` once for each burst of changes, until the result is called. */
@@ -63,9 +78,11 @@ export class FollowedZone {
     const { informers, membership } = this.#deps
     const due = this.#changed
     let isQueued = false
+    let areClientsDue = false
     const flush = (): void => {
       isQueued = false
-      tell?.(this.#newsOf(due.services, due.namespaces))
+      tell?.({ ...this.#newsOf(due.services, due.namespaces), clients: areClientsDue ? this.#clients() : undefined })
+      areClientsDue = false
       due.services.clear()
       due.namespaces.clear()
     }
@@ -75,7 +92,15 @@ export class FollowedZone {
       if (!isQueued) queueMicrotask(flush)
       isQueued = true
     }
+    this.#clientsChanged = () => {
+      areClientsDue = true
+      changed(due.services, [])
+    }
     return together(
+      this.#ownPods.onChange(({ kind, object }) => {
+        if (kind === 'deleted') this.#starting.delete(object.metadata.uid ?? '')
+        if (hasDockerDefaults(object)) this.#clientsChanged()
+      }),
       informers.of(services).onChange(({ object }) => changed(due.services, [keyOf(object)])),
       informers.of(namespaces).onChange(({ object }) => changed(due.namespaces, [keyOf(object)])),
       informers.of(endpointSlices).onChange(({ object, previous = object }) => {
@@ -84,6 +109,10 @@ export class FollowedZone {
       }),
       membership.onChange(() => changed(due.services, [])),
     )
+  }
+
+  #clients(): ReadonlyMap<string, string> {
+    return shortNameClients(this.#ownPods.cache.list(), this.#starting)
   }
 
   #newsOf(keys: Iterable<string>, names: Iterable<string>): ZoneNews {

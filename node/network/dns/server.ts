@@ -13,6 +13,7 @@ import {
 } from '../limits.ts'
 import { Listeners } from '../listeners.ts'
 import { dnsAnswers } from '../metrics.ts'
+import { answerShortName } from './short-names.ts'
 import { shortened } from './shortened.ts'
 import { DnsUpstreams } from './upstreams.ts'
 import { answer, type DnsRecord, type ZoneAnswer, type ZoneView } from './zone.ts'
@@ -144,7 +145,7 @@ export class DnsServer {
 
   #overUdp(message: Buffer, from: RemoteInfo): void {
     const send = (reply: Buffer): void => this.#udp?.send(reply.length <= dnsPlainUdpAnswerBytes ? reply : cutTo(takenOverUdp(message), reply), from.port, from.address)
-    this.#resolve(message, false, send, (error) => this.#deps.logger.debug('a DNS question failed', { error }))
+    this.#resolve(message, from.address, false, send, (error) => this.#deps.logger.debug('a DNS question failed', { error }))
   }
 
   #overTcp(socket: Socket): void {
@@ -165,7 +166,7 @@ export class DnsServer {
       while (!socket.writableNeedDrain && pending.length >= 2 && pending.length >= 2 + pending.readUInt16BE(0)) {
         const message = pending.subarray(2, 2 + pending.readUInt16BE(0))
         pending = pending.subarray(2 + message.length)
-        this.#resolve(message, true, send, () => socket.destroy())
+        this.#resolve(message, socket.remoteAddress ?? '', true, send, () => socket.destroy())
       }
       if (socket.writableNeedDrain) socket.pause()
       else socket.resume()
@@ -178,17 +179,17 @@ export class DnsServer {
   }
 
   /** Answers one message, at once where the answer is the cluster's; not at all when it is not worth one. */
-  #resolve(message: Buffer, isLongFine: boolean, send: (reply: Buffer) => void, failed: (error: unknown) => void): void {
+  #resolve(message: Buffer, client: string, isLongFine: boolean, send: (reply: Buffer) => void, failed: (error: unknown) => void): void {
     try {
       const given = this.#known(message)
-      if (given === undefined) this.#resolveAnew(message, isLongFine, send, failed)
+      if (given === undefined) this.#resolveAnew(message, client, isLongFine, send, failed)
       else send(given)
     } catch (error) {
       failed(error)
     }
   }
 
-  #resolveAnew(message: Buffer, isLongFine: boolean, send: (reply: Buffer) => void, failed: (error: unknown) => void): void {
+  #resolveAnew(message: Buffer, client: string, isLongFine: boolean, send: (reply: Buffer) => void, failed: (error: unknown) => void): void {
     const query = decode(message)
     if (query === undefined) return
     const question = query.questions?.[0]
@@ -196,6 +197,9 @@ export class DnsServer {
     const { domain } = this.#deps.view()
     if (question.type === 'SOA' && question.name.toLowerCase() === domain) return send(this.#remembered(message, encode(query, authoritative, [this.#authority()]), []))
     const result = answer(this.#deps.view(), { name: question.name, type: question.type })
+    const short = result.kind === 'outside' ? answerShortName(this.#deps.view(), question, client) : undefined
+    // It depends on who asks, so it is not remembered.
+    if (short !== undefined) return void this.#follow(query, question.type, short, isLongFine).then(send).catch(failed)
     if (aliasIn(result, question.type) !== undefined) return void this.#follow(query, question.type, result, isLongFine).then(send).catch(failed)
     switch (result.kind) {
       case 'found':

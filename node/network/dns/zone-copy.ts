@@ -23,6 +23,8 @@ export interface ZoneNews {
   /** Whether each of these exists. */
   readonly namespaces: ReadonlyMap<string, boolean>
   readonly suspension: Suspension
+  /** All clients that may use short names, with their namespaces. Undefined: the same as before. */
+  readonly clients?: ReadonlyMap<string, string> | undefined
 }
 
 function addressesOf({ service, slices }: ZoneEntry): readonly string[] {
@@ -40,6 +42,7 @@ export class ZoneCopy implements ZoneView {
   readonly #entries = new Map<string, ZoneEntry>()
   readonly #byAddress = new Map<string, readonly ZoneEntry[]>()
   readonly #namespaces = new Set<string>()
+  #clients: ReadonlyMap<string, string> = new Map()
   #suspension: Suspension = { nodes: new Set(), odd: false }
 
   /** `self`: name of this node. */
@@ -48,10 +51,11 @@ export class ZoneCopy implements ZoneView {
     this.domain = domain
   }
 
-  apply({ isWhole, entries, namespaces, suspension }: ZoneNews): void {
+  apply({ isWhole, entries, namespaces, suspension, clients }: ZoneNews): void {
     this.version++
     if (isWhole) for (const known of [this.#entries, this.#byAddress, this.#namespaces]) known.clear()
     this.#suspension = suspension
+    this.#clients = clients ?? this.#clients
     for (const [name, exists] of namespaces) {
       if (exists) this.#namespaces.add(name)
       else this.#namespaces.delete(name)
@@ -83,6 +87,10 @@ export class ZoneCopy implements ZoneView {
       }
     }
     return undefined
+  }
+
+  namespaceOfClient(address: string): string | undefined {
+    return this.#clients.get(address)
   }
 
   trusted<E extends { readonly node: string }>(endpoints: readonly E[]): readonly E[] {

@@ -22,6 +22,8 @@ export interface ZoneView {
   serviceByAddress(address: string): Service | undefined
   /** Endpoints with this address that have a name of their own: host name, Service and namespace. */
   namedEndpoint(address: string): { readonly hostname: string; readonly service: string; readonly namespace: string } | undefined
+  /** The namespace in which short names are looked up for a client with this address (short-names.ts). */
+  namespaceOfClient?(address: string): string | undefined
   /** What is left of some endpoints when those of suspected peers are taken away. */
   trusted<E extends { readonly node: string }>(endpoints: readonly E[]): readonly E[]
 }

@@ -180,6 +180,11 @@ export class FakeRuntime implements Runtime {
     return Promise.resolve(this.layers)
   }
 
+  /** Its sandboxes have no namespaces. */
+  async sandboxPid(): Promise<undefined> {
+    return undefined
+  }
+
   async containerPid(id: string): Promise<number | undefined> {
     return this.#container('ContainerStatus', id).state === 'running' ? process.pid : undefined
   }

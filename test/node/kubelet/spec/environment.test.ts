@@ -29,6 +29,11 @@ describe('kubelet / spec / environment', () => {
     })
     equal(serviceVariables(service('x', 'default', 'None')).size, 0)
   })
+  it("does not announce the API to a Pod with Docker's defaults and no token", () => {
+    const metadata = { annotations: { 'shoal.dev/docker-defaults': 'true' } }
+    deepEqual(valuesOf({}, { ...makePod({ automountServiceAccountToken: false }), metadata }), {})
+    equal(valuesOf({}, { ...makePod(), metadata })['KUBERNETES_SERVICE_HOST'], '10.96.0.1')
+  })
   it('announces its namespace and the API, and only the API without links', () => {
     const withLinks = valuesOf({}, makePod())
     deepEqual(Object.keys(withLinks).filter((key) => key.endsWith('_SERVICE_HOST')).sort(), ['KUBERNETES_SERVICE_HOST', 'MY_WEB_SERVICE_HOST'])

@@ -23,6 +23,15 @@ describe('kubelet / volumes / payload', () => {
   it('shows chosen keys under their paths and modes', () => {
     deepEqual(files({ name: 'v', configMap: { name: 'cm', defaultMode: 0o600, items: [{ key: 'a', path: 'x/y' }, { key: 'b', path: 'z', mode: 0o440 }] } }), { 'x/y': 'A 600', z: 'B 440' })
   })
+  it('gives private files to the user that the Pod names, if that is a user ID', () => {
+    const volume = { name: 'v', configMap: { name: 'cm', items: [{ key: 'a', path: 'a' }, { key: 'b', path: 'b', mode: 0o600 }] } }
+    const owners = (owner: string): readonly unknown[] => {
+      const pod = { ...makePod(), metadata: { annotations: { 'shoal.dev/private-files-owner': owner } } }
+      return [...volumePayload(pod, volume, sources).values()].map(({ user }) => user)
+    }
+    deepEqual(owners('1000'), [undefined, 1000])
+    for (const odd of ['', '-1', 'app', '4294967296']) deepEqual(owners(odd), [undefined, undefined])
+  })
   it('takes paths as people write them, in every kind of source', () => {
     for (const [path, plain] of [['./x', 'x'], ['x//y', 'x/y'], ['x/./y', 'x/y'], ['x/', 'x'], ['.x', '.x']] as const) {
       deepEqual(files({ name: 'v', configMap: { name: 'cm', items: [{ key: 'a', path }] } }), { [plain]: 'A 644' })

@@ -18,6 +18,7 @@ const loopback = '127.0.0.53'
 const sizes = new Map([['few', 3], ['several', 28], ['more', 40], ['many', 200], ['huge', 5_000]])
 const endpoints = (name: string): readonly Endpoint[] => Array.from({ length: sizes.get(name) ?? 0 }, (_, i) => ({ addresses: [`10.244.${1 + Math.floor(i / 200)}.${i % 200}`], conditions: { ready: true } }))
 let webAddress = ''
+let shortNameClient = ''
 const aliases: { readonly [name: string]: string } = { near: 'web.default.svc.cluster.local', far: 'example.test', round: 'round.default.svc.cluster.local', nowhere: 'nope.default.svc.cluster.local' }
 const view: ZoneView = {
   domain: 'cluster.local',
@@ -27,6 +28,7 @@ const view: ZoneView = {
   hasNamespace: () => true,
   serviceByAddress: () => undefined,
   namedEndpoint: () => undefined,
+  namespaceOfClient: (address) => (address === shortNameClient ? 'default' : undefined),
   trusted: (endpoints) => endpoints,
 }
 
@@ -35,6 +37,7 @@ describe('network / dns / server', () => {
   let version = 0
   beforeEach(async () => {
     webAddress = '10.96.0.80'
+    shortNameClient = ''
     server = new DnsServer({ view: () => view, version: () => version, clock: systemClock(), logger: silentLogger, metrics: noMetrics }, { address: loopback, port: 0, upstreams: () => [] })
     await server.start()
   })
@@ -74,6 +77,17 @@ describe('network / dns / server', () => {
     const reply = await overUdp(query('web.default.svc.cluster.local'))
     equal(reply.id, 7)
     deepEqual(reply.answers?.map((a) => ('data' in a ? a.data : undefined)), ['10.96.0.80'])
+  })
+  it('answers a short name only to a client that may use it', async () => {
+    shortNameClient = '127.0.0.1'
+    for (const ask of [overUdp, overTcp]) {
+      const { answers } = await ask(query('Web'))
+      deepEqual(answers?.map((each) => [each.name, 'data' in each && each.data]), [['Web', '10.96.0.80']])
+    }
+    // Other names are forwarded, and this server has no upstream.
+    equal((await overUdp(query('example.web'))).rcode, 'SERVFAIL')
+    shortNameClient = ''
+    equal((await overUdp(query('Web'))).rcode, 'SERVFAIL')
   })
   it('says with each answer that there is nothing who answers for the zone, and for how long that holds', async () => {
     for (const [name, code] of [['nope.default.svc.cluster.local', 'NXDOMAIN'], ['few.default.pod.cluster.local', 'NXDOMAIN'], ['default.svc.cluster.local', 'NOERROR'], ['nowhere.default.svc.cluster.local', 'NXDOMAIN']] as const) {

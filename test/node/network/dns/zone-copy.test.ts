@@ -1,11 +1,12 @@
 // The zone on its way from the daemon's informers to the DNS server's copy.
-import { deepEqual } from 'node:assert/strict'
+import { deepEqual, equal } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
 import { FollowedZone } from '../../../../node/network/dns/followed-zone.ts'
 import { ZoneCopy } from '../../../../node/network/dns/zone-copy.ts'
 import { answer } from '../../../../node/network/dns/zone.ts'
+import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 
 const services = '/api/v1/namespaces/shop/services'
@@ -53,6 +54,29 @@ describe('network / dns / zone copy', () => {
     api.remove(`${services}/web`)
     api.remove(`${slices}/one`)
     await bothAnswer('missing', undefined, 'missing', 'outside', 'outside')
+    await informers.stop()
+  })
+
+  it("knows a Pod with Docker's defaults before its status has an address, and until another gets that", async () => {
+    const api = new FakeApi()
+    const informers = new Informers({ client: createClient(api), clock: api.clock, logger: silentLogger })
+    const zone = new FollowedZone(
+      { informers, membership: { members: () => [], onChange: () => () => undefined } },
+      'a',
+    )
+    const copy = new ZoneCopy('a', 'cluster.local')
+    const namespaceOfClient = (): Promise<unknown> => settle(12).then(() => copy.namespaceOfClient('10.244.0.5'))
+    const metadata = { name: 'app', annotations: { 'shoal.dev/docker-defaults': 'true' } }
+    const pod = { metadata, spec: { nodeName: 'a', containers: [] } }
+    zone.follow((news) => copy.apply(news))
+    informers.start()
+    const { uid = '' } = api.put<Pod>('/api/v1/namespaces/shop/pods', pod).metadata
+    equal(await namespaceOfClient(), undefined)
+    zone.admit(uid, '10.244.0.5')
+    equal(await namespaceOfClient(), 'shop')
+    api.change('/api/v1/namespaces/shop/pods/app', (stored: Pod) => ({ ...stored, status: { podIP: '10.244.0.5' } }))
+    zone.admit('other', '10.244.0.5')
+    equal(await namespaceOfClient(), undefined)
     await informers.stop()
   })
 })
