@@ -4,6 +4,7 @@ import type { Client } from '../../client/client.ts'
 import { ApiError, ifOutOfReach } from '../../client/errors.ts'
 import { nodes } from '../../client/resource-types.ts'
 import type { Conversion } from '../../deploy/convert/types.ts'
+import { lookupName } from '../../images/model/lookup.ts'
 import { takenText } from '../../ingress/model/hosts/route-claims.ts'
 import { imagesPath, platformsName } from '../../images/model/upload.ts'
 import { comeBackSetting, oneLineSetting } from '../../copies/api.ts'
@@ -46,6 +47,18 @@ export async function isOlderCluster({ transport }: Client, namespace: string): 
     return false
   } catch (error) {
     if (error instanceof ApiError) return error.code === 404
+    throw error
+  }
+}
+
+/** Whether the cluster ignores the annotations for Docker's defaults. Such versions have no image lookups either. */
+export async function lacksDockerDefaults({ transport }: Client, namespace: string): Promise<boolean> {
+  try {
+    // A version that has lookups refuses an empty one as a bad request.
+    await transport.send({ method: 'POST', path: `${imagesPath(namespace)}/${lookupName}`, body: {} })
+    return false
+  } catch (error) {
+    if (error instanceof ApiError) return error.code === 404 || error.code === 405
     throw error
   }
 }

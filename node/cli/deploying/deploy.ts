@@ -19,7 +19,7 @@ import { ensureAccount } from '../acme/account.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { addressesOf, notesOf } from './addresses.ts'
-import { checkHosts, comeBackWarnings, isOlderCluster } from './checks.ts'
+import { checkHosts, comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
 import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
 import { readEntrances } from './entrances.ts'
@@ -46,6 +46,12 @@ const olderClusterWarning =
 function warn({ err }: CliContext, { warnings }: Conversion, earlier?: Conversion): void {
   const printed = new Set(earlier?.warnings.map(findingText))
   for (const text of warnings.map(findingText)) if (!printed.has(text)) err(`warning: ${text}`)
+}
+
+async function warnOfOlderNodes({ err }: CliContext, { client }: Connection, conversion: Conversion): Promise<void> {
+  const { namespace, ignoredByOlderNodes = [] } = conversion
+  if (ignoredByOlderNodes.length === 0 || !(await lacksDockerDefaults(client, namespace))) return
+  for (const finding of ignoredByOlderNodes) err(`warning: ${findingText(finding)}`)
 }
 
 function printManifests({ context, flags, project, services, converting }: Run): void {
@@ -142,6 +148,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const whole = convert(project, converting)
   const unbuilt = selectServices(whole, selected, live)
   warn(context, unbuilt)
+  for (const note of whole.notes ?? []) context.err(`note: ${findingText(note)}`)
   if (await isOlderCluster(client, namespace)) context.err(olderClusterWarning)
   for (const warning of await comeBackWarnings(client, unbuilt)) context.err(warning)
   if (selected !== undefined && flags['host'] !== undefined) checkHostsStay(whole, selected, live)
@@ -159,6 +166,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
     const final = withHostFlags(convert(project, { ...converting, ...built }), converting)
     const conversion = selectServices(final, selected, live)
     warn(context, conversion, unbuilt)
+    await warnOfOlderNodes(context, connection, final)
     return isDiff ? printDiff(run, connection, conversion) : rollOutAndReport(run, connection, conversion, live, signal)
   })
 }

@@ -2,6 +2,7 @@
 import { messageOf } from '../../base/errors.ts'
 import { type Client, createClient } from '../../client/client.ts'
 import { pods } from '../../client/resource-types.ts'
+import { findingText } from '../../deploy/compose/errors.ts'
 import { serviceLabel, type Workload } from '../../deploy/convert/types.ts'
 import type { DeployDeps } from '../../deploy/rollout/deploy.ts'
 import { type CliContext, type Flags, secondsFlag } from '../verb.ts'
@@ -31,14 +32,20 @@ export async function untilInterrupted<T>({ say }: Connection, work: (signal: Ab
   }
 }
 
-async function explanationOf(client: Client, { object, service, name }: Workload): Promise<readonly string[]> {
+async function explanationOf(
+  client: Client,
+  { object, service, name, readinessRule }: Workload,
+): Promise<readonly string[]> {
   const { namespace = '' } = object.metadata
   const lines = await whyLines(client, { kind: object.kind, namespace, name: object.metadata.name })
   if (object.kind !== 'Deployment') return lines
   const { items } = await client.resource(pods).list({ namespace, labelSelector: `${serviceLabel}=${name}` })
-  const hasEndedWell = items
-    .flatMap(({ status }) => status?.containerStatuses ?? [])
-    .some(({ lastState, ready }) => !ready && lastState?.terminated?.exitCode === 0)
+  const containers = items.flatMap(({ status }) => status?.containerStatuses ?? [])
+  const runsUnready = containers.some(
+    ({ state, ready, restartCount }) => state?.running !== undefined && !ready && restartCount === 0,
+  )
+  if (runsUnready && readinessRule !== undefined) return [...lines, findingText(readinessRule)]
+  const hasEndedWell = containers.some(({ lastState, ready }) => !ready && lastState?.terminated?.exitCode === 0)
   const remedy = 'give it `restart: "no"`, or `deploy: { mode: replicated-job }` if it has no command or others name it'
   return hasEndedWell ? [...lines, `${service} ended with status 0. If it is meant to run once, ${remedy}.`] : lines
 }

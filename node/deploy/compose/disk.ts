@@ -1,8 +1,8 @@
 // Reads the files of a project: texts as people save them, and what is bound into containers. All other files of this
 // folder are pure or get their bytes from here.
 import { isUtf8 } from 'node:buffer'
-import { existsSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs'
+import { basename, join, relative } from 'node:path'
 import { failureCode } from '../../platform/failures.ts'
 import { mistake } from './errors.ts'
 import { maxBoundBytes, maxBoundEntries, maxTextBytes } from './limits.ts'
@@ -73,8 +73,16 @@ export function readText(path: string, file: string, decoding: Decoding = 'stric
   return decode(bytes, file, decoding)
 }
 
+/** The user ID that owns a path. */
+export const ownerOf = (path: string): number | undefined => statOf(path)?.uid
+
+function projectFile(path: string, whole: string, stats: Stats): ProjectFile {
+  const mode = stats.mode & 0o777
+  return { path, bytes: readFileSync(whole), mode, local: { owner: stats.uid, mode } }
+}
+
 /** The files in a folder, or why they are too many. */
-function filesIn(root: string): readonly ProjectFile[] | string {
+function readFolder(root: string): Bound | string {
   const files: ProjectFile[] = []
   const waiting = readdirSync(root).sort()
   let sizeBytes = 0
@@ -96,9 +104,12 @@ function filesIn(root: string): readonly ProjectFile[] | string {
     if (!stats.isFile()) continue
     sizeBytes += stats.size
     if (sizeBytes > maxBoundBytes) return 'is larger than 1 MiB'
-    files.push({ path, bytes: readFileSync(whole), mode: stats.mode & 0o777 })
+    files.push(projectFile(path, whole, stats))
   }
-  return files
+  const isSentAsItIs = (path: string): boolean =>
+    files.some((file) => `${file.path}/`.startsWith(`${path}/`)) && !lstatSync(join(root, path)).isSymbolicLink()
+  const hasLinksOrEmptyFolders = waiting.some((path) => !litter.has(basename(path)) && !isSentAsItIs(path))
+  return { kind: 'folder', files, hasLinksOrEmptyFolders }
 }
 
 /** What lies at a path that is bound, or that is the file of a config or a secret. */
@@ -109,12 +120,12 @@ export function readBound(path: string): Bound {
     if (stats === undefined) return { kind: 'missing' }
     isFolder = stats.isDirectory()
     if (isFolder) {
-      const files = filesIn(realpathSync(path))
-      return typeof files === 'string' ? { kind: 'large', reason: files, isFolder } : { kind: 'folder', files }
+      const folder = readFolder(realpathSync(path))
+      return typeof folder === 'string' ? { kind: 'large', reason: folder, isFolder } : folder
     }
     if (!stats.isFile()) return { kind: 'unreadable', reason: 'is neither a file nor a folder', isFolder }
     if (stats.size > maxBoundBytes) return { kind: 'large', reason: 'is larger than 1 MiB', isFolder }
-    return { kind: 'file', files: [{ path: '', bytes: readFileSync(path), mode: stats.mode & 0o777 }] }
+    return { kind: 'file', files: [projectFile('', path, stats)] }
   } catch (error) {
     return { kind: 'unreadable', reason: `cannot be read (${codeOf(error)})`, isFolder }
   }

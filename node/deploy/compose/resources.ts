@@ -9,7 +9,7 @@ import {
   oneLineSetting,
   settingRefusal,
 } from '../../copies/api.ts'
-import { readBound } from './disk.ts'
+import { ownerOf, readBound } from './disk.ts'
 import type { Field } from './field.ts'
 import { maxBoundBytes } from './limits.ts'
 import type { Reading } from './service/reading.ts'
@@ -109,7 +109,7 @@ function contentOf(key: string, field: Field, reading: Reading): Content {
 export function readResources(
   services: readonly Service[],
   reading: Reading,
-): Pick<Project, 'volumes' | 'networks' | 'configs' | 'secrets' | 'bound'> {
+): Pick<Project, 'volumes' | 'networks' | 'configs' | 'secrets' | 'bound' | 'owner'> {
   function section<T>(
     name: string,
     used: readonly (string | undefined)[],
@@ -146,6 +146,7 @@ export function readResources(
       services.flatMap(({ secrets }) => secrets.map(({ source }) => source)),
       contentOf,
     ),
+    owner: ownerOf(reading.folder),
     bound: new Map<string, Bound>([...boundPaths].map((path) => [path, readBound(path)])),
   }
 }

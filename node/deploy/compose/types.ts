@@ -142,6 +142,9 @@ export interface Healthcheck {
   readonly startIntervalSeconds: number | undefined
 }
 
+/** The settings of a healthcheck besides its command, as far as they are given. */
+export type HealthcheckTimes = { readonly [Key in Exclude<keyof Healthcheck, 'command'>]?: number | undefined }
+
 export type Condition = 'service_started' | 'service_healthy' | 'service_completed_successfully'
 
 /** An entry of `depends_on`. */
@@ -232,6 +235,8 @@ export interface Service extends Written {
   readonly configs: readonly Grant[]
   readonly secrets: readonly Grant[]
   readonly healthcheck: Healthcheck | undefined
+  /** What a `healthcheck` without a test changes of the image's. */
+  readonly healthcheckTimes?: HealthcheckTimes | undefined
   /** Whether the file switches healthchecks off. */
   readonly isUnchecked: boolean
   readonly dependsOn: readonly Dependency[]
@@ -252,6 +257,7 @@ export interface Service extends Written {
   readonly hostIpc: boolean
   readonly tty: boolean
   readonly stdinOpen: boolean
+  readonly stopSignal?: string | undefined
   readonly stopGraceSeconds: number
   readonly postStart: readonly string[] | undefined
   readonly preStop: readonly string[] | undefined
@@ -295,12 +301,18 @@ export interface ProjectFile {
   readonly path: string
   readonly bytes: Uint8Array
   readonly mode: number
+  /** Its user ID and mode on this machine, which Docker would show. */
+  readonly local?: { readonly owner: number; readonly mode: number }
 }
 
 /** What lies at a bound path of the project. `large`: more than a ConfigMap takes. */
 export type Bound =
   | { readonly kind: 'missing' }
-  | { readonly kind: 'file' | 'folder'; readonly files: readonly ProjectFile[] }
+  | {
+      readonly kind: 'file' | 'folder'
+      readonly files: readonly ProjectFile[]
+      readonly hasLinksOrEmptyFolders?: boolean
+    }
   | { readonly kind: 'large' | 'unreadable'; readonly reason: string; readonly isFolder: boolean }
 
 export interface Project {
@@ -322,6 +334,8 @@ export interface Project {
   readonly secrets: ReadonlyMap<string, Content>
   /** By absolute path. */
   readonly bound: ReadonlyMap<string, Bound>
+  /** The user ID that owns the folder. */
+  readonly owner?: number | undefined
   /** Of reading. The conversion reports them among its own. */
   readonly warnings: readonly Finding[]
   readonly refusals: readonly Finding[]

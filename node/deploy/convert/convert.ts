@@ -5,13 +5,14 @@ import { required } from '../../../protocol/base/assert.ts'
 import { projectRefused } from '../compose/errors.ts'
 import type { Project } from '../compose/types.ts'
 import { Converting } from './converting.ts'
+import { dockerNotes } from './docker/notes.ts'
 import { buildsOf, imagesOf } from './images.ts'
 import { objectName } from './names.ts'
 import { planExposure } from './network/exposure.ts'
 import { addPolicy } from './network/policies.ts'
 import { addServices, planNames } from './network/services.ts'
 import type { ServicePlan } from './pod.ts'
-import { startSecondsOf } from './readiness.ts'
+import { readinessRule, startSecondsOf, withImageHealthcheck } from './readiness.ts'
 import { isJob, replacementOf } from './replacement.ts'
 import { planStorage, sharingWith } from './storage/mounts.ts'
 import type { Conversion, ConvertOptions, ProjectObject, Workload } from './types.ts'
@@ -35,7 +36,8 @@ function plansOf(converting: Converting): readonly ServicePlan[] {
   const { project } = converting
   const exposures = planExposure(converting)
   const storages = planStorage(converting)
-  return project.services.map((service) => {
+  return project.services.map((written) => {
+    const service = withImageHealthcheck(written, converting)
     const exposure = required(exposures.get(service.name), 'the exposure of each service')
     const storage = required(storages.get(service.name), 'the storage of each service')
     const common = { service, exposure, storage, together: sharingWith(service.name, storages) }
@@ -56,6 +58,7 @@ function workloadsOf(plans: readonly ServicePlan[], converting: Converting): rea
       object,
       dependsOn,
       startSeconds: startSecondsOf(plan.service),
+      readinessRule: plan.isJob ? undefined : readinessRule(plan.service, plan.exposure, converting),
     })
   }
   return workloads
@@ -111,5 +114,7 @@ export function convert(project: Project, options: ConvertOptions = {}): Convers
     hosts: entrances.flatMap(({ hosts }) => hosts),
     ports: entrances.flatMap(({ ports }) => ports),
     warnings: findings.warnings,
+    ignoredByOlderNodes: converting.onOlderNodes.warnings,
+    notes: dockerNotes(plans, converting),
   }
 }

@@ -27,6 +27,8 @@ export class Converting {
   readonly name: string
   /** Images that carry files of the project, by their key in `ConvertOptions.images`. */
   readonly carriers = new Map<string, WantedBuild>()
+  /** See `Conversion.ignoredByOlderNodes`. */
+  readonly onOlderNodes = new Findings()
   readonly #objects = new Map<string, ProjectObject>()
 
   constructor(project: Project, options: ConvertOptions) {
@@ -39,6 +41,11 @@ export class Converting {
 
   get objects(): readonly ProjectObject[] {
     return [...this.#objects.values()]
+  }
+
+  /** Whether a deployment will convert the project again once it has read the images. */
+  get awaitsImages(): boolean {
+    return this.options.live !== undefined && this.options.imageConfigs === undefined
   }
 
   /** Adds an object once. Two different ones with the same name are refused at `origin`. */

@@ -16,7 +16,29 @@ function settingsOf(service: Service, project: Project): readonly string[] {
 }
 
 function settingsOfOthers(service: Service, project: Project): readonly string[] {
-  return project.services.filter((other) => other !== service).flatMap((other) => settingsOf(other, project))
+  return project.services.filter((other) => other.name !== service.name).flatMap((other) => settingsOf(other, project))
+}
+
+/** Whether a name or an address stands in the settings of the service. */
+export function mentions(service: Service, word: string, project: Project): boolean {
+  return settingsOf(service, project).some((text) => text.includes(word) && text.split(/[^\w.-]+/).includes(word))
+}
+
+/** The names that Docker Compose generates for a service's container. */
+export function generatedNames({ name, networks, deploy }: Service, project: Project): readonly string[] {
+  const ofContainer = (deploy.replicas ?? 1) > 1 ? [] : [`${project.name}-${name}-1`, `${project.name}_${name}_1`]
+  const onNetworks = networks.map((key) => {
+    const network = project.networks.get(key)
+    const isNamed = network !== undefined && (network.hasOwnName || network.external)
+    return isNamed ? `${name}.${network.name}` : `${name}.${project.name}_${key}`
+  })
+  return [...ofContainer, ...onNetworks]
+}
+
+/** All names and addresses in the settings of the project. */
+export function mentionedWords(project: Project): ReadonlySet<string> {
+  const texts = new Set(project.services.flatMap((service) => settingsOf(service, project)))
+  return new Set([...texts].flatMap((text) => text.split(/[^\w.-]+/)))
 }
 
 /** Whether the name of the service stands in the settings of another. */
@@ -31,8 +53,8 @@ const hostAndPort = /(?:(?:https?|wss?|grpc):\/\/|@|(?:server|_pass|_proxy) )([\
  * `server api:8000`.
  */
 export function mentionedPort(service: Service, project: Project): number | undefined {
-  const mentions = settingsOfOthers(service, project).flatMap((text) => [...text.matchAll(hostAndPort)])
-  const ports = new Set(mentions.filter(([, name]) => name === service.name).map(([, , port]) => Number(port)))
+  const found = settingsOfOthers(service, project).flatMap((text) => [...text.matchAll(hostAndPort)])
+  const ports = new Set(found.filter(([, name]) => name === service.name).map(([, , port]) => Number(port)))
   const [only = 0] = ports
   return ports.size === 1 && only >= 1 && only <= 65_535 ? only : undefined
 }

@@ -11,6 +11,7 @@ import { dnsLabel, dnsSubdomain, qualifiedName } from '../../objects/names.ts'
 import { optionalInitAnnotation } from '../../objects/pods/optional-init.ts'
 import type { Origin, Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
+import { dockerAnnotations, getsDockerDefaults } from './docker/defaults.ts'
 import { environmentOf, literal } from './environment.ts'
 import { imageOf, imagePullPolicyOf, pullSecretsOf } from './images.ts'
 import { objectName, quantityOf, unlessBlank, unlessEmpty } from './names.ts'
@@ -20,7 +21,7 @@ import { aloneLabel, type Neighbourhood, placementOf } from './placement.ts'
 import { probesOf, wholeSeconds } from './readiness.ts'
 import { containerSecurity, podSecurity } from './security.ts'
 import type { Storage } from './storage/mounts.ts'
-import { fillerName, podVolumes } from './storage/pod-volumes.ts'
+import { fillerName, podVolumes, withPlainFolders } from './storage/pod-volumes.ts'
 
 /** How long an old Pod goes on serving, until every proxy has heard that it ends. */
 const drainSeconds = 5
@@ -97,6 +98,9 @@ function commandOf(service: Service, { findings }: Converting): Pick<Container, 
   if (command.length === 0) findings.warn(service.at('entrypoint'), 'has no effect without a command')
   return { command: unlessEmpty(command) }
 }
+
+const hasLowPort = ({ service, exposure }: ServicePlan): boolean =>
+  [...exposure.known, ...service.imagePorts].some(({ target }) => target < 1024)
 
 const drains = ({ service, isJob, stopsFirst }: ServicePlan): boolean =>
   !isJob && (!stopsFirst || (service.deploy.replicas ?? 1) > 1)
@@ -175,7 +179,9 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
   const { service, exposure, isJob, isAlone } = plan
   const { findings } = converting
   const name = objectName(service.name)
-  const { volumes, mounts, copiers, filler } = podVolumes(service, plan.storage, converting)
+  const hasDefaults = getsDockerDefaults(service, converting)
+  const storage = hasDefaults ? withPlainFolders(plan.storage) : plan.storage
+  const { volumes, mounts, copiers, filler } = podVolumes(service, storage, converting)
   const image = {
     image: imageOf(service, converting),
     imagePullPolicy: imagePullPolicyOf(service, converting),
@@ -196,6 +202,7 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
     tty: service.tty || undefined,
   }
   const annotations = {
+    ...dockerAnnotations(service, storage.mountings, converting),
     ...annotationsOf(service.labels, service.at('labels'), converting),
     ...annotationsOf(service.annotations, service.at('annotations'), converting),
     ...(filler === undefined ? {} : { [optionalInitAnnotation]: fillerName }),
@@ -218,11 +225,7 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
     // programs misread.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    securityContext: podSecurity(
-      service,
-      [...exposure.known, ...service.imagePorts].map(({ target }) => target),
-      findings,
-    ),
+    securityContext: podSecurity(service, hasDefaults || hasLowPort(plan), findings),
     runtimeClassName: runtimeClassOf(service, converting),
     hostNetwork: service.networkMode === 'host' || undefined,
     hostPID: service.hostPid || undefined,

@@ -1,7 +1,8 @@
 // When a Pod counts as ready. Docker never restarts an unhealthy container, so a healthcheck becomes a readiness probe
 // and nothing that kills. Without one, a service is ready once it listens, if a port of it is known.
 import type { Container } from '../../objects/generated/core-v1.ts'
-import type { Healthcheck, Service } from '../compose/types.ts'
+import { layeredHealthcheck } from '../compose/service/process.ts'
+import type { Finding, Healthcheck, Project, Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
 import { literal } from './environment.ts'
 import { mentionedPort } from './mentions.ts'
@@ -42,23 +43,54 @@ function probesByHealthcheck(healthcheck: Healthcheck, variables: readonly strin
   }
 }
 
-/** The probes of a service that keeps running. */
-export function probesOf(service: Service, exposure: Exposure, { project, findings, options }: Converting): Probes {
-  const variables = [...service.environment.map(({ name }) => name), ...Object.keys(options.environment ?? {})]
-  if (service.healthcheck !== undefined) return probesByHealthcheck(service.healthcheck, variables)
+function isAwaitedHealthy({ name }: Service, { services }: Project): boolean {
+  return services.some(({ dependsOn }) =>
+    dependsOn.some((each) => each.service === name && each.condition === 'service_healthy'),
+  )
+}
+
+/**
+ * The service with its image's HEALTHCHECK, if the file relies on that. Otherwise the check is not used: under Docker it
+ * may fail unnoticed for years, and here it would cut the service off.
+ */
+export function withImageHealthcheck(service: Service, { project, options }: Converting): Service {
+  const image = options.imageConfigs?.get(service.name)?.healthcheck
+  const [form = 'NONE', ...words] = image?.test ?? []
+  if (service.healthcheck !== undefined || service.isUnchecked || form === 'NONE' || words.length === 0) return service
+  if (service.healthcheckTimes === undefined && !isAwaitedHealthy(service, project)) return service
+  const command = form === 'CMD' ? words : ['/bin/sh', '-c', ...words]
+  return { ...service, healthcheck: layeredHealthcheck(command, service.healthcheckTimes, image) }
+}
+
+/** The port on which a service without a healthcheck must listen. */
+function probedPort(service: Service, exposure: Exposure, project: Project): number | undefined {
   const listed = exposure.known.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target)
   // Of several, the one for plain HTTP is the likeliest to be in use: 443 often waits for a certificate, and 9229 for a
   // debugger.
   const likeliest = listed.includes(80) ? 80 : (listed[0] ?? mentionedPort(service, project))
-  const port = exposure.site?.port ?? (service.isUnchecked || service.networkMode === 'none' ? undefined : likeliest)
-  const isAwaited = project.services.some(({ dependsOn }) =>
-    dependsOn.some((each) => each.service === service.name && each.condition === 'service_healthy'),
-  )
-  if (isAwaited) {
-    findings.warn(
-      service.at(),
-      `has no healthcheck here, so it counts as healthy once it ${port === undefined ? 'runs' : `listens on port ${port}`}`,
-    )
+  return exposure.site?.port ?? (service.isUnchecked || service.networkMode === 'none' ? undefined : likeliest)
+}
+
+/** The line that says when a service is ready, for the case that it runs and never gets ready. */
+export function readinessRule(service: Service, exposure: Exposure, { project }: Converting): Finding | undefined {
+  const rule = 'unlike in Docker, a deployment waits until'
+  if (service.healthcheck !== undefined) return { ...service.at('healthcheck'), text: `${rule} the healthcheck passes` }
+  const port = probedPort(service, exposure, project)
+  if (port === undefined || exposure.site !== undefined) return undefined
+  const origin = service.ports.find(({ target }) => target === port)?.at() ?? service.at('expose')
+  const remedy = 'if the service does not listen there, add a healthcheck or `healthcheck: { disable: true }`'
+  return { ...origin, text: `${rule} port ${port} accepts connections; ${remedy}` }
+}
+
+/** The probes of a service that keeps running. */
+export function probesOf(service: Service, exposure: Exposure, converting: Converting): Probes {
+  const { project, findings, options, awaitsImages } = converting
+  const variables = [...service.environment.map(({ name }) => name), ...Object.keys(options.environment ?? {})]
+  if (service.healthcheck !== undefined) return probesByHealthcheck(service.healthcheck, variables)
+  const port = probedPort(service, exposure, project)
+  if (!awaitsImages && (service.healthcheckTimes !== undefined || isAwaitedHealthy(service, project))) {
+    const condition = port === undefined ? 'runs' : `listens on port ${port}`
+    findings.warn(service.at('healthcheck'), `has no healthcheck here, so it counts as healthy once it ${condition}`)
   }
   return port === undefined
     ? {}

@@ -27,10 +27,11 @@ export function isJob(service: Service, exposure: Exposure, converting: Converti
   )
   if (deploy.schedule !== undefined) return true
   if (deploy.mode === 'replicated-job' || conditions.includes('service_completed_successfully')) return true
-  const isNotRestarted = deploy.restart === undefined ? looksLikeTask(service, converting) : deploy.restart === 'no'
+  const isTask = deploy.restart !== 'always' && looksLikeTask(service, converting)
+  const isNotRestarted = isTask || deploy.restart === 'no'
+  const isNeeded = isTask ? conditions.includes('service_healthy') : conditions.length > 0
   const runsOnce = isNotRestarted && deploy.mode === 'replicated' && (command ?? entrypoint) !== undefined
-  const isServer =
-    exposure.known.length > 0 || healthcheck !== undefined || conditions.length > 0 || isDatabaseServer(service)
+  const isServer = exposure.known.length > 0 || healthcheck !== undefined || isNeeded || isDatabaseServer(service)
   if (!runsOnce || isServer || isMentioned(service, project)) return false
   findings.warn(
     service.at('restart'),

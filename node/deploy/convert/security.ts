@@ -1,5 +1,6 @@
 // As whom a container runs and what it may do. It gets what Docker would give it; what restricts it and cannot be
 // honoured is refused.
+import { userIdOf } from '../../objects/docker/annotations.ts'
 import type { PodSecurityContext, SecurityContext, Sysctl } from '../../objects/generated/core-v1.ts'
 import { safeSysctls } from '../../objects/pods/security-levels.ts'
 import type { Findings } from '../compose/findings.ts'
@@ -28,7 +29,7 @@ const accounts = new Map<string, Account>([
 ])
 
 function idOf(name: string, { image = '', build }: Service): number | undefined {
-  if (/^\d+$/.test(name)) return Number(name) < 2 ** 31 ? Number(name) : undefined
+  if (/^\d+$/.test(name)) return userIdOf(name)
   const account = accounts.get(name)
   const [repository = '', tag = ''] = image.replace(/^(docker\.io\/)?(library\/)?/, '').split(/[:@]/)
   const isKnown = account?.images === undefined || (build === undefined && account.images.includes(repository))
@@ -110,11 +111,10 @@ export function containerSecurity(service: Service, findings: Findings): Securit
   })
 }
 
-function sysctlsOf(service: Service, ports: readonly number[], findings: Findings): readonly Sysctl[] {
+function sysctlsOf(service: Service, opensLowPorts: boolean, findings: Findings): readonly Sysctl[] {
   const hasOwnNetwork = service.networkMode !== 'host'
   // Docker lets every user listen on low ports.
-  const lowPorts =
-    hasOwnNetwork && ports.some((port) => port < 1024) ? { 'net.ipv4.ip_unprivileged_port_start': '0' } : {}
+  const lowPorts = hasOwnNetwork && opensLowPorts ? { 'net.ipv4.ip_unprivileged_port_start': '0' } : {}
   return Object.entries({ ...lowPorts, ...service.sysctls }).flatMap(([name, value]) => {
     const isOwn = name.startsWith('net.') ? hasOwnNetwork : !service.hostIpc
     if (isOwn && safeSysctls.includes(name)) return [{ name, value }]
@@ -123,12 +123,12 @@ function sysctlsOf(service: Service, ports: readonly number[], findings: Finding
   })
 }
 
-/** The security context of the service's Pods. `ports` are those that it is known to listen on. */
-export function podSecurity(service: Service, ports: readonly number[], findings: Findings): PodSecurityContext {
+/** The security context of the service's Pods. With `opensLowPorts` every user may listen below port 1024. */
+export function podSecurity(service: Service, opensLowPorts: boolean, findings: Findings): PodSecurityContext {
   return {
     // Docker filters system calls unless told otherwise, and Kubernetes only if told so.
     seccompProfile: { type: 'RuntimeDefault' },
     supplementalGroups: unlessEmpty(groupsOf(service, findings)),
-    sysctls: unlessEmpty(sysctlsOf(service, ports, findings)),
+    sysctls: unlessEmpty(sysctlsOf(service, opensLowPorts, findings)),
   }
 }

@@ -107,6 +107,8 @@ export interface Workload {
   readonly dependsOn: readonly Dependency[]
   /** How long its healthcheck lets it take to start. */
   readonly startSeconds: number
+  /** Shown if its container runs and does not get ready. */
+  readonly readinessRule?: Finding | undefined
 }
 
 /** An image to build. Services that are built alike share one. */
@@ -163,4 +165,8 @@ export interface Conversion {
   readonly ports: readonly PublishedPort[]
   /** Sorted by file and line. `findingText` of ../compose/errors.ts makes a line of each. */
   readonly warnings: readonly Finding[]
+  /** Further warnings for a cluster that does not know the annotations for Docker's defaults. */
+  readonly ignoredByOlderNodes?: readonly Finding[]
+  /** How new services differ from Docker, besides the warnings. */
+  readonly notes?: readonly Finding[]
 }

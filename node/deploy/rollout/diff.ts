@@ -1,6 +1,7 @@
 // Describes what a deployment would change, for `shoal deploy --diff`. It shows no content of Secrets or files, and no
 // commands or annotations either, since variables from an env file may have gone into those. Pure.
 import { podSpecOf } from '../convert/live.ts'
+import { wholeFolder } from '../convert/storage/pod-volumes.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { keyOf, serviceOf } from './kinds.ts'
 import { contentOf, type Plan } from './plan.ts'
@@ -44,7 +45,8 @@ function contentsOf(object: ProjectObject, all: readonly ProjectObject[]): Field
     const source = secret === undefined ? `configmap/${configMap?.name}` : `secret/${secret.secretName}`
     const mount = containers[0]?.volumeMounts?.find((each) => each.name === name)
     for (const { key, path, mode } of (secret ?? configMap)?.items ?? []) {
-      const shown = mount?.subPath === undefined ? `${mount?.mountPath ?? name}/${path}` : mount.mountPath
+      const isFolder = mount?.subPath === undefined || mount.subPath === wholeFolder
+      const shown = isFolder ? `${mount?.mountPath ?? name}/${path}` : mount.mountPath
       contents.set(`file ${shown}`, `${mode} ${valueOf(source, key)}`)
     }
   }

@@ -2,7 +2,7 @@
 import { healthcheckDefaults, type ImageFacts } from '../dockerfile.ts'
 import type { Field } from '../field.ts'
 import { compareTexts } from '../findings.ts'
-import type { Service, Variable } from '../types.ts'
+import type { Healthcheck, HealthcheckTimes, Service, Variable } from '../types.ts'
 import { splitWords } from '../values.ts'
 import type { Reading } from './reading.ts'
 import { uniqueFields } from './storage.ts'
@@ -69,26 +69,39 @@ function testOf(field: Field): readonly string[] | 'none' | undefined {
   return form === 'CMD' ? words : ['/bin/sh', '-c', ...words]
 }
 
+/** A healthcheck with the file's settings, else the image's, else Docker's defaults. Zero counts as not set. */
+export function layeredHealthcheck(
+  command: readonly string[],
+  own: HealthcheckTimes = {},
+  image: HealthcheckTimes = {},
+): Healthcheck {
+  return {
+    command,
+    intervalSeconds: own.intervalSeconds || image.intervalSeconds || healthcheckDefaults.intervalSeconds,
+    timeoutSeconds: own.timeoutSeconds || image.timeoutSeconds || healthcheckDefaults.timeoutSeconds,
+    retries: own.retries || image.retries || healthcheckDefaults.retries,
+    startPeriodSeconds: own.startPeriodSeconds || image.startPeriodSeconds || healthcheckDefaults.startPeriodSeconds,
+    startIntervalSeconds: own.startIntervalSeconds || image.startIntervalSeconds,
+  }
+}
+
 /** The healthcheck of the file, laid over that of the Dockerfile. */
 export function readHealthcheck(
   field: Field,
   facts: ImageFacts,
-  { findings }: Reading,
-): Pick<Service, 'healthcheck' | 'isUnchecked'> {
-  const base = facts.healthcheck ?? healthcheckDefaults
+): Pick<Service, 'healthcheck' | 'healthcheckTimes' | 'isUnchecked'> {
   const times = {
-    intervalSeconds: field.get('interval').seconds() || base.intervalSeconds,
-    timeoutSeconds: field.get('timeout').seconds() || base.timeoutSeconds,
-    retries: field.get('retries').count() || base.retries,
-    startPeriodSeconds: field.get('start_period').seconds() || base.startPeriodSeconds,
-    startIntervalSeconds: field.get('start_interval').seconds() || base.startIntervalSeconds,
+    intervalSeconds: field.get('interval').seconds(),
+    timeoutSeconds: field.get('timeout').seconds(),
+    retries: field.get('retries').count(),
+    startPeriodSeconds: field.get('start_period').seconds(),
+    startIntervalSeconds: field.get('start_interval').seconds(),
   }
   const command = testOf(field.get('test')) ?? facts.healthcheck?.command
   if (field.get('disable').flag() === true || command === 'none') return { healthcheck: undefined, isUnchecked: true }
-  if (command === undefined && field.isSet) {
-    findings.warn(field.origin, 'has no test, and Kubernetes does not run the one in the image; write it here')
-  }
-  return { healthcheck: command === undefined ? undefined : { command, ...times }, isUnchecked: false }
+  if (command === undefined)
+    return { healthcheck: undefined, healthcheckTimes: field.isSet ? times : undefined, isUnchecked: false }
+  return { healthcheck: layeredHealthcheck(command, times, facts.healthcheck), isUnchecked: false }
 }
 
 /** The command of `post_start` or `pre_stop`. */

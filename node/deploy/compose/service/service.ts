@@ -21,18 +21,11 @@ function sharesWithMachine(field: Field, { findings }: Reading): boolean {
   return mode === 'host'
 }
 
-function checkStopSignal(field: Field, { findings }: Reading): void {
-  const isUsual = /^((SIG)?TERM|15)$/i.test(field.text() ?? 'TERM')
-  if (!isUsual)
-    findings.warn(field.origin, 'has no effect: the signal is that of STOPSIGNAL in the image, else SIGTERM')
-}
-
 function readService(name: string, field: Field, reading: Reading): Service {
   const build = readBuild(field.get('build'), reading)
   const image = field.get('image').text()
   if (build === undefined && image === undefined) throw field.mistake('needs an image or a build')
   const { text: dockerfile, facts } = readDockerfile(build, reading)
-  checkStopSignal(field.get('stop_signal'), reading)
   return {
     at: field.at,
     name,
@@ -58,7 +51,7 @@ function readService(name: string, field: Field, reading: Reading): Service {
     })),
     configs: readGrants(field, 'configs', reading),
     secrets: readGrants(field, 'secrets', reading),
-    ...readHealthcheck(field.get('healthcheck'), facts, reading),
+    ...readHealthcheck(field.get('healthcheck'), facts),
     dependsOn: [],
     restartsWith: field
       .get('depends_on')
@@ -80,6 +73,7 @@ function readService(name: string, field: Field, reading: Reading): Service {
     hostIpc: sharesWithMachine(field.get('ipc'), reading),
     tty: field.get('tty').flag() ?? false,
     stdinOpen: field.get('stdin_open').flag() ?? false,
+    stopSignal: field.get('stop_signal').text(),
     stopGraceSeconds: field.get('stop_grace_period').seconds() ?? defaultStopSeconds,
     postStart: readHook(field.get('post_start'), reading),
     preStop: readHook(field.get('pre_stop'), reading),

@@ -8,6 +8,7 @@ import { everyPortLabel } from '../../../objects/services/every-port.ts'
 import { onPeersAnnotation } from '../../../objects/services/on-peers.ts'
 import type { ExposedPort, Port, Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
+import { generatedNames, mentionedWords } from '../mentions.ts'
 import { objectName } from '../names.ts'
 import type { PublishedPort, ServedHost } from '../types.ts'
 import { type Exposure, webPortName } from './exposure.ts'
@@ -49,12 +50,17 @@ function addService(
  */
 export function planNames(
   services: readonly Service[],
-  { findings }: Converting,
+  { findings, project }: Converting,
 ): ReadonlyMap<string, readonly string[]> {
+  const mentioned = mentionedWords(project)
   const owners = new Map(services.map(({ name }) => [serviceNameOf(name), name]))
   return new Map(
     services.map((service) => {
-      const aliases = service.aliases.filter((alias) => {
+      // Each name costs a Service, so only those are made that the project uses.
+      const generated = generatedNames(service, project).filter(
+        (name) => mentioned.has(name) && !owners.has(serviceNameOf(name)),
+      )
+      const aliases = [...service.aliases, ...generated].filter((alias) => {
         const owner = owners.get(serviceNameOf(alias)) ?? service.name
         owners.set(serviceNameOf(alias), owner)
         if (owner !== service.name) findings.warn(service.at(), `its name ${alias} leads to ${owner} alone`)

@@ -13,6 +13,9 @@ import type { Mounting } from './types.ts'
 /** The name of the init container that fills empty claims, as Docker fills new volumes. */
 export const fillerName = 'fill-volumes'
 
+/** The `subPath` that shows all files of a ConfigMap or a Secret. */
+export const wholeFolder = '..data'
+
 /** Takes triples: `image` or `files`, a folder, and the volume. The mark makes it begin again after it was cut off. */
 const fillScript = `set -e
 command -v cp >/dev/null || exit 0
@@ -108,7 +111,7 @@ function fillerOf(
     volumes.push({ name, ...filesVolume(fill, true, { service, title: volume.name, origin }, converting) })
     volumeMounts.push({ name, mountPath: `${to}-files`, readOnly: true })
     // There the kubelet keeps the files themselves; the names beside it are links.
-    triples.push('files', `${to}-files/..data`, to)
+    triples.push('files', `${to}-files/${wholeFolder}`, to)
   }
   // Only root can give the files their owners.
   const filler = {
@@ -119,6 +122,17 @@ function fillerOf(
     securityContext: { runAsUser: 0 },
   }
   return { volumes, filler: triples.length > 0 ? filler : undefined }
+}
+
+/**
+ * Mounts the folder in which the kubelet keeps the files themselves. The volume's root has only links into it, so
+ * programs that walk the root find each file twice or not at all.
+ */
+export function withPlainFolders(storage: Storage): Storage {
+  const mountings = storage.mountings.map((mounting) =>
+    mounting.backing.kind === 'files' ? { ...mounting, subPath: mounting.subPath ?? wholeFolder } : mounting,
+  )
+  return { ...storage, mountings }
 }
 
 /** The volumes of a service's Pods. Adds the ConfigMaps and Secrets that they show. */

@@ -224,7 +224,14 @@ services:
     const { securityContext, automountServiceAccountToken, enableServiceLinks } = result.pod('web')
     deepEqual(
       [securityContext, automountServiceAccountToken, enableServiceLinks],
-      [{ seccompProfile: { type: 'RuntimeDefault' } }, false, false],
+      [
+        {
+          seccompProfile: { type: 'RuntimeDefault' },
+          sysctls: [{ name: 'net.ipv4.ip_unprivileged_port_start', value: '0' }],
+        },
+        false,
+        false,
+      ],
     )
     refuses(
       'services:\n  a:\n    image: a\n    security_opt: [seccomp=./own.json]\n    network_mode: service:vpn',
