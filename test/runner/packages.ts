@@ -38,6 +38,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-builders': ['docker.io', 'podman'],
   'e2e-clocks': ['faketime'],
   'e2e-clocks.long': ['faketime'],
+  'e2e-conda-docker': ['docker.io'],
   'e2e-conda-ingress': ['haproxy'],
   'e2e-conda-proxy': ['sudo', 'tinyproxy-bin'],
   'e2e-conda-strangers': ['tmux'],

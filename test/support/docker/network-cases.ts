@@ -1,0 +1,147 @@
+// Projects that show how names resolve and where ports are open. They run side by side, so each has its own ports.
+import { type Cases, reporting, serve, serving } from './case.ts'
+
+const proxyConfig = `daemon off; events {}
+http { server { resolver 127.0.0.11; location / { set $$to api; proxy_pass http://$$to:8000/; } } }`
+const addressCount = (name: string): string => `nslookup -type=a ${name}. 127.0.0.11 | grep -c ^Name`
+const twoNetworks = { networks: { front: {}, back: { internal: true } } }
+const api = serving('api')
+
+/** Name resolution, networks and ports. */
+export const networkCases: Cases = {
+  'resolver-nginx': {
+    services: {
+      api: serving('api', 8000),
+      proxy: { image: 'nginx', command: 'nginx -c /proxy.conf', configs: [{ source: 'proxy', target: '/proxy.conf' }] },
+      app: reporting('get proxy'),
+    },
+    sections: { configs: { proxy: { content: proxyConfig } } },
+    sees: 'api',
+  },
+  'resolver-at-start': {
+    services: {
+      my_api: { ...api, networks: ['back'] },
+      app: {
+        ...reporting(`${addressCount('my_api')}; can nc 127.0.0.11 53 -e true`),
+        depends_on: ['my_api'],
+        networks: ['back'],
+        user: '1000',
+      },
+    },
+    sections: twoNetworks,
+    sees: '1 yes',
+  },
+  'names-aliases': {
+    services: {
+      api: { ...api, container_name: 'named_api', networks: { default: { aliases: ['api.internal'] } } },
+      app: { ...reporting('get API; get named_api; get api.internal; get linked'), links: ['api:linked'] },
+    },
+    sees: 'api api api api',
+  },
+  'names-generated': {
+    services: { api, app: reporting('get names-generated-api-1; get api.names-generated_default') },
+    sees: 'api api',
+  },
+  'names-own': {
+    services: {
+      app: {
+        ...reporting(`hostname; ${serve('own')}; get box; get app; awk '/extra/ { print $1 }' /etc/hosts`),
+        hostname: 'box',
+        extra_hosts: ['extra:192.0.2.7'],
+      },
+    },
+    sees: 'box own own 192.0.2.7',
+  },
+  'names-with-domain': {
+    services: { app: { ...reporting('hostname'), hostname: 'mail.example.org' } },
+    sees: 'mail.example.org',
+    difference: { sees: 'mail', says: 'calls itself mail', at: 'hostname:' },
+  },
+  'names-host-gateway': {
+    services: {
+      app: {
+        ...reporting('grep -c host.docker.internal /etc/hosts'),
+        extra_hosts: ['host.docker.internal:host-gateway'],
+      },
+    },
+    sees: '1',
+    difference: { sees: '0', says: 'will not be found', at: 'host-gateway' },
+  },
+  'names-of-replicas': {
+    services: {
+      api: { ...api, deploy: { replicas: 2 } },
+      app: { ...reporting(addressCount('api')), depends_on: ['api'] },
+    },
+    sees: '2',
+    difference: { sees: '1', says: 'one address for all replicas', at: 'replicas' },
+  },
+  'networks-apart': {
+    services: {
+      db: { ...serving('db'), networks: ['back'] },
+      api: { ...reporting(`get db; ${serve('api')}`), networks: ['front', 'back'] },
+      app: { ...reporting(`get api; can timeout 2 wget -O- http://db; ${addressCount('db')}`), networks: ['front'] },
+    },
+    sections: twoNetworks,
+    sees: 'api no 0',
+    difference: { sees: 'api no 1', says: 'on other networks resolve', at: 'networks' },
+  },
+  'networks-none': {
+    services: { app: { ...reporting('can ip link show eth0'), network_mode: 'none' } },
+    sees: 'no',
+    difference: { sees: 'yes', says: 'has a network interface', at: 'network_mode' },
+  },
+  'networks-shared': {
+    services: { api, app: { ...reporting('get 127.0.0.1'), network_mode: 'service:api' } },
+    sees: 'api',
+    difference: { sees: 'not deployed', says: 'a network stack of its own', at: 'network_mode' },
+  },
+  'port-published': {
+    services: {
+      app: {
+        ...reporting(`${serve('one')}; ${serve('two', 81)}`),
+        ports: ['8101:80', '8102-8103:80-81'],
+        expose: [81],
+      },
+    },
+    onHost: 'get $HOST:8101; get $HOST:8102; get $HOST:8103; try $HOST:81',
+    sees: 'one one two closed',
+  },
+  'port-from-localhost': {
+    services: { app: { ...api, ports: ['8104:80'] } },
+    onHost: 'get $HOST:8104; try 127.0.0.1:8104',
+    sees: 'api api',
+    difference: { sees: 'api closed', says: 'not on 127.0.0.1', at: '8104:80' },
+  },
+  'port-loopback': {
+    services: { app: { ...api, ports: ['127.0.0.1:8105:80'] } },
+    onHost: 'get 127.0.0.1:8105; try $HOST:8105',
+    sees: 'api closed',
+  },
+  'port-chosen': { services: { app: { ...api, ports: ['80'] } }, onHost: 'get $HOST:$PORT', sees: 'api' },
+  'port-from-range': {
+    services: { app: { ...api, ports: ['8110-8112:80'] } },
+    onHost: 'get $HOST:8110; try $HOST:8111',
+    sees: 'api closed',
+  },
+  'port-host-mode': {
+    services: { app: { ...api, ports: [{ target: 80, published: '8106', mode: 'host' }] } },
+    onHost: 'get $HOST:8106',
+    sees: 'api',
+  },
+  'port-host-network': {
+    services: { app: { ...serving('api', 8107), network_mode: 'host' } },
+    onHost: 'get $HOST:8107; get 127.0.0.1:8107',
+    sees: 'api api',
+  },
+  // This busybox has no UDP server, so the container watches the kernel's count of datagrams for closed ports.
+  'port-udp': {
+    services: {
+      app: {
+        ...reporting(`${serve('tcp')}; until grep -qE '^Udp: [0-9]+ [1-9]' /proc/net/snmp; do sleep 1; done; echo udp`),
+        ports: ['8108:80', '8108:80/udp'],
+      },
+    },
+    onHost: 'get $HOST:8108; echo > /dev/udp/$HOST/8108',
+    sees: 'tcp udp',
+  },
+}
