@@ -16,7 +16,7 @@ export function runRelay(home: string, port: number): Promise<void> {
     client.on('error', () => inner.destroy())
     inner.on('error', () => client.destroy())
     client.on('close', () => inner.destroy())
-    inner.on('close', () => client.destroy())
+    inner.on('close', () => client.destroySoon())
     client.pipe(inner)
     inner.pipe(client)
   })

@@ -35,7 +35,7 @@ function lead(client: Socket, target: string, rest: Buffer): void {
   upstream.on('error', () => upstream.destroy())
   upstream.once('close', () => {
     clearTimeout(timer)
-    client.destroy()
+    client.destroySoon()
   })
   upstream.once('connect', () => {
     clearTimeout(timer)

@@ -73,7 +73,7 @@ export class Uplink {
         open.delete(client)
         upstream.destroy()
       })
-      upstream.once('close', () => client.destroy())
+      upstream.once('close', () => client.destroySoon())
       client.pipe(upstream)
       upstream.pipe(client)
       client.resume()

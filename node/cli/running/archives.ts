@@ -40,13 +40,22 @@ export async function unpackFolder(folder: string, { input, keepsOwners, onSkipp
     if (isAbsoluteLink) onSkipped(`${path}: a link to the absolute path ${entry.linkpath}`)
     return !isAbsoluteLink
   }
-  await extract({
-    input,
-    cwd: folder,
-    filter,
-    preserveOwner: keepsOwners,
-    onwarn: (_code, message, { entry }) => onSkipped(`${entry instanceof ReadEntry ? entry.path : folder}: ${message}`),
-  })
+  // The library stops at the archive's end mark, but a failure of the sender comes after that.
+  const chunks = input[Symbol.asyncIterator]()
+  const unclosable = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) }
+  try {
+    await extract({
+      input: unclosable,
+      cwd: folder,
+      filter,
+      preserveOwner: keepsOwners,
+      onwarn: (_code, message, { entry }) =>
+        onSkipped(`${entry instanceof ReadEntry ? entry.path : folder}: ${message}`),
+    })
+    for await (const _padding of unclosable) continue
+  } finally {
+    await chunks.return?.()
+  }
 }
 
 /** Unpacks the entry `name` as `path`. An existing file is replaced only by a complete copy. */

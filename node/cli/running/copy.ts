@@ -11,7 +11,8 @@ import { ifMissing } from '../../platform/failures.ts'
 import { badArgument } from '../errors.ts'
 import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { plainLine } from '../pod-words.ts'
-import { type CommandStreams, remoteCommand } from '../streams/remote-command.ts'
+import type { CommandStreams } from '../streams/remote-command.ts'
+import { execCommand } from '../streams/wrapper.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { packFile, packFolder, unpackFile, unpackFolder } from './archives.ts'
 import { shellCommand } from './commands.ts'
@@ -70,7 +71,7 @@ async function inContainer(
         done()
       },
     })
-  const status = await remoteCommand(access, pod, command, {
+  const status = await execCommand(access, pod, command, {
     stdout: collecting('stdout'),
     stderr: collecting('stderr'),
     ...streams,

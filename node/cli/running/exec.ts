@@ -1,6 +1,7 @@
 // `shoal exec`: a command in a running container of a service.
 import { badArgument } from '../errors.ts'
-import { type CommandStreams, remoteCommand } from '../streams/remote-command.ts'
+import type { CommandStreams } from '../streams/remote-command.ts'
+import { execCommand } from '../streams/wrapper.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { asUser, commandIn, givenVariables, ownStreams, shellCommand } from './commands.ts'
 import { chosenReplica, textFlag, withProject } from './project.ts'
@@ -36,7 +37,7 @@ export function runExec(
   const streams: CommandStreams = flags['detach'] === true ? { stderr: process.stderr } : ownStreams(flags)
   return withProject(context, flags, lists, async (project) => {
     try {
-      return await remoteCommand(project.access, await chosenReplica(project, service, flags), wrapped, streams)
+      return await execCommand(project.access, await chosenReplica(project, service, flags), wrapped, streams)
     } finally {
       // An open input would keep the process alive.
       streams.stdin?.destroy()

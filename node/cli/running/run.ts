@@ -2,7 +2,9 @@
 import { randomBytes } from 'node:crypto'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import { ApiError } from '../../client/errors.ts'
 import { literal } from '../../deploy/convert/environment.ts'
+import { recordedConfig } from '../../deploy/convert/image-record.ts'
 import { podSpecOf } from '../../deploy/convert/live.ts'
 import { aloneLabel } from '../../deploy/convert/placement.ts'
 import type { WorkloadObject } from '../../deploy/convert/types.ts'
@@ -17,7 +19,12 @@ import {
 } from '../../deploy/operating/services.ts'
 import { needsExclusiveAccess } from '../../deploy/operating/writers.ts'
 import { serviceOf } from '../../deploy/rollout/kinds.ts'
+import { asJson } from '../../deploy/rollout/plan.ts'
 import { isStopped, replicasOf } from '../../deploy/rollout/stopping.ts'
+import type { ImageConfig } from '../../images/model/config.ts'
+import { lookupName } from '../../images/model/lookup.ts'
+import { imagesPath } from '../../images/model/upload.ts'
+import { has, objectIn, stringsIn } from '../../objects/access.ts'
 import type { Job } from '../../objects/generated/batch-v1.ts'
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
@@ -26,7 +33,14 @@ import { flagUnsupported } from '../errors.ts'
 import { openBody } from '../streams/dial.ts'
 import { commandNotStarted, streamLost } from '../streams/errors.ts'
 import { type CommandStreams, remoteCommand, runtimeCause } from '../streams/remote-command.ts'
-import { gateCommand, throughGate } from '../streams/start-gate.ts'
+import {
+  attachThroughGate,
+  attachToEnd,
+  isDroppedByShell,
+  lacksShell,
+  type Wrapper,
+  wrapperCommand,
+} from '../streams/wrapper.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { asUser, ownStreams } from './commands.ts'
 import { OneOffRun } from './one-off.ts'
@@ -50,8 +64,29 @@ interface Plan {
   readonly streams: CommandStreams | undefined
 }
 
+/** For a service that was deployed without a record of its image. An older cluster refuses the question. */
+async function lookUpConfig(
+  { client, namespace }: ProjectConnection,
+  image: string,
+): Promise<Pick<ImageConfig, 'entrypoint' | 'command'> | undefined> {
+  try {
+    const request = {
+      method: 'POST',
+      path: `${imagesPath(namespace)}/${lookupName}`,
+      body: { image, pull: false },
+    } as const
+    const config = objectIn(asJson(await client.transport.send(request)), 'config')
+    return has(config, 'entrypoint')
+      ? { entrypoint: stringsIn(config, 'entrypoint'), command: stringsIn(config, 'command') }
+      : undefined
+  } catch (error) {
+    if (error instanceof ApiError) return undefined
+    throw error
+  }
+}
+
 async function programOf(
-  _project: ProjectConnection,
+  project: ProjectConnection,
   object: WorkloadObject,
   { entrypoint, command }: RunRequest,
 ): Promise<Program> {
@@ -59,7 +94,9 @@ async function programOf(
   const own = podSpecOf(object)?.containers[0]
   const args = command.length > 0 ? command.map(literal) : own?.args
   if (own?.command !== undefined) return { command: own.command, args }
-  return { args }
+  const config = recordedConfig(object) ?? (await lookUpConfig(project, own?.image ?? ''))
+  if (config?.entrypoint === undefined) return { args }
+  return { command: [...config.entrypoint.map(literal), ...(args ?? config.command?.map(literal) ?? [])] }
 }
 
 async function volumeAccessOf(
@@ -74,20 +111,21 @@ async function volumeAccessOf(
   return writers.length === 0 && (isStopped(object) || replicasOf(object) === 0) ? 'exclusive' : 'read-only'
 }
 
-/** Some shells drop variables with names such as `discovery.type`. The kubelet fills in their values here. */
+/** Sets the variables again that a shell may have dropped. The kubelet fills in their values. */
 function restoringVariables({ object, request }: Plan): readonly string[] {
   const own = podSpecOf(object)?.containers[0]?.env ?? []
-  const names = [...own.map(({ name }) => name), ...request.variables.keys()].filter(
-    (name) => !/^[a-z_]\w*$/i.test(name),
-  )
+  const names = [...own.map(({ name }) => name), ...request.variables.keys()].filter(isDroppedByShell)
   return names.length === 0 ? [] : ['env', '--', ...names.map((name) => `${name}=$(${name})`)]
 }
 
-function jobOf(plan: Plan, isGated: boolean): Job {
+function jobOf(plan: Plan, wrapper: Wrapper | undefined): Job {
   const { request, flags, object, program, volumes, streams } = plan
-  const shells = [...(isGated ? gateCommand : []), ...(request.userName === undefined ? [] : asUser(request.userName))]
+  const shells = [
+    ...(wrapper === undefined ? [] : wrapperCommand(wrapper)),
+    ...(request.userName === undefined ? [] : asUser(request.userName)),
+  ]
   const prefix = shells.length === 0 ? [] : [...shells.map(literal), ...restoringVariables(plan)]
-  const stdin = isGated || streams?.stdin !== undefined
+  const stdin = wrapper !== undefined || streams?.stdin !== undefined
   return oneOffJob(object, {
     name: textFlag(flags, 'name') ?? `${serviceOf(object)}-run-${randomBytes(3).toString('hex')}`,
     container: {
@@ -140,10 +178,10 @@ async function runOnce(
   context: CliContext,
   project: ProjectConnection,
   plan: Plan,
-  isGated: boolean,
+  wrapper: Wrapper | undefined,
   signal: AbortSignal,
 ): Promise<number> {
-  const run = await OneOffRun.create(project, jobOf(plan, isGated), plan.request.variables, signal)
+  const run = await OneOffRun.create(project, jobOf(plan, wrapper), plan.request.variables, signal)
   let isKept = false
   try {
     const pod = await run.started()
@@ -155,7 +193,12 @@ async function runOnce(
       return 0
     }
     const streams = { ...plan.streams, signal }
-    if (isGated) await throughGate(streams, (gated) => remoteCommand(project.access, pod, 'attach', gated))
+    if (wrapper === 'run') {
+      const status = await attachToEnd(project.access, pod, streams)
+      isKept = plan.flags['rm'] !== true
+      return status
+    }
+    if (wrapper === 'replaced') await attachThroughGate(project.access, pod, streams)
     else await joinLate(project, pod, streams)
     const end = await run.ended()
     if (end.reason === 'OOMKilled') context.err(`${run.name} ran out of memory.`)
@@ -177,15 +220,17 @@ async function carryOut(
   plan: Plan,
   signal: AbortSignal,
 ): Promise<number> {
-  if (plan.streams === undefined) return runOnce(context, project, plan, false, signal)
+  if (plan.streams === undefined) return runOnce(context, project, plan, undefined, signal)
   const fromLog = (cause: string): Promise<number> => {
     if (plan.streams?.tty !== true)
       context.err(`warning: ${cause}, so the output comes from the log: it includes stderr, and binary data is damaged`)
-    return runOnce(context, project, plan, false, signal)
+    return runOnce(context, project, plan, undefined, signal)
   }
   if (plan.program.command === undefined) return fromLog("the image's entrypoint is unknown (--entrypoint sets one)")
-  return runOnce(context, project, plan, true, signal).catch((error: unknown) => {
-    if (!commandNotStarted.is(error) || !error.details.reason.includes('"sh"')) throw error
+  // A terminal needs its command in the foreground, and the /init of s6-overlay insists on being process 1.
+  const wrapper = plan.streams.tty === true || plan.program.command[0] === '/init' ? 'replaced' : 'run'
+  return runOnce(context, project, plan, wrapper, signal).catch((error: unknown) => {
+    if (!lacksShell(error)) throw error
     return fromLog('the image has no sh')
   })
 }

@@ -11,6 +11,10 @@ import { Channels } from './channels.ts'
 import { openSpdy } from './dial.ts'
 import { commandNotStarted, streamLost } from './errors.ts'
 
+/** If a command leaves more input than this unread, the runtime ends its outputs and never sends a status. */
+const pipeBytes = 64 * 1024
+const statusWaitMs = 30_000
+
 /** The local ends of a command. The outputs are not ended. */
 export interface CommandStreams {
   readonly stdin?: Readable | undefined
@@ -63,14 +67,19 @@ export async function remoteCommand(
   for (const [name, sink] of outputs) query.set(name, String(sink !== undefined))
   if (command !== 'attach') for (const word of command) query.append('command', word)
   const subresource = command === 'attach' ? 'attach' : 'exec'
-  const channels = new Channels(await openSpdy({ access, pod, subresource, query, signal }, 'v4.channel.k8s.io'))
+  const socket = await openSpdy({ access, pod, subresource, query, signal }, 'v4.channel.k8s.io')
+  const channels = new Channels(socket)
 
   const status: Buffer[] = []
   const close = (): void => channels.close()
   // The status is written after all output.
   channels.open({ streamtype: 'error' }, { onData: (bytes) => status.push(bytes), onEnd: close })
+  let openOutputs = outputs.filter(([, sink]) => sink !== undefined).length
+  const onEnd = (): void => {
+    if (--openOutputs === 0 && socket.bytesWritten > pipeBytes) socket.setTimeout(statusWaitMs, close)
+  }
   const input = stdin && channels.open({ streamtype: 'stdin' })
-  for (const [streamtype, sink] of outputs) if (sink !== undefined) channels.open({ streamtype }, { sink })
+  for (const [streamtype, sink] of outputs) if (sink !== undefined) channels.open({ streamtype }, { sink, onEnd })
   const restoreTerminal = tty ? shareTerminal(channels.open({ streamtype: 'resize' }), stdin !== undefined) : undefined
   if (input !== undefined) stdin?.on('error', close).pipe(input)
   signal?.addEventListener('abort', close)

@@ -17,7 +17,7 @@ services:
   web:
     <<: *base
     command: sh -c 'echo "started $$VERSION"; echo served > /index.html; nc -ll -p 7 -e cat & exec httpd -f -h /'
-    environment: { VERSION: "\${VERSION:-1}", dotted.name: kept }
+    environment: { VERSION: "\${VERSION:-1}" }
     expose: [80]
     depends_on: [db]
   db:
@@ -27,6 +27,7 @@ services:
   agent:
     <<: *base
     command: sleep 3600
+    environment: { dotted.name: kept }
     deploy: { mode: global }
   report:
     <<: *base
@@ -103,14 +104,28 @@ describe('e2e / service commands', function () {
     })
 
     it(`${command} keeps the outputs apart, takes flags, and returns the exit status`, async () => {
-      const script = 'echo "$A $VERSION $PWD $(id -un)"; env | grep dotted; echo problem >&2; exit 7'
+      const script = 'echo "$A $VERSION $PWD $(id -un)"; echo problem >&2; exit 7'
       const { status, stdout, stderr } = await attempt(
         `${command} -T -e 'A=$(VERSION) $$' -w /etc -u nobody web sh -c '${script}'`,
       )
       match(stderr, /^problem$/m)
-      deepEqual([status, stdout], [7, '$(VERSION) $$ 1 /etc nobody\ndotted.name=kept\n'])
+      deepEqual([status, stdout], [7, '$(VERSION) $$ 1 /etc nobody\n'])
       await fails(`${command} web no-such-program`, 127, /no-such-program.* not found/)
+      match(await sh(`${command} agent env`), /^dotted.name=kept$/m)
       equal(await background(`${command} web true`).status, 0)
+    })
+
+    it(`${command} loses nothing if the reader stalls while the command ends`, async () => {
+      const writer = 'tee /written < /dev/zero & sleep 3; killall -9 tee; wc -c < /written >&2'
+      const { status, stdout, stderr } = await attempt(
+        `${command} web sh -c '${writer}' | { dd bs=1 count=1 status=none; sleep 8; cat; } | wc -c`,
+      )
+      equal(status, 0, stderr)
+      ok(Number(stdout) >= Number(/^\d+$/m.exec(stderr)?.[0]), `${stdout} ${stderr}`)
+    })
+
+    it(`${command} returns the status of a command that leaves its input unread`, async () => {
+      await fails(`${command} web sh -c 'sleep 1; echo enough >&2; exit 3' < /dev/zero`, 3, /enough\n$/)
     })
 
     it(`${command} has a terminal that follows the window`, async () => {
@@ -193,6 +208,6 @@ describe('e2e / service commands', function () {
     equal(await sh('shoal ps -q web db agent'), '')
     await fails('shoal exec web true', 1, /web is not running/)
     equal((await sh('VERSION=2 shoal deploy 2>&1')).match(/was stopped/g)?.length, 4)
-    equal(await sh('shoal ps -q web db agent | cut -d- -f1 | xargs'), 'agent db web web\n')
+    equal(await sh('shoal ps -q web db agent | cut -d- -f1 | xargs'), 'web web db agent\n')
   })
 })
