@@ -27,6 +27,7 @@ import { Later } from './views/later.ts'
 
 const places = [
   ['/', 'Overview', '◉'],
+  ['/projects', 'Projects', '▣'],
   ['/sites', 'Sites', '↗'],
   ['/nodes', 'Nodes', '▦'],
   ['/workloads', 'Workloads', '❖'],
@@ -64,6 +65,12 @@ function page({ path, count }: Visit, isStale: boolean): JSX.Element {
   switch (first) {
     case '':
       return h(Overview, { isStale })
+    case 'projects':
+      return h(Later<{ readonly name: string }>, {
+        key: count,
+        load: async () => (await import('./views/projects.ts')).Projects,
+        props: { name: filter },
+      })
     case 'sites':
       return h(Later<PlaceProps>, {
         key: count,

@@ -38,7 +38,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/identity': ['node/cel', 'node/identity/model', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'protocol/base', 'node:*'],
   'node/resources': ['node/cel', 'node/copies/api.ts', 'node/ingress/model', 'node/base', 'node/objects', 'protocol/base'],
   // Interfaces of store and peer, and the transaction that it hands them.
-  'node/apiserver': ['node/cel', 'node/copies/api.ts', 'node/identity/model', 'node/images/model', 'node/ingress/model', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'protocol/base', 'protocol/message', 'node:*'],
+  'node/apiserver': ['node/cel', 'node/deploy', 'node/copies/api.ts', 'node/identity/model', 'node/images/model', 'node/ingress/model', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'protocol/base', 'protocol/message', 'node:*'],
   'node/client': ['node/ingress/model', 'node/why', 'node/base', 'node/objects', 'protocol/base', 'node:*'],
   // The registry lists the controllers of Ingress too.
   'node/controllers': ['node/copies/api.ts', 'node/ingress/controllers', 'node/base', 'node/objects', 'node/client', 'protocol/base'],

@@ -23,6 +23,8 @@ export interface DeskDeps {
   readonly clock: Clock
   readonly storage: Pick<Storage, 'store' | 'commit'>
   readonly readableNamespaces: (user: User) => ReadableNamespaces
+  /** Serves a request to the API as if it had come over the network. */
+  readonly serveApi: (exchange: Exchange) => Promise<void>
 }
 
 /** Browsers drop a longer cookie without a word. */
@@ -47,6 +49,7 @@ export class DashboardDesk {
     if (path === '/dashboard/session') return this.#session(exchange)
     if (path === '/dashboard/code') return this.#code(exchange)
     if (path === '/dashboard/namespaces') return this.#namespaces(exchange)
+    if (path === '/dashboard/rollback') return this.#rollBack(exchange)
     if (exchange.method !== 'GET' && exchange.method !== 'HEAD') return say(exchange, 405, 'The dashboard\'s files are only read.')
     if (path === '/dashboard/providers') return this.#providers(exchange)
     if (path === '/dashboard/sign-in' || path === '/dashboard/callback') return this.#signInAtProvider(exchange, path)
@@ -82,6 +85,16 @@ export class DashboardDesk {
     const holder = await this.#holder(exchange)
     if (holder === undefined) return say(exchange, 401, 'Nobody is signed in, or the session has expired.')
     return sendJson(exchange, 200, this.#deps.readableNamespaces(authenticated(holder.user)))
+  }
+
+  async #rollBack(exchange: Exchange): Promise<number> {
+    if (exchange.method !== 'POST') return say(exchange, 405, 'A rollback is requested with POST.')
+    if (!isOwnPage(exchange.headers)) return say(exchange, 403, 'This is for the dashboard\'s own page. Use `shoal rollback`.')
+    const holder = await this.#holder(exchange)
+    if (holder === undefined) return say(exchange, 401, 'Nobody is signed in, or the session has expired.')
+    const sent = await exchange.body(maxSessionBodyBytes)
+    const { answerRollback } = await import('./rollback.ts')
+    return answerRollback(this.#deps, exchange, holder, { namespace: fieldIn(sent, 'namespace'), revision: fieldIn(sent, 'revision') })
   }
 
   /** Whom the request's session or token stands for, or else its certificate. Throws 401 for one that counts no more. */

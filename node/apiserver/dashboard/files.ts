@@ -40,6 +40,8 @@ const libraries: { readonly [address: string]: Library } = {
   'near-labels.js': shared('why/near-labels.ts'),
   'back-off.js': shared('base/back-off.ts'),
   'no-quorum.js': shared('objects/no-quorum.ts'),
+  'project-record.js': shared('objects/pods/project-record.ts'),
+  'projects.js': shared('objects/pods/projects.ts'),
   'yaml.js': { name: 'js-yaml', file: () => join(dirname(resolve('js-yaml')), 'browser/js-yaml.esm.min.mjs') },
 }
 

@@ -94,7 +94,7 @@ export class Front {
 
   constructor(deps: FrontDeps) {
     this.#deps = deps
-    this.#dashboard = new DashboardDesk(deps)
+    this.#dashboard = new DashboardDesk({ ...deps, serveApi: (exchange) => this.serve(exchange) })
     this.#frames = new SharedFrames(deps.renderer)
     this.#requests = new RequestMetrics(deps.metrics)
     this.#flight = deps.metrics.gauge(inFlight)

@@ -82,6 +82,13 @@ const columns: readonly Column<Site>[] = [
   { title: 'Address, or what is in the way', broad: true, cell: obstacleCell },
 ]
 
+/** A site as a line of a card. */
+export function siteLine(site: Site): JSX.Element {
+  const title = h('div', null, link(pageAbout(site.owner), nameOf(site), 'name'))
+  const text = h('div', null, title, h('small', null, obstacleCell(site)))
+  return h('li', { key: itemOf(site).metadata.uid }, text, badge(healthOf(site)))
+}
+
 /** A site as lists take their rows. */
 function itemOf(site: Site): Item {
   const { kind, namespace, name } = site.owner

@@ -56,11 +56,11 @@ export class Shell {
   }
 
   /** What the commands printed. Throws when one of them fails. */
-  async run(commands: string): Promise<string> {
+  async run(commands: string, timeoutMs = blockTimeoutMs): Promise<string> {
     const from = this.#output.length
     const mark = `done-${++this.#count}`
     this.#child.stdin?.write(`${commands}\necho ${mark}\n`)
-    await eventually(`the end of ${commands.trim()} on ${this.#name}`, () => this.#ended || this.#output.slice(from).includes(`${mark}\n`), blockTimeoutMs)
+    await eventually(`the end of ${commands.trim()} on ${this.#name}`, () => this.#ended || this.#output.slice(from).includes(`${mark}\n`), timeoutMs)
     const printed = this.#output.slice(from).replace(`${mark}\n`, '')
     if (this.#ended || /^FAILED /m.test(printed)) throw new Error(`on ${this.#name}:\n${commands}\nprinted:\n${printed}`)
     return printed

@@ -57,7 +57,7 @@ function finish(root: string): void {
   appendFileSync(join(root, 'etc/group'), 'postgres:x:999:\n')
 }
 
-async function build(file: string, recipe: Pick<ImageRecipe, 'name' | 'finish'>): Promise<string> {
+async function build(file: string, recipe: Partial<ImageRecipe>): Promise<string> {
   const archive = join(cache, file)
   const environment = ['PATH=/usr/lib/postgresql/current/bin:/usr/bin:/bin']
   await buildImage({ ...busyboxRecipe, packages: packages(), environment, ...recipe }, archive, join(cache, 'packages'))
@@ -91,3 +91,23 @@ if [ ! -e /data/pg/PG_VERSION ]; then
 fi
 exec $as_postgres postgres -D /data/pg -c listen_addresses='*' -c jit=off
 `
+
+const officialEntrypoint = `#!/bin/sh
+[ "$1" = postgres ] || exec "$@"
+PGPASSWORD=$POSTGRES_PASSWORD
+${startDatabase.replaceAll('/data/pg', '/var/lib/postgresql/data').replace('--auth ', '--auth-local trust --auth-host ')}`
+
+/** The same as `postgres:17`, which is used as the Docker Official Image is, whatever version Debian has. */
+export function officialPostgresImage(): Promise<string> {
+  const withEntrypoint = (root: string): void => {
+    finish(root)
+    writeFileSync(join(root, 'entrypoint.sh'), officialEntrypoint, { mode: 0o755 })
+  }
+  return build('postgres-official.tar', {
+    name: 'docker.io/library/postgres:17',
+    entrypoint: ['/entrypoint.sh'],
+    command: ['postgres'],
+    stopSignal: 'SIGINT',
+    finish: withEntrypoint,
+  })
+}

@@ -1,0 +1,55 @@
+// The setting of the guides: a laptop that is no peer, and a server. The server has Debian's sshd, the laptop its
+// buildah, and pebble is the certificate authority. Needs root.
+import { type SshMachine, SshMachines } from '../clusters/ssh-machines.ts'
+import { Pebble } from '../ingress/pebble.ts'
+import { testImage } from '../kubelet/containerd.ts'
+import type { Shell } from './start-page.ts'
+
+/** What a reader has before the first command. */
+export interface LaptopAndServer {
+  readonly laptop: () => SshMachine
+  /** Types into one shell on the laptop, and answers the output. Throws if a command fails. */
+  readonly type: Shell['run']
+  /** Makes a name lead to the server. */
+  readonly addDnsRecord: (name: string) => Promise<unknown>
+}
+
+/** Adds the hooks that set it up and remove it to the current suite. */
+export function laptopAndServer(): LaptopAndServer {
+  const lab = new SshMachines()
+  let laptop: SshMachine
+  let server: SshMachine
+  let pebble: Pebble
+  let shell: Shell
+
+  const nameServer = (name: string) => laptop.sh(`echo '${server.address} ${name}' >> /etc/hosts`)
+
+  before(async () => {
+    laptop = await lab.start()
+    server = await lab.machineForPods('server')
+    await nameServer('server.example.org')
+    await laptop.sh("sed -i 's/^\\*/server.example.org/' ~/.ssh/known_hosts")
+    // No registry is there for the Dockerfile's FROM.
+    const container = await laptop.sh(`buildah from --quiet docker-archive:${await testImage('busybox')}`)
+    await laptop.sh(`buildah commit --quiet --squash --rm ${container} docker.io/library/busybox`)
+    pebble = await Pebble.at({ address: laptop.address, enter: ['nsenter', '--target', laptop.pid, '--net'] })
+    const root = await pebble.rootFile()
+    shell = lab.shell({
+      ...pebble.environment,
+      CURL_CA_BUNDLE: root,
+      NODE_EXTRA_CA_CERTS: root,
+      SHOAL_BUILDER: 'buildah',
+    })
+  })
+  after(async () => {
+    shell?.end()
+    await pebble?.stop()
+    await lab.end()
+  })
+
+  return {
+    laptop: () => laptop,
+    type: (commands, timeoutMs) => shell.run(commands, timeoutMs),
+    addDnsRecord: (name) => Promise.all([nameServer(name), pebble.point(name, server.address)]),
+  }
+}
