@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { linkedSource, plainSource, unindented } from './sources.ts'
+import { compacted, linkedSource, plainSource, unindented } from './sources.ts'
 
 export interface PageFile {
   readonly contentType: string
@@ -58,7 +58,7 @@ function read(name: string): { readonly contentType: string; readonly text: stri
   const library = name.startsWith('lib/') ? libraries[name.slice(4)] : undefined
   if (library !== undefined) {
     const file = library.file()
-    const text = file.endsWith('.ts') ? linkedSource(file) : addressed(readFileSync(file, 'utf8').replace(/\/\/# sourceMappingURL=.*\s*$/, ''))
+    const text = file.endsWith('.ts') ? compacted(linkedSource(file)) : addressed(readFileSync(file, 'utf8').replace(/\/\/# sourceMappingURL=.*\s*$/, ''))
     return { contentType: contentTypes[name.endsWith('.css') ? 'css' : 'ts'] ?? '', text }
   }
   // Only plain names one or two folders deep: no way leads out of the folder.
@@ -66,7 +66,7 @@ function read(name: string): { readonly contentType: string; readonly text: stri
   const contentType = contentTypes[name.slice(name.lastIndexOf('.') + 1)] ?? ''
   try {
     const file = join(pages, name)
-    return { contentType, text: name.endsWith('.ts') ? addressed(unindented(plainSource(file))) : readFileSync(file, 'utf8') }
+    return { contentType, text: name.endsWith('.ts') ? addressed(compacted(unindented(plainSource(file)))) : readFileSync(file, 'utf8') }
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined
     throw error

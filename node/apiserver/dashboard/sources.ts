@@ -26,10 +26,18 @@ export function plainSource(file: string): string {
   return code.replaceAll(comments, (comment) => comment.replaceAll(/[^\n]/g, '')).replaceAll(/ +$/gm, '')
 }
 
+const hasOpenTemplate = (code: string): boolean => code.split('\n').some((line) => line.split('`').length % 2 === 0)
+
+/** A simple string, or the rest of a line from anything else that may begin a text; or else punctuation with blanks. */
+const textOrPunctuation = /('[^'\\\n]*'|['"`/].*)| *([{}(),;:=?&|<>[\]]) */g
+
+/** JavaScript without the blanks around its punctuation. */
+export const compacted = (code: string): string =>
+  hasOpenTemplate(code) ? code : code.replaceAll(textOrPunctuation, '$1$2')
+
 /** JavaScript without its indentation, unless a template may span lines: there the blanks are part of a text. */
 export function unindented(code: string): string {
-  const hasOpenTemplate = code.split('\n').some((line) => line.split('`').length % 2 === 0)
-  return hasOpenTemplate ? code : code.replaceAll(/^ +/gm, '')
+  return hasOpenTemplate(code) ? code : code.replaceAll(/^ +/gm, '')
 }
 
 /** Where a name of a file comes from. */

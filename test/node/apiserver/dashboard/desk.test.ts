@@ -1,9 +1,10 @@
 // The dashboard's door on a real API server: files with their guards, sessions begun, shown and ended, and what a session's cookie
 // is refused for.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { linkedSource, unindented } from '../../../../node/apiserver/dashboard/sources.ts'
+import { transformSync } from 'esbuild'
+import { compacted, linkedSource, plainSource, unindented } from '../../../../node/apiserver/dashboard/sources.ts'
 import { WebSocket } from 'ws'
 import { dashboardToken } from '../../../../node/control/dashboard-access.ts'
 import * as explanations from '../../../../node/why/for-pages.ts'
@@ -45,6 +46,13 @@ describe('apiserver / dashboard / desk', () => {
   it('nothing outside of the folder is served', async () => {
     for (const path of ['/dashboard/../apiserver/limits.ts', '/dashboard/%2e%2e/main.ts', '/dashboard/lib/express.js', '/dashboard/tsconfig.json', '/dashboard/none.ts']) equal((await get(path)).status, 404, path)
     equal((await get('/dashboard')).headers['location'], '/dashboard/')
+  })
+
+  it('every script means the same without its blanks', () => {
+    const root = join(import.meta.dirname, '../../../../node')
+    const scripts = [...globSync(join(root, 'dashboard/**/*.ts')).map(plainSource), linkedSource(join(root, 'why/for-pages.ts'))]
+    const parsed = (code: string): string => transformSync(code, { minifyWhitespace: true }).code
+    for (const script of scripts) equal(parsed(compacted(script)), parsed(script))
   })
 
   it('all scripts together are under 250 KiB gzipped', async () => {
