@@ -58,7 +58,7 @@ function read(name: string): { readonly contentType: string; readonly text: stri
   const library = name.startsWith('lib/') ? libraries[name.slice(4)] : undefined
   if (library !== undefined) {
     const file = library.file()
-    const text = file.endsWith('.ts') ? compacted(linkedSource(file)) : addressed(readFileSync(file, 'utf8').replace(/\/\/# sourceMappingURL=.*\s*$/, ''))
+    const text = file.endsWith('.ts') ? linkedSource(file) : addressed(readFileSync(file, 'utf8').replace(/\/\/# sourceMappingURL=.*\s*$/, ''))
     return { contentType: contentTypes[name.endsWith('.css') ? 'css' : 'ts'] ?? '', text }
   }
   // Only plain names one or two folders deep: no way leads out of the folder.

@@ -133,7 +133,7 @@ export function linkedSource(entry: string): string {
     const variable = `$${variables.size}`
     variables.set(file, variable)
     texts.push(
-      `const ${variable} = (() => {\n${heads.join('')}${body.replaceAll(/\n\s*/g, '\n')}\nreturn { ${exports.filter((name) => needed.has(name)).join(', ')} }\n})();`,
+      `const ${variable} = (() => {\n${heads.join('')}${compacted(body).replaceAll(/\n\s*/g, '\n')}\nreturn { ${exports.filter((name) => needed.has(name)).join(', ')} }\n})();`,
     )
     return variable
   }

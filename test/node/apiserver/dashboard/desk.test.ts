@@ -50,7 +50,7 @@ describe('apiserver / dashboard / desk', () => {
 
   it('every script means the same without its blanks', () => {
     const root = join(import.meta.dirname, '../../../../node')
-    const scripts = [...globSync(join(root, 'dashboard/**/*.ts')).map(plainSource), linkedSource(join(root, 'why/for-pages.ts'))]
+    const scripts = globSync(join(root, '{dashboard,why}/**/*.ts')).map(plainSource)
     const parsed = (code: string): string => transformSync(code, { minifyWhitespace: true }).code
     for (const script of scripts) equal(parsed(compacted(script)), parsed(script))
   })
