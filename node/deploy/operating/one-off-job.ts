@@ -35,9 +35,9 @@ type Texts = Readonly<Record<string, string>>
 const without = (texts: Texts | undefined, isDropped: (key: string) => boolean): Texts =>
   Object.fromEntries(Object.entries(texts ?? {}).filter(([key]) => !isDropped(key)))
 
-/** What makes an object go when this workload does. */
-export function ownedBy({ apiVersion, kind, metadata }: WorkloadObject): readonly OwnerReference[] {
-  return [{ apiVersion, kind, name: metadata.name, uid: metadata.uid ?? '' }]
+/** It goes with its service. But a service's Job is replaced with every change, which must not end the command. */
+function ownedBy({ apiVersion, kind, metadata }: WorkloadObject): readonly OwnerReference[] {
+  return kind === 'Job' ? [] : [{ apiVersion, kind, name: metadata.name, uid: metadata.uid ?? '' }]
 }
 
 function dataVolumes({ volumes = [] }: PodSpec): readonly string[] {

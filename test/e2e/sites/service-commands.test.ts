@@ -139,6 +139,12 @@ describe('e2e / service commands', function () {
     })
   }
 
+  it('run reads the log if no shell is found', async () => {
+    const { status, stdout, stderr } = await attempt("echo piped | shoal run --rm -e PATH=/none web /bin/sh -c '/bin/cat; exit 4'")
+    match(stderr, /the image has no sh/)
+    deepEqual([status, stdout], [4, 'piped\n'])
+  })
+
   it('a one-off container gets no requests, and ends with Ctrl-C', async () => {
     const oneOff = background("shoal run web sh -c 'echo one-off > /index.html; httpd -h /; echo listening; sleep 600'")
     await oneOff.prints(/listening/)
