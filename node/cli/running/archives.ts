@@ -1,11 +1,15 @@
 // Packs and unpacks the local side of `shoal cp`. An archive from a container is not trusted: whatever it names, nothing
 // outside the target is written, and no link leads out of it.
-import { lstat, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises'
-import { basename, dirname, isAbsolute, join } from 'node:path'
+import { chmod, lstat, mkdir, mkdtemp, readdir, realpath, rename, rm, symlink } from 'node:fs/promises'
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { Readable } from 'node:stream'
 import { create, extract, ReadEntry } from 'tar'
+import { messageOf } from '../../base/errors.ts'
+import { isWithin } from '../../deploy/compose/disk.ts'
 import { expecting } from '../../platform/failures.ts'
 import { copyFailed } from './errors.ts'
+
+const ownerOnly = 0o700
 
 /** How to unpack. */
 export interface Unpacking {
@@ -31,14 +35,32 @@ export function packFile(path: string, name: string): Readable {
   return Readable.from(archive, { objectMode: false })
 }
 
+/** Answers why not, if the link would lie or lead outside `root`. The library refuses every link to another link. */
+async function addLink(root: string, path: string, target: string): Promise<string | undefined> {
+  const place = resolve(root, path)
+  const parent = await realpath(dirname(place))
+  // After a name, which may itself be a link, `..` could lead anywhere.
+  const climbsLate = target
+    .replace(/^(\.\.?(\/|$))*/, '')
+    .split('/')
+    .includes('..')
+  const staysInside = !isAbsolute(target) && !climbsLate && isWithin(resolve(parent, target), root)
+  if (!isWithin(parent, root) || !staysInside) return `a link to ${target}, which may lead outside the copy`
+  await rm(place, { force: true })
+  await symlink(target, place)
+  return undefined
+}
+
 /** Unpacks into a folder, which is created if only its parent exists. */
 export async function unpackFolder(folder: string, { input, keepsOwners, onSkipped }: Unpacking): Promise<void> {
-  await mkdir(folder).catch(expecting(['EEXIST'], undefined))
-  const filter = (path: string, entry: ReadEntry): boolean => {
-    // The library would make such a link relative, and so point it at something else.
-    const isAbsoluteLink = isAbsolute(entry.linkpath ?? '')
-    if (isAbsoluteLink) onSkipped(`${path}: a link to the absolute path ${entry.linkpath}`)
-    return !isAbsoluteLink
+  // A new folder is private until its mode is known.
+  const isNew = await mkdir(folder, ownerOnly).then(() => true, expecting(['EEXIST'], false))
+  let folderMode = ownerOnly
+  const links = new Map<string, string>()
+  const filter = (path: string, { type, mode = 0, linkpath = '' }: ReadEntry): boolean => {
+    if (path === './') folderMode |= mode & 0o755
+    if (type === 'SymbolicLink') links.set(path, linkpath)
+    return type !== 'SymbolicLink'
   }
   // The library stops at the archive's end mark, but a failure of the sender comes after that.
   const chunks = input[Symbol.asyncIterator]()
@@ -56,6 +78,12 @@ export async function unpackFolder(folder: string, { input, keepsOwners, onSkipp
   } finally {
     await chunks.return?.()
   }
+  const root = await realpath(folder)
+  for (const [path, target] of links) {
+    const problem = await addLink(root, path, target).catch(messageOf)
+    if (problem !== undefined) onSkipped(`${path}: ${problem}`)
+  }
+  if (isNew) await chmod(folder, folderMode)
 }
 
 /** Unpacks the entry `name` as `path`. An existing file is replaced only by a complete copy. */

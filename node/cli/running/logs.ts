@@ -83,9 +83,22 @@ async function* linesOf(
   })
   if (tail !== undefined) query.set('tailLines', String(tail))
   if (since !== undefined) query.set('sinceTime', since.replace(/\.\d+/, ''))
-  for await (const line of logLines(await openBody({ access, pod, subresource: 'log', query, signal }))) {
-    if (since === undefined || line.time > since) yield line
+  async function* read(asked: URLSearchParams): AsyncGenerator<LogLine> {
+    for await (const line of logLines(await openBody({ access, pod, subresource: 'log', query: asked, signal }))) {
+      if (since === undefined || line.time > since) yield line
+    }
   }
+  const { state, lastState } = containerStatusOf(pod) ?? {}
+  // As in Docker, the log shows why the container was restarted.
+  if (tail === undefined && state?.running !== undefined && lastState?.terminated !== undefined) {
+    try {
+      yield* read(new URLSearchParams({ ...Object.fromEntries(query), previous: 'true', follow: 'false' }))
+    } catch (error) {
+      const isRemoved = error instanceof ApiError && error.code === 400
+      if (!isRemoved) throw error
+    }
+  }
+  yield* read(query)
 }
 
 function printer(flags: Flags, pods: readonly Pod[]): Reading['print'] {

@@ -16,7 +16,7 @@ x-base: &base { image: busybox, stop_grace_period: 1s }
 services:
   web:
     <<: *base
-    command: sh -c 'echo "started $$VERSION"; echo served > /index.html; nc -ll -p 7 -e cat & exec httpd -f -h /'
+    command: sh -c 'echo "started $$VERSION"; echo served > /index.html; nc -ll -p 7 -e cat & httpd -f -h /; exit 1'
     environment: { VERSION: "\${VERSION:-1}" }
     expose: [80]
     depends_on: [db]
@@ -140,7 +140,9 @@ describe('e2e / service commands', function () {
   }
 
   it('run reads the log if no shell is found', async () => {
-    const { status, stdout, stderr } = await attempt("echo piped | shoal run --rm -e PATH=/none web /bin/sh -c '/bin/cat; exit 4'")
+    const { status, stdout, stderr } = await attempt(
+      "echo piped | shoal run --rm -e PATH=/none web /bin/sh -c '/bin/cat; exit 4'",
+    )
     match(stderr, /the image has no sh/)
     deepEqual([status, stdout], [4, 'piped\n'])
   })
@@ -196,6 +198,16 @@ describe('e2e / service commands', function () {
     await logs.prints(/started 2.*started 2/s)
     equal(logs.output().match(/started/g)?.length, 4)
     equal(await (await fetch(`http://127.0.0.1:${http}/`)).text(), 'served\n')
+  })
+
+  it('logs include the run before a crash', async () => {
+    await attempt('shoal exec --index 1 web killall httpd')
+    await eventually(
+      'the restart',
+      async () => /"running".*"Restarts":1/.test(await sh('shoal ps --format json web')),
+      waitMs,
+    )
+    equal((await sh('shoal logs --index 1 web')).match(/started 2/g)?.length, 2)
   })
 
   it('a scheduled service runs by itself', async () => {

@@ -39,6 +39,7 @@ describe('cli / running / copy', () => {
     'a chain of links': () => [link('here', '.'), link('up', 'here/..'), file('up/other')],
     'a chain of links in reverse order': () => [link('up', 'here/..'), link('here', '.'), file('up/other')],
     'a hard link': () => [new WriteEntry({ path: 'hard', linkpath: '../other', type: 'Link' }), file('hard')],
+    'a link below a link that was there': () => [link('existing/other', 'target')],
     'a link that was there': () => [file('existing/other')],
   }
   for (const [title, entries] of Object.entries(escapes)) {
@@ -53,8 +54,15 @@ describe('cli / running / copy', () => {
   }
 
   it('keeps links within the target, and drops setuid', async () => {
-    await unpackFolder(join(root, 'target'), { ...options, input: archiveOf([file('f'), link('d/l', '../f')]) })
+    const input = archiveOf([file('f'), file('d/g'), link('first', 'f'), link('d/l', '../first')])
+    await unpackFolder(join(root, 'target'), { ...options, input })
     deepEqual([textOf('target/d/l'), statSync(join(root, 'target/f')).mode & 0o7100, skipped], ['new', 0o100, []])
+  })
+
+  it('gives a new folder the mode of its source', async () => {
+    const input = archiveOf([new WriteEntry({ path: './', type: 'Directory', mode: 0o750 })])
+    await unpackFolder(join(root, 'new'), { ...options, input })
+    equal(statSync(join(root, 'new')).mode & 0o777, 0o750)
   })
 
   it('takes only the file that was asked for', async () => {
