@@ -1,0 +1,32 @@
+// What instrumented code calls (operators.ts): switches one mutant on, and notes which mutants would have changed a run.
+
+let active: string | undefined
+let covered = new Set<string>()
+
+/**
+ * Switches this mutant on and all others off. The set that it returns collects the mutants that would change a value or
+ * skip a statement from now on: only a test that covers a mutant in this sense can kill it.
+ */
+export function activate(id: string | undefined): ReadonlySet<string> {
+  active = id
+  covered = new Set()
+  return covered
+}
+
+function isActive(id: string): boolean {
+  covered.add(id)
+  return id === active
+}
+
+/** Whether a statement is run. */
+export const keeps = (id: string): boolean => !isActive(id)
+
+/** A condition or an operand, which the mutant makes `forced`. */
+export const force = (id: string, forced: boolean, value: unknown): unknown =>
+  Boolean(value) !== forced && isActive(id) ? forced : value
+
+/** A comparison, in which the mutant exchanges `<` and `<=`, or `>` and `>=`. */
+export function compare(id: string, left: number, operator: '<' | '<=' | '>' | '>=', right: number): boolean {
+  const results = { '<': left < right, '<=': left <= right, '>': left > right, '>=': left >= right }
+  return results['<='] && results['>='] && isActive(id) ? !results[operator] : results[operator]
+}

@@ -1,0 +1,142 @@
+// A backup names a copy of a volume as current only if it was taken for this backup and lies in the place.
+import { deepEqual, ok, rejects } from 'node:assert/strict'
+import { volumesLookMs } from '../../../../node/backup/state/limits.ts'
+import { saveVolumes } from '../../../../node/backup/state/saving-volumes.ts'
+import { lacksOf, subjectOf } from '../../../../node/backup/volumes/saving.ts'
+import type { Clock } from '../../../../node/base/clock.ts'
+import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
+import { bindCompleted } from '../../../../node/objects/volumes/annotations.ts'
+import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
+import { bucketHolder } from '../../../../node/objects/volumes/copies/names.ts'
+import type { CopyRecord } from '../../../../node/objects/volumes/copies/record.ts'
+import { requesting, requestsOf, tagOf } from '../../../../node/objects/volumes/copies/requests.ts'
+import { placeholderFor, restoringFrom } from '../../../../node/objects/volumes/restoring.ts'
+import { BackupSite } from './backup-site.ts'
+import { copiedVolume, makeAssignment, makeRepository, makeSnapshot } from '../../../support/copies/fixtures.ts'
+import { makeClaim, makeNode, makeVolume } from '../../../support/volume-fixtures.ts'
+
+const bound = { annotations: { [bindCompleted]: 'yes' } }
+const claim = makeClaim({ volumeName: 'v' }, bound)
+const repository = makeRepository(bucketHolder, []).name
+const earlier = makeSnapshot(1, undefined, { tags: ['backup/earlier'] })
+const patienceLooks = 3
+const timeoutLooks = 6
+
+const volumeWith = (record: Partial<CopyRecord>, annotations = {}): PersistentVolume =>
+  copiedVolume({ assignment: makeAssignment(), record, annotations })
+const copied = volumeWith(
+  { repositories: [makeRepository(bucketHolder, [earlier])] },
+  { ...requesting({ by: 'backup', id: 'earlier' }), ...requesting({ by: 'another', id: '1' }) },
+)
+
+describe('backup / state / saving volumes', () => {
+  let site: BackupSite
+  beforeEach(async () => {
+    site = new BackupSite()
+    await site.add('persistentvolumeclaims', claim)
+  })
+  afterEach(() => site.remove())
+
+  /** The round of the copy in the backup, what it lacks, and how often it has waited. `answer` acts as the peer. */
+  async function save(
+    volume: PersistentVolume,
+    answer?: (tags: readonly string[]) => Partial<CopyRecord>,
+    check?: () => void,
+  ): Promise<readonly unknown[]> {
+    await site.add('persistentvolumes', volume)
+    let looks = 0
+    function after(ms: number, run: () => void): ReturnType<Clock['after']> {
+      looks++
+      site.api.clock.advance(ms)
+      site.api.change('/api/v1/persistentvolumes/v', (now: PersistentVolume) => {
+        const request = requestsOf(now).find(({ by }) => by === 'backup')
+        return answer === undefined || request === undefined
+          ? now
+          : volumeWith(answer([tagOf(request)]), requesting(request))
+      })
+      ok(looks <= timeoutLooks, 'it waits beyond its timeout')
+      void site.catchUp().then(run)
+      return { cancel: () => {} }
+    }
+    const clock = { wallMs: () => site.api.clock.wallMs(), bootMs: () => site.api.clock.bootMs(), after }
+    const order = {
+      by: 'backup',
+      to: bucketHolder,
+      patienceMs: patienceLooks * volumesLookMs,
+      timeoutMs: timeoutLooks * volumesLookMs,
+      check: () => check?.(),
+    }
+    const [saved] = await saveVolumes({ ...site.parts, clock }, site.place, order)
+    return [saved?.copy?.round, saved?.lack?.split(':')[0], looks]
+  }
+  const answered = (tags: readonly string[]): Partial<CopyRecord> => ({
+    repositories: [makeRepository(bucketHolder, [earlier, makeSnapshot(2, undefined, { tags })])],
+  })
+
+  describe('while the peer is there', () => {
+    beforeEach(async () => {
+      await site.add('nodes', makeNode('a'))
+      await site.hold({ ...earlier, repository })
+    })
+
+    it('waits for a new copy', async () => {
+      await site.hold({ ...makeSnapshot(2), repository })
+      deepEqual(await save(copied, answered), [2, undefined, 1])
+    })
+
+    it('does not trust a copy that is not in the place', async () => {
+      deepEqual(await save(copied, answered), [1, 'its copy is not where this peer looks', 1])
+    })
+
+    it('says that it has only the earlier copy if the new one takes too long', async () => {
+      deepEqual(await save(copied), [1, 'its copy takes longer, and goes on', timeoutLooks])
+    })
+
+    it('gives up sooner on a copy that fails', async () => {
+      const failed = (tags: readonly string[]): Partial<CopyRecord> => ({
+        failures: [{ holder: bucketHolder, kind: 'volume', reason: 'no restic', tries: 1, tags }],
+      })
+      deepEqual(await save(copied, failed), [undefined, 'no restic', 1 + patienceLooks])
+    })
+
+    it('takes no copy of a volume that is being filled, but names its source', async () => {
+      const annotations = fillingFrom([{ ...earlier, holder: bucketHolder, repository }])
+      deepEqual(await save(copiedVolume({ annotations })), [1, undefined, patienceLooks])
+      deepEqual(site.api.writes, [])
+    })
+
+    it('ends when it is no longer wanted', () =>
+      rejects(
+        save(copied, undefined, () => AbortSignal.abort().throwIfAborted()),
+        { name: 'AbortError' },
+      ))
+  })
+
+  for (const nodes of [[], [makeNode('a', { gone: true })]]) {
+    it(`lacks a volume whose peer is ${nodes.length === 0 ? 'removed' : 'unreachable'}`, async () => {
+      await site.add('nodes', ...nodes)
+      deepEqual(await save(copied), [undefined, 'its peer a is gone', patienceLooks])
+    })
+  }
+
+  it('saves the lasting claims whose volumes Shoal has made or is restoring', () => {
+    const ownedBy = (kind: string, controller: boolean) => ({
+      ownerReferences: [{ apiVersion: 'v1', kind, name: 'x', uid: 'x', controller }],
+    })
+    const isSaved = (metadata: object, volume = copied): boolean =>
+      subjectOf(makeClaim({ volumeName: 'v' }, { ...bound, ...metadata }), (name) =>
+        name === volume.metadata.name ? volume : undefined,
+      ) !== undefined
+    ok(isSaved(ownedBy('StatefulSet', true)))
+    ok(isSaved(ownedBy('Pod', false)))
+    ok(isSaved({ annotations: { [restoringFrom]: 'restore-c1-1' } }, placeholderFor(claim, [], '1', undefined)))
+    ok(!isSaved(ownedBy('Pod', true)))
+    ok(!isSaved({ deletionTimestamp: 'now' }))
+    ok(!isSaved({}, makeVolume('v')))
+    ok(!isSaved({}, makeVolume('other')))
+  })
+
+  it('names each volume that a backup lacks', () => {
+    deepEqual(lacksOf([{ claim: 'a/b' }, { claim: 'a/c', lack: 'gone' }]), ['a/c (gone; there is no earlier copy)'])
+  })
+})

@@ -1,0 +1,166 @@
+// Which repositories and keys a sweep removes, and above all which it keeps.
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { silentLogger } from '../../../../node/base/logger.ts'
+import { createClient } from '../../../../node/client/client.ts'
+import {
+  keyClusterAnnotation,
+  keyFinalizer,
+  keyVolumeAnnotation,
+} from '../../../../node/copies/controller/sweep-plan.ts'
+import { Sweeper } from '../../../../node/copies/controller/sweeper.ts'
+import { holderFailed } from '../../../../node/copies/errors.ts'
+import type { PersistentVolume, Secret } from '../../../../node/objects/generated/core-v1.ts'
+import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
+import { keptUnusedMs } from '../../../../node/objects/volumes/copies/expiry.ts'
+import { bucketHolder, keySecretName } from '../../../../node/objects/volumes/copies/names.ts'
+import { MemoryHolder } from '../memory-holder.ts'
+import {
+  copiedVolume,
+  makeAssignment,
+  makeRepository,
+  makeSnapshot,
+  testKey,
+} from '../../../support/copies/fixtures.ts'
+import { FakeApi } from '../../../support/fake-api.ts'
+
+const keysPath = '/api/v1/namespaces/kube-system/secrets'
+const first = `${testKey}-1-0`
+const second = `${testKey}-2-0`
+const otherKey = '00000000000000bb'
+
+describe('copies / controller / sweeper', () => {
+  let api: FakeApi
+  let holder: MemoryHolder
+  let volumes: PersistentVolume[]
+  let sweeper: Sweeper
+  const keys = (): Secret[] => api.all(keysPath)
+  const hold = (repository: string): void => void holder.files.set(`${repository}/config/`, 1)
+
+  function addKey(key = testKey, cluster = 'ours'): void {
+    const annotations = { [keyClusterAnnotation]: cluster, [keyVolumeAnnotation]: 'v' }
+    api.put(keysPath, { metadata: { name: keySecretName(key), annotations, finalizers: [keyFinalizer] } })
+  }
+
+  /** The repositories and the number of keys that are left. */
+  async function sweep(laterMs = 0, holders = ['b']): Promise<readonly [readonly string[], number]> {
+    api.clock.advance(laterMs)
+    await sweeper.sweep(holders, new AbortController().signal)
+    return [await holder.repositories(), keys().length]
+  }
+
+  beforeEach(() => {
+    api = new FakeApi()
+    holder = new MemoryHolder()
+    volumes = []
+    hold(first)
+    async function filesOf(name: string): Promise<MemoryHolder> {
+      if (name === 'away') throw holderFailed.make({ reason: 'no answer' })
+      return holder
+    }
+    sweeper = new Sweeper({
+      client: createClient(api),
+      clock: api.clock,
+      logger: silentLogger,
+      holders: async () => ({ filesOf }),
+      view: () => ({ cluster: 'ours', keys: keys(), volumes, nodes: [], nowMs: api.clock.wallMs() }),
+    })
+  })
+
+  it('removes the copies of a deleted volume and their key after the grace period, and no others', async () => {
+    const repository = `${otherKey}-9-0`
+    addKey(otherKey)
+    addKey()
+    hold(repository)
+    const annotations = fillingFrom([{ ...makeSnapshot(1), holder: 'b', repository }])
+    volumes = [copiedVolume({ assignment: makeAssignment({ key: otherKey }), annotations })]
+    await sweep()
+    deepEqual(await sweep(keptUnusedMs - 1), [[first, repository], 2])
+    deepEqual(await sweep(1), [[repository], 1])
+  })
+
+  for (const [how, volume] of Object.entries({
+    'has the key': copiedVolume({ assignment: makeAssignment() }),
+    'is filled from its copies': copiedVolume({
+      annotations: fillingFrom([{ ...makeSnapshot(1), holder: 'c', repository: second }]),
+    }),
+  })) {
+    it(`restarts the grace period when a volume ${how}`, async () => {
+      addKey()
+      await sweep()
+      volumes = [volume]
+      await sweep(keptUnusedMs)
+      const writes = api.writes.length
+      await sweep()
+      equal(api.writes.length, writes)
+      volumes = []
+      deepEqual(await sweep(), [[first], 1])
+    })
+  }
+
+  it('keeps a key that is in use before there is any copy', async () => {
+    addKey()
+    holder.files.clear()
+    volumes = [copiedVolume({ assignment: makeAssignment() })]
+    deepEqual(await sweep(), [[], 1])
+  })
+
+  it('keeps a key while a holder is away, or keeps a repository for its backups', async () => {
+    addKey()
+    await sweep()
+    deepEqual(await sweep(keptUnusedMs, ['away']), [[first], 1])
+    holder.removeAll = async () => {}
+    deepEqual(await sweep(0, [bucketHolder]), [[first], 1])
+  })
+
+  it('waits for a restore to bring a missing key', async () => {
+    await sweep()
+    deepEqual(await sweep(keptUnusedMs - 1), [[first], 0])
+    deepEqual(await sweep(1), [[], 0])
+  })
+
+  it("removes another cluster's repository from a peer, but never from a bucket", async () => {
+    addKey(testKey, 'theirs')
+    await sweep()
+    deepEqual(await sweep(keptUnusedMs, [bucketHolder]), [[first], 0])
+    await sweep()
+    deepEqual(await sweep(keptUnusedMs), [[], 0])
+  })
+
+  it('removes nothing once it is aborted', async () => {
+    await sweep()
+    api.clock.advance(keptUnusedMs)
+    await rejects(sweeper.sweep(['b'], AbortSignal.abort()), { name: 'AbortError' })
+    deepEqual(await holder.repositories(), [first])
+  })
+
+  it('removes a replaced repository only when its replacement is there, has a copy, and nothing reads the old one', async () => {
+    const withCopies = (...rounds: number[]): PersistentVolume => {
+      const repository = makeRepository(
+        'b',
+        rounds.map((round) => makeSnapshot(round)),
+        { name: second },
+      )
+      return copiedVolume({ assignment: makeAssignment(), record: { round: 2, repositories: [repository] } })
+    }
+    addKey()
+    volumes = [withCopies(2)]
+    deepEqual(await sweep(), [[first], 1])
+    hold(second)
+    volumes = [withCopies()]
+    deepEqual(await sweep(), [[first, second], 1])
+    volumes = [
+      withCopies(2),
+      copiedVolume({ name: 'new', annotations: fillingFrom([{ ...makeSnapshot(1), holder: 'b', repository: first }]) }),
+    ]
+    deepEqual(await sweep(), [[first, second], 1])
+    volumes = [withCopies(2)]
+    deepEqual(await sweep(), [[second], 1])
+  })
+
+  it('removes what a former holder has, but for a repository that the running round has begun', async () => {
+    addKey()
+    hold(second)
+    volumes = [copiedVolume({ assignment: makeAssignment({ holders: ['c'] }), record: { round: 1 } })]
+    deepEqual(await sweep(), [[second], 1])
+  })
+})

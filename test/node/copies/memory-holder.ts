@@ -1,0 +1,88 @@
+// A holder of repositories in memory, and a restic that only creates and removes files in it. They are for quick tests
+// of what Shoal decides around restic; round.test.ts runs the real one.
+import type { FileKind, FileName, ListedFile, RepositoryFiles } from '../../../node/copies/repository/files.ts'
+import { Restic } from '../../../node/copies/restic/restic.ts'
+
+/** Repositories whose files have names and sizes, and no content. */
+export class MemoryHolder implements RepositoryFiles {
+  /** Sizes by `REPOSITORY/KIND/NAME`. */
+  readonly files = new Map<string, number>()
+
+  async repositories(): Promise<readonly string[]> {
+    return [...new Set(this.files.keys().map((path) => path.slice(0, path.indexOf('/'))))]
+  }
+
+  async list(repository: string, kind: FileKind): Promise<readonly ListedFile[]> {
+    const folder = `${repository}/${kind}/`
+    const inFolder = [...this.files].filter(([path]) => path.startsWith(folder))
+    return inFolder.map(([path, size]) => ({ name: path.slice(folder.length), size }))
+  }
+
+  async size(repository: string, { kind, name }: FileName): Promise<number | undefined> {
+    return this.files.get(`${repository}/${kind}/${name}`)
+  }
+
+  async read(): Promise<undefined> {
+    return undefined
+  }
+
+  async save(repository: string, { kind, name }: FileName, _content: unknown, sizeBytes: number): Promise<void> {
+    this.files.set(`${repository}/${kind}/${name}`, sizeBytes)
+  }
+
+  async remove(repository: string, { kind, name }: FileName): Promise<void> {
+    this.files.delete(`${repository}/${kind}/${name}`)
+  }
+
+  async removeAll(repository: string): Promise<void> {
+    this.lose(`${repository}/`)
+  }
+
+  /** Removes the files with this text in their path. */
+  lose(text: string): void {
+    for (const path of this.files.keys()) if (path.includes(text)) this.files.delete(path)
+  }
+}
+
+let snapshotCount = 0
+
+/** Tells `onCall` of each command when it has done its work. What that throws is the command's failure. */
+export class MemoryRestic extends Restic {
+  readonly #holder: MemoryHolder
+  readonly #repository: string
+  readonly #onCall: (command: string) => void
+  /** The size that a backup reports. */
+  bytes = 1000
+
+  constructor(files: MemoryHolder, repository: string, onCall: (command: string) => void) {
+    super({ files, repository, password: '', cacheDirectory: '', signal: AbortSignal.abort() })
+    this.#holder = files
+    this.#repository = repository
+    this.#onCall = onCall
+  }
+
+  override async init(): Promise<void> {
+    this.#holder.files.set(`${this.#repository}/config/`, 1)
+    this.#onCall('init')
+  }
+
+  override async backup(): ReturnType<Restic['backup']> {
+    const id = String(++snapshotCount).padStart(12, '0')
+    this.#holder.files.set(`${this.#repository}/snapshots/${id}`, 1).set(`${this.#repository}/data/d${id}`, 1)
+    this.#onCall('backup')
+    return { id, bytes: this.bytes }
+  }
+
+  override async forget(ids: readonly string[]): Promise<void> {
+    for (const name of ids) await this.#holder.remove(this.#repository, { kind: 'snapshots', name })
+    this.#onCall('forget')
+  }
+
+  override async prune(isFull: boolean): Promise<void> {
+    this.#onCall(isFull ? 'prune in place' : 'prune')
+  }
+
+  override async check(part?: number): Promise<void> {
+    this.#onCall(part === undefined ? 'check' : 'read data')
+  }
+}

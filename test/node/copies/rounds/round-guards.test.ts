@@ -1,0 +1,348 @@
+// What a round makes sure of before it records a copy, and before it removes one.
+import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+import { mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { persistentVolumes } from '../../../../node/client/resource-types.ts'
+import { copyDamaged, holderFailed, holderFull, resticFailed } from '../../../../node/copies/errors.ts'
+import {
+  cutBackFromTries,
+  cutBackSnapshots,
+  keptLast,
+  pruneAtSnapshots,
+  unreadableChecks,
+} from '../../../../node/copies/limits.ts'
+import { Repositories } from '../../../../node/copies/repositories.ts'
+import { Round } from '../../../../node/copies/rounds/round.ts'
+import type { Learnt, RoundDeps } from '../../../../node/copies/rounds/types.ts'
+import type { CopyAssignment } from '../../../../node/objects/volumes/copies/assignment.ts'
+import { ownCopiesOf } from '../../../../node/objects/volumes/copies/copies.ts'
+import { type CopyRequest, requesting, tagOf } from '../../../../node/objects/volumes/copies/requests.ts'
+import { MemoryHolder, MemoryRestic } from '../memory-holder.ts'
+import { CopiesBench } from '../../../support/copies/bench.ts'
+import { dayMs, makeAssignment, minuteMs } from '../../../support/copies/fixtures.ts'
+
+const damaged = copyDamaged.make({ reason: 'a pack is missing' })
+const unreachable = holderFailed.make({ reason: 'no answer' })
+const full = holderFull.make({ reason: 'no room' })
+const move: CopyRequest = { by: 'move', id: '1', to: 'b' }
+
+describe('copies / rounds / guards', () => {
+  let bench: CopiesBench
+  let holders: { readonly b: MemoryHolder; readonly c: MemoryHolder }
+  let learnt: Map<string, Learnt>
+  let abort: AbortController
+  /** What the last round did, in order. */
+  let calls: string[]
+
+  interface Circumstances extends Partial<CopyAssignment> {
+    readonly laterMs?: number
+    readonly fingerprint?: string
+    readonly bytes?: number
+    /** By the names in `calls`: a failure, or what else happens at that moment. */
+    readonly on?: { readonly [call: string]: Error | (() => void) }
+  }
+
+  async function round({
+    laterMs = 1000,
+    fingerprint,
+    bytes = 1000,
+    on = {},
+    ...fields
+  }: Circumstances = {}): Promise<void> {
+    calls = []
+    function called(call: string): void {
+      calls.push(call)
+      const effect = on[call]
+      if (effect instanceof Error) throw effect
+      effect?.()
+    }
+    const { client, instants } = bench.deps
+    const repositories = new Repositories({
+      client,
+      holders: { filesOf: async () => holders.b },
+      cacheDirectory: join(bench.directory, 'cache'),
+    })
+    repositories.open = async (_volume, { holder, repository }) => {
+      const files = holder === 'b' ? holders.b : holders.c
+      const restic = new MemoryRestic(files, repository, (command) => called(`${holder} ${command}`))
+      restic.bytes = bytes
+      return { holder, repository, files, restic }
+    }
+    const deps: RoundDeps = {
+      ...bench.deps,
+      repositories,
+      fingerprint: async () => fingerprint,
+      instants: {
+        ...instants,
+        whenUnused: async () => called('wait for Pods'),
+        use: async (volume, wish, read) => {
+          called(wish.hook === undefined ? 'instant' : 'hook and instant')
+          const result = await instants.use(volume, wish, read)
+          if ('release' in on) called('release')
+          return result
+        },
+      },
+    }
+    bench.api.clock.advance(laterMs)
+    const assignment = makeAssignment(fields)
+    const deliveries = assignment.holders.map((holder) => ({
+      holder,
+      tags: assignment.requests.filter(({ to }) => to === holder).map(tagOf),
+    }))
+    await new Round(deps, { volume: bench.volume, assignment, deliveries, learnt, signal: abort.signal }).run()
+  }
+
+  async function rounds(count: number, circumstances: Circumstances = {}): Promise<void> {
+    for (let done = 0; done < count; done++) await round(circumstances)
+  }
+
+  const recorded = (): string[] =>
+    ownCopiesOf(bench.volume)
+      .map(({ id }) => id)
+      .sort()
+  const stored = async (): Promise<string[]> =>
+    (await holders.b.list(bench.newest.repository, 'snapshots')).map(({ name }) => name)
+  const failures = (): string[] => bench.record.failures.map(({ holder, kind }) => `${holder} ${kind}`)
+  const damages = (): (string | undefined)[] => bench.record.repositories.map(({ damage }) => damage)
+  const reasons = (): (string | undefined)[] => bench.events.map((event) => event.split(':')[0])
+  const ask = (request: CopyRequest): Promise<unknown> =>
+    bench.deps.client
+      .resource(persistentVolumes)
+      .patch('v', undefined, { metadata: { annotations: requesting(request) } })
+
+  beforeEach(() => {
+    bench = new CopiesBench()
+    holders = { b: new MemoryHolder(), c: new MemoryHolder() }
+    learnt = new Map()
+    abort = new AbortController()
+  })
+  afterEach(() => bench.remove())
+
+  describe('verifying', () => {
+    it('records no copy whose snapshot has not arrived', async () => {
+      await round({ on: { 'b backup': () => holders.b.lose('/snapshots/') } })
+      deepEqual([recorded(), failures(), reasons()], [[], ['b holder'], ['CopyFailed']])
+      await round()
+      deepEqual([calls, failures()], [['b check', 'instant', 'b backup'], []])
+    })
+
+    it('records no copy if data was lost while it was taken, and marks the repository', async () => {
+      await round()
+      const before = recorded()
+      await round({ on: { 'b backup': () => holders.b.lose('/data/'), 'b check': damaged } })
+      deepEqual([recorded(), damages()], [before, [damaged.message]])
+    })
+
+    it('checks a repository after a restart and after a failure of restic, and not otherwise', async () => {
+      await round()
+      await round({ on: { 'b backup': unreachable } })
+      await round({ on: { 'b backup': resticFailed.make({ status: 1, reason: 'odd' }) } })
+      deepEqual([calls, failures()], [['instant', 'b backup'], ['b volume']])
+      await round()
+      equal(calls[0], 'b check')
+      learnt.clear()
+      await round()
+      equal(calls[0], 'b check')
+    })
+
+    it('keeps what is left of a damaged repository, and begins a new one', async () => {
+      await rounds(2)
+      const [lost = '', left] = recorded()
+      holders.b.lose(`/snapshots/${lost}`)
+      await round()
+      deepEqual(recorded(), [left, bench.newest.id])
+      deepEqual(damages(), [`the snapshot ${lost} is gone`, undefined])
+      equal((await holders.b.repositories()).length, 2)
+    })
+
+    it('does not remove a repository because it cannot be reached', async () => {
+      await round()
+      learnt.clear()
+      await round({ on: { 'b check': unreachable } })
+      deepEqual([calls, damages(), failures()], [['b check'], [undefined], ['b holder']])
+      deepEqual(await stored(), recorded())
+    })
+
+    it('empties a broken repository that never had a copy', async () => {
+      await round({ on: { 'b backup': unreachable } })
+      holders.b.lose('/config/')
+      await round()
+      deepEqual([await stored(), reasons()], [recorded(), ['CopyFailed']])
+    })
+
+    it('takes a missing folder for an empty volume only if no copy has data', async () => {
+      rmSync(bench.folder, { recursive: true })
+      await round({ bytes: 0 })
+      await round()
+      deepEqual(failures(), [])
+      await round()
+      deepEqual([calls, failures()], [[], ['b volume']])
+    })
+  })
+
+  describe('the copies of a move', () => {
+    beforeEach(() => round({ holders: ['b', 'c'] }))
+
+    it('waits for the Pods to stop before the last copy, and before no other', async () => {
+      await round({ requests: [move, { by: 'other', id: '1', to: 'c', isLast: true, isStill: true }] })
+      deepEqual(calls, ['instant', 'b backup'])
+      await round({ requests: [{ ...move, isLast: true }] })
+      deepEqual(calls, ['wait for Pods', 'instant', 'b backup'])
+    })
+
+    it('reads the folder itself while no Pod may have it, but only for who has asked', async () => {
+      const requests = [{ ...move, isStill: true }]
+      await ask({ ...move, isStill: true })
+      await round({ requests })
+      deepEqual([calls, bench.newest.tags], [['b backup'], ['move/1']])
+      await round({ requests, holders: ['b', 'c'] })
+      deepEqual(calls, ['instant', 'b backup', 'c backup'])
+    })
+
+    it('records no such copy if the request was withdrawn: Pods may have written', async () => {
+      const before = recorded()
+      await ask({ ...move, id: '2' })
+      await round({ requests: [{ ...move, isStill: true }] })
+      deepEqual(recorded(), before)
+      match(bench.events.join(), /the request for this copy was withdrawn/)
+    })
+  })
+
+  describe('an unchanged volume', () => {
+    const fingerprint = 'same'
+    beforeEach(() => round({ fingerprint }))
+
+    it('is not copied again, and costs one write', async () => {
+      const { at } = bench.newest
+      const writes = bench.api.writes.length
+      await round({ fingerprint })
+      deepEqual([calls, recorded().length, bench.api.writes.length - writes], [[], 1, 1])
+      ok(bench.newest.at > at)
+    })
+
+    it('is copied on request', async () => {
+      await round({ fingerprint, requests: [move] })
+      deepEqual(calls, ['instant', 'b backup'])
+    })
+
+    it('is copied if it has a hook, which may write', async () => {
+      await round({ fingerprint, hook: { command: ['sync'] } })
+      deepEqual(calls, ['hook and instant', 'b backup'])
+    })
+
+    it('is copied if its last copy did not reach the record', async () => {
+      bench.api.breakAfter(0)
+      await rejects(round({ fingerprint: 'other' }))
+      bench.api.repair()
+      await round({ fingerprint: 'other' })
+      deepEqual(calls, ['instant', 'b backup'])
+    })
+  })
+
+  describe('failures', () => {
+    it('records the copies of other holders before a first copy begins', async () => {
+      await round()
+      let countMeanwhile = 0
+      await round({ holders: ['c', 'b'], on: { 'c backup': () => (countMeanwhile = recorded().length) } })
+      equal(countMeanwhile, 2)
+    })
+
+    it('blames only the holders that got no copy, and reports each reason once', async () => {
+      await rounds(2, { holders: ['b', 'c'], on: { 'b backup': unreachable } })
+      deepEqual([failures(), reasons(), bench.newest.holder], [['b holder'], ['CopyFailed'], 'c'])
+      await round({ holders: ['b', 'c'], on: { release: new Error('busy') } })
+      deepEqual(failures(), [])
+      await round({ on: { instant: new Error('busy') } })
+      deepEqual(failures(), ['b volume'])
+    })
+
+    for (const call of ['b backup', 'b read data']) {
+      it(`blames nobody if it is aborted at "${call}"`, async () => {
+        await round()
+        function stop(): void {
+          abort.abort()
+          throw unreachable
+        }
+        await rejects(round({ laterMs: dayMs, on: { [call]: stop } }), { name: 'AbortError' })
+        deepEqual(reasons(), [])
+      })
+    }
+
+    it('says once that a volume has lost most of its data', async () => {
+      await rounds(2)
+      await rounds(2, { bytes: 1 })
+      deepEqual(reasons(), ['VolumeShrank'])
+    })
+  })
+
+  describe('upkeep', () => {
+    it('reads a part of the data for each day, and records that', async () => {
+      await round()
+      await round({ laterMs: dayMs, everyMs: 2 * dayMs })
+      deepEqual(calls, ['instant', 'b backup', 'b read data', 'b read data'])
+      equal(bench.record.repositories[0]?.checks, 2)
+    })
+
+    it('marks a repository whose data is wrong', async () => {
+      await round()
+      await round({ laterMs: dayMs, on: { 'b read data': damaged } })
+      deepEqual(damages(), [damaged.message])
+    })
+
+    it('marks one that stays unreadable, unless the cause is on this machine', async () => {
+      await round()
+      await rounds(unreadableChecks, { laterMs: dayMs, on: { 'b read data': new Error('out of memory') } })
+      await rounds(unreadableChecks - 1, { on: { 'b read data': unreachable } })
+      deepEqual(damages(), [undefined])
+      await round({ on: { 'b read data': unreachable } })
+      deepEqual(damages(), ['it cannot be read: no answer'])
+    })
+
+    it('removes snapshots in batches, and only those that the stored record no longer names', async () => {
+      await rounds(keptLast + pruneAtSnapshots - 1)
+      equal((await stored()).length, keptLast + pruneAtSnapshots - 1)
+      let recordedMeanwhile: string[] = []
+      await round({ on: { 'b forget': () => (recordedMeanwhile = recorded()) } })
+      deepEqual([await stored(), calls.at(-1)], [recordedMeanwhile, 'b prune'])
+    })
+
+    it('removes nothing while a copy is being restored, or after a failed copy', async () => {
+      await rounds(keptLast + 1)
+      await round({ laterMs: dayMs, pinned: [bench.newest.id] })
+      equal(calls.at(-1), 'b read data')
+      await round({ laterMs: dayMs, on: { 'b backup': unreachable } })
+      equal(calls.at(-1), 'b backup')
+    })
+
+    it('prunes in place only if the holder has no room to do it otherwise', async () => {
+      await rounds(keptLast + 1)
+      await round({ laterMs: dayMs, on: { 'b prune': full } })
+      equal(calls.at(-1), 'b prune in place')
+      await round({ laterMs: dayMs, on: { 'b prune': unreachable } })
+      deepEqual([calls.at(-1), reasons()], ['b prune', ['CopyNotMaintained']])
+    })
+
+    it('gives up old copies only at a holder that stays full', async () => {
+      const count = keptLast + cutBackSnapshots
+      await rounds(count, { laterMs: 60 * minuteMs })
+      await rounds(cutBackFromTries - 1, { laterMs: dayMs, on: { 'b backup': full, 'b prune in place': full } })
+      deepEqual([recorded().length, calls.slice(-3)], [count, ['b backup', 'b forget', 'b prune in place']])
+      await round({ on: { 'b backup': full } })
+      equal((await stored()).length, keptLast)
+    })
+
+    it('gives up no copy at a holder that stays unreachable', async () => {
+      await rounds(keptLast + 1, { laterMs: 60 * minuteMs })
+      await rounds(cutBackFromTries, { on: { 'b backup': unreachable } })
+      equal(recorded().length, keptLast + 1)
+    })
+
+    it('removes the caches of repositories that the volume no longer has', async () => {
+      await round()
+      const caches = join(bench.directory, 'cache/v')
+      for (const name of ['old', bench.newest.repository]) mkdirSync(join(caches, name), { recursive: true })
+      await round()
+      deepEqual(readdirSync(caches), [bench.newest.repository])
+    })
+  })
+})
