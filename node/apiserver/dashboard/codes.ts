@@ -56,11 +56,15 @@ export class SignInCodes {
   /** Whether nobody has taken it before. Those that are void anyway are forgotten. */
   async #claim(token: string, expiresMs: number, signal: AbortSignal): Promise<boolean> {
     const { clock, storage } = this.#deps
-    const key = `${takenPrefix}${createHash('sha256').update(token).digest('hex')}`
+    // A signature has several valid spellings, so a code is known by what is signed. Earlier releases look for all of it.
+    const texts = [token.slice(0, token.lastIndexOf('.')), token]
+    const keys = texts.map((text) => `${takenPrefix}${createHash('sha256').update(text).digest('hex')}`)
+    const end = new TextEncoder().encode(String(expiresMs))
+    const puts = keys.map((key) => ({ kind: 'put' as const, key, value: end, terminating: false }))
     const ended = storage.store.range(takenPrefix).items.filter(({ value }) => Number(new TextDecoder().decode(value)) < clock.wallMs() - forgottenAfterMs)
     const result = await storage.commit({
-      conditions: [{ kind: 'absent', key }],
-      writes: [{ kind: 'put', key, value: new TextEncoder().encode(String(expiresMs)), terminating: false }, ...ended.map((one) => ({ kind: 'delete' as const, key: one.key }))],
+      conditions: keys.map((key) => ({ kind: 'absent', key })),
+      writes: [...puts, ...ended.map((one) => ({ kind: 'delete' as const, key: one.key }))],
     }, signal)
     return result.kind === 'applied'
   }

@@ -41,12 +41,21 @@ describe('apiserver / dashboard / codes', () => {
     await peer().take(await peer().give(coming) ?? '', signal)
     clock.advance(3_600_000)
     await peer().take(await peer().give(coming) ?? '', signal)
-    equal(agreed.store.range('/shoal/sign-ins/').items.length, 1)
+    equal(agreed.store.range('/shoal/sign-ins/').items.length, 2, 'the two digests of the second code')
   })
 
   it('gives no longer session than was signed, and no way into the API', async () => {
     const code = await peer().give(coming) ?? ''
     equal(await peer().take(code.replace('600.', '6000.'), signal), undefined)
     equal(await tokens.verify(code.replace('600.', ''), [tokenIssuer]), undefined)
+  })
+
+  it('is taken once, however its signature is spelled, and also after others were taken', async () => {
+    const code = await peer().give(coming) ?? ''
+    // The last four bits of the signature's base64 are padding.
+    const respelled = code.slice(0, -1) + String.fromCharCode(code.charCodeAt(code.length - 1) + 1)
+    await peer().take(code, signal)
+    await peer().take(await peer().give(coming) ?? '', signal)
+    equal(await peer().take(respelled, signal), undefined)
   })
 })
