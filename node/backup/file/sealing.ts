@@ -22,7 +22,7 @@ export function newSeal(passphrase: string): Seal {
 
 /** The key of a file. Takes some tenths of a second, in the thread pool. */
 export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer> {
-  if (!Number.isInteger(cost) || cost < 1 || cost > passphraseCostMost)
+  if (!Number.isInteger(cost) || cost < 2 || cost > passphraseCostMost)
     throw backupDamaged.make({ found: 'its seal is none' })
   const N = 2 ** cost
   return new Promise((resolve, reject) => {

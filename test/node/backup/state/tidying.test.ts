@@ -3,12 +3,12 @@ import { deepEqual } from 'node:assert/strict'
 import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../../../../node/backup/state/tidying.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
 import { bindCompleted } from '../../../../node/objects/volumes/annotations.ts'
-import { placeHolder } from '../../../../node/objects/volumes/copies/names.ts'
-import { requesting, requestsOf } from '../../../../node/objects/volumes/copies/requests.ts'
-import { placeholderFor, restoringFrom } from '../../../../node/objects/volumes/restoring.ts'
+import { placeHolder } from '../../../../node/copies/model/names.ts'
+import { requesting, requestsOf } from '../../../../node/copies/model/requests.ts'
+import { placeholderFor, restoringFrom } from '../../../../node/copies/model/restoring.ts'
 import { BackupSite } from './backup-site.ts'
 import { copiedVolume } from '../../../support/copies/fixtures.ts'
-import { makeClaim, makeVolume } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('backup / state / tidying', () => {
   let site: BackupSite
