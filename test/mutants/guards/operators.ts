@@ -45,9 +45,14 @@ function calleeName(node: AnyNode | undefined): string {
   return 'name' in callee ? callee.name : ''
 }
 
-/** Whether the syntax alone shows that this is true or false. `name || 'default'` is not. */
+const isDefault = (node: AnyNode): boolean =>
+  node.type === 'Literal' || (node.type === 'Identifier' && node.name === 'undefined')
+
+/** Whether the syntax suggests that this is true or false. `name || 'default'` is not. */
 function isBoolean(node: AnyNode): boolean {
-  if (node.type === 'LogicalExpression') return node.operator === '&&' || [node.left, node.right].some(isBoolean)
+  if (node.type === 'LogicalExpression') {
+    return (node.operator !== '??' && !isDefault(node.right)) || [node.left, node.right].some(isBoolean)
+  }
   if (node.type === 'BinaryExpression') return comparisons.includes(node.operator)
   if (node.type === 'UnaryExpression') return node.operator === '!'
   const name = node.type === 'Identifier' ? node.name : calleeName(node)
@@ -71,6 +76,7 @@ function droppedOperands(node: AnyNode): readonly Mutation[] {
   if (node.type !== 'LogicalExpression') return []
   const change = node.operator === '&&' ? 'true' : 'false'
   return [node.left, node.right].flatMap((operand): readonly Mutation[] => {
+    if (operand.type === 'Literal' || isText(operand)) return []
     if (junctionOf(operand) === node.operator) return droppedOperands(operand)
     return [{ node: operand, change }, ...(junctionOf(operand) === undefined ? [] : droppedOperands(operand))]
   })

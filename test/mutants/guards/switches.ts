@@ -22,8 +22,11 @@ function isActive(id: string): boolean {
 export const keeps = (id: string): boolean => !isActive(id)
 
 /** A condition or an operand, which the mutant makes `forced`. */
-export const force = (id: string, forced: boolean, value: unknown): unknown =>
-  Boolean(value) !== forced && isActive(id) ? forced : value
+export function force(id: string, forced: boolean, value: unknown): unknown {
+  // Not every truthy value is as good as true: some guards return true or the reason for a refusal.
+  const differs = forced ? value !== true : Boolean(value)
+  return differs && isActive(id) ? forced : value
+}
 
 /** A comparison, in which the mutant exchanges `<` and `<=`, or `>` and `>=`. */
 export function compare(id: string, left: number, operator: '<' | '<=' | '>' | '>=', right: number): boolean {

@@ -1,7 +1,7 @@
 // The process in the sandbox (sandbox.ts). It loads the sources once, those among its arguments with all their mutants,
 // and then runs one trial after the other.
 import { readFileSync } from 'node:fs'
-import { flushCompileCache, registerHooks } from 'node:module'
+import { flushCompileCache, registerHooks, stripTypeScriptTypes } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import Mocha from 'mocha'
 import { mochaHooks } from '../../runner/exceptions.ts'
@@ -12,8 +12,13 @@ import type { Result, Trial } from './types.ts'
 const mutatedFiles = new Map(process.argv.slice(2).map((file) => [pathToFileURL(file).href, file]))
 const switchesImport = `import * as $switches from ${JSON.stringify(import.meta.resolve('./switches.ts'))};`
 
+/** By URL. Test files are loaded again and again, and removing their types would take longer than most tests. */
+const testSources = new Map<string, string>()
+
 registerHooks({
   load(url, context, nextLoad) {
+    const source = testSources.get(url.replace(/\?\d+$/, ''))
+    if (source !== undefined) return { format: 'module', source, shortCircuit: true }
     const file = mutatedFiles.get(url)
     if (file === undefined) return nextLoad(url, context)
     const { code } = instrument(file, readFileSync(file, 'utf8'))
@@ -27,7 +32,9 @@ let loads = 0
 async function load(file: string): Promise<Mocha> {
   const mocha = new Mocha({ bail: true, reporter: Mocha.reporters.Base, rootHooks: mochaHooks })
   mocha.suite.emit('pre-require', globalThis, file, mocha)
-  await import(`${pathToFileURL(file).href}?${loads++}`)
+  const url = pathToFileURL(file).href
+  if (!testSources.has(url)) testSources.set(url, stripTypeScriptTypes(readFileSync(file, 'utf8')))
+  await import(`${url}?${loads++}`)
   return mocha
 }
 
@@ -61,3 +68,8 @@ async function run({ test, mutant, timeoutMs }: Trial): Promise<Result> {
 }
 
 process.on('message', (trial: Trial) => void run(trial).then((result) => process.send?.(result)))
+
+// As under mocha's own command, this fails the test that is running.
+process.on('unhandledRejection', (reason) => {
+  throw reason
+})

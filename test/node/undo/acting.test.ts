@@ -10,7 +10,7 @@ import type { KeptData } from '../../../node/undo/claim-data.ts'
 import { kindServedMs } from '../../../node/undo/limits.ts'
 import type { Comeback, UndoPlan } from '../../../node/undo/undo-plan.ts'
 import { makeSnapshot, testKey } from '../../support/copies/fixtures.ts'
-import { FakeApi } from '../../support/fake-api.ts'
+import { FakeApi } from '../../support/api/fake-api.ts'
 
 const objectOf = (kind: string, name: string, more: JsonObject = {}): JsonObject => ({
   apiVersion: 'v1',
@@ -56,6 +56,7 @@ async function carryOut(plan: Partial<UndoPlan>, ...answers: (Error | undefined)
     done,
   )
   return {
+    done,
     requests,
     bodies: bodies.join('\n'),
     errors: done.flatMap(({ error }) => error ?? []),
@@ -148,5 +149,18 @@ describe('undo / acting', () => {
     deepEqual(errors, ['Conflict', 'Forbidden'])
     match(bodies, /"preconditions":{"uid":"old-a"}/)
     await rejects(carryOut(plan, refusal(503, 'ServiceUnavailable')), ApiError)
+  })
+
+  it('reports one step for each object that it has written', async () => {
+    const object = objectOf('ConfigMap', 'a')
+    const { done } = await carryOut({ returns: [comeback], revisions: [{ object, fields: [] }], removals: [object] })
+    deepEqual(
+      done.map((step) => [step.verb, 'error' in step]),
+      [
+        ['create', false],
+        ['change', false],
+        ['delete', false],
+      ],
+    )
   })
 })

@@ -3,15 +3,15 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { stringIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
 import { untyped } from '../../../node/objects/patch/shape.ts'
-import { keyUnusedAnnotation } from '../../../node/objects/volumes/copies/expiry.ts'
-import { bucketHolder } from '../../../node/objects/volumes/copies/names.ts'
-import type { Repository } from '../../../node/objects/volumes/copies/record.ts'
+import { keyUnusedAnnotation } from '../../../node/copies/model/expiry.ts'
+import { bucketHolder } from '../../../node/copies/model/names.ts'
+import type { Repository } from '../../../node/copies/model/record.ts'
 import { notKeptAnnotation, undeletedAnnotation } from '../../../node/objects/volumes/deleted.ts'
-import { restoringFrom, unnamedPlaceholder } from '../../../node/objects/volumes/restoring.ts'
+import { restoringFrom, unnamedPlaceholder } from '../../../node/copies/model/restoring.ts'
 import { dataOf } from '../../../node/undo/claim-data.ts'
 import { type ObjectStates, planUndo, type UndoView } from '../../../node/undo/undo-plan.ts'
 import { copiedVolume, makeAssignment, makeRepository, makeSnapshot, startMs } from '../../support/copies/fixtures.ts'
-import { makeClaim, makeNode, reportingNode } from '../../support/volume-fixtures.ts'
+import { makeClaim, makeNode, reportingNode } from '../../support/volumes/volume-fixtures.ts'
 
 const json = (kind: string, object: object): JsonObject =>
   JSON.parse(JSON.stringify({ apiVersion: 'v1', kind, ...object }))
@@ -182,5 +182,24 @@ describe('undo / the plan for claims and volumes', () => {
     equal(plan({ before: volumeOf(), now: volumeOf({ annotations, metadata: { uid: 'other' } }) }), '')
     match(plan({ before: volumeOf(), now: volumeOf({ annotations }) }), /^conflict/)
     match(plan({ before: volumeOf(), after: volumeOf() }), /^conflict/)
+  })
+
+  it('creates a claim without its owners, so that it is there before a StatefulSet makes an empty one', () => {
+    const ownerReferences = [{ uid: 'set' }]
+    const state = { before: claimOf('v', { ownerReferences }), after: undefined, now: undefined, shape: untyped }
+    const [first] = planUndo([state], viewOf({}), true).returns
+    deepEqual([JSON.stringify(first?.object).includes('ownerReferences'), first?.owners], [false, ownerReferences])
+  })
+
+  it('gives no data to an object that only resembles a claim', () => {
+    match(plan({ ...remade('v'), before: { ...claim, kind: 'Lookalike' } }), /^$/)
+  })
+
+  it('leaves alone what was only there during the change, or is going already', () => {
+    deepEqual([plan({ now: claim }), plan({ after: claim, now: claimOf('v', going) })], ['', ''])
+  })
+
+  it('reports a conflict with a successor that has an owner, but no controller', () => {
+    match(plan(remade('new', { ownerReferences: [{ uid: 'x' }] }), copied), /^conflict/)
   })
 })

@@ -9,10 +9,10 @@ import { repositoriesFolder } from '../../../../node/backup/places/marks.ts'
 import type { SavingParts } from '../../../../node/backup/state/saving-volumes.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import type { ApiObject } from '../../../../node/client/types.ts'
-import type { Copy } from '../../../../node/objects/volumes/copies/copies.ts'
+import type { Copy } from '../../../../node/copies/model/copies.ts'
 import { putJson } from '../../../../node/peer/records.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
-import { SingleAgreed } from '../../../support/single-agreed.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 
 type Resource = 'nodes' | 'persistentvolumes' | 'persistentvolumeclaims' | 'secrets'
 

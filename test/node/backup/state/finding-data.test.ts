@@ -7,7 +7,7 @@ import { DataFinder, type Search } from '../../../../node/backup/state/finding-d
 import { placeSecretFor } from '../../../../node/backup/state/place-secrets.ts'
 import { copyDamaged } from '../../../../node/copies/errors.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
-import { bucketHolder, keySecretName, placeHolder } from '../../../../node/objects/volumes/copies/names.ts'
+import { bucketHolder, keySecretName, placeHolder } from '../../../../node/copies/model/names.ts'
 import { BackupSite } from './backup-site.ts'
 import {
   copiedVolume,
@@ -17,6 +17,7 @@ import {
   startMs,
   testKey,
 } from '../../../support/copies/fixtures.ts'
+import { utimesSync } from 'node:fs'
 
 const snapshots = [1, 2, 3].map((round) => makeSnapshot(round, startMs + round * dayMs))
 const copyOf = (round: number, repository = `${testKey}-1`) => ({
@@ -108,5 +109,22 @@ describe('backup / state / finding data', () => {
       savedMs: startMs + savedDay * dayMs,
     })
     equal(newestCopyOf([dated(1, 1), dated(2, 0), dated(99, 0)], startMs + 9 * dayMs)?.round, 2)
+  })
+
+  it('also looks in the place of the schedule', async () => {
+    await site.hold(copyOf(1))
+    const source = { to: `${site.directory}/volumes` }
+    equal(
+      await find(saved, undefined, { source, secret: () => ({ to: site.directory, password: 'p' }) }),
+      'copy 1, late',
+    )
+  })
+
+  it('takes the copy that arrived last if all are from the future', async () => {
+    for (const { id, repository, round } of [copyOf(1), copyOf(2)]) {
+      await site.hold({ id, repository })
+      utimesSync(`${site.directory}/volumes/${repository}/snapshots/${id}`, round, round)
+    }
+    equal(await find(undefined, inBucket, { nowMs: 0 }), 'copy 2, current')
   })
 })

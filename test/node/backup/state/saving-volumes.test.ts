@@ -6,14 +6,14 @@ import { lacksOf, subjectOf } from '../../../../node/backup/volumes/saving.ts'
 import type { Clock } from '../../../../node/base/clock.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
 import { bindCompleted } from '../../../../node/objects/volumes/annotations.ts'
-import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
-import { bucketHolder } from '../../../../node/objects/volumes/copies/names.ts'
-import type { CopyRecord } from '../../../../node/objects/volumes/copies/record.ts'
-import { requesting, requestsOf, tagOf } from '../../../../node/objects/volumes/copies/requests.ts'
-import { placeholderFor, restoringFrom } from '../../../../node/objects/volumes/restoring.ts'
+import { fillingFrom } from '../../../../node/copies/model/copies.ts'
+import { bucketHolder } from '../../../../node/copies/model/names.ts'
+import type { CopyRecord } from '../../../../node/copies/model/record.ts'
+import { requesting, requestsOf, tagOf } from '../../../../node/copies/model/requests.ts'
+import { placeholderFor, restoringFrom } from '../../../../node/copies/model/restoring.ts'
 import { BackupSite } from './backup-site.ts'
 import { copiedVolume, makeAssignment, makeRepository, makeSnapshot } from '../../../support/copies/fixtures.ts'
-import { makeClaim, makeNode, makeVolume } from '../../../support/volume-fixtures.ts'
+import { makeClaim, makeNode, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 const bound = { annotations: { [bindCompleted]: 'yes' } }
 const claim = makeClaim({ volumeName: 'v' }, bound)
@@ -52,7 +52,7 @@ describe('backup / state / saving volumes', () => {
         const request = requestsOf(now).find(({ by }) => by === 'backup')
         return answer === undefined || request === undefined
           ? now
-          : volumeWith(answer([tagOf(request)]), requesting(request))
+          : volumeWith(answer([tagOf(request)]), { ...requesting(request), ...requesting({ by: 'another', id: '1' }) })
       })
       ok(looks <= timeoutLooks, 'it waits beyond its timeout')
       void site.catchUp().then(run)

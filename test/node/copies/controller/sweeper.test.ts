@@ -9,10 +9,10 @@ import {
 } from '../../../../node/copies/controller/sweep-plan.ts'
 import { Sweeper } from '../../../../node/copies/controller/sweeper.ts'
 import { holderFailed } from '../../../../node/copies/errors.ts'
-import type { PersistentVolume, Secret } from '../../../../node/objects/generated/core-v1.ts'
-import { fillingFrom } from '../../../../node/objects/volumes/copies/copies.ts'
-import { keptUnusedMs } from '../../../../node/objects/volumes/copies/expiry.ts'
-import { bucketHolder, keySecretName } from '../../../../node/objects/volumes/copies/names.ts'
+import type { Node, PersistentVolume, Secret } from '../../../../node/objects/generated/core-v1.ts'
+import { fillingFrom } from '../../../../node/copies/model/copies.ts'
+import { keptUnusedMs } from '../../../../node/copies/model/expiry.ts'
+import { bucketHolder, keySecretName } from '../../../../node/copies/model/names.ts'
 import { MemoryHolder } from '../memory-holder.ts'
 import {
   copiedVolume,
@@ -21,7 +21,8 @@ import {
   makeSnapshot,
   testKey,
 } from '../../../support/copies/fixtures.ts'
-import { FakeApi } from '../../../support/fake-api.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { reportingNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const keysPath = '/api/v1/namespaces/kube-system/secrets'
 const first = `${testKey}-1-0`
@@ -32,6 +33,7 @@ describe('copies / controller / sweeper', () => {
   let api: FakeApi
   let holder: MemoryHolder
   let volumes: PersistentVolume[]
+  let nodes: Node[]
   let sweeper: Sweeper
   const keys = (): Secret[] => api.all(keysPath)
   const hold = (repository: string): void => void holder.files.set(`${repository}/config/`, 1)
@@ -52,6 +54,7 @@ describe('copies / controller / sweeper', () => {
     api = new FakeApi()
     holder = new MemoryHolder()
     volumes = []
+    nodes = []
     hold(first)
     async function filesOf(name: string): Promise<MemoryHolder> {
       if (name === 'away') throw holderFailed.make({ reason: 'no answer' })
@@ -62,7 +65,7 @@ describe('copies / controller / sweeper', () => {
       clock: api.clock,
       logger: silentLogger,
       holders: async () => ({ filesOf }),
-      view: () => ({ cluster: 'ours', keys: keys(), volumes, nodes: [], nowMs: api.clock.wallMs() }),
+      view: () => ({ cluster: 'ours', keys: keys(), volumes, nodes, nowMs: api.clock.wallMs() }),
     })
   })
 
@@ -162,5 +165,26 @@ describe('copies / controller / sweeper', () => {
     hold(second)
     volumes = [copiedVolume({ assignment: makeAssignment({ holders: ['c'] }), record: { round: 1 } })]
     deepEqual(await sweep(), [[second], 1])
+  })
+
+  it('keeps the copies of a volume that an undo can bring back', async () => {
+    addKey()
+    nodes = [reportingNode('a', { deleted: [{ volume: 'v', claim: 'default/data', deletedMs: 1 }] })]
+    await sweep()
+    deepEqual(await sweep(keptUnusedMs), [[first], 1])
+  })
+
+  it('counts the grace period from when a key is lost', async () => {
+    addKey()
+    await sweep()
+    api.remove(`${keysPath}/${keySecretName(testKey)}`)
+    deepEqual(await sweep(keptUnusedMs), [[first], 0])
+  })
+
+  it("leaves others' finalizers on a key", async () => {
+    api.put(keysPath, { metadata: { name: keySecretName(testKey), finalizers: [keyFinalizer, 'a.test/keep'] } })
+    await sweep()
+    await sweep(keptUnusedMs)
+    deepEqual(keys()[0]?.metadata.finalizers, ['a.test/keep'])
   })
 })

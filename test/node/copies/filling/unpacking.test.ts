@@ -5,9 +5,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { unpack, type Unpacking, type VolumeFolders } from '../../../../node/copies/filling/unpacking.ts'
-import type { Copy } from '../../../../node/objects/volumes/copies/copies.ts'
+import type { Copy } from '../../../../node/copies/model/copies.ts'
 import { makeSnapshot, testKey } from '../../../support/copies/fixtures.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
+import { changesIn } from '../../../../node/copies/filling/changes.ts'
 
 const copy: Copy = { ...makeSnapshot(2), holder: 'b', repository: `${testKey}-1` }
 const held: Copy = { ...copy, ...makeSnapshot(1) }
@@ -113,4 +114,11 @@ describe('copies / filling / unpacking', () => {
       await rejects(fill(), /cannot be written to disk/).finally(() => (process.env['PATH'] = path))
     })
   }
+
+  it('applies no change with an odd path, and replaces a file of which only the metadata differs', () => {
+    const changesOf = (path: string) =>
+      changesIn(`${JSON.stringify({ path, modifier: 'U' })}\n{"message_type":"statistics"}`)
+    for (const path of ['v/a', '/', '/v/a\0']) deepEqual(changesOf(path), undefined)
+    deepEqual(changesOf('/v/a')?.remove, ['/v/a'])
+  })
 })

@@ -53,4 +53,37 @@ describe('copies / rounds / records', () => {
       ],
     )
   })
+
+  it('retires no repository before all holders have a copy', () => {
+    const record = recordWith(makeRepository('b', [makeSnapshot(1)]), makeRepository('c', [makeSnapshot(9)]))
+    deepEqual(left(record, ['c', 'd'], 99).length, 2)
+  })
+
+  it('does not thin out a repository that has got no new copy', () => {
+    const record = recordWith(makeRepository('c', [makeSnapshot(1), makeSnapshot(2)]))
+    deepEqual(tidied(record, makeAssignment(), startMs).repositories[0]?.snapshots.length, 2)
+  })
+
+  it('drops a repository with copies only for later damaged ones of the same holder', () => {
+    const of = (holder: string, name: string, damage?: string): Repository =>
+      makeRepository(holder, [makeSnapshot(1)], { name, damage })
+    const empty = [makeRepository('d', []), makeRepository('e', [], { damage: 'bad' })]
+    const record = recordWith(of('b', '1', 'bad'), of('b', '2', 'bad'), of('b', '3'), of('c', '4', 'bad'), ...empty)
+    deepEqual(left(record, ['b', 'c', 'e'], 0), ['1', '2', '3', '4'])
+  })
+
+  it('counts the failures of each holder on its own, while it is one', () => {
+    const failing = (record: CopyRecord, holder: string, index: number): CopyRecord =>
+      withFailure(record, { holder, reason: '', kind: 'full', tags: ['move/1'] }, startMs - index * minuteMs)
+    const { failures } = tidied(
+      ['b', 'c', 'b', 'd'].reduce(failing, recordWith()),
+      makeAssignment({ holders: ['b', 'c'] }),
+      startMs,
+    )
+    deepEqual(
+      failures.map(({ holder, tries }) => holder + tries),
+      ['c1', 'b2'],
+    )
+    deepEqual(failures[1]?.since, timestamp(startMs - 2 * minuteMs), 'the clock was set back')
+  })
 })

@@ -14,9 +14,9 @@ import {
 import { Repositories } from '../../../../node/copies/repositories.ts'
 import { Round } from '../../../../node/copies/rounds/round.ts'
 import type { Learnt, RoundDeps } from '../../../../node/copies/rounds/types.ts'
-import type { CopyAssignment } from '../../../../node/objects/volumes/copies/assignment.ts'
-import { ownCopiesOf } from '../../../../node/objects/volumes/copies/copies.ts'
-import { type CopyRequest, requesting, tagOf } from '../../../../node/objects/volumes/copies/requests.ts'
+import type { CopyAssignment } from '../../../../node/copies/model/assignment.ts'
+import { ownCopiesOf } from '../../../../node/copies/model/copies.ts'
+import { type CopyRequest, requesting, tagOf } from '../../../../node/copies/model/requests.ts'
 import { MemoryHolder, MemoryRestic } from '../memory-holder.ts'
 import { CopiesBench } from '../../../support/copies/bench.ts'
 import { dayMs, makeAssignment, minuteMs } from '../../../support/copies/fixtures.ts'
@@ -270,6 +270,7 @@ describe('copies / rounds / guards', () => {
 
     it('says once that a volume has lost most of its data', async () => {
       await rounds(2)
+      deepEqual(reasons(), [])
       await rounds(2, { bytes: 1 })
       deepEqual(reasons(), ['VolumeShrank'])
     })
@@ -329,6 +330,12 @@ describe('copies / rounds / guards', () => {
       deepEqual([recorded().length, calls.slice(-3)], [count, ['b backup', 'b forget', 'b prune in place']])
       await round({ on: { 'b backup': full } })
       equal((await stored()).length, keptLast)
+    })
+
+    it('prunes a full holder that has no snapshot to forget', async () => {
+      await round()
+      await round({ on: { instant: full } })
+      deepEqual(calls, ['instant', 'b prune in place'])
     })
 
     it('gives up no copy at a holder that stays unreachable', async () => {

@@ -9,7 +9,7 @@ import type { Node } from '../../../../../node/objects/generated/core-v1.ts'
 import { shutdownType } from '../../../../../node/objects/pods/shutdown.ts'
 import { claimWith, copyOf, idleClaim, nodesWithout, viewOf, volumeWith } from './views.ts'
 import { copiedVolume, minuteMs, startMs } from '../../../../support/copies/fixtures.ts'
-import { makeClaim, makeNode } from '../../../../support/volume-fixtures.ts'
+import { makeClaim, makeNode } from '../../../../support/volumes/volume-fixtures.ts'
 
 const plan = (fields: Partial<AutomaticView>) =>
   planAutomatic({

@@ -3,18 +3,14 @@ import { deepEqual, match, ok } from 'node:assert/strict'
 import { planReplacing } from '../../../../../node/controllers/persistent-volume/replacing/plan.ts'
 import type { ReplacingView, Sibling } from '../../../../../node/controllers/persistent-volume/replacing/types.ts'
 import type { PersistentVolume, Pod } from '../../../../../node/objects/generated/core-v1.ts'
-import { fillingFrom, sourcesOf } from '../../../../../node/objects/volumes/copies/copies.ts'
-import type { CopyFailure } from '../../../../../node/objects/volumes/copies/record.ts'
-import { requesting, requestsOf } from '../../../../../node/objects/volumes/copies/requests.ts'
-import { copiesLevel } from '../../../../../node/objects/volumes/copies/settings.ts'
-import {
-  moveFinalizer,
-  moving,
-  replacedBy,
-  setAside,
-} from '../../../../../node/objects/volumes/replacing/annotations.ts'
-import { progressOf } from '../../../../../node/objects/volumes/replacing/progress.ts'
-import { asking, notAsking } from '../../../../../node/objects/volumes/replacing/request.ts'
+import { fillingFrom, sourcesOf } from '../../../../../node/copies/model/copies.ts'
+import type { CopyFailure } from '../../../../../node/copies/model/record.ts'
+import { requesting, requestsOf } from '../../../../../node/copies/model/requests.ts'
+import { copiesLevel } from '../../../../../protocol/base/levels.ts'
+import { moveFinalizer, moving, replacedBy } from '../../../../../node/copies/model/replacing/annotations.ts'
+import { setAside } from '../../../../../node/objects/volumes/set-aside.ts'
+import { progressOf } from '../../../../../node/copies/model/replacing/progress.ts'
+import { asking, notAsking } from '../../../../../node/copies/model/replacing/request.ts'
 import {
   annotated,
   claimWith,
@@ -29,7 +25,7 @@ import {
   volumeWith,
 } from './views.ts'
 import { copiedVolume } from '../../../../support/copies/fixtures.ts'
-import { makeNode, makeUser, makeVolume, onNode } from '../../../../support/volume-fixtures.ts'
+import { makeNode, makeUser, makeVolume, onNode } from '../../../../support/volumes/volume-fixtures.ts'
 
 type Cases = { readonly [when: string]: readonly [Partial<ReplacingView>, RegExp] }
 
@@ -120,7 +116,8 @@ describe('controllers / persistent volume / replacing / plan', () => {
     const askingFor = (source: string) => annotated(idleClaim, asking({ volume: 'v', source }))
     decides({
       'is needed for anything to happen': [{ claim: idleClaim }, /^nothing/],
-      'begins an attempt': [{ claim: askingFor('current') }, /^running/],
+      'begins a recovery': [{ claim: askingFor('newest') }, /^running/],
+      'begins a move': [{ claim: askingFor('current') }, /^running/],
       'waits until an earlier attempt is cleaned up': [
         { claim: askingFor('current'), volume: closed(volumeWith()) },
         /^nothing/,
@@ -245,15 +242,17 @@ describe('controllers / persistent volume / replacing / plan', () => {
         { ...first, siblings: [{ ...first, meant: unfilled }] },
         /of the same Pod/,
       ],
+      'stops no Pod before the other claim has asked for a copy': [
+        { ...first, siblings: [{ ...first, volume: volumeWith(), meant: unfilled }] },
+        /of the same Pod/,
+      ],
       'goes on when the others are as far': [
         { ...first, siblings: [first, { ...last, meant: unfilled }, { ...first, volume: noInstant, meant: unfilled }] },
         /^close/,
       ],
-      'does not switch before the last pass of the other claim': [
-        { ...last, siblings: [first, { ...first, meant: [] }] },
-        /of the same Pod/,
-      ],
-      'nor during it': [{ ...last, siblings: [{ ...last, meant: unfilled }] }, /of the same Pod/],
+      'does not switch before the last pass of the other claim': [{ ...last, siblings: [first] }, /of the same Pod/],
+      'nor if the other has lost its new volume': [{ ...last, siblings: [{ ...last, meant: [] }] }, /of the same Pod/],
+      'nor during its last pass': [{ ...last, siblings: [{ ...last, meant: unfilled }] }, /of the same Pod/],
       'nor while the other holds its first copy': [
         { ...last, siblings: [{ ...last, meant: [filledFrom(copyOf(1))] }] },
         /of the same Pod/,
@@ -275,6 +274,13 @@ describe('controllers / persistent volume / replacing / plan', () => {
         /^create from \[b2,c2,b1]/,
       ],
       'fails if the copy has gone meanwhile': [{ claim: recovery, volume: volumeWith() }, /^failed/],
+      'says that it waits only once': [
+        {
+          claim: claimWith({ source: 'newest' }, { message: 'waiting for b to read the copy' }),
+          meant: [successorWith([copyOf(2)])],
+        },
+        /^nothing/,
+      ],
       'waits for the kubelet': [{ ...filled, meant: [successorWith([copyOf(2)])] }, /^running/],
       'waits while the copy is unpacked': [
         { ...filled, meant: [successorWith([copyOf(2)], { state: 'working', message: '5 %' })] },
@@ -295,5 +301,10 @@ describe('controllers / persistent volume / replacing / plan', () => {
         /^switch to aside/,
       ],
     })
+  })
+
+  it('makes the new volume on the peer that the scheduler has chosen', () => {
+    const step = planReplacing(viewOf())?.step
+    deepEqual(step?.kind === 'create' && step.volume.spec?.nodeAffinity, onNode('b'))
   })
 })

@@ -4,16 +4,12 @@ import { timestamp } from '../../../../../node/base/clock.ts'
 import type { ApiObject } from '../../../../../node/client/types.ts'
 import type { ReplacingView } from '../../../../../node/controllers/persistent-volume/replacing/types.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../../node/objects/generated/core-v1.ts'
-import { type Copy, fillingFrom } from '../../../../../node/objects/volumes/copies/copies.ts'
-import { copiesLevel } from '../../../../../node/objects/volumes/copies/settings.ts'
-import { replaces } from '../../../../../node/objects/volumes/replacing/annotations.ts'
-import { type Filling, fillingAnnotation } from '../../../../../node/objects/volumes/replacing/filling.ts'
-import {
-  type Progress,
-  progressAnnotation,
-  requestText,
-} from '../../../../../node/objects/volumes/replacing/progress.ts'
-import { asking, type Request } from '../../../../../node/objects/volumes/replacing/request.ts'
+import { type Copy, fillingFrom } from '../../../../../node/copies/model/copies.ts'
+import { copiesLevel } from '../../../../../protocol/base/levels.ts'
+import { replaces } from '../../../../../node/copies/model/replacing/annotations.ts'
+import { type Filling, fillingAnnotation } from '../../../../../node/copies/model/replacing/filling.ts'
+import { type Progress, progressAnnotation, requestText } from '../../../../../node/copies/model/replacing/progress.ts'
+import { asking, type Request } from '../../../../../node/copies/model/replacing/request.ts'
 import {
   copiedVolume,
   makeAssignment,
@@ -21,7 +17,7 @@ import {
   makeSnapshot,
   startMs,
 } from '../../../../support/copies/fixtures.ts'
-import { makeClaim, makeNode } from '../../../../support/volume-fixtures.ts'
+import { makeClaim, makeNode } from '../../../../support/volumes/volume-fixtures.ts'
 
 /** The name of the volume that the attempt makes. */
 export const newName = 'pvc-c1-1'

@@ -4,16 +4,16 @@ import { planPod } from '../../../../../node/controllers/persistent-volume/repla
 import { planLeftVolume } from '../../../../../node/controllers/persistent-volume/replacing/volume-plan.ts'
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../../node/objects/generated/core-v1.ts'
 import { claimToRemake } from '../../../../../node/objects/volumes/annotations.ts'
-import { sourcesOf } from '../../../../../node/objects/volumes/copies/copies.ts'
-import { requesting } from '../../../../../node/objects/volumes/copies/requests.ts'
+import { sourcesOf } from '../../../../../node/copies/model/copies.ts'
+import { requesting } from '../../../../../node/copies/model/requests.ts'
 import {
   moveFinalizer,
   moving,
   previousVolume,
   replacedBy,
-  setAside,
   whyClosed,
-} from '../../../../../node/objects/volumes/replacing/annotations.ts'
+} from '../../../../../node/copies/model/replacing/annotations.ts'
+import { setAside } from '../../../../../node/objects/volumes/set-aside.ts'
 import {
   annotated,
   claimWith,
@@ -26,7 +26,7 @@ import {
   volumeWith,
 } from './views.ts'
 import { startMs } from '../../../../support/copies/fixtures.ts'
-import { makeClaim, makeUser } from '../../../../support/volume-fixtures.ts'
+import { makeClaim, makeUser } from '../../../../support/volumes/volume-fixtures.ts'
 
 function next(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): string {
   const step = planLeftVolume({ volume, claim, nowMs: startMs })?.step
@@ -70,6 +70,7 @@ describe('controllers / persistent volume / replacing / volume plan', () => {
     ['the new volume of a failed attempt', filled, idleClaim, 'is deleted'],
     ['a new volume that its claim has', filled, switched, 'is opened'],
     ['an unfilled volume that its claim has', successorWith([copyOf(1)]), switched, 'stays'],
+    ['a filled volume that replaces none', annotated(filled, { 'shoal.dev/replaces': null }), switched, 'stays'],
     ['a new volume whose claim is gone', filled, undefined, 'is opened'],
     ['an unfilled volume whose claim is gone', successorWith([copyOf(1)]), undefined, 'is deleted'],
     ['an abandoned volume with copies', abandoned, namesake, 'is set aside'],

@@ -1,6 +1,9 @@
 // Which folders of deleted volumes are kept, and that none is removed which has come back.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import files from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
+import { mock } from 'node:test'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../../../node/base/logger.ts'
@@ -17,7 +20,7 @@ import {
   undeletedAnnotation,
 } from '../../../../../node/objects/volumes/deleted.ts'
 import { copiedVolume } from '../../../../support/copies/fixtures.ts'
-import { makeVolume, reportingNode } from '../../../../support/volume-fixtures.ts'
+import { makeVolume, reportingNode } from '../../../../support/volumes/volume-fixtures.ts'
 
 describe('kubelet / volumes / kept / kept folders', () => {
   const volume = copiedVolume()
@@ -35,7 +38,7 @@ describe('kubelet / volumes / kept / kept folders', () => {
         logger: silentLogger,
         volume: () => present,
         isUsed: () => isUsed,
-        sizeOf: () => 0,
+        sizeOf: () => 500,
       },
       home,
     )
@@ -115,6 +118,38 @@ describe('kubelet / volumes / kept / kept folders', () => {
       await restart()
       equal(state(), 'there, 0 listed')
     }
+  })
+
+  // folder-keeper.test.ts fills a real disk, for which it must be allowed to mount one.
+  describe('making room', () => {
+    function haveFree(bavail: number, otherDisk = {}): void {
+      const disk = { type: 1, bsize: 1, blocks: 1000, bavail, files: 0, ffree: 0 }
+      mock.method(files, 'statfs', async (path: string) => (path === home ? disk : { ...disk, ...otherDisk }))
+      syncBuiltinESMExports()
+    }
+    const left = (): string[] => kept.list().map((folder) => folder.volume)
+    beforeEach(() => kept.keep(copiedVolume({ name: 'w' })))
+    afterEach(() => {
+      mock.restoreAll()
+      syncBuiltinESMExports()
+    })
+
+    for (const otherDisk of [{ type: 2 }, { blocks: 7 }]) {
+      it(`removes nothing for a disk with ${JSON.stringify(otherDisk)}`, async () => {
+        haveFree(900, otherDisk)
+        equal(await kept.makeRoom('elsewhere'), false)
+      })
+    }
+
+    it('removes nothing from a roomy disk, and one folder if a write has failed there', async () => {
+      haveFree(900)
+      deepEqual([await kept.makeRoom(undefined), await kept.makeRoom(home), left()], [false, true, ['w']])
+    })
+
+    it('removes no more than needed, also if the disk frees its blocks late', async () => {
+      haveFree(0)
+      deepEqual([await kept.makeRoom(undefined), left()], [true, ['w']])
+    })
   })
 
   it('drops the note of a folder that was removed by hand', async () => {

@@ -1,0 +1,205 @@
+// The files that are mutated, and the tests that must notice it. Each survivor costs a run of all tests that cover it,
+// so only quick tests belong here: none that start a cluster, restic or kubectl.
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { instrument, type Mutant } from './operators.ts'
+import { root } from './sandbox.ts'
+
+/** Files are named by glob patterns. */
+export interface Area {
+  readonly name: string
+  /** Names of functions may follow a file, if only those are guards. */
+  readonly sources: readonly string[]
+  readonly tests: readonly string[]
+}
+
+/** The code that deletes, replaces or vouches for users' data, or lets somebody in. */
+export const areas: readonly Area[] = [
+  {
+    name: 'copies',
+    sources: [
+      'node/copies/rounds/{inventory,records,round,thinning,upkeep}.ts',
+      'node/copies/controller/{sweep-plan,sweeper}.ts',
+      'node/copies/filling/{changes,filler,unpacking}.ts',
+      'node/copies/holding/{desk,guest-rights}.ts',
+      'node/copies/model/{copies,expiry,last-copies}.ts',
+      'node/copies/repository/rest-paths.ts',
+    ],
+    tests: [
+      'test/node/copies/rounds/{records,round-guards,thinning}.test.ts',
+      'test/node/copies/controller/sweeper.test.ts',
+      'test/node/copies/{filling/*,holding/rights,model/answers,model/copies,model/last-copies}.test.ts',
+    ],
+  },
+  {
+    name: 'moves',
+    sources: [
+      'node/controllers/persistent-volume/replacing/*.ts',
+      'node/controllers/persistent-volume/{loss,volume-plan}.ts',
+      'node/controllers/persistent-volume/act.ts isClaimThere',
+      'node/kubelet/volumes/reclaimer.ts isToReclaim',
+    ],
+    tests: [
+      'test/node/controllers/persistent-volume/replacing/{automatic,plan,replacer,volume-plan}.test.ts',
+      'test/node/controllers/persistent-volume/{giving-up,loss,volume-plan}.test.ts',
+      'test/node/kubelet/volumes/reclaimer.test.ts',
+    ],
+  },
+  {
+    name: 'backup',
+    sources: [
+      'node/backup/places/{marks,read-back,thinning}.ts',
+      'node/backup/state/{saving-volumes,tidying}.ts',
+      'node/backup/volumes/saving.ts',
+      'node/copies/repository/place-files.ts',
+    ],
+    tests: [
+      'test/node/backup/places/{guards,thinning}.test.ts',
+      'test/node/backup/state/{saving-volumes,tidying}.test.ts',
+    ],
+  },
+  {
+    name: 'restore',
+    sources: [
+      'node/backup/file/{reader,sealing}.ts',
+      'node/backup/restoring/{data,plan,staying,volumes}.ts',
+      'node/backup/state/{finding-data,restoring-data}.ts',
+    ],
+    tests: [
+      'test/node/backup/file/damage.test.ts',
+      'test/node/backup/restoring/*.test.ts',
+      'test/node/backup/state/{finding-data,restoring-data}.test.ts',
+    ],
+  },
+  {
+    name: 'undo',
+    sources: [
+      'node/undo/{acting,claim-data,selecting,undo-plan}.ts',
+      'node/kubelet/volumes/kept/{kept-folders,notes,plan}.ts',
+    ],
+    tests: [
+      'test/node/undo/{acting,claim-plan,selecting,undo-plan,wishes}.test.ts',
+      'test/node/kubelet/volumes/kept/kept-folders.test.ts',
+    ],
+  },
+  {
+    name: 'projects',
+    sources: [
+      'node/deploy/rollout/{pruning,undeploy}.ts',
+      'node/deploy/rollout/plan.ts hasEnded clash planOf planDeployment earlierOf planGoingBack',
+      'node/deploy/rollout/annotations.ts addedAnnotations checkAnnotations',
+      'node/deploy/rollout/importing.ts unfilledClaims mountsClaim mountsFolder planImports',
+      'node/deploy/rollout/kinds.ts isVolume projectOf',
+      'node/deploy/rollout/ownership.ts checkNamespace readOwn',
+      'node/deploy/rollout/writing.ts needsReplacing writeOrReplace remove',
+    ],
+    tests: ['test/node/deploy/rollout/pruning.test.ts'],
+  },
+  {
+    name: 'images',
+    sources: [
+      'node/images/keeper.ts namedOf handOver lookAfter',
+      'node/images/named.ts',
+      'node/kubelet/images/uploaded.ts collect renew',
+      'node/kubelet/images/{pull-rights,removal}.ts',
+    ],
+    tests: [
+      'test/node/images/{keeper,named,named-pages}.test.ts',
+      'test/node/kubelet/images/{guards,pull-rights,removal}.test.ts',
+    ],
+  },
+  {
+    name: 'authentication',
+    sources: [
+      'node/identity/{authentication,sessions,tokens}.ts',
+      'node/identity/oidc/token-user.ts',
+      'node/apiserver/team/{authenticator,kubeconfigs}.ts',
+      'node/apiserver/dashboard/{codes,session}.ts',
+    ],
+    tests: [
+      'test/node/identity/{sessions,token-guards,tokens}.test.ts',
+      'test/node/identity/oidc/token-user.test.ts',
+      'test/node/apiserver/team/authenticator.test.ts',
+      'test/node/apiserver/dashboard/{codes,session}.test.ts',
+    ],
+  },
+  {
+    name: 'authorization',
+    sources: [
+      'node/identity/{deeds,rbac}.ts',
+      'node/apiserver/access/{authorizing,node-authorizing}.ts',
+      'node/apiserver/admission/{node-restriction,rbac-escalation,volumes/guest-volumes,volumes/replace-requests}.ts',
+      'node/apiserver/commands/{gate,routes}.ts',
+      'node/apiserver/http/impersonation.ts',
+      'node/kubelet/server/{access,reviewed-access}.ts',
+    ],
+    tests: [
+      'test/node/identity/{deeds,rbac,rbac-rules}.test.ts',
+      'test/node/apiserver/access/{node-authorizing,node-rights}.test.ts',
+      'test/node/apiserver/admission/{node-restriction,privileges,volumes/guest-volumes}.test.ts',
+      'test/node/apiserver/commands/clearance.test.ts',
+      'test/node/apiserver/http/impersonation-rights.test.ts',
+      'test/node/kubelet/server/{access,reviewed-access}.test.ts',
+    ],
+  },
+  {
+    name: 'ingress',
+    sources: [
+      'node/ingress/proxy/annotated/{access,counting,external-auth,gate,hashes,passwords}.ts',
+      'node/ingress/proxy/doors/clients.ts',
+      'node/ingress/model/ingress/{guards,htpasswd,unhonoured}.ts',
+      'node/ingress/model/ingress/objections.ts toPasswords toAuthorities objectionsTo',
+      'node/ingress/model/ingress/paths.ts respelled withoutDots readTarget',
+      'node/ingress/model/ingress/trusted-proxies.ts trustedProxies',
+    ],
+    tests: [
+      'test/node/ingress/proxy/annotated/{gate-guards,hashes,passwords}.test.ts',
+      'test/node/ingress/proxy/doors/clients.test.ts',
+      'test/node/ingress/model/ingress/*.test.ts',
+    ],
+  },
+]
+
+/** What CI mutates: some whole files of those areas. */
+export const sample: readonly Area[] = [
+  {
+    name: 'copies',
+    sources: ['node/copies/rounds/{inventory,round,upkeep}.ts', 'node/copies/controller/{sweep-plan,sweeper}.ts'],
+    tests: ['test/node/copies/{rounds/round-guards,controller/sweeper}.test.ts'],
+  },
+  {
+    name: 'moves',
+    sources: ['node/controllers/persistent-volume/replacing/{automatic,move,plan,recovery,volume-plan}.ts'],
+    tests: ['test/node/controllers/persistent-volume/replacing/{automatic,plan,volume-plan}.test.ts'],
+  },
+]
+
+function expanded(pattern: string): readonly string[] {
+  const [braces, names = ''] = /{(.*?)}/.exec(pattern) ?? []
+  return braces === undefined ? [pattern] : names.split(',').flatMap((name) => expanded(pattern.replace(braces, name)))
+}
+
+/** The files of these patterns. Throws if one is missing, so that no file leaves an area by being renamed. */
+export function filesOf(patterns: readonly string[]): readonly string[] {
+  return patterns.flatMap(expanded).flatMap((pattern) => {
+    const files = globSync(pattern, { cwd: root })
+    if (files.length === 0) throw new Error(`test/mutants/guards/areas.ts names ${pattern}, which does not exist`)
+    return files.sort()
+  })
+}
+
+/** All mutants of an area, in the order of the sources. Throws if a function that it names has none. */
+export function mutantsOf({ sources }: Area): readonly Mutant[] {
+  return sources.flatMap((source) => {
+    const [pattern = '', ...functions] = source.split(' ')
+    const all = filesOf([pattern]).flatMap((file) => instrument(file, readFileSync(join(root, file), 'utf8')).mutants)
+    return functions.length === 0 ? all : functions.flatMap((name) => mutantsIn(name, all))
+  })
+}
+
+function mutantsIn(name: string, all: readonly Mutant[]): readonly Mutant[] {
+  const found = all.filter(({ id, file }) => id.startsWith(`${file} ${name}: `))
+  if (found.length === 0)
+    throw new Error(`test/mutants/guards/areas.ts names ${name}, which has no mutants in ${all[0]?.file}`)
+  return found
+}

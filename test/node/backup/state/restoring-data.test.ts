@@ -1,0 +1,123 @@
+// For which claims a restore brings data, and that their keys come along.
+import { deepEqual, equal } from 'node:assert/strict'
+import type { BackupVolume } from '../../../../node/backup/file/types.ts'
+import { kinshipOf } from '../../../../node/backup/restoring/order.ts'
+import { placeOf } from '../../../../node/backup/restoring/staying.ts'
+import { placeSecretFor } from '../../../../node/backup/state/place-secrets.ts'
+import { RestoredData } from '../../../../node/backup/state/restoring-data.ts'
+import { bucketHolder, keySecretName, placeHolder } from '../../../../node/copies/model/names.ts'
+import { placeholderFor, restoringFrom } from '../../../../node/copies/model/restoring.ts'
+import type { JsonObject } from '../../../../node/objects/json.ts'
+import { BackupSite } from './backup-site.ts'
+import { makeSnapshot, testKey } from '../../../support/copies/fixtures.ts'
+import { makeClaim, makeUser } from '../../../support/volumes/volume-fixtures.ts'
+
+const claimKey = '/registry/core/persistentvolumeclaims/default/data'
+const secretKey = (name: string): string => `/registry/core/secrets/kube-system/${name}`
+const keyKey = secretKey(keySecretName(testKey))
+const copy = { ...makeSnapshot(1), repository: `${testKey}-1` }
+const waiting = makeClaim({}, { annotations: { [restoringFrom]: 'restore-c1-1' } })
+const placeholderAt = (holder: string) => placeholderFor(waiting, [{ ...copy, holder }], '1', undefined)
+
+describe('backup / state / restoring data', () => {
+  let site: BackupSite
+  const placeName = (): string => placeSecretFor({ to: site.directory }, 'here').name
+  beforeEach(async () => {
+    site = new BackupSite()
+    await site.hold(copy)
+  })
+  afterEach(() => site.remove())
+
+  /** Restores these objects, by their keys, and the claim. The backup also has the key of the copy. */
+  async function restore(
+    more: { readonly [key: string]: object } = {},
+    volumes: readonly BackupVolume[] = [
+      { claim: 'other/data', lack: 'late' },
+      { claim: 'default/data', copy },
+    ],
+  ) {
+    const wanted = { [claimKey]: makeClaim({ volumeName: 'v' }), ...more }
+    const objects: { readonly [key: string]: JsonObject } = JSON.parse(
+      JSON.stringify({ ...wanted, [keyKey]: { data: { password: 'cA==' } } }),
+    )
+    const entries = Object.entries(objects).map(([key, object]) => ({ key, object, revision: 1, encrypted: undefined }))
+    const backup = {
+      head: { cluster: 'c', revision: 1, objects: 1, made: '', newest: '' },
+      entries,
+      keys: undefined,
+      volumes,
+    }
+    const data = new RestoredData({
+      backup,
+      store: site.parts.store,
+      peer: 'here',
+      nowMs: 0,
+      source: { to: site.directory },
+      wantsNewest: false,
+      listSnapshots: async () => [],
+      open: ({ object }) => object,
+    })
+    const candidates = entries
+      .filter(({ key }) => key in wanted)
+      .map(({ key, object }) => ({ key, object, place: placeOf(key), ...kinshipOf(object) }))
+    const keys = (await data.find(candidates)).map(({ key }) => key)
+    return { data, keys, filled: data.described([claimKey]).map(({ claim }) => claim) }
+  }
+
+  it('brings the key of a copy once, and never over the one that is there', async () => {
+    deepEqual((await restore()).keys, [keyKey, claimKey])
+    deepEqual((await restore({ [keyKey]: {} })).keys, [claimKey, keyKey])
+    await site.add('secrets', { metadata: { namespace: 'kube-system', name: keySecretName(testKey) } })
+    deepEqual((await restore()).keys, [claimKey])
+  })
+
+  it("saves today's credentials of the place, and not those in the backup", async () => {
+    const { data, keys } = await restore({ [secretKey(placeName())]: {} })
+    await data.savePlaces(site.parts.client)
+    deepEqual(
+      [keys, site.api.all('/api/v1/secrets').map(({ metadata }) => metadata.name)],
+      [[keyKey, claimKey], [placeName()]],
+    )
+  })
+
+  it('fills a claim at once if no Pod will ask for it', async () => {
+    for (const [phase, node] of [
+      ['Running', undefined],
+      ['Failed', 'here'],
+    ]) {
+      const found = (
+        await restore({ '/registry/core/pods/default/web': { ...makeUser('data'), status: { phase } } })
+      ).data.of(claimKey)
+      equal(found !== undefined && 'copy' in found && found.node, node)
+    }
+  })
+
+  it('promises no data that the backup lacks, but that for which a claim was waiting', async () => {
+    equal((await restore({}, [])).data.of(claimKey), undefined)
+    const lacking = await restore({}, [{ claim: 'default/data', lack: 'late' }])
+    deepEqual([lacking.filled, lacking.data.of(claimKey)], [[], { missing: 'the backup lacks it: late' }])
+    deepEqual(
+      (
+        await restore(
+          { [claimKey]: waiting, '/registry/core/persistentvolumes/restore-c1-1': placeholderAt(bucketHolder) },
+          [],
+        )
+      ).filled,
+      ['default/data'],
+    )
+  })
+
+  it('leaves a claim that is there its own data, and says so', async () => {
+    await site.add('persistentvolumeclaims', makeClaim())
+    const { data, filled } = await restore()
+    deepEqual([data.living, filled, (await restore({}, [])).data.living], [['default/data'], [], []])
+  })
+
+  for (const isSamePlace of [true, false]) {
+    it(`${isSamePlace ? 'resumes' : 'does not resume'} a restore from ${isSamePlace ? 'the same' : 'another'} place`, async () => {
+      await site.add('persistentvolumeclaims', waiting)
+      await site.add('persistentvolumes', placeholderAt(isSamePlace ? placeHolder(placeName()) : bucketHolder))
+      deepEqual((await restore()).filled, isSamePlace ? ['default/data'] : [])
+    })
+  }
+})
