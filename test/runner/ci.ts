@@ -27,6 +27,7 @@ export const inCi: readonly string[] = [
   'e2e-undo',
   'e2e-backup',
   'e2e-copies',
+  'guard-mutants-sample',
 
   // A fault here lets a stranger in, or lets one read the traffic between machines.
   'e2e-anywhere',

@@ -32,6 +32,8 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'test/e2e/unattended/': ['e2fsprogs', 'iputils-ping'],
   'test/machines/': emulator,
   'as-user': ['e2fsprogs'],
+  'guard-mutants': ['bubblewrap'],
+  'guard-mutants-sample': ['bubblewrap'],
   integration: ['busybox-static', 'docker-registry', 'e2fsprogs', 'git', 'iptables', 'openssh-client'],
   shellcheck: ['shellcheck'],
   'e2e-anywhere': ['tcpdump'],

@@ -225,6 +225,12 @@ const browserSample: Job = {
 
 const mutants: Job = { name: 'mutants', command: 'node test/mutants/main.ts --jobs 2', cores: 0 }
 const mutantsSample: Job = { name: 'mutants-sample', command: 'node test/mutants/main.ts --every 8', cores: 0 }
+const guardMutants: Job = { name: 'guard-mutants', command: 'npm run -s test:mutants', cores: 1 }
+const guardMutantsSample: Job = {
+  name: 'guard-mutants-sample',
+  command: 'npm run -s test:mutants -- --sample',
+  cores: 1,
+}
 const membershipScale: Job = { name: 'membership-scale', command: 'node test/protocol/membership/long.ts', cores: 0 }
 const chaos: Job = {
   name: 'chaos',
@@ -255,7 +261,7 @@ const machines = testsIn('test/machines').map((name) =>
 const npmTest = [types, simSample, ...named(cluster, 'e2e-web'), unit]
 
 /** Jobs that run some of the tests of another job. */
-const samples = [simSample, mutantsSample, browserSample]
+const samples = [simSample, mutantsSample, guardMutantsSample, browserSample]
 
 /** Every test, once. */
 const all = [
@@ -267,6 +273,7 @@ const all = [
     integration,
     ...cluster,
     mutants,
+    guardMutants,
     membershipScale,
     browser,
     ...sites,

@@ -54,7 +54,11 @@ import { Returning } from './returning.ts'
 
 export interface RestoringParts {
   readonly store: StateReader
-  readonly peer: Pick<Peer, 'identity' | 'keys' | 'agreed'>
+  readonly peer: {
+    readonly identity: { readonly file: { readonly cluster: string } }
+    readonly keys: Pick<Peer['keys'], 'authorityCertificate' | 'dataKey' | 'dataKeys' | 'replace'>
+    readonly agreed: Parameters<typeof concealing>[0]
+  }
   readonly client: Client
   readonly clock: Clock
   /** This peer's. */

@@ -4,6 +4,8 @@
 //       # The reason, which holds for the lines below it.
 //       run: ready.length > 0 -> true
 //       nameOfAFunction: *
+//
+// An entry is what a run prints behind the file and line of a survivor.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 

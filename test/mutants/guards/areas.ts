@@ -24,10 +24,13 @@ export const areas: readonly Area[] = [
       'node/copies/holding/{desk,guest-rights}.ts',
       'node/copies/model/{copies,expiry,last-copies}.ts',
       'node/copies/repository/rest-paths.ts',
+      'node/copies/repository/rest-server.ts verified',
+      'node/kubelet/volumes/instant/volume-users.ts standsFor usersOf awaitStops',
     ],
     tests: [
       'test/node/copies/rounds/{records,round-guards,thinning}.test.ts',
       'test/node/copies/controller/sweeper.test.ts',
+      'test/node/kubelet/volumes/instant/volume-users.test.ts',
       'test/node/copies/{filling/*,holding/rights,model/answers,model/copies,model/last-copies}.test.ts',
     ],
   },
@@ -48,12 +51,14 @@ export const areas: readonly Area[] = [
   {
     name: 'backup',
     sources: [
-      'node/backup/places/{marks,read-back,thinning}.ts',
+      'node/backup/places/{image-lists,marks,read-back,thinning}.ts',
+      'node/backup/images/{blobs,named}.ts',
       'node/backup/state/{saving-volumes,tidying}.ts',
       'node/backup/volumes/saving.ts',
       'node/copies/repository/place-files.ts',
     ],
     tests: [
+      'test/node/backup/images/guards.test.ts',
       'test/node/backup/places/{guards,thinning}.test.ts',
       'test/node/backup/state/{saving-volumes,tidying}.test.ts',
     ],
@@ -64,11 +69,13 @@ export const areas: readonly Area[] = [
       'node/backup/file/{reader,sealing}.ts',
       'node/backup/restoring/{data,plan,staying,volumes}.ts',
       'node/backup/state/{finding-data,restoring-data}.ts',
+      'node/backup/state/restoring.ts restoreBackup run checkData isWanted',
+      'node/backup/file/images.ts',
     ],
     tests: [
       'test/node/backup/file/damage.test.ts',
       'test/node/backup/restoring/*.test.ts',
-      'test/node/backup/state/{finding-data,restoring-data}.test.ts',
+      'test/node/backup/state/{consent,finding-data,restoring-data}.test.ts',
     ],
   },
   {
@@ -147,6 +154,7 @@ export const areas: readonly Area[] = [
     sources: [
       'node/ingress/proxy/annotated/{access,counting,external-auth,gate,hashes,passwords}.ts',
       'node/ingress/proxy/doors/clients.ts',
+      'node/ingress/proxy/annotated/policies.ts isClosed policyOf',
       'node/ingress/model/ingress/{guards,htpasswd,unhonoured}.ts',
       'node/ingress/model/ingress/objections.ts toPasswords toAuthorities objectionsTo',
       'node/ingress/model/ingress/paths.ts respelled withoutDots readTarget',
@@ -172,6 +180,12 @@ export const sample: readonly Area[] = [
     sources: ['node/controllers/persistent-volume/replacing/{automatic,move,plan,recovery,volume-plan}.ts'],
     tests: ['test/node/controllers/persistent-volume/replacing/{automatic,plan,volume-plan}.test.ts'],
   },
+  {
+    name: 'authorization',
+    sources: ['node/identity/rbac.ts'],
+    tests: ['test/node/identity/{rbac,rbac-rules}.test.ts'],
+  },
+  ...areas.filter(({ name }) => name === 'undo'),
 ]
 
 function expanded(pattern: string): readonly string[] {

@@ -76,7 +76,7 @@ function droppedOperands(node: AnyNode): readonly Mutation[] {
   if (node.type !== 'LogicalExpression') return []
   const change = node.operator === '&&' ? 'true' : 'false'
   return [node.left, node.right].flatMap((operand): readonly Mutation[] => {
-    if (operand.type === 'Literal' || isText(operand)) return []
+    if (isDefault(operand) || isText(operand)) return []
     if (junctionOf(operand) === node.operator) return droppedOperands(operand)
     return [{ node: operand, change }, ...(junctionOf(operand) === undefined ? [] : droppedOperands(operand))]
   })

@@ -34,7 +34,8 @@ async function load(file: string): Promise<Mocha> {
   mocha.suite.emit('pre-require', globalThis, file, mocha)
   const url = pathToFileURL(file).href
   if (!testSources.has(url)) testSources.set(url, stripTypeScriptTypes(readFileSync(file, 'utf8')))
-  await import(`${url}?${loads++}`)
+  loads++
+  await import(`${url}?${loads}`)
   return mocha
 }
 

@@ -26,7 +26,12 @@ export class MemoryHolder implements RepositoryFiles {
     return undefined
   }
 
-  async save(repository: string, { kind, name }: FileName, _content: unknown, sizeBytes: number): Promise<void> {
+  async save(
+    repository: string,
+    { kind, name }: FileName,
+    _content: AsyncIterable<Uint8Array>,
+    sizeBytes: number,
+  ): Promise<void> {
     this.files.set(`${repository}/${kind}/${name}`, sizeBytes)
   }
 

@@ -77,4 +77,21 @@ describe('identity / deeds', () => {
       /system:node:cat is of no machine that belongs/,
     )
   })
+
+  it('only a follower passes commands on', () => {
+    const all: readonly Machine[] = [...machines, { peer: 'P5', name: 'eel', role: 'guest', trusted: true }]
+    const passing = all.filter(
+      ({ name, peer }) =>
+        refusedDeed(
+          { commonName: `system:node:${name}`, alternativeNames: `URI:shoal://peer/${peer}` },
+          'command',
+          all,
+          () => false,
+        ) === undefined,
+    )
+    deepEqual(
+      passing.map(({ name }) => name),
+      ['eel'],
+    )
+  })
 })

@@ -99,4 +99,20 @@ describe('identity / rbac rules', () => {
     deepEqual([may('ann', getting('secrets', 'shop')), may('ann', getting('pods'))], [false, false])
     deepEqual(subjectNames({ subjects }, 'shop'), ['ann', 'team', robot])
   })
+
+  it('a service account of another namespace is not its namesake in that of the binding', () => {
+    const binding = {
+      roleRef: { name: 'all' },
+      subjects: [{ kind: 'ServiceAccount', namespace: 'ops', name: 'robot' }],
+    }
+    const role = () => ({ rules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }] })
+    const source: RbacSource = { clusterRole: role, role, clusterRoleBindings: () => [], roleBindings: () => [binding] }
+    const allowed = ['ops', 'shop']
+      .map((namespace) => `system:serviceaccount:${namespace}:robot`)
+      .filter((name) => authorize({ name, groups: [] }, getting('pods', 'shop'), source).allowed)
+    deepEqual(
+      [...allowed, ...subjectNames(binding, 'shop')],
+      ['system:serviceaccount:ops:robot', 'system:serviceaccount:ops:robot'],
+    )
+  })
 })

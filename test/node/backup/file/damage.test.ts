@@ -9,6 +9,7 @@ import { formatVersion } from '../../../../node/backup/file/types.ts'
 import { skippableMagic } from '../../../../node/backup/file/writer.ts'
 import { frameMostBytes, passphraseLeast } from '../../../../node/backup/limits.ts'
 import { makeSnapshot, testKey } from '../../../support/copies/fixtures.ts'
+import { imageLacksOf } from '../../../../node/backup/file/images.ts'
 
 const about = { cluster: 'c', revision: 1, objects: 1, made: 'now', newest: 'now' }
 const entry = { key: '/a', revision: 1, object: { data: 'x' } }
@@ -114,5 +115,28 @@ describe('backup / file / damage', () => {
     doesNotThrow(() => newSeal('x'.repeat(passphraseLeast)))
     throws(() => newSeal('x'.repeat(passphraseLeast - 1)), { code: 'SHOAL_BAD_PASSPHRASE' })
     for (const cost of [1, 2.5, 64]) throws(() => keyOf({ salt: '', cost }, ''), /its seal is none/)
+  })
+
+  it('reads the list of images, and refuses one under the name of another', async () => {
+    const digest = `sha256:${'a'.repeat(64)}`
+    const imageOf = (name: string, root = digest) => ({
+      name,
+      isNeeded: true,
+      content: { documents: [{ digest: root }] },
+    })
+    const counts = { saved: 2, lacking: 1 }
+    const withImages = (list: readonly object[], version = 1) =>
+      read([headOf({ images: counts }), marked(packed({ end: { objects: 0, images: { version, list } } }))])
+    const uploaded = `shoal.internal/shop/web@${digest}`
+    const { head, images } = await withImages([
+      imageOf(uploaded),
+      imageOf('loaded:1'),
+      { name: 'old', lack: 'gone' },
+      { name: 'web', isNeeded: true, lack: 'gone' },
+    ])
+    deepEqual([head.images, imageLacksOf(images)], [counts, ['the image web (gone)']])
+    await rejects(withImages([imageOf(uploaded, `sha256:${'b'.repeat(64)}`)]), /another image under the name/)
+    await rejects(withImages([imageOf('loaded:1', '../x')]), /has no digest/)
+    await rejects(withImages([], 99), { code: 'SHOAL_BACKUP_TOO_NEW' })
   })
 })

@@ -4,7 +4,7 @@ import type { BackupVolume } from '../../../../node/backup/file/types.ts'
 import { kinshipOf } from '../../../../node/backup/restoring/order.ts'
 import { placeOf } from '../../../../node/backup/restoring/staying.ts'
 import { placeSecretFor } from '../../../../node/backup/state/place-secrets.ts'
-import { RestoredData } from '../../../../node/backup/state/restoring-data.ts'
+import { isForData, RestoredData } from '../../../../node/backup/state/restoring-data.ts'
 import { bucketHolder, keySecretName, placeHolder } from '../../../../node/copies/model/names.ts'
 import { placeholderFor, restoringFrom } from '../../../../node/copies/model/restoring.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
@@ -40,7 +40,13 @@ describe('backup / state / restoring data', () => {
     const objects: { readonly [key: string]: JsonObject } = JSON.parse(
       JSON.stringify({ ...wanted, [keyKey]: { data: { password: 'cA==' } } }),
     )
-    const entries = Object.entries(objects).map(([key, object]) => ({ key, object, revision: 1, encrypted: undefined }))
+    const entries = Object.entries(objects).map(([key, object]) => ({
+      key,
+      object,
+      revision: 1,
+      text: '',
+      encrypted: undefined,
+    }))
     const backup = {
       head: { cluster: 'c', revision: 1, objects: 1, made: '', newest: '' },
       entries,
@@ -120,4 +126,11 @@ describe('backup / state / restoring data', () => {
       deepEqual((await restore()).filled, isSamePlace ? ['default/data'] : [])
     })
   }
+
+  it("looks at a claim's volume, and reads only the schedule and the keys of other namespaces", async () => {
+    deepEqual((await restore({ '/registry/core/persistentvolumes/v': placeholderAt(bucketHolder) }, [])).filled, [
+      'default/data',
+    ])
+    deepEqual(['shoal-backup', 'other'].map(secretKey).map(isForData), [true, false])
+  })
 })

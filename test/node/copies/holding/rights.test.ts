@@ -1,4 +1,6 @@
 // What a holder lets each machine do with its repositories, request by request. desk.test.ts has the ways between them.
+import { hash } from 'node:crypto'
+import { text } from 'node:stream/consumers'
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import { deepEqual, equal, ok } from 'node:assert/strict'
@@ -29,7 +31,7 @@ describe('copies / holding / rights', () => {
       volumes: () => volumes,
     })
 
-  async function status(method: string, path: string, asked: Partial<Asked> = {}): Promise<number> {
+  async function status(method: string, path: string, asked: Partial<Asked> = {}, body = ''): Promise<number> {
     await using server = createServer(
       (incoming, response) =>
         void desk.answer({ machine: 'guest', holder: 'b', path, ...asked }, { request: incoming, response }),
@@ -38,7 +40,7 @@ describe('copies / holding / rights', () => {
     const address = server.address()
     ok(typeof address === 'object' && address !== null)
     const [answer] = await once(
-      request({ host: '127.0.0.1', port: address.port, method, agent: false }).end(),
+      request({ host: '127.0.0.1', port: address.port, method, agent: false }).end(body),
       'response',
     )
     answer.resume()
@@ -107,6 +109,25 @@ describe('copies / holding / rights', () => {
     deepEqual(
       ['1-1', '1-', '2-1', '1-3'].map((range) => rangeIn(`bytes=${range}`, 3)?.end),
       [1, 2, undefined, undefined],
+    )
+  })
+
+  it('saves a file only if its name is its digest', async () => {
+    const saved: string[] = []
+    holder.save = async (_repository, _file, content) => void saved.push(await text(content))
+    const long = 'x'.repeat(200_000)
+    const path = `${own}/data/${hash('sha256', long)}`
+    deepEqual(
+      [
+        await status('POST', path, {}, 'changed'),
+        await status('POST', path, {}, long),
+        await status('POST', `${own}/config`),
+      ],
+      [400, 200, 200],
+    )
+    deepEqual(
+      saved.map(({ length }) => length),
+      [long.length, 0],
     )
   })
 })

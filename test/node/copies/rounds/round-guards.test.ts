@@ -226,7 +226,7 @@ describe('copies / rounds / guards', () => {
     })
 
     it('is copied if it has a hook, which may write', async () => {
-      await round({ fingerprint, hook: { command: ['sync'] } })
+      await round({ fingerprint, hook: { command: ['sync'], container: undefined } })
       deepEqual(calls, ['hook and instant', 'b backup'])
     })
 

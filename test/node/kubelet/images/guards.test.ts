@@ -65,7 +65,7 @@ describe('kubelet / images / what a full disk removes', () => {
 describe('kubelet / images / who may use a private image', () => {
   const name = 'a.test/private:1'
   const image = imageOf('private')
-  const owner: PullCredentials = { server: 'a.test', username: 'ann', password: 'right', secretUid: 'own' }
+  const owner: PullCredentials = { username: 'ann', password: 'right', secretUid: 'own' }
   let home: string
   let images: RuntimeImage[]
   let rights: PullRights

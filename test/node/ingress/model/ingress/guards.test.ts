@@ -12,6 +12,7 @@ import { readTarget } from '../../../../../node/ingress/model/ingress/paths.ts'
 import { trustedProxies, trustedProxiesAnnotation } from '../../../../../node/ingress/model/ingress/trusted-proxies.ts'
 import { clientOn } from '../../../../../node/ingress/proxy/doors/clients.ts'
 import { classOf, ingressOf, secretOf } from '../../../../support/ingress/ingress-site.ts'
+import { IngressRoutes } from '../../../../../node/ingress/proxy/annotated/policies.ts'
 
 type Texts = { readonly [name: string]: string }
 
@@ -119,5 +120,34 @@ describe('ingress / model / ingress / guards', () => {
       ['http', 'ftp'].map((scheme) => clientOn(connection, 'web.test', ['X-Forwarded-Proto', scheme]).scheme),
       ['http', undefined],
     )
+  })
+
+  it('gives each route of the Ingress its guards', () => {
+    function policiesOf(annotations: Texts) {
+      const { metadata, spec } = ingressOf(annotations)
+      const world = {
+        classes,
+        secret: () => users,
+        service: () => undefined,
+        slicesOf: () => [],
+        members: [],
+        self: 'a',
+        zone: undefined,
+        nodeByAddress: new Map(),
+      }
+      const routes = new IngressRoutes({ metadata, spec: { ...spec, defaultBackend: {} } }, world)
+      const all = [...routes.paths.map((path) => routes.routeOf(path)), ...routes.defaults()]
+      return all.map(
+        ({ policy }) => policy && (policy.isClosed ?? policy.realm?.users.get('ann') ?? policy.external?.server.host),
+      )
+    }
+    for (const [annotations, expected] of [
+      [{ 'unknown-setting': 'x' }, undefined],
+      [{ 'configuration-snippet': 'deny all;' }, true],
+      [{ 'auth-type': 'basic', 'auth-secret': 'users' }, '{PLAIN}x'],
+      [{ 'auth-url': 'http://auth.test' }, 'auth.test'],
+    ] as const) {
+      deepEqual(policiesOf(annotations), [expected, expected, expected])
+    }
   })
 })

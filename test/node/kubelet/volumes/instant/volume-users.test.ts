@@ -1,0 +1,55 @@
+// The last copy of a move waits for every container that runs with the volume, and for no other.
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { createClient } from '../../../../../node/client/client.ts'
+import { awaitStops, type UsersDeps } from '../../../../../node/kubelet/volumes/instant/volume-users.ts'
+import { FakeApi } from '../../../../support/api/fake-api.ts'
+import { makeContainer } from '../../../../support/kubelet/pod-fixtures.ts'
+import { makeClaim, makeUser } from '../../../../support/volumes/volume-fixtures.ts'
+
+const own = { name: 'v', folder: '/volumes/v' }
+
+/** `path`: where this daemon has set up the Pod's volume, if it has. `bound`: the volume of its claim. */
+async function isAwaited({ path = '', bound = '', isRunning = true, api = new FakeApi() }): Promise<boolean> {
+  if (bound !== '') api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ volumeName: bound }))
+  const { metadata, spec } = makeUser('data', 'a')
+  const deps: UsersDeps = {
+    client: createClient(api),
+    runtime: {
+      listContainers: async () => [makeContainer({ state: isRunning ? 'running' : 'exited' })],
+      containerPid: async () => undefined,
+      execSync: () => Promise.reject(new Error('no hook')),
+    },
+    pods: async () => [
+      { metadata, spec: { containers: [], volumes: [{ name: 'scratch', emptyDir: {} }, ...(spec?.volumes ?? [])] } },
+    ],
+    ready: () => ({
+      get: () => (path === '' ? undefined : { path, plugin: 'local-path', claim: undefined }),
+    }),
+    groupOf: async () => undefined,
+  }
+  try {
+    await awaitStops(deps, own, AbortSignal.abort())
+    return false
+  } catch (error) {
+    // Only a pause looks at the signal.
+    if (error instanceof Error && error.name === 'AbortError') return true
+    throw error
+  }
+}
+
+describe('kubelet / volumes / instant / volume users', () => {
+  it('waits for a Pod that has the folder, also one that a new daemon knows only by its claim', async () => {
+    deepEqual(await Promise.all([{ path: own.folder }, { bound: 'v' }].map(isAwaited)), [true, true])
+  })
+
+  it('waits for none that has stopped or has another volume', async () => {
+    for (const pod of [{ bound: 'v', isRunning: false }, { bound: 'v', path: '/volumes/w' }, { bound: 'w' }, {}])
+      equal(await isAwaited(pod), false)
+  })
+
+  it('does not take a volume for unused because the API is away', async () => {
+    const api = new FakeApi()
+    api.send = () => Promise.reject(new Error('away'))
+    await rejects(isAwaited({ api }), /away/)
+  })
+})
