@@ -50,8 +50,8 @@ function isAwaitedHealthy({ name }: Service, { services }: Project): boolean {
 }
 
 /**
- * The service with its image's HEALTHCHECK, if the file relies on that. Otherwise the check is not used: under Docker it
- * may fail unnoticed for years, and here it would cut the service off.
+ * The service with its image's HEALTHCHECK, if the file relies on that. Otherwise the check is not used: under Docker
+ * it may fail unnoticed for years, and here it would cut the service off.
  */
 export function withImageHealthcheck(service: Service, { project, options }: Converting): Service {
   const image = options.imageConfigs?.get(service.name)?.healthcheck

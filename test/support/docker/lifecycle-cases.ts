@@ -65,6 +65,11 @@ export const lifecycleCases: Cases = {
     { pre_stop: [{ command: shell('echo hook >> /shared/log') }] },
     'yes hook TERM finished',
   ),
+  'init-reaps': {
+    services: { app: { ...reporting('orphan=$(sleep 1 & echo $!); sleep 5; can test -e /proc/$orphan'), init: true } },
+    sees: 'no',
+    difference: { sees: 'yes', says: 'remain as zombies', at: 'init:' },
+  },
   'once-by-default': runningOnce({}),
   'once-awaited': runningOnce({}, after('seed', 'service_completed_successfully')),
   'once-depended-on': runningOnce({}, after('seed', 'service_started')),
@@ -72,6 +77,18 @@ export const lifecycleCases: Cases = {
   'once-failed': {
     ...runningOnce({ command: ['false'] }, after('seed', 'service_completed_successfully')),
     sees: 'not deployed',
+  },
+  'restart-keeps-mounts': {
+    sections,
+    services: {
+      app: {
+        ...reporting(`${failsOnce}; ls -A /site; can nslookup -type=a app. 127.0.0.11`),
+        volumes: [...sharing.volumes, './site:/site:ro'],
+        restart: 'always',
+      },
+    },
+    files: { 'site/a': 'a' },
+    sees: 'a yes',
   },
   'restart-files': {
     sections,
