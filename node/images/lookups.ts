@@ -8,7 +8,7 @@ import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Client } from '../client/client.ts'
 import { ifNotFound } from '../client/errors.ts'
-import { secrets } from '../client/resource-types.ts'
+import { secrets, serviceAccounts } from '../client/resource-types.ts'
 import { credentialsFor } from '../kubelet/images/credentials.ts'
 import type { Images } from '../kubelet/images/images.ts'
 import { imageNameError, isLoaded } from '../kubelet/images/names.ts'
@@ -82,16 +82,26 @@ export class Lookups {
   }
 
   async #lookUp(namespace: string, image: string, pull: boolean): Promise<LookupResult> {
-    const { images, client, nodeCredentials } = this.#deps
-    const secretName = loginSecretName(registryOf(image))
-    const login = await client.resource(secrets).get(secretName, namespace).catch(ifNotFound(undefined))
-    const credentials = credentialsFor(image, [...(login === undefined ? [] : [login]), ...(await nodeCredentials())])
+    const { images } = this.#deps
+    const credentials = await this.#credentials(namespace, image)
     if (pull && !isUploaded(image)) {
       const reason = await images.pullNow(randomUUID(), image, credentials)
       if (reason !== undefined) return { state: 'absent', reason }
     }
     const found = (await this.#here(image, credentials)) ?? (await this.#elsewhere(image))
     return found ?? { state: 'absent', reason: 'the cluster does not have it' }
+  }
+
+  /** Those that a Pod of the project would get: its stored login or else those of its account, and the machine's. */
+  async #credentials(namespace: string, image: string): Promise<readonly PullCredentials[]> {
+    const { client, nodeCredentials } = this.#deps
+    const read = (name: string): Promise<Secret | undefined> =>
+      client.resource(secrets).get(name, namespace).catch(ifNotFound(undefined))
+    const login = await read(loginSecretName(registryOf(image)))
+    const account = await client.resource(serviceAccounts).get('default', namespace).catch(ifNotFound(undefined))
+    const names = (account?.imagePullSecrets ?? []).flatMap(({ name }) => name || [])
+    const own = login === undefined ? await Promise.all(names.map(read)) : [login]
+    return credentialsFor(image, [...own.filter((secret) => secret !== undefined), ...(await nodeCredentials())])
   }
 
   async #here(image: string, credentials: readonly PullCredentials[]): Promise<LookupResult | undefined> {

@@ -90,6 +90,10 @@ describe('integration / registries', () => {
       ok(!mayGetLogin(new URL('https://other.test'), new URL('https://registry.test')))
     })
 
+    it('gives up on a registry that does not answer', async () => {
+      await rejects(read(await listen('127.0.0.1', () => undefined)), /no answer within 5 s/)
+    })
+
     it('sends no login after a redirect to another server', async () => {
       const seen: unknown[] = []
       const other = await listen('127.0.0.1', (request, response) => {

@@ -1,4 +1,4 @@
-// Limits of looking up images.
+// Limits of asking registries and credential helpers about images.
 
 /** If a registry does not answer its first request within this time, the cluster is asked instead. */
 export const firstAnswerMs = 5_000

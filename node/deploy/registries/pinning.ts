@@ -2,6 +2,8 @@
 // A service that runs without a digest, or without its image's configuration, gets them only when it restarts anyway.
 import { Slots } from '../../base/slots.ts'
 import { pods } from '../../client/resource-types.ts'
+import type { ImageConfig } from '../../images/model/config.ts'
+import { repositoryOf } from '../../images/model/names.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { Project, Service } from '../compose/types.ts'
 import { convert } from '../convert/convert.ts'
@@ -154,8 +156,17 @@ class Pinning {
     if (failure !== undefined && pullsAll && policy === 'always')
       throw pullFailed.make({ image: name, reason: failure })
     if (failure !== undefined && matters) this.#deps.warn(failureWarning(name, image, failure))
-    // While an image cannot be read, the service keeps the volumes that it has.
-    return { ...image, config: image.config ?? before.config }
+    return { ...image, config: image.config ?? this.#assumedConfig(service.name, name) }
+  }
+
+  /** While an image cannot be read, the service keeps its volumes; within one repository also the other settings. */
+  #assumedConfig(service: string, name: string): ImageConfig | undefined {
+    const deployed = deployedImage(service, this.#live)
+    if (deployed?.config === undefined) return undefined
+    const isSameRepository = repositoryOf(deployed.reference) === repositoryOf(name)
+    return isSameRepository
+      ? deployed.config
+      : { user: '', exposedPorts: [], stopSignal: '', volumes: deployed.config.volumes }
   }
 
   #lookUp(query: ImageQuery): Promise<Resolution> {

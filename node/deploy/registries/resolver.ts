@@ -139,7 +139,9 @@ export async function resolveImage(deps: ResolverDeps, query: ImageQuery): Promi
   const found = 'failure' in peer ? peer : await fetchImage(deps, query, peer)
   if ('failure' in found) {
     const advice = `; if it is private, run \`docker login ${registry}\` and \`shoal deploy --with-registry-auth\``
-    const known = pinned ?? { reference: name, pullSecret: await logins.secretName(registry) }
+    // An image that was never read stays with its tag, which the nodes go on resolving as before.
+    const known =
+      pinned?.config !== undefined ? pinned : { reference: name, pullSecret: await logins.secretName(registry) }
     return { ...known, failure: found.failure + (found.isRefusal ? advice : '') }
   }
   const reference = withDigest(name, found.digest)

@@ -1,6 +1,5 @@
-// The request with which `shoal deploy` asks a peer what the name of an image stands for. Below a namespace:
-//
-//   POST images/lookup    repeated while the answer is `working`; older versions answer 405
+// The request with which `shoal deploy` asks a peer what the name of an image stands for: POST images/lookup, below a
+// namespace. It is repeated while the answer is `working`. Older versions answer 405.
 import type { ImageConfig } from './config.ts'
 
 /** The last part of the request's path. */

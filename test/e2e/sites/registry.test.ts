@@ -23,9 +23,12 @@ describe('e2e / sites / registry', function () {
   let cluster: TestCluster
   let registry: DockerRegistry
 
-  async function shoal(args: readonly string[], expectedStatus = 0): Promise<string> {
-    const own = { SHOAL_HOME: join(laptop, 'home'), KUBECONFIG: cluster.kubeconfig, DOCKER_CONFIG: laptop }
-    const result = await run('env', ['-C', folder, launcher, ...args], { ...builder, ...own }, undefined, 380_000)
+  /** With `typed`, it runs in a terminal. */
+  async function shoal(args: readonly string[], expectedStatus = 0, typed?: string): Promise<string> {
+    const own = { SHOAL_HOME: join(laptop, 'home'), KUBECONFIG: cluster.kubeconfig, DOCKER_CONFIG: laptop, CI: '' }
+    const words = [launcher, ...args]
+    const command = typed === undefined ? words : ['script', '-qec', `'${words.join("' '")}'`, '/dev/null']
+    const result = await run('env', ['-C', folder, ...command], { ...builder, ...own }, typed, 380_000)
     const output = result.stderr + result.stdout
     process.stdout.write(output.replaceAll(/^(?=.)/gm, '        '))
     equal(result.status, expectedStatus)
@@ -85,6 +88,7 @@ describe('e2e / sites / registry', function () {
 
   it('pulls private images by the digest of their index, also where only the node reaches the registry', async () => {
     const digest = await push('1')
+    match(await shoal(['deploy', 'queue'], 0, 'yes\n'), /Store yours \(ann\)[^]*stored the login of ann/)
     doesNotMatch(await shoal(['deploy', '--with-registry-auth']), /cannot read/)
     equal(await imageOf('queue'), `${registry.host}/private/app@${digest}`)
     equal(await imageOf('inner'), `${nodeOnly}/private/app@${digest}`)
