@@ -98,9 +98,9 @@ describe('e2e / sites / registry', function () {
   })
 
   it('takes a newer image only with --pull, goes back to the earlier one, and keeps the VOLUME', async () => {
-    rmSync(join(laptop, 'config.json'))
+    writeFileSync(join(laptop, 'config.json'), '{}')
     await push('2')
-    match(await shoal(['deploy']), /is up to date/)
+    match(await shoal(['deploy', 'queue', 'inner']), /is up to date/)
     await shoal(['deploy', 'queue', 'inner', '--pull'])
     equal(await versionAndKey(), '2 kept')
     equal(await inside('inner', 'echo $VERSION'), '2')
@@ -118,7 +118,7 @@ describe('e2e / sites / registry', function () {
     match(await shoal(['backup', backups, '--volumes', ...sealed]), /with 2 built or loaded images/)
     const first = blobs()
     // The schedule's first backup replaces that one, and is the one that is restored.
-    await shoal(['backup', backups, '--volumes', '--every', '1d', '--keep', '1', ...sealed])
+    await shoal(['backup', backups, '--volumes', '--every', '1d', '--keep', '1', '--on-peers', ...sealed])
     deepEqual(blobs(), first)
   })
 
