@@ -34,11 +34,14 @@ function filesOf(environment: Environment): readonly string[] {
   ].filter((file) => file !== undefined)
 }
 
-/** The key for exactly this registry. Keys may be URLs. */
+/** The key for exactly this host. Keys may be URLs or have a path; the plain name is preferred. */
 function keyOf(config: Json, section: string, registry: string): string | undefined {
   const hostOf = (key: string): string =>
-    key.replace(/^https?:\/\/([^/]*).*$/, '$1').replace(/^(index|registry-1)\.docker\.io$/, 'docker.io')
-  return Object.keys(objectIn(config, section)).find((key) => hostOf(key).toLowerCase() === registry.toLowerCase())
+    key.replaceAll(/^https?:\/\/|\/.*$/g, '').replace(/^(index|registry-1)\.docker\.io$/, 'docker.io')
+  const keys = Object.keys(objectIn(config, section)).filter(
+    (key) => hostOf(key).toLowerCase() === registry.toLowerCase(),
+  )
+  return keys.toSorted((a, b) => a.length - b.length)[0]
 }
 
 /** Parses a text with passwords. The parser's own message would quote it. Throws loginUnreadable. */
@@ -84,18 +87,24 @@ async function askHelper(config: Json, registry: string, env: Environment): Prom
   return username === '<token>' ? tokenLogin(password, registry) : { username, password }
 }
 
-/** The user's login for a registry, if there is one. Throws loginUnreadable. */
+async function loginByFile(file: string, registry: string, environment: Environment): Promise<Login | undefined> {
+  const bytes = await readFile(file)
+    .catch(expecting(['ENOENT', 'ENOTDIR'], undefined))
+    .catch((error: unknown) => {
+      throw loginUnreadable.make({ registry, reason: messageOf(error) }, error)
+    })
+  if (bytes === undefined) return undefined
+  const config = parseLogins(savedText(bytes), file, registry)
+  return (await askHelper(config, registry, environment)) ?? loginIn(config, registry)
+}
+
+/** The user's login for a registry, if there is one. Throws loginUnreadable if a file fails and no other has one. */
 export async function readLocalLogin(registry: string, environment: Environment): Promise<Login | undefined> {
+  const failures: unknown[] = []
   for (const file of filesOf(environment)) {
-    const bytes = await readFile(file)
-      .catch(expecting(['ENOENT', 'ENOTDIR'], undefined))
-      .catch((error: unknown) => {
-        throw loginUnreadable.make({ registry, reason: messageOf(error) }, error)
-      })
-    if (bytes === undefined) continue
-    const config = parseLogins(savedText(bytes), file, registry)
-    const login = (await askHelper(config, registry, environment)) ?? loginIn(config, registry)
+    const login = await loginByFile(file, registry, environment).catch((error: unknown) => void failures.push(error))
     if (login !== undefined) return login
   }
+  if (failures.length > 0) throw failures[0]
   return undefined
 }

@@ -134,7 +134,10 @@ class Repository {
     const parameter = (name: string): string => new RegExp(`\\b${name}="?([^",]*)`, 'i').exec(challenge)?.[1] ?? ''
     const service = new URL(parameter('realm'))
     if (login !== undefined && !mayGetLogin(service, this.#base))
-      throw this.#failure(`it wants your login sent to another host, ${service.origin}`, true)
+      throw this.#failure(
+        `it wants your login sent to another host, ${service.origin}; to allow that, give the service account "default" imagePullSecrets`,
+        true,
+      )
     service.searchParams.set('service', parameter('service'))
     service.searchParams.set('scope', `repository:${this.#path}:pull`)
     const answer = this.#jsonOf(await this.#follow(service, basic))

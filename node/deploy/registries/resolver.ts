@@ -138,11 +138,12 @@ export async function resolveImage(deps: ResolverDeps, query: ImageQuery): Promi
   if ('failure' in peer && renewsLogins && mayChange) await logins.offer(registry)
   const found = 'failure' in peer ? peer : await fetchImage(deps, query, peer)
   if ('failure' in found) {
+    const lacksLogin = found.isRefusal && (!renewsLogins || (await logins.local(registry)) === undefined)
     const advice = `; if it is private, run \`docker login ${registry}\` and \`shoal deploy --with-registry-auth\``
     // An image that was never read stays with its tag, which the nodes go on resolving as before.
     const known =
       pinned?.config !== undefined ? pinned : { reference: name, pullSecret: await logins.secretName(registry) }
-    return { ...known, failure: found.failure + (found.isRefusal ? advice : '') }
+    return { ...known, failure: found.failure + (lacksLogin ? advice : '') }
   }
   const reference = withDigest(name, found.digest)
   const isSame = reference === pinned?.reference

@@ -3,6 +3,7 @@ import { posix } from 'node:path'
 import { isScratchFolder, plainMount } from '../../compose/service/storage.ts'
 import type { Mount, Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
+import { mountsOf } from '../live.ts'
 import { objectName } from '../names.ts'
 import { volumeMounting } from './claims.ts'
 import type { Mounting } from './types.ts'
@@ -24,11 +25,22 @@ function declaredMounts(service: Service, converting: Converting): readonly Moun
   return [...new Map([...own, ...borrowed].map((mount) => [mount.target, mount])).values()]
 }
 
+/** Where the file gives no number, the service may have been scaled. Scaling it back must not change its volumes. */
+function hasReplicas({ name, deploy }: Service, target: string, { options }: Converting): boolean {
+  if (deploy.replicas !== undefined) return deploy.replicas > 1
+  const live = options.live
+    ?.filter((object) => object.kind === 'Deployment')
+    .find(({ metadata }) => metadata.name === objectName(name))
+  if (live === undefined) return false
+  const emptyDir = mountsOf(live).find((mount) => mount.target === target)?.volume.emptyDir
+  return (live.spec?.replicas ?? 1) > 1 || (emptyDir !== undefined && emptyDir.medium !== 'Memory')
+}
+
 function mountingOf(mount: Mount, service: Service, converting: Converting): Mounting {
   const { findings, options } = converting
-  const { mode, replicas = 1 } = service.deploy
+  const { mode } = service.deploy
   const { target, readOnly } = mount
-  if (mode !== 'global' && (replicas <= 1 || mount.lender !== undefined))
+  if (mode !== 'global' && (!hasReplicas(service, target, converting) || mount.lender !== undefined))
     return volumeMounting(mount, service, converting)
   // Adding replicas must not take away the data that the first one has written.
   if (mode !== 'global' && options.claims?.has(objectName(`${service.name}${target}`)) === true) {
@@ -37,7 +49,7 @@ function mountingOf(mount: Mount, service: Service, converting: Converting): Mou
   }
   findings.warn(
     mount.at(),
-    `the image declares the volume ${target}; each replica has its own, and loses it when its Pod is replaced`,
+    `the image declares the volume ${target}; each replica has its own, and loses it when its Pod is replaced; to keep it, name it under volumes`,
   )
   const backing = { kind: 'other', source: { emptyDir: {} }, isLasting: false, fill: 'image' } as const
   return { origin: mount.at(), target, readOnly, backing }

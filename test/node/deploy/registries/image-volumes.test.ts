@@ -42,6 +42,12 @@ describe('deploy / registries / image volumes', () => {
     deepEqual(mounts({ deploy: { replicas: 2 } }, {}, { claims: new Set(['app-srv-data']) }), [claim])
   })
 
+  it('gets no claim in a service that was scaled by hand, also after it is scaled back', () => {
+    const scaled = objectsOf({ deploy: { replicas: 3 } }, {}, { imageConfigs: undefined })
+    deepEqual(mounts({}, {}, { live: scaled }), ['/srv/data of the Pod'])
+    deepEqual(mounts({}, {}, { live: objectsOf({}, {}, { live: scaled }) }), ['/srv/data of the Pod'])
+  })
+
   it('reads the annotation of version 1, and takes a damaged one for none', () => {
     const read = (text: string) =>
       recordedConfig({

@@ -37,6 +37,14 @@ describe('deploy / registries / local logins', () => {
     await rejects(read('broken.test'), /docker-credential-missing failed/)
   })
 
+  it("goes on to another tool's file if a helper is missing, and takes a key with a path", async () => {
+    const broken = join(folder, 'auth.json')
+    writeFileSync(broken, JSON.stringify({ credsStore: 'missing' }))
+    save(JSON.stringify({ auths: { 'r.test/ann': { auth: btoa('ann:c') } } }))
+    const environment = { REGISTRY_AUTH_FILE: broken, DOCKER_CONFIG: folder, PATH: folder }
+    equal((await readLocalLogin('r.test', environment))?.username, 'ann')
+  })
+
   it('names a login that it cannot use, without quoting it', async () => {
     save('{"auths": secret}')
     await rejects(read('r.test'), /config.json is not valid JSON$/)
