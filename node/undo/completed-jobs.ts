@@ -4,6 +4,7 @@ import { has, isTrue, mapField, objectIn, objectsIn, stringIn, withFields } from
 import type { JsonObject } from '../objects/json.ts'
 import { managerLabel, serviceLabel } from '../objects/pods/projects.ts'
 import { asNew, kindOf } from '../objects/returning/as-new.ts'
+import { isDatabaseImage } from '../objects/returning/database-jobs.ts'
 import type { Left, Return } from '../objects/returning/plan.ts'
 
 /** The part of an undo's plan that creates and deletes. */
@@ -26,8 +27,9 @@ function isCompletedJob(object: JsonObject): boolean {
   return kindOf(object) === 'batch/Job' && isOfProject && isComplete
 }
 
-function hasWritableMount(job: JsonObject): boolean {
+function writesFiles(job: JsonObject): boolean {
   const containers = objectsIn(objectIn(job, 'spec', 'template', 'spec'), 'containers')
+  if (containers.some((each) => isDatabaseImage(stringIn(each, 'image')))) return false
   return containers.flatMap((each) => objectsIn(each, 'volumeMounts')).some((mount) => !isTrue(mount, 'readOnly'))
 }
 
@@ -49,7 +51,7 @@ export function withCompletedJobs<T extends Return & { readonly data?: unknown }
     returns.some(({ object }) => kindOf(object).endsWith('/NetworkPolicy') && serviceOf(object) === serviceOf(job))
   const returning = deleted
     .filter((job) => !emptied.some(({ object }) => namespaceOf(object) === namespaceOf(job)))
-    .filter((job) => wasRemoved(job) || !hasWritableMount(job))
+    .filter((job) => wasRemoved(job) || !writesFiles(job))
   const stays = (object: JsonObject): boolean =>
     isCompletedJob(object) &&
     deleted.some((job) => serviceOf(job) === serviceOf(object)) &&

@@ -1,10 +1,9 @@
 // What suggests that a deployment is a mistake: it comes from another application of the same name, or lacks the flags
 // of last time. At a terminal the command asks. A script gets a warning, and is stopped only before it replaces another
 // application.
-import { basename } from 'node:path'
 import type { Project } from '../../deploy/compose/types.ts'
 import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'
-import { isSameOrigin, settingChanges } from '../../deploy/history/sources.ts'
+import { isSameOrigin, isSamePath, settingChanges } from '../../deploy/history/sources.ts'
 import { hostsOf, isVolume, isWorkload, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { originText, type ProjectOrigin, type ProjectSource } from '../../objects/pods/project-record.ts'
 import { confirmed } from '../confirming.ts'
@@ -31,12 +30,6 @@ export interface Comparison {
 
 const ownNameAdvice = 'If that is another application, give this one a name of its own with --project-name.'
 
-/** Whether the project has its name only because its folder or its image is called so. */
-function isNamedByChance({ name, folder, source }: Project, flags: Flags): boolean {
-  const letters = (text: string): string => text.toLowerCase().replaceAll(/[^a-z0-9]/g, '')
-  return flags['project-name'] === undefined && (source === 'image' || letters(basename(folder)) === letters(name))
-}
-
 /** One concern if the project was last deployed from somewhere else. */
 export function originConcern(
   project: Project,
@@ -46,7 +39,8 @@ export function originConcern(
 ): readonly Concern[] {
   if (last === undefined || isSameOrigin(last, now)) return []
   const line = `warning: the project ${project.name} was deployed from ${originText(last)}, and this is ${originText(now)}`
-  return [{ lines: [line], asks: isNamedByChance(project, flags) ? 'everybody' : 'people' }]
+  const isIdentified = flags['project-name'] !== undefined || project.isNamed === true || isSamePath(last, now)
+  return [{ lines: [line], asks: isIdentified ? 'people' : 'everybody' }]
 }
 
 function takeoverConcern({ project, flags, draft, conversion, live, last, source }: Comparison): readonly Concern[] {

@@ -12,9 +12,11 @@ import { readRecord } from '../../deploy/history/store.ts'
 import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
 import { servicesUnwell } from '../../deploy/rollout/errors.ts'
-import { hostsOf, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
+import { hostsOf, isWorkload, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { readOtherWriters, writersIn } from '../../deploy/rollout/other-projects.ts'
 import { readOwn } from '../../deploy/rollout/ownership.ts'
+import { isStopped } from '../../deploy/rollout/stopping.ts'
+import type { ProjectSource } from '../../objects/pods/project-record.ts'
 import { ensureAccount } from '../acme/account.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
@@ -134,6 +136,18 @@ async function rollOutAndReport(
   return 0
 }
 
+/** Services that are left alone still run with the flags of last time, so those stay on record. */
+function recordedRemarks(
+  { services, remarks }: Run,
+  { inactive }: Conversion,
+  live: readonly ProjectObject[],
+  last: ProjectSource | undefined,
+): Run['remarks'] {
+  const leavesOthers = live.some((object) => isWorkload(object) && inactive.includes(serviceOf(object)))
+  if (services === undefined || last === undefined || !leavesOthers) return remarks
+  return { ...remarks, source: { ...remarks.source, settings: last.settings } }
+}
+
 async function deployTo(run: Run, connection: Connection, draft: Conversion): Promise<number> {
   const { context, flags, project, services } = run
   const { client, say, server } = connection
@@ -141,8 +155,9 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const isDiff = flags['diff'] === true
   say(isDiff ? `comparing ${namespace} with ${server}` : `deploying ${namespace} to ${server}`)
   const live = await readOwn({ client, namespace }, draft)
+  const started = live.filter((object) => !isStopped(object))
   const selected =
-    services === undefined || flags['deps'] === false ? services : withDependencies(draft, services, live)
+    services === undefined || flags['deps'] === false ? services : withDependencies(draft, services, started)
   const otherWriters = await otherWritersOf(run, connection, draft)
   const converting = { ...(await optionsAfter(run, connection, namespace, live)), live, selected, otherWriters }
   const whole = convert(project, converting)
@@ -167,7 +182,9 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
     const conversion = selectServices(final, selected, live)
     warn(context, conversion, unbuilt)
     await warnOfOlderNodes(context, connection, final)
-    return isDiff ? printDiff(run, connection, conversion) : rollOutAndReport(run, connection, conversion, live, signal)
+    if (isDiff) return printDiff(run, connection, conversion)
+    const remarks = recordedRemarks(run, conversion, live, last)
+    return rollOutAndReport({ ...run, remarks }, connection, conversion, live, signal)
   })
 }
 

@@ -12,6 +12,7 @@ import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.t
 import { requireOwnMachine, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 import { awaitData } from './backups/filling.ts'
+import { migrationNote } from './backups/notes.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
 
 /** While it reads and writes, the daemon says nothing. */
@@ -65,6 +66,7 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
     ...(hidden > 0 ? [`and ${hidden} more`] : []),
     ...notes,
     ...volumes.map((volume) => dataLine(volume, would)),
+    ...(volumes.length > 0 && !isOther ? [migrationNote] : []),
     summary,
     ...failed.map((line) => `not restored: ${line}`),
   ]

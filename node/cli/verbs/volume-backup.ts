@@ -10,6 +10,7 @@ import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
 import { askDaemon, findTarget, targetFlags } from '../target.ts'
 import type { Verb } from '../verb.ts'
+import { migrationNote } from './backups/notes.ts'
 import { gzipIfPlain } from './volumes/archive.ts'
 
 /** Without a byte; a pipe may be read slowly, and a slow disk be written slowly. */
@@ -84,6 +85,7 @@ export const volumeRestoreVerb: Verb = {
       timeoutMs: silenceMs,
     })
     context.out(`${claim} has what was saved. Start its Pods again.`)
+    context.err(migrationNote)
     return 0
   },
 }

@@ -59,7 +59,7 @@ function networksOf(service: Field): readonly string[] {
 /** The project in a merged tree. */
 function projectOf(
   tree: Tree,
-  about: Pick<Project, 'name' | 'source' | 'files'>,
+  about: Pick<Project, 'name' | 'isNamed' | 'source' | 'files'>,
   profiles: readonly string[],
   surroundings: Omit<Reading, 'root'>,
 ): Project {
@@ -133,6 +133,7 @@ function composePaths({ folder, files = [] }: ReadOptions, variables: ReadonlyMa
 /** The compose files of a project, and what is needed to load them. */
 interface ComposeFiles extends Scope {
   readonly name: string
+  readonly isNamed: boolean
   readonly paths: readonly string[]
 }
 
@@ -152,13 +153,8 @@ function findComposeFiles(options: ReadOptions, loader: Loader): ComposeFiles | 
 
   const folder = dirname(first)
   const variables = loader.variables(here, folder, envFiles)
-  const name = projectName(
-    options.name ||
-      variables.get('COMPOSE_PROJECT_NAME') ||
-      loader.name(paths, { folder, variables }) ||
-      basename(folder),
-  )
-  return { name, paths, folder, variables }
+  const given = options.name || variables.get('COMPOSE_PROJECT_NAME') || loader.name(paths, { folder, variables })
+  return { name: projectName(given || basename(folder)), isNamed: Boolean(given), paths, folder, variables }
 }
 
 /** The names of a folder's project and of the services in its own compose files, without loading the services. */
@@ -179,12 +175,12 @@ export function readProject(options: ReadOptions): Project {
   const found = findComposeFiles(options, loader)
   if (found === undefined)
     return dockerfileProject(options, envFilesOf(options), { folder: options.folder, loader, findings })
-  const { name, paths, folder, variables } = found
+  const { name, isNamed, paths, folder, variables } = found
   const tree = loader.load(paths, { folder, variables: new Map([...variables, ['COMPOSE_PROJECT_NAME', name]]) })
   const chosen = options.profiles ?? []
   const profiles = chosen.length > 0 ? chosen : listed(variables.get('COMPOSE_PROFILES'), ',')
   const files = paths.map((path) => loader.shown(path))
-  return projectOf(tree, { name, source: 'compose', files }, profiles, { folder, loader, findings })
+  return projectOf(tree, { name, isNamed, source: 'compose', files }, profiles, { folder, loader, findings })
 }
 
 /** The project that builds the folder's Dockerfile. The variables of env files that were named go to its container. */

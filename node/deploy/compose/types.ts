@@ -317,6 +317,8 @@ export type Bound =
 
 export interface Project {
   readonly name: string
+  /** Whether the name of a compose project was given, and is not just that of its folder. */
+  readonly isNamed?: boolean
   /** What it was made of. */
   readonly source: 'compose' | 'dockerfile' | 'image'
   /** Absolute; relative paths began here. */

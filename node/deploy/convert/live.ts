@@ -42,6 +42,13 @@ export function mountsOf(object: ProjectObject): readonly LiveMount[] {
   })
 }
 
+/** The one machine on which these Pods may run, if they name one. */
+export function pinnedMachine({ affinity }: PodSpec): string | undefined {
+  const [term] = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
+  const pin = term?.matchExpressions?.find(({ key, operator }) => key === 'kubernetes.io/hostname' && operator === 'In')
+  return pin?.values?.length === 1 ? pin.values[0] : undefined
+}
+
 /** The folder behind a mount: a path of the machine, or `SERVER:PATH` for NFS. Undefined for other volumes. */
 export function folderOf({ hostPath, nfs }: Omit<Volume, 'name'>, subPath = ''): string | undefined {
   if (nfs !== undefined) return `${nfs.server}:${posix.resolve('/', nfs.path, subPath)}`

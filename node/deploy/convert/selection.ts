@@ -6,7 +6,7 @@ import { type Conversion, type ProjectObject, serviceLabel, type WantedBuild } f
 
 const serviceOf = ({ metadata }: ProjectObject): string | undefined => metadata.labels?.[serviceLabel]
 
-/** The named services, the Jobs that they wait for, and those of their dependencies that are not deployed yet. */
+/** The named services, the Jobs that they wait for, and those of their dependencies that are not among `live`. */
 export function withDependencies(
   { workloads }: Conversion,
   named: readonly string[],

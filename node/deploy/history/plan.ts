@@ -1,17 +1,36 @@
 // Decides what a rollback deploys. Data does not go back, so volumes keep their settings and migrations do not run.
 // Pure.
+import { changesDatabase } from '../../objects/returning/database-jobs.ts'
+import { isWithin } from '../compose/disk.ts'
 import { folderOf, type LiveMount, mountsOf } from '../convert/live.ts'
+import { isDatabaseFolder } from '../convert/storage/databases.ts'
 import { machinePath } from '../convert/storage/machine-paths.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
 import type { Conversion, ProjectObject, Workload } from '../convert/types.ts'
-import { writesFiles } from '../rollout/jobs.ts'
+import { hasCompleted } from '../rollout/jobs.ts'
 import { hostsOf, isWorkload, serviceOf } from '../rollout/kinds.ts'
+import { asJson } from '../rollout/plan.ts'
 import type { Revision } from './revisions.ts'
 
-/** Whether a Job puts back files that a later version of it may have overwritten. */
-function restoresFiles(job: ProjectObject, live: readonly ProjectObject[]): boolean {
-  const service = serviceOf(job)
-  return writesFiles(job) && !/migrat|seed/.test(service) && live.some((object) => serviceOf(object) === service)
+const areNested = (one: string, other: string): boolean => isWithin(one, other) || isWithin(other, one)
+
+function shareStorage(one: LiveMount, other: LiveMount): boolean {
+  const claim = one.volume.persistentVolumeClaim?.claimName
+  if (claim !== undefined) return claim === other.volume.persistentVolumeClaim?.claimName
+  const [first, second] = [folderOf(one.volume), folderOf(other.volume)]
+  return first !== undefined && second !== undefined && areNested(first, second)
+}
+
+/** Whether a Job puts back files that other services use, and that a later version of it may have overwritten. */
+function restoresFiles(job: ProjectObject, { objects }: Revision, live: readonly ProjectObject[]): boolean {
+  const isDeployed = live.some((object) => serviceOf(object) === serviceOf(job))
+  if (!isDeployed || changesDatabase(asJson(job))) return false
+  const written = mountsOf(job).filter((mount) => !mount.readOnly && storageOf(mount) !== undefined)
+  const users = objects
+    .filter(({ kind }) => kind !== 'Job')
+    .flatMap(mountsOf)
+    .filter((mount) => written.some((each) => shareStorage(each, mount)))
+  return users.length > 0 && !users.some(({ target }) => isDatabaseFolder(target))
 }
 
 /**
@@ -26,7 +45,7 @@ export function planRollback(
   runsJobs: boolean,
 ): Conversion {
   const isSkipped = (object: ProjectObject): boolean =>
-    object.kind === 'Job' && !(runsJobs && restoresFiles(object, live))
+    object.kind === 'Job' && !(runsJobs && restoresFiles(object, revision, live))
   const objects = revision.objects
     .filter((object) => !isSkipped(object))
     .map((object) => onImportedVolumes(object, importsIn(live)))
@@ -38,7 +57,10 @@ export function planRollback(
   const hosts = objects.flatMap((object) =>
     hostsOf(object).map((host) => ({ host, service: serviceOf(object), ingress: object.metadata.name })),
   )
-  const inactive = revision.objects.filter(isSkipped).map(serviceOf)
+  // Without its completed Job, a task that a later revision added would run a second time at the next deployment.
+  const known = new Set(revision.objects.map(serviceOf))
+  const laterJobs = live.filter((object) => hasCompleted(object) && !known.has(serviceOf(object)))
+  const inactive = [...revision.objects.filter(isSkipped), ...laterJobs].map(serviceOf)
   return { ...names, objects, workloads, inactive, hosts, builds: [], images: [], ports: [], warnings: [] }
 }
 
@@ -49,15 +71,21 @@ function storageOf({ volume, subPath }: LiveMount): string | undefined {
   return folder !== undefined && machinePath(folder).isLasting ? folder : undefined
 }
 
-/** One line for each path at which a service keeps data now, and would find other data or none. */
-export function storageChanges({ workloads }: Conversion, live: readonly ProjectObject[]): readonly string[] {
+/** One line for each path at which a service keeps data now, and the revision would find other data or none. */
+export function storageChanges({ workloads, inactive }: Conversion, live: readonly ProjectObject[]): readonly string[] {
+  const deployed = new Set(live.filter(isWorkload).map(serviceOf))
+  const wanted = workloads.flatMap(({ object }) => mountsOf(object))
+  const returning = wanted.filter(({ service, readOnly }) => !deployed.has(service) && !readOnly)
   return live.flatMap(mountsOf).flatMap((mount) => {
     const now = storageOf(mount)
-    const workload = workloads.find(({ name }) => name === mount.service)
-    if (now === undefined || mount.readOnly || workload === undefined) return []
-    const mounts = mountsOf(workload.object)
+    if (now === undefined || mount.readOnly || inactive.includes(mount.service)) return []
+    const stays = workloads.some(({ name }) => name === mount.service)
+    const mounts = stays ? wanted.filter(({ service }) => service === mount.service) : returning
     if (mounts.some((each) => storageOf(each) === now)) return []
-    const [then = 'no volume'] = mounts.filter(({ target }) => target === mount.target).map(storageOf)
-    return [`${mount.service} would have ${then} at ${mount.target}, in place of ${now}`]
+    const line = ({ service, target }: LiveMount, then = 'no volume'): string =>
+      `${service} would have ${then} at ${target}, in place of ${now}`
+    if (stays) return [line(mount, mounts.filter(({ target }) => target === mount.target).map(storageOf)[0])]
+    // The service may have had another name, and another release of its program may mount a folder higher or lower.
+    return mounts.filter(({ target }) => areNested(target, mount.target)).map((each) => line(each, storageOf(each)))
   })
 }

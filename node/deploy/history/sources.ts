@@ -19,6 +19,13 @@ export function isSameOrigin(one: ProjectOrigin, other: ProjectOrigin): boolean 
   return one.folder === other.folder && (first.remotes.every(isLocal) || second.remotes.every(isLocal))
 }
 
+/** Whether two folders outside of Git differ at most in their machine, as in two runs of a CI job. */
+export function isSamePath(one: ProjectOrigin, other: ProjectOrigin): boolean {
+  if ('image' in one || 'image' in other || (one.repository ?? other.repository) !== undefined) return false
+  const pathOf = (folder: string): string => folder.slice(folder.indexOf(':'))
+  return pathOf(one.folder) === pathOf(other.folder)
+}
+
 /** One line for each flag that differs, such as `last time: --env-file .env.staging; now: no --env-file`. */
 export function settingChanges(last: ProjectSettings, now: ProjectSettings): readonly string[] {
   const flags = [

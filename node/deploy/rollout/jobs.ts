@@ -1,5 +1,6 @@
 // When a completed Job no longer counts as done: another version of its service has run since, and has replaced its
 // result. Pure.
+import { isDatabaseImage } from '../../objects/returning/database-jobs.ts'
 import { mountsOf } from '../convert/live.ts'
 import { machinePath } from '../convert/storage/machine-paths.ts'
 import type { ProjectObject } from '../convert/types.ts'
@@ -23,7 +24,8 @@ export function writesFiles(object: ProjectObject): boolean {
  */
 export function hasLeftResult(object: ProjectObject): boolean {
   if (object.kind !== 'Job' || object.spec?.completions === 0) return false
-  return endOf(object) !== 'failed' || writesFiles(object)
+  const image = object.spec?.template.spec?.containers[0]?.image ?? ''
+  return endOf(object) !== 'failed' || (writesFiles(object) && !isDatabaseImage(image))
 }
 
 /** Whether `job` has completed, and one of `others` is a later run of its service. */

@@ -1,19 +1,13 @@
 // Asks the cluster which folders of machines and NFS servers the other projects write.
 import { ifOutOfReach } from '../../client/errors.ts'
 import { pods } from '../../client/resource-types.ts'
-import type { Pod, PodSpec } from '../../objects/generated/core-v1.ts'
-import { folderOf, mountsOf } from '../convert/live.ts'
+import type { Pod } from '../../objects/generated/core-v1.ts'
+import { folderOf, mountsOf, pinnedMachine } from '../convert/live.ts'
 import { machinePath } from '../convert/storage/machine-paths.ts'
 import { type FolderWriter, managerLabel, type ProjectObject } from '../convert/types.ts'
 import { manager, projectOf, serviceOf } from './kinds.ts'
 import { readWorkloads } from './reading.ts'
 import type { Session } from './session.ts'
-
-function pinnedMachine({ affinity }: PodSpec): string | undefined {
-  const [term] = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
-  const pin = term?.matchExpressions?.find(({ key, operator }) => key === 'kubernetes.io/hostname' && operator === 'In')
-  return pin?.values?.length === 1 ? pin.values[0] : undefined
-}
 
 /** The folders that a workload writes. `running` tells where it is if it names no machine. Pure. */
 export function writersIn(object: ProjectObject, running: readonly Pod[] = []): readonly FolderWriter[] {

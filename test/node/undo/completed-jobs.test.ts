@@ -46,6 +46,11 @@ describe('undo / completed jobs', () => {
     deepEqual(afterUndo([job('one', files)], [job('two', files)]), ['two', 1])
   })
 
+  it('count for both versions of a database client, whose image declares a volume', () => {
+    const spec = { template: { spec: { containers: [{ image: 'postgres:17', volumeMounts: files }] } } }
+    deepEqual(afterUndo([{ ...job('one'), spec }], [job('two', files)]), ['one', 0, 'two', 1])
+  })
+
   it('go with a volume or a service that the undo removes', () => {
     deepEqual(afterUndo([job('one', files)], [job('two', files), claim]), [])
     deepEqual(afterUndo([], [job('one')]), [])

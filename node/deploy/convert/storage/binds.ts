@@ -108,6 +108,15 @@ function filesAt(path: string, converting: Converting): readonly ProjectFile[] {
   return files.map((file) => withClusterMode({ ...file, path: file.path || basename(path) }))
 }
 
+/** How a path that became a volume is sent as files. One writable mount keeps it a volume for all services. */
+function filesAdvice(root: string, converting: Converting): string {
+  const writers = converting.project.services.filter((service) =>
+    service.mounts.some((mount) => mount.source === root && writesData(mount, root, service, converting)),
+  )
+  const names = writers.map(({ name }) => name).join(', ')
+  return `add :ro to its mount in ${names} to send the files with every deployment`
+}
+
 /** A mount of `path`, which is `root` or lies in it. */
 function dataMounting(mount: Mount, path: string, root: string, converting: Converting): Mounting {
   const { findings } = converting
@@ -126,7 +135,8 @@ function dataMounting(mount: Mount, path: string, root: string, converting: Conv
       `the volume ${claim} starts empty: ${name} ${bound.reason}. \`shoal volume restore\` fills it from an archive`,
     )
   } else if (mount.isData === undefined && hasClaim(root, converting) && (files.length > 0 || bound.kind === 'large')) {
-    const remedy = 'add :ro to send them with every deployment, or `x-shoal: { data: true }` if it is data'
+    const kept = 'the volume is then unmounted, and keeps its data'
+    const remedy = `${filesAdvice(root, converting)} (${kept}), or \`x-shoal: { data: true }\` if it is data`
     findings.warn(
       mount.at(),
       `${name} is the volume ${claim}, so changes to the local files are not deployed; ${remedy}`,

@@ -4,7 +4,7 @@ import { posix } from 'node:path'
 import { isWithin } from '../../compose/disk.ts'
 import type { Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
-import { folderOf, mountsOf } from '../live.ts'
+import { folderOf, mountsOf, pinnedMachine } from '../live.ts'
 import { objectName } from '../names.ts'
 import type { FolderWriter } from '../types.ts'
 import { isDatabaseFolder } from './databases.ts'
@@ -38,7 +38,7 @@ function overlaps(own: FolderWriter, other: FolderWriter): boolean {
 }
 
 /** The machine that the service names in its constraints. */
-const pinnedMachine = ({ deploy }: Service): string | undefined =>
+const namedMachine = ({ deploy }: Service): string | undefined =>
   deploy.constraints.flatMap((constraint) => /^\s*node\.hostname\s*==\s*(\S+)/.exec(constraint)?.[1] ?? [])[0]
 
 /** The services of other projects that write `folder`, a part of it, or a folder around it. */
@@ -49,7 +49,7 @@ export function otherWriters(own: FolderWriter, { options }: Converting): readon
 /** A service of this project as the writer of a folder. */
 export function writerOf(service: Service, folder: string, target: string, { namespace }: Converting): FolderWriter {
   const image = service.baseImage ?? service.image ?? ''
-  return { namespace, service: objectName(service.name), image, folder, target, machine: pinnedMachine(service) }
+  return { namespace, service: objectName(service.name), image, folder, target, machine: namedMachine(service) }
 }
 
 /** Such as `db of the project shop`. */
@@ -67,8 +67,11 @@ export function checkSharing(service: Service, folder: string, mounting: Mountin
     if (others.length > 0) findings.warn(mounting.origin, `${folder} is shared with ${writersText(others)}. ${consent}`)
     return
   }
+  // On another machine, the same path is another folder.
+  const isNfs = !folder.startsWith('/')
   const isDeployedSo = (options.live ?? [])
     .flatMap(mountsOf)
+    .filter(({ pod }) => isNfs || pinnedMachine(pod)?.toLowerCase() === own.machine?.toLowerCase())
     .some(({ volume, subPath, readOnly }) => !readOnly && folderOf(volume, subPath) === folder)
   const danger = `${writersText(twins)} runs the same program on ${folder}, and two of them can destroy its data`
   const text = `${danger}. Use another path or a named volume. ${consent}`

@@ -5,6 +5,7 @@ import { gzipSync } from 'node:zlib'
 import { configMaps, deployments, persistentVolumeClaims, secrets } from '../../../../node/client/resource-types.ts'
 import { readRecord } from '../../../../node/deploy/history/store.ts'
 import { imagesIn } from '../../../../node/images/named.ts'
+import { stoppedKey } from '../../../../node/objects/pods/projects.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { Typing } from '../../../support/projects/typing.ts'
 
@@ -71,7 +72,7 @@ describe('cli / deploying / history', function () {
     const version = (image: string): object => ({
       migrate: { image },
       assets: { image, volumes: ['data:/www'] },
-      web: { image, ...awaiting('migrate', 'assets') },
+      web: { image, volumes: ['data:/www:ro'], ...awaiting('migrate', 'assets') },
     })
     await deploy(version('one'))
     await deploy(version('two'))
@@ -196,6 +197,22 @@ describe('cli / deploying / history', function () {
       await deploy({ ...version('one'), other: { image: 'one', expose: [80] } }, 'web')
       deepEqual(await shoal.bench.running(), ['db:one', 'web:one'])
       match(await shoal.fails('deploy web --host other=a.example.test'), /a.example.test belongs to another service/)
+    })
+
+    it('start a dependency that was stopped', async () => {
+      await deploy({ db: { image: 'one' }, web: { image: 'one', depends_on: ['db'] } })
+      const stopped = { metadata: { annotations: { [stoppedKey]: '1' } }, spec: { replicas: 0 } }
+      await shoal.bench.client.resource(deployments).patch('db', shoal.bench.namespace, stopped)
+      match((await shoal.ok('deploy web')).err, /db: was stopped, and is started again/)
+    })
+
+    it('leave the flags of the others on record', async () => {
+      shoal.bench.write('.env.staging', 'KEY=test')
+      await deploy({ db: { image: 'one' }, web: { image: 'one' } }, '--env-file .env.staging')
+      await shoal.ok('deploy db')
+      match((await shoal.ok('deploy --diff')).err, /last time: --env-file .env.staging/)
+      await shoal.ok('deploy db web')
+      doesNotMatch((await shoal.ok('deploy --diff')).err, /flags differ/)
     })
 
     it('are told from images', async () => {

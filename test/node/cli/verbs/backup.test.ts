@@ -228,6 +228,7 @@ describe('cli / verbs / backup and restore', () => {
       /shop\/orders would get its data as of .*\nshop\/logs would .* nothing newer: its peer beta is gone/,
     )
     const { status, out } = await command.ask('restore', path('home.backup'))
+    match(out.join('\n'), /does not repeat a completed migration.*shoal run/)
     deepEqual(
       [status, out.slice(-2)],
       [

@@ -50,6 +50,7 @@ describe('cli / verbs / volume backup', () => {
     writeFileSync(join(folder, 'nas/volume-default.data-1-2029-01-01T00-00-00Z.tar.gz'), 'of another claim')
     const restored = await command.ask('volume', 'restore', 'default/data', join(folder, 'nas'), '--yes')
     deepEqual([restored.status, content], [0, 'default/data: what was written'])
+    match(restored.err.join('\n'), /does not repeat a completed migration.*shoal run/)
   })
   it('leaves nothing half-written, and asks before it replaces anything', async () => {
     breaks = true

@@ -45,6 +45,13 @@ describe('deploy / convert / host folders', () => {
     match(beside(redis, redis, { live: objectsOf(redis) }), /runs the same program/)
   })
 
+  it('refuses a deployed project that moves to the machine of the other one', () => {
+    const onA = service('redis', '/srv/db:/data', on('a'))
+    const live = objectsOf(service('redis', '/srv/db:/data', on('b')))
+    for (const own of [onA, redis]) throws(() => beside(onA, own, { live }), /runs the same program/)
+    match(beside(onA, onA, { live: objectsOf(onA) }), /runs the same program/)
+  })
+
   it('says nothing of what is intended, only read, or elsewhere', () => {
     for (const [other, own] of [
       [redis, service('redis', bind('shared: true'))],

@@ -1,0 +1,63 @@
+// What a rollback runs, keeps and refuses, so that it leaves the data as it is.
+import { deepEqual } from 'node:assert/strict'
+import type { ProjectObject } from '../../../../node/deploy/convert/types.ts'
+import { planRollback, storageChanges } from '../../../../node/deploy/history/plan.ts'
+import { revisionOf } from '../../../../node/deploy/history/revisions.ts'
+import { hasLeftResult } from '../../../../node/deploy/rollout/jobs.ts'
+import { converted } from '../../../support/projects/folders.ts'
+
+const conversionOf = (services: object) =>
+  converted(JSON.stringify({ services, volumes: { old: {}, new: {} } })).conversion
+const completed = (object: ProjectObject): ProjectObject =>
+  object.kind === 'Job' ? { ...object, status: { conditions: [{ type: 'Complete', status: 'True' }] } } : object
+
+function rollback(then: object, now = then) {
+  const earlier = conversionOf(then)
+  const live = conversionOf(now).objects.map(completed)
+  const plan = planRollback(earlier, revisionOf(earlier, undefined, []), live, true)
+  return { inactive: plan.inactive, changes: storageChanges(plan, live) }
+}
+
+describe('deploy / history / plan', () => {
+  const web = { image: 'app', volumes: ['old:/www'] }
+  const task = { image: 'app', volumes: ['old:/out'], deploy: { mode: 'replicated-job' } }
+
+  it('runs a Job that writes the files of another service', () => {
+    deepEqual(rollback({ web, task: { ...task, image: 'db.test:5000/seed/app:1db2' } }).inactive, [])
+    const onHost = { web: { ...web, volumes: ['/srv/a/www:/www'] }, task: { ...task, volumes: ['/srv/a:/out'] } }
+    deepEqual(rollback(onHost).inactive, [])
+  })
+
+  it('runs no Job that changes a database or shares no volume', () => {
+    for (const change of [
+      { volumes: ['/data'] },
+      { image: 'postgres:17' },
+      { image: 'flyway/flyway' },
+      { command: 'alembic upgrade head' },
+      { entrypoint: ['sh', '-c', 'cd /out\npg_restore --clean dump'] },
+    ])
+      deepEqual(rollback({ web, task: { ...task, ...change } }).inactive, ['task'], JSON.stringify(change))
+    deepEqual(rollback({ db: { image: 'mysql', volumes: ['old:/var/lib/mysql'] }, task }).inactive, ['task'])
+  })
+
+  it('does not take the volume of a failed database client for a result', () => {
+    const { objects } = conversionOf({ assets: task, schema: { ...task, image: 'postgres:17' } })
+    const status = { conditions: [{ type: 'Failed', status: 'True' }] }
+    const results = objects.flatMap((job) => (job.kind === 'Job' ? [hasLeftResult({ ...job, status })] : []))
+    deepEqual(results, [true, false])
+  })
+
+  it('keeps a completed Job that was added later', () => {
+    deepEqual(rollback({ web }, { web, task, cache: { image: 'app' } }), { inactive: ['task'], changes: [] })
+  })
+
+  it('notices that a renamed service would get other data', () => {
+    const db = { image: 'postgres:17', volumes: ['old:/var/lib/postgresql/data'] }
+    const postgres = { image: 'postgres:18', volumes: ['new:/var/lib/postgresql'] }
+    deepEqual(rollback({ db }, { postgres }).changes, [
+      'db would have the volume old at /var/lib/postgresql/data, in place of the volume new',
+    ])
+    deepEqual(rollback({ db }, { postgres: db }).changes, [])
+    deepEqual(rollback({ web }, { web, postgres }).changes, [])
+  })
+})
