@@ -115,4 +115,14 @@ describe('identity / rbac rules', () => {
       ['system:serviceaccount:ops:robot', 'system:serviceaccount:ops:robot'],
     )
   })
+
+  it('system:masters needs no binding', () => {
+    const source: RbacSource = {
+      clusterRole: () => undefined,
+      role: () => undefined,
+      clusterRoleBindings: () => [],
+      roleBindings: () => [],
+    }
+    deepEqual(authorize({ name: 'root', groups: ['system:masters'] }, getting('pods'), source).allowed, true)
+  })
 })
