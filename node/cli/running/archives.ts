@@ -1,5 +1,5 @@
-// Packs and unpacks the local side of `shoal cp`. An archive from a container is not trusted: whatever it names, nothing
-// outside the target is written, and no link leads out of it.
+// Packs and unpacks the local side of `shoal cp`. An archive from a container is not trusted: whatever it names,
+// nothing outside the target is written, and no link leads out of it.
 import { chmod, lstat, mkdir, mkdtemp, readdir, realpath, rename, rm, symlink } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { Readable } from 'node:stream'

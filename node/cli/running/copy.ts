@@ -1,5 +1,5 @@
-// `shoal cp`: copies files to and from the containers of a service, through `tar` in the container. Paths mean what they
-// mean to `docker cp`.
+// `shoal cp`: copies files to and from the containers of a service, through `tar` in the container. Paths mean what
+// they mean to `docker cp`.
 import { lstat, realpath, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { PassThrough, type Readable, Writable } from 'node:stream'

@@ -8,7 +8,7 @@ export const projectLabel = 'app.kubernetes.io/part-of'
 export const managerLabel = 'app.kubernetes.io/managed-by'
 /** On the objects and Pods of one service: the name of its workload. */
 export const serviceLabel = 'app.kubernetes.io/name'
-/** On the Job, Pod and Secret of `shoal run`: the service. They have no `managerLabel`, so no deployment prunes them. */
+/** On the Job, Pod and Secret of `shoal run`: the service. Without `managerLabel` they are not pruned. */
 export const oneOffLabel = 'shoal.dev/one-off'
 /** Set by `shoal stop`. As an annotation of a Deployment it has the number of replicas to start again. */
 export const stoppedKey = 'shoal.dev/stopped'
