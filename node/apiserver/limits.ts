@@ -64,6 +64,9 @@ export const streamBatches = 20
 export const replacedObjectsKept = 1_024
 /** A request that is not a watch or a stream ends after this long with 504. */
 export const requestTimeoutMs = 60_000
+
+/** A client may send the rest of a body for this long after its answer. Closing at once could lose that answer. */
+export const answeredBodyMs = 30_000
 /** How long a read waits for this peer to reach the version that the client has seen; then 504. */
 export const versionWaitMs = 3_000
 /** How long a linearizable read waits for a majority; then it answers from the local copy and says so. */

@@ -9,7 +9,8 @@ import type { User } from '../../identity/users.ts'
 import type { Clock } from '../../base/clock.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { Exchange } from '../exchange.ts'
-import { defaultSessionSeconds, maxSessionBodyBytes, maxSessionSeconds } from '../limits.ts'
+import { TimeLimit } from '../http/time-limit.ts'
+import { defaultSessionSeconds, maxSessionBodyBytes, maxSessionSeconds, requestTimeoutMs } from '../limits.ts'
 import type { Storage } from '../storage.ts'
 import { type Authenticator, type Bearer, sessionUserOf } from '../team/authenticator.ts'
 import { say, send, sendJson, unsigned } from './answers.ts'
@@ -43,7 +44,7 @@ export class DashboardDesk {
     this.#codes = new SignInCodes(deps)
   }
 
-  /** Serves one request below /dashboard; answers the status. Rejects when the body is too large. */
+  /** Serves one request below /dashboard; answers the status. Rejects when the body is too large or too slow. */
   async serve(exchange: Exchange, path: string): Promise<number> {
     if (path === '/dashboard') return send(exchange, 308, { location: '/dashboard/' })
     if (path === '/dashboard/session') return this.#session(exchange)
@@ -70,7 +71,7 @@ export class DashboardDesk {
     const holder = await this.#holder(exchange)
     // A session would outlive the service account whose token it was made of.
     if (holder === undefined || holder.isOwn) return say(exchange, 401, 'A code is given to who shows a client certificate, or the token of a person.')
-    const asked = Number(fieldIn(await exchange.body(maxSessionBodyBytes), 'ttlSeconds') ?? defaultSessionSeconds)
+    const asked = Number(fieldIn(await this.#body(exchange), 'ttlSeconds') ?? defaultSessionSeconds)
     const seconds = this.#secondsFor(holder, Number.isInteger(asked) && asked > 0 ? asked : defaultSessionSeconds)
     const code = await this.#codes.give({ user: sessionUserOf(holder), seconds })
     if (code === undefined) return say(exchange, 503, unsigned)
@@ -92,7 +93,7 @@ export class DashboardDesk {
     if (!isOwnPage(exchange.headers)) return say(exchange, 403, 'This is for the dashboard\'s own page. Use `shoal rollback`.')
     const holder = await this.#holder(exchange)
     if (holder === undefined) return say(exchange, 401, 'Nobody is signed in, or the session has expired.')
-    const sent = await exchange.body(maxSessionBodyBytes)
+    const sent = await this.#body(exchange)
     const { answerRollback } = await import('./rollback.ts')
     return answerRollback(this.#deps, exchange, holder, { namespace: fieldIn(sent, 'namespace'), revision: fieldIn(sent, 'revision') })
   }
@@ -128,8 +129,13 @@ export class DashboardDesk {
     }
   }
 
+  #body(exchange: Exchange): Promise<Uint8Array> {
+    const limit = new TimeLimit(this.#deps.clock, requestTimeoutMs)
+    return limit.holds(exchange.body(maxSessionBodyBytes)).finally(() => limit.end())
+  }
+
   async #begin(exchange: Exchange): Promise<number> {
-    const sent = await exchange.body(maxSessionBodyBytes)
+    const sent = await this.#body(exchange)
     const code = fieldIn(sent, 'code')
     if (typeof code === 'string') return this.#beginByCode(exchange, code)
     const token = fieldIn(sent, 'token')

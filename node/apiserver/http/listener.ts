@@ -12,8 +12,9 @@ import { dropUnsigned, judgeClient } from '../../platform/tls-clients.ts'
 import { cannotListen } from '../errors.ts'
 import { clientCertificate, connectionOf, exchangeOfHttp1, exchangeOfHttp2 } from '../exchange.ts'
 import type { Exchange } from '../exchange.ts'
-import { acceptBacklog, handshakeMostMs, idleConnectionMs, keepAliveMs } from '../limits.ts'
+import { acceptBacklog, answeredBodyMs, handshakeMostMs, idleConnectionMs, keepAliveMs } from '../limits.ts'
 import type { Connections } from './connections.ts'
+import { limitHttp1Body, limitHttp2Body } from './unfinished-bodies.ts'
 
 export interface ServingCertificate {
   /** PEM: the certificate and those that signed it. */
@@ -29,10 +30,12 @@ export interface ListenerHandlers {
   readonly accepted?: () => void
   /** The time at which clients' certificates are judged; the machine's when absent. */
   readonly nowMs?: () => number
+  /** How long a body may go on after its answer; `answeredBodyMs` when absent. */
+  readonly bodyGraceMs?: number
   readonly upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 }
 
-/** Node would end an upload after five minutes. Requests that should be short have their limit in front.ts. */
+/** Node would end an upload after five minutes. Other requests are limited in front.ts and unfinished-bodies.ts. */
 const http1Options = { keepAliveTimeout: idleConnectionMs, requestTimeout: 0, headersTimeout: 60_000 }
 
 export class Listener {
@@ -50,12 +53,19 @@ export class Listener {
       handshakeTimeout: handshakeMostMs, maxSessionMemory: 64, settings: { maxConcurrentStreams: 250, initialWindowSize: 1 << 20 },
     })
     const server = this.#server
+    const { bodyGraceMs = answeredBodyMs } = handlers
+    // Node's own refusal would keep the connection, and wait for the body.
+    server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
+      response.writeHead(417, { connection: 'close' }).end()
+    })
     server.on('request', (request: IncomingMessage, response: ServerResponse) => {
+      limitHttp1Body(request, response, bodyGraceMs)
       void handlers.serve(exchangeOfHttp1(request, response))
     })
     // Listening for `request` made Node add its compatibility layer for HTTP/2; streams are served directly instead.
     server.removeAllListeners('stream')
     server.on('stream', (stream, headers) => {
+      limitHttp2Body(stream, bodyGraceMs)
       void handlers.serve(exchangeOfHttp2(stream, headers))
     })
     server.on('upgrade', handlers.upgrade)

@@ -242,5 +242,7 @@ function refuse(socket: Duplex, error: unknown): void {
   const refusal = error instanceof ApiError ? error : internalError(messageOf(error))
   const body = Buffer.from(`${JSON.stringify(refusal.status)}\n`)
   if (socket.destroyed) return
+  // Otherwise the client could keep its own half of the connection open.
+  socket.once('finish', () => socket.destroy())
   socket.end(`HTTP/1.1 ${refusal.code} ${refusal.reason || 'Error'}\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n${body}`)
 }
