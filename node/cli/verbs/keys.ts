@@ -7,7 +7,7 @@ import { writeOwnKubeconfig } from '../machines/own-kubeconfig.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { poll } from '../polling.ts'
 import { lineProgress, type Progress, seldom } from '../progress.ts'
-import { askDaemon, findTarget, sockets, targetFlags } from '../target.ts'
+import { askDaemon, findTarget, isRemote, requireOwnMachine, sockets, targetFlags } from '../target.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 
 const pollMs = 1_000
@@ -15,6 +15,8 @@ const pollMs = 1_000
 const endTimeoutMs = 30 * 60_000
 const sayEveryMs = 60_000
 const ownTimeoutMs = 30_000
+const endsKubeconfigs =
+  "This cluster's next rotation invalidates all kubeconfigs, so get a new one there afterwards with `shoal kubeconfig`"
 
 /** What people have to make anew, one line each. */
 export function madeAnew(
@@ -64,6 +66,8 @@ export const keysRotateVerb: Verb = {
   examples: ['shoal peer remove beta && shoal keys rotate'],
   run: async (context, _args, flags) => {
     const ask = (): Promise<RotationView> => askDaemon<RotationView>(context, flags, { path: '/keys/rotation' })
+    if (isRemote(context, flags) && (await ask()).keepsKubeconfigs !== true)
+      requireOwnMachine(context, flags, 'keys rotate', endsKubeconfigs)
     await sayMadeAnew(context, flags)
     if (!(await confirmed(flags, 'keys rotate', 'keys'))) {
       context.out('Nothing was done.')

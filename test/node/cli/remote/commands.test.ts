@@ -133,6 +133,17 @@ describe('cli / remote / commands', function () {
     })
   }
 
+  it('keys rotate: needs a peer only if it would invalidate the kubeconfig', async () => {
+    const { routes } = bench.api
+    const refusalIf = (keepsKubeconfigs: boolean): Promise<string> => {
+      bench.api.routes = { ...routes, 'GET /keys/rotation': () => Promise.resolve({ keepsKubeconfigs }) }
+      return refusalOf('keys rotate --yes').finally(() => (bench.api.routes = routes))
+    }
+    match(await refusalIf(false), /SHOAL_ON_MACHINE_ONLY/)
+    ok(!events.includes('asked'))
+    match(await refusalIf(true), /the-peer/)
+  })
+
   it('commands of the API name the cluster too, if they change it', async () => {
     await bench.shoal('user', 'list')
     equal(events.length, 0)
