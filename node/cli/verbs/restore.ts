@@ -3,6 +3,7 @@
 // is there is set back.
 import { notABackup } from '../../backup/errors.ts'
 import { readBackupHead } from '../../backup/file/reader.ts'
+import type { BackupHead } from '../../backup/file/types.ts'
 import { backupPrefix, isBackupName, newestOf } from '../../backup/places/names.ts'
 import { passphraseHeader, placeHeader, type RestoredVolume, type RestoreReport } from '../../base/control.ts'
 import { sourceAt, type Naming, type Source } from '../backup-places.ts'
@@ -37,9 +38,13 @@ const namingOf = (given: string): Naming => ({
 async function passphraseOf(flags: Flags, source: Source | undefined): Promise<string | undefined> {
   const found = await passphraseInFile(flags)
   if (found !== undefined || source === undefined) return found
+  return (await headOf(source)).seal === undefined ? undefined : askPassphrase(false)
+}
+
+async function headOf(source: Source): Promise<BackupHead> {
   const content = await source.open()
   try {
-    return (await readBackupHead(content)).seal === undefined ? undefined : await askPassphrase(false)
+    return await readBackupHead(content)
   } finally {
     content.destroy()
   }
@@ -167,7 +172,8 @@ export const restoreVerb: Verb = {
     const source = given === '-' ? undefined : await sourceAt(context, given, namingOf(given))
     const passphrase = await passphraseOf(flags, source)
     if (source === undefined) return restore(context, flags, { passphrase })
-    return withSharedPlace(context, flags, { address: source.place, isWritable: false }, (place) =>
+    const cluster = async (): Promise<string> => (await headOf(source)).cluster
+    return withSharedPlace(context, flags, { address: source.place, isWritable: false, cluster }, (place) =>
       restore(context, flags, { passphrase, source, place }),
     )
   },

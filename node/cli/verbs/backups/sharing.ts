@@ -2,18 +2,20 @@
 // a command that runs outside the cluster serves its folder to them for as long as it runs.
 import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { folderNotConnected } from '../../../backup/errors.ts'
-import { FolderServer } from '../../../backup/places/client/folder-server.ts'
+import { type FolderRules, FolderServer } from '../../../backup/places/client/folder-server.ts'
 import { FolderPlace } from '../../../backup/places/folder.ts'
+import { marksAt, repositoriesFolder } from '../../../backup/places/marks.ts'
 import { clientScheme, isBucket } from '../../../backup/places/place.ts'
 import { messageOf } from '../../../base/errors.ts'
-import { isRepositoryName } from '../../../copies/api.ts'
-import { placeFields } from '../../backup-places.ts'
+import { isFolder, placeFields } from '../../backup-places.ts'
 import type { ControlRequest } from '../../control-client.ts'
 import { requestRefused } from '../../errors.ts'
 import { askDaemon, findTarget } from '../../target.ts'
 import type { CliContext, Flags } from '../../verb.ts'
+import { folderRules } from './shared-files.ts'
 
 /**
  * A peer checks and prunes a repository after its backup is complete. It is done when it has been quiet for so long.
@@ -32,12 +34,20 @@ export interface SharedPlace {
   readonly idleMs?: () => number
 }
 
-/** Whether a file in a backup folder is Shoal's. A project may have folders named `volumes` and `images` too. Pure. */
-export function isBackupFile(name: string): boolean {
-  const [, folder] = /^volumes\/([^/]+)\//.exec(name) ?? []
-  if (folder !== undefined) return folder === 'in-backups' || isRepositoryName(folder)
-  if (name.startsWith('images/')) return /^images\/shoal-\w{8}\//.test(name)
-  return /^shoal-[\w-]+\.backup$/.test(name)
+/** What a folder or bucket is shared for. */
+export interface Sharing {
+  readonly address: string
+  readonly isWritable: boolean
+  /** The id of the cluster whose files are needed. In a restore it is the one that made the backup. */
+  readonly cluster: () => Promise<string>
+}
+
+async function rulesFor(folder: FolderPlace, { isWritable, cluster }: Sharing): Promise<FolderRules> {
+  const has = (name: string): Promise<boolean> => isFolder(join(folder.address, name))
+  const hasVolumes = await has(repositoriesFolder)
+  // A backup without data beside it may be a pipe such as /dev/stdin, which `cluster` would use up.
+  if (!isWritable && !hasVolumes && !(await has('images'))) return { isWritable, isShared: () => false }
+  return folderRules(await cluster(), hasVolumes ? await marksAt(folder) : [], isWritable)
 }
 
 /** Asks the daemon that the folder is connected to. Any other refuses before it does anything. */
@@ -56,22 +66,22 @@ export async function askWithPlace<Answer>(
   }
 }
 
-/** Runs `use` while the peers can reach the folder or bucket `address`. */
+/** Runs `use` while the peers can reach the folder or bucket. */
 export async function withSharedPlace<T>(
   context: CliContext,
   flags: Flags,
-  { address, isWritable }: { readonly address: string; readonly isWritable: boolean },
+  sharing: Sharing,
   use: (place: SharedPlace) => Promise<T>,
 ): Promise<T> {
+  const { address, isWritable } = sharing
   const fields = await placeFields(context, address)
   const name = fields.to
   const access = await findTarget(context, flags)
   if (access === undefined || isBucket(address)) return use({ fields, name })
 
   const to = `${clientScheme}${hostname()}${name}`
-  const server = new FolderServer(new FolderPlace(name), { isWritable, isShared: isBackupFile }, () =>
-    performance.now(),
-  )
+  const folder = new FolderPlace(name)
+  const server = new FolderServer(folder, await rulesFor(folder, sharing), () => performance.now())
   const requests = await askDaemon<IncomingMessage>(context, flags, {
     method: 'POST',
     path: `/backup/folder?address=${encodeURIComponent(to)}`,

@@ -2,10 +2,11 @@
 // saves the file too.
 import { isBackupName } from '../../../backup/places/names.ts'
 import { isBucket } from '../../../backup/places/place.ts'
-import type { SavedReport } from '../../../base/control.ts'
+import type { ClusterStatus, SavedReport } from '../../../base/control.ts'
 import { isFolder } from '../../backup-places.ts'
 import { badArgument } from '../../errors.ts'
 import { sizeText } from '../../sizes.ts'
+import { askDaemon } from '../../target.ts'
 import type { CliContext, Flags } from '../../verb.ts'
 import { askWithPlace, withSharedPlace } from './sharing.ts'
 
@@ -58,7 +59,9 @@ export async function backUpWithVolumes(
   target: string,
   passphrase: string | undefined,
 ): Promise<number> {
-  return withSharedPlace(context, flags, { address: target, isWritable: true }, async ({ fields, name }) => {
+  const cluster = async (): Promise<string> =>
+    (await askDaemon<ClusterStatus>(context, flags, { path: '/status' })).cluster
+  return withSharedPlace(context, flags, { address: target, isWritable: true, cluster }, async ({ fields, name }) => {
     const body = { fields, passphrase, keys: flags['keys'] === true }
     const report = await askWithPlace<SavedReport>(context, flags, {
       method: 'POST',

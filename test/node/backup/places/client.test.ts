@@ -13,11 +13,14 @@ import { connectFolder } from '../../../../node/backup/places/client/client-plac
 import { FolderServer } from '../../../../node/backup/places/client/folder-server.ts'
 import { decodeMessages, encodeMessage } from '../../../../node/backup/places/client/messages.ts'
 import { FolderPlace } from '../../../../node/backup/places/folder.ts'
+import { imagesFolder } from '../../../../node/backup/places/image-lists.ts'
+import { hasSnapshot, marksAt, removeMark, saveMark } from '../../../../node/backup/places/marks.ts'
+import { backupName } from '../../../../node/backup/places/names.ts'
 import { openPlace } from '../../../../node/backup/places/place.ts'
 import { placeSecretFor } from '../../../../node/backup/state/place-secrets.ts'
-import { isBackupFile } from '../../../../node/cli/verbs/backups/sharing.ts'
+import { folderRules } from '../../../../node/cli/verbs/backups/shared-files.ts'
 
-const name = 'shoal-a.backup'
+const name = backupName('a', 0)
 const notAllowed = /does not allow/
 
 describe('backup / places / client', function () {
@@ -28,9 +31,10 @@ describe('backup / places / client', function () {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  async function connect(isWritable = true) {
+  async function connect(isWritable = true, cluster = 'a') {
     const address = `client://laptop${folder}`
-    const server = new FolderServer(new FolderPlace(folder), { isWritable, isShared: isBackupFile }, () => 0)
+    const local = new FolderPlace(folder)
+    const server = new FolderServer(local, folderRules(cluster, await marksAt(local), isWritable), () => 0)
     const serving = server.serve(connectFolder(address, server.replies))
     return { server, serving, place: await openPlace(address, {}) }
   }
@@ -60,6 +64,45 @@ describe('backup / places / client', function () {
     }
     for (const below of ['', 'volumes', 'volumes/db', 'images']) await rejects(place.removeBelow(below), notAllowed)
     deepEqual([await place.list(''), await place.listBelow('volumes'), await place.folders('volumes')], [[], [], []])
+  })
+
+  /** Saves the files of a backup with one volume and one image, as a peer of that cluster. */
+  async function backUp(cluster: string) {
+    const { place, server, serving } = await connect(true, cluster)
+    const mark = { backup: backupName(cluster, 0), repository: `${cluster.repeat(16)}-1-0`, snapshot: 'cd' }
+    const data = [`volumes/${mark.repository}/snapshots/cd`, imagesFolder(cluster) + 'e'.repeat(64)]
+    for (const file of [...data, mark.backup]) await place.save(file, Readable.from([Buffer.from(cluster)]))
+    await saveMark(place, mark)
+    server.replies.destroy()
+    await serving
+    return { mark, data }
+  }
+
+  it("keeps other clusters' backups from the peer", async () => {
+    const other = await backUp('b')
+    const own = await backUp('a')
+    const { place } = await connect()
+    for (const file of [...other.data, other.mark.backup]) {
+      await rejects(place.open(file), notAllowed)
+      await rejects(place.save(file, Readable.from([])), notAllowed)
+      await rejects(place.remove(file), notAllowed)
+    }
+    for (const below of ['volumes/in-backups', `volumes/${other.mark.repository}`, 'images/shoal-b'])
+      await rejects(place.removeBelow(below), notAllowed)
+    await rejects(removeMark(place, other.mark), notAllowed)
+    await rejects(saveMark(place, { ...other.mark, backup: name }), notAllowed)
+    deepEqual(await marksAt(place), [own.mark])
+    deepEqual(await place.folders('volumes'), [own.mark.repository])
+  })
+
+  it('gives a restore the volumes and images of the cluster that made the backup, and no backup file', async () => {
+    const other = await backUp('a')
+    const { mark, data } = await backUp('b')
+    const { place } = await connect(false, 'b')
+    ok(await hasSnapshot(place, { repository: mark.repository, id: mark.snapshot }))
+    equal((await place.list(imagesFolder('b'))).length, 1)
+    for (const file of data) equal(String(await buffer(await place.open(file))), 'b')
+    for (const file of [...other.data, other.mark.backup, mark.backup]) await rejects(place.open(file), notAllowed)
   })
 
   it('lets a restore change nothing', async () => {
