@@ -9,8 +9,7 @@ import type { User } from '../../identity/users.ts'
 import type { Clock } from '../../base/clock.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { Exchange } from '../exchange.ts'
-import { TimeLimit } from '../http/time-limit.ts'
-import { defaultSessionSeconds, maxSessionBodyBytes, maxSessionSeconds, requestTimeoutMs } from '../limits.ts'
+import { defaultSessionSeconds, maxSessionBodyBytes, maxSessionSeconds } from '../limits.ts'
 import type { Storage } from '../storage.ts'
 import { type Authenticator, type Bearer, sessionUserOf } from '../team/authenticator.ts'
 import { say, send, sendJson, unsigned } from './answers.ts'
@@ -44,7 +43,7 @@ export class DashboardDesk {
     this.#codes = new SignInCodes(deps)
   }
 
-  /** Serves one request below /dashboard; answers the status. Rejects when the body is too large or too slow. */
+  /** Serves one request below /dashboard; answers the status. Rejects when the body is too large. */
   async serve(exchange: Exchange, path: string): Promise<number> {
     if (path === '/dashboard') return send(exchange, 308, { location: '/dashboard/' })
     if (path === '/dashboard/session') return this.#session(exchange)
@@ -71,7 +70,7 @@ export class DashboardDesk {
     const holder = await this.#holder(exchange)
     // A session would outlive the service account whose token it was made of.
     if (holder === undefined || holder.isOwn) return say(exchange, 401, 'A code is given to who shows a client certificate, or the token of a person.')
-    const asked = Number(fieldIn(await this.#body(exchange), 'ttlSeconds') ?? defaultSessionSeconds)
+    const asked = Number(fieldIn(await exchange.body(maxSessionBodyBytes), 'ttlSeconds') ?? defaultSessionSeconds)
     const seconds = this.#secondsFor(holder, Number.isInteger(asked) && asked > 0 ? asked : defaultSessionSeconds)
     const code = await this.#codes.give({ user: sessionUserOf(holder), seconds })
     if (code === undefined) return say(exchange, 503, unsigned)
@@ -93,7 +92,7 @@ export class DashboardDesk {
     if (!isOwnPage(exchange.headers)) return say(exchange, 403, 'This is for the dashboard\'s own page. Use `shoal rollback`.')
     const holder = await this.#holder(exchange)
     if (holder === undefined) return say(exchange, 401, 'Nobody is signed in, or the session has expired.')
-    const sent = await this.#body(exchange)
+    const sent = await exchange.body(maxSessionBodyBytes)
     const { answerRollback } = await import('./rollback.ts')
     return answerRollback(this.#deps, exchange, holder, { namespace: fieldIn(sent, 'namespace'), revision: fieldIn(sent, 'revision') })
   }
@@ -129,13 +128,8 @@ export class DashboardDesk {
     }
   }
 
-  #body(exchange: Exchange): Promise<Uint8Array> {
-    const limit = new TimeLimit(this.#deps.clock, requestTimeoutMs)
-    return limit.holds(exchange.body(maxSessionBodyBytes)).finally(() => limit.end())
-  }
-
   async #begin(exchange: Exchange): Promise<number> {
-    const sent = await this.#body(exchange)
+    const sent = await exchange.body(maxSessionBodyBytes)
     const code = fieldIn(sent, 'code')
     if (typeof code === 'string') return this.#beginByCode(exchange, code)
     const token = fieldIn(sent, 'token')

@@ -176,7 +176,7 @@ export class Front {
     const { path, info, trail } = served
     let release: (() => void) | undefined
     try {
-      if (isDashboard(path)) return await this.#dashboard.serve(exchange, path)
+      if (isDashboard(path)) return await this.#dashboard.serve(withBodyInTime(exchange, this.#deps.clock), path)
       const { real, user } = await this.#users(exchange, served)
       refuseProxied(exchange.headers, info)
       if (isLongRunning(info)) release = this.#deps.openStreams.guard(real, (why) => this.#refuse(exchange, unauthorized(why), path))
@@ -357,6 +357,15 @@ function formsOf(info: RequestInfo): Forms {
   // What is no stored kind has no columns. That is said before anything is done, as in the reference.
   if (reviewOf(info.group, info.version, info.resource) !== undefined || subresourceOf(info.group, info.resource, info.subresource) !== undefined) return 'plain'
   return info.name === '' && info.verb !== 'create' ? 'lists' : 'objects'
+}
+
+/** The same exchange, whose body fails with 504 unless it arrives within the time of an ordinary request. */
+function withBodyInTime(exchange: Exchange, clock: Clock): Exchange {
+  const body: Exchange['body'] = (limitBytes, arrived) => {
+    const limit = new TimeLimit(clock, requestTimeoutMs)
+    return limit.holds(exchange.body(limitBytes, arrived)).finally(() => limit.end())
+  }
+  return { ...exchange, body }
 }
 
 function bodyOf(exchange: Exchange, arrived: (sizeBytes: number) => void): Body {
