@@ -58,7 +58,7 @@ export function commandsPage(verbs: readonly Verb[]): string {
     table(['command', 'what it does'], index),
     '`shoal --version` prints the version.',
     `## ${targetHeading}`,
-    'Most commands ask a running daemon through its control socket. These flags say which one:',
+    'Most commands ask a running daemon, through a kubeconfig or its control socket. These flags say which one:',
     flagTable(targetFlags),
     ...shown.map(section),
   ]
