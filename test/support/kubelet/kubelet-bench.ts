@@ -23,6 +23,9 @@ export const testOptions = (folder: string): KubeletOptions => ({
   systemReserved: [], evictionHard: [], evictionTransitionSeconds: 300, podMaxPids: 0,
 })
 
+/** Real time, which says nothing about the kubelet: some conditions lie hundreds of steps of the manual clock ahead. */
+const patienceMs = 50_000
+
 export class KubeletBench {
   readonly clock = new ManualClock()
   readonly api = new FakeApi({ clock: this.clock })
@@ -120,7 +123,7 @@ export class KubeletBench {
     return eventually(what, async () => {
       this.clock.advance(stepMs)
       return holds(await this.pod(name))
-    })
+    }, patienceMs)
   }
 
   ready(name: string): Promise<unknown> {
