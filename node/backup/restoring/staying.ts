@@ -3,6 +3,7 @@
 import { isTrue, objectsIn, stringIn, valueIn } from '../../objects/access.ts'
 import { apiBalancer, apiService } from '../../objects/api-services.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { oneOffLabel } from '../../objects/pods/projects.ts'
 import { allocatorName, managedByLabel, ownServiceCidr } from '../../objects/services/service-ranges.ts'
 
 /** What an object's key in the state says of it. */
@@ -72,6 +73,8 @@ export function staysAway({ resource, namespace, name }: Place, object: JsonObje
   }
   // It was on its way out.
   if (valueIn(object, 'metadata', 'deletionTimestamp') !== undefined) return 'ended'
+  // A command of `shoal run` that was in progress would start again.
+  if (valueIn(object, 'metadata', 'labels', oneOffLabel) !== undefined) return 'ended'
   const manager = controllerOf(object)
   // What a Pod has for itself goes with it: another Pod gets another.
   if (resource === 'core/pods' ? manager !== undefined : manager?.kind === 'Pod') return 'cluster'

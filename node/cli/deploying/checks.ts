@@ -5,26 +5,10 @@ import { ApiError, ifOutOfReach } from '../../client/errors.ts'
 import { nodes } from '../../client/resource-types.ts'
 import type { Conversion } from '../../deploy/convert/types.ts'
 import { lookupName } from '../../images/model/lookup.ts'
-import { takenText } from '../../ingress/model/hosts/route-claims.ts'
 import { imagesPath, platformsName } from '../../images/model/upload.ts'
 import { comeBackSetting, oneLineSetting } from '../../copies/api.ts'
 import { lonePublicMachine } from '../../objects/node-address.ts'
 import { oneLineWarning } from '../../objects/volumes/fencing.ts'
-import { claimsIn } from '../../why/ingress.ts'
-import { explained } from '../why/reading.ts'
-import { hostTaken } from './errors.ts'
-
-/**
- * Throws SHOAL_HOST_TAKEN if another namespace gets the requests for a host. A user who may not see that is not held
- * up.
- */
-export async function checkHosts(client: Client, { namespace, hosts }: Conversion): Promise<void> {
-  const claims = hosts.length === 0 ? undefined : await explained(client, claimsIn)
-  for (const { host } of hosts) {
-    const keeper = claims?.keeperOf({ host, path: '/', match: 'prefix', port: 0, namespace })
-    if (keeper !== undefined) throw hostTaken.make({ text: takenText({ host }, keeper) })
-  }
-}
 
 /** One warning for each volume that asks to come back by itself, and would not from the only public machine. */
 export async function comeBackWarnings(client: Client, { objects }: Conversion): Promise<readonly string[]> {

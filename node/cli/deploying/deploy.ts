@@ -13,7 +13,7 @@ import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotati
 import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
 import { servicesUnwell } from '../../deploy/rollout/errors.ts'
 import { hostsOf, isWorkload, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
-import { readOtherWriters, writersIn } from '../../deploy/rollout/other-projects.ts'
+import { checkHosts, readOtherWriters, writersIn } from '../../deploy/rollout/other-projects.ts'
 import { readOwn } from '../../deploy/rollout/ownership.ts'
 import { isStopped } from '../../deploy/rollout/stopping.ts'
 import type { ProjectSource } from '../../objects/pods/project-record.ts'
@@ -21,7 +21,7 @@ import { ensureAccount } from '../acme/account.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { addressesOf, notesOf } from './addresses.ts'
-import { checkHosts, comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
+import { comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
 import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
 import { readEntrances } from './entrances.ts'
@@ -167,7 +167,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   if (await isOlderCluster(client, namespace)) context.err(olderClusterWarning)
   for (const warning of await comeBackWarnings(client, unbuilt)) context.err(warning)
   if (selected !== undefined && flags['host'] !== undefined) checkHostsStay(whole, selected, live)
-  await checkHosts(client, unbuilt)
+  await checkHosts(connection, unbuilt)
   checkAnnotations(unbuilt, live)
   const { source: last } = await readRecord({ client, namespace })
   const concerns = concernsOf({ ...run, draft, conversion: unbuilt, live, last, source: run.remarks.source })

@@ -11,7 +11,6 @@ import { badArgument } from '../errors.ts'
 import { plainLine } from '../pod-words.ts'
 import { table } from '../table.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
-import { checkHosts } from './checks.ts'
 import { lostHostWarnings } from './concerns.ts'
 import { withConnection } from './connection.ts'
 import { projectNamespace } from './project-name.ts'
@@ -74,12 +73,11 @@ export function runRollback(
   }
   return withConnection(context, flags, async (connection) => {
     const live = await readDeployed(connection.client, namespace)
-    const check = async (conversion: Conversion): Promise<void> => {
-      await checkHosts(connection.client, conversion)
+    const onPlanned = (conversion: Conversion): void => {
       for (const warning of lostHostWarnings(conversion, live)) context.err(warning)
     }
     const { revision, conversion, hasChanged, unwell } = await untilInterrupted(connection, (signal) =>
-      rollBack(namespace, deployDeps(context, connection, signal), { ...options, check }),
+      rollBack(namespace, deployDeps(context, connection, signal), { ...options, onPlanned }),
     )
     const left = new Set(conversion.objects.map(keyOf))
     for (const warning of lostAnnotations(live.filter((object) => !left.has(keyOf(object))))) context.err(warning)

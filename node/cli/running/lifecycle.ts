@@ -14,7 +14,7 @@ import type { Failure } from '../../deploy/rollout/rollout.ts'
 import { deployDeps, untilInterrupted } from '../deploying/watching.ts'
 import { badArgument } from '../errors.ts'
 import { type CliContext, type FlagLists, type Flags, secondsFlag } from '../verb.ts'
-import { maxReplicas, withProject } from './project.ts'
+import { maxReplicas, type ProjectConnection, withProject } from './project.ts'
 
 const maxTimeoutSeconds = 86_400
 
@@ -52,6 +52,31 @@ function optionsOf(flags: Flags): LifecycleOptions {
   }
 }
 
+/** Makes the change under the project's lock. Throws if a service does not get ready. */
+export function applyChange(
+  context: CliContext,
+  project: ProjectConnection,
+  change: Change,
+  options: LifecycleOptions = {},
+): Promise<void> {
+  return untilInterrupted(project, async (signal) => {
+    const sessionWith = (keepLock?: () => Promise<void>): ProjectSession => ({
+      ...project,
+      checkpoint: async () => {
+        if (signal.aborted) throw deployInterrupted.make({ aftermath: 'the cluster completes the changes made so far' })
+        await keepLock?.()
+      },
+    })
+    const failures =
+      options.isDryRun === true
+        ? await change(sessionWith(), options)
+        : await withLock(sessionWith(), project.holder, (keep) => change(sessionWith(keep), options))
+    for (const { workload } of failures) await deployDeps(context, project, signal).explain(workload)
+    const [first] = failures
+    if (first !== undefined) throw serviceNotRunning.make({ service: first.workload.service, reason: first.reason })
+  })
+}
+
 /** Answers the exit status. */
 export function runLifecycle(
   operation: Operation,
@@ -62,26 +87,10 @@ export function runLifecycle(
 ): Promise<number> {
   const change = changeOf(operation, args)
   const options = optionsOf(flags)
-  return withProject(context, flags, lists, (project) =>
-    untilInterrupted(project, async (signal) => {
-      const sessionWith = (keepLock?: () => Promise<void>): ProjectSession => ({
-        ...project,
-        checkpoint: async () => {
-          if (signal.aborted)
-            throw deployInterrupted.make({ aftermath: 'the cluster completes the changes made so far' })
-          await keepLock?.()
-        },
-      })
-      const failures =
-        options.isDryRun === true
-          ? await change(sessionWith(), options)
-          : await withLock(sessionWith(), project.holder, (keep) => change(sessionWith(keep), options))
-      for (const { workload } of failures) await deployDeps(context, project, signal).explain(workload)
-      const [first] = failures
-      if (first !== undefined) throw serviceNotRunning.make({ service: first.workload.service, reason: first.reason })
-      const note = notes[operation]
-      if (note !== undefined) context.err(note)
-      return 0
-    }),
-  )
+  return withProject(context, flags, lists, async (project) => {
+    await applyChange(context, project, change, options)
+    const note = notes[operation]
+    if (note !== undefined && options.isDryRun !== true) context.err(note)
+    return 0
+  })
 }

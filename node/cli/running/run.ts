@@ -6,8 +6,10 @@ import { ApiError } from '../../client/errors.ts'
 import { literal } from '../../deploy/convert/environment.ts'
 import { recordedConfig } from '../../deploy/convert/image-record.ts'
 import { podSpecOf } from '../../deploy/convert/live.ts'
+import { objectName } from '../../deploy/convert/names.ts'
 import { aloneLabel } from '../../deploy/convert/placement.ts'
 import type { WorkloadObject } from '../../deploy/convert/types.ts'
+import { startServices, stoppedDependencies } from '../../deploy/operating/lifecycle.ts'
 import { oneOffJob, type VolumeAccess } from '../../deploy/operating/one-off-job.ts'
 import {
   containerOf,
@@ -43,6 +45,7 @@ import {
 } from '../streams/wrapper.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
 import { asUser, ownStreams } from './commands.ts'
+import { applyChange } from './lifecycle.ts'
 import { OneOffRun } from './one-off.ts'
 import { type ProjectConnection, textFlag, withProject } from './project.ts'
 import { type RunRequest, runRequest } from './run-request.ts'
@@ -126,8 +129,9 @@ function jobOf(plan: Plan, wrapper: Wrapper | undefined): Job {
   ]
   const prefix = shells.length === 0 ? [] : [...shells.map(literal), ...restoringVariables(plan)]
   const stdin = wrapper !== undefined || streams?.stdin !== undefined
+  const name = textFlag(flags, 'name')
   return oneOffJob(object, {
-    name: textFlag(flags, 'name') ?? `${serviceOf(object)}-run-${randomBytes(3).toString('hex')}`,
+    name: name === undefined ? `${serviceOf(object)}-run-${randomBytes(3).toString('hex')}` : objectName(name),
     container: {
       command: program.command && [...prefix, ...program.command],
       args: program.args,
@@ -249,14 +253,13 @@ export function runRun(context: CliContext, args: readonly string[], flags: Flag
         flag: `--user ${userName}`,
         reason: "the image's entrypoint is unknown; give a number, or --entrypoint",
       })
+    const stopped = flags['deps'] === false ? [] : await stoppedDependencies(project, all, object)
+    if (stopped.length > 0) await applyChange(context, project, (session) => startServices(session, stopped, {}))
     const volumes = flags['share-volumes'] === true ? 'shared' : await volumeAccessOf(project, object, request)
     if (volumes === 'read-only')
       context.err(
         `The volumes are read-only here, since ${service} is using them. To write, stop it first, or pass --share-volumes.`,
       )
-    const stopped = all.filter((other) => other !== object && isStopped(other)).map(serviceOf)
-    if (stopped.length > 0 && flags['deps'] !== false)
-      context.err(`These services stay stopped: ${stopped.join(', ')}.`)
     const plan = { request, flags, object, program, volumes, streams }
     try {
       return await untilInterrupted(project, (signal) => carryOut(context, project, plan, signal))

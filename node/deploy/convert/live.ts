@@ -1,6 +1,8 @@
 // Reads from converted or live objects what their Pods run and mount. Pure.
 import { posix } from 'node:path'
 import type { PodSpec, PodTemplateSpec, Volume } from '../../objects/generated/core-v1.ts'
+import { stoppedKey } from '../../objects/pods/projects.ts'
+import { objectName } from './names.ts'
 import { type ProjectObject, serviceLabel } from './types.ts'
 
 /** A mount of a service's own container. */
@@ -53,4 +55,19 @@ export function pinnedMachine({ affinity }: PodSpec): string | undefined {
 export function folderOf({ hostPath, nfs }: Omit<Volume, 'name'>, subPath = ''): string | undefined {
   if (nfs !== undefined) return `${nfs.server}:${posix.resolve('/', nfs.path, subPath)}`
   return hostPath === undefined ? undefined : posix.resolve('/', hostPath.path, subPath)
+}
+
+type DeploymentObject = Extract<ProjectObject, { readonly kind: 'Deployment' }>
+
+/** The Deployment of a service, by its name in the compose file. */
+export const liveDeployment = (
+  live: readonly ProjectObject[] | undefined,
+  service: string,
+): DeploymentObject | undefined =>
+  live?.filter((object) => object.kind === 'Deployment').find(({ metadata }) => metadata.name === objectName(service))
+
+/** The replicas that it runs or, after `shoal stop`, will run again. */
+export function runningReplicas({ metadata, spec }: DeploymentObject): number {
+  const replicas = spec?.replicas ?? 1
+  return replicas > 0 ? replicas : Number(metadata.annotations?.[stoppedKey]) || 0
 }

@@ -2,9 +2,11 @@
 // that no request fails, unless the two cannot run side by side.
 import type { Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
+import { liveDeployment, runningReplicas, templateOf } from './live.ts'
 import { isMentioned } from './mentions.ts'
 import type { Exposure } from './network/exposure.ts'
 import { looksLikeTask } from './one-off.ts'
+import { aloneLabel } from './placement.ts'
 import { isDatabaseServer } from './storage/databases.ts'
 import type { Storage } from './storage/mounts.ts'
 
@@ -48,13 +50,29 @@ function obstacleOf(service: Service, exposure: Exposure, storage: Storage): str
   return undefined
 }
 
+/** A deployment keeps replicas that were set by hand, but only one of them could start with the volume. */
+function refuseIfScaled(service: Service, { findings, options }: Converting): void {
+  if (service.deploy.replicas !== undefined || service.deploy.mode !== 'replicated') return
+  if (options.selected?.includes(service.name) === false) return
+  const live = liveDeployment(options.live, service.name)
+  if (live === undefined || templateOf(live)?.metadata?.labels?.[aloneLabel] !== undefined) return
+  const replicas = runningReplicas(live)
+  if (replicas <= 1) return
+  const remedy = `run \`shoal scale ${service.name}=1\` first, or set deploy.replicas if they can share their files`
+  findings.refuse(
+    service.at('volumes'),
+    `the service is scaled to ${replicas} replicas, which would all write to the same volume; ${remedy}`,
+  )
+}
+
 /** For a service that keeps running. */
 export function replacementOf(
   service: Service,
   exposure: Exposure,
   storage: Storage,
-  { findings }: Converting,
+  converting: Converting,
 ): Replacement {
+  const { findings } = converting
   const { order, replicas = 1, maxReplicasPerNode, gpus } = service.deploy
   const obstacle = obstacleOf(service, exposure, storage)
   if (obstacle !== undefined && order === 'start-first') {
@@ -68,6 +86,7 @@ export function replacementOf(
   }
   // Replicas share their volume anyway.
   const ownsData = storage.keepsData && replicas <= 1 && order !== 'start-first'
+  if (ownsData || storage.isDatabase) refuseIfScaled(service, converting)
   if (ownsData && obstacle === undefined && order === undefined && exposure.site !== undefined) {
     const remedy = 'if two Pods can share its volumes for a moment, say deploy.update_config.order: start-first'
     findings.warn(

@@ -5,6 +5,7 @@ import type { Conversion, ProjectObject } from '../convert/types.ts'
 import { checkAnnotations } from '../rollout/annotations.ts'
 import { type DeployDeps, type Deployed, deployUnderLock, underLock } from '../rollout/deploy.ts'
 import { keyOf, projectOf, serviceOf } from '../rollout/kinds.ts'
+import { checkHosts } from '../rollout/other-projects.ts'
 import { readObjects } from '../rollout/reading.ts'
 import type { Session } from '../rollout/session.ts'
 import { deployedProject } from '../rollout/undeploy.ts'
@@ -24,8 +25,8 @@ export interface RollbackOptions {
   readonly runsJobs?: boolean
   /** Whether the revision may mount other volumes than those that the services write now. */
   readonly acceptsOtherData?: boolean
-  /** Throws if the revision must not be deployed. */
-  readonly check?: (conversion: Conversion) => Promise<void>
+  /** Called when the checks have passed, before anything changes. */
+  readonly onPlanned?: (conversion: Conversion) => void
 }
 
 /** How a rollback has ended. */
@@ -73,7 +74,8 @@ export async function rollBack(
     const changes = storageChanges(conversion, live)
     if (changes.length > 0 && !acceptsOtherData) throw revisionUsesOtherData.make({ revision: number, changes })
     checkAnnotations(conversion, live)
-    await options.check?.(conversion)
+    await checkHosts(session, conversion)
+    options.onPlanned?.(conversion)
 
     session.say(`rolling ${namespace} back to revision ${number}`)
     for (const job of revision.objects.filter((object) => object.kind === 'Job' && !present.has(keyOf(object)))) {

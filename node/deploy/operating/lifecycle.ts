@@ -34,7 +34,10 @@ export interface LifecycleOptions {
 }
 
 /** Each after its dependencies, of which only those among `objects` count. A project without history has no order. */
-async function inOrder(session: Session, objects: readonly WorkloadObject[]): Promise<readonly Workload[]> {
+async function inOrder(
+  session: Pick<Session, 'client' | 'namespace'>,
+  objects: readonly WorkloadObject[],
+): Promise<readonly Workload[]> {
   const current = (await readRecord(session)).revisions.at(-1)
   const revision = current && (await readRevision(session, current.number).catch(ifOutOfReach(undefined)))
   const known = (revision?.services ?? []).filter(({ name }) => objects.some((object) => serviceOf(object) === name))
@@ -58,21 +61,39 @@ async function livingPods(session: ProjectSession, object: WorkloadObject): Prom
   return (await readPods(session, [object])).filter((pod) => !isPodTerminal(pod))
 }
 
-/** A grace period cannot be made longer afterwards, so this comes before a controller deletes the Pods. */
+/** The Pod's grace period that leaves its container `graceSeconds` after the stop signal. */
+function gracePeriodOf({ spec }: Pod, graceSeconds: number): number {
+  const drainSeconds = graceSeconds === 0 ? 0 : (spec?.containers[0]?.lifecycle?.preStop?.sleep?.seconds ?? 0)
+  // Zero would remove the object while its container still runs.
+  return Math.max(1, graceSeconds + drainSeconds)
+}
+
+/** A grace period can only be shortened afterwards, so a longer one must be set before a controller deletes the Pods. */
 async function deletePods(
   { client, namespace }: Session,
   doomed: readonly Pod[],
   graceSeconds: number | undefined,
 ): Promise<void> {
-  for (const { metadata, spec } of doomed) {
-    const drainSeconds = graceSeconds === 0 ? 0 : (spec?.containers[0]?.lifecycle?.preStop?.sleep?.seconds ?? 0)
-    // Zero would remove the object while its container still runs.
-    const options = graceSeconds === undefined ? {} : { gracePeriodSeconds: Math.max(1, graceSeconds + drainSeconds) }
+  for (const pod of doomed) {
+    const options = graceSeconds === undefined ? {} : { gracePeriodSeconds: gracePeriodOf(pod, graceSeconds) }
     await client
       .resource(pods)
-      .delete(metadata.name ?? '', namespace, options)
+      .delete(pod.metadata.name ?? '', namespace, options)
       .catch(ifNotFound(undefined))
   }
+}
+
+/** Applies the timeout to the Pods that their controller has begun to stop, which keeps the update order. */
+async function shortenGracePeriods(
+  session: ProjectSession,
+  objects: readonly WorkloadObject[],
+  graceSeconds: number | undefined,
+): Promise<void> {
+  if (graceSeconds === undefined) return
+  const stopping = (await readPods(session, objects)).filter(
+    (pod) => (pod.metadata.deletionGracePeriodSeconds ?? 0) > gracePeriodOf(pod, graceSeconds),
+  )
+  await deletePods(session, stopping, graceSeconds)
 }
 
 async function stopOne(
@@ -172,6 +193,22 @@ export async function startServices(
   return writeAndWait(session, workloads, start, options)
 }
 
+/** The stopped servers that a service depends on, directly or through others. Schedules stay suspended. */
+export async function stoppedDependencies(
+  session: Pick<Session, 'client' | 'namespace'>,
+  all: readonly WorkloadObject[],
+  dependent: WorkloadObject,
+): Promise<readonly string[]> {
+  const stopped = all.filter((object) => object !== dependent && object.kind !== 'CronJob' && isStopped(object))
+  if (stopped.length === 0) return []
+  const workloads = await inOrder(session, all)
+  const needed = new Set(workloads.filter(({ object }) => object === dependent))
+  for (const { dependsOn } of needed) {
+    for (const other of workloads) if (dependsOn.some(({ service }) => service === other.service)) needed.add(other)
+  }
+  return [...needed].filter(({ object }) => stopped.includes(object)).map(({ name }) => name)
+}
+
 function withDependents(all: readonly Workload[], chosen: readonly WorkloadObject[]): readonly WorkloadObject[] {
   const restarted = new Map<string, WorkloadObject>()
   for (const { service, object, dependsOn } of all) {
@@ -194,17 +231,27 @@ export async function restartServices(
   const chosen = options.withDependents === false ? named : withDependents(await inOrder(session, all), named)
   const workloads = await inOrder(session, chosen)
   if (options.isDryRun === true) return preview(session, workloads, 'restarted')
+  const { graceSeconds } = options
   const annotations = { 'kubectl.kubernetes.io/restartedAt': microTimestamp(session.clock.wallMs()) }
   const restart = async (object: WorkloadObject): Promise<void> => {
     if (isDown(object)) return patch(session, object, startPatch(object))
     if (object.kind === 'CronJob') return
-    if (options.graceSeconds !== undefined) {
+    if (graceSeconds !== undefined) {
       const replicas = (await livingPods(session, object)).filter((pod) => !isOneOff(pod))
-      await deletePods(session, replicas, options.graceSeconds)
+      const needMoreTime = replicas.filter(
+        (pod) => gracePeriodOf(pod, graceSeconds) > (pod.spec?.terminationGracePeriodSeconds ?? 0),
+      )
+      await deletePods(session, needMoreTime, graceSeconds)
     }
     await patch(session, object, { spec: { template: { metadata: { annotations } } } })
   }
-  return writeAndWait(session, workloads, restart, options)
+  const checkpoint = async (): Promise<void> => {
+    await session.checkpoint()
+    await shortenGracePeriods(session, chosen, graceSeconds)
+  }
+  const failures = await writeAndWait({ ...session, checkpoint }, workloads, restart, options)
+  await shortenGracePeriods(session, chosen, graceSeconds)
+  return failures
 }
 
 function whyNotScalable(object: WorkloadObject, replicas: number): string | undefined {

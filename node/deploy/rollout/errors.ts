@@ -95,3 +95,10 @@ export const folderStillUsed = defineError<{ readonly folder: string; readonly s
     `${folder} cannot become a volume while these services keep using it: ${services.join(', ')}`,
   remedy: 'Deploy the whole project, with the profiles of these services. Nothing was changed.',
 })
+
+export const hostTaken = defineError<{ readonly text: string }>({
+  code: 'SHOAL_HOST_TAKEN',
+  message: ({ text }) => `the project would get no requests. ${text}`,
+  remedy:
+    'Choose another host, or first take this one from the other project: `shoal undeploy`, or deploy that with --no-host. Nothing was changed.',
+})

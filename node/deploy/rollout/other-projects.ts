@@ -1,10 +1,12 @@
-// Asks the cluster which folders of machines and NFS servers the other projects write.
+// Asks the cluster which folders of machines and NFS servers the other projects write, and which hosts they serve.
 import { ifOutOfReach } from '../../client/errors.ts'
+import { findHostConflict } from '../../client/host-conflicts.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { folderOf, mountsOf, pinnedMachine } from '../convert/live.ts'
 import { machinePath } from '../convert/storage/machine-paths.ts'
-import { type FolderWriter, managerLabel, type ProjectObject } from '../convert/types.ts'
+import { type Conversion, type FolderWriter, managerLabel, type ProjectObject } from '../convert/types.ts'
+import { hostTaken } from './errors.ts'
 import { manager, projectOf, serviceOf } from './kinds.ts'
 import { readWorkloads } from './reading.ts'
 import type { Session } from './session.ts'
@@ -35,4 +37,13 @@ export async function readOtherWriters({
   return workloads
     .filter((object) => projectOf(object) !== undefined && object.metadata.namespace !== namespace)
     .flatMap((object) => writersIn(object, items))
+}
+
+/** Throws SHOAL_HOST_TAKEN if another namespace gets the requests for a host, and the user may see that. */
+export async function checkHosts(
+  { client, clock }: Pick<Session, 'client' | 'clock'>,
+  { namespace, hosts }: Conversion,
+): Promise<void> {
+  const text = await findHostConflict(client, clock, namespace, hosts)
+  if (text !== undefined) throw hostTaken.make({ text })
 }

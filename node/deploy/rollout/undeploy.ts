@@ -2,7 +2,8 @@
 // there.
 import type { Client } from '../../client/client.ts'
 import { ifNotFound, ifOutOfReach } from '../../client/errors.ts'
-import { namespaces } from '../../client/resource-types.ts'
+import { jobs, namespaces } from '../../client/resource-types.ts'
+import { oneOffLabel } from '../../objects/pods/projects.ts'
 import { managerLabel, type ProjectObject } from '../convert/types.ts'
 import type { DeployDeps } from './deploy.ts'
 import { notDeployed } from './errors.ts'
@@ -29,6 +30,19 @@ export async function readDeployed(client: Client, namespace: string): Promise<r
   return (await readObjects({ client, namespace })).filter((object) => projectOf(object) === project)
 }
 
+/** Some Jobs of `shoal run` have no owner. Their Pods keep a claim from being deleted, even after they have ended. */
+async function removeOneOffJobs(session: Session): Promise<void> {
+  const { client, namespace } = session
+  const { items } = await client.resource(jobs).list({ namespace, labelSelector: oneOffLabel })
+  const objects = items.map(({ metadata: { name = '' }, spec }): ProjectObject => ({
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name },
+    spec,
+  }))
+  await remove(session, objects)
+}
+
 /** Of its volumes only the claims named in `volumes` are deleted. Answers the names of those that stay. */
 export function undeploy(
   namespace: string,
@@ -44,6 +58,7 @@ export function undeploy(
     const claims = objects.filter(isVolume)
     const doomed = claims.filter(({ metadata }) => volumes.includes(metadata.name))
     await markFinished(session)
+    await removeOneOffJobs(session)
     await prune(
       session,
       objects.filter((object) => !isVolume(object)),

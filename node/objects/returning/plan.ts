@@ -3,6 +3,7 @@
 // the other, and tells `withOwners` which uids they got.
 import { has, objectsIn, stringIn } from '../access.ts'
 import type { JsonObject } from '../json.ts'
+import { oneOffLabel } from '../pods/projects.ts'
 import { asNew, kindOf } from './as-new.ts'
 import { returnClaim, released } from './volumes.ts'
 
@@ -133,6 +134,7 @@ function staysAway(object: JsonObject): string | 'cluster' | undefined {
   if (ofCluster.has(kind) || (kind === '/ConfigMap' && nameOf(object) === 'kube-root-ca.crt')) return 'cluster'
   if (!ofManagers.has(kind)) return undefined
   if (objectsIn(object, 'metadata', 'ownerReferences').some((owner) => owner['controller'] === true)) return 'cluster'
+  if (has(object, 'metadata', 'labels', oneOffLabel)) return 'a command of `shoal run` never runs a second time'
   return hasEnded(object) ? 'it had ended, and would run again' : undefined
 }
 

@@ -51,7 +51,7 @@ export const runVerb: Verb = {
     ['--cap-drop <capability>', 'drop a Linux capability; may be repeated'],
     ['--pull <policy>', 'when the node pulls the deployed image: always, missing or never'],
     ['--quiet-pull', 'show no progress of the pull (always on)'],
-    ['--no-deps', 'do not mention stopped services; they are never started'],
+    ['--no-deps', 'do not start the stopped services that it depends on'],
     ['--share-volumes', "allow writing to a running database's volumes; a second server on them destroys the data"],
     ...projectFlags,
   ],

@@ -56,7 +56,7 @@ export const restartVerb: Verb = {
   changes: true,
   flags: [
     ['--no-deps', 'do not restart the services that have depends_on.restart'],
-    ['-t, --timeout <seconds>', 'stop all replicas at once, and kill them after this time'],
+    ['-t, --timeout <seconds>', 'kill the containers after this time (default: stop_grace_period)'],
     waitFlag,
     ...changeFlags,
   ],

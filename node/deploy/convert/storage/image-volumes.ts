@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import { isScratchFolder, plainMount } from '../../compose/service/storage.ts'
 import type { Mount, Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
-import { mountsOf } from '../live.ts'
+import { liveDeployment, mountsOf, runningReplicas } from '../live.ts'
 import { objectName } from '../names.ts'
 import { volumeMounting } from './claims.ts'
 import type { Mounting } from './types.ts'
@@ -28,12 +28,10 @@ function declaredMounts(service: Service, converting: Converting): readonly Moun
 /** Where the file gives no number, the service may have been scaled. Scaling it back must not change its volumes. */
 function hasReplicas({ name, deploy }: Service, target: string, { options }: Converting): boolean {
   if (deploy.replicas !== undefined) return deploy.replicas > 1
-  const live = options.live
-    ?.filter((object) => object.kind === 'Deployment')
-    .find(({ metadata }) => metadata.name === objectName(name))
+  const live = liveDeployment(options.live, name)
   if (live === undefined) return false
   const emptyDir = mountsOf(live).find((mount) => mount.target === target)?.volume.emptyDir
-  return (live.spec?.replicas ?? 1) > 1 || (emptyDir !== undefined && emptyDir.medium !== 'Memory')
+  return runningReplicas(live) > 1 || (emptyDir !== undefined && emptyDir.medium !== 'Memory')
 }
 
 function mountingOf(mount: Mount, service: Service, converting: Converting): Mounting {

@@ -165,6 +165,8 @@ describe('backup / restoring / guards', () => {
       ['discovery.k8s.io/endpointslices/default/kubernetes', {}],
       ['networking.k8s.io/servicecidrs/more', {}],
       ['networking.k8s.io/ipaddresses/a', {}],
+      ['batch/jobs/shop/task', {}],
+      ['batch/jobs/shop/web-run', { metadata: { labels: { 'shoal.dev/one-off': 'web' } } }, 'ended'],
     ] as const) {
       equal(staysAway(placeOf(`/registry/${key}`), object), expected, key)
     }

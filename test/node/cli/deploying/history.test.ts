@@ -45,6 +45,16 @@ describe('cli / deploying / history', function () {
     doesNotMatch(JSON.stringify(await readRecord(bench)), /hunter2|aHVudGVyM/)
   })
 
+  it('does not return to a host that another project has taken', async () => {
+    const site = { web: { image: 'one', 'x-shoal': { host: 'moved.example.test', port: 80 } } }
+    await deploy(site)
+    await deploy({ web: { image: 'two' } })
+    const { namespace } = shoal.bench
+    shoal.bench.next()
+    await deploy(site)
+    match(await shoal.fails(`rollback -p ${namespace}`), /SHOAL_HOST_TAKEN/)
+  })
+
   it('finds the project of a folder whose variables are missing', async () => {
     await deploy({ web: { image: 'one' } })
     shoal.compose({ web: { image: '${IMAGE:?}', env_file: 'gone.env' } })

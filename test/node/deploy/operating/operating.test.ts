@@ -3,6 +3,8 @@ import { deepEqual, equal, ok, throws } from 'node:assert/strict'
 import type { WorkloadObject } from '../../../../node/deploy/convert/types.ts'
 import { needsExclusiveAccess } from '../../../../node/deploy/operating/writers.ts'
 import { isStopped, startPatch } from '../../../../node/deploy/rollout/stopping.ts'
+import { oneOffLabel } from '../../../../node/objects/pods/projects.ts'
+import { planReturn } from '../../../../node/objects/returning/plan.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { converted } from '../../../support/projects/folders.ts'
 
@@ -45,6 +47,13 @@ describe('deploy / operating', () => {
     )
     equal(needsExclusiveAccess(workloadOf({ image: 'postgres:17' }), ['sh']), true)
     equal(needsExclusiveAccess(workloadOf({ volumes, deploy: { replicas: 2 } }), []), false)
+  })
+
+  it('an undo brings back an unfinished Job, but not one of `shoal run`', () => {
+    const returning = (labels: Record<string, string>): number =>
+      planReturn([{ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'task', labels } }], () => undefined).returns
+        .length
+    deepEqual([returning({}), returning({ [oneOffLabel]: 'app' })], [1, 0])
   })
 
   it('a stopped Deployment starts with the replicas of the file, or else with those that it had', () => {
