@@ -68,7 +68,10 @@ function gracePeriodOf({ spec }: Pod, graceSeconds: number): number {
   return Math.max(1, graceSeconds + drainSeconds)
 }
 
-/** A grace period can only be shortened afterwards, so a longer one must be set before a controller deletes the Pods. */
+/** A grace period can only be shortened afterwards, so a longer one must be set before a controller deletes the Pod. */
+const getsMoreTime = (pod: Pod, graceSeconds: number | undefined): boolean =>
+  graceSeconds !== undefined && gracePeriodOf(pod, graceSeconds) > (pod.spec?.terminationGracePeriodSeconds ?? 0)
+
 async function deletePods(
   { client, namespace }: Session,
   doomed: readonly Pod[],
@@ -106,13 +109,14 @@ async function stopOne(
   // A migration or a scheduled run is left to finish.
   const affected = async (): Promise<readonly Pod[]> =>
     (await livingPods(session, object)).filter((pod) => !isTask || isOneOff(pod))
-  const direct = (await affected()).filter((pod) => isOneOff(pod) || graceSeconds !== undefined)
+  const direct = (await affected()).filter((pod) => isOneOff(pod) || getsMoreTime(pod, graceSeconds))
   await deletePods(session, direct, graceSeconds)
   if (object.kind !== 'Job' && replicasOf(object) !== 0) await patch(session, object, stopPatch(object))
   const untilMs =
     clock.bootMs() + removalMs + (graceSeconds ?? podSpecOf(object)?.terminationGracePeriodSeconds ?? 0) * 1000
   for (let [left] = await affected(); left !== undefined; [left] = await affected()) {
     if (clock.bootMs() > untilMs) throw objectStays.make({ namespace, object: `pod/${left.metadata.name}` })
+    await shortenGracePeriods(session, [object], graceSeconds)
     await pause(session)
   }
   const isFinishing = isTask && (await livingPods(session, object)).length > 0
@@ -236,13 +240,10 @@ export async function restartServices(
   const restart = async (object: WorkloadObject): Promise<void> => {
     if (isDown(object)) return patch(session, object, startPatch(object))
     if (object.kind === 'CronJob') return
-    if (graceSeconds !== undefined) {
-      const replicas = (await livingPods(session, object)).filter((pod) => !isOneOff(pod))
-      const needMoreTime = replicas.filter(
-        (pod) => gracePeriodOf(pod, graceSeconds) > (pod.spec?.terminationGracePeriodSeconds ?? 0),
-      )
-      await deletePods(session, needMoreTime, graceSeconds)
-    }
+    const direct = (await livingPods(session, object)).filter(
+      (pod) => !isOneOff(pod) && getsMoreTime(pod, graceSeconds),
+    )
+    await deletePods(session, direct, graceSeconds)
     await patch(session, object, { spec: { template: { metadata: { annotations } } } })
   }
   const checkpoint = async (): Promise<void> => {

@@ -38,10 +38,11 @@ describe('cli / running / lifecycle', function () {
     deepEqual((await client.resource(jobs).list({ namespace })).items, [])
   })
 
-  it('restart with a short timeout replaces each replica once', async () => {
+  it('with a short timeout, restart replaces each replica once and stop replaces none', async () => {
     shoal.compose({ web: { image: 'one', deploy: { replicas: 2 } } })
     await shoal.ok('deploy')
     await shoal.ok('restart -t 1')
+    await shoal.ok('stop -t 1')
     equal(shoal.started('web').length, 4)
   })
 
