@@ -1,6 +1,7 @@
-// Restores a backup into the cluster of this peer. node/backup/restoring decides about each object; here it is read, planned in portions
-// and written, many objects in one transaction. What is written is what was stored, so no rule of today refuses what was good then. Each
-// write has the state that was planned for as its condition; what others change meanwhile is planned anew. Safe to repeat.
+// Restores a backup into the cluster of this peer. node/backup/restoring decides about each object; here it is read,
+// planned in portions and written, many objects in one transaction. What is written is what was stored, so no rule of
+// today refuses what was good then. Each write has the state that was planned for as its condition; what others change
+// meanwhile is planned anew. Safe to repeat.
 import { randomUUID } from 'node:crypto'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { socketCaller } from '../../base/control.ts'
@@ -70,7 +71,10 @@ export interface RestoringParts {
   readonly ranges?: ObjectRanges | undefined
 }
 
-/** Restores a file. Throws the errors of `readBackup`, SHOAL_SECRETS_CLOSED, SHOAL_BAD_SELECTOR, SHOAL_VOLUME_DATA_MISSING, and SHOAL_RESTORE_BROKE_OFF. */
+/**
+ * Restores a file. Throws the errors of `readBackup`, SHOAL_SECRETS_CLOSED, SHOAL_BAD_SELECTOR,
+ * SHOAL_VOLUME_DATA_MISSING, and SHOAL_RESTORE_BROKE_OFF.
+ */
 export async function restoreBackup(
   parts: RestoringParts,
   content: AsyncIterable<Uint8Array>,
@@ -97,7 +101,9 @@ export async function restoreBackup(
   }
 }
 
-/** Only what people are told: an object is planned again before it is written, so that not all of them are in memory. */
+/**
+ * Only what people are told: an object is planned again before it is written, so that not all of them are in memory.
+ */
 interface Planned {
   readonly candidate: Candidate
   readonly kind: Exclude<Outcome['kind'], 'keep'>
@@ -387,7 +393,10 @@ class Restorer {
     }
   }
 
-  /** `beside` goes into the same transaction. Undefined for a Service that finds a range used up: the report names it, and the rest goes on. */
+  /**
+   * `beside` goes into the same transaction. Undefined for a Service that finds a range used up: the report names it,
+   * and the rest goes on.
+   */
   #prepared(
     candidate: Candidate,
     outcome: Exclude<Outcome, { kind: 'keep' | 'create' }>,

@@ -1,5 +1,6 @@
-// The verb that saves the cluster's objects: into a file, a pipe, a folder or a bucket, once or on a schedule. The daemon makes the bytes and
-// seals them; here they are put where people want them, whole or not at all. What is due on a schedule the peers do themselves.
+// The verb that saves the cluster's objects: into a file, a pipe, a folder or a bucket, once or on a schedule. The
+// daemon makes the bytes and seals them; here they are put where people want them, whole or not at all. What is due on
+// a schedule the peers do themselves.
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { readBackupHead } from '../../backup/file/reader.ts'
@@ -21,7 +22,10 @@ import { backUpWithVolumes, checkHoldsVolumes, imagesText } from './backups/with
 
 /** Without a byte; a pipe may be read slowly. */
 const silenceMs = 600_000
-/** The first backup of a schedule is made at once; a large one to a slow place takes long, and goes on without the command. */
+/**
+ * The first backup of a schedule is made at once; a large one to a slow place takes long, and goes on without the
+ * command.
+ */
 const firstTimeoutMs = 300_000
 const pollMs = 500
 

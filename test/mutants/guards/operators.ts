@@ -1,4 +1,5 @@
-// Finds the mutants of a source file, and rewrites the file so that each of them can be switched on (switches.ts). Pure.
+// Finds the mutants of a source file, and rewrites the file so that each of them can be switched on (switches.ts).
+// Pure.
 import { stripTypeScriptTypes } from 'node:module'
 import { type AnyNode, type BinaryExpression, parse } from 'acorn'
 import { fullAncestor } from 'acorn-walk'

@@ -1,4 +1,5 @@
-// What instrumented code calls (operators.ts): switches one mutant on, and notes which mutants would have changed a run.
+// What instrumented code calls (operators.ts): switches one mutant on, and notes which mutants would have changed a
+// run.
 
 let active: string | undefined
 let covered = new Set<string>()

@@ -1,4 +1,5 @@
-// Single decisions of a move or a recovery: what ends an attempt, and what must hold before a claim gets its new volume.
+// Single decisions of a move or a recovery: what ends an attempt, and what must hold before a claim gets its new
+// volume.
 import { deepEqual, match, ok } from 'node:assert/strict'
 import { planReplacing } from '../../../../../node/controllers/persistent-volume/replacing/plan.ts'
 import type { ReplacingView, Sibling } from '../../../../../node/controllers/persistent-volume/replacing/types.ts'
