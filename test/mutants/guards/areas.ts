@@ -8,7 +8,7 @@ import { root } from './sandbox.ts'
 /** Files are named by glob patterns. */
 export interface Area {
   readonly name: string
-  /** Names of functions may follow a file, if only those are guards. */
+  /** Names of functions may follow a file, if only those are guards. `[NAME]:TEXT` selects code with that text. */
   readonly sources: readonly string[]
   readonly tests: readonly string[]
 }
@@ -166,6 +166,69 @@ export const areas: readonly Area[] = [
       'test/node/ingress/model/ingress/*.test.ts',
     ],
   },
+  {
+    name: 'saving',
+    sources: ['node/backup/images/{restoring,saving}.ts', 'node/backup/file/writer.ts'],
+    tests: ['test/node/backup/images/images.test.ts', 'test/node/backup/file/writer.test.ts'],
+  },
+  {
+    name: 'oidc',
+    sources: ['node/identity/oidc/providers.ts isSigned isSameAddress constructor find verdict'],
+    tests: ['test/node/identity/oidc/signatures.test.ts'],
+  },
+  {
+    name: 'holders',
+    sources: ['node/copies/controller/choice.ts', 'node/copies/repository/folder-files.ts'],
+    tests: ['test/node/copies/{controller/choice,repository/folder-files}.test.ts'],
+  },
+  {
+    name: 'staging',
+    sources: [
+      'node/kubelet/volumes/instant/staging/plan.ts',
+      'node/kubelet/volumes/instant/freezing/freezer.ts whileFrozen hold:#note hold:isWhole hold:unlessAborted',
+    ],
+    tests: ['test/node/kubelet/volumes/instant/{freezing/freezer,staging/plan}.test.ts'],
+  },
+  {
+    name: 'history',
+    sources: ['node/deploy/history/store.ts', 'node/deploy/history/recording.ts append'],
+    tests: ['test/node/deploy/history/store.test.ts'],
+  },
+  {
+    name: 'confirmations',
+    sources: [
+      'node/cli/confirming.ts',
+      'node/cli/verbs/{keys,recover,undo,volume,volume-backup,volumes/deleted}.ts :confirmed(',
+    ],
+    tests: ['test/node/cli/{confirming,verbs/confirmations}.test.ts'],
+  },
+  {
+    name: 'filters',
+    sources: [
+      'node/apiserver/http/front.ts serveInTime:isPeerReading serveInTime:authorizeClient',
+      'node/apiserver/streams/upgrades.ts serve:authorize(',
+      'node/apiserver/http/front.ts guarded:isDashboard guarded:refuseProxied guarded:isLongRunning',
+      'node/apiserver/handler.ts authorize authorizeClient',
+    ],
+    tests: ['test/node/apiserver/http/filters.test.ts'],
+  },
+  {
+    name: 'dashboard',
+    sources: [
+      'node/apiserver/dashboard/desk.ts code namespaces rollBack holder session begin beginByCode beginFor show',
+    ],
+    tests: ['test/node/apiserver/dashboard/desk-guards.test.ts'],
+  },
+  {
+    name: 'undo-desk',
+    sources: ['node/undo/desk.ts undo plan hasDeletedSince statesNow since:isNamespace act'],
+    tests: ['test/node/undo/desk-guards.test.ts'],
+  },
+  {
+    name: 'restic',
+    sources: ['node/copies/restic/restic.ts init backup folderName restore forget prune check run isOfThisMachine'],
+    tests: ['test/node/copies/restic/restic.test.ts'],
+  },
 ]
 
 /** What CI mutates: some whole files of those areas. */
@@ -212,7 +275,9 @@ export function mutantsOf({ sources }: Area): readonly Mutant[] {
 }
 
 function mutantsIn(name: string, all: readonly Mutant[]): readonly Mutant[] {
-  const found = all.filter(({ id, file }) => id.startsWith(`${file} ${name}: `))
+  const [scope, text = ''] = name.split(':')
+  const start = scope === '' ? '' : `${scope}: `
+  const found = all.filter(({ id, file }) => id.startsWith(`${file} ${start}`) && id.includes(text, file.length))
   if (found.length === 0)
     throw new Error(`test/mutants/guards/areas.ts names ${name}, which has no mutants in ${all[0]?.file}`)
   return found

@@ -1,5 +1,5 @@
 // Keepers on peers in one process, in virtual time: second copies, collection, and peers that leave.
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, doesNotReject, equal, rejects } from 'node:assert/strict'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { peerHoldsImages } from '../../../node/images/errors.ts'
 import { ImageKeeper, type NamedImages } from '../../../node/images/keeper.ts'
@@ -194,5 +194,19 @@ describe('images / keeper', () => {
     const [image] = [await upload('one'), await upload('two')]
     const [other] = cluster.image('two').layers.keys()
     equal(await cluster.peer('ant').uploaded.part(image, other), undefined)
+  })
+
+  it('lets a peer leave that has only loaded images, or a broken runtime', async () => {
+    await upload('one')
+    const keeper = await keep('ant')
+    const { store } = cluster.peer('ant')
+    const own = await store.holdings()
+    const name = 'docker.io/library/loaded:1'
+    named.add(name)
+    for (const other of ['bee', 'cat']) cluster.kill(other)
+    store.holdings = async () => ({ ...own, images: own.images.map((image) => ({ ...image, name })) })
+    await doesNotReject(keeper.handOver())
+    store.holdings = () => Promise.reject(new Error('no runtime'))
+    await doesNotReject(keeper.handOver())
   })
 })

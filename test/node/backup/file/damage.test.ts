@@ -3,6 +3,9 @@
 import { Readable } from 'node:stream'
 import { zstdCompressSync } from 'node:zlib'
 import { deepEqual, doesNotThrow, equal, rejects, throws } from 'node:assert/strict'
+import crypto from 'node:crypto'
+import { syncBuiltinESMExports } from 'node:module'
+import { mock } from 'node:test'
 import { readBackup, type Reading } from '../../../../node/backup/file/reader.ts'
 import { keyOf, newSeal, sealFrame } from '../../../../node/backup/file/sealing.ts'
 import { formatVersion } from '../../../../node/backup/file/types.ts'
@@ -138,5 +141,18 @@ describe('backup / file / damage', () => {
     await rejects(withImages([imageOf(uploaded, `sha256:${'b'.repeat(64)}`)]), /another image under the name/)
     await rejects(withImages([imageOf('loaded:1', '../x')]), /has no digest/)
     await rejects(withImages([], 99), { code: 'SHOAL_BACKUP_TOO_NEW' })
+  })
+
+  it('fails if the key cannot be derived, since a file without a key is not sealed', async () => {
+    mock.method(crypto, 'scrypt', (...args: [string, Buffer, number, object, (error: Error) => void]) =>
+      args[4](new Error('out of memory')),
+    )
+    syncBuiltinESMExports()
+    try {
+      await rejects(keyOf({ salt: '', cost: 2 }, 'words'), /out of memory/)
+    } finally {
+      mock.reset()
+      syncBuiltinESMExports()
+    }
   })
 })

@@ -1,5 +1,5 @@
 // Images in a backup folder: what is written, what damage does, what is pruned, and what a restore reports.
-import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,6 +16,7 @@ import { backupName } from '../../../../node/backup/places/names.ts'
 import { thinOut } from '../../../../node/backup/places/thinning.ts'
 import type { BlobSource, ClusterImages, ImageContent } from '../../../../node/images/model/contents.ts'
 import { measureText } from '../../../../node/platform/digests.ts'
+import { rememberKeys } from '../remembered-keys.ts'
 
 const cluster = 'abcd1234'
 const passphrase = 'four words that nobody says'
@@ -63,6 +64,7 @@ function named(current: string, earlier = current): NamedImages {
 }
 
 describe('backup / images', () => {
+  rememberKeys()
   let place: FolderPlace
   beforeEach(() => {
     place = new FolderPlace(mkdtempSync(join(tmpdir(), 'shoal-backup-images-')))
@@ -133,5 +135,27 @@ describe('backup / images', () => {
     const target = new TextImages()
     await restore(target, named('first'), images)
     deepEqual([...target.images.values()], [['first', 'layer']])
+  })
+
+  it('writes nothing without images, and no layer for a cancelled backup', async () => {
+    const source = new TextImages('first')
+    deepEqual([await save(source, new NamedImages()), await largestFirst()], [{ list: [] }, []])
+    const check = () => AbortSignal.abort().throwIfAborted()
+    await rejects(saveImages(source, named('first'), { place, cluster, backup: backupOf(1), passphrase, check }), {
+      name: 'AbortError',
+    })
+    deepEqual(source.reads, [])
+  })
+
+  it('fails for a loaded image whose files are gone, but not for one that was never saved', async () => {
+    const name = 'docker.io/library/redis:latest'
+    const source = new TextImages('first')
+    source.images.set(name, ['redis'])
+    const saved = await save(source, named('first'))
+    match((await restore(new TextImages('first'), named('first'), saved)).notes.join(), /redis.* came back/)
+    for (const file of await largestFirst()) rmSync(file)
+    match((await restore(new TextImages('first'), named('first'), saved)).failed.join(), /shoal image load/)
+    const unsaved = { list: [{ name, isNeeded: true }] }
+    match((await restore(new TextImages('first'), named('first'), unsaved)).notes.join(), /shoal image load/)
   })
 })

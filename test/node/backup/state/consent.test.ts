@@ -128,7 +128,7 @@ describe('backup / state / consent', () => {
     match((await restore(lines, { withoutVolumes: true })).notes.join(), /begins empty/)
   })
 
-  it('brings data only once all peers can fill a volume', async () => {
+  it('brings data only once all peers can fill a volume, and not for a claim that somebody creates meanwhile', async () => {
     const copy = { ...makeSnapshot(1), repository: `${testKey}-1` }
     await site.hold(copy)
     const lines = [
@@ -139,6 +139,13 @@ describe('backup / state / consent', () => {
     await rejects(restore(lines), { code: 'SHOAL_VOLUMES_TOO_EARLY' })
     await agreed.commit({ conditions: [], writes: [putJson(featureLevelKey, copiesLevel)] })
     equal((await restore(lines, { namespace: 'default', isTrial: true })).volumes?.length, 1)
+
+    const send = site.api.send.bind(site.api)
+    site.api.send = async (request) => {
+      await agreed.commit({ conditions: [], writes: [putJson(claim.key, makeClaim({}, { uid: 'other' }))] })
+      return send(request)
+    }
+    match((await restore(lines)).failed.join(), /somebody made an empty one meanwhile/)
   })
 
   it('writes a claim before the owner that would make an empty one, and the schedule of backups last', async () => {

@@ -1,5 +1,5 @@
 // For which claims a restore brings data, and that their keys come along.
-import { deepEqual, equal } from 'node:assert/strict'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { BackupVolume } from '../../../../node/backup/file/types.ts'
 import { kinshipOf } from '../../../../node/backup/restoring/order.ts'
 import { placeOf } from '../../../../node/backup/restoring/staying.ts'
@@ -132,5 +132,13 @@ describe('backup / state / restoring data', () => {
       'default/data',
     ])
     deepEqual(['shoal-backup', 'other'].map(secretKey).map(isForData), [true, false])
+  })
+
+  it('does not report success if the images of the cluster cannot be opened', async () => {
+    const { data } = await restore()
+    await rejects(
+      data.restoreImages(() => Promise.reject(new Error('no runtime')), true),
+      /no runtime/,
+    )
   })
 })

@@ -1,7 +1,8 @@
 // Which peers hold the copies of a volume that lies on a.
 import { deepEqual } from 'node:assert/strict'
 import { timestamp } from '../../../../node/base/clock.ts'
-import { type ChoiceView, chooseHolders } from '../../../../node/copies/controller/choice.ts'
+import { holderPatienceTries } from '../../../../node/copies/limits.ts'
+import { type Choice, type ChoiceView, chooseHolders } from '../../../../node/copies/controller/choice.ts'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
 import type { CopyFailure } from '../../../../node/copies/model/record.ts'
 import { minuteMs, startMs } from '../../../support/copies/fixtures.ts'
@@ -21,7 +22,7 @@ const failure = (kind: CopyFailure['kind'], minutes: number): CopyFailure => ({
   since: timestamp(startMs - minutes * minuteMs),
 })
 
-function chosen(view: Partial<ChoiceView>): readonly string[] {
+function choice(view: Partial<ChoiceView>): Choice {
   const present = view.present ?? []
   return chooseHolders({
     home: 'a',
@@ -35,8 +36,9 @@ function chosen(view: Partial<ChoiceView>): readonly string[] {
     load: () => 0,
     nowMs: startMs,
     ...view,
-  }).holders
+  })
 }
+const chosen = (view: Partial<ChoiceView>): readonly string[] => choice(view).holders
 
 describe('copies / controller / choice', () => {
   it('takes other peers, as many as there are, and the least loaded first', () => {
@@ -104,5 +106,35 @@ describe('copies / controller / choice', () => {
       ['c'],
     )
     deepEqual(chosen({ present: ['b'], failures: [failure('holder', 600)], nodes: plain('a', 'b') }), ['b'])
+  })
+
+  it('begins only on a node that is ready, reachable and larger than the volume', () => {
+    const b = makeNode('b')
+    const withDisk = (bytes: string): Node => ({
+      ...b,
+      status: { ...b.status, capacity: { 'ephemeral-storage': bytes } },
+    })
+    const unready = { ...b, status: { conditions: [{ type: 'Ready', status: 'False' }] } }
+    const unreachable = { ...b, spec: { taints: [{ key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' }] } }
+    for (const node of [unready, unreachable, withDisk('5')]) deepEqual(chosen({ nodes: [node], sizeBytes: 5 }), [])
+    deepEqual(chosen({ nodes: [withDisk('6')], sizeBytes: 5 }), ['b'])
+  })
+
+  it('gives up a holder only for its own repeated failures, and only if there is another', () => {
+    const full = { ...failure('full', 0), tries: holderPatienceTries }
+    const givenUp = (view: Partial<ChoiceView>) => choice({ present: ['b'], failures: [full], ...view }).givenUp
+    deepEqual(givenUp({}), ['b'])
+    deepEqual(givenUp({ nodes: plain('a', 'b') }), [])
+    deepEqual(givenUp({ failures: [{ ...full, tries: holderPatienceTries - 1 }] }), [])
+    deepEqual(givenUp({ failures: [{ ...full, holder: 'c' }], hasCopy: () => false }), [])
+  })
+
+  it('takes a site for another only if both are known', () => {
+    deepEqual(chosen({ nodes: [inSite('c', 'far'), ...plain('a', 'b')] }), ['b'])
+    deepEqual(chosen({ nodes: [inSite('c', 'far'), inSite('a', 'home'), makeNode('b')] }), ['c'])
+  })
+
+  it('prefers a node that has a copy already', () => {
+    deepEqual(chosen({ hasCopy: (node) => node === 'c' }), ['c'])
   })
 })

@@ -115,4 +115,18 @@ describe('copies / filling / filler guards', () => {
       deepEqual(api.all<PersistentVolume>(path).map(isToBeFilled), [true])
     })
   }
+
+  it('does not go on while a report is being written, which could overwrite its answer', async () => {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const send = api.send.bind(api)
+    api.send = async (request) => {
+      if (request.method !== 'GET') await promise
+      return send(request)
+    }
+    isRefusing = true
+    await create(waiting)
+    const opened = signals.length
+    resolve()
+    equal(opened, 1)
+  })
 })

@@ -1,6 +1,5 @@
 // What a holder lets each machine do with its repositories, request by request. desk.test.ts has the ways between them.
 import { hash } from 'node:crypto'
-import { text } from 'node:stream/consumers'
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import { deepEqual, equal, ok } from 'node:assert/strict'
@@ -114,7 +113,11 @@ describe('copies / holding / rights', () => {
 
   it('saves a file only if its name is its digest', async () => {
     const saved: string[] = []
-    holder.save = async (_repository, _file, content) => void saved.push(await text(content))
+    holder.save = async (_repository, _file, content) => {
+      const chunks: Uint8Array[] = []
+      for await (const chunk of content) chunks.push(chunk)
+      saved.push(Buffer.concat(chunks).toString())
+    }
     const long = 'x'.repeat(200_000)
     const path = `${own}/data/${hash('sha256', long)}`
     deepEqual(

@@ -152,4 +152,16 @@ describe('identity / oidc / providers', () => {
       '',
     )
   })
+
+  it('learns of a key that was withdrawn while the provider was away', async () => {
+    const [providers, token] = [believing(), await provider.token()]
+    await verdict(providers, token)
+    provider.state = 'failing'
+    clock.advance(keysFreshMs)
+    equal(await verdict(providers, token), ann)
+    provider.rotate('withdrawn')
+    provider.state = 'there'
+    clock.advance(failedPauseMs)
+    await eventually('the refusal', async () => (await verdict(providers, token)).includes('no key'))
+  })
 })

@@ -1,6 +1,7 @@
 // Room on a full disk, on the fake runtime: which unused images go, and which stay.
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
+import { runtimeError } from '../../../../node/kubelet/errors.ts'
 import { ImageRemoval } from '../../../../node/kubelet/images/removal.ts'
 import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -96,5 +97,21 @@ describe('kubelet / images / removal', () => {
     clock.advance(1_000)
     runtime.listImages = () => Promise.reject(new RangeError('not now'))
     equal(await removal.look(), undefined)
+  })
+
+  it('goes on after an image that the runtime refuses to remove, but hides no other error', async () => {
+    let failure: Error = runtimeError.make({ call: 'RemoveImage', notFound: false, reason: 'busy' })
+    let tries = 0
+    runtime.removeImage = () => {
+      tries++
+      return Promise.reject(failure)
+    }
+    await removal.look()
+    clock.advance(200_000)
+    await removal.look()
+    equal(tries, 2)
+    failure = new TypeError('a bug')
+    clock.advance(200_000)
+    await rejects(removal.look(), failure)
   })
 })

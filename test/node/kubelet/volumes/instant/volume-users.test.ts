@@ -1,5 +1,9 @@
 // The last copy of a move waits for every container that runs with the volume, and for no other.
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { syncBuiltinESMExports } from 'node:module'
+import { mock } from 'node:test'
+import timers from 'node:timers/promises'
+import { stopsPatienceMs } from '../../../../../node/kubelet/volumes/instant/limits.ts'
 import { createClient } from '../../../../../node/client/client.ts'
 import { awaitStops, type UsersDeps } from '../../../../../node/kubelet/volumes/instant/volume-users.ts'
 import { FakeApi } from '../../../../support/api/fake-api.ts'
@@ -51,5 +55,20 @@ describe('kubelet / volumes / instant / volume users', () => {
     const api = new FakeApi()
     api.send = () => Promise.reject(new Error('away'))
     await rejects(isAwaited({ api }), /away/)
+  })
+
+  it('gives up in time on a Pod that does not stop', async () => {
+    let waitedMs = 0
+    mock.method(timers, 'setTimeout', async (ms: number) => {
+      waitedMs += ms
+      ok(waitedMs <= stopsPatienceMs, 'waits too long')
+    })
+    syncBuiltinESMExports()
+    try {
+      await rejects(isAwaited({ path: own.folder }), /does not stop/)
+    } finally {
+      mock.reset()
+      syncBuiltinESMExports()
+    }
   })
 })

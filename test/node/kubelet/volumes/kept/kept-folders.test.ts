@@ -37,7 +37,7 @@ describe('kubelet / volumes / kept / kept folders', () => {
         clock: { wallMs: () => ++nowMs },
         logger: silentLogger,
         volume: () => present,
-        isUsed: () => isUsed,
+        isUsed: (name) => isUsed && name === 'v',
         sizeOf: () => 500,
       },
       home,
@@ -144,6 +144,12 @@ describe('kubelet / volumes / kept / kept folders', () => {
     it('removes nothing from a roomy disk, and one folder if a write has failed there', async () => {
       haveFree(900)
       deepEqual([await kept.makeRoom(undefined), await kept.makeRoom(home), left()], [false, true, ['w']])
+    })
+
+    it('does not count a folder that is in use as freed', async () => {
+      haveFree(0)
+      isUsed = true
+      deepEqual([await kept.makeRoom(undefined), left()], [true, ['v']])
     })
 
     it('removes no more than needed, also if the disk frees its blocks late', async () => {

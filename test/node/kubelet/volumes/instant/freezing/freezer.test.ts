@@ -1,6 +1,6 @@
 // Freezing real processes by signals: they thaw whatever becomes of the work or the daemon, and starts and probes keep
 // out of the way.
-import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { deepEqual, doesNotReject, equal, ok, rejects } from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -140,5 +140,21 @@ describe('kubelet / volumes / instant / freezing / freezer', () => {
     deepEqual(await Promise.all(probes), [{ ok: true }, { ok: true }])
     ok(!(await freezer.undisturbed('main', failing)).ok)
     equal(attempts, 2)
+  })
+
+  it('looks for the containers to freeze only when none is being started', async () => {
+    let isStarted = false
+    const starting = freezer.starting(() => new Promise(setImmediate).then(() => (isStarted = true)))
+    const pods = async () => {
+      ok(isStarted)
+      return []
+    }
+    await freezer.whileFrozen({ volume: 'v', pods, run: async () => {}, signal: new AbortController().signal })
+    await starting
+  })
+
+  it('begins a new note for each freeze', async () => {
+    writeFileSync(join(folder, 'frozen'), 'thawed\n')
+    await doesNotReject(frozen(async () => {}))
   })
 })

@@ -1,10 +1,13 @@
 // What a pass copies, when a file has settled, and how much room it may take.
-import { deepEqual } from 'node:assert/strict'
+import { deepEqual, ok } from 'node:assert/strict'
 import {
   allowance,
   type Entry,
   fingerprint,
+  isFile,
+  isLinked,
   isQuiet,
+  looksAlike,
   planPass,
   unsettled,
 } from '../../../../../../node/kubelet/volumes/instant/staging/plan.ts'
@@ -68,5 +71,18 @@ describe('kubelet / volumes / instant / staging / plan', () => {
       [allowance(1_000, 1_000), allowance(200, 1_000), allowance(100, 1_000), allowance(0, 1_000)],
       [850, 50, 1, 0],
     )
+  })
+
+  it('tells files, hard links and folders apart', () => {
+    const entries = [file({}), file({ nlink: 2 }), file({ mode: 0o040755, nlink: 2 })]
+    deepEqual(entries.map(isFile), [true, true, false])
+    deepEqual(entries.map(isLinked), [false, true, false])
+  })
+
+  it('notices each difference between a copy and its original, except the size of a folder', () => {
+    for (const field of ['mode', 'uid', 'gid', 'mtimeMs', 'size'])
+      ok(!looksAlike(file({}), file({ [field]: 7 })), field)
+    ok(looksAlike(file({}), file({ ino: 7 })))
+    ok(looksAlike(file({ mode: 0o040755 }), file({ mode: 0o040755, size: 7 })))
   })
 })
