@@ -9,12 +9,16 @@ export const inCi: readonly string[] = [
   // Every user upgrades a cluster that has data in it, and cannot go back: from the released version to a restore.
   'e2e-story',
 
+  // A site on a healthy server must not go down with the other machines: a sample of `bench uptime`.
+  'e2e-uptime',
+
   // A fault in consensus loses or splits the state of the whole cluster.
   'sim',
   'mutants-sample',
   'e2e-faults',
 
   // Users deploy every day, and a newcomer whose first steps fail does not try again.
+  'e2e-running',
   'e2e-deploy',
   'e2e-start',
   'e2e-conda-compose',
