@@ -4,6 +4,7 @@ import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { migrationNote } from '../../../node/cli/verbs/backups/notes.ts'
 import type { PersistentVolumeClaim, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { report, TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -129,7 +130,7 @@ describe('e2e / volumes', function () {
     await kubectl('exec', 'first', '--', 'sh', '-c', 'echo bad > /data/file')
     match((await cluster.shoal('volume', 'restore', 'default/kept', folder, '--yes')).stderr, /is used by first/)
     await end('first')
-    equal((await cluster.shoal('volume', 'restore', 'default/kept', folder, '--yes')).stderr, `Cluster: shoal up (${cluster.home})\n`)
+    equal((await cluster.shoal('volume', 'restore', 'default/kept', folder, '--yes')).stderr, `Cluster: shoal up (${cluster.home})\n${migrationNote}\n`)
     await cluster.kubectl.ok(['apply', '-f', '-'], claimOf('again', 'dataSource: { apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: then }, '))
     await start('second', 'kept')
     await start('third', 'again')
