@@ -94,7 +94,8 @@ describe('e2e / compose / real machines', function () {
 
   it('a version that does not start makes room for the old one', async () => {
     const before = await container()
-    await machines.type('office-2', 'cp -a /root/shoal /root/broken && echo "throw new TypeError()" > /root/broken/node/daemon.ts')
+    machines.expectCrashes(/broken on purpose/)
+    await machines.type('office-2', `cp -a /root/shoal /root/broken && echo 'throw new TypeError("broken on purpose")' > /root/broken/node/daemon.ts`)
     const { status, stdout } = await machines.on('office-2', '/root/broken/shoal install 2>&1')
     equal(status, 1)
     match(stdout, /SHOAL_UPDATE_UNDONE/)

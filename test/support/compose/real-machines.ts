@@ -26,6 +26,7 @@ CMD ${JSON.stringify(['sh', '-c', begin])}
 
 export class RealMachines {
   readonly #network: string
+  readonly #provoked: RegExp[] = []
   readonly #folder = mkdtempSync('/tmp/shoal-machines-')
   readonly names: readonly string[]
 
@@ -63,11 +64,17 @@ export class RealMachines {
     return new Kubectl(file, this.#folder)
   }
 
+  /** For a test that breaks a daemon on purpose. */
+  expectCrashes(pattern: RegExp): void {
+    this.#provoked.push(pattern)
+  }
+
   async stop(): Promise<void> {
     const logs = await Promise.all(this.names.map((name) => this.on(name, 'journalctl --unit=shoal --output=cat')))
     for (const name of this.names) await tryDocker('rm', '--force', '--volumes', name)
     await tryDocker('network', 'rm', this.#network)
     rmSync(this.#folder, { recursive: true, force: true })
-    failOnCrashes(logs.flatMap(({ stdout }) => crashesIn(stdout)))
+    const crashes = logs.flatMap(({ stdout }) => crashesIn(stdout))
+    failOnCrashes(crashes.filter((crash) => !this.#provoked.some((pattern) => pattern.test(crash))))
   }
 }
