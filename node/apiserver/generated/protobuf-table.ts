@@ -233,7 +233,7 @@ EnvFromSource 1:prefix:z:string 2:configMapRef::.ConfigMapEnvSource 3:secretRef:
 EnvVar 1:name::string 2:value:z:string 3:valueFrom::.EnvVarSource
 EnvVarSource 1:fieldRef::.ObjectFieldSelector 2:resourceFieldRef::.ResourceFieldSelector 3:configMapKeyRef::.ConfigMapKeySelector 4:secretKeyRef::.SecretKeySelector 5:fileKeyRef::.FileKeySelector
 EphemeralContainer 1:::.EphemeralContainerCommon 2:targetContainerName:z:string
-EphemeralContainerCommon 1:name::string 2:image::string 3:command:r:string 4:args:r:string 5:workingDir::string 6:ports:r:.ContainerPort 19:envFrom:r:.EnvFromSource 7:env:r:.EnvVar 8:resources::.ResourceRequirements 23:resizePolicy:r:.ContainerResizePolicy 24:restartPolicy::string 25:restartPolicyRules:r:.ContainerRestartRule 9:volumeMounts:r:.VolumeMount 21:volumeDevices:r:.VolumeDevice 10:livenessProbe::.Probe 11:readinessProbe::.Probe 22:startupProbe::.Probe 12:lifecycle::.Lifecycle 13:terminationMessagePath::string 20:terminationMessagePolicy::string 14:imagePullPolicy::string 15:securityContext::.SecurityContext 16:stdin::bool 17:stdinOnce::bool 18:tty::bool
+EphemeralContainerCommon 1:name::string 2:image:z:string 3:command:r:string 4:args:r:string 5:workingDir:z:string 6:ports:r:.ContainerPort 19:envFrom:r:.EnvFromSource 7:env:r:.EnvVar 8:resources::.ResourceRequirements 23:resizePolicy:r:.ContainerResizePolicy 24:restartPolicy::string 25:restartPolicyRules:r:.ContainerRestartRule 9:volumeMounts:r:.VolumeMount 21:volumeDevices:r:.VolumeDevice 10:livenessProbe::.Probe 11:readinessProbe::.Probe 22:startupProbe::.Probe 12:lifecycle::.Lifecycle 13:terminationMessagePath:z:string 20:terminationMessagePolicy:z:string 14:imagePullPolicy:z:string 15:securityContext::.SecurityContext 16:stdin:z:bool 17:stdinOnce:z:bool 18:tty:z:bool
 EphemeralVolumeSource 1:volumeClaimTemplate::.PersistentVolumeClaimTemplate
 Event 1:metadata::k8s.io.apimachinery.pkg.apis.meta.v1.ObjectMeta 2:involvedObject::.ObjectReference 3:reason:z:string 4:message:z:string 5:source::.EventSource 6:firstTimestamp::k8s.io.apimachinery.pkg.apis.meta.v1.Time 7:lastTimestamp::k8s.io.apimachinery.pkg.apis.meta.v1.Time 8:count:z:int32 9:type:z:string 10:eventTime::k8s.io.apimachinery.pkg.apis.meta.v1.MicroTime 11:series::.EventSeries 12:action:z:string 13:related::.ObjectReference 14:reportingComponent::string 15:reportingInstance::string
 EventList 1:metadata::k8s.io.apimachinery.pkg.apis.meta.v1.ListMeta 2:items:r:.Event
@@ -613,6 +613,7 @@ ServiceReference 1:namespace::string 2:name::string 3:path::string 4:port::int32
 ValidationRule 1:rule::string 2:message:z:string 3:messageExpression:z:string 4:reason::string 5:fieldPath:z:string 6:optionalOldSelf::bool
 WebhookClientConfig 3:url::string 1:service::.ServiceReference 2:caBundle:z:bytes
 WebhookConversion 2:clientConfig::.WebhookClientConfig 3:conversionReviewVersions:r:string
+CustomResourceSubresourceStatus
 #k8s.io.apimachinery.pkg.api.resource
 Quantity 1:string::string
 QuantityValue 1:string::string

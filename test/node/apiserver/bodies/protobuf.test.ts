@@ -26,7 +26,7 @@ describe('apiserver / protobuf', () => {
     })
   }
 
-  it('reads schemas of custom resources, where a field is one of two things', () => {
+  it('reads schemas of custom resources, where a field is one of two things or has no fields', () => {
     /** A field with a length: text or an inner message; of numbers below 128. */
     const part = (number: number, ...inner: readonly (Buffer | string)[]): Buffer => {
       const value = Buffer.concat(inner.map((one) => Buffer.from(one)))
@@ -36,11 +36,11 @@ describe('apiserver / protobuf', () => {
     const type = (name: string): Buffer => part(5, name)
     const property = (name: string, ...schema: readonly Buffer[]): Buffer => part(29, part(1, name), part(2, ...schema))
     const schema = part(4, part(1, type('object'), property('list', type('array'), part(24, part(1, type('string')))), property('free', part(30, flag(1))), property('sized', part(8, part(1, '3')))))
-    const definition = part(2, part(1, 'example.com'), part(7, part(1, 'v1'), flag(2), schema))
+    const definition = part(2, part(1, 'example.com'), part(7, part(1, 'v1'), flag(2), schema, part(5, part(1))))
     const bytes = Buffer.concat([Buffer.from('k8s\0'), part(1, part(1, 'apiextensions.k8s.io/v1'), part(2, 'CustomResourceDefinition')), part(2, definition)])
     deepStrictEqual(decodeProtobuf(bytes), {
       apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition',
-      spec: { group: 'example.com', versions: [{ name: 'v1', served: true, schema: { openAPIV3Schema: { type: 'object', properties: { list: { type: 'array', items: { type: 'string' } }, free: { additionalProperties: true }, sized: { default: 3 } } } } }] },
+      spec: { group: 'example.com', versions: [{ name: 'v1', served: true, subresources: { status: {} }, schema: { openAPIV3Schema: { type: 'object', properties: { list: { type: 'array', items: { type: 'string' } }, free: { additionalProperties: true }, sized: { default: 3 } } } } }] },
     })
   })
 
