@@ -51,7 +51,7 @@ describe('e2e / installed by npm', function () {
 
   it('from a package file: up and demo', async () => {
     await must('npm', 'pack', '--silent', '--pack-destination', folder, clone)
-    const command = await install('package', join(folder, 'shoal-0.1.0.tgz'))
+    const command = await install('package', join(folder, 'shoal-0.2.0.tgz'))
     equal(existsSync(join(folder, 'package/lib/node_modules/shoal/test')), false)
     const home = freshHome()
     try {
