@@ -26,7 +26,9 @@ describe('the launcher', () => {
   let clone: string
   const put = (name: string, text = ''): void => writeFileSync(join(clone, name), text, { mode: 0o755 })
   const launch = () =>
-    promisify(execFile)(join(clone, 'shoal'), ['--version'], { env: { PATH: process.env['PATH'], SHOAL_HOME: clone } })
+    promisify(execFile)(join(clone, 'shoal'), ['--version'], {
+      env: { PATH: process.env['PATH'], SHOAL_HOME: clone, TMPDIR: clone },
+    })
 
   beforeEach(() => {
     clone = mkdtempSync(join(tmpdir(), 'shoal-launcher-'))

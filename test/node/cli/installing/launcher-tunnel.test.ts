@@ -28,7 +28,7 @@ describe('cli / installing / launcher / programs of the tunnel', () => {
     put('home/debian/usr/lib/cni/bridge', '')
     for (const name of ['containerd', 'runc', 'nft', 'ip', 'conntrack', 'socat', 'newuidmap', 'restic', 'rsync'])
       program(name)
-    for (const name of ['ls', 'timeout', 'grep', 'mkdir', 'sort'])
+    for (const name of ['ls', 'timeout', 'grep', 'mkdir', 'sort', 'rm', 'tail', 'wc'])
       symlinkSync(`/usr/bin/${name}`, join(folder, 'home/debian/usr/bin', name))
     program('id', 'echo 0')
     recorded('apt-get', 0)
@@ -38,7 +38,7 @@ describe('cli / installing / launcher / programs of the tunnel', () => {
 
   /** Runs a verb, which has to get as far as Node. */
   function launch(verb: string): { readonly calls: readonly string[]; readonly stderr: string } {
-    const env = { PATH: '/usr/bin:/bin', SHOAL_HOME: join(folder, 'home') }
+    const env = { PATH: '/usr/bin:/bin', SHOAL_HOME: join(folder, 'home'), TMPDIR: folder }
     const { stdout, stderr } = spawnSync('sh', [join(folder, 'shoal'), verb], { env, encoding: 'utf8' })
     equal(stdout, 'ran\n', stderr)
     return { calls: readFileSync(join(folder, 'calls'), 'utf8').split('\n').slice(0, -1), stderr }
@@ -46,8 +46,8 @@ describe('cli / installing / launcher / programs of the tunnel', () => {
 
   it('installs both, and never what they recommend', () => {
     const { calls, stderr } = launch('install')
-    match(calls.join('\n'), /^apt-get install .*--no-install-recommends .*wireguard-tools wireguard-go --no-download$/m)
-    match(calls.at(-1) ?? '', /^apt-get install .*--no-install-recommends .*natpmpc miniupnpc --no-download$/)
+    match(calls.join('\n'), /^apt-get install wireguard-tools wireguard-go --no-download .*--no-install-recommends/m)
+    match(calls.at(-1) ?? '', /^apt-get install natpmpc miniupnpc --no-download .*--no-install-recommends/)
     doesNotMatch(stderr, /going on without/)
   })
 
@@ -82,7 +82,7 @@ describe('cli / installing / launcher / programs of the tunnel', () => {
       deepEqual(launch('daemon').calls, [])
       match(
         launch('install').calls.at(-1) ?? '',
-        /^apt-get install .*--no-install-recommends .*restic rsync --no-download$/,
+        /^apt-get install restic rsync --no-download .*--no-install-recommends/,
       )
     })
 
@@ -107,11 +107,11 @@ describe('cli / installing / launcher / programs of the tunnel', () => {
 
     it('unpacks them for an ordinary user', () => {
       program('id', 'echo 1000')
-      program('apt-cache', 'printf "restic\\nrsync\\n"')
+      program('apt-cache', 'printf "libpopt0\\nrestic\\nrsync\\n"')
       program('dpkg-query', 'exit 1')
       program('dpkg-deb', 'for name in restic rsync; do /bin/cp "$0" "$3/usr/bin/$name"; done')
       const { calls, stderr } = launch('up')
-      deepEqual(calls.slice(1), ['apt-get download -qq restic', 'apt-get download -qq rsync'])
+      deepEqual(calls.slice(1), ['apt-get download -q restic rsync', 'apt-get download -q libpopt0'])
       doesNotMatch(stderr, /going on without/)
     })
   })
