@@ -26,6 +26,7 @@ export function daemonSetController(deps: ControllerDeps): Controller {
   return new DaemonSetController(deps)
 }
 
+const uidOf = (pod: Pod): string => pod.metadata.uid ?? ''
 const placement = (node: Node | undefined): unknown => [node?.metadata.labels, node?.spec?.taints]
 
 class DaemonSetController implements Controller {
@@ -36,6 +37,8 @@ class DaemonSetController implements Controller {
   readonly #nodes
   readonly #revisions
   readonly #events
+  /** By DaemonSet and node: the UID of the latest Pod, kept after it is gone. Losing it can only repeat a name. */
+  readonly #latestPods = new Map<string, Map<string, string>>()
 
   constructor(deps: ControllerDeps) {
     this.#deps = deps
@@ -70,7 +73,10 @@ class DaemonSetController implements Controller {
 
   async reconcile(key: string, signal: AbortSignal): Promise<WorkResult> {
     const set = this.#sets.cache.get(key)
-    if (set === undefined) return settled
+    if (set === undefined) {
+      this.#latestPods.delete(key)
+      return settled
+    }
     const pods = await claimChildren(this.#deps.client, daemonSetType, set, this.#pods)
     const revisions = await claimChildren(this.#deps.client, daemonSetType, set, this.#revisions)
     const update = await writeRevision(this.#deps.client, this.#revisions, planRevision(set, 'DaemonSet', revisions, set.status?.collisionCount ?? 0))
@@ -79,27 +85,39 @@ class DaemonSetController implements Controller {
       await this.#report(set, { ...noneYet, ...set.status, collisionCount: (set.status?.collisionCount ?? 0) + 1 })
       return { againAfterMs: 0 }
     }
+    const latest = this.#noteLatestPods(key, pods, update)
     await this.#report(set, plan.status)
     for (const one of plan.remove) await this.#delete(set, one)
     const byNode = Map.groupBy(pods, nodeOf)
     for (const node of plan.create) {
       if (signal.aborted) return settled
-      await this.#create(set, update, node, byNode.get(node) ?? [])
+      const earlierUids = (byNode.get(node) ?? []).map(uidOf).concat(latest.get(node) ?? [])
+      latest.set(node, uidOf(await this.#create(set, update, node, earlierUids)))
     }
     const used = new Set([hashOf(update), ...pods.map((pod) => pod.metadata.labels?.[revisionLabel])])
     await forgetRevisions(this.#deps.client, this.#revisions, surplusRevisions(set, revisions, (one) => used.has(hashOf(one))))
     return { againAfterMs: plan.againAfterMs }
   }
 
-  async #create(set: DaemonSet, update: ControllerRevision, node: string, there: readonly Pod[]): Promise<void> {
+  #noteLatestPods(key: string, pods: readonly Pod[], update: ControllerRevision): Map<string, string> {
+    const latest = this.#latestPods.get(key) ?? new Map<string, string>()
+    this.#latestPods.set(key, latest)
+    for (const pod of pods) if (pod.metadata.labels?.[revisionLabel] === hashOf(update)) latest.set(nodeOf(pod), uidOf(pod))
+    for (const node of latest.keys()) if (this.#nodes.cache.get(node) === undefined) latest.delete(node)
+    return latest
+  }
+
+  async #create(set: DaemonSet, update: ControllerRevision, node: string, earlierUids: readonly string[]): Promise<Pod> {
     const isTaken = (name: string): boolean => {
       const namesake = this.#pods.cache.get(`${set.metadata.namespace}/${name}`)
       return namesake !== undefined && nodeOf(namesake) !== node
     }
-    const pod = podFor(set, update, node, there, isTaken)
+    const pod = podFor(set, update, node, earlierUids, isTaken)
     try {
-      this.#pods.assume(await this.#deps.client.resource(podType).create(pod))
+      const created = await this.#deps.client.resource(podType).create(pod)
+      this.#pods.assume(created)
       this.#events.event(referenceTo(daemonSetType, set), 'Normal', 'SuccessfulCreate', `Created pod: ${pod.metadata.name}`)
+      return created
     } catch (error) {
       if (!isAlreadyExists(error)) this.#events.event(referenceTo(daemonSetType, set), 'Warning', 'FailedCreate', `Error creating: ${messageOf(error)}`)
       throw error

@@ -59,13 +59,13 @@ function freeName(set: DaemonSet, seed: string, isTaken: (name: string) => boole
 }
 
 /**
- * The Pod for a node. Its name follows from the node and from the Pods there, so that a repeated create meets itself. `isTaken` says
- * whether a Pod for another node has a name.
+ * The Pod for a node. Its name follows from the node and from the UIDs of the Pods that are or were there: a repeated
+ * create meets itself, and a replacement gets a new name. `isTaken` says whether a Pod for another node has a name.
  */
-export function podFor(set: DaemonSet, revision: ControllerRevision, node: string, there: readonly Pod[], isTaken: (name: string) => boolean = () => false): Pod {
+export function podFor(set: DaemonSet, revision: ControllerRevision, node: string, earlierUids: readonly string[], isTaken: (name: string) => boolean = () => false): Pod {
   const template = set.spec?.template
   const spec = template?.spec
-  const known = there.map((pod) => pod.metadata.uid ?? '').sort().join(' ')
+  const known = earlierUids.toSorted().join(' ')
   const generation = set.metadata.annotations?.[generationKey]
   const required = { nodeSelectorTerms: [{ matchFields: [{ key: nodeNameField, operator: 'In', values: [node] }] }] }
   const nodeAffinity = { ...spec?.affinity?.nodeAffinity, requiredDuringSchedulingIgnoredDuringExecution: required }

@@ -14,11 +14,13 @@ const longestPrefix = 57
 /** Names for new Pods: the same for the same view, so that a create whose answer was lost meets itself; none twice. */
 export function podNames(job: Job, pods: readonly Pod[], wanted: readonly NewPod[], isTaken: (name: string) => boolean): readonly string[] {
   const known = pods.map((pod) => pod.metadata.uid ?? '').sort().join(' ')
+  // A deleted Pod was counted as failed, or the Job was suspended: either way its replacement gets a new name.
+  const history = `${job.metadata.generation} ${job.status?.failed ?? 0}`
   const names: string[] = []
   for (const { index } of wanted) {
     const prefix = prefixOf(job, index)
     for (let number = 0; ; number++) {
-      const name = prefix + nameSuffix(`${job.metadata.uid} ${known} ${names.length} ${number}`, 5)
+      const name = prefix + nameSuffix(`${job.metadata.uid} ${history} ${known} ${names.length} ${number}`, 5)
       if (isTaken(name) || names.includes(name)) continue
       names.push(name)
       break

@@ -71,4 +71,24 @@ describe('controllers / daemonset', () => {
     assert.deepEqual(plane.pods().map((pod) => pod.spec?.nodeName).sort(), ['a', 'b', 'c'])
     await plane.stop()
   })
+
+  it('gives each replacement of a Pod a new name, also after a restart', async () => {
+    const plane = new ControlPlane()
+    plane.addNode('a')
+    const spec = { selector: { matchLabels: { app: 'log' } }, template: template('i:1') }
+    const set = { metadata: { name: 'log', namespace: 'default' }, spec }
+    plane.api.put(path, set)
+    const names = new Set<string | undefined>()
+    for (let round = 0; round < 4; round++) {
+      await plane.start()
+      await plane.runKubelets()
+      assert.equal(plane.pods().length, 1)
+      const name = plane.pods()[0]?.metadata.name
+      names.add(name)
+      await plane.api.send({ method: 'DELETE', path: `/api/v1/namespaces/default/pods/${name}`, body: { gracePeriodSeconds: 0 } })
+      await plane.runKubelets()
+      await plane.stop()
+    }
+    assert.equal(names.size, 4)
+  })
 })

@@ -79,7 +79,7 @@ describe('controllers / daemonset / plan', () => {
     const made = podFor(set(), update, 'b', [])
     assert.equal(nodeOf(made), 'b')
     assert.equal(podFor(set(), update, 'b', []).metadata.name, made.metadata.name)
-    assert.notEqual(podFor(set(), update, 'b', [pod('b')]).metadata.name, made.metadata.name)
+    assert.notEqual(podFor(set(), update, 'b', ['earlier-uid']).metadata.name, made.metadata.name)
     assert.equal(made.spec?.tolerations?.length, 6)
   })
 })
