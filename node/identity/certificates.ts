@@ -21,6 +21,8 @@ export interface CertificateRequest {
   readonly uid?: string | undefined
   readonly names: readonly AlternativeName[]
   readonly days: number
+  /** How long before now it starts to be valid; `backdateMs` when absent. */
+  readonly earlyMs?: number
   readonly usage: 'server' | 'client' | 'both'
   /** A PKCS #10 request, PEM: only its key is used, and its self-signature checked. */
   readonly csr: string
@@ -160,7 +162,7 @@ export async function issueCertificate(authority: Issuer, request: CertificateRe
     serialNumber: serialNumber(),
     subject: [{ CN: [request.commonName] }, ...request.organizations.map((name) => ({ O: [name] })), ...(request.uid === undefined ? [] : [{ [uidAttribute]: [request.uid] }])],
     issuer: issuer.subject,
-    notBefore: new Date(authority.omitsStart === true ? alwaysMs : nowMs - backdateMs),
+    notBefore: new Date(authority.omitsStart === true ? alwaysMs : nowMs - (request.earlyMs ?? backdateMs)),
     // Never beyond the authority's own end, or clients would refuse the chain.
     notAfter: new Date(Math.min(nowMs + request.days * 86_400_000, issuer.notAfter.getTime())),
     signingAlgorithm: signatureAlgorithm,

@@ -26,11 +26,14 @@ export const tokenMostSeconds = 365 * 24 * 3600
 export const endlessSeconds = 2 ** 32
 
 /**
- * Certificates of users, and tokens, start this long before they are signed. What a machine whose clock is hours ahead signs must serve
+ * The cluster's own certificates and tokens start this long before they are signed. What a machine whose clock is hours ahead signs must serve
  * at once on all others, or a wrong clock would take away more than the machine that has it. A start in the past gives
  * nobody anything: what was not signed yet cannot be shown.
  */
 export const backdateMs = 24 * 3_600_000
+
+/** The same for a CertificateSigningRequest, as in Kubernetes: clients plan their renewal by the start and the end. */
+export const requestedBackdateMs = 5 * 60_000
 
 /** A certificate is renewed after this share of its life at the earliest, at `renewLatestShare` at the latest. */
 export const renewEarliestShare = 0.5

@@ -3,6 +3,7 @@
 import { loadX509, type KeyedCertificate } from './ca.ts'
 import { issueCertificate } from './certificates.ts'
 import { certificateRefused } from './errors.ts'
+import { requestedBackdateMs } from './limits.ts'
 import { frontProxy, mastersGroup, nodesGroup, uidAttribute, type User } from './users.ts'
 
 /** The signer of the cluster's users. */
@@ -37,5 +38,5 @@ export async function issueUser(authority: KeyedCertificate, csr: string, second
   const { name, groups, uid } = await requestedUser(csr)
   if (groups.includes(mastersGroup)) throw certificateRefused.make({ why: `the group ${mastersGroup} cannot be asked for` })
   const days = Math.min(mostSeconds, Math.max(leastSeconds, seconds ?? mostSeconds)) / 86_400
-  return issueCertificate(authority, { commonName: name, organizations: groups, uid, names: [], days, usage: 'client', csr }, nowMs)
+  return issueCertificate(authority, { commonName: name, organizations: groups, uid, names: [], days, earlyMs: requestedBackdateMs, usage: 'client', csr }, nowMs)
 }

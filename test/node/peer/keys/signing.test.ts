@@ -7,7 +7,6 @@ import { noMetrics } from '../../../../node/base/metrics.ts'
 import { apiBalancer } from '../../../../node/objects/api-services.ts'
 import { createPrivateKeyPem } from '../../../../node/identity/ca.ts'
 import { createCsr, validity } from '../../../../node/identity/certificates.ts'
-import { backdateMs } from '../../../../node/identity/limits.ts'
 import { sessionClaims } from '../../../../node/identity/sessions.ts'
 import { tokenIssuer } from '../../../../node/identity/tokens.ts'
 import { createPeerKey } from '../../../../node/identity/peer-key.ts'
@@ -250,7 +249,7 @@ describe('peer / keys / signing', function () {
     await put(`${userRequestsPrefix}ann`, { metadata: {}, spec, status: { conditions: [{ type: 'Approved' }] } })
     const { certificate = '' } = await ask(idOf('bee'), { what: 'user', csr, seconds: 365 * 86_400 })
     const { fromMs, toMs } = validity(certificate)
-    assert.equal(toMs - fromMs, backdateMs + 3_600_000, 'for as long as the request says, whatever the asker does')
+    assert.equal(toMs - fromMs, 65 * 60_000, 'for as long as the request says, whatever the asker does')
   })
 
   it('a token is signed for an account that exists, and for no longer than tokens live', async () => {
