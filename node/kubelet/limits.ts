@@ -148,8 +148,8 @@ export const logCheckMs = 10_000
 /** Longest line of a log that the reader assembles; longer ones come in parts. */
 export const logLineBytes = 256 * 1024
 
-/** Longest request header and URL that the kubelet's server reads; longer ones are refused with 431. */
-export const serverHeaderBytes = 64 * 1024
+/** Longest URL and headers that the kubelet reads: the API server's 1 MiB and what that adds. More is refused with 431. */
+export const serverHeaderBytes = (1024 + 64) * 1024
 /** A caller that has been silent for so long is asked by the kernel whether it is still there. */
 export const callerSilentMs = 10_000
 /** A connection without a request is closed after this long, as in Kubernetes: longer than scrapers of metrics pause. */
@@ -266,3 +266,9 @@ export const pastPodsMost = 500
 
 /** A folder of a deleted volume that could not be removed is tried again after this time. */
 export const reclaimRetryMs = 10_000
+
+/**
+ * Kubernetes replaces a container whose image or size has changed in one step, and its Pod stays Ready meanwhile. Here
+ * the gap is reported only if it lasts this long, as during an image pull.
+ */
+export const replacementReportMs = 2_000

@@ -280,5 +280,16 @@ export function heldPlan(view: PodView, why: Waiting): PodPlan {
   return { actions, waiting: new Map(names.map((name) => [name, why])), wakeAtMs: plan.wakeAtMs, end: undefined, initialized }
 }
 
+/** Whether the plan makes the first attempt to start a container that the kubelet has stopped for a changed spec. */
+export function replacesContainer(view: PodView, plan: PodPlan): boolean {
+  return plan.actions.some((action) => {
+    if (action.kind !== 'startContainer') return false
+    const { container } = action.target
+    const ended = newestContainer(view, container.name)
+    if (ended === undefined || !view.restarts.has(ended.id) || view.waiting.has(container.name)) return false
+    return isMadeOfOther(ended.annotations, view.pod, container)
+  })
+}
+
 /** The next actions for a Pod that is wanted. Ending a Pod that was deleted is the worker's own path. */
 export const planPod = (view: PodView): PodPlan => new Planner(view).plan()

@@ -36,6 +36,7 @@ export class StatusWriter {
   #isWriting = false
   #failures = 0
   #timer: Timer | undefined
+  #delayed: Timer | undefined
   #stopped = false
 
   constructor(deps: StatusWriterDeps, pod: Pod) {
@@ -51,9 +52,16 @@ export class StatusWriter {
 
   /** From now on this is the status. */
   set(status: PodStatus): void {
+    this.#delayed?.cancel()
     this.#wanted = status
     this.#last = status
     if (this.#timer === undefined) this.#start()
+  }
+
+  /** Sets the status after a delay, unless another one is set first. */
+  setAfter(delayMs: number, status: PodStatus): void {
+    this.#delayed?.cancel()
+    this.#delayed = this.#deps.clock.after(delayMs, () => this.set(status))
   }
 
   /** Whether the Pod has the status that was last set, so that nobody has changed it since. */
@@ -68,6 +76,7 @@ export class StatusWriter {
 
   stop(): void {
     this.#stopped = true
+    this.#delayed?.cancel()
     this.#timer?.cancel()
   }
 

@@ -16,7 +16,7 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { volumeFailed } from '../errors.ts'
-import { resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
+import { replacementReportMs, resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
 import { tieOf } from '../../objects/pods/tie.ts'
 import { evictions } from '../metrics.ts'
 import { oneByOne } from '../one-by-one.ts'
@@ -35,7 +35,7 @@ import { Ending, type EndingDeps, endOf, withoutNetwork } from './ending.ts'
 import type { LocalReporter } from './local-reporter.ts'
 import { Observer } from './observe.ts'
 import { passedOver } from './passed-over.ts'
-import { evictedReason, heldPlan, planPod, type PodAction, type PodPlan } from './plan.ts'
+import { evictedReason, heldPlan, planPod, type PodAction, type PodPlan, replacesContainer } from './plan.ts'
 import { Remains, type RemainsDeps } from './remains.ts'
 import { type SandboxDeps, startSandbox } from './sandbox-start.ts'
 import { ShutdownNote } from './shutdown-note.ts'
@@ -358,7 +358,8 @@ export class PodWorker implements StoppablePod {
     this.#times.reported(status.phase)
     // A stopped worker has no probes, which is not to say that the Pod is unready.
     if (!this.#stopped) this.#deps.localReporter?.report(view, status)
-    this.#status.set(status)
+    if (replacesContainer(view, plan)) this.#status.setAfter(replacementReportMs, status)
+    else this.#status.set(status)
   }
 
   /** Carries the actions out in order. True when something was done, so that it is worth looking again at once. */

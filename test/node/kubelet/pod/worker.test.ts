@@ -2,6 +2,8 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createClient } from '../../../../node/client/client.ts'
+import { pods } from '../../../../node/client/resource-types.ts'
 import type { PodSpec, PodStatus, Probe } from '../../../../node/objects/generated/core-v1.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { KubeletBench } from '../../../support/kubelet/kubelet-bench.ts'
@@ -46,6 +48,27 @@ describe('kubelet / pod / worker', () => {
     await bench.until('two more listings', 'web', () => listings > before + 1, 200)
     // Before the sandbox, before the container, and after it.
     equal(looks, 3)
+  })
+
+  it('stays ready while a container gets another image, unless that takes long', async () => {
+    await bench.create('web')
+    await bench.ready('web')
+    const start = bench.runtime.startContainer.bind(bench.runtime)
+    const mayStart = Promise.withResolvers<void>()
+    let isStarting = false
+    bench.runtime.startContainer = (id) => {
+      isStarting = true
+      return mayStart.promise.then(() => start(id))
+    }
+    try {
+      await createClient(bench.api).resource(pods).patch('web', 'default', { spec: { containers: [named('main', { image: 'other:2' })] } })
+      await bench.until('the new container', 'web', () => isStarting, 0)
+      equal((await bench.pod('web'))?.status?.containerStatuses?.[0]?.ready, true)
+      await bench.until('it is out', 'web', (pod) => pod?.status?.containerStatuses?.[0]?.ready === false, 200)
+    } finally {
+      mayStart.resolve()
+    }
+    await bench.ready('web')
   })
 
   it('restarts what fails its liveness probe, and tells why', async () => {

@@ -229,7 +229,7 @@ describe('kubelet / server', () => {
   it('passes a stream through, both ways, and its ends', async () => {
     const answer = await new Promise<string>((resolve, reject) => {
       const outgoing = request({
-        host: '127.0.0.1', port: server.port(), path: '/exec/default/web/main?command=sh&output=1', method: 'POST', ...certificates.admin, agent: false,
+        host: '127.0.0.1', port: server.port(), path: `/exec/default/web/main?command=${'x'.repeat(1024 * 1024)}&output=1`, method: 'POST', ...certificates.admin, agent: false,
         headers: { connection: 'Upgrade', upgrade: 'SPDY/3.1', 'x-stream-protocol-version': 'v4.channel.k8s.io' },
       })
       outgoing.on('upgrade', (response, socket) => {
