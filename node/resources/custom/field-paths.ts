@@ -1,10 +1,14 @@
 // Paths by which a definition names a field of its objects, `.spec.size` or `.spec['a.b']`, followed through the
 // schema.
 // Source: Kubernetes API reference, ValidationRule.fieldPath and SelectableField.jsonPath.
-import type { Schema } from './schema.ts'
+import { type Schema, under } from './schema.ts'
 
-/** The field with the names on the way to it, or why the path leads to none. */
-export type Followed = { readonly schema: Schema; readonly names: readonly string[] } | { readonly problem: string }
+/** The path of a field as a failed rule names it: `spec.size` for a property, `sizes[small]` for the key of a map. */
+export const childPath = (path: string, parent: Schema, name: string): string =>
+  parent.properties.has(name) ? under(path, name) : `${path}[${name}]`
+
+/** The field with the names on the way to it and its path in messages, or why the path leads to none. */
+export type Followed = { readonly schema: Schema; readonly names: readonly string[]; readonly shown: string } | { readonly problem: string }
 
 const step = /^(?:\.([^.[\]]+)|\['((?:[^'\\]|\\.)*)'\])/
 
@@ -19,6 +23,7 @@ function syntaxProblem(rest: string): string {
 export function followPath(root: Schema, path: string): Followed {
   const names: string[] = []
   let [schema, rest] = [root, path]
+  let shown = ''
   while (rest !== '') {
     const found = step.exec(rest)
     if (found === null) return { problem: syntaxProblem(rest) }
@@ -26,8 +31,9 @@ export function followPath(root: Schema, path: string): Followed {
     const inner = schema.properties.get(name) ?? schema.additional
     if (inner === undefined) return { problem: 'does not refer to a valid field' }
     names.push(name)
+    shown = childPath(shown, schema, name)
     schema = inner
     rest = rest.slice(found[0].length)
   }
-  return { schema, names }
+  return { schema, names, shown }
 }

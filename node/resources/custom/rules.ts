@@ -17,6 +17,7 @@ import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { FieldErrors } from '../field-errors.ts'
 import type { FieldError } from '../types.ts'
+import { childPath, followPath } from './field-paths.ts'
 import { requestCostMost, ruleEstimateMost, schemaEstimateMost } from './limits.ts'
 import { declare, sizesOf } from './rule-types.ts'
 import type { Declared } from './rule-types.ts'
@@ -183,7 +184,7 @@ export function validateRules(errors: FieldErrors, object: JsonObject, old: Json
     } else if (isObject(value)) {
       for (const [name, inner] of Object.entries(value)) {
         const property = schema.properties.get(name) ?? schema.additional
-        if (property !== undefined && inner !== undefined) walk(inner, isObject(before) ? before[name] : undefined, property, under(path, name))
+        if (property !== undefined && inner !== undefined) walk(inner, isObject(before) ? before[name] : undefined, property, childPath(path, schema, name))
       }
     }
   }
@@ -200,7 +201,6 @@ interface Asked {
 function ask(errors: FieldErrors, { rule, expression, usesOld, message }: ReadRule, { value, before, schema, path }: Asked, budget: { left: number }): void {
   if (usesOld && before === undefined && !rule.hasOptionalOldSelf) return
   if (!usesOld && before !== undefined && isEqual(value, before)) return
-  const place = (path + rule.fieldPath).replace(/^\./, '')
   const shown = schema.type ?? 'object'
   const evaluate = (asked: Compiled): Value => {
     const self = celValue(value, schema)
@@ -213,16 +213,22 @@ function ask(errors: FieldErrors, { rule, expression, usesOld, message }: ReadRu
   }
   try {
     if (evaluate(expression) === true) return
-    refuse(errors, rule.reason, place, shown, said(message, evaluate) ?? (rule.message || `failed rule: ${rule.rule}`))
+    refuse(errors, rule.reason, failedPath(path, schema, rule), shown, said(message, evaluate) ?? (rule.message || `failed rule: ${rule.rule}`))
   } catch (error) {
     if (!(error instanceof CelError)) throw error
     const isSpent = error instanceof CostExceeded && budget.left < 0
-    errors.invalid(place, shown, isSpent
+    errors.invalid(path, shown, isSpent
       ? 'validation failed due to running out of cost budget, no further validation rules will be run'
       : error instanceof CostExceeded
         ? `'${error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${rule.rule}`
         : `rule evaluation error: ${error.message}`)
   }
+}
+
+/** The field that a failed rule names: where it stands, or the one in its `fieldPath`. */
+function failedPath(path: string, schema: Schema, { fieldPath }: Rule): string {
+  const followed = followPath(schema, fieldPath)
+  return fieldPath === '' || 'problem' in followed ? path : under(path, followed.shown)
 }
 
 /** What the rule's author has computed to be said, if that can be said on one line. */

@@ -48,6 +48,16 @@ describe('resources / custom / rules', () => {
     })
   }
 
+  it('names the keys of maps in brackets, and properties after a dot', () => {
+    const forbid = { rule: 'false', message: 'no', reason: 'FieldValueForbidden' }
+    const sizes = { type: 'object', additionalProperties: { type: 'integer', 'x-kubernetes-validations': [forbid] } }
+    const spec = { type: 'object', properties: { sizes } }
+    deepEqual(ask(spec, 'true', { sizes: { small: 0 } }), ['spec.sizes[small]: Forbidden: no'])
+    for (const fieldPath of ['.sizes.small', "['sizes']['small']"]) {
+      deepEqual(ask(spec, { ...forbid, fieldPath }, {}), ['spec.sizes[small]: Forbidden: no'])
+    }
+  })
+
   it('says what its author wrote, where and for which reason', () => {
     const spec = { type: 'object', properties: { size: { type: 'integer' } } }
     deepEqual(ask(spec, { rule: 'self.size < 3', messageExpression: "string(self.size) + ' is too much'", message: 'no', fieldPath: '.size' }, { size: 5 }), ['spec.size: Invalid value: "object": 5 is too much'])
