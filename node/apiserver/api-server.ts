@@ -41,6 +41,7 @@ import type { ServingCertificate } from './http/listener.ts'
 import { answerTeamPath } from './http/team-paths.ts'
 import { inProcessTransport } from './in-process.ts'
 import type { ClientRecorder, InProcessDeps } from './in-process.ts'
+import { healthChecks } from './documents/health.ts'
 import { issuerAnswer } from './documents/issuer.ts'
 import { ServedKinds } from './kinds.ts'
 import type { KubeletConnections } from './kubelets/kubelet-connection.ts'
@@ -149,7 +150,7 @@ export class ApiServer implements Startable {
     // Nothing in the daemon reads them, and they bring all texts of `kubectl explain` with them.
     const openApi = (): Promise<OpenApi> => documents ??= import('./openapi/documents.ts').then(({ OpenApi }) => new OpenApi(rest))
     const paths = new ServerPaths({
-      health: { live: { ping: () => undefined }, ready: { 'token-keys': () => (deps.tokenKeys().length === 0 ? 'the agreed state has not arrived yet' : undefined) } },
+      health: healthChecks({ hasTokenKeys: () => deps.tokenKeys().length > 0, namespaces: () => namespaceNames(rest) }),
       issuer: (path) => issuerAnswer(path, deps.tokenKeys(), options.serverAddress),
       metricsText: () => deps.metrics.text(),
       openApi: async (call, accept) => await aggregation.openApi(call) ?? (await openApi()).answer(call.path, accept, () => aggregation.openApiPaths()),

@@ -23,6 +23,8 @@ export const waitingOfEachNode = 32
 export const watchedLabelsKept = 256
 /** Connections that the kernel holds until they are accepted: all machines of a cluster may come at once. Others try again a second later. */
 export const acceptBacklog = 4_096
+/** The request line and headers over HTTP/1.1, which hold the command of an exec. More is refused with 431. */
+export const maxHeaderBytes = 1024 * 1024
 /** Connections. */
 export const maxConnections = 6_000
 /** Bytes of bodies that have arrived and whose requests are not answered yet. */

@@ -109,6 +109,8 @@ export interface ResourceDefinition<T = unknown> extends ResourceNames {
   readonly storedAs?: {
     readonly group: string
     readonly resource: string
+    /** The version in which objects are written now. */
+    readonly version: string
     /** From this kind's form, with its type, to the stored kind's form. */
     readonly toStored: (object: JsonObject) => JsonObject
     readonly fromStored: (object: JsonObject) => JsonObject
@@ -120,6 +122,8 @@ export interface ResourceDefinition<T = unknown> extends ResourceNames {
       readonly webhook: JsonObject
     }
   }
+  /** Present if clients depend on the exact bytes of an object: its JSON in answers. */
+  readonly serialize?: (object: JsonObject) => string
   /** Propagation when the client names none. */
   readonly defaultPropagation: 'Background' | 'Orphan'
   /** Besides metadata.finalizers: what keeps a terminating object there (a Namespace's spec.finalizers). */

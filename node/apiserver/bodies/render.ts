@@ -23,6 +23,8 @@ const encoder = new TextEncoder()
 const comma = encoder.encode(',')
 const newline = encoder.encode('\n')
 const jsonBytes = (value: unknown): Uint8Array => encoder.encode(JSON.stringify(value))
+const objectBytes = ({ serialize = JSON.stringify }: ResourceDefinition, object: JsonObject): Uint8Array => encoder.encode(serialize(object))
+const isSentAsStored = ({ storedAs, serialize }: ResourceDefinition): boolean => storedAs === undefined && serialize === undefined
 
 /** Whether rows carry the object, its metadata (the default) or nothing. */
 export type IncludeObject = 'Metadata' | 'Object' | 'None'
@@ -48,7 +50,7 @@ export function renderValue(renderer: Renderer, definition: ResourceDefinition, 
     case 'Table': return jsonBytes(table(definition, form.version, { resourceVersion: versionOf(object) }, [object], include, renderer.nowMs(), true))
     case 'PartialObjectMetadata': return jsonBytes(partial(object, form.version))
     case 'PartialObjectMetadataList': throw notAcceptable(`you requested PartialObjectMetadataList, but the requested object is not a list (*${internalName(definition)})`)
-    default: return jsonBytes(object)
+    default: return objectBytes(definition, object)
   }
 }
 
@@ -80,7 +82,7 @@ export function renderList(renderer: Renderer, answer: ListAnswer, form: Represe
     default: {
       const parts = spliceList(renderer, definition, metadata, items)
       // Another view has to be decoded, which must not fail halfway.
-      return definition.storedAs === undefined ? { sizeBytes: items.reduce((sum, { value }) => sum + value.length, 0), parts } : rendered([...parts])
+      return isSentAsStored(definition) ? { sizeBytes: items.reduce((sum, { value }) => sum + value.length, 0), parts } : rendered([...parts])
     }
   }
 }
@@ -98,16 +100,16 @@ function* spliceList(renderer: Renderer, definition: ResourceDefinition, metadat
 
 /** Stored bytes as this kind shows them; a second view of another kind has to be decoded. */
 function showBytes(renderer: Renderer, definition: ResourceDefinition, bytes: Uint8Array, revision: number, typed: boolean): Uint8Array {
-  if (definition.storedAs !== undefined) {
+  if (!isSentAsStored(definition)) {
     const { kind, apiVersion, ...rest } = renderer.storage.decode(definition, { value: bytes, revision })
-    return jsonBytes(typed ? { kind, apiVersion, ...rest } : rest)
+    return objectBytes(definition, typed ? { kind, apiVersion, ...rest } : rest)
   }
   return spliceObject(bytes, typeOf(definition, typed), revision)
 }
 
 /** The same in parts, for whoever joins them with more. */
 function shownParts(renderer: Renderer, definition: ResourceDefinition, bytes: Uint8Array, revision: number, typed: boolean): readonly Uint8Array[] {
-  if (definition.storedAs !== undefined) return [showBytes(renderer, definition, bytes, revision, typed)]
+  if (!isSentAsStored(definition)) return [showBytes(renderer, definition, bytes, revision, typed)]
   const [head, rest] = splicedParts(bytes, typeOf(definition, typed), revision)
   // Buffer takes short texts from a pool. The encoder gives each memory of its own, which costs more than all the rest.
   return [Buffer.from(head), rest]

@@ -2,9 +2,9 @@
 // without indent is a definition, an indented one its field, a tab before the text. `*` holds what is said of a field where
 // its definition says nothing else. It does not repeat defaults and allowed values that the field table knows.
 export const metaDescriptions = `*
- apiVersion	Group and version of the schema in which this object is written, as group/version or, for the core group, the version alone.
+ apiVersion	APIVersion defines which schema this object is written in, as group/version or, for the core group, the version alone.
  kind	The kind of this object, in CamelCase. It cannot be changed.
- metadata	Name, labels and what else every object has.
+ metadata	Standard object's metadata, such as the name, labels and annotations.
  spec	What is wanted.
  status	What was last seen. Written by the system, read by everybody.
  items	The objects of the list.
@@ -25,7 +25,7 @@ export const metaDescriptions = `*
  availableReplicas	How many Pods have been ready for at least minReadySeconds.
 io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta	What every stored object has.
  annotations	Free text by key, for tools and people. Cannot be selected by.
- creationTimestamp	When the object was made, by the clock of the cluster.
+ creationTimestamp	CreationTimestamp is a timestamp that the cluster sets, by its own clock, when it creates the object.
  deletionGracePeriodSeconds	How many seconds the object may still take to end. Set when it is deleted.
  deletionTimestamp	When the object is to be gone. Set when it is deleted, while something still has to be done first.
  finalizers	Who has to do something before a deleted object goes. It goes when the list is empty.

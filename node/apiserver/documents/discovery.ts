@@ -1,6 +1,7 @@
 // What the server serves, for clients that ask first: groups, versions and resources, in the classic documents and in the
 // aggregated ones that kubectl prefers. Everything follows from the kinds that are declared.
 // Source: API reference, meta/v1 APIGroupList and APIResourceList; apidiscovery.k8s.io/v2 APIGroupDiscoveryList.
+import { hash } from 'node:crypto'
 import { newestRelease, type Release } from '../../base/releases.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { hasResource } from '../../objects/releases/changes.ts'
@@ -27,6 +28,8 @@ export interface Entry {
   readonly verbs: readonly string[]
   readonly shortNames: readonly string[]
   readonly categories: readonly string[]
+  /** `group/version/Kind` of the stored form; absent for what is not stored. */
+  readonly storedType?: string | undefined
 }
 
 /** A group and version of another server, and what it has in it; nothing is known while it does not answer. */
@@ -73,7 +76,10 @@ function entriesOfKind(kind: ResourceDefinition): readonly Entry[] {
   const special = subresources.filter((one) => one.group === kind.group && one.resource === kind.resource).map((one): Entry => ({
     ...base, name: `${kind.resource}/${one.subresource}`, kind: one.kind, verbs: one.verbs, ...(one.exchanged === undefined ? {} : { exchanged: one.exchanged }),
   }))
-  return [main, ...views, ...scale, ...special]
+  const { group, version } = kind.storedAs ?? kind
+  const isStored = !unstored.some(({ definition }) => definition === kind)
+  const storedType = isStored ? `${group}/${version}/${kind.kind}` : undefined
+  return [{ ...main, storedType }, ...views, ...scale, ...special]
 }
 
 /** Groups with their versions, the preferred one first; the core group is empty. */
@@ -130,6 +136,9 @@ function groupOf(name: string, versions: readonly string[]): JsonObject {
   return { name, versions: shown, preferredVersion: shown[0] }
 }
 
+/** Changes with the storage version, which tells migration tools to rewrite the objects. */
+const storageVersionHash = (storedType: string): string => hash('sha256', storedType, 'buffer').toString('base64', 0, 8)
+
 function resourceList(served: Served, group: string, version: string): JsonObject {
   const resources = entriesOf(served, group, version).map((entry): JsonObject => ({
     name: entry.name, singularName: entry.singular, namespaced: entry.namespaced,
@@ -137,6 +146,7 @@ function resourceList(served: Served, group: string, version: string): JsonObjec
     kind: entry.kind, verbs: entry.verbs,
     ...(entry.shortNames.length === 0 ? {} : { shortNames: entry.shortNames }),
     ...(entry.categories.length === 0 ? {} : { categories: entry.categories }),
+    ...(entry.storedType === undefined ? {} : { storageVersionHash: storageVersionHash(entry.storedType) }),
   }))
   return { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: group === '' ? version : `${group}/${version}`, resources }
 }

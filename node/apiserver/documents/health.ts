@@ -14,6 +14,27 @@ export interface HealthChecks {
   readonly ready: { readonly [name: string]: HealthCheck }
 }
 
+/** What the checks look at. */
+export interface HealthFacts {
+  readonly hasTokenKeys: () => boolean
+  readonly namespaces: () => Iterable<string>
+}
+
+/** These cannot be deleted, so they are missing only while a new cluster starts. */
+const systemNamespaces = new Set(['default', 'kube-system', 'kube-public'])
+
+/** The checks of a peer. None needs a quorum, because a peer without one still serves reads. */
+export function healthChecks({ hasTokenKeys, namespaces }: HealthFacts): HealthChecks {
+  return {
+    live: { ping: () => undefined },
+    ready: {
+      'token-keys': () => (hasTokenKeys() ? undefined : 'the agreed state has not arrived yet'),
+      'poststarthook/start-system-namespaces-controller': () =>
+        (systemNamespaces.isSubsetOf(new Set(namespaces())) ? undefined : 'the system namespaces do not exist yet'),
+    },
+  }
+}
+
 const text = (code: number, body: string): Answer => ({ kind: 'text', code, contentType: 'text/plain; charset=utf-8', text: body })
 
 /** The answer at a path; undefined when it is none of these, or names no check. */
@@ -27,6 +48,7 @@ export function healthAnswer(checks: HealthChecks, path: string, query: URLSearc
   const isHealthy = results.every(([, failure]) => failure === undefined)
   if (isHealthy && !query.has('verbose')) return text(200, 'ok')
   const lines = results.map(([name, failure]) => (failure === undefined ? `[+]${name} ok` : `[-]${name} failed: ${failure}`))
+  if (one === undefined) lines.push(...all.filter((check) => !chosen.includes(check)).map(([name]) => `[+]${name} excluded: ok`))
   return text(isHealthy ? 200 : 500, `${lines.join('\n')}\n${kind} check ${isHealthy ? 'passed' : 'failed'}\n`)
 }
 

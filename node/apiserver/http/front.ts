@@ -41,7 +41,7 @@ import { impersonate } from './impersonation.ts'
 import { pour } from './long-answer.ts'
 import { withQuorumWarning } from './quorum-warning.ts'
 import { labelsOf, RequestMetrics } from './request-metrics.ts'
-import { TimeLimit } from './time-limit.ts'
+import { allowedMs, TimeLimit } from './time-limit.ts'
 import { warningHeaders } from './warnings.ts'
 import { streamWatch } from './watch-stream.ts'
 
@@ -193,7 +193,7 @@ export class Front {
     if (!this.#deps.auditing.isPeerReading(user, path)) await this.#deps.handler.authorizeClient({ user, query }, info)
     const { clock, flows, room } = this.#deps
     const held: Release[] = []
-    const limit = new TimeLimit(clock, isLongRunning(info) ? undefined : requestTimeoutMs)
+    const limit = new TimeLimit(clock, isLongRunning(info) ? undefined : allowedMs(query))
     exchange.onGone((reason) => limit.abandon(reason))
     const body = bodyOf(exchange, (sizeBytes) => void held.push(room.take('bodies', user, sizeBytes)))
     const call: Call = { method: exchange.method, path, query, user, body, userAgent: exchange.headers['user-agent'] ?? '', headers: exchange.headers, signal: () => limit.signal }

@@ -12,7 +12,7 @@ import { dropUnsigned, judgeClient } from '../../platform/tls-clients.ts'
 import { cannotListen } from '../errors.ts'
 import { clientCertificate, connectionOf, exchangeOfHttp1, exchangeOfHttp2 } from '../exchange.ts'
 import type { Exchange } from '../exchange.ts'
-import { acceptBacklog, answeredBodyMs, handshakeMostMs, idleConnectionMs, keepAliveMs } from '../limits.ts'
+import { acceptBacklog, answeredBodyMs, handshakeMostMs, idleConnectionMs, keepAliveMs, maxHeaderBytes } from '../limits.ts'
 import type { Connections } from './connections.ts'
 import { limitHttp1Body, limitHttp2Body } from './unfinished-bodies.ts'
 
@@ -36,7 +36,7 @@ export interface ListenerHandlers {
 }
 
 /** Node would end an upload after five minutes. Other requests are limited in front.ts and unfinished-bodies.ts. */
-const http1Options = { keepAliveTimeout: idleConnectionMs, requestTimeout: 0, headersTimeout: 60_000 }
+const http1Options = { keepAliveTimeout: idleConnectionMs, requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: maxHeaderBytes }
 
 export class Listener {
   readonly #server: Http2SecureServer

@@ -1,7 +1,19 @@
 // The time that a request has. Most end long before, so that nothing is made for the end of it but a timer: a signal,
 // which costs more than many a read, comes only if somebody asks for it.
 import type { Clock, Timer } from '../../base/clock.ts'
-import { requestTimeout } from '../status.ts'
+import { goDurationMs } from '../../base/durations.ts'
+import { requestTimeoutMs } from '../limits.ts'
+import { badRequest, requestTimeout } from '../status.ts'
+
+/** The time for an ordinary request, which its `timeout` parameter can only shorten. Throws 400 for an invalid one. */
+export function allowedMs(query: URLSearchParams): number {
+  const text = query.get('timeout') ?? ''
+  if (text === '') return requestTimeoutMs
+  const askedMs = goDurationMs(text)
+  if (askedMs === undefined)
+    throw badRequest(`invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(text)}`)
+  return askedMs > 0 ? Math.min(askedMs, requestTimeoutMs) : requestTimeoutMs
+}
 
 export class TimeLimit {
   readonly #timer: Timer | undefined

@@ -48,7 +48,7 @@ interface Creation {
 async function create(rest: Rest, call: Call, creation: Creation, body: JsonObject, applied: boolean): Promise<Answer> {
   const { definition, namespace, options, said } = creation
   const placed = withOwnersOnce(placeInNamespace(body, definition, namespace), said)
-  if (!applied && metadataText(placed, 'resourceVersion') !== '') throw internal('resourceVersion should not be set on objects to be created')
+  const hasVersion = !applied && /^0*[1-9]\d*$/.test(metadataText(placed, 'resourceVersion'))
   const defaulted = completed(definition, withMetadata(placed, { resourceVersion: undefined, deletionTimestamp: undefined, deletionGracePeriodSeconds: undefined }))
   await checkNamespace(rest, definition, namespace, metadataText(placed, 'name'))
   // Whoever creates an object owns what they sent, and nobody owns what admission and the kind add.
@@ -68,6 +68,8 @@ async function create(rest: Rest, call: Call, creation: Creation, body: JsonObje
     said.push(...await checkFaults(rest, call, { definition, object: prepared, old: undefined, context }))
     said.push(...definition.warnings?.(prepared, undefined, context) ?? [])
     await judge(request(prepared), world)
+    // Kubernetes checks this when it stores the object: after all other checks, and never in a dry run.
+    if (hasVersion && !options.dryRun) throw internal('resourceVersion should not be set on objects to be created')
     const answer = await attemptCreate(rest, call, creation, prepared)
     if (answer !== 'exists') return answer
     if (!generated) throw existing(rest, definition, namespace, metadataText(whole, 'name'))

@@ -8,7 +8,9 @@ export const childPath = (path: string, parent: Schema, name: string): string =>
   parent.properties.has(name) ? under(path, name) : `${path}[${name}]`
 
 /** The field with the names on the way to it and its path in messages, or why the path leads to none. */
-export type Followed = { readonly schema: Schema; readonly names: readonly string[]; readonly shown: string } | { readonly problem: string }
+export type Followed =
+  | { readonly schema: Schema; readonly names: readonly string[]; readonly shown: string }
+  | { readonly problem: string }
 
 const step = /^(?:\.([^.[\]]+)|\['((?:[^'\\]|\\.)*)'\])/
 

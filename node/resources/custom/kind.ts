@@ -72,7 +72,8 @@ function customKind(definition: JsonOf<CustomResourceDefinition>, version: JsonO
     warnings: (object, old) => [...(isTrue(version, 'deprecated') ? [deprecation(version, group, row.kind)] : []), ...finalizerWarnings(object, old)],
     // What was stored under an older schema is shown as this one has it.
     storedAs: {
-      group, resource: row.resource, toStored: (object) => withStoredVersion(object, storage), fromStored: (object) => complete(pruned(withoutStoredVersion(object), schema)),
+      group, resource: row.resource, version: storage,
+      toStored: (object) => withStoredVersion(object, storage), fromStored: (object) => complete(pruned(withoutStoredVersion(object), schema)),
       ...(stringIn(conversion, 'strategy') === 'Webhook' ? { conversion: { storage, webhook: objectIn(conversion, 'webhook') } } : {}),
     },
   }

@@ -102,5 +102,5 @@ export const newEvents: ResourceDefinition = {
     cells: (object, nowMs) => cells(object, nowMs, eventFields),
     selectable: (object) => ({ ...selectable(object, 'regarding'), reportingController: stringIn(object, 'reportingController') }),
   }),
-  storedAs: { group: '', resource: 'events', toStored: toStoredEvent, fromStored: fromStoredEvent },
+  storedAs: { group: '', resource: 'events', version: 'v1', toStored: toStoredEvent, fromStored: fromStoredEvent },
 }

@@ -1,6 +1,8 @@
 // Controller revisions: frozen snapshots of a template that a controller can return to.
 import { has, isTrue, numberIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
+import type { JsonObject } from '../../objects/json.ts'
+import { goJson } from '../../objects/patch/go-json.ts'
 import { age, name, orNone } from '../cells.ts'
 import { defineKind } from '../kind.ts'
 import type { ControllerRevision } from '../../objects/generated/apps-v1.ts'
@@ -13,7 +15,12 @@ function controllerCell(object: JsonOf<ControllerRevision>): string {
   return `${stringIn(owner, 'kind').toLowerCase()}${group === '' ? '' : `.${group}`}/${stringIn(owner, 'name')}`
 }
 
-export const controllerRevisions = defineKind({
+/** Applies when an object is read, so revisions that earlier releases stored need no rewrite. */
+function serialize({ data = null, ...rest }: JsonObject): string {
+  return `${JSON.stringify(rest).slice(0, -1)},"data":${goJson(data)}}`
+}
+
+const kind = defineKind({
   key: 'apps/v1/controllerrevisions',
   definition: 'io.k8s.api.apps.v1.ControllerRevision',
   validate: (errors, object, old) => {
@@ -24,3 +31,5 @@ export const controllerRevisions = defineKind({
   },
   cells: (object, nowMs) => [name(object), controllerCell(object), numberIn(object, 'revision') ?? 0, age(object, nowMs)],
 })
+
+export const controllerRevisions = { ...kind, serialize }

@@ -196,5 +196,5 @@ export const firstHorizontalPodAutoscalers: ResourceDefinition = {
   }),
   prepare: (object, old, context) => toFirstVersion(stored.prepare(toSecondVersion(object), storedBefore(old), context)),
   validate: (object, old, context) => stored.validate(toSecondVersion(object), storedBefore(old), context),
-  storedAs: { group: stored.group, resource: stored.resource, toStored: toSecondVersion, fromStored: toFirstVersion },
+  storedAs: { group: stored.group, resource: stored.resource, version: stored.version, toStored: toSecondVersion, fromStored: toFirstVersion },
 }

@@ -44,7 +44,6 @@ const meant: readonly (readonly [reason: string, place: RegExp])[] = [
   ],
   ['1.36 has this field', /PodCertificateProjection properties userAnnotations$/],
   ['1.36 requires this field', /networking\.v1\.IPAddress required$/],
-  ['there is one form in which objects are stored', /storageVersionHash$/],
 ]
 
 const fieldsOf = Map.groupBy(rows('fields'), (row) => row.definition)

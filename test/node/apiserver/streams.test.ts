@@ -16,6 +16,7 @@ import { SpdyStandIn } from '../../support/api/spdy-stand-in.ts'
 import type { KubeletEndpoint } from '../../../node/apiserver/kubelets/kubelet-connection.ts'
 import { Upgrades } from '../../../node/apiserver/streams/upgrades.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
+import { serverHeaderBytes } from '../../../node/kubelet/limits.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 
 /** error, stdin, stdout, stderr in the order in which the API server opens them. */
@@ -59,7 +60,7 @@ describe('apiserver / streams', function () {
   before(async () => {
     fixture = await ApiFixture.start({ endpoint: (node) => (node === 'n1' ? endpoint : undefined) })
     const serving = await fixture.serving()
-    kubelet = createServer({ cert: serving.certificate, key: serving.privateKey, ca: fixture.authority.certificate, requestCert: true, rejectUnauthorized: true })
+    kubelet = createServer({ maxHeaderSize: serverHeaderBytes, cert: serving.certificate, key: serving.privateKey, ca: fixture.authority.certificate, requestCert: true, rejectUnauthorized: true })
     kubelet.on('request', (request, response) => {
       if ((request.url ?? '').includes('/broken/')) response.writeHead(404).end('container "c" not found in pod "broken"')
       else response.writeHead(200, { 'content-type': 'text/plain' }).end(`log of ${request.url}\n`)
@@ -100,6 +101,12 @@ describe('apiserver / streams', function () {
 
   it('exec gives the command\'s output', async () => {
     strictEqual(await fixture.kubectl.ok(['exec', 'talker', '--', 'say', 'this']), 'say this')
+  })
+
+  it('exec takes a command of almost 1 MiB, and refuses a longer one', async () => {
+    const words = Array.from({ length: 10 }, () => 'x'.repeat(100_000))
+    strictEqual(await fixture.kubectl.ok(['exec', 'talker', '--', ...words]), words.join(' '))
+    strictEqual((await fixture.http('GET', `/version?${'x'.repeat(1024 * 1024)}`)).status, 431)
   })
 
   it('exec -i passes standard input and its end', async () => {
