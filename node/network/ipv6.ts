@@ -1,9 +1,10 @@
 // Whether this machine has IPv6, and what must be set before it forwards it. Where the kernel was built or started without it,
 // or somebody has switched it off, Pods, Services and addresses are of IPv4 alone, and nothing complains.
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import { isIpv6On } from '../platform/ipv6.ts'
 import { runCommand } from '../platform/processes.ts'
+import { keepSetting } from './kernel/settings.ts'
 import { commandTimeoutMs } from './limits.ts'
 import { wholeTable } from './proxy/rules.ts'
 
@@ -20,10 +21,11 @@ export async function hasIpv6(): Promise<boolean> {
 
 /** Lets this machine forward IPv6. A machine that forwards stops to learn its own address and route from routers, unless told to go on (Linux, ip-sysctl: accept_ra). */
 export function forwardIpv6(): void {
-  if (read(`${settings}/all/forwarding`) === '1') return
+  // The values with which an interface listens to routers now.
+  const listening = read(`${settings}/all/forwarding`) === '1' ? ['2'] : ['1', '2']
   for (const device of readdirSync(settings)) {
     const file = `${settings}/${device}/accept_ra`
-    if (!['all', 'default', 'lo'].includes(device) && read(file) === '1') writeFileSync(file, '2')
+    if (!['all', 'default', 'lo'].includes(device) && listening.includes(read(file) ?? '')) keepSetting(file, '2')
   }
-  writeFileSync(`${settings}/all/forwarding`, '1')
+  keepSetting(`${settings}/all/forwarding`, '1')
 }

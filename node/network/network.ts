@@ -19,11 +19,10 @@ import { FollowedZone } from './dns/followed-zone.ts'
 import { edgeDirectory } from './edge/files.ts'
 import { edgeProgram, EdgeSupervisor } from './edge/supervisor.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
-import { raise } from './conntrack.ts'
 import type { Entrances } from './entrances.ts'
 import { findings, isTaken, waysFrom } from './examination.ts'
-import { ip } from './iproute.ts'
 import { hasIpv6 } from './ipv6.ts'
+import { addDnsAddress, keepKernel } from './kernel/reconcile.ts'
 import { retryDelayMs } from './limits.ts'
 import type { OverlayBackend } from './overlay/backend.ts'
 import { outsideInterface } from './overlay/outside.ts'
@@ -162,13 +161,14 @@ export class Network implements Startable {
     this.#proxy = new Proxy({ ...this.#deps, driver, flows, peerPorts }, this.#options.nodeName)
     for (const begun of this.#proxyWaiters.splice(0)) begun()
     await this.#proxy.start()
-    // The kernel has these settings once a rule asks for connections.
-    raise()
     await this.#policies.start()
     this.#inForce.resolve()
     this.#healthPorts = new HealthPorts(this.#deps, this.#options.nodeName)
     this.#healthPorts.start()
-    await ip('addr', 'replace', `${this.#options.dnsAddress}/32`, 'dev', 'lo')
+    await addDnsAddress(dnsAddress)
+    const networks = families.flatMap(({ family, clusterCidr }) => [clusterCidr, ...this.#backend.networks ?? []].filter((network) => familyOf(network) === family))
+    // After the proxy: the kernel has the settings of conntrack once a rule asks for connections.
+    this.#endings.push(keepKernel(this.#deps, { dnsAddress, networks }))
     const edge = required(this.#edge, 'the supervisor of the edge process')
     this.#endings.push(
       zone.follow((news) => edge.tell({ kind: 'zone', news })),

@@ -1,6 +1,7 @@
 // The tunnel as a back end of the overlay: it is told which Pod range is whose, and plain routes lead Pods' packets
 // into its device. While a cluster moves, machines that have not moved yet still reach each other by VXLAN, whose
 // routes come before the tunnel's.
+import { machineNetworkIpv6 } from '../../protocol/paths/addresses.ts'
 import { isIn } from '../../protocol/paths/endpoints.ts'
 import type { OverlayBackend, OverlayNode, OwnEnd } from '../network/overlay/backend.ts'
 import { deviceName as vxlanDevice } from '../network/overlay/vxlan/plan.ts'
@@ -15,6 +16,7 @@ export async function removeVxlan(): Promise<void> {
 
 export class TunnelBackend implements OverlayBackend {
   readonly carrier = 'what comes through the device shoal.wg'
+  readonly networks: readonly string[]
   readonly #tunnel: Tunnel
   readonly #range: string
   readonly #vxlan: VxlanBackend | undefined
@@ -23,6 +25,7 @@ export class TunnelBackend implements OverlayBackend {
   constructor(tunnel: Tunnel, range: string, hasMoved: boolean) {
     this.#tunnel = tunnel
     this.#range = range
+    this.networks = [range, machineNetworkIpv6]
     this.#vxlan = hasMoved ? undefined : new VxlanBackend()
   }
 

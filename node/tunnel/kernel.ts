@@ -5,6 +5,7 @@ import { machineNetworkIpv6 } from '../../protocol/paths/addresses.ts'
 import { endpointText, isLoopback } from '../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import { batch } from '../network/iproute.ts'
+import { countRoutes } from '../network/kernel/routes.ts'
 import { transact } from '../network/nft.ts'
 import { runCommand } from '../platform/processes.ts'
 import { askDevice, type DevicePeer, ensureDevice, portError, removeDevice, setDevice } from './device.ts'
@@ -113,6 +114,12 @@ export class Kernel {
       return state.peers
     this.#inForce = undefined
     return undefined
+  }
+
+  /** Whether routes that were set are gone, as after the device was down for a moment. */
+  lacksRoutes(): boolean {
+    const ipv4 = [...(this.#inForce?.routes.keys() ?? [])].filter((network) => !network.includes(':'))
+    return countRoutes(deviceName, routeMetric) < ipv4.length
   }
 
   /** Somebody may have flushed rules or routes: the next run sets all of them. */

@@ -158,6 +158,11 @@ export class Tunnel implements Startable {
     return this.#working.whenDone()
   }
 
+  /** Whether another program has removed routes into the tunnel. */
+  lacksRoutes(): boolean {
+    return this.#kernel.lacksRoutes()
+  }
+
   /** Sets rules and routes anew, which another program may have flushed. */
   repair(): void {
     this.#kernel.doubt()

@@ -13,16 +13,18 @@ import { commandFailed } from '../errors.ts'
 import { commandTimeoutMs } from '../limits.ts'
 import { transact } from '../nft.ts'
 import { bridgeName } from '../overlay/cni.ts'
+import { readIptables, readNftTable, type Rule, type Table } from './chains.ts'
 import {
   type ForeignChain,
   foreignChains,
   type Hook,
+  isRuleOf,
   missingIn,
-  missingInLegacy,
   type Opening,
   type OpeningContext,
   openingCommand,
   openings,
+  withoutRule,
 } from './plan.ts'
 
 /** A chain that drops what Pods need. */
@@ -111,23 +113,29 @@ export class Firewall {
   }
 
   async #closed(listed: string): Promise<readonly Closed[]> {
-    const chains = foreignChains(listed)
     const closed: Closed[] = []
-    for (const chain of chains) {
-      const { status, stdout } = await runCommand('nft', ['list', 'chain', chain.family, chain.table, chain.name], {
+    for (const [name, chains] of Map.groupBy(foreignChains(listed), ({ family, table }) => `${family} ${table}`)) {
+      // Tersely, without the elements of sets: a block list can have a million.
+      const { stdout } = await runCommand('nft', ['--terse', '--handle', 'list', 'table', ...name.split(' ')], {
         timeoutMs: commandTimeoutMs,
       })
-      const missing = status === 0 ? missingIn(chain, stdout, this.#wanted) : []
-      closed.push({ chain: nameOf(chain), hook: chain.hook, missing, act: () => this.#insert(chain, missing) })
+      const table = readNftTable(stdout)
+      for (const chain of chains) {
+        const missing = missingIn(chain, table, this.#wanted)
+        closed.push({ chain: nameOf(chain), hook: chain.hook, missing, act: () => this.#insert(chain, table, missing) })
+      }
     }
     return closed
   }
 
-  async #insert(chain: ForeignChain, missing: readonly Opening[]): Promise<boolean> {
+  async #insert(chain: ForeignChain, table: Table, missing: readonly Opening[]): Promise<boolean> {
     if (isOfIptables(chain) && missing.some(({ hasPort }) => hasPort === true) && (await hasIptables()))
-      return insertByIptables(chain, missing)
+      return insertByIptables('iptables-nft', chain.name, missing)
+    const deletions = shadowed(table, chain.name, missing).map(
+      ({ handle }) => `delete rule ${nameOf(chain)} handle ${handle}`,
+    )
     try {
-      await transact(missing.map((opening) => openingCommand(chain, opening)).join('\n'))
+      await transact([...deletions, ...missing.map((opening) => openingCommand(chain, opening))].join('\n'))
       return true
     } catch (error) {
       if (chain.table !== 'firewalld') throw error
@@ -153,22 +161,12 @@ export class Firewall {
     for (const family of new Set(this.#wanted.map((opening) => opening.family))) {
       if (!legacyTablesOf(family).includes('filter')) continue
       const program = legacyPrograms[family]
-      for (const [hook, chain] of [
-        ['input', 'INPUT'],
-        ['forward', 'FORWARD'],
-      ] as const) {
-        const wanted = this.#wanted.filter((opening) => opening.family === family && opening.hook === hook)
-        const { stdout } = await runCommand(program, ['-w', '-S', chain], { timeoutMs: commandTimeoutMs })
-        const missing = missingInLegacy(stdout, wanted)
-        closed.push({
-          chain: `${program} ${chain}`,
-          hook,
-          missing,
-          act: async () => {
-            for (const { options } of missing) await run(program, '-w', '-I', chain, ...options, '-j', 'ACCEPT')
-            return true
-          },
-        })
+      const table = await listIptables(program)
+      for (const hook of ['input', 'forward'] as const) {
+        const name = hook.toUpperCase()
+        const chain = { family: family === 'IPv4' ? 'ip' : 'ip6', table: 'filter', name, hook }
+        const missing = missingIn(chain, table, this.#wanted)
+        closed.push({ chain: `${program} ${name}`, hook, missing, act: () => insertByIptables(program, name, missing) })
       }
     }
     return closed
@@ -189,13 +187,26 @@ const isOfIptables = ({ family, table, name }: ForeignChain): boolean =>
 const hasIptables = async (): Promise<boolean> =>
   (await runCommand('iptables-nft', ['--version'], { timeoutMs: commandTimeoutMs })).status === 0
 
+/** Rules for these openings that no packet reaches. They are removed, so that they do not pile up. */
+const shadowed = (table: Table, chain: string, missing: readonly Opening[]): readonly Rule[] =>
+  table.get(chain)?.rules.filter((rule) => missing.some((opening) => isRuleOf(opening, rule))) ?? []
+
+async function listIptables(program: string, ...chain: readonly string[]): Promise<Table> {
+  const { stdout } = await runCommand(program, ['-w', '-S', ...chain], { timeoutMs: commandTimeoutMs })
+  return readIptables(stdout)
+}
+
 /** Answers whether there was something to be done: nft may print in other words what iptables has written. */
-async function insertByIptables({ name }: ForeignChain, missing: readonly Opening[]): Promise<boolean> {
+async function insertByIptables(program: string, chain: string, wanted: readonly Opening[]): Promise<boolean> {
+  const whole = await listIptables(program)
+  // iptables lists no table in which nft has written a rule that it cannot read.
+  const table = whole.has(chain) ? whole : await listIptables(program, chain)
   let isChanged = false
-  for (const { options } of missing) {
-    const rule = [name, ...options, '-j', 'ACCEPT']
-    if ((await runCommand('iptables-nft', ['-C', ...rule], { timeoutMs: commandTimeoutMs })).status === 0) continue
-    await run('iptables-nft', '-I', ...rule)
+  for (const opening of withoutRule(table, chain, wanted)) {
+    const rule = [chain, ...opening.options, '-j', 'ACCEPT']
+    if (shadowed(table, chain, [opening]).length > 0) await run(program, '-w', '-D', ...rule)
+    else if ((await runCommand(program, ['-w', '-C', ...rule], { timeoutMs: commandTimeoutMs })).status === 0) continue
+    await run(program, '-w', '-I', ...rule)
     isChanged = true
   }
   return isChanged

@@ -3,6 +3,7 @@
 // those that drop.
 // Sources: nft(8), "Chains"; ufw-framework(8); firewalld's tables as `nft list ruleset` shows them.
 import type { Family } from '../../objects/services/ip-families.ts'
+import { effectiveRules, isClosed, type Rule, type Table } from './chains.ts'
 
 export type Hook = 'input' | 'forward'
 
@@ -75,44 +76,32 @@ export function foreignChains(listed: string): readonly ForeignChain[] {
   })
 }
 
-/** Whether a chain, as nft lists it, lets nothing through but what its rules name. */
-export function isClosed(listed: string): boolean {
-  const rules = listed.split('\n').filter((line) => /^\t\t\S/.test(line))
-  return (
-    /; policy drop;/.test(rules[0] ?? '') ||
-    /^\t\t(log [^{]*|counter packets \d+ bytes \d+ )*(drop|reject\b.*)$/.test(rules.at(-1) ?? '')
-  )
+/** Whether the rule is the one for this opening. iptables may have written its matches in another order. */
+export function isRuleOf({ matches, options }: Opening, { text }: Rule): boolean {
+  if (text === `${options.join(' ')} -j ACCEPT`) return true
+  if (!matches.every((match) => text.includes(`${match} `))) return false
+  const rest = matches.reduce((left, match) => left.replace(`${match} `, ''), text)
+  return /^counter packets \d+ bytes \d+ accept$/.test(rest)
 }
 
-/** Whether a rule of the chain lets these packets through; iptables may have written it down in another order. */
-const isOpen = (listed: string, { matches }: Opening): boolean =>
-  listed
-    .split('\n')
-    .some((line) =>
-      /^\s*counter packets \d+ bytes \d+ accept$/.test(
-        matches.reduce((rest, match) => rest.replace(`${match} `, ''), line),
-      ),
-    )
+/** The openings that have no rule in the chain, or only one that no packet reaches. */
+export function withoutRule(table: Table, chain: string, wanted: readonly Opening[]): readonly Opening[] {
+  const rules = effectiveRules(table, chain)
+  return wanted.filter((opening) => !rules.some((rule) => isRuleOf(opening, rule)))
+}
 
 /** Whether the chain sees packets of this family. */
 const sees = (chain: ForeignChain, { family, hook }: Opening): boolean =>
   chain.hook === hook && (chain.family === 'inet' || chain.family === (family === 'IPv4' ? 'ip' : 'ip6'))
 
-/** What a chain, as nft lists it, keeps from passing though it must. */
-export const missingIn = (chain: ForeignChain, listed: string, wanted: readonly Opening[]): readonly Opening[] =>
-  isClosed(listed) ? wanted.filter((opening) => sees(chain, opening) && !isOpen(listed, opening)) : []
+/** What a chain keeps from passing though it must. */
+export function missingIn(chain: ForeignChain, table: Table, wanted: readonly Opening[]): readonly Opening[] {
+  const seen = wanted.filter((opening) => sees(chain, opening))
+  return isClosed(table, chain.name) ? withoutRule(table, chain.name, seen) : []
+}
 
 /**
  * The command that opens. With a counter, as iptables writes its rules: it must be able to save and restore this one.
  */
 export const openingCommand = ({ family, table, name }: ForeignChain, { matches }: Opening): string =>
   `insert rule ${family} ${table} ${name} ${matches.join(' ')} counter accept`
-
-/** As `missingIn`, for a chain of the older iptables, as `iptables -S` lists it. */
-export function missingInLegacy(listed: string, wanted: readonly Opening[]): readonly Opening[] {
-  const rules = listed.trim().split('\n')
-  if (!/^-P \S+ DROP$/.test(rules[0] ?? '') && !/^-A \S+ -j (DROP|REJECT\b.*)$/.test(rules.at(-1) ?? '')) return []
-  return wanted.filter(
-    ({ options }) => !rules.some((rule) => rule.replace(/^-A \S+ /, '') === `${options.join(' ')} -j ACCEPT`),
-  )
-}

@@ -30,6 +30,8 @@ export interface OwnEnd extends OverlayNode {
 export interface OverlayBackend {
   /** What firewalls between the machines must let through, for people. */
   readonly carrier: string
+  /** The networks beside those of Pods that it has routes to. */
+  readonly networks?: readonly string[]
   /** False when what `setUp` made is gone. It is asked every few seconds. */
   isIntact(): boolean
   /**

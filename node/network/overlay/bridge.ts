@@ -4,6 +4,7 @@
 import { required } from '../../../protocol/base/assert.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { ip } from '../iproute.ts'
+import { countRoutes } from '../kernel/routes.ts'
 import { bridgeName } from './cni.ts'
 import { gatewayOf, hardwareAddress } from './ranges.ts'
 
@@ -36,6 +37,8 @@ export async function makeBridge(podCidr: string, mtu: number, earlier: EarlierB
   if (addresses === undefined || !hasGateway(addresses, podCidr))
     await ip('addr', 'add', `${gatewayOf(podCidr)}/${podCidr.split('/')[1] ?? ''}`, 'brd', '+', 'dev', bridgeName)
   await ip('link', 'set', bridgeName, 'up')
+  if (countRoutes(bridgeName) === 0)
+    await ip('route', 'prepend', podCidr, 'dev', bridgeName, 'proto', 'kernel', 'src', gatewayOf(podCidr))
 }
 
 /**

@@ -1,8 +1,8 @@
 // Pods of one machine sit on one bridge, so what they say to each other does not pass the machine's router and its
 // rules. Answers through a Service must: only there is the address put back that the client has asked. So the bridge
 // hands such packets to the router, both ways.
-import { writeFile } from 'node:fs/promises'
 import type { Family } from '../../objects/services/ip-families.ts'
+import { keepSetting } from '../kernel/settings.ts'
 import { transact } from '../nft.ts'
 import { bridgeMac, hasBridge } from './bridge.ts'
 
@@ -27,10 +27,9 @@ export function bridgedRules(pods: readonly BridgedPods[], mac: string): string 
  * Has the kernel show bridged packets to the rules of the router; answers whether it does. It needs the module
  * br_netfilter.
  */
-export async function showBridged(): Promise<boolean> {
+export function showBridged(): boolean {
   try {
-    for (const family of ['iptables', 'ip6tables'])
-      await writeFile(`/proc/sys/net/bridge/bridge-nf-call-${family}`, '1')
+    for (const family of ['iptables', 'ip6tables']) keepSetting(`/proc/sys/net/bridge/bridge-nf-call-${family}`, '1')
     return true
   } catch {
     // The first refusal says what is wrong; this was the way round it.
@@ -50,7 +49,7 @@ export async function routeBridged(pods: readonly BridgedPods[]): Promise<boolea
   } catch (error) {
     // An ordinary user may not lead bridged packets to the router. In a network of his own he may have them shown to
     // its rules.
-    if (await showBridged()) return true
+    if (showBridged()) return true
     throw error
   }
 }

@@ -7,10 +7,11 @@ import type { Informer } from '../../client/informer.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'
 import { internalAddress } from '../../objects/node-address.ts'
 import type { Family } from '../../objects/services/ip-families.ts'
+import { countRoutes } from '../kernel/routes.ts'
 import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
 import type { OutsideInterface, OverlayBackend, OverlayNode } from './backend.ts'
 import { makeBridge } from './bridge.ts'
-import { type CniDirectories, configureCni, preferAddress, toldBefore } from './cni.ts'
+import { bridgeName, type CniDirectories, configureCni, preferAddress, toldBefore } from './cni.ts'
 import { forward } from './forwarding.ts'
 import { interfaceWith, outsideInterface } from './outside.ts'
 import { podRanges } from './ranges.ts'
@@ -81,7 +82,9 @@ export class Overlay {
   /** Interfaces come and go while the daemon runs. Without one that has this machine's address there is nothing to be done. */
   #check(): void {
     const name = interfaceWith(this.#options.outsideAddress?.() ?? this.#options.address)
-    if (this.#podCidr === undefined || name === undefined || (name === this.#outside?.name && this.#deps.backend.isIntact())) return
+    if (this.#podCidr === undefined || name === undefined) return
+    // A bridge that is removed, down or without its address has no route.
+    if (name === this.#outside?.name && this.#deps.backend.isIntact() && countRoutes(bridgeName) > 0) return
     this.#deps.logger.warn('the way to the Pods of other machines is gone; making it again', { outside: name })
     this.#isBroken = true
     this.#syncing.changed()
@@ -116,7 +119,7 @@ export class Overlay {
     const outside = await outsideInterface(this.#options.outsideAddress?.() ?? address)
     const { mtu } = await this.#deps.backend.setUp({ name: nodeName, address, podCidr, outside, families })
     await makeBridge(podCidr, mtu, toldBefore(cniDirectory))
-    forward(families)
+    forward(families, [bridgeName, outside.name])
     configureCni(this.#options, podRanges(podCidr, families), mtu)
     this.#outside = outside
   }

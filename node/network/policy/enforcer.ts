@@ -210,7 +210,7 @@ export class PolicyEnforcer {
     const against = (some: readonly NetworkPolicy[]): Promise<string | undefined> => objection(this.#rulesOf(this.#isolations(new Set(some)), mac))
     if (await against([]) !== undefined) {
       // An ordinary user may not lead bridged packets to the router. In a network of his own he may have them shown to its rules.
-      if (this.#shown || !await showBridged()) throw error
+      if (this.#shown || !showBridged()) throw error
       this.#shown = true
       return
     }
@@ -231,9 +231,10 @@ export class PolicyEnforcer {
 
   /** `flush ruleset` takes these tables away as well. */
   async #check(): Promise<void> {
-    if (this.#rules?.includes(`table ip ${policyTable} {`) !== true) return
+    const tables = ['ip', 'ip6', 'bridge'].map((family) => `table ${family} ${policyTable}`).filter((table) => this.#rules?.includes(`${table} {`))
+    if (tables.length === 0) return
     const { status, stdout } = await runCommand('nft', ['list', 'tables'], { timeoutMs: commandTimeoutMs })
-    if (status !== 0 || stdout.includes(`table ip ${policyTable}\n`)) return
+    if (status !== 0 || tables.every((table) => stdout.includes(`${table}\n`))) return
     this.#rules = undefined
     this.#loading.changed()
   }

@@ -11,7 +11,7 @@ import { nftRefused, transact } from '../nft.ts'
 import { routeBridged } from '../overlay/bridged.ts'
 import { Frontends, type RulesChange } from './frontends.ts'
 import type { Rule } from './model.ts'
-import { chainsOf, change, type Elements, elementsOf, type RulesContext, tableOf, wholeTable } from './rules.ts'
+import { chainsOf, change, type Elements, elementsOf, type RulesContext, tableName, tableOf, wholeTable } from './rules.ts'
 
 /** A question whose answer nft knows without the kernel: it is said when everything before it is done. */
 const question = 'describe ip version'
@@ -30,6 +30,8 @@ export class NftDriver {
   #inForce: InForce | undefined
   /** Somebody removed what was in force. */
   #isGone = false
+  /** At the last check. Not every kernel takes that table. */
+  #hadBridgeTable = false
   readonly #chains: Record<Family, Set<string>> = { IPv4: new Set(), IPv6: new Set() }
   #session: Dialogue | undefined
   #changes = 0
@@ -103,7 +105,10 @@ export class NftDriver {
     if (this.#inForce === undefined) return true
     const { status, stdout } = await listChains()
     const tables = new Set(stdout.split('\n'))
-    this.#isGone = status === 0 && !this.#contexts.every(({ family }) => tables.has(`table ${tableOf(family)} {`))
+    const hasBridgeTable = tables.has(`table bridge ${tableName} {`)
+    const hasAll = (hasBridgeTable || !this.#hadBridgeTable) && this.#contexts.every(({ family }) => tables.has(`table ${tableOf(family)} {`))
+    this.#hadBridgeTable = hasBridgeTable
+    this.#isGone = status === 0 && !hasAll
     if (this.#isGone) this.#logger.warn('somebody removed the rules; loading all of them')
     else await this.#firewall.open(stdout)
     return !this.#isGone

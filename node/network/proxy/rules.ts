@@ -235,6 +235,7 @@ export function wholeTable(context: RulesContext, elements: Elements): string {
   const client = (frontend: string): string => (context.family === 'IPv4' ? `ipv4_addr . ${frontend}` : 'mark')
   // Clients outside are masqueraded on their way to Pods elsewhere and to other machines, but not on that to containers of Docker,
   // which has given the packets their address itself: those see who asks.
+  // This machine's Pods are masqueraded on every interface that is not Shoal's: no other network has a route back to them.
   // Other programs' firewalls let Pods through to the DNS address (firewall/plan.ts), where without this all servers of the machine answer.
   // A Pod whose packets come back to its own bridge would be told to send them there itself, past these rules.
   const redirect = context.family === 'IPv4' ? 'icmp type redirect' : 'icmpv6 type nd-redirect'
@@ -318,6 +319,7 @@ ${onlyNames}    ct state new jump refuse
     ct status dnat ${ip} saddr != ${context.clusterCidr} ${ip} daddr ${context.podCidr} fib saddr type != local accept
     ct status dnat ${ip} saddr != ${context.clusterCidr} oifname "${context.outside}" masquerade
     oifname "docker0" accept
+    iifname "shoal0" ${ip} saddr ${context.podCidr} ${ip} daddr != ${context.clusterCidr} oifname != "shoal0" oifname != "shoal.*" masquerade
     oifname "br-*" accept
     ct status dnat ${ip} saddr != ${context.clusterCidr} masquerade
     ${ip} saddr ${context.podCidr} ${ip} daddr != ${context.clusterCidr} oifname "${context.outside}" masquerade

@@ -238,7 +238,7 @@ export class Tunnelling implements Startable {
     this.#mapping.tick(this.outside.address, nat !== 'none' && paths.some(({ kind }) => kind === 'relay'))
     const { status, stdout } = await listChains()
     if (status !== 0) return
-    if (!hasTunnelRules(stdout)) this.#tunnel.repair()
+    if (!hasTunnelRules(stdout) || this.#tunnel.lacksRoutes()) this.#tunnel.repair()
     await this.#firewall.open(stdout)
   }
 

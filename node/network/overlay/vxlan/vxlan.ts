@@ -3,6 +3,7 @@
 import { interfacesNow } from '../../../platform/kernel/interfaces.ts'
 import { runCommand } from '../../../platform/processes.ts'
 import { batch, ip } from '../../iproute.ts'
+import { countRoutes } from '../../kernel/routes.ts'
 import { vxlanOverheadBytes } from '../../limits.ts'
 import type { OverlayBackend, OverlayNode, OwnEnd } from '../backend.ts'
 import { networkAddress } from '../ranges.ts'
@@ -25,7 +26,7 @@ export class VxlanBackend implements OverlayBackend {
 
   /** The kernel removes the device together with the interface below it: a bond, a VLAN, somebody's tunnel. */
   isIntact(): boolean {
-    return interfacesNow()[deviceName] !== undefined
+    return interfacesNow()[deviceName] !== undefined && countRoutes(deviceName) >= this.#inForce.length
   }
 
   async setUp(own: OwnEnd): Promise<{ readonly mtu: number }> {

@@ -16,6 +16,12 @@ const firewalls: { readonly [program: string]: string } = {
     'nft add table inet filter; nft delete table inet filter; nft add table inet filter; nft "add chain inet filter input { type filter hook input priority filter; policy drop; }"',
   firewalld:
     'nft add table inet firewalld; nft delete table inet firewalld; nft "table inet firewalld { chain filter_INPUT { type filter hook input priority filter + 10; policy accept; ct state { established, related } accept; iifname lo accept; reject with icmpx admin-prohibited; }; }"',
+  'a rule behind a final REJECT':
+    'iptables -F; iptables -A INPUT -j REJECT; iptables -A INPUT -p tcp --dport 80 -j ACCEPT',
+  'a REJECT that is put first, with a comment': 'iptables -I INPUT -m comment --comment "the rest" -j REJECT',
+  'a chain that counts and drops':
+    'iptables -F; iptables -X; iptables -N last; iptables -A last; iptables -A last -j DROP; iptables -A INPUT -j last',
+  'the older iptables with a DROP that is put first': 'iptables-legacy -I INPUT -j DROP',
   'the older iptables':
     'iptables-legacy -F; iptables-legacy -P FORWARD DROP; iptables-legacy -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT; iptables-legacy -A INPUT -j DROP',
 }
@@ -72,7 +78,7 @@ const hasOlder =
 
 describe('network / firewall', () => {
   for (const [program, closes] of Object.entries(firewalls)) {
-    if (program === 'the older iptables' && !hasOlder) continue
+    if (program.startsWith('the older iptables') && !hasOlder) continue
     it(`Pods resolve names beside ${program}, also after it has begun anew, and reach nothing else there`, () => {
       const { stdout, stderr } = spawnSync(
         'unshare',

@@ -1,18 +1,14 @@
 // Which chains of other programs keep Pods' packets, and what opens them.
 import { deepEqual } from 'node:assert/strict'
-import {
-  foreignChains,
-  isClosed,
-  missingIn,
-  missingInLegacy,
-  openingCommand,
-  openings,
-} from '../../../../node/network/firewall/plan.ts'
+import { isClosed, readIptables, readNftTable, type Table } from '../../../../node/network/firewall/chains.ts'
+import { foreignChains, missingIn, openingCommand, openings } from '../../../../node/network/firewall/plan.ts'
 
 const wanted = openings({ family: 'IPv4', clusterCidr: '10.244.0.0/16', dnsAddress: '10.96.0.10' }, 'shoal0')
 const input = { family: 'ip', table: 'filter', name: 'INPUT', hook: 'input' } as const
-const chain = (head: string, ...rules: readonly string[]): string =>
-  `table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; ${head}\n${rules.map((rule) => `\t\t${rule}\n`).join('')}\t}\n}\n`
+const chain = (head: string, ...rules: readonly string[]): Table =>
+  readNftTable(
+    `table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; ${head}\n${rules.map((rule) => `\t\t${rule}\n`).join('')}\t}\n}\n`,
+  )
 
 describe('network / firewall / plan', () => {
   it('looks at what others let in and forward, and at nothing of its own', () => {
@@ -25,7 +21,7 @@ table inet firewalld {\n\tchain nat_PREROUTING {\n\t\ttype nat hook prerouting p
     ])
   })
 
-  it('a chain is closed by its policy, or by a last rule for everything', () => {
+  it('a chain is closed by its policy, or by a rule for everything', () => {
     deepEqual(
       [
         chain('policy drop;'),
@@ -34,8 +30,8 @@ table inet firewalld {\n\tchain nat_PREROUTING {\n\t\ttype nat hook prerouting p
         chain('policy accept;'),
         chain('policy accept;', 'ip saddr 192.0.2.1 drop'),
         chain('policy accept;', 'reject', 'jump more'),
-      ].map(isClosed),
-      [true, true, true, false, false, false],
+      ].map((table) => isClosed(table, 'INPUT')),
+      [true, true, true, false, false, true],
     )
   })
 
@@ -58,18 +54,44 @@ table inet firewalld {\n\tchain nat_PREROUTING {\n\t\ttype nat hook prerouting p
     deepEqual(missingIn({ ...input, family: 'ip6' }, chain('policy drop;'), wanted), [])
   })
 
+  for (const [rule, closes] of [
+    ['counter packets 0 bytes 0 xt target "REJECT"', true],
+    ['counter packets 0 bytes 0 # xt_REJECT # handle 7', true],
+    ['xt match "comment" counter packets 0 bytes 0 drop', true],
+    ['drop comment "accept nothing else"', true],
+    ['ct state { invalid, new } reject', true],
+    ['meta l4proto udp reject', true],
+    ['ct state invalid drop', false],
+    ['ct state != new drop', false],
+    ['log prefix "would drop "', false],
+    ['limit rate over 10/second drop', false],
+    ['meta l4proto tcp tcp dport 23 drop', false],
+  ] as const) {
+    it(`${rule} ${closes ? 'closes' : 'does not close'} a chain`, () => {
+      deepEqual(isClosed(chain('policy accept;', rule, 'tcp dport 80 accept'), 'INPUT'), closes)
+    })
+  }
+
+  it('leaves a chain alone that accepts everything first, or only jumps to a filter', () => {
+    deepEqual(missingIn(input, chain('policy drop;', 'accept', 'drop'), wanted), [])
+    const limited =
+      '-P INPUT ACCEPT\n-N rate\n-A INPUT -j rate\n-A rate -m limit --limit 9/sec -j RETURN\n-A rate -j DROP'
+    deepEqual(missingIn(input, readIptables(limited), wanted), [])
+  })
+
   it('reads the older iptables as well', () => {
-    const forward = wanted.filter(({ hook }) => hook === 'forward')
+    const missingInLegacy = (listed: string) =>
+      missingIn({ ...input, name: 'FORWARD', hook: 'forward' }, readIptables(listed), wanted)
     deepEqual(
-      missingInLegacy('-P FORWARD DROP\n-A FORWARD -s 10.244.0.0/16 -j ACCEPT\n', forward).map(({ options }) =>
+      missingInLegacy('-P FORWARD DROP\n-A FORWARD -s 10.244.0.0/16 -j ACCEPT\n').map(({ options }) =>
         options.join(' '),
       ),
       ['-d 10.244.0.0/16'],
     )
     deepEqual(
-      missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -j REJECT --reject-with icmp-port-unreachable\n', forward).length,
+      missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -j REJECT --reject-with icmp-port-unreachable\n').length,
       2,
     )
-    deepEqual(missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -s 192.0.2.1/32 -j DROP\n', forward), [])
+    deepEqual(missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -s 192.0.2.1/32 -j DROP\n'), [])
   })
 })

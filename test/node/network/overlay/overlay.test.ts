@@ -92,6 +92,20 @@ describe('network / overlay', () => {
     deepEqual(after, { forStatus: 0, errors: [] })
   })
 
+  it('restores routes and a bridge that another program has removed', () => {
+    const after = onMachine(`
+      await begin()
+      ip('route', 'flush', 'dev', 'shoal.vx')
+      await until(() => routes().length === 2)
+      for (const damage of ['route flush dev shoal0', 'addr flush dev shoal0', 'link set shoal0 down']) {
+        ip(...damage.split(' '))
+        await until(() => ip('route').includes('10.244.1.0/24 dev shoal0'))
+      }
+      answer(ip('route', 'get', '10.244.1.9').includes('dev shoal0 src 10.244.1.1'))
+    `)
+    equal(after, true)
+  })
+
   it('Pods get addresses of this machine and packets that fit into the tunnel', () => {
     const told = onMachine(`
       await begin()

@@ -1,0 +1,34 @@
+// The kernel settings that this process has set and depends on. `sysctl --system`, which package upgrades run, resets
+// them to what the machine's image says, so they are remembered here and restored.
+import { readFileSync, writeFileSync } from 'node:fs'
+import { expecting } from '../../platform/failures.ts'
+
+/** Values by file. A process has one kernel, so it has one such table. */
+const kept = new Map<string, string>()
+
+/** Writes only a value that differs: some writes flush caches, or overwrite the settings of every interface. */
+function write(file: string, value: string): boolean {
+  if (readFileSync(file, 'utf8').trim() === value) return false
+  writeFileSync(file, value)
+  return true
+}
+
+/** Sets a file below /proc/sys, now and at each `restoreSettings`. Throws if the kernel refuses. */
+export function keepSetting(file: string, value: string): void {
+  write(file, value)
+  kept.set(file, value)
+}
+
+/** Restores the settings that another program has changed, and returns their files. */
+export function restoreSettings(): readonly string[] {
+  const restored: string[] = []
+  for (const [file, value] of kept) {
+    try {
+      if (write(file, value)) restored.push(file)
+    } catch (error) {
+      // The setting's interface is gone, and may come back.
+      expecting(['ENOENT'], undefined)(error)
+    }
+  }
+  return restored
+}
