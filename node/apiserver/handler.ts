@@ -119,6 +119,13 @@ export class Handler {
     return subresource === '' || definition.subresources.includes(subresource) || (subresource === 'scale' && definition.scale !== undefined) || subresourceOf(group, resource, subresource) !== undefined
   }
 
+  /** Whether the answer is of a kind that Kubernetes does not have: a custom resource, or one of Shoal's own. */
+  isCustom({ group, version, resource, subresource }: ResourceRequest): boolean {
+    const kind = this.#deps.rest.kinds.byResource(group, version, resource)
+    if (kind === undefined || subresource === 'scale') return false
+    return kind.form !== undefined || !kind.definition.startsWith('io.k8s.')
+  }
+
   /** Answers a request that has been allowed. */
   async handle(call: Call, info: RequestInfo, forms: CallForms = {}): Promise<Answer> {
     const { rest, paths, aggregation } = this.#deps

@@ -1,10 +1,10 @@
-// Chooses the form of an answer from the Accept header: JSON or YAML, the object itself, its Table, or its metadata only.
-// Protobuf answers are never offered: every client that asks for them names JSON as its second choice.
+// Chooses the form of an answer from the Accept header: JSON, YAML or protobuf; the object, its Table, or its metadata.
+// A client that prefers protobuf but also accepts JSON gets JSON, which is sent as it is stored.
 // Source: RFC 9110 section 12.5.1 and Kubernetes' API concepts ("Receiving resources as Tables", "metadata-only").
 import { notAcceptable } from '../status.ts'
 
 export interface Representation {
-  readonly format: 'json' | 'yaml'
+  readonly format: 'json' | 'yaml' | 'protobuf'
   /** `object` is the resource as it is. */
   readonly as: 'object' | 'Table' | 'PartialObjectMetadata' | 'PartialObjectMetadataList' | 'APIGroupDiscoveryList'
   /** Of the form: `v1`, `v1beta1`; of discovery `v2`, `v2beta1`. */
@@ -27,30 +27,49 @@ const versionsOf: { readonly [form: string]: readonly string[] } = {
   PartialObjectMetadataList: ['v1', 'v1beta1'],
 }
 
-const offered = 'application/json, application/yaml, application/vnd.kubernetes.protobuf'
+/** The media type of Kubernetes' protobuf encoding. */
+export const protobufType = 'application/vnd.kubernetes.protobuf'
+
+const offeredAsText = 'application/json, application/yaml'
+const offered = `${offeredAsText}, ${protobufType}`
 const offeredStreams = `${offered}, application/json;stream=watch, application/vnd.kubernetes.protobuf;stream=watch`
 const plainJson: Representation = { format: 'json', as: 'object', version: '' }
 
-/** The representation for `accept`; throws NotAcceptable as the reference words it. */
-export function negotiate(accept: string | undefined, forms: Forms): Representation {
+/** The representation for `accept`; throws NotAcceptable as the reference words it. Custom kinds have no protobuf form. */
+export function negotiate(accept: string | undefined, forms: Forms, isCustom = false): Representation {
   if (accept === undefined || accept.trim() === '' || accept === '*/*' || accept === 'application/json' || forms === 'any') return plainJson
-  let known = false
-  for (const range of parseAccept(accept)) {
-    const format = formatOf(range.type)
-    if (format === undefined) continue
-    known = true
-    const as = range.parameters['as']
-    if (as === undefined || as === '') return { format, as: 'object', version: '' }
-    const form = transform(as, range.parameters, forms)
-    if (form !== undefined) return { format, ...form }
+  const ranges = parseAccept(accept)
+  const candidates = ranges.flatMap((range) => representationOf(range, forms, isCustom) ?? [])
+  const [first] = candidates
+  if (first !== undefined) {
+    // The items of a metadata list have a kind only in JSON, and Go's client would find them unequal to watched ones.
+    if (first.format !== 'protobuf' || first.as === 'PartialObjectMetadataList') return first
+    return candidates.find(({ format, as }) => format === 'json' && as === first.as) ?? first
   }
   // The server's own paths answer whatever form they have.
   if (forms === 'discovery') return plainJson
-  if (known) throw notAcceptable(`only the following media types are accepted: ${offered}`)
+  const isKnown = ranges.some(({ type }) => formatOf(type) !== undefined)
+  if (isKnown) throw notAcceptable(`only the following media types are accepted: ${isCustom ? offeredAsText : offered}`)
   throw notAcceptable(`406: Not Acceptable\n\nAvailable representations: ${forms === 'lists' ? offeredStreams : offered}`)
 }
 
-function formatOf(type: string): 'json' | 'yaml' | undefined {
+/** The representation of errors: JSON, unless the client accepts only protobuf. */
+export function errorRepresentation(accept = ''): Representation {
+  const isProtobufOnly = accept.includes(protobufType) && !/json|\*/.test(accept)
+  return isProtobufOnly ? { ...plainJson, format: 'protobuf' } : plainJson
+}
+
+function representationOf({ type, parameters }: Range, forms: Forms, isCustom: boolean): Representation | undefined {
+  const format = formatOf(type)
+  const as = parameters['as'] ?? ''
+  const form = as === '' ? plainJson : transform(as, parameters, forms)
+  if (format === undefined || form === undefined) return undefined
+  const hasMessage = as === '' ? !isCustom : as.startsWith('PartialObjectMetadata') && form.version === 'v1'
+  return format !== 'protobuf' || hasMessage ? { ...form, format } : undefined
+}
+
+function formatOf(type: string): Representation['format'] | undefined {
+  if (type === protobufType) return 'protobuf'
   if (type === 'application/json' || type === '*/*' || type === 'application/*') return 'json'
   if (type === 'application/yaml') return 'yaml'
   return undefined

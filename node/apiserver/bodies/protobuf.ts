@@ -1,5 +1,5 @@
 // Reads the binary form of Kubernetes objects, which kubectl sends for what it makes itself (create, auth, token), and gives
-// the same object as JSON. Field numbers come from a generated table. Answers are never written in this form.
+// the same object as JSON. Field numbers come from a generated table. protobuf-encoding.ts writes this form.
 // Source: Protocol Buffers encoding; Kubernetes API concepts, "Kubernetes Protobuf encoding" (the envelope `k8s\0`, Unknown).
 import { timestamp } from '../../base/clock.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
@@ -11,7 +11,8 @@ export class ProtobufError extends Error {
   override readonly name = 'ProtobufError'
 }
 
-interface Field {
+/** A field of a message. Without a name, its own fields lie in the parent in JSON. */
+export interface Field {
   readonly name: string
   readonly type: string
   readonly label: 'optional' | 'repeated' | 'map'
@@ -23,11 +24,13 @@ type Message = ReadonlyMap<number, Field>
 
 type Mutable = { [key: string]: Json | undefined }
 
-const magic = [0x6b, 0x38, 0x73, 0x00]
+/** The first bytes of every envelope. */
+export const magic = [0x6b, 0x38, 0x73, 0x00]
 const meta = 'k8s.io.apimachinery.pkg.apis.meta.v1'
 /** Where messages of a group are, in the reference's packages. */
 const places = ['k8s.io.api', 'k8s.io.apiextensions_apiserver.pkg.apis', 'k8s.io.kube_aggregator.pkg.apis']
-const utf8 = new TextDecoder()
+/** A byte order mark is part of the text, as in a ConfigMap made from a file. */
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
 let messages: ReadonlyMap<string, Message> | undefined
 
 /** The object inside an envelope, with its apiVersion and kind. Throws ProtobufError. */
@@ -43,14 +46,15 @@ export function decodeProtobuf(bytes: Uint8Array): JsonObject {
   return { apiVersion: envelope.apiVersion, kind: envelope.kind, ...object }
 }
 
-function messageOf(apiVersion: string, kind: string): string | undefined {
+/** The name of a kind's message, if it has one. */
+export function messageOf(apiVersion: string, kind: string): string | undefined {
   const [group = '', version] = apiVersion.includes('/') ? apiVersion.split('/') : ['core', apiVersion]
   const within = `${group.split('.')[0]}.${version}.${kind}`
   return [...places.map((place) => `${place}.${within}`), `${meta}.${kind}`].find((name) => table().has(name))
 }
 
-/** Parsed once, when the first binary body arrives. */
-function table(): ReadonlyMap<string, Message> {
+/** The messages by name, parsed on first use. */
+export function table(): ReadonlyMap<string, Message> {
   if (messages !== undefined) return messages
   const parsed = new Map<string, Message>()
   let prefix = ''
@@ -136,7 +140,7 @@ function readValue(reader: Reader, wire: number, type: string, depth: number): J
     case 'string': return utf8.decode(reader.bytes())
     case 'bytes': return base64(reader.bytes())
     case 'bool': return reader.varint() !== 0n
-    case 'int32':
+    case 'int32': return Number(BigInt.asIntN(32, reader.varint()))
     case 'int64': return Number(BigInt.asIntN(64, reader.varint()))
     case 'double': return reader.double()
     default: return readComposite(reader, wire, type, depth)

@@ -20,9 +20,10 @@ import type { WatchPace } from '../flow/watch-pace.ts'
 import type { Handler } from '../handler.ts'
 import { compressFromBytes, maxAnswerBytesWaiting, maxBodyBytes, requestTimeoutMs } from '../limits.ts'
 import { inFlight, longRunning } from '../metrics.ts'
-import { negotiate } from '../bodies/negotiate.ts'
+import { formatted, loadProtobuf, watchFormat } from '../bodies/formats.ts'
+import { errorRepresentation, negotiate } from '../bodies/negotiate.ts'
 import type { Forms, Representation } from '../bodies/negotiate.ts'
-import { readIncludeObject, rendered, renderList, renderObject, renderValue, yamlOf } from '../bodies/render.ts'
+import { readIncludeObject, rendered, renderList, renderObject, renderValue } from '../bodies/render.ts'
 import type { Rendered, Renderer } from '../bodies/render.ts'
 import { SharedFrames } from '../bodies/shared-frames.ts'
 import { requestInfo } from '../request-info.ts'
@@ -176,6 +177,7 @@ export class Front {
     const { path, info, trail } = served
     let release: (() => void) | undefined
     try {
+      if (errorRepresentation(exchange.headers.accept).format === 'protobuf') await loadProtobuf()
       if (isDashboard(path)) return await this.#dashboard.serve(withBodyInTime(exchange, this.#deps.clock), path)
       const { real, user } = await this.#users(exchange, served)
       refuseProxied(exchange.headers, info)
@@ -232,7 +234,8 @@ export class Front {
 
   async #answer(exchange: Exchange, call: Call, { info, trail }: Served, limit: TimeLimit): Promise<number> {
     const { handler, teamPaths, commands } = this.#deps
-    const form = negotiate(exchange.headers.accept, formsOf(info))
+    const form = negotiate(exchange.headers.accept, formsOf(info), info.kind === 'resource' && handler.isCustom(info))
+    if (form.format === 'protobuf') await loadProtobuf()
     // kubectl's binary OpenAPI and other server paths read Accept themselves.
     const aggregated = form.as === 'APIGroupDiscoveryList' ? form.version : undefined
     const own = info.kind === 'resource' && info.isCommand === true ? commands(call, exchange.certificate) : teamPaths(call)
@@ -266,8 +269,9 @@ export class Front {
         return answer.code
       }
       case 'watch': {
-        const sink = exchange.begin(200, { 'content-type': 'application/json', 'cache-control': 'no-cache, private' })
-        const render = (frame: WatchFrame, isFirst: boolean): Uint8Array => this.#frames.render(answer.definition, frame, form, include, isFirst)
+        const format = watchFormat(form)
+        const sink = exchange.begin(200, { 'content-type': format.contentType, 'cache-control': 'no-cache, private' })
+        const render = (frame: WatchFrame, isFirst: boolean): Uint8Array => format.frame(this.#frames.render(answer.definition, frame, form, include, isFirst))
         await streamWatch({ frames: answer.frames, sink, pace: this.#deps.pace, render })
         return 200
       }
@@ -275,11 +279,8 @@ export class Front {
   }
 
   #sendJson(exchange: Exchange, user: User, code: number, shown: Rendered, form: Representation, warnings: readonly string[] = [], stale: Staleness | undefined): number {
-    const body = form.format === 'yaml' ? rendered([yamlOf(Buffer.concat([...shown.parts]))]) : shown
-    const headers: { [name: string]: string | readonly string[] } = {
-      'content-type': form.format === 'yaml' ? 'application/yaml' : form.as === 'APIGroupDiscoveryList' ? `application/json;g=apidiscovery.k8s.io;v=${form.version};as=APIGroupDiscoveryList` : 'application/json',
-      'cache-control': 'no-cache, private',
-    }
+    const { contentType, body } = formatted(shown, form)
+    const headers: { [name: string]: string | readonly string[] } = { 'content-type': contentType, 'cache-control': 'no-cache, private' }
     if (warnings.length > 0) headers['warning'] = warningHeaders(warnings)
     this.#respond(exchange, user, code, stale === undefined ? headers : { ...headers, ...ageHeaders(stale) }, body)
     return code
@@ -309,12 +310,14 @@ export class Front {
     const { status } = refusal
     trail?.refused(status)
     const retryAfter = status.details?.['retryAfterSeconds']
+    const json = rendered([new TextEncoder().encode(`${JSON.stringify(status)}\n`)])
+    const { contentType, body } = formatted(json, errorRepresentation(exchange.headers.accept))
     const headers = {
-      'content-type': 'application/json', 'cache-control': 'no-cache, private',
+      'content-type': contentType, 'cache-control': 'no-cache, private',
       ...(typeof retryAfter === 'number' ? { 'retry-after': String(retryAfter) } : {}), ...(refusal instanceof NotInOldCopy ? ageHeaders(refusal.stale) : {}),
       ...(refusal instanceof WarnedRefusal ? { warning: warningHeaders(refusal.warnings) } : {}),
     }
-    exchange.respond(status.code, headers, [new TextEncoder().encode(`${JSON.stringify(status)}\n`)])
+    exchange.respond(status.code, headers, [...body.parts])
     return status.code
   }
 

@@ -63,8 +63,8 @@ function isNewer(place: string, real: Json | undefined): boolean {
 }
 
 /**
- * Without texts, with shared parameters in their places, and without the binary form, in which Shoal reads but never
- * answers.
+ * Without texts, with shared parameters in their places, and without the binary form, which Shoal's documents do not
+ * list.
  */
 function comparable(value: Json | undefined, shared: JsonObject): Json | undefined {
   const isBinary = (text: Json): boolean =>

@@ -50,6 +50,7 @@ export interface HttpAnswer {
   readonly status: number
   readonly headers: { readonly [name: string]: string | string[] | undefined }
   readonly text: string
+  readonly bytes: Buffer
 }
 
 export class ApiFixture {
@@ -170,7 +171,7 @@ export class ApiFixture {
       const sent = request({ host: '127.0.0.1', port: this.server.port, method, path, ca: this.authority.certificate, ...client, headers: { ...options.headers, ...(options.body === undefined ? {} : { 'content-length': String(Buffer.byteLength(options.body)) }) }, agent: false }, (answer) => {
         const chunks: Buffer[] = []
         answer.on('data', (chunk: Buffer) => chunks.push(chunk))
-        answer.on('end', () => resolve({ status: answer.statusCode ?? 0, headers: answer.headers, text: Buffer.concat(chunks).toString() }))
+        answer.on('end', () => resolve({ status: answer.statusCode ?? 0, headers: answer.headers, text: Buffer.concat(chunks).toString(), bytes: Buffer.concat(chunks) }))
       })
       sent.on('error', reject)
       sent.end(options.body)
