@@ -1,6 +1,9 @@
 // Turns the changes of a shape into requests: which verbs each change is sent with, and what their bodies are. All are
 // dry runs. Pure.
 import { createHash } from 'node:crypto'
+import { protobufType } from '../../node/apiserver/bodies/negotiate.ts'
+import { ProtobufError } from '../../node/apiserver/bodies/protobuf.ts'
+import { encodeProtobuf } from '../../node/apiserver/bodies/protobuf-encoding.ts'
 import { isEqual, objectIn, withFields } from '../../node/objects/access.ts'
 import { isObject } from '../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../node/objects/json.ts'
@@ -79,6 +82,25 @@ export function casesOf(shape: Shape, kind: ServedKind, changes: readonly Change
   )
 }
 
+/** Ends the id of a case that is sent as protobuf. */
+export const protobufMark = ' (protobuf)'
+
+/** One in so many creates and updates is also sent as protobuf, and so is every unchanged shape. */
+const protobufOneIn = 4
+
+/** The same case as protobuf, if it is drawn and protobuf can express it: there, no value has a wrong type. */
+export function asProtobuf(one: Case): readonly Case[] {
+  if (one.verb !== 'create' && one.verb !== 'update') return []
+  if (one.change.path.length > 0 && hashOf(one.id) % protobufOneIn !== 0) return []
+  try {
+    encodeProtobuf(changed(one.shape.object, one.change))
+  } catch (error) {
+    if (error instanceof ProtobufError) return []
+    throw error
+  }
+  return [{ ...one, id: one.id + protobufMark }]
+}
+
 /** What makes `after` of `before` as a merge patch; as a strategic one it merges lists too. */
 function mergePatch(before: Json | undefined, after: Json | undefined): Json {
   if (!isObject(before) || !isObject(after)) return after ?? null
@@ -121,14 +143,16 @@ export function requestOf(
   const after = changed(stored, change)
   // Every other apply takes fields from their owners.
   const isForced = hashOf(id) % 2 === 0
+  const contentType = id.endsWith(protobufMark) ? protobufType : undefined
   switch (verb) {
     case 'create':
-      return { method: 'POST', path, body: changed(object, change) }
+      return { method: 'POST', path, contentType, body: changed(object, change) }
     case 'update': {
       const isUnconditional = change.path.length === 0
       return {
         method: 'PUT',
         path,
+        contentType,
         body: isUnconditional
           ? withFields(after, { metadata: { ...objectIn(after, 'metadata'), resourceVersion: undefined } })
           : after,

@@ -28,6 +28,7 @@ const options = new Command('npm run compare --')
     pattern,
   )
   .option('--path <pattern>', 'only changes that match, such as "spec.replicas = -1"', pattern)
+  .option('--protobuf', 'only requests that are sent as protobuf')
   .option('--sample <count>', 'only so many requests', Number)
   .option('--seed <number>', 'draws the sample', Number)
   .option('--groups <count>', 'show so many groups of differences', Number, 40)

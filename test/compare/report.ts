@@ -1,5 +1,6 @@
 // Counts the outcomes of a run and puts them into words: equal differences together, each with one example, and the
 // shares that agree with and without the known differences. Pure.
+import { protobufMark } from './cases.ts'
 import { isOfVerdict } from './differences.ts'
 import type { Difference, DifferenceSort } from './differences.ts'
 import { explanationOf, knownDifferences } from './known-differences.ts'
@@ -39,7 +40,7 @@ export function tally(outcomes: readonly Outcome[], list = knownDifferences): Ta
   const judged = outcomes.map(({ id, differences }) => ({
     id,
     differences,
-    explanations: differences.map((one) => explanationOf(id, one, list)),
+    explanations: differences.map((one) => explanationOf(id.replace(protobufMark, ''), one, list)),
   }))
   for (const known of judged.flatMap(({ explanations }) => [...new Set(explanations)])) {
     if (known !== undefined) covered.set(known, (covered.get(known) ?? 0) + 1)

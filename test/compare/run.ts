@@ -2,7 +2,7 @@
 // differs.
 import { messageOf } from '../../node/base/errors.ts'
 import { stringIn } from '../../node/objects/access.ts'
-import { casesOf, hashOf } from './cases.ts'
+import { asProtobuf, casesOf, hashOf, protobufMark } from './cases.ts'
 import type { Case } from './cases.ts'
 import { pathText, planChanges } from './changes.ts'
 import { differencesOf } from './differences.ts'
@@ -25,6 +25,8 @@ export interface Choice {
   readonly verb?: RegExp | undefined
   /** For the changed field and its value: `spec.replicas = -1`. */
   readonly path?: RegExp | undefined
+  /** Only those that are sent as protobuf. */
+  readonly protobuf?: boolean | undefined
   /** So many of those, drawn by the seed. */
   readonly sample?: number | undefined
   readonly seed?: number | undefined
@@ -63,18 +65,21 @@ export async function planCases(reference: Reference, shapes: readonly Shape[]):
       object: shape.object,
     })),
   )
-  return served.flatMap(({ shape, kind }, at) => casesOf(shape, kind, changes[at] ?? []))
+  const cases = served.flatMap(({ shape, kind }, at) => casesOf(shape, kind, changes[at] ?? []))
+  // Shoal has no messages for the earlier versions in which the real server has some kinds.
+  return [...cases, ...cases.filter(({ shape }) => !earlierVersions.has(shape.kind)).flatMap(asProtobuf)]
 }
 
 /** The cases of a choice, in their order. */
 export function choose(
   cases: readonly Case[],
-  { kinds, shape, verb, path, sample, seed = 1 }: Choice,
+  { kinds, shape, verb, path, protobuf = false, sample, seed = 1 }: Choice,
 ): readonly Case[] {
   const wantedKinds = kinds?.map((kind) => kind.toLowerCase())
   const matching = cases.filter(
     (one) =>
       (wantedKinds?.includes(one.shape.kind.toLowerCase()) ?? true) &&
+      (!protobuf || one.id.endsWith(protobufMark)) &&
       (shape?.test(one.shape.name) ?? true) &&
       (verb?.test(one.subresource === '' ? one.verb : `${one.verb}/${one.subresource}`) ?? true) &&
       (path?.test(`${pathText(one.change.path)} = ${one.change.label}`) ?? true),

@@ -5,7 +5,10 @@ import type { IncomingMessage } from 'node:http'
 import { Agent, request } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { load } from 'js-yaml'
+import { protobufType } from '../../node/apiserver/bodies/negotiate.ts'
+import { encodeProtobuf } from '../../node/apiserver/bodies/protobuf-encoding.ts'
 import { objectsIn, stringIn } from '../../node/objects/access.ts'
+import { isObject } from '../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../node/objects/json.ts'
 
 export interface Request {
@@ -52,7 +55,8 @@ export class Server {
     contentType = 'application/json',
     accept = 'application/json',
   }: Request): Promise<Answer> {
-    const bytes = Buffer.from(body === undefined ? '' : JSON.stringify(body))
+    const isProtobuf = contentType === protobufType && isObject(body)
+    const bytes = isProtobuf ? encodeProtobuf(body) : Buffer.from(body === undefined ? '' : JSON.stringify(body))
     const headers = { accept, 'user-agent': 'compare', 'content-type': contentType, 'content-length': bytes.length }
     const sent = request(this.#url + path, { method, headers, agent: this.#agent })
     sent.end(bytes)

@@ -12,11 +12,14 @@ describe('e2e / kubernetes / the same answer', function () {
   const reference = new Reference({})
   after(() => reference.end())
 
-  it(`is given to a sample of ${sample} requests`, async () => {
-    const cases = choose(await planCases(reference, readShapes()), { sample, seed: 1 })
+  it(`is given to a sample of ${sample} requests, and to every shape in protobuf`, async () => {
+    const all = await planCases(reference, readShapes())
+    const shapes = choose(all, { protobuf: true, verb: /^create/, path: /^ = unchanged/ })
+    const cases = [...new Set([...choose(all, { sample, seed: 1 }), ...shapes])]
+    ok(cases.length > sample)
     const { outcomes, failures } = await compare(reference, cases)
     const counted = tally(outcomes)
-    deepEqual([failures, counted.requests], [[], sample])
+    deepEqual([failures, counted.requests], [[], cases.length])
     ok(partMeetsGoal(counted), [...differenceLines(counted, 40, 220), ...totalLines(counted)].join('\n'))
   })
 })

@@ -30,7 +30,8 @@ describe('apiserver / protobuf encoding', () => {
   })
 
   it('keeps all of the objects that the real server has encoded', () => {
-    const withoutNulls = (object: JsonObject): unknown => JSON.parse(JSON.stringify(object, (_, value) => value ?? undefined))
+    const withoutNulls = (object: JsonObject): unknown =>
+      JSON.parse(JSON.stringify(object, (_, value) => value ?? undefined))
     for (const sample of readRecordings<{ id: string; protobuf: string }>('binary.jsonl')) {
       const object = decodeProtobuf(Buffer.from(sample.protobuf, 'base64'))
       deepEqual(withoutNulls(decodeProtobuf(encodeProtobuf(object))), withoutNulls(object), sample.id)
@@ -55,7 +56,8 @@ describe('apiserver / answers in protobuf', function () {
     await establish(fixture, widgets)
   })
   after(() => fixture.stop())
-  const get = (path: string, accept = protobufType): Promise<HttpAnswer> => fixture.http('GET', path, { headers: { accept } })
+  const get = (path: string, accept = protobufType): Promise<HttpAnswer> =>
+    fixture.http('GET', path, { headers: { accept } })
   const as = (form: string): string => `as=${form};g=meta.k8s.io;v=v1`
   const widgetsPath = '/apis/facts.example.com/v1/widgets'
 
