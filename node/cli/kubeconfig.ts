@@ -101,10 +101,24 @@ function execIn(user: Entry | undefined, cluster: Entry | undefined, { server, s
   return { file: user.file, exec, cluster: told }
 }
 
+const currentIn = (sources: readonly Source[]): string | undefined =>
+  sources.map(({ config }) => text(config, 'current-context')).find((name) => name !== undefined)
+
+const sourcesOf = (files: readonly string[]): Promise<readonly Source[]> =>
+  Promise.all(files.map((file) => sourceOf(readText(file, file), file)))
+
+/** Where the current context leads; empty texts without one. Unlike `readContext`, it runs no program for credentials. */
+export async function currentContextOf(files: readonly string[]): Promise<Record<'name' | 'cluster' | 'server', string>> {
+  const sources = await sourcesOf(files)
+  const name = currentIn(sources) ?? ''
+  const cluster = text(named(sources, 'context', name)?.fields, 'cluster') ?? ''
+  return { name, cluster, server: text(named(sources, 'cluster', cluster)?.fields, 'server') ?? '' }
+}
+
 /** What the files themselves give, and the program to ask if that is no credential. */
 function accessIn(sources: readonly Source[], wantedContext: string | undefined): NamedAccess & { readonly exec: ExecConfig | undefined } {
   const refuse = (reason: string): Error => badKubeconfig.make({ file: sources.map(({ file }) => file).join(':'), reason })
-  const currentContext = sources.map(({ config }) => text(config, 'current-context')).find((name) => name !== undefined)
+  const currentContext = currentIn(sources)
   const context = named(sources, 'context', wantedContext ?? currentContext)
   if (wantedContext !== undefined && context === undefined) throw refuse(`it has no context ${wantedContext}`)
   const cluster = named(sources, 'cluster', text(context?.fields, 'cluster'))
@@ -135,7 +149,7 @@ export async function readKubeconfigs(files: readonly string[], context?: string
 
 /** The same, and says which context it has taken. */
 export async function readContext(files: readonly string[], context?: string): Promise<NamedAccess> {
-  const sources = await Promise.all(files.map((file) => sourceOf(readText(file, file), file)))
+  const sources = await sourcesOf(files)
   const { name, access, exec } = accessIn(sources, context)
   if (exec === undefined) return { name, access }
   const credentials = execCredentials(exec)

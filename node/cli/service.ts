@@ -10,6 +10,7 @@ const startTimeoutMs = 300_000
 
 /** Whether systemd runs the unit, or has begun or queued its start. */
 export async function isOnItsWay(): Promise<boolean> {
+  if (process.platform !== 'linux') return false
   const { stdout } = await runCommand('systemctl', ['show', '--property=ActiveState,Job', 'shoal.service'])
   return /^ActiveState=(active|activating|reloading)$/m.test(stdout) || /^Job=[1-9]/m.test(stdout)
 }

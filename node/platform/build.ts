@@ -24,6 +24,8 @@ export interface Build {
 const parts = ['package.json', 'package-lock.json', 'shoal', 'docs', 'node', 'protocol', 'sim'] as const
 
 const levelFile = 'node/peer/limits.ts'
+/** What macOS leaves in folders that somebody has looked at or copied. */
+const finderFile = /^\.(DS_Store$|_)/
 const idLength = 16
 
 async function filesIn(folder: string): Promise<readonly string[]> {
@@ -34,7 +36,7 @@ async function filesIn(folder: string): Promise<readonly string[]> {
       )
       return (
         entries
-          ?.filter((entry) => entry.isFile())
+          ?.filter((entry) => entry.isFile() && !finderFile.test(entry.name))
           .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1)) ?? [part]
       )
     }),

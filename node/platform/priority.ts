@@ -32,6 +32,7 @@ const daemonOomScore = -999
 
 /** Nothing if the process may not have so low a score, or has ended. */
 function setOomScore(pid: number | 'self', score: number): void {
+  if (process.platform !== 'linux') return
   try {
     writeFileSync(`/proc/${pid}/oom_score_adj`, String(score))
   } catch (error) {

@@ -18,6 +18,7 @@ export const packagesOfRoot = [
 
 const builder = ['buildah', 'busybox-static']
 const sshServer = ['openssh-client', 'openssh-server', 'sudo']
+const bsdTools = ['libarchive-tools', 'original-awk']
 const fileSystems = ['btrfs-progs', 'xfsprogs']
 const emulator = ['e2fsprogs', 'mmdebstrap', 'openssh-client', 'qemu-system-x86']
 
@@ -34,7 +35,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'as-user': ['e2fsprogs'],
   'guard-mutants': ['bubblewrap'],
   'guard-mutants-sample': ['bubblewrap'],
-  integration: ['busybox-static', 'docker-registry', 'e2fsprogs', 'git', 'iptables', 'openssh-client'],
+  integration: [...bsdTools, 'busybox-static', 'docker-registry', 'e2fsprogs', 'git', 'iptables', 'openssh-client'],
   shellcheck: ['shellcheck'],
   'e2e-anywhere': ['tcpdump'],
   'e2e-builders': ['docker.io', 'podman'],
@@ -46,6 +47,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-conda-strangers': ['tmux'],
   'e2e-copies-faults.long': [...fileSystems, 'python3'],
   'e2e-instant-disks.long': fileSystems,
+  'e2e-mac': [...sshServer, ...bsdTools, 'git', 'openssl'],
   'e2e-mapped-port': ['miniupnpd-nftables'],
   'e2e-packed': ['git'],
   'e2e-registry': ['docker-registry'],

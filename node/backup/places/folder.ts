@@ -141,7 +141,7 @@ async function saveFile(path: string, content: AsyncIterable<Uint8Array>): Promi
  * is what can be read.
  */
 async function forgetCached(path: string): Promise<void> {
-  await runCommand('dd', [`if=${path}`, 'iflag=nocache', 'count=0'])
+  if (process.platform === 'linux') await runCommand('dd', [`if=${path}`, 'iflag=nocache', 'count=0'])
 }
 
 /**

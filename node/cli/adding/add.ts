@@ -14,6 +14,7 @@ import { carryOut, severalAtOnce } from './carry-out.ts'
 import type { Route } from './destination.ts'
 import { addUnfinished } from './errors.ts'
 import { fetchKubeconfig } from './fetch-kubeconfig.ts'
+import { type Choice, chooseContext, type InvitingCluster, openCluster } from './known-cluster.ts'
 import { type AskPassword, type Machine, openMachine } from './machine.ts'
 import { type Found, needsLocal, type Plan, planAdd, type Processor } from './plan.ts'
 import { localShell, type Shell, sshShell } from './shell.ts'
@@ -23,7 +24,11 @@ import { readSurvey } from './survey.ts'
 export interface AddOptions {
   readonly hosts: readonly string[]
   readonly via: string | undefined
-  /** Whether a cluster of the machine on which this runs is not meant. */
+  /** The context of the cluster to join, if the user has named one. */
+  readonly context: string | undefined
+  /** The kubeconfigs in which to look for a cluster. */
+  readonly knownFiles: readonly string[]
+  /** Whether neither the cluster of this machine nor that of the kubeconfig is meant. */
   readonly ignoresLocal: boolean
   readonly asGuests: boolean
   /** Flags for `shoal init`, as words. */
@@ -44,6 +49,7 @@ export interface AddDeps {
   readonly report: (error: ShoalError) => void
   /** Undefined without a terminal. */
   readonly askPassword: AskPassword | undefined
+  readonly confirm: Choice['confirm']
 }
 
 /** A machine that has answered, and the way to it. */
@@ -94,6 +100,24 @@ async function reachLocal(project: string, deps: AddDeps): Promise<Reached | und
   return local
 }
 
+/** The cluster of the kubeconfig, if it is meant. `isUndecided` says that no machine has settled which cluster is. */
+async function reachKnown(
+  hosts: readonly Found[],
+  isUndecided: boolean,
+  { context, knownFiles: files, asGuests, initFlags }: AddOptions,
+  { confirm, progress }: AddDeps,
+): Promise<InvitingCluster | undefined> {
+  const say = (line: string): void => progress.step(line)
+  const hostAddresses = hosts.flatMap(({ route, resolved }) => [route?.hostName ?? '', ...resolved])
+  // A guest among the hosts rules out a new cluster, but must not be what lets full peers into this one.
+  const hasMember = hosts.some(({ survey }) => survey.membership !== undefined)
+  const mayChoose = isUndecided && initFlags.length === 0 && (asGuests || !hasMember)
+  const chosen = mayChoose ? await chooseContext({ files, hostAddresses, mustJoin: asGuests, confirm, say }) : context
+  if (chosen === undefined) return undefined
+  say(`adding to the cluster of the context ${chosen}`)
+  return openCluster(files, chosen, asGuests)
+}
+
 async function packFor(
   plan: Plan,
   { project, node, work }: AddOptions,
@@ -129,22 +153,22 @@ async function addThrough(shells: readonly Shell[], options: AddOptions, deps: A
   const remote = await reach(shells, join(installedPlace, 'shoal'), deps)
   const hosts = remote.filter(({ host }) => options.hosts.includes(host))
   const via = remote.find(({ host }) => host === options.via)
-  const local = needsLocal(hosts, via) && !options.ignoresLocal ? await reachLocal(project, deps) : undefined
+  const isUndecided = needsLocal(hosts, via) && !options.ignoresLocal && options.context === undefined
+  const local = isUndecided ? await reachLocal(project, deps) : undefined
+  const known = await reachKnown(hosts, isUndecided && local?.survey.membership === undefined, options, deps)
   const { id: build } = required(await buildIn(project), 'the build of this copy')
-  const plan = planAdd({ hosts, via, local, build, asGuests, initFlags })
+  const plan = planAdd({ hosts, via, local, known, build, asGuests, initFlags })
   for (const { host, name } of plan.members) progress.step(`${host}: is in the cluster already, as ${name}`)
   const all = local === undefined ? remote : [...remote, local]
-  const inviter = required(
-    all.find(({ host }) => host === plan.inviter),
-    'the machine that invites',
-  )
-  if (initFlags.length > 0 && inviter.survey.membership !== undefined)
+  const inviter = all.find(({ host }) => host === plan.inviter)
+  if (initFlags.length > 0 && inviter?.survey.membership !== undefined)
     progress.step(`the cluster exists: ${initFlags.join(' ')} has no effect`)
 
   const archives = await packFor(plan, options, progress)
   const machines = new Map(all.map(({ host, machine }) => [host, machine]))
-  const failed = await carryOut(plan, { machines, archives, build, asGuests, initFlags, progress, report })
-  if (kubeconfig !== undefined && !failed.includes(plan.inviter)) {
+  const invite = known?.invite
+  const failed = await carryOut(plan, { machines, invite, archives, build, asGuests, initFlags, progress, report })
+  if (kubeconfig !== undefined && inviter !== undefined && !failed.includes(plan.inviter)) {
     const fullPeers = hosts.filter(
       ({ host, survey }) => survey.membership?.isFullPeer ?? (!asGuests && !failed.includes(host)),
     )

@@ -16,6 +16,8 @@ export interface Means {
   readonly machines: ReadonlyMap<string, Machine>
   /** Paths, for each processor that a newcomer needs one for. */
   readonly archives: ReadonlyMap<Processor, string>
+  /** Makes an invitation, where the plan's inviter is not among the machines. */
+  readonly invite?: (() => Promise<string>) | undefined
   readonly build: string
   readonly asGuests: boolean
   readonly initFlags: readonly string[]
@@ -25,7 +27,7 @@ export interface Means {
 }
 
 /** Lines of the launcher and of `shoal join` that explain a long wait. */
-const worthTelling = /^(?:shoal: (?=installing|going on without)|(?=waiting: ))(.*)/
+const worthTelling = /^(?:shoal: (?=installing|waiting|going on without)|(?=waiting: ))(.*)/
 
 /** Does the work for all items, for some at a time; answers in their order. */
 export async function severalAtOnce<Item, Result>(
@@ -90,13 +92,19 @@ class Arrival {
   }
 
   /** Each machine gets an invitation for one use, so a guest is left with nothing that would let another one in. */
-  async join(inviter: Machine): Promise<void> {
+  async join(inviter: string): Promise<void> {
     const { asGuests } = this.#means
-    const flags = ['--ttl', String(invitationTtlSeconds), ...(asGuests ? ['--guest'] : [])]
-    const invitation = await inviter.run({ name: 'invite', args: flags })
+    const invitation = await this.#invitationOf(inviter)
     this.#say('joining')
     await this.#machine.run({ name: 'join', input: [invitation], onLine: this.#passOn })
     this.#say(`has joined as ${asGuests ? 'the guest ' : ''}${this.#newcomer.name}`)
+  }
+
+  #invitationOf(inviter: string): Promise<string> {
+    const { invite, machines, asGuests } = this.#means
+    if (invite !== undefined) return invite()
+    const flags = ['--ttl', String(invitationTtlSeconds), ...(asGuests ? ['--guest'] : [])]
+    return required(machines.get(inviter), 'the machine that invites').run({ name: 'invite', args: flags })
   }
 
   readonly #say = (text: string): void => this.#means.progress.step(`${this.#newcomer.host}: ${text}`)
@@ -109,7 +117,6 @@ class Arrival {
 
 /** Answers the hosts of the newcomers that are not in the cluster afterwards. */
 export async function carryOut(plan: Plan, means: Means): Promise<readonly string[]> {
-  const inviter = required(means.machines.get(plan.inviter), 'the machine that invites')
   const clusterExists = Promise.withResolvers<boolean>()
   if (!plan.newcomers.some(({ host }) => host === plan.inviter)) clusterExists.resolve(true)
 
@@ -121,7 +128,7 @@ export async function carryOut(plan: Plan, means: Means): Promise<readonly strin
       if (isFounder) {
         await arrival.makeCluster()
         clusterExists.resolve(true)
-      } else if (await clusterExists.promise) await arrival.join(inviter)
+      } else if (await clusterExists.promise) await arrival.join(plan.inviter)
       return await clusterExists.promise
     } catch (error) {
       if (isFounder) clusterExists.resolve(false)

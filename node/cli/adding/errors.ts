@@ -9,6 +9,14 @@ export const sshFailed = defineError<{ host: string; reason: string }>({
     'Make `ssh HOST true` work; keys, ports and jump hosts belong in ~/.ssh/config. Without a terminal the key of the host must be known already.',
 })
 
+/** ssh has logged in, but the machine runs something else than our commands, or nothing. */
+export const loginRunsNothing = defineError<{ host: string; said: string }>({
+  code: 'SHOAL_LOGIN_RUNS_NO_COMMANDS',
+  message: ({ host, said }) => `${host}: this login runs no commands: ${said}`,
+  remedy:
+    'No machine was changed. If the machine names another user, run `shoal add USER@HOST`. If the password has expired, change it with `ssh HOST` first.',
+})
+
 /** The user on the machine cannot become root. */
 export const notRoot = defineError<{ host: string; reason: string }>({
   code: 'SHOAL_ADD_NEEDS_ROOT',
@@ -43,7 +51,8 @@ export const differentClusters = defineError<{ members: readonly string[] }>({
 export const nobodyInvites = defineError<{ reason: string }>({
   code: 'SHOAL_NOBODY_INVITES',
   message: ({ reason }) => `no full peer to make invitations: ${reason}`,
-  remedy: 'No machine was changed. Name a full peer of the cluster with --via user@host.',
+  remedy:
+    'No machine was changed. Name a full peer of the cluster with --via user@host, or its kubeconfig context with --context.',
 })
 
 /** The name in the machine's options belongs to another one. */

@@ -27,6 +27,15 @@ export const maxPasswordTries = 3
 /** An invitation that was not used is void after this long. A daemon gives up joining after five minutes. */
 export const invitationTtlSeconds = 600
 
+/** Then a request to the cluster of the kubeconfig has failed. */
+export const requestTimeoutMs = 30_000
+
+/**
+ * With a longer TMPDIR, /tmp is used. On macOS the path of a socket has at most 103 bytes, of which our names and the
+ * suffix that ssh adds take up to 43.
+ */
+export const maxTemporaryFolderBytes = 60
+
 /** Then an address of the API counts as out of reach. */
 export const apiProbeTimeoutMs = 5_000
 

@@ -101,9 +101,20 @@ step_receive() {
   mv "$copies/part" "$copies/$1"
 }
 
+# At the first boot cloud-init may still replace apt's sources and upgrade packages. It writes its result when it ends.
+# The launcher cannot wait for that, since cloud-init may be what runs it.
+cloud_init_runs() { [ -e /run/cloud-init/status.json ] && [ ! -e /run/cloud-init/result.json ]; }
+wait_for_cloud_init() {
+  cloud_init_runs || return 0
+  echo "shoal: waiting for cloud-init to finish, for up to 300 s"
+  deadline=$(($(date +%s) + 300))
+  while cloud_init_runs && [ "$(date +%s)" -lt "$deadline" ]; do sleep 1; done
+}
+
 # install BUILD: installs the copy that was received; without one, finishes the installation of the one in /opt/shoal.
 step_install() {
   alone
+  wait_for_cloud_init
   launcher=$copies/$1/shoal/shoal
   [ -x "$launcher" ] || launcher=$shoal
   if [ -e /var/lib/dpkg/info/shoal.prerm ]; then set -- --deb; else set --; fi

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type CommandResult, quoted } from '../../platform/standing-shells.ts'
-import { notRoot, stepFailed } from './errors.ts'
+import { loginRunsNothing, notRoot, stepFailed } from './errors.ts'
 import { maxPasswordTries } from './limits.ts'
 import { type Input, printable, reasonIn, type Shell } from './shell.ts'
 import { fieldsOf } from './survey.ts'
@@ -79,13 +79,16 @@ function attempt(shell: Shell, launcher: string, elevation: Elevation, step: Ste
 function answerOf(host: string, step: Step, result: CommandResult): string {
   const markAt = result.stdout.indexOf(answerMark)
   if (result.status === 0 && markAt >= 0) return printable(result.stdout.slice(markAt + answerMark.length))
-  const reason = result.status === 0 ? 'the login runs no commands' : reasonIn(result)
-  throw stepFailed.make({ host, step: purposes[step.name], reason })
+  if (markAt >= 0) throw stepFailed.make({ host, step: purposes[step.name], reason: reasonIn(result) })
+  // Our script has not run. Cloud images that refuse root print their advice to standard output, as nologin does.
+  const said = reasonIn({ ...result, stderr: `${result.stderr.trim()}\n${result.stdout}` })
+  if (step.name === 'user') throw loginRunsNothing.make({ host, said })
+  throw stepFailed.make({ host, step: purposes[step.name], reason: said })
 }
 
 /** What sudo says, and what sudo-rs says. */
-const wantsPassword = /password is required|authentication is required/i
-const wrongPassword = /try again|incorrect password/i
+const wantsPassword = /(password|authentication|interaction) is required/i
+const wrongPassword = /(sorry|failed), try again|incorrect (password|authentication)/i
 
 async function elevationOn(shell: Shell, launcher: string, askPassword: AskPassword | undefined): Promise<Elevation> {
   const { host } = shell
@@ -115,7 +118,7 @@ async function* only(text: string): Input {
 
 /**
  * Logs in and becomes root. `launcher` is the command `shoal` on that machine; `askPassword` is undefined where nobody
- * can be asked. Throws SHOAL_SSH_FAILED, SHOAL_ADD_NEEDS_ROOT, SHOAL_ADD_STEP_FAILED.
+ * can be asked. Throws SHOAL_SSH_FAILED, SHOAL_LOGIN_RUNS_NO_COMMANDS, SHOAL_ADD_NEEDS_ROOT, SHOAL_ADD_STEP_FAILED.
  */
 export async function openMachine(
   shell: Shell,

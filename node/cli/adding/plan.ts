@@ -5,7 +5,7 @@ import { badArgument } from '../errors.ts'
 import { isPublicIPv4, type Route } from './destination.ts'
 import { differentClusters, machineUnfit, nobodyInvites } from './errors.ts'
 import { chooseNames } from './names.ts'
-import type { Survey } from './survey.ts'
+import type { Membership, Survey } from './survey.ts'
 
 /** Types of processors, as Node names them. */
 export type Processor = 'x64' | 'arm64'
@@ -21,6 +21,19 @@ export interface Found {
   readonly resolved: readonly string[]
 }
 
+/** A cluster that is reached through a kubeconfig. */
+export interface KnownCluster {
+  /** What stands in the place of a host, in messages and in the plan. */
+  readonly host: string
+  readonly membership: Pick<Membership, 'cluster' | 'names' | 'hasTunnel'>
+}
+
+/** A cluster or a machine, with what it says of the cluster. */
+interface Party {
+  readonly host: string
+  readonly membership: KnownCluster['membership'] | undefined
+}
+
 /** What the user wants, and what was found. */
 export interface Situation {
   readonly hosts: readonly Found[]
@@ -28,6 +41,8 @@ export interface Situation {
   readonly via: Found | undefined
   /** The machine on which the command runs, if it was asked. */
   readonly local: Found | undefined
+  /** The cluster of the kubeconfig, if that one is meant. */
+  readonly known?: KnownCluster | undefined
   /** The build that new machines get. */
   readonly build: string
   readonly asGuests: boolean
@@ -69,6 +84,7 @@ const sshPort = 22
 const apiNames = ['kubernetes', 'shoal'] as const
 
 const isFullPeer = ({ survey }: Found): boolean => survey.membership?.isFullPeer === true
+const partyOf = ({ host, survey }: Found): Party => ({ host, membership: survey.membership })
 const isMember = ({ survey }: Found): boolean => survey.membership !== undefined
 
 /** Whether the machine on which the command runs has a say: only if no other one is known to invite. */
@@ -126,27 +142,31 @@ function checkDistinct(hosts: readonly Found[]): void {
   }
 }
 
-function checkOneCluster(members: readonly Found[]): void {
-  const clusterOf = ({ survey }: Found): string => survey.membership?.cluster ?? ''
+function checkOneCluster(members: readonly Party[]): void {
+  const clusterOf = ({ membership }: Party): string => membership?.cluster ?? ''
   if (new Set(members.map(clusterOf)).size <= 1) return
   throw differentClusters.make({
     members: members.map((member) => `${member.host} (${clusterOf(member).slice(0, 8)})`),
   })
 }
 
-/** A full peer of the cluster that is meant; undefined if there is no cluster yet. */
-function existingInviter({ hosts, via, local }: Situation): Found | undefined {
+/** Who invites to the cluster that is meant; undefined if there is no cluster yet. */
+function existingInviter({ hosts, via, local, known }: Situation): Party | undefined {
+  if (known !== undefined) {
+    checkOneCluster([known, ...hosts.filter(isMember).map(partyOf)])
+    return known
+  }
   if (via !== undefined && !isFullPeer(via)) {
     throw nobodyInvites.make({ reason: `${via.host} is ${isMember(via) ? 'a guest or a witness' : 'in no cluster'}` })
   }
   const here = local !== undefined && needsLocal(hosts, via) ? local : undefined
   const members = [via, ...hosts, here].filter((found) => found !== undefined).filter(isMember)
-  checkOneCluster(members)
+  checkOneCluster(members.map(partyOf))
   const inviter = members.find(isFullPeer)
   const [lesser] = members
   if (inviter === undefined && lesser !== undefined)
     throw nobodyInvites.make({ reason: `${lesser.host} is a guest or a witness` })
-  return inviter
+  return inviter === undefined ? undefined : partyOf(inviter)
 }
 
 /**
@@ -160,19 +180,19 @@ export function planAdd(situation: Situation): Plan {
   const existing = existingInviter(situation)
   if (existing === undefined && asGuests)
     throw nobodyInvites.make({ reason: 'there is no cluster yet, and a guest cannot make one' })
-  const inviter = existing ?? first
+  const inviter = existing ?? partyOf(first)
   // If the first host is a member, an earlier run of the same command may have made the cluster with these flags.
-  if (initFlags.length > 0 && inviter !== first) {
+  if (initFlags.length > 0 && inviter.host !== first.host) {
     throw badArgument.make({
       argument: initFlags.join(' '),
       expected: `these only for a new cluster; ${inviter.host} is in one already`,
     })
   }
   const fresh = hosts.filter((found) => !isMember(found))
-  const peerNames = inviter.survey.membership?.names ?? []
+  const peerNames = inviter.membership?.names ?? []
   const names = chooseNames(fresh, [...peerNames, ...(asGuests ? apiNames : [])])
   const nameOf = ({ host }: Found): string => required(names.get(host), 'a name for each newcomer')
-  const hasTunnel = inviter.survey.membership?.hasTunnel ?? !initFlags.includes('vxlan')
+  const hasTunnel = inviter.membership?.hasTunnel ?? !initFlags.includes('vxlan')
   return {
     inviter: inviter.host,
     newcomers: fresh.map((found) => newcomerOf(found, nameOf(found), build, hasTunnel)),

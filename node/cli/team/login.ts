@@ -11,6 +11,7 @@ import { numberIn, stringIn } from '../../objects/access.ts'
 import type { Json } from '../../objects/json.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { withFileLock } from '../../platform/file-lock.ts'
+import { withLinkLock } from '../../platform/files/link-lock.ts'
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts'
 import type { ProviderTokens } from '../../platform/openid/code-flow.ts'
 import { signInRefused } from '../../platform/openid/errors.ts'
@@ -106,8 +107,9 @@ async function tokensFor(context: CliContext, login: Login): Promise<ProviderTok
   const cached = await cachedTokens(file)
   if (isGood(cached)) return cached
   mkdirSync(folder, { recursive: true, mode: 0o700 })
+  const withLock = process.platform === 'linux' ? withFileLock : withLinkLock
   // Many providers take a refresh token once, and end the whole sign-in if it comes again.
-  return withFileLock(join(folder, `${name}.lock`), AbortSignal.timeout(lockMostMs), async () => {
+  return withLock(join(folder, `${name}.lock`), AbortSignal.timeout(lockMostMs), async () => {
     const meanwhile = await cachedTokens(file)
     if (isGood(meanwhile)) return meanwhile
     const tokens = await newTokens(context, login, meanwhile.refreshToken)

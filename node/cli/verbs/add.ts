@@ -1,16 +1,19 @@
 // shoal add: installs Shoal on machines over ssh and makes them members of one cluster. The work is done in ../adding.
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { constants, tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
+import { createInterface } from 'node:readline/promises'
 import type { ShoalError } from '../../base/errors.ts'
 import { add } from '../adding/add.ts'
+import { maxTemporaryFolderBytes } from '../adding/limits.ts'
 import type { AskPassword } from '../adding/machine.ts'
 import { wordsOf } from '../child.ts'
 import { badArgument } from '../errors.ts'
+import { yardLayout } from '../machines/layout.ts'
 import { ownKubeconfig } from '../merging.ts'
 import { askHidden } from '../passphrase.ts'
 import { lineProgress } from '../progress.ts'
-import type { Verb } from '../verb.ts'
+import type { CliContext, Verb } from '../verb.ts'
 
 /** Flags of `shoal init` that are passed on to it, each with what its value is. */
 const initFlags = [
@@ -36,9 +39,29 @@ function passwordAsker(): AskPassword {
   }
 }
 
+/** Enter means yes. */
+async function confirm(question: string): Promise<boolean> {
+  // The terminal itself handles the line, so Ctrl-C is a signal as usual.
+  using lines = createInterface({ input: process.stdin, output: process.stderr, terminal: false })
+  lines.setPrompt(`${question} [Y/n] `)
+  lines.prompt()
+  for await (const line of lines) {
+    if (/^(y|yes|n|no|)$/i.test(line.trim())) return !/n/i.test(line)
+    lines.prompt()
+  }
+  throw badArgument.make({ argument: 'add', expected: 'an answer, --context or --new' })
+}
+
+/** The files that kubectl reads, without that of `shoal up`: no real machine can join that cluster. */
+function knownFilesOf({ environment, home }: CliContext): readonly string[] {
+  const files = (environment['KUBECONFIG'] || ownKubeconfig(environment)).split(':')
+  return files.filter((file) => existsSync(file) && resolve(file) !== resolve(yardLayout(home).kubeconfig))
+}
+
 /** Runs the work with a temporary folder, which is also removed if the user interrupts it: archives in it are large. */
 async function inTemporaryFolder(work: (folder: string) => Promise<void>): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'shoal-add-'))
+  const parent = Buffer.byteLength(tmpdir()) <= maxTemporaryFolderBytes ? tmpdir() : '/tmp'
+  const folder = mkdtempSync(join(parent, 'shoal-add-'))
   const remove = (): void => rmSync(folder, { recursive: true, force: true })
   const interrupted = (): void => {
     remove()
@@ -62,7 +85,14 @@ export const addVerb: Verb = {
       '--via <host>',
       'a full peer of the cluster to join (default: one among the hosts, else this machine if it is one)',
     ],
-    ['--new', 'not the cluster of this machine: unless a host is a member of one, the first makes a new one'],
+    [
+      '--context <name>',
+      'join the cluster of this kubeconfig context (default on a terminal: ask about the current one)',
+    ],
+    [
+      '--new',
+      'not the cluster of this machine or of the kubeconfig: unless a host is a member of one, the first makes a new one',
+    ],
     ['--guest', 'as guests, machines that you do not trust: Pods, no state, no vote and no keys'],
     ['--no-kubeconfig', "leave kubectl's own file as it is"],
     ...initFlags.map(([name, value]) => [`--${name} <${value}>`, 'for a new cluster, as for `shoal init`'] as const),
@@ -72,11 +102,14 @@ export const addVerb: Verb = {
     'shoal add --via root@alpha.example.org --guest ssh://me@shop:2222',
   ],
   run: async (context, hosts, flags) => {
-    if (flags['new'] === true && flags['via'] !== undefined)
-      throw badArgument.make({ argument: '--new --via', expected: 'one of the two' })
+    const [one, other] = ['new', 'via', 'context'].filter((name) => flags[name] !== undefined)
+    if (other !== undefined) throw badArgument.make({ argument: `--${one} --${other}`, expected: 'one of the two' })
+    const readsKubeconfig = flags['kubeconfig'] !== false || flags['context'] !== undefined
     const options = {
       hosts,
       via: typeof flags['via'] === 'string' ? flags['via'] : undefined,
+      context: typeof flags['context'] === 'string' ? flags['context'] : undefined,
+      knownFiles: readsKubeconfig ? knownFilesOf(context) : [],
       ignoresLocal: flags['new'] === true,
       asGuests: flags['guest'] === true,
       initFlags: wordsOf(
@@ -91,6 +124,7 @@ export const addVerb: Verb = {
       progress: lineProgress(context.out, () => performance.now()),
       report: ({ message, remedy, code }: ShoalError): void => context.err(`shoal: ${message}\n  ${remedy} (${code})`),
       askPassword: process.stdin.isTTY ? passwordAsker() : undefined,
+      confirm: process.stdin.isTTY ? confirm : undefined,
     }
     await inTemporaryFolder((work) => add({ ...options, work }, deps))
     return 0

@@ -109,6 +109,8 @@ export const logsVerb: Verb = {
     rejectFlags(flags, serviceFlagNames, 'a service or -p with it')
     if (readYardConfig(context.home) === undefined)
       requireOwnMachine(context, flags, 'logs', '`shoal logs SERVICE` shows the logs of a service')
+    if (process.platform !== 'linux')
+      throw badArgument.make({ argument: 'logs', expected: 'a service; a daemon runs only on Linux' })
     const [program, ...rest] = reader(context, flags)
     const child = spawn(program, rest, { stdio: ['ignore', 'pipe', 'inherit'] })
     const ended = new Promise<number>((resolve, reject) => {

@@ -14,8 +14,8 @@ interface GitFolders {
   readonly common: string
 }
 
-/** A path as `HOSTNAME:PATH`. */
-export const onThisMachine = (path: string): string => `${hostname()}:${realpathSync(path)}`
+/** A path as `HOSTNAME:PATH`. Where file names ignore case, only the native call gives the stored spelling. */
+export const onThisMachine = (path: string): string => `${hostname()}:${realpathSync.native(path)}`
 
 function textAt(...path: readonly string[]): string | undefined {
   try {
@@ -75,7 +75,7 @@ function commitOf({ own, common }: GitFolders): string | undefined {
 export function readCheckout(
   folder: string,
 ): { readonly repository: RepositoryPlace; readonly commit: string | undefined } | undefined {
-  const real = realpathSync(folder)
+  const real = realpathSync.native(folder)
   for (let top = real; ; top = dirname(top)) {
     const found = gitFoldersOf(top)
     if (found !== undefined)

@@ -21,7 +21,7 @@ export const wrongProcessor = defineError<{ readonly name: string; readonly reas
   code: 'SHOAL_WRONG_PROCESSOR',
   message: ({ name, reason }) => `${name} cannot be made for the cluster's processors: ${reason}`,
   remedy:
-    'To build for another processor, install an emulator (on Debian: apt install qemu-user-static). To run on some machines only, name theirs in `platforms`, such as linux/amd64.',
+    'To build for another processor, install an emulator (on Debian: apt install qemu-user-static; Docker Desktop has one). To run on some machines only, name theirs in `platforms`, such as linux/amd64.',
 })
 
 /** The cluster has no place for uploads. */

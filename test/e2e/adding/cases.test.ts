@@ -51,6 +51,13 @@ describe('e2e / adding / cases', function () {
     await untouched(alpha)
   })
 
+  it("shows the machine's advice where root may not log in, or a password has expired", async () => {
+    await gamma.sh(`sed -i.before 's/^/command="echo Use the account free.; exit 142" /' /etc/ssh/authorized`)
+    refused(await lab.add(`root@${gamma.address}`), /Use the account free\.[^]*SHOAL_LOGIN_RUNS_NO_COMMANDS/)
+    await gamma.sh('mv /etc/ssh/authorized.before /etc/ssh/authorized && chage --lastday 0 asked')
+    refused(await lab.add(`asked@${gamma.address}`), /Your password has expired[^]*SHOAL_LOGIN_RUNS_NO_COMMANDS/)
+  })
+
   it('does not trust a host key that the user does not know', async () => {
     await laptop.sh('mv ~/.ssh/known_hosts ~/known')
     refused(await lab.add('alpha'), /Host key verification failed/)
@@ -140,6 +147,16 @@ describe('e2e / adding / cases', function () {
       add rule ip cloud hide ct original ip daddr ${alpha.address} drop'`)
     match(succeeded(await lab.add('root@gateway.test')), /with the server https:\/\/gateway\.test:6443\n$/)
     equal((await lab.nodes(5)).length, 5)
+  })
+
+  it('joins the cluster of the kubeconfig if the user agrees, once cloud-init has ended', async () => {
+    const late = await lab.machine('late')
+    await late.sh(`mkdir /run/cloud-init && cd /run/cloud-init && : > status.json
+      (until pgrep --full --exact 'sleep 1'; do sleep 0.2; done; : > result.json) > /dev/null 2>&1 &`)
+    const output = succeeded(await lab.addOnTerminal([''], `root@${late.address}`))
+    match(output, /Join your cluster shoal-[^]*waiting for cloud-init[^]*has joined as late/)
+    const context = /of the context (\S+)/.exec(output)?.[1] ?? ''
+    match(succeeded(await lab.add('--context', context, `root@${late.address}`)), /is in the cluster already/)
   })
 
   it('does not take a peer whose daemon is stopped for a new machine', async () => {

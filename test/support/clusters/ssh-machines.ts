@@ -226,7 +226,7 @@ export class SshMachines {
     return run('nsenter', this.#laptop.entering(this.#addLine(args)), environment, undefined, commandTimeoutMs)
   }
 
-  /** The same on a terminal, where each question for a password gets the next answer. All output is in `stdout`. */
+  /** The same on a terminal, where each question gets the next answer. All output is in `stdout`. */
   async addOnTerminal(answers: readonly string[], ...args: readonly string[]): Promise<CommandResult> {
     const onTerminal = `script --quiet --return --command ${quoted(this.#addLine(args))} /dev/null`
     const child = spawn('nsenter', this.#laptop.entering(onTerminal), { env: environment, timeout: commandTimeoutMs })
@@ -234,7 +234,7 @@ export class SshMachines {
     let answered = 0
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       stdout += text
-      const asked = stdout.match(/Password of sudo/g)?.length ?? 0
+      const asked = stdout.match(/Password of sudo|\[Y\/n\]/g)?.length ?? 0
       if (asked > answered) child.stdin.write(`${answers[answered++] ?? ''}\r`)
     })
     await once(child, 'close')

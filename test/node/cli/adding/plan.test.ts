@@ -45,6 +45,14 @@ describe('cli / adding / plan / the cluster', () => {
     equal(plan([fresh('a'), member('g', 'one', false)], { local: member('here', 'one') }).inviter, 'here')
   })
 
+  it('is that of the kubeconfig, whose names are taken and to which all members belong', () => {
+    const known = { host: 'context', membership: { cluster: 'one', names: ['a'], hasTunnel: true } }
+    const { inviter, newcomers } = plan([fresh('a'), member('b', 'one')], { known })
+    deepEqual([inviter, newcomers.map(({ name }) => name)], ['context', ['a-2']])
+    throws(() => plan([member('b', 'two')], { known }), differentClusters.is)
+    throws(() => plan([fresh('a')], { known, initFlags: ['--overlay', 'vxlan'] }), badArgument.is)
+  })
+
   it('is one', () => {
     throws(() => plan([member('a', 'one'), member('b', 'two')]), differentClusters.is)
     throws(() => plan([member('a', 'one')], { via: member('v', 'two') }), differentClusters.is)
