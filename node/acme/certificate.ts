@@ -18,6 +18,7 @@ import { Ordering } from './ordering.ts'
 import {
   afterCheck,
   afterRefusedSecret,
+  blockingObstacle,
   checkAgainMs,
   currentRecord,
   isSameProblem,
@@ -84,7 +85,10 @@ async function take(
     signal,
   }
   const found = await Promise.all(
-    step.hosts.map(async (host) => [host, await checkPatiently(parts, host, check, record)] as const),
+    step.hosts.map(async (host) => {
+      const obstacle = await checkPatiently(parts, host, check, record)
+      return [host, blockingObstacle(host, obstacle, record, situation.nowMs)] as const
+    }),
   )
   const checked = afterCheck(record, new Map(found), situation)
   return checked.names.length === 0 ? checked.record : ordering.begin(checked.record, checked.names)

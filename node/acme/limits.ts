@@ -66,6 +66,13 @@ export const firstProbePauseMs = 1_000
 /** Between two checks of a name that does not lead to the cluster; the longer it has not, the longer. */
 export const checkLeastMs = 5_000
 export const checkMostMs = 5 * minuteMs
+/**
+ * How long an inconclusive check delays a first order, by the number of validations that have failed. After the last,
+ * the name waits for a successful check or for `shoal acme retry`.
+ */
+export const inconclusiveWaitsMs: readonly number[] = [minuteMs, hourMs, dayMs]
+/** After this part of a certificate's lifetime, no check delays its renewal. */
+export const urgentRenewalPart = 3 / 4
 
 /** Changes of Ingresses, Gateways and routes gather for so long before it is worked out what they want. */
 export const gatherMs = 200

@@ -3,14 +3,17 @@
 import { randomBytes } from 'node:crypto'
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
+import { readFile } from 'node:fs/promises'
 import { type IncomingMessage, request } from 'node:http'
 import { request as requestByTls } from 'node:https'
 import { isIP, SocketAddress } from 'node:net'
 import { messageOf } from '../base/errors.ts'
+import { ifMissing } from '../platform/failures.ts'
 import type { AccountSettings } from './model/account.ts'
 import { challengePrefix } from './model/challenges.ts'
 import { lookupTimeoutMs, mostAddresses, probeTimeoutMs } from './limits.ts'
 import {
+  failedLookup,
   type Finding,
   type Obstacle,
   obstacleIn,
@@ -27,39 +30,68 @@ export interface ProxyPorts {
 
 /** What a check needs to know. */
 export interface NameCheck {
-  readonly settings: AccountSettings
+  readonly settings: Pick<AccountSettings, 'directory' | 'dnsServers' | 'publicAddresses'>
   readonly thumbprint: string
   /** The addresses of the cluster. */
   readonly own: readonly string[]
   readonly ports: ProxyPorts
   readonly signal: AbortSignal
+  /** This machine's if absent. */
+  readonly localDns?: LocalDns
 }
+
+/** The DNS servers to ask if the settings name none. */
+interface LocalDns {
+  /** Empty for those of /etc/resolv.conf. */
+  readonly servers: readonly string[]
+  /** The file in which systemd-resolved lists the servers that it forwards to. */
+  readonly upstreamFile: string
+}
+
+const systemDns: LocalDns = { servers: [], upstreamFile: '/run/systemd/resolve/resolv.conf' }
 
 const codeOf = (error: unknown): string =>
   error instanceof Error && 'code' in error ? String(error.code) : messageOf(error)
 
-function noneIfAbsent(error: unknown): readonly string[] {
-  if (['ENOTFOUND', 'ENODATA'].includes(codeOf(error))) return []
-  throw error
+/** What DNS says about a name. */
+interface Lookup {
+  readonly addresses: readonly string[]
+  /** The error code, if the A or the AAAA query failed. */
+  readonly failure?: string | undefined
 }
 
-/** By DNS alone: what /etc/hosts says the authority does not see. */
-async function addressesOf(name: string, { settings, signal }: NameCheck): Promise<readonly string[]> {
-  if (isIP(name) !== 0)
-    return [new SocketAddress({ address: name, family: isIP(name) === 6 ? 'ipv6' : 'ipv4' }).address]
+/** Queries these DNS servers, or the machine's own if the list is empty. */
+async function query(name: string, servers: readonly string[], signal: AbortSignal): Promise<Lookup> {
   const resolver = new Resolver({ timeout: lookupTimeoutMs, tries: 2 })
-  if (settings.dnsServers.length > 0) resolver.setServers(settings.dnsServers)
   const cancel = (): void => resolver.cancel()
   signal.addEventListener('abort', cancel)
   try {
-    const found = await Promise.all([
-      resolver.resolve4(name).catch(noneIfAbsent),
-      resolver.resolve6(name).catch(noneIfAbsent),
-    ])
-    return found.flat().toSorted()
+    if (servers.length > 0) resolver.setServers(servers)
+    const answers = await Promise.allSettled([resolver.resolve4(name), resolver.resolve6(name)])
+    const addresses = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []))
+    const codes = answers.flatMap((answer) => (answer.status === 'rejected' ? codeOf(answer.reason) : []))
+    return { addresses: addresses.toSorted(), failure: codes.find((code) => !['ENOTFOUND', 'ENODATA'].includes(code)) }
+  } catch (error) {
+    return { addresses: [], failure: codeOf(error) }
   } finally {
     signal.removeEventListener('abort', cancel)
   }
+}
+
+/** Resolves a name as nearly as possible as the authority does, which does not see /etc/hosts. */
+async function lookUp(name: string, { settings, signal, localDns = systemDns }: NameCheck): Promise<Lookup> {
+  if (isIP(name) !== 0)
+    return { addresses: [new SocketAddress({ address: name, family: isIP(name) === 6 ? 'ipv6' : 'ipv4' }).address] }
+  if (settings.dnsServers.length > 0) return query(name, settings.dnsServers, signal)
+  const local = await query(name, localDns.servers, signal)
+  const isLocalOnly = local.addresses.length > 0 && triedByAuthority(local.addresses, settings.directory).length === 0
+  if (!isLocalOnly) return local
+  // systemd-resolved answers for /etc/hosts and for the machine's own name without asking DNS.
+  const resolvConf = await readFile(localDns.upstreamFile, 'utf8').catch(ifMissing(''))
+  const servers = resolvConf.match(/(?<=^nameserver )\S+/gm)
+  if (servers === null) return local
+  const upstream = await query(name, servers, signal)
+  return upstream.addresses.length === 0 && upstream.failure !== undefined ? local : upstream
 }
 
 /** Whether the body is this text, but for white space at its end. No more is read than that takes. */
@@ -79,7 +111,8 @@ async function probe(host: string, address: string, check: NameCheck, isEncrypte
   const options = {
     host: address,
     path,
-    headers: { host },
+    // CDNs take a request without a user agent for a bot's.
+    headers: { host, 'user-agent': 'shoal-name-check' },
     agent: false,
     signal: AbortSignal.any([check.signal, timeout]),
   }
@@ -103,18 +136,14 @@ async function probe(host: string, address: string, check: NameCheck, isEncrypte
   }
 }
 
-/** Why the authority could not validate the name now; undefined if it could. */
+/** Why the authority could not validate the name now; undefined if nothing is known to prevent it. */
 export async function checkName(host: string, check: NameCheck): Promise<Obstacle | undefined> {
-  let addresses: readonly string[]
-  let vouched: readonly string[]
-  try {
-    addresses = await addressesOf(host, check)
-    vouched = (await Promise.all(check.settings.publicAddresses.map((name) => addressesOf(name, check)))).flat()
-  } catch (error) {
-    check.signal.throwIfAborted()
-    const remedy = 'Mend its name servers, or name another server to ask with `shoal acme setup --dns-server ADDRESS`.'
-    return { reason: 'LookupFailed', message: `DNS does not say where ${host} leads (${codeOf(error)}). ${remedy}` }
-  }
+  const { addresses, failure } = await lookUp(host, check)
+  const declared = await Promise.all(check.settings.publicAddresses.map((name) => lookUp(name, check)))
+  check.signal.throwIfAborted()
+  // One address family is enough for the authority, even if the query for the other fails.
+  if (addresses.length === 0 && failure !== undefined) return failedLookup(host, failure)
+  const vouched = declared.flatMap((lookup) => lookup.addresses)
   const tried = triedByAuthority(addresses, check.settings.directory).slice(0, mostAddresses)
   if (tried.length === 0) return withoutAddress(host, addresses, check.own)
   const findings = await Promise.all(

@@ -10,12 +10,14 @@ import {
   checkMostMs,
   duplicatesWithinMs,
   failingNameMs,
+  inconclusiveWaitsMs,
   mostDuplicates,
   mostNames,
   orderMostMs,
   orderPollLeastMs,
   orderPollMostMs,
   refusedSecretMs,
+  urgentRenewalPart,
 } from './limits.ts'
 import { isPrivateName, isPublicAuthority, type Obstacle } from './reachability.ts'
 import { afterPart, lifetimeMs } from './renewal.ts'
@@ -237,6 +239,25 @@ function isWorthOrdering(names: readonly string[], record: CertificateRecord, si
   )
 }
 
+/** The obstacle that a check has found, or undefined if the authority should be asked despite it. */
+export function blockingObstacle(
+  host: string,
+  obstacle: Obstacle | undefined,
+  { issued, problems, failures }: CertificateRecord,
+  nowMs: number,
+): Obstacle | undefined {
+  if (obstacle === undefined) return undefined
+  const { isInconclusive = false, reason, message } = obstacle
+  if (issued?.hosts.includes(host) === true && isAhead(issued.notAfter, nowMs))
+    return isInconclusive || nowMs >= afterPart(issued, urgentRenewalPart) ? undefined : obstacle
+  const waitMs = inconclusiveWaitsMs[failures[host] ?? 0]
+  if (!isInconclusive || waitMs === undefined) return obstacle
+  // The wait lets people see the finding first: most often the record really is wrong.
+  const known = problems.find((one) => one.host === host && one.reason === reason)
+  if (known !== undefined && nowMs - Date.parse(known.since) >= waitMs) return undefined
+  return { reason, message: `${message} The name may work from outside, so Shoal will still try to order.` }
+}
+
 /** Takes in what stands in the way of each checked host, if anything does. */
 export function afterCheck(
   record: CertificateRecord,
@@ -247,7 +268,7 @@ export function afterCheck(
   const passed = [...found.keys()].filter((host) => found.get(host) === undefined)
   const names = isWorthOrdering(passed, record, situation) ? passed : []
   const obstacles = [...found].flatMap(([host, obstacle]) =>
-    obstacle === undefined ? [] : [{ ...obstacle, host, since }],
+    obstacle === undefined ? [] : [{ reason: obstacle.reason, message: obstacle.message, host, since }],
   )
   const problems = [...record.problems.filter(({ host }) => host !== undefined && !found.has(host)), ...obstacles]
   const duplicates = record.history.filter(({ hosts }) => hosts.join() === names.join())

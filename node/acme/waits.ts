@@ -64,7 +64,7 @@ function wordsOf(
     return { reason: 'AuthorityUnavailable', message: `The certificate authority is not available: ${said}${hint}` }
   }
   if (type === validationFailed) {
-    const remedy = 'See that port 80 of the cluster is open to it, then type `shoal acme retry`.'
+    const remedy = 'See that the name leads to the cluster and that port 80 is open, then type `shoal acme retry`.'
     return {
       reason: 'ValidationFailed',
       message: `The certificate authority could not validate ${host ?? 'a name'}: ${said} ${remedy}`,

@@ -1,6 +1,7 @@
 // Why a URL does not work. What the command has found by visiting it is laid beside what the cluster's objects say,
 // link by link: name, address, certificate, route, the Service behind it, and the answer. The first broken link ends
 // the chain. Pure.
+import { isNoRoute } from '../acme/model/no-route.ts'
 import type { Service } from '../objects/generated/core-v1.ts'
 import { readyAddresses } from '../objects/node-address.ts'
 import { isOnPeers } from '../objects/services/on-peers.ts'
@@ -45,6 +46,9 @@ interface Link {
   readonly holds?: string | undefined
   readonly causes: readonly Cause[]
 }
+
+/** What Debian and Ubuntu give the machine's own name in /etc/hosts. */
+const ownNameAddress = '127.0.1.1'
 
 const isLoopback = (address: string): boolean => address === '::1' || address.startsWith('127.')
 
@@ -112,7 +116,15 @@ function nameLink(visit: Visit, world: World): Link {
       ],
     }
   const addresses = attempts.map(({ address }) => address)
-  return { holds: addresses.includes(host) ? undefined : `${host} leads to ${listed(addresses)}.`, causes: [] }
+  if (addresses.includes(host)) return { causes: [] }
+  const ownName = note(
+    `${host} is this machine's own name in /etc/hosts, so its public DNS record was not checked`,
+    'Run this command on another machine to see what visitors get.',
+  )
+  return {
+    holds: `${host} leads to ${listed(addresses)}.`,
+    causes: addresses.includes(ownNameAddress) ? [ownName] : [],
+  }
 }
 
 function unreached({ address, failure }: Attempt, visit: Visit, world: World): Cause {
@@ -122,7 +134,7 @@ function unreached({ address, failure }: Attempt, visit: Visit, world: World): C
   if (strangersIn(visit, world).includes(address)) {
     return broken(
       `${address} ${outcome} on port ${port}, and is not an address of the cluster`,
-      `${recordRemedy(host, world)} If it is a router, have it forward port ${port} there.`,
+      `${recordRemedy(host, world)} If it is a router, have it forward port ${port} there. Many routers do so only for outside clients, so also try from another network.`,
     )
   }
   const node = nodeAt(address, world)
@@ -139,11 +151,10 @@ function addressLink(visit: Visit, world: World): Link {
   const failed = visit.attempts.filter(({ failure }) => failure?.at === 'connection')
   const reached = visit.attempts.filter((one) => !failed.includes(one)).map(({ address }) => address)
   const causes = failed.map((attempt) => {
-    // This machine has no way there, as one without IPv6 has none to such addresses.
-    const isOwnLack = reached.length > 0 && ['ENETUNREACH', 'EADDRNOTAVAIL'].includes(attempt.failure?.code ?? '')
-    return isOwnLack
-      ? note(`${attempt.address} was not tried: this machine has no route to it`)
-      : unreached(attempt, visit, world)
+    if (!isNoRoute(attempt.address, attempt.failure?.code ?? '')) return unreached(attempt, visit, world)
+    const untried = `${attempt.address} was not tried: this machine has no route to it`
+    const isAnyTried = visit.attempts.some(({ address, failure }) => !isNoRoute(address, failure?.code ?? ''))
+    return isAnyTried ? note(untried) : broken(untried, 'The site may work for others. Try from another network.')
   })
   return { holds: `Port ${visit.request.port} is open at ${listed(reached)}.`, causes }
 }
@@ -298,8 +309,9 @@ function* linksOf(visit: Visit, world: World): Generator<Link> {
   const rule = candidates.find(({ fitsPath }) => fitsPath)
   const address = addressLink(visit, world)
   // Peers open no port that nothing asks for, so what refuses there is explained by what should have asked.
-  const isUnopened =
-    visit.attempts.every(({ failure }) => failure?.code === 'ECONNREFUSED') && strangersIn(visit, world).length === 0
+  const attempts = visit.attempts.filter((one) => !isNoRoute(one.address, one.failure?.code ?? ''))
+  const isRefused = attempts.length > 0 && attempts.every(({ failure }) => failure?.code === 'ECONNREFUSED')
+  const isUnopened = isRefused && strangersIn({ ...visit, attempts }, world).length === 0
   if (!isUnopened) yield address
   if (rule === undefined) return yield { causes: [noRule(visit.request, candidates, world)] }
   if (isUnopened) {

@@ -9,6 +9,7 @@ import type { CertificateRecord } from '../../../node/acme/model/records.ts'
 import { dataOf, textIn } from '../../../node/acme/model/secret-data.ts'
 import type { IngressTLS } from '../../../node/objects/generated/networking-v1.ts'
 import { eventually } from '../../support/eventually.ts'
+import { reservePort } from '../../support/network/ports.ts'
 import { gatewayOf, ingressOf } from './model/fixtures.ts'
 import { refusal, Rig } from './rig.ts'
 
@@ -99,7 +100,7 @@ describe('acme / controller', () => {
     try {
       await once(stranger, 'listening')
       await rig.pebble.point('other.test', '127.0.0.2')
-      await rig.pebble.point('stale.test', '127.0.0.1', '::1')
+      await rig.pebble.point('stale.test', '127.0.0.1', '127.0.0.9')
       await rig.pebble.tellDns('set-servfail', { host: 'broken.test' })
       await rig.client
         .resource(ingresses)
@@ -112,7 +113,7 @@ describe('acme / controller', () => {
       )
       match(
         await told('stale.test'),
-        /^The AAAA record of stale\.test leads to ::1, where nothing answers .* Remove that record/,
+        /^The A record of stale\.test leads to 127\.0\.0\.9, where nothing answers .* Remove that record/,
       )
       match(await told('absent.test'), /^DNS has no A or AAAA record for absent\.test/)
       match(await told('broken.test'), /^DNS does not say where broken\.test leads .*ESERVFAIL/)
@@ -147,6 +148,24 @@ describe('acme / controller', () => {
       await rig.host('home.test', (one) => one.problem?.reason === 'AuthorityRefused')
     } finally {
       cdn.close().closeAllConnections()
+    }
+  })
+
+  it('orders and renews although the check reaches no DNS server', async () => {
+    equal((await rig.shoal('acme', 'setup', '--dns-server', `127.0.0.1:${await reservePort()}`)).status, 0)
+    try {
+      await serve('unseen', ['unseen.test'])
+      await eventually('the warning', () => reasons().includes('unseen LookupFailed'), 45_000)
+      rig.clock.advance(60_000)
+      const first = await eventually(
+        'a certificate with renewal information',
+        () => [recordOf('shoal-tls.unseen.test')?.issued].find((one) => one?.askAt !== undefined),
+        45_000,
+      )
+      rig.jumpTo(first.renewAt)
+      await eventually('the renewal', () => recordOf('shoal-tls.unseen.test')?.issued?.id !== first.id, 45_000)
+    } finally {
+      await rig.shoal('acme', 'setup', '--dns-server', rig.pebble.dnsServer)
     }
   })
 

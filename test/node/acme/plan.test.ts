@@ -233,7 +233,7 @@ describe('acme / reachability', () => {
     const cases = [
       [answered, silent('192.0.2.2')],
       [silent('192.0.2.2')],
-      [answered, silent('2001:db8::1')],
+      [answered, silent('198.51.100.1')],
       [answered, { address: '192.0.2.2', kind: 'other', status: 404 }],
     ] as const
     deepEqual(

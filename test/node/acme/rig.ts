@@ -282,7 +282,7 @@ export class Rig {
 
   #prove({ headers, url = '' }: IncomingMessage, answer: ServerResponse): void {
     const host = (headers.host ?? '').split(':')[0] ?? ''
-    const isKeptOut = this.firewalled.has(host) && headers['user-agent'] !== undefined
+    const isKeptOut = this.firewalled.has(host) && headers['user-agent'] !== 'shoal-name-check'
     const proof = isKeptOut ? undefined : challengeAnswer(acmeServing(this.#world()).challenges, host, url)
     answer.writeHead(proof === undefined ? 404 : 200).end(proof)
   }

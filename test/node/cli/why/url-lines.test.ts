@@ -6,6 +6,8 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import { bootstrapGatewayApi } from '../../../../node/ingress/definitions/bootstrap.ts'
 import { urlLines } from '../../../../node/cli/why/url-lines.ts'
+import { explained } from '../../../../node/cli/why/reading.ts'
+import { type Attempt, whyUrl } from '../../../../node/why/url.ts'
 import { statusConfigMap } from '../../../../node/acme/model/account.ts'
 import { recordConfigMap } from '../../../../node/acme/model/records.ts'
 import type { CertificateRecord } from '../../../../node/acme/model/records.ts'
@@ -319,6 +321,21 @@ describe('cli / why / sites', function () {
     await visited(`http://shop.example.test:${ports.plain}/502`, /which is well\.\nIt answers 502.*\n.*0\.0\.0\.0/)
     await visited(`https://b.example.test:${ports.closed}/`, /\nThere is no certificate for b\.example\.test\n/)
     await visited(`https://shop.example.test:${ports.plain}/`, /\n127\.0\.0\.1 does not agree on TLS/)
+  })
+
+  it('does not blame the site for what this machine cannot see', async () => {
+    const request = { isSecure: false, host: 'shop.example.test', port: 80, path: '/', matches: () => false }
+    const told = async (...attempts: readonly Attempt[]): Promise<string> => {
+      const { causes } = await explained(cluster.client, (world) =>
+        whyUrl({ request, attempts }, world.surveying([''])),
+      )
+      return JSON.stringify(causes)
+    }
+    const noIPv6: Attempt = { address: '2001:db8::7', failure: { at: 'connection', code: 'EHOSTUNREACH' } }
+    match(await told(noIPv6), /was not tried.*may work for others/)
+    doesNotMatch(await told(noIPv6, { address: '192.0.2.1', status: 200 }), /does not answer|may work for others/)
+    match(await told({ address: '127.0.1.1', status: 200 }), /public DNS record was not checked/)
+    match(await told({ address: '203.0.113.7', failure: { at: 'connection', code: 'ETIMEDOUT' } }), /outside clients/)
   })
 
   it('a URL is followed to HTTPS, and a certificate that only this machine does not trust is told last', async () => {
