@@ -74,10 +74,12 @@ export class Builder {
 
   /** Writes an image as `docker save` does. */
   save(image: string, archive: string, signal: AbortSignal | undefined): Promise<Ending> {
+    // Given a name without a tag, Docker saves all tags of that name.
+    const isId = /^[\da-f]+$/.test(image)
     const args =
       this.kind === 'buildah'
         ? ['push', '--quiet', '--', image, `docker-archive:${archive}`]
-        : ['save', `--output=${archive}`, '--', image]
+        : ['save', `--output=${archive}`, '--', isId ? image : withTag(image)]
     return this.run(args, { signal })
   }
 
@@ -96,7 +98,7 @@ export function isOwnImage(kind: BuilderKind, image: string, inspected: Json): b
   // Podman gives every image a digest, and puts one that was named without a registry below localhost.
   if (kind === 'podman')
     return listIn(found, 'RepoTags').includes(withTag(image.startsWith('localhost/') ? image : `localhost/${image}`))
-  // With containerd's image store Docker gives every image a digest too, and from version 29 on says where it came
+  // With containerd's image store Docker gives every image a digest too, and from version 29.2 on says where it came
   // from.
   const isOnlyBuilt = listIn(found, 'Identity', 'Build').length > 0 && listIn(found, 'Identity', 'Pull').length === 0
   return isOnlyBuilt || listIn(found, 'RepoDigests').length === 0

@@ -8,6 +8,7 @@ import { buildArguments, type BuildPlace } from './build-arguments.ts'
 import type { Builder } from './builder.ts'
 import { buildFailed, wrongProcessor } from './errors.ts'
 import type { ImageBuild, SenderDeps } from './types.ts'
+import { isSnap } from './work-folder.ts'
 
 /** What is built, and where its files may lie meanwhile: in a folder that only this user can read. */
 export interface BuildOrder extends Pick<BuildPlace, 'tag' | 'architecture' | 'additionalContexts'> {
@@ -28,6 +29,10 @@ const hints: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
+const lacksFile = /permission denied|no such file|not found/i
+const snapHint =
+  'The builder is a snap, so it reads only files in your home directory, and not its hidden folders such as ~/.ssh.'
+
 const lacksProcessor =
   /exec format error|no match for platform|no image found in (manifest list|image index)|does not (match|provide) the specified platform/i
 
@@ -35,6 +40,9 @@ const lacksProcessor =
 export async function runBuild(builder: Builder, order: BuildOrder, deps: SenderDeps): Promise<void> {
   const { name, build, architecture } = order
   const failed = (reason: string): Error => buildFailed.make({ name, builder: builder.program, reason })
+  const isConfined = isSnap(builder.program, deps.environment)
+  if (isConfined && exposesSecrets(order))
+    throw failed(`its context would include the secrets in ${order.folder}. Move the project to a folder of its own`)
   const files = { dockerfile: await dockerfileOf(order, failed), secretFiles: await secretFiles(order, failed) }
   const place = { ...order, ...files, loads: builder.buildsApart }
   const cwd = isAbsolute(build.context) ? build.context : undefined
@@ -48,7 +56,13 @@ export async function runBuild(builder: Builder, order: BuildOrder, deps: Sender
     })
   }
   const hint = hints.filter(([said]) => said.test(lastLines)).map(([, text]) => text)
+  if (isConfined && lacksFile.test(lastLines)) hint.push(snapHint)
   throw failed(['it says:', lastLines, ...hint].join('\n'))
+}
+
+/** Whether `COPY .` could put the temporary copies of secrets into the image. */
+function exposesSecrets({ build: { context, secrets = [] }, folder }: BuildOrder): boolean {
+  return secrets.length > 0 && isAbsolute(context) && !relative(context, folder).startsWith('..')
 }
 
 /** As the builder finds it when it runs in the context. */

@@ -1,8 +1,6 @@
 // Puts images into the cluster: builds one for each of its processors, or takes one that lies here, and uploads what
 // the cluster lacks.
-import { existsSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringIn } from '../../objects/access.ts'
 import { imageConfigOf } from '../../images/model/config.ts'
@@ -10,14 +8,16 @@ import { describeImage } from '../../images/model/documents.ts'
 import { imageCopies } from '../../images/model/limits.ts'
 import { hashOf } from '../../images/model/reference.ts'
 import { measureText } from '../../platform/digests.ts'
-import { type Builder, type Builders, findBuilders, isOwnImage } from './builder.ts'
+import { type Builder, type Builders, findBuilders } from './builder.ts'
 import { runBuild } from './building.ts'
 import { buildFailed, noBuilder, uploadFailed, wrongProcessor } from './errors.ts'
+import { isLocalOnly } from './origin.ts'
 import { architectureOf, packImage, type SavedImage } from './packing.ts'
 import { architecturesFor } from './platforms.ts'
 import { readSavedImage } from './saved-image.ts'
 import type { ImageBuild, ImageSender, SenderDeps, SentImage } from './types.ts'
 import { clusterArchitectures, Upload } from './upload.ts'
+import { inWorkFolder } from './work-folder.ts'
 
 /** Asks nobody anything before the first image. */
 export const imageSender = (deps: SenderDeps, namespace: string): ImageSender => new Sender(deps, namespace)
@@ -51,7 +51,7 @@ class Sender implements ImageSender {
       troubles,
     } = await this.#findBuilders()
     if (builder === undefined) throw noBuilder.make({ reason: troubles.join('; ') })
-    return this.#inFolder(async (folder) => {
+    return inWorkFolder(builder.program, this.#deps.environment, async (folder) => {
       const images: SavedImage[] = []
       for (const architecture of architectures)
         images.push(await this.#buildFor(builder, name, build, architecture, folder))
@@ -64,7 +64,7 @@ class Sender implements ImageSender {
     if (builder === undefined) return undefined
     const cluster = await this.#clusterArchitectures(name)
     this.#deps.progress(`${name}: taking ${image} from ${builder.program}`)
-    return this.#inFolder(async (folder) => {
+    return inWorkFolder(builder.program, this.#deps.environment, async (folder) => {
       const saved = await this.#save(builder, name, image, join(folder, 'image.tar'))
       const platform = `${stringIn(saved.config, 'os')}/${architectureOf(saved)}`
       if (architecturesFor(image, [platform], cluster).length < cluster.length)
@@ -76,7 +76,8 @@ class Sender implements ImageSender {
   async #ownerOf(image: string, neverPulls: boolean): Promise<Builder | undefined> {
     for (const builder of (await this.#findBuilders()).working) {
       const inspected = await builder.inspect(image)
-      if (inspected !== undefined && (neverPulls || isOwnImage(builder.kind, image, inspected))) return builder
+      if (inspected === undefined) continue
+      if (neverPulls || (await isLocalOnly(builder, image, inspected, this.#deps))) return builder
     }
     return undefined
   }
@@ -179,16 +180,5 @@ class Sender implements ImageSender {
 
   #clusterArchitectures(name: string): Promise<readonly string[]> {
     return (this.#architectures ??= clusterArchitectures(this.#deps, this.#namespace, name))
-  }
-
-  /** /tmp is in memory on many machines, and an image may be larger than that. */
-  async #inFolder<T>(use: (folder: string) => Promise<T>): Promise<T> {
-    const parent = this.#deps.environment['TMPDIR'] || (existsSync('/var/tmp') ? '/var/tmp' : tmpdir())
-    const folder = await mkdtemp(join(parent, 'shoal-image-'))
-    try {
-      return await use(folder)
-    } finally {
-      await rm(folder, { recursive: true, force: true })
-    }
   }
 }

@@ -1,11 +1,20 @@
 // Debian's buildah, podman and docker.io, each with images and a cache of its own. Root only, in a network namespace of
 // its own.
-import { mkdtempSync, rmSync } from 'node:fs'
+import { deepEqual, rejects } from 'node:assert/strict'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { imageSender } from '../../../node/deploy/images/sender.ts'
 import { imageBuilderContract } from '../../contract/image-builder.ts'
 import { type DockerDaemon, startDockerDaemon } from '../../support/docker/daemon.ts'
-import { buildahIn } from '../../support/images/builds.ts'
+import { buildahIn, writeWebProject } from '../../support/images/builds.ts'
+import { ImageCluster } from '../../support/images/image-peers.ts'
+import { ManualClock } from '../../support/manual-clock.ts'
+
+/** Runs Debian's docker as a snap would run: it does not see the caller's temporary folder. */
+const snapLauncher = `#!/bin/sh
+exec unshare --mount sh -c 'mount -t tmpfs tmpfs "$TMPDIR" && exec /usr/bin/docker "$@"' docker "$@"
+`
 
 describe('e2e / sites / builders', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-builders-'))
@@ -34,5 +43,37 @@ describe('e2e / sites / builders', () => {
     })
     after(() => daemon?.stop())
     imageBuilderContract({ program: 'docker', environment: () => daemon.environment, hasNamedContexts: false })
+
+    it('as a snap, gets its Dockerfile and secrets, and saves the image', async () => {
+      const [home, bin, hidden] = [join(folder, 'home'), join(folder, 'bin'), join(folder, 'hidden')]
+      for (const made of [bin, hidden]) mkdirSync(made)
+      writeFileSync(join(bin, 'snap'), snapLauncher, { mode: 0o755 })
+      symlinkSync('snap', join(bin, 'docker'))
+      const environment = {
+        ...daemon.environment,
+        PATH: `${bin}:/usr/bin`,
+        HOME: home,
+        TMPDIR: hidden,
+        SHOAL_BUILDER: 'docker',
+      }
+      const cluster = new ImageCluster(new ManualClock(), ['ant'])
+      const { transport } = cluster.peer('ant')
+      const sender = imageSender({ transport, environment, progress: () => undefined, warn: () => undefined }, 'shop')
+      const build = {
+        context: writeWebProject(join(home, 'web'), 'one'),
+        network: 'host',
+        dockerfileInline:
+          'FROM scratch\nCOPY busybox /\nRUN --mount=type=secret,id=key ["/busybox", "cat", "/run/secrets/key"]\n',
+        secrets: [{ id: 'key', value: 'secret' }],
+      }
+      try {
+        deepEqual((await sender.build('web', build)).holders, ['ant'])
+        await rejects(sender.build('web', { context: writeWebProject(join(hidden, 'web'), 'one') }), /is a snap/)
+        await rejects(sender.build('web', { ...build, context: home }), /would include the secrets/)
+        deepEqual(readdirSync(join(home, 'snap/docker/common')), [])
+      } finally {
+        await cluster.stop()
+      }
+    })
   })
 })
