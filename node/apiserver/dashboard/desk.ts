@@ -50,6 +50,7 @@ export class DashboardDesk {
     if (path === '/dashboard/code') return this.#code(exchange)
     if (path === '/dashboard/namespaces') return this.#namespaces(exchange)
     if (path === '/dashboard/rollback') return this.#rollBack(exchange)
+    if (path === '/dashboard/token') return (await import('./command-sign-in.ts')).signInCommand(this.#deps, exchange)
     if (exchange.method !== 'GET' && exchange.method !== 'HEAD') return say(exchange, 405, 'The dashboard\'s files are only read.')
     if (path === '/dashboard/providers') return this.#providers(exchange)
     if (path === '/dashboard/sign-in' || path === '/dashboard/callback') return this.#signInAtProvider(exchange, path)
@@ -116,7 +117,7 @@ export class DashboardDesk {
 
   async #signInAtProvider(exchange: Exchange, path: string): Promise<number> {
     const { signInAtProvider } = await import('./provider-sign-in.ts')
-    return signInAtProvider({ authenticator: this.#deps.authenticator, codes: this.#codes }, exchange, path)
+    return signInAtProvider({ ...this.#deps, codes: this.#codes }, exchange, path)
   }
 
   #session(exchange: Exchange): Promise<number> | number {

@@ -4,20 +4,26 @@
 // Source: OpenID Connect Core 1.0, section 3.1; RFC 9700, section 4.7 (state).
 import { ShoalError } from '../../base/errors.ts'
 import { ApiError } from '../../client/errors.ts'
-import type { Provider } from '../../identity/oidc/providers.ts'
 import { tokenIssuer } from '../../identity/tokens.ts'
 import { beginSignIn, finishSignIn, type ProviderClient } from '../../platform/openid/code-flow.ts'
 import { offlineScope, scopesFor } from '../../platform/openid/provider.ts'
 import type { Exchange } from '../exchange.ts'
 import { defaultSessionSeconds } from '../limits.ts'
 import { unauthorized } from '../status.ts'
-import { type Authenticator, sessionUserOf } from '../team/authenticator.ts'
+import type { Storage } from '../storage.ts'
+import { type Authenticator, type Bearer, sessionUserOf } from '../team/authenticator.ts'
+import { clientSecretOf } from '../team/client-secret.ts'
 import { send, unsigned } from './answers.ts'
 import type { SignInCodes } from './codes.ts'
 import { cookieValue, hostOf, signInCookieName } from './session.ts'
 
-export interface ProviderSignInDeps {
+/** What a peer needs to act as a provider's client. */
+export interface ProviderClientDeps {
   readonly authenticator: Pick<Authenticator, 'signIn' | 'verify'>
+  readonly storage: Pick<Storage, 'store'>
+}
+
+export interface ProviderSignInDeps extends ProviderClientDeps {
   readonly codes: Pick<SignInCodes, 'give'>
 }
 
@@ -32,7 +38,9 @@ const redirectUri = ({ headers }: Exchange): string => `https://${hostOf(headers
 const attemptCookie = ({ headers }: Exchange, value: string, seconds: number): string =>
   `${signInCookieName(headers)}=${value}; Path=/; Secure; HttpOnly; SameSite=Lax; Max-Age=${seconds}`
 
-async function clientOf(provider: Provider | undefined): Promise<ProviderClient> {
+/** The cluster's client at the provider with this URL. Throws 401 if that is unknown or does not answer. */
+export async function clientOf({ authenticator, storage }: ProviderClientDeps, url: string): Promise<ProviderClient> {
+  const provider = (await authenticator.signIn())?.providers.find(url)
   if (provider === undefined) throw unauthorized('The cluster knows no such provider.')
   const {
     authenticator: { issuer },
@@ -40,17 +48,25 @@ async function clientOf(provider: Provider | undefined): Promise<ProviderClient>
   } = provider
   const known = await keys.current()
   if (known === undefined) throw unauthorized('The provider does not answer. `shoal oidc status` says why.')
-  return { address: issuer, metadata: known.metadata, clientId: issuer.audiences[0] ?? '' }
+  const clientSecret = clientSecretOf(storage.store, issuer)
+  return { address: issuer, metadata: known.metadata, clientId: issuer.audiences[0] ?? '', clientSecret }
 }
 
-async function leave(
-  { authenticator }: ProviderSignInDeps,
-  exchange: Exchange,
-  query: URLSearchParams,
-): Promise<number> {
-  const signIn = await authenticator.signIn()
+/** Whom an ID token of this client stands for. Throws 401 if the cluster's rules refuse it. */
+export async function bearerOf(
+  { authenticator }: ProviderClientDeps,
+  client: ProviderClient,
+  idToken: string,
+): Promise<Bearer> {
+  const bearer = await authenticator.verify(idToken, [tokenIssuer])
+  if (bearer?.issuer !== client.address.url) throw unauthorized("The provider's token does not count here.")
+  return bearer
+}
+
+async function leave(deps: ProviderSignInDeps, exchange: Exchange, query: URLSearchParams): Promise<number> {
+  const signIn = await deps.authenticator.signIn()
   const issuer = query.get('issuer') ?? ''
-  const client = await clientOf(signIn?.providers.find(issuer))
+  const client = await clientOf(deps, issuer)
   const scopes = scopesFor(signIn?.scopes ?? [], client.metadata).filter((scope) => scope !== offlineScope)
   const { url, attempt } = await beginSignIn(client, redirectUri(exchange), scopes)
   const place = query.get('place') ?? ''
@@ -62,21 +78,16 @@ async function leave(
   })
 }
 
-async function comeBack(
-  { authenticator, codes }: ProviderSignInDeps,
-  exchange: Exchange,
-  query: URLSearchParams,
-): Promise<number> {
+async function comeBack(deps: ProviderSignInDeps, exchange: Exchange, query: URLSearchParams): Promise<number> {
   const kept = new URLSearchParams(cookieValue(exchange.headers, signInCookieName(exchange.headers)))
   const field = (name: string): string => kept.get(name) ?? ''
   const attempt = { state: field('state'), nonce: field('nonce'), verifier: field('verifier') }
   const isOwn = Object.values(attempt).every((secret) => secret !== '') && query.get('state') === attempt.state
   if (!isOwn) throw unauthorized('This sign-in was not begun in this browser, or too long ago.')
-  const client = await clientOf((await authenticator.signIn())?.providers.find(field('issuer')))
+  const client = await clientOf(deps, field('issuer'))
   const { idToken } = await finishSignIn(client, redirectUri(exchange), attempt, query)
-  const bearer = await authenticator.verify(idToken, [tokenIssuer])
-  if (bearer?.issuer !== client.address.url) throw unauthorized("The provider's token does not count here.")
-  const code = await codes.give({ user: sessionUserOf(bearer), seconds: defaultSessionSeconds })
+  const bearer = await bearerOf(deps, client, idToken)
+  const code = await deps.codes.give({ user: sessionUserOf(bearer), seconds: defaultSessionSeconds })
   if (code === undefined) throw unauthorized(unsigned)
   const place = field('place') === '' ? '' : `&place=${encodeURIComponent(field('place'))}`
   return send(exchange, 303, {

@@ -1,6 +1,7 @@
 // Answers `shoal user` and `shoal oidc status`: personal kubeconfigs are made, listed and taken back, and providers are
 // tried. RBAC has allowed the path before. A kubeconfig can be made in anybody's name, so that takes an administrator
 // of the cluster besides.
+import { servingLevel } from '../../../protocol/base/levels.ts'
 import { timestamp } from '../../base/clock.ts'
 import { isAdministrator } from '../../identity/rbac.ts'
 import { numberIn, stringIn, stringsIn } from '../../objects/access.ts'
@@ -12,6 +13,7 @@ import type { Answer, Call } from '../call.ts'
 import type { Rest } from '../rest.ts'
 import { badRequest, forbiddenPath, methodNotAllowed, notFound } from '../status.ts'
 import type { Authenticator } from './authenticator.ts'
+import { clientSecretOf } from './client-secret.ts'
 import type { KubeconfigRecord } from './kubeconfigs.ts'
 import { kubeconfigGroupsMost, kubeconfigsMost, personNameMostChars } from './limits.ts'
 import { requireNewRelease } from './release.ts'
@@ -96,10 +98,17 @@ export async function answerProviders({ rest, authenticator }: TeamDeskDeps, cal
         scopes,
         audiences: issuer.audiences,
         certificateAuthority: issuer.ca || undefined,
+        hasClientSecret: clientSecretOf(rest.storage.store, issuer) !== undefined,
         keys: known?.count ?? 0,
         problem: keys.problem,
       }
     }),
   )
-  return answerOf({ providers, chosenScopes: signIn?.scopes, anonymousPaths: signIn?.anonymousPaths })
+  const supportsClientSecrets = (rest.featureLevel?.() ?? servingLevel) >= servingLevel
+  return answerOf({
+    providers,
+    supportsClientSecrets,
+    chosenScopes: signIn?.scopes,
+    anonymousPaths: signIn?.anonymousPaths,
+  })
 }

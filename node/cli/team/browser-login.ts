@@ -4,7 +4,12 @@ import { once } from 'node:events'
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import { messageOf } from '../../base/errors.ts'
 import { failureCode } from '../../platform/failures.ts'
-import { beginSignIn, finishSignIn, type ProviderClient, type ProviderTokens } from '../../platform/openid/code-flow.ts'
+import {
+  beginSignIn,
+  type ProviderClient,
+  type ProviderTokens,
+  type TokenSource,
+} from '../../platform/openid/code-flow.ts'
 import { signInRefused } from '../../platform/openid/errors.ts'
 import { openInBrowser } from '../browser.ts'
 import type { CliContext } from '../verb.ts'
@@ -64,6 +69,7 @@ export async function browserLogin(
   client: ProviderClient,
   scopes: readonly string[],
   ports: readonly number[],
+  source: TokenSource,
 ): Promise<ProviderTokens> {
   const server = createServer()
   const redirectUri = `http://localhost:${await listen(server, ports)}`
@@ -74,7 +80,7 @@ export async function browserLogin(
     openInBrowser(context, url)
     const { query, response } = await returned
     try {
-      const tokens = await finishSignIn(client, redirectUri, attempt, query)
+      const tokens = await source.finish(redirectUri, attempt, query)
       await tell(response, 200, 'You are signed in. You can close this page.')
       return tokens
     } catch (error) {

@@ -7,8 +7,8 @@ import { readdir, readFile, rm } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { timestamp } from '../../base/clock.ts'
-import { numberIn, stringIn } from '../../objects/access.ts'
-import type { Json } from '../../objects/json.ts'
+import { numberIn, objectIn, stringIn } from '../../objects/access.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { withFileLock } from '../../platform/file-lock.ts'
 import { withLinkLock } from '../../platform/files/link-lock.ts'
@@ -32,9 +32,20 @@ interface Login {
   /** Empty for the usual ones. */
   readonly scopes: readonly string[]
   readonly ports: readonly number[]
+  /** The cluster that has the client's secret; undefined for a public client. */
+  readonly cluster: JsonObject | undefined
 }
 
-function loginOf(flags: Flags): Login {
+function clusterIn(execInfo: Json): JsonObject {
+  const cluster = objectIn(execInfo, 'spec', 'cluster')
+  if (stringIn(cluster, 'server').startsWith('https://')) return cluster
+  throw badArgument.make({
+    argument: '--via-cluster',
+    expected: 'a call from a kubeconfig with provideClusterInfo: true',
+  })
+}
+
+function loginOf(flags: Flags, execInfo: Json): Login {
   const { issuer, 'client-id': clientId } = flags
   if (typeof issuer !== 'string' || typeof clientId !== 'string')
     throw badArgument.make({ argument: 'oidc token', expected: '--issuer and --client-id' })
@@ -46,6 +57,7 @@ function loginOf(flags: Flags): Login {
       .split(/[\s,]+/)
       .filter((scope) => scope !== ''),
     ports: flags['port'] === undefined ? loginPorts : [integerFlag(flags, 'port', 0, 1, 65_535)],
+    cluster: flags['via-cluster'] === true ? clusterIn(execInfo) : undefined,
   }
 }
 
@@ -76,10 +88,10 @@ const isGood = ({ expiresMs }: ProviderTokens): boolean => expiresMs - Date.now(
 /** kubectl runs this command for every call, so what speaks to the provider is loaded only here. */
 async function newTokens(
   context: CliContext,
-  { issuer, clientId, ca, scopes, ports }: Login,
+  { issuer, clientId, ca, scopes, ports, cluster }: Login,
   refreshToken: string | undefined,
 ): Promise<ProviderTokens> {
-  const [{ discoverProvider, scopesFor }, { refreshSignIn }, { browserLogin }, { machineAuthorities }] =
+  const [{ discoverProvider, scopesFor }, { providerTokenSource }, { browserLogin }, { machineAuthorities }] =
     await Promise.all([
       import('../../platform/openid/provider.ts'),
       import('../../platform/openid/code-flow.ts'),
@@ -89,19 +101,25 @@ async function newTokens(
   // The cluster's authority may be that of an address which only the peers use.
   const address = { url: issuer, discoveryUrl: '', ca: [ca, machineAuthorities()].join('\n') }
   const client = { address, clientId, metadata: await discoverProvider(address) }
+  const source =
+    cluster === undefined
+      ? providerTokenSource(client)
+      : (await import('./cluster-tokens.ts')).clusterTokenSource(cluster, issuer)
   try {
-    if (refreshToken !== undefined) return await refreshSignIn(client, refreshToken)
+    if (refreshToken !== undefined) return await source.refresh(refreshToken)
   } catch (error) {
     // The provider wants to see the person again.
     if (!signInRefused.is(error)) throw error
   }
-  return browserLogin(context, client, scopesFor(scopes, client.metadata), ports)
+  return browserLogin(context, client, scopesFor(scopes, client.metadata), ports, source)
 }
 
 async function tokensFor(context: CliContext, login: Login): Promise<ProviderTokens> {
   const folder = cacheFolder(context)
   const name = createHash('sha256')
     .update(JSON.stringify([login.issuer, login.clientId, login.ca, login.scopes]))
+    // A refresh token goes only to the cluster that it came from.
+    .update(stringIn(login.cluster, 'server'))
     .digest('hex')
   const file = join(folder, `${name}.json`)
   const cached = await cachedTokens(file)
@@ -120,10 +138,9 @@ async function tokensFor(context: CliContext, login: Login): Promise<ProviderTok
 
 /** Prints an ExecCredential, in the version that the caller has named. */
 export async function printCredential(context: CliContext, flags: Flags): Promise<void> {
-  const { idToken, expiresMs } = await tokensFor(context, loginOf(flags))
-  const apiVersion =
-    stringIn(jsonOf(context.environment['KUBERNETES_EXEC_INFO'] ?? ''), 'apiVersion') ||
-    'client.authentication.k8s.io/v1'
+  const execInfo = jsonOf(context.environment['KUBERNETES_EXEC_INFO'] ?? '')
+  const { idToken, expiresMs } = await tokensFor(context, loginOf(flags, execInfo))
+  const apiVersion = stringIn(execInfo, 'apiVersion') || 'client.authentication.k8s.io/v1'
   context.out(
     JSON.stringify({
       apiVersion,

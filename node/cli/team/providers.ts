@@ -1,7 +1,7 @@
 // `shoal oidc`, for the administrator: names the cluster's OpenID providers, shows how they stand, and prints the
 // kubeconfig for the team.
 import { dump, load } from 'js-yaml'
-import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { authenticationSetting, teamPaths } from '../../objects/team/settings.ts'
 import { certificatesIn } from '../acme/settings.ts'
@@ -10,7 +10,8 @@ import { badArgument } from '../errors.ts'
 import { mergeKubeconfig, ownKubeconfig } from '../merging.ts'
 import { table } from '../table.ts'
 import type { CliContext, Flags } from '../verb.ts'
-import { noProvider } from './errors.ts'
+import { readClientSecret, removeClientSecrets, writeClientSecret } from './client-secrets.ts'
+import { clusterTooOld, noProvider } from './errors.ts'
 import { addressFor, kubeconfigText } from './kubeconfig-text.ts'
 import { loginPorts } from './login-ports.ts'
 import { asJson, askNewPath, readSetting, removeSetting, textOfFile, writeSetting } from './settings.ts'
@@ -84,7 +85,7 @@ function statusText(status: Json, server: string): string {
   const providers = objectsIn(status, 'providers')
   const rows = providers.map((one) => [
     stringIn(one, 'issuer'),
-    stringsIn(one, 'audiences')[0] ?? '',
+    `${stringsIn(one, 'audiences')[0] ?? ''}${isTrue(one, 'hasClientSecret') ? ' (with secret)' : ''}`,
     String(numberIn(one, 'keys') ?? 0),
   ])
   const problems = providers.map((one) => stringIn(one, 'problem')).filter((problem) => problem !== '')
@@ -106,6 +107,44 @@ function statusText(status: Json, server: string): string {
     .join('\n\n')
 }
 
+/** The provider that `--issuer` names, or else the first. */
+function chosenProvider(status: Json, flags: Flags): JsonObject {
+  const providers = objectsIn(status, 'providers')
+  if (providers.length === 0) throw noProvider.make({})
+  const provider =
+    flags['issuer'] === undefined ? providers[0] : providers.find(({ issuer }) => issuer === flags['issuer'])
+  if (provider !== undefined) return provider
+  throw badArgument.make({
+    argument: '--issuer',
+    expected: providers.map((one) => stringIn(one, 'issuer')).join(' or '),
+  })
+}
+
+async function writeConfiguration({ client }: Connection, file: string | undefined, flags: Flags): Promise<void> {
+  const present = await readSetting(client, settingName)
+  const data = {
+    [fileKey]: wantedConfiguration(file, flags, present?.[fileKey]),
+    [scopesKey]: flagText(flags, 'scopes') ?? present?.[scopesKey],
+  }
+  await writeSetting(client, settingName, data, file ?? 'the configuration')
+}
+
+/** Stores a client secret, after the configuration if the flags describe one. */
+async function setUpWithSecret(connection: Connection, secret: string, flags: Flags): Promise<void> {
+  const changesConfiguration = [...providerFlags, 'scopes'].some(
+    (flag) => flag !== 'issuer' && flags[flag] !== undefined,
+  )
+  if (changesConfiguration) await writeConfiguration(connection, undefined, flags)
+  const status = await askProviders(connection)
+  // A guess could send the secret to the wrong provider.
+  if (flags['issuer'] === undefined && objectsIn(status, 'providers').length > 1)
+    throw badArgument.make({
+      argument: '--client-secret-file',
+      expected: '--issuer too, since there are several providers',
+    })
+  await writeClientSecret(connection.client, chosenProvider(status, flags), secret)
+}
+
 /** Puts the configuration into force, and has a peer try the providers. */
 export async function setUpProviders(
   context: CliContext,
@@ -113,14 +152,20 @@ export async function setUpProviders(
   file: string | undefined,
   flags: Flags,
 ): Promise<void> {
-  const { client, server } = connection
-  await askProviders(connection)
-  const present = await readSetting(client, settingName)
-  const data = {
-    [fileKey]: wantedConfiguration(file, flags, present?.[fileKey]),
-    [scopesKey]: flagText(flags, 'scopes') ?? present?.[scopesKey],
+  const { server } = connection
+  const before = await askProviders(connection)
+  const secretFile = flagText(flags, 'client-secret-file')
+  if (secretFile === undefined) {
+    await writeConfiguration(connection, file, flags)
+  } else {
+    if (!isTrue(before, 'supportsClientSecrets')) throw clusterTooOld.make({ what: 'client secrets' })
+    if (file !== undefined)
+      throw badArgument.make({
+        argument: '--client-secret-file',
+        expected: `a separate command, after \`shoal oidc setup ${file}\``,
+      })
+    await setUpWithSecret(connection, readClientSecret(secretFile), flags)
   }
-  await writeSetting(client, settingName, data, file ?? 'the configuration')
   const status = await askProviders(connection)
   context.out(`The configuration is in effect on all peers.\n\n${statusText(status, server)}`)
   if (objectsIn(status, 'providers').length === 0) return
@@ -145,6 +190,7 @@ export async function showConfiguration(context: CliContext, { client }: Connect
 /** Takes the configuration away. */
 export async function removeProviders(context: CliContext, { client }: Connection): Promise<void> {
   if (!(await removeSetting(client, settingName))) throw noProvider.make({})
+  await removeClientSecrets(client)
   context.out('The cluster believes no OpenID provider any more. `shoal undo` brings the configuration back.')
 }
 
@@ -155,6 +201,12 @@ function execOf(provider: JsonObject, chosenScopes: readonly string[], isKubelog
   const given = (flag: string, ...values: readonly string[]): readonly string[] =>
     values.filter((value) => value !== '').map((value) => `--${flag}=${value}`)
   const common = { apiVersion: 'client.authentication.k8s.io/v1', interactiveMode: 'IfAvailable' }
+  const hasSecret = isTrue(provider, 'hasClientSecret')
+  if (isKubelogin && hasSecret)
+    throw badArgument.make({
+      argument: '--kubelogin',
+      expected: 'a public client, since kubelogin would need the client secret on every laptop',
+    })
   if (!isKubelogin) {
     const args = [
       'oidc',
@@ -163,11 +215,13 @@ function execOf(provider: JsonObject, chosenScopes: readonly string[], isKubelog
       ...given('client-id', clientId),
       ...given('scopes', chosenScopes.join(',')),
       ...given('ca-data', ca),
+      ...(hasSecret ? ['--via-cluster'] : []),
     ]
     return {
       ...common,
       command: 'shoal',
       args,
+      provideClusterInfo: hasSecret || undefined,
       installHint: 'Put the command shoal on your PATH, or ask for a kubeconfig that uses kubelogin.',
     }
   }
@@ -187,15 +241,7 @@ function execOf(provider: JsonObject, chosenScopes: readonly string[], isKubelog
 export async function teamKubeconfig(context: CliContext, connection: Connection, flags: Flags): Promise<void> {
   const { access } = connection
   const status = await askProviders(connection)
-  const providers = objectsIn(status, 'providers')
-  if (providers.length === 0) throw noProvider.make({})
-  const provider =
-    flags['issuer'] === undefined ? providers[0] : providers.find(({ issuer }) => issuer === flags['issuer'])
-  if (provider === undefined)
-    throw badArgument.make({
-      argument: '--issuer',
-      expected: providers.map((one) => stringIn(one, 'issuer')).join(' or '),
-    })
+  const provider = chosenProvider(status, flags)
   const credentials = { exec: execOf(provider, stringsIn(status, 'chosenScopes'), flags['kubelogin'] === true) }
   const text = kubeconfigText(access, addressFor(context, access, flags), {
     name: 'oidc',

@@ -31,9 +31,9 @@ export async function askNewPath(transport: Transport, path: string, what: strin
 }
 
 /** The text of a file that a person names, in whichever Unicode encoding. */
-export function textOfFile(file: string): string {
+export function textOfFile(file: string, content = 'YAML or JSON'): string {
   const refuse = (why: string): Error =>
-    badArgument.make({ argument: file, expected: `a file with YAML or JSON (${why})` })
+    badArgument.make({ argument: file, expected: `a file with ${content} (${why})` })
   let text: string | undefined
   try {
     text = readText(file === '-' ? '/dev/stdin' : file, file)

@@ -15,6 +15,10 @@ export type TokenVerdict = { readonly user: User; readonly expiresMs: number } |
 /** Leaves the mapping of a token at the first thing that speaks against it. */
 class Refusal extends Error {}
 
+const unverifiedEmail =
+  'the provider has not verified the email address. Verify it there, or ask an administrator to identify users ' +
+  'by another claim, as Authentik requires: `shoal oidc setup` with `--username-claim sub`'
+
 type Evaluate = (expression: Compiled) => Value
 
 const claimOf = (claims: JsonObject, name: string): Json | undefined =>
@@ -46,7 +50,7 @@ function nameOf(mapping: Mapping, claims: JsonObject, evaluate: Evaluate): strin
   if ('expression' in mapping) return name
   const isUnverified =
     mapping.claim === 'email' && claims['email_verified'] !== undefined && claims['email_verified'] !== true
-  if (isUnverified) throw new Refusal('the provider has not verified the email address')
+  if (isUnverified) throw new Refusal(unverifiedEmail)
   return mapping.prefix + name
 }
 

@@ -1,6 +1,5 @@
-// Signs a person in at an OpenID provider by the authorization code flow with PKCE, as a client without a secret. The
-// command and the dashboard both use it. It does not check the signature of the token that comes of it: the API server
-// does.
+// Signs a person in at an OpenID provider by the authorization code flow with PKCE. The command and the dashboard both
+// use it. It does not check the signature of the token that comes of it: the API server does.
 // Source: OpenID Connect Core 1.0, sections 3.1, 11 and 12; RFC 7636.
 import * as oauth from 'oauth4webapi'
 import { messageOf, ShoalError } from '../../base/errors.ts'
@@ -12,6 +11,8 @@ export interface ProviderClient {
   readonly address: ProviderAddress
   readonly metadata: ProviderMetadata
   readonly clientId: string
+  /** Only peers know it. Undefined for a public client. */
+  readonly clientSecret?: string | undefined
 }
 
 /** The secrets of one sign-in, which whoever began it keeps until the browser comes back. */
@@ -27,6 +28,18 @@ export interface ProviderTokens {
   readonly expiresMs: number
   readonly refreshToken: string | undefined
 }
+
+/** The two steps that need the client's secret, if it has one. */
+export interface TokenSource {
+  finish(redirectUri: string, attempt: Attempt, query: URLSearchParams): Promise<ProviderTokens>
+  refresh(refreshToken: string): Promise<ProviderTokens>
+}
+
+/** Gets tokens directly from the provider. */
+export const providerTokenSource = (client: ProviderClient): TokenSource => ({
+  finish: (redirectUri, attempt, query) => finishSignIn(client, redirectUri, attempt, query),
+  refresh: (refreshToken) => refreshSignIn(client, refreshToken),
+})
 
 /** Begins a sign-in: where the browser must go, and what must be kept meanwhile. Throws SHOAL_OIDC_PROVIDER_FAILED. */
 export async function beginSignIn(
@@ -80,6 +93,20 @@ function partiesOf({
   return [server, { client_id: clientId }, { [oauth.customFetch]: send }]
 }
 
+/**
+ * Sends a token request with the client's credentials. Discovery does not say which of the two methods of RFC 6749,
+ * 2.3.1 a client is registered for. The form comes first, because providers disagree on how to decode the header.
+ */
+async function authenticated(
+  { clientSecret }: ProviderClient,
+  request: (authentication: oauth.ClientAuth) => Promise<Response>,
+): Promise<Response> {
+  if (clientSecret === undefined) return request(oauth.None())
+  const answer = await request(oauth.ClientSecretPost(clientSecret))
+  const isClientRefused = answer.status === 401 || (await answer.clone().text()).includes('"invalid_client"')
+  return isClientRefused ? request(oauth.ClientSecretBasic(clientSecret)) : answer
+}
+
 function tokensOf(answer: oauth.TokenEndpointResponse): ProviderTokens {
   const claims = oauth.getValidatedIdTokenClaims(answer)
   if (answer.id_token === undefined || claims === undefined)
@@ -87,11 +114,12 @@ function tokensOf(answer: oauth.TokenEndpointResponse): ProviderTokens {
   return { idToken: answer.id_token, expiresMs: claims.exp * 1000, refreshToken: answer.refresh_token }
 }
 
-function explained(error: unknown): Error {
+function explained(error: unknown, { clientSecret }: ProviderClient): Error {
   if (error instanceof ShoalError) return error
   const isProviders = error instanceof oauth.ResponseBodyError || error instanceof oauth.AuthorizationResponseError
   const why = isProviders ? [error.error, error.error_description ?? []].flat().join(': ') : messageOf(error)
-  return signInRefused.make({ why }, error)
+  // Whoever tries to sign in sees this message, and a provider may quote the request.
+  return signInRefused.make({ why: clientSecret === undefined ? why : why.replaceAll(clientSecret, '***') }, error)
 }
 
 /**
@@ -107,14 +135,16 @@ export async function finishSignIn(
   const [server, self, options] = partiesOf(client)
   try {
     const checked = oauth.validateAuthResponse(server, self, query, attempt.state)
-    const answer = await oauth.authorizationCodeGrantRequest(
-      server,
-      self,
-      oauth.None(),
-      checked,
-      redirectUri,
-      attempt.verifier,
-      options,
+    const answer = await authenticated(client, (authentication) =>
+      oauth.authorizationCodeGrantRequest(
+        server,
+        self,
+        authentication,
+        checked,
+        redirectUri,
+        attempt.verifier,
+        options,
+      ),
     )
     return tokensOf(
       await oauth.processAuthorizationCodeResponse(server, self, answer, {
@@ -123,7 +153,7 @@ export async function finishSignIn(
       }),
     )
   } catch (error) {
-    throw explained(error)
+    throw explained(error, client)
   }
 }
 
@@ -131,10 +161,12 @@ export async function finishSignIn(
 export async function refreshSignIn(client: ProviderClient, refreshToken: string): Promise<ProviderTokens> {
   const [server, self, options] = partiesOf(client)
   try {
-    const answer = await oauth.refreshTokenGrantRequest(server, self, oauth.None(), refreshToken, options)
+    const answer = await authenticated(client, (authentication) =>
+      oauth.refreshTokenGrantRequest(server, self, authentication, refreshToken, options),
+    )
     const tokens = tokensOf(await oauth.processRefreshTokenResponse(server, self, answer))
     return { ...tokens, refreshToken: tokens.refreshToken ?? refreshToken }
   } catch (error) {
-    throw explained(error)
+    throw explained(error, client)
   }
 }

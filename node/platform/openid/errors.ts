@@ -12,5 +12,5 @@ export const signInRefused = defineError<{ readonly why: string }>({
   code: 'SHOAL_OIDC_SIGN_IN_REFUSED',
   message: ({ why }) => `the sign-in at the OpenID provider failed: ${why}`,
   remedy:
-    'Try again. The client at the provider must be a public one, and know the redirect addresses that `shoal oidc status` names.',
+    'Try again. The client at the provider must know the redirect addresses that `shoal oidc status` names. If it has a secret, an administrator runs `shoal oidc setup --client-secret-file FILE` and hands out a new kubeconfig.',
 })

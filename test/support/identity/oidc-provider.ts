@@ -1,4 +1,4 @@
-// A real OpenID provider (npm's oidc-provider) over HTTPS with an authority of its own: one public client, some people,
+// A real OpenID provider (npm's oidc-provider) over HTTPS with an authority of its own: one client, some people,
 // keys that a test can rotate, and outages. Its page asks for a name and no password, and loads nothing from elsewhere.
 import { generateKeyPairSync, type KeyObject, randomUUID } from 'node:crypto'
 import { once } from 'node:events'
@@ -61,6 +61,7 @@ export class TestProvider {
   readonly #redirects: readonly string[]
   /** The first signs. */
   #keys = [newKey()]
+  #credentials: JsonObject = { token_endpoint_auth_method: 'none' }
   #provider: Provider
 
   private constructor(url: string, ca: string, server: Server, redirects: readonly string[]) {
@@ -97,6 +98,12 @@ export class TestProvider {
   /** How often its keys were fetched. */
   get keyFetches(): number {
     return this.asked.filter((path) => path === '/jwks').length
+  }
+
+  /** Makes the client a confidential one, which must send its secret by this method. */
+  requireSecret(secret: string, method: 'client_secret_basic' | 'client_secret_post'): void {
+    this.#credentials = { client_secret: secret, token_endpoint_auth_method: method }
+    this.#provider = this.#newProvider()
   }
 
   /** Signs with a new key from now on; the earlier ones stay published or are withdrawn. */
@@ -137,14 +144,14 @@ export class TestProvider {
 
   /**
    * Does what a browser and a person do from this address on, up to the page of whoever has sent them; answers its
-   * text.
+   * text. `siteCa` is the authority of that page.
    */
-  async signIn(start: string, name: string): Promise<string> {
+  async signIn(start: string, name: string, siteCa = this.ca): Promise<string> {
     const cookies = new Map<string, string>()
     let [url, body] = [start, '']
     for (;;) {
       const headers = { cookie: [...cookies].map((pair) => pair.join('=')).join('; ') }
-      const options = { method: body === '' ? 'GET' : 'POST', headers, ca: this.ca, agent: false }
+      const options = { method: body === '' ? 'GET' : 'POST', headers, ca: [this.ca, siteCa], agent: false }
       const sent = url.startsWith('https:') ? httpsRequest(url, options) : httpRequest(url, options)
       const answer = await new Promise<IncomingMessage>(
         (resolve, reject) => void sent.on('response', resolve).on('error', reject).end(body),
@@ -169,13 +176,14 @@ export class TestProvider {
   #newProvider(): Provider {
     const client = {
       client_id: clientId,
-      token_endpoint_auth_method: 'none',
+      ...this.#credentials,
       redirect_uris: this.#redirects,
       grant_types: ['authorization_code', 'refresh_token'],
     }
     const hour = 3_600
     return new Provider(this.url, {
       clients: [client],
+      clientAuthMethods: [this.#credentials['token_endpoint_auth_method']],
       jwks: { keys: this.#keys.map(({ kid, key }) => ({ ...key.export({ format: 'jwk' }), kid })) },
       claims: { openid: ['sub'], email: ['email', 'email_verified'], groups: ['groups'] },
       conformIdTokenClaims: false,

@@ -19,6 +19,8 @@ export class TeamBench {
   readonly api: ApiFixture
   /** Is told when a command names its cluster. */
   nameCluster: (description: string) => void = () => undefined
+  /** Further variables for the commands. */
+  environment: NodeJS.ProcessEnv = {}
   readonly #command = new TestCommand()
   #files = 0
 
@@ -46,7 +48,11 @@ export class TeamBench {
    */
   async run(argv: readonly string[], heard: (line: string) => void = () => undefined): Promise<Ran> {
     const [out, err]: readonly [string[], string[]] = [[], []]
-    const environment = { KUBECONFIG: join(this.api.directory, 'config'), HOME: this.#command.directory }
+    const environment = {
+      KUBECONFIG: join(this.api.directory, 'config'),
+      HOME: this.#command.directory,
+      ...this.environment,
+    }
     const keep =
       (lines: string[]) =>
       (line: string): void => {

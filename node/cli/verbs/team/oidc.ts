@@ -9,7 +9,7 @@ const login = (): Promise<typeof import('../../team/login.ts')> => import('../..
 
 const clientFlags = [
   ['--issuer <url>', "the provider's address, exactly as its tokens name it"],
-  ['--client-id <id>', "the cluster's client at the provider: a public one, without a secret"],
+  ['--client-id <id>', "the cluster's client at the provider"],
   [
     '--scopes <list>',
     'what a sign-in asks for (default: email, profile, groups and offline_access, if the provider offers them)',
@@ -22,6 +22,7 @@ const setupVerb: Verb = {
   changes: true,
   flags: [
     ...clientFlags,
+    ['--client-secret-file <file>', "the client's secret, if it has one; - reads standard input, '' removes it"],
     ['--ca <file>', "PEM of who signed the provider's certificate, if that is a private authority"],
     ['--username-claim <name>', 'the claim that names the user, who gets the prefix oidc: (default: email)'],
     ['--groups-claim <name>', 'the claim that names the groups, which get the same prefix (default: groups)'],
@@ -86,6 +87,7 @@ const tokenVerb: Verb = {
   flags: [
     ...clientFlags,
     ['--ca-data <base64>', "PEM of who signed the provider's certificate"],
+    ['--via-cluster', "get the token through the cluster, which has the client's secret"],
     ['--port <number>', 'of this machine, to which the browser comes back (default: 8000, or else 18000)'],
   ],
   examples: ['shoal oidc token --issuer https://id.example.org --client-id shoal'],

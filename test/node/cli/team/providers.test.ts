@@ -84,10 +84,9 @@ describe('cli / team / providers', () => {
     equal((await bench.whoIs(refreshed.token))['username'], 'oidc:ann@example.org')
     await bench.shoal('oidc', 'logout')
     match((await tokenAs('eve')).said, /access_denied: no <b>eve<\/b> here/)
-    deepEqual(await bench.whoIs((await tokenAs('bob')).token), {
-      status: 401,
-      message: 'the provider has not verified the email address',
-    })
+    const unverified = await bench.whoIs((await tokenAs('bob')).token)
+    equal(unverified['status'], 401)
+    match(stringIn(unverified, 'message'), /has not verified the email address.*--username-claim sub/)
   })
 
   it('the kubeconfig for the team has no secret', async () => {
