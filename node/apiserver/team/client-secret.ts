@@ -1,6 +1,6 @@
 // Reads the secret of an OpenID client from this peer's copy of the state.
 import type { Issuer } from '../../identity/model/authentication.ts'
-import { clientSecretKey, clientSecretsName } from '../../identity/oidc/client-secrets.ts'
+import { clientSecretKey, clientSecretsName } from '../../platform/openid/client-secrets.ts'
 import { stringIn } from '../../objects/access.ts'
 import { decodeObject } from '../../objects/encoding.ts'
 import { settingsNamespace } from '../../objects/team/settings.ts'

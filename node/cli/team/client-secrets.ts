@@ -2,7 +2,7 @@
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
-import { clientSecretKey, clientSecretsName } from '../../identity/oidc/client-secrets.ts'
+import { clientSecretKey, clientSecretsName } from '../../platform/openid/client-secrets.ts'
 import { stringIn, stringsIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { settingsNamespace } from '../../objects/team/settings.ts'

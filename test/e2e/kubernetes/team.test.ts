@@ -214,4 +214,20 @@ describe('e2e / kubernetes / team', function () {
     await eventually('the keys', async () => (await statusesOf(token, [last])).join() === '200', 60_000)
     match((await read('--user', 'bob')).stdout, new RegExp(`${last} +bob`))
   })
+
+  it('kubectl signs in through the cluster if the client has a secret', async () => {
+    provider.requireSecret('hunter2', 'client_secret_basic')
+    await shoal('oidc', 'setup', '--client-secret-file', cluster.file('secret', 'hunter2\n'))
+    const text = await shoal('oidc', 'kubeconfig')
+    doesNotMatch(text, /hunter2/)
+    const kubeconfig = cluster.file('confidential', text.replace(/( +- )token\n/, `$&$1--port=${loginPort}\n`))
+    const whoami = start(cluster.kubectlPath, ['auth', 'whoami'], environmentOf(kubeconfig))
+    const url = await eventually('the address', () => /go to:\s+(\S+)\n/.exec(whoami.said())?.[1], 60_000)
+    await provider.signIn(url, 'ann')
+    await whoami.ended
+    match(whoami.said(), /Username +oidc:ann@example\.org/)
+    await shoal('oidc', 'remove')
+    await shoal('undo', '--yes')
+    match(await shoal('oidc', 'status'), /with secret/)
+  })
 })
