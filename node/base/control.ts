@@ -192,6 +192,17 @@ export interface RecoveryPreview {
   readonly ahead: readonly string[]
 }
 
+/** What was tried from the Pod network of one machine, or why nothing was. */
+export type PodNetworkCheck =
+  | { readonly node: string; readonly unchecked: string }
+  | {
+    readonly node: string
+    readonly dns: boolean
+    readonly service: boolean
+    /** The largest packets that reached a Pod on each of these machines, and came back. */
+    readonly pods: readonly { readonly node: string; readonly packets: 'large' | 'small' | 'none' }[]
+  }
+
 /** What `shoal doctor` found. */
 export interface DoctorReport {
   /** The worst first; empty when nothing is wrong. */
@@ -204,6 +215,8 @@ export interface DoctorReport {
   readonly paths?: PathsReport
   /** Absent without any, and from guests and witnesses. */
   readonly volumes?: VolumesStatus
+  /** Its failures are among the findings too. Absent from witnesses and daemons of earlier versions. */
+  readonly podNetwork?: readonly PodNetworkCheck[] | undefined
   /** Single points of failure. Absent from guests, witnesses and daemons of earlier versions. */
   readonly availability?: AvailabilityReport | undefined
 }

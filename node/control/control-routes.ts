@@ -38,6 +38,7 @@ import { pressureFindings } from './pressure-findings.ts'
 import { rebootFindings } from '../upgrade/reboots/findings.ts'
 import { readReboots } from '../upgrade/reboots/records.ts'
 import { rotationRoutes } from './rotation-routes.ts'
+import type { PodNetworkChecker } from './pod-network/on-demand.ts'
 import { type ExamineNetwork, survivorRoutes } from './survivor-routes.ts'
 import { trustRoutes } from './trust-routes.ts'
 import { volumeContentRoutes } from './volumes/volume-content-routes.ts'
@@ -72,6 +73,7 @@ export interface MemberParts {
   readonly images?: OpenImages | undefined
   /** What is wrong between Pods. */
   readonly examineNetwork?: ExamineNetwork
+  readonly checker?: PodNetworkChecker
   readonly awaitsEdge?: () => boolean
   /** Drains this peer and takes it out of the cluster, unless others did; the daemon forgets who it was, and ends soon after. */
   readonly leave: () => Promise<void>
@@ -114,7 +116,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
       if (!isForced) await parts.handOverImages?.()
       await parts.leave()
     },
-    ...survivorRoutes(peer, clock, examine, parts.location, complete),
+    ...survivorRoutes(peer, clock, examine, parts.location, complete, parts.checker),
     // What `shoal doctor` on a follower does not see itself.
     'GET /findings': async () => complete({ findings: await ofState(), views: [] }),
     ...volumeRoutes(parts),

@@ -10,6 +10,8 @@ import { keysNotLost } from './errors.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { type ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../base/control.ts'
+import { podNetworkProblems } from '../why/pod-network.ts'
+import type { PodNetworkChecker } from './pod-network/on-demand.ts'
 import { ownExceptionFindings } from './exception-findings.ts'
 
 /** What is wrong beside the peers' own ways, on the ways to the Nodes that are examined; a witness has no Pods. */
@@ -22,14 +24,15 @@ type Located = Pick<Location, 'examine' | 'paths'>
 type Complete = (report: DoctorReport) => Promise<DoctorReport>
 
 /** The routes of `shoal doctor`, of the paths between machines, and of taking a newer incarnation: every machine has them. */
-export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'agreed'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete): ControlRoutes {
+export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'agreed'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete, checker?: PodNetworkChecker): ControlRoutes {
   return {
     'GET /doctor': async (): Promise<DoctorReport> => {
       const names = new Set(survivors.examined().asked.map(({ name }) => name))
-      const [{ findings, ...seen }, more, below] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine()])
+      const [{ findings, ...seen }, more, below, podNetwork] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine(), checker?.check()])
+      const tried = (podNetwork ?? []).flatMap(podNetworkProblems).map((text) => ({ level: 'broken', text }) as const)
       const disks = agreed.disks.troubles().map((text) => ({ level: 'broken', text }) as const)
       const exceptions = ownExceptionFindings()
-      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more, ...exceptions], ...seen }
+      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more, ...tried, ...exceptions], ...seen, podNetwork }
       const report = await complete?.(own) ?? own
       return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
     },
@@ -42,10 +45,10 @@ export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'ag
 }
 
 /** The same with those of `shoal recover`. */
-export function survivorRoutes(peer: Pick<Peer, 'survivors' | 'keys' | 'agreed'>, clock: Clock, network?: ExamineNetwork, location?: Located, complete?: Complete): ControlRoutes {
+export function survivorRoutes(peer: Pick<Peer, 'survivors' | 'keys' | 'agreed'>, clock: Clock, network?: ExamineNetwork, location?: Located, complete?: Complete, checker?: PodNetworkChecker): ControlRoutes {
   const { survivors, keys } = peer
   return {
-    ...doctorRoutes(peer, network, location, complete),
+    ...doctorRoutes(peer, network, location, complete, checker),
     'GET /recovery': async () => preview(await survivors.plan(), keys.signers(), clock.wallMs()),
     'POST /recovery': async ({ body }) => ({ chosen: (await survivors.recover(Number(fieldOf(await body(), 'incarnation') ?? 0))).name }),
     'POST /keys': async () => {

@@ -10,6 +10,7 @@ import { nodes, pods, services } from '../client/resource-types.ts'
 import { dialMachine } from '../identity/machine-dial.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
+import { PodNetworkChecker } from '../control/pod-network/on-demand.ts'
 import { ClusterAccess } from '../control/cluster-access.ts'
 import { type ControlRoutes } from '../control/control-server.ts'
 import { type ClusterStatus, type DoctorReport, fieldOf } from '../base/control.ts'
@@ -85,7 +86,9 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     volumes: api,
     events: client,
   })
+  const checker = await run(new PodNetworkChecker({ clock, peer, network, nodes: () => access.nodes() }))
   peer.follow({
+    asked: (from, frame) => checker.answer(from, frame),
     renewed: (identity) => kubelet.renewCertificates(kubeletCertificates(identity)),
     removed: () => void kubelet.dismiss(),
   })
@@ -110,7 +113,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
       clock.after(farewellMs, farewell)
     },
     ...shutdown.routes(),
-    ...doctorRoutes(peer, (isExamined) => network.examine(isExamined), location, complete),
+    ...doctorRoutes(peer, (isExamined) => network.examine(isExamined), location, complete, checker),
     ...(isFollower(file)
       ? followerRoutes({ ...asking, access, ownStatus, ownApi: () => `https://${location.host()}:${apiPort}` })
       : ofGuest),

@@ -19,6 +19,7 @@ import { giveVoteUp, type RemovalDeps, removeSelf } from '../peer/joining/remova
 import { mainThreadWait } from '../platform/processor-wait.ts'
 import { resources } from '../resources/registry.ts'
 import { AutoscalerHistory } from '../apiserver/dashboard/autoscaler-history.ts'
+import { PodNetworkChecker } from '../control/pod-network/on-demand.ts'
 import { ClusterAccess } from '../control/cluster-access.ts'
 import { JournalSecrets } from '../undo/journal-secrets.ts'
 import { changeRoutes } from '../control/undo-routes.ts'
@@ -129,8 +130,9 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     store, clock, commit: peer.commit.bind(peer), voters: () => peer.voters(), own: () => ({ peer: peer.peerId, addresses: location.describe().endpoints ?? peer.addresses() }),
   }
   const farewells = guestFarewells(client, manage)
+  const checker = await run(new PodNetworkChecker({ clock, peer, network, nodes: () => access.nodes() }))
   peer.follow({
-    asked: async (from, frame) => tellStatus(status, frame) ?? farewells(from, frame),
+    asked: async (from, frame) => tellStatus(status, frame) ?? await checker.answer(from, frame) ?? farewells(from, frame),
     renewed: (identity) => {
       api.renew(apiServingOf(peer))
       // What an authority has signed that was replaced counts no more, on connections that are open neither.
@@ -167,6 +169,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
       ranges: location.network, examineNetwork: (isExamined) => network.examine(isExamined), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,
       images: uploads.contents,
+      checker,
       awaitsEdge: () => network.awaitsEdge(),
     }),
     ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),

@@ -18,3 +18,9 @@ export const edgeFailed = defineError<{ reason: string }>({
   message: ({ reason }) => `the process that serves Ingress and DNS failed: ${reason}`,
   remedy: 'The daemon starts it again. If this repeats, check the free memory, and read the cause in the daemon\'s log.',
 })
+
+export const probeFailed = defineError<{ reason: string }>({
+  code: 'SHOAL_NETWORK_PROBE_FAILED',
+  message: ({ reason }) => `the probe could not run: ${reason}`,
+  remedy: 'This does not mean that the Pod network is broken. Run `shoal doctor` again.',
+})

@@ -12,14 +12,16 @@ import type { Metrics } from '../base/metrics.ts'
 import type { MembershipView } from '../base/views.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { Informers } from '../client/informers.ts'
-import { nodes } from '../client/resource-types.ts'
+import { nodes, pods, services } from '../client/resource-types.ts'
 import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts } from '../platform/kernel/listening-ports.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
 import { edgeDirectory } from './edge/files.ts'
 import { edgeProgram, EdgeSupervisor } from './edge/supervisor.ts'
+import { fencedPods } from '../objects/pods/fence.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import type { Entrances } from './entrances.ts'
+import { probeFailed } from './errors.ts'
 import { findings, isTaken, waysFrom } from './examination.ts'
 import { hasIpv6 } from './ipv6.ts'
 import { addDnsAddress, keepKernel } from './kernel/reconcile.ts'
@@ -28,6 +30,7 @@ import type { OverlayBackend } from './overlay/backend.ts'
 import { outsideInterface } from './overlay/outside.ts'
 import { Overlay } from './overlay/overlay.ts'
 import { VxlanBackend } from './overlay/vxlan/vxlan.ts'
+import type { Probe } from './probe/probe.ts'
 import { FlowsDriver } from './proxy/flows-driver.ts'
 import { HealthPorts } from './proxy/health-ports.ts'
 import { PeerPorts } from './proxy/peer-ports.ts'
@@ -195,6 +198,20 @@ export class Network implements Startable {
     const ways = waysFrom(nodeName, informers.of(nodes).cache.list(), slicesByService(informers)('default/kubernetes')).filter(({ node }) => isExamined(node))
     const closed = await Promise.all(ways.map(async (way) => (await isTaken(way) ? [] : [way])))
     return findings(nodeName, closed.flat(), this.#driver?.obstacles() ?? [], this.#backend.carrier)
+  }
+
+  /** Starts a process that is wired as a Pod is, for `shoal doctor`. Throws SHOAL_NETWORK_PROBE_FAILED. */
+  async startProbe(): Promise<Probe> {
+    const { startProbe } = await import('./probe/probe.ts')
+    const { informers } = this.#deps
+    const { nodeName, domain } = this.#options
+    const [podCidr] = this.#overlay.podCidrs()
+    const address = informers.of(services).cache.get('default/kubernetes')?.spec?.clusterIP
+    if (this.#stopped || !this.ready() || podCidr === undefined || address === undefined) throw probeFailed.make({ reason: 'the Pod network is not up' })
+    const ofPods = informers.of(pods, `spec.nodeName=${nodeName}`).cache.list().flatMap(({ status }) => status?.podIP ?? [])
+    const fenced = informers.of(nodes).cache.list().flatMap(fencedPods).map((pod) => pod.address)
+    const service = { name: `kubernetes.default.svc.${domain}`, address, port: 443 }
+    return startProbe({ ...this.#options, podCidr, mtu: this.#overlay.podMtu(), service, avoided: [...ofPods, ...fenced] })
   }
 
   /** Makes the address plugin give this address to the next Pod, if it is free and one of this machine's. */

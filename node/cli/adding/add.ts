@@ -11,6 +11,7 @@ import { failureCode } from '../../platform/failures.ts'
 import type { Progress } from '../progress.ts'
 import { makeArchive } from './archive.ts'
 import { carryOut, severalAtOnce } from './carry-out.ts'
+import { checkNetwork } from './check-network.ts'
 import type { Route } from './destination.ts'
 import { addUnfinished } from './errors.ts'
 import { fetchKubeconfig } from './fetch-kubeconfig.ts'
@@ -175,6 +176,10 @@ async function addThrough(shells: readonly Shell[], options: AddOptions, deps: A
     await bringKubeconfig(inviter, fullPeers, kubeconfig, progress)
   }
   if (failed.length > 0) throw addUnfinished.make({ hosts: failed })
+  await checkNetwork(
+    hosts.map(({ machine }) => machine),
+    progress,
+  )
 }
 
 /**

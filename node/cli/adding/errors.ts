@@ -84,3 +84,10 @@ export const addUnfinished = defineError<{ hosts: readonly string[] }>({
   message: ({ hosts }) => `not in the cluster: ${hosts.join(', ')}`,
   remedy: 'Run the same command again: it goes on where it stopped.',
 })
+
+/** The machines have joined, but the closing check has failed. */
+export const podNetworkBroken = defineError<{ problems: readonly string[] }>({
+  code: 'SHOAL_POD_NETWORK_BROKEN',
+  message: ({ problems }) => ['the Pod network does not work:', ...problems].join('\n  '),
+  remedy: 'All machines have joined the cluster. Fix the cause, then run `shoal doctor` to check again.',
+})

@@ -151,6 +151,12 @@ step_join() { become join -; }
 step_invite() { ask token create "$@"; }
 step_kubeconfig() { ask kubeconfig; }
 
+# The status of `doctor` is also 1 if it has a report in which something is broken.
+step_doctor() {
+  report=$(ask doctor --json) || [ -n "$report" ] || return 1
+  printf '%s\n' "$report"
+}
+
 # What came before this line was printed by the user's login scripts.
 printf '\n%s\n' '--- shoal add ---'
 "step_$step" "$@"

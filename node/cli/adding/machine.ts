@@ -21,6 +21,7 @@ const purposes = {
   join: 'join the cluster',
   invite: 'make an invitation',
   kubeconfig: 'make a kubeconfig',
+  doctor: 'check the Pod network',
 } as const
 
 /** A step of machine.sh with what it is given. */

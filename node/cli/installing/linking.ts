@@ -32,6 +32,7 @@ const scripts = {
 /** Modules, by name. */
 const modules = {
   start: 'node/start.ts',
+  probe: 'node/network/probe/entry.ts',
   trim: 'node/platform/tuning/trim-worker.ts',
   passwords: 'node/ingress/proxy/annotated/password-worker.ts',
 } as const

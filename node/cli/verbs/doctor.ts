@@ -1,6 +1,7 @@
 // The verb that says what is wrong: each cause in a sentence, then who sees whom. Its exit status is 1 when something is broken.
 import type { DoctorReport, PathsReport } from '../../base/control.ts'
 import { natWords, pathWords, roundTripWords } from '../../base/path-words.ts'
+import { podNetworkLines } from '../../why/pod-network.ts'
 import { firstLines, pathCounts } from '../machine-words.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import { table } from '../table.ts'
@@ -41,6 +42,7 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
   const counted = paths === undefined || paths.pairs.length === 0 ? [] : [`paths (--verbose lists them): ${pathCounts(paths.pairs)}`]
   return [
     ...(isBrief ? firstLines(found) : found),
+    ...podNetworkLines(report.podNetwork),
     '',
     ...sample,
     ...(isBrief ? counted : showViews(report)),
@@ -51,13 +53,20 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
 
 export const doctorVerb: Verb = {
   usage: 'doctor',
-  summary: 'what is wrong between the peers: ports, NATs, clocks, keys, versions, packet sizes, copies of volumes, who sees whom, and single points of failure',
-  flags: [['--json', 'as JSON'], ['--verbose', 'all hosts and sites; in a large cluster all findings, and who of those that were asked sees whom'], ...targetFlags],
-  examples: ['shoal doctor'],
+  summary: 'what is wrong between the peers: the Pod network, ports, NATs, clocks, keys, versions, packet sizes, copies of volumes, who sees whom, and single points of failure',
+  flags: [['--json', 'as JSON'], ['--report [file]', 'write a file for a bug report, without secrets (default: shoal-report-TIME.json)'], ['--verbose', 'all hosts and sites; in a large cluster all findings, and who of those that were asked sees whom'], ...targetFlags],
+  examples: ['shoal doctor', 'shoal doctor --report'],
   run: async (context, _args, flags) => {
-    const report = await askDaemon<DoctorReport>(context, flags, { path: '/doctor', timeoutMs: examineTimeoutMs })
-    const { findings, views, unasked, paths, volumes, availability } = report
-    if (flags['json'] === true) context.out(JSON.stringify({ findings, views, unasked, paths, volumes, availability }, null, 2))
+    const examine = (): Promise<DoctorReport> => askDaemon(context, flags, { path: '/doctor', timeoutMs: examineTimeoutMs })
+    if (flags['report'] !== undefined) {
+      const { writeReport } = await import('../doctor/report.ts')
+      context.out(`wrote ${await writeReport(context, flags, examine)}`)
+      context.out('Secrets are left out, but names and addresses are not. Read the file before you share it.')
+      return 0
+    }
+    const report = await examine()
+    const { findings, podNetwork, views, unasked, paths, volumes, availability } = report
+    if (flags['json'] === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability }, null, 2))
     else for (const line of show(report, flags['verbose'] === true)) context.out(line)
     return findings.some(({ level }) => level === 'broken') ? 1 : 0
   },

@@ -2,14 +2,12 @@
 // read them. Those of `shoal up` lie in files, those of an installed daemon in the journal; the system's own programs
 // follow both. The logs of services are in ../running/logs.ts.
 import { spawn } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { badArgument, programMissing } from '../errors.ts'
-import { machineLayout } from '../machines/layout.ts'
 import { readYardConfig } from '../machines/yard-process.ts'
+import { daemonLogCommand } from '../running/daemon-log.ts'
 import { requireOwnMachine } from '../target.ts'
-import { type CliContext, type Flags, integerFlag, type Verb } from '../verb.ts'
+import type { Flags, Verb } from '../verb.ts'
 import { projectFlags } from './deploy.ts'
 
 const levels: ReadonlyMap<unknown, string> = new Map([
@@ -42,31 +40,6 @@ export function describeLine(line: string): string {
   ]
     .join(' ')
     .trimEnd()
-}
-
-/** The program that reads the log. */
-function reader(context: CliContext, flags: Flags): readonly [string, ...string[]] {
-  const lines = String(integerFlag(flags, flags['tail'] === undefined ? 'lines' : 'tail', 200, 1, 1_000_000))
-  const config = readYardConfig(context.home)
-  if (config === undefined)
-    return [
-      'journalctl',
-      '--unit',
-      'shoal',
-      '--output',
-      'cat',
-      '--no-pager',
-      '--lines',
-      lines,
-      ...(flags['follow'] === true ? ['--follow'] : []),
-    ]
-  const log = join(
-    machineLayout(config.home, config.subnet, integerFlag(flags, 'peer', 1, 1, config.peers)).log,
-    'daemon.log',
-  )
-  if (!existsSync(log))
-    throw badArgument.make({ argument: `--peer ${String(flags['peer'] ?? 1)}`, expected: 'a peer that has run' })
-  return ['tail', '-n', lines, ...(flags['follow'] === true ? ['-F'] : []), log]
 }
 
 const serviceFlags = [
@@ -111,7 +84,7 @@ export const logsVerb: Verb = {
       requireOwnMachine(context, flags, 'logs', '`shoal logs SERVICE` shows the logs of a service')
     if (process.platform !== 'linux')
       throw badArgument.make({ argument: 'logs', expected: 'a service; a daemon runs only on Linux' })
-    const [program, ...rest] = reader(context, flags)
+    const [program, ...rest] = daemonLogCommand(context, flags)
     const child = spawn(program, rest, { stdio: ['ignore', 'pipe', 'inherit'] })
     const ended = new Promise<number>((resolve, reject) => {
       child.once('error', () =>

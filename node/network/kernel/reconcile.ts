@@ -3,10 +3,10 @@
 import { type Clock, every } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import type { Logger } from '../../base/logger.ts'
+import { interfacesNow } from '../../platform/kernel/interfaces.ts'
 import { raise } from '../conntrack.ts'
 import { ip } from '../iproute.ts'
 import { rulesCheckEveryMs } from '../limits.ts'
-import { interfaceWith } from '../overlay/outside.ts'
 import { preferMainTable } from './routes.ts'
 import { restoreSettings } from './settings.ts'
 
@@ -26,7 +26,8 @@ async function reconcile({ dnsAddress, networks }: KernelNeeds, logger: Logger):
   const settings = restoreSettings()
   if (settings.length > 0) logger.warn('another program changed kernel settings; they are restored', { settings })
   raise()
-  if (interfaceWith(dnsAddress) === undefined) await addDnsAddress(dnsAddress)
+  const loopback = interfacesNow()['lo'] ?? []
+  if (!loopback.some(({ address }) => address === dnsAddress)) await addDnsAddress(dnsAddress)
   await preferMainTable(networks)
 }
 

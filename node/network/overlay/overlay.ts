@@ -47,6 +47,7 @@ export class Overlay {
   readonly #endings: (() => void)[] = []
   #podCidr: string | undefined
   #outside: OutsideInterface | undefined
+  #mtu = 0
   #families: readonly Family[] = ['IPv4']
   /** Something that was set up is gone. */
   #isBroken = false
@@ -95,6 +96,11 @@ export class Overlay {
     return this.#podCidr === undefined ? [] : podRanges(this.#podCidr, this.#families)
   }
 
+  /** The MTU that Pods get, once their network is set up. */
+  podMtu(): number {
+    return this.#mtu
+  }
+
   /** Makes the address manager give this address next, if it is free and one of this machine's. */
   preferAddress(address: string): void {
     preferAddress(this.#options.ipamDirectory, this.podCidrs(), address)
@@ -122,5 +128,6 @@ export class Overlay {
     forward(families, [bridgeName, outside.name])
     configureCni(this.#options, podRanges(podCidr, families), mtu)
     this.#outside = outside
+    this.#mtu = mtu
   }
 }

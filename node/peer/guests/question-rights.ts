@@ -40,6 +40,10 @@ const questions: { readonly [what: string]: Row } = {
   // How a machine's end of the tunnel stands, and whether it could have one.
   paths: forGuests,
   'tunnel-offer': fullPeers,
+  // The Pod network check. A guest may have a probe to send to, but may not make it send.
+  'probe-start': forGuests,
+  'probe-run': { ...fullPeers, follower: true },
+  'probe-stop': forGuests,
 }
 
 /** The answer to whoever may not ask: nobody has looked at the question. */

@@ -145,7 +145,7 @@ describe('e2e / adding / cases', function () {
     await laptop.sh(`echo '${gateway} gateway.test' >> /etc/hosts && ip route add ${gateway} dev lan && nft '
       add rule ip cloud translate ip daddr ${gateway} dnat to ${alpha.address}
       add rule ip cloud hide ct original ip daddr ${alpha.address} drop'`)
-    match(succeeded(await lab.add('root@gateway.test')), /with the server https:\/\/gateway\.test:6443\n$/)
+    match(succeeded(await lab.add('root@gateway.test')), /with the server https:\/\/gateway\.test:6443\n/)
     equal((await lab.nodes(5)).length, 5)
   })
 

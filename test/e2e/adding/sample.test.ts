@@ -19,6 +19,7 @@ describe('e2e / adding / sample', function () {
     const { status, stdout } = await adding.finally(() => clearInterval(watching))
     equal(status, 0, stdout)
     match(stdout, /has made a new cluster, as debian\r\n[^]*has joined as debian-2\r\n[^]*is the current context/)
+    match(stdout, /Pod network of debian/)
     deepEqual(await lab.nodes(2), ['debian', 'debian-2'])
     const secret = /shoal1\.|\$ecret/
     ok(

@@ -48,6 +48,7 @@ describe('cli / machine words', () => {
       findings: Array.from({ length: 100 }, () => ({ level: 'warning', text: 'something' })),
       views,
       unasked: 952,
+      podNetwork: [],
     }
     await command.serve({ 'GET /doctor': () => Promise.resolve(report) })
     const { out } = await command.ask('doctor')

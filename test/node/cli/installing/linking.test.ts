@@ -55,6 +55,7 @@ describe('cli / installing / linking', () => {
       'node/peer/thread/worker.ts',
       'node/store/log/log-writer.ts',
       'node/network/edge/entry.ts',
+      'node/network/probe/entry.ts',
       'node/ingress/proxy/annotated/password-worker.ts',
       'node/platform/tuning/trim-worker.ts',
     ])

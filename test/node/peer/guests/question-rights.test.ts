@@ -32,6 +32,15 @@ describe('peer / guests / rights of questions', () => {
     assert.deepEqual(refused(undefined), ['recover', 'state', 'takeover', 'table', 'role', 'write', 'news'])
   })
 
+  it('let only trusted machines make a probe send', () => {
+    const run = Buffer.from(JSON.stringify({ what: 'probe-run' }))
+    const roles = ['peer', 'follower', 'witness', 'guest', undefined] as const
+    assert.deepEqual(
+      roles.filter((role) => refusedQuestion(run, role) === undefined),
+      ['peer', 'follower'],
+    )
+  })
+
   it('say of a write that was not looked at that another peer may do it', () => {
     assert.equal(readWriteAnswer(refusedAnswer('gnu')), 'behind')
     assert.equal(readWriteAnswer(Buffer.from(JSON.stringify({ refused: 'a reason of a later version' }))), 'maybe')
