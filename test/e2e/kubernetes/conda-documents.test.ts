@@ -42,6 +42,10 @@ const meant: readonly (readonly [reason: string, place: RegExp])[] = [
     '1.36 lists these values',
     /(properties (scope|reinvocationPolicy)|resource\.v1\.\S+ properties (source|allocationMode|effect)) enum$/,
   ],
+  [
+    'the real server stores these kinds in a beta version, and Shoal in v1',
+    / (deviceclasses|resource(claims|claimtemplates|slices)|volumeattributesclasses|customresourcedefinitions) storageVersionHash$/,
+  ],
   ['1.36 has this field', /PodCertificateProjection properties userAnnotations$/],
   ['1.36 requires this field', /networking\.v1\.IPAddress required$/],
 ]
