@@ -26,6 +26,8 @@ export interface PeerStatus {
   readonly state: 'alive' | 'suspect' | 'dead' | 'left'
   /** Log entries that it is known to lack; undefined where nobody knows. */
   readonly lag?: number
+  /** Of Shoal. Known of the peer that answers, from 0.2.0 on, and of those on which Shoal is installed. */
+  readonly version?: string
   /** Container runtime and version. */
   readonly runtime: string
   readonly rootless: boolean

@@ -35,6 +35,13 @@ export function machineLines(peers: readonly PeerStatus[], isVerbose: boolean): 
   ]
 }
 
+/** The version of Shoal, for the end of the status' first line. If machines differ, it names them. */
+export function versionWords(peers: readonly PeerStatus[]): string {
+  const groups = namesByText(peers, ({ version }) => version)
+  const words = groups.map(([version, names]) => (groups.length === 1 ? version : `${version} (${someOf(names)})`))
+  return words.length === 0 ? '' : `  version ${words.join(', ')}`
+}
+
 /** What is said of machines, after an empty line. Of many, those of which the same is said share a line. */
 export function noteLines(
   peers: readonly PeerStatus[],

@@ -1,11 +1,11 @@
 // The command: every verb with its arguments, its help and an example, in one table that commander reads.
 // Verbs live in verbs/, by subject; what only one of them needs and is slow to load it loads when it runs.
 import { Command, CommanderError, Option } from 'commander'
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { ShoalError } from '../base/errors.ts'
 import { flagOf } from '../config/read.ts'
+import { ownVersion } from '../platform/version.ts'
 import { flagUnsupported } from './errors.ts'
 import { namingOnce } from './remote/naming.ts'
 import type { CliContext, FlagLists, Verb, VerbGroup } from './verb.ts'
@@ -85,12 +85,6 @@ export function describeError(error: unknown): { readonly lines: readonly string
   return { lines: [`shoal: ${String(error)}`], status: 70 }
 }
 
-/** As the package says it. */
-function ownVersion(): string {
-  const { version }: { readonly version: string } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))
-  return version
-}
-
 /** The verbs that this command line can mean. */
 async function verbsFor([first]: readonly string[]): Promise<readonly VerbGroup[]> {
   return first === daemonVerb.usage ? [{ title: 'Commands', verbs: [daemonVerb] }] : (await import('./verbs/registry.ts')).verbGroups
@@ -102,7 +96,7 @@ export async function runCli(argv: readonly string[], context: CliContext): Prom
   const program = new Command('shoal')
   program.description('Kubernetes without masters: every machine runs the same daemon.').enablePositionalOptions().exitOverride().showHelpAfterError('(see `shoal --help`)')
   program.configureOutput({ writeOut: (text) => context.out(text.trimEnd()), writeErr: (text) => context.err(text.trimEnd()), ...(context.columns === undefined ? {} : { getOutHelpWidth: () => context.columns ?? 0 }) })
-  program.version(`shoal ${ownVersion()}`, '-V, --version', 'the version of this command')
+  program.version(`shoal ${ownVersion}`, '-V, --version', 'the version of this command')
   for (const { title, verbs } of await verbsFor(argv)) {
     program.commandsGroup(`${title}:`)
     for (const verb of verbs) attach(program, verb, context, (s) => (status = s))

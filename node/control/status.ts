@@ -17,6 +17,8 @@ import type { Journal } from '../store/journal/journal.ts'
 import type { StateReader } from '../store/types.ts'
 import { journalStatus } from '../undo/journal-status.ts'
 import { readReboots } from '../upgrade/reboots/records.ts'
+import { ownVersion } from '../platform/version.ts'
+import { readReports } from '../upgrade/records.ts'
 import { backupStatus } from '../backup/state/scheduled.ts'
 import type { ClusterAccess } from './cluster-access.ts'
 import { anewShownMs } from './limits.ts'
@@ -166,9 +168,11 @@ export function statusOf({ store, peer, access, apiPort, journal }: StatusParts)
     leased: peer.lease.valid(), wrongClocks: peer.time.wrongClocks(), joinedAnew: readJoinedAnew(store), copyOf: (id) => peer.copies.of(id), nowMs: store.appliedTimeMs(),
   })
   const notes = new Map(Object.entries(readReboots(store).notes))
+  const reports = readReports(store)
   const peers = status.peers.map((one) => {
     const reboot = notes.get(one.name)
-    return reboot === undefined ? one : { ...one, reboot }
+    const version = one.name === name ? ownVersion : reports.get(one.peerId)?.build.version
+    return { ...one, ...(reboot === undefined ? {} : { reboot }), ...(version === undefined ? {} : { version }) }
   })
   return {
     ...status, peers, network: readClusterNetwork(store), ...(backup === undefined ? {} : { backup }), ...(reach === undefined || reach.mostBytes === 0 ? {} : { journal: journalStatus(reach) }),

@@ -76,7 +76,11 @@ export function upgradeRoutes({ store, clock, commit, upgrader, name }: UpgradeR
   }
   return {
     'GET /upgrade': () => Promise.resolve({ upgrade: upgrader.status() }),
-    'GET /upgrade/may': () => Promise.resolve({ machines: check().length }),
+    'GET /upgrade/may': () => {
+      const machines = check()
+      const processors = new Set(machines.flatMap(({ report }) => report?.build.processor || []))
+      return Promise.resolve({ machines: machines.length, processors: [...processors] })
+    },
     'POST /upgrade': async ({ stream }) => {
       check()
       const { station } = upgrader

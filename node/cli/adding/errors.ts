@@ -63,13 +63,7 @@ export const nameInUse = defineError<{ host: string; name: string }>({
     'No machine was changed. Change or delete that line in its /etc/default/shoal; if the other machine is gone for good, `shoal peer remove NAME` frees the name.',
 })
 
-/** Node or a native package for the machine's processor is not to be had. */
-export const noPackagesForProcessor = defineError<{ processor: string; reason: string }>({
-  code: 'SHOAL_NO_PACKAGES_FOR_PROCESSOR',
-  message: ({ processor, reason }) => `could not get Node and the native packages for ${processor}: ${reason}`,
-  remedy:
-    'No machine was changed. Run `shoal add` from a clone, with npm and its registry in reach, or on a machine with that type of processor.',
-})
+export { noPackagesForProcessor } from '../installing/errors.ts'
 
 /** A command on the machine has failed. */
 export const stepFailed = defineError<{ host: string; step: string; reason: string }>({

@@ -3,13 +3,14 @@
 // fetches nothing. It is for machines of this processor and this release of Debian or Ubuntu.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
-import { replaceFile } from '../../platform/files/atomic-write.ts'
+import { join } from 'node:path'
 import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import { buildImage, busyboxRecipe, nginxRecipe, pauseRecipe } from '../machines/images.ts'
 import type { Progress } from '../progress.ts'
+import { fitToPlatform } from './native-packages.ts'
 import { neededPackages } from './package-dependencies.ts'
+import { packFolder } from './packing.ts'
 import { copyTree } from './tree.ts'
 
 export interface BundleOptions {
@@ -54,6 +55,7 @@ export async function makeBundle({ project, node, archive, packages }: BundleOpt
   try {
     const tree = join(work, 'shoal')
     await copyTree(project, tree, node)
+    if (process.platform !== 'linux') await fitToPlatform(tree, { system: 'linux', processor: process.arch })
     progress.step('the project, its packages and Node are copied')
     const folder = join(tree, 'bundle/packages')
     mkdirSync(folder, { recursive: true })
@@ -63,8 +65,7 @@ export async function makeBundle({ project, node, archive, packages }: BundleOpt
       progress.step(`${wanted.length} Debian packages are downloaded`)
     }
     for (const [name, recipe] of packages.length > 0 ? bundledImages : []) await buildImage(recipe, join(tree, 'bundle/images', `${name}.tar`), join(work, 'for-images'))
-    await replaceFile(archive, resolve(`${archive}.part`), (part) =>
-      must('write the archive', 'tar', ['--owner=0', '--group=0', '-I', 'gzip -1', '-cf', part, '-C', work, 'shoal'], process.cwd()))
+    await packFolder(tree, archive)
     progress.step(`${archive} is written`)
   } finally {
     rmSync(work, { recursive: true, force: true })

@@ -27,7 +27,10 @@ export interface DebianPackageOptions {
   readonly node: string
   /** The file to write. */
   readonly archive: string
-  readonly now: Date
+  /** Becomes part of the package's version. A release has none. */
+  readonly now?: Date
+  /** For which the project has its native packages, if not for this machine's. */
+  readonly processor?: string
   /** It is installed on this machine and then removed: packing it smaller would only take time. */
   readonly staysHere?: boolean
 }
@@ -57,6 +60,9 @@ const scripts = ['preinst', 'postinst', 'prerm', 'postrm'] as const
 export const packageVersion = (version: string, now: Date): string =>
   `${version}+${now.toISOString().slice(0, 19).replaceAll(/\D/g, '')}`
 
+/** Debian's name for a processor that Node calls `x64` or `arm64`. */
+export const debianArchitecture = (processor: string): string => (processor === 'arm64' ? 'arm64' : 'amd64')
+
 /** Debian's description of the package (Debian Policy, chapter 5). */
 export const control = (version: string, architecture: string, sizeKiB: number): string => `Package: shoal
 Version: ${version}
@@ -80,7 +86,7 @@ async function must(step: string, file: string, args: readonly string[]): Promis
 
 /** Writes the package; a half one never bears its name. Throws SHOAL_BUNDLE_FAILED. */
 export async function makeDebianPackage(
-  { project, node, archive, now, staysHere = false }: DebianPackageOptions,
+  { project, node, archive, now, processor = process.arch, staysHere = false }: DebianPackageOptions,
   progress: Progress,
 ): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'shoal-deb-'))
@@ -105,7 +111,8 @@ export async function makeDebianPackage(
       10,
     )
     const { version }: { readonly version: string } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
-    put('DEBIAN/control', control(packageVersion(version, now), process.arch === 'arm64' ? 'arm64' : 'amd64', sizeKiB))
+    const fullVersion = now === undefined ? version : packageVersion(version, now)
+    put('DEBIAN/control', control(fullVersion, debianArchitecture(processor), sizeKiB))
     put('DEBIAN/conffiles', '/etc/default/shoal\n/etc/shoal/containerd.toml\n')
     for (const script of scripts)
       copyFileSync(join(project, 'node/cli/installing/debian', script), join(root, 'DEBIAN', script))

@@ -4,21 +4,16 @@ import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync } from 'node:
 import { basename, dirname, join } from 'node:path'
 import { linkedFolder, linkedProgram } from '../../platform/linked-program.ts'
 import { linkProgram } from './linking.ts'
+import { lockedPackages } from './native-packages.ts'
 
-const parts = ['package.json', 'package-lock.json', 'tsconfig.json', 'LICENSE', 'README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'shoal', 'docs', 'node', 'protocol', 'sim'] as const
+const parts = ['package.json', 'package-lock.json', 'tsconfig.json', 'LICENSE', 'README.md', 'CHANGELOG.md', 'SECURITY.md', 'DEPENDENCIES.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'shoal', 'docs', 'node', 'protocol', 'sim'] as const
 
 /** Where npm notes what it has installed, in the form of package-lock.json. */
 const installedList = 'node_modules/.package-lock.json'
 
-/** As npm writes it: a folder below the project by what stands in it (npm documentation, package-lock.json, "packages"). */
-interface LockFile {
-  readonly packages: { readonly [folder: string]: { readonly dev?: boolean; readonly devOptional?: boolean } }
-}
-
 /** Folders of the packages that a daemon runs with, those of other platforms included. */
 export function packageFolders(lock: string): readonly string[] {
-  const { packages } = JSON.parse(lock) as LockFile
-  return Object.entries(packages).flatMap(([folder, entry]) => (folder === '' || entry.dev === true || entry.devOptional === true ? [] : [folder]))
+  return lockedPackages(lock).map(({ folder }) => folder)
 }
 
 /** Headers for building modules are a third of what the package of Node has, and not for us. */

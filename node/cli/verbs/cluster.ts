@@ -4,7 +4,7 @@ import type { BackupStatus, ClusterStatus, PeerStatus, RemovalView } from '../..
 import { fewMachines } from '../../base/many.ts'
 import { pathWords, roundTripWords } from '../../base/path-words.ts'
 import { couldBeGuests } from '../could-be-guests.ts'
-import { firstLines, machineLines, noteLines, pathCounts } from '../machine-words.ts'
+import { firstLines, machineLines, noteLines, pathCounts, versionWords } from '../machine-words.ts'
 import { isDaemon, machinePids } from '../machines/pids.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { mergeKubeconfig, ownKubeconfig } from '../merging.ts'
@@ -71,7 +71,7 @@ function show(status: ClusterStatus, isVerbose: boolean): readonly string[] {
   const complaints = isVerbose || status.peers.length <= fewMachines ? allComplaints : firstLines(allComplaints)
   return [
     ...(status.removed ? ['this peer was removed from the cluster and takes no writes; what follows is what it knew then', 'to come back: `shoal leave` here, which keeps its volumes, and then `shoal join <invitation>` under the same name', ''] : []),
-    `cluster ${status.cluster}${incarnation}  term ${status.term}  leader ${known(status.leader)}  revision ${known(status.revision)}  features ${status.featureLevel}`,
+    `cluster ${status.cluster}${incarnation}  term ${status.term}  leader ${known(status.leader)}  revision ${known(status.revision)}  features ${status.featureLevel}${versionWords(status.peers)}`,
     ...machineLines(status.peers, isVerbose),
     ...showPaths(status, isVerbose),
     ...(status.sharedApi === undefined ? [] : ['', `the API of whichever peer lives: ${status.sharedApi}`]),

@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path'
 import type { OtherProcessor, UpgradeStatus } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
 import { fewMachines, namesByText, someOf } from '../../base/many.ts'
+import { makeArchive } from '../adding/archive.ts'
 import { badArgument, requestRefused, upgradeWentBack } from '../errors.ts'
-import { makeBundle } from '../installing/bundle.ts'
 import { firstLines } from '../machine-words.ts'
 import { poll } from '../polling.ts'
 import { lineProgress, type Progress, seldom } from '../progress.ts'
@@ -39,26 +39,45 @@ interface Sent {
   readonly otherProcessors?: readonly OtherProcessor[]
 }
 
-/** Gives the peers a package: the one that is named, or one of this copy. */
-async function send(context: CliContext, flags: Flags, file: string | undefined, progress: Progress): Promise<Sent> {
-  const folder = mkdtempSync(join(tmpdir(), 'shoal-upgrade-'))
+/** Gives the peers a package. */
+const sendFile = (context: CliContext, flags: Flags, archive: string): Promise<Sent> =>
+  askDaemon(context, flags, {
+    method: 'POST',
+    path: '/upgrade',
+    openStream: () => Promise.resolve(createReadStream(archive)),
+    sizeBytes: statSync(archive).size,
+    timeoutMs: sendTimeoutMs,
+  })
+
+/** Gives the peers a package of this copy. */
+async function sendCopy(context: CliContext, flags: Flags, processor: string, progress: Progress): Promise<Sent> {
+  const work = mkdtempSync(join(tmpdir(), 'shoal-upgrade-'))
   try {
-    const archive = file ?? join(folder, 'shoal.tar.gz')
-    if (file === undefined)
-      await makeBundle(
-        { project: join(dirname(context.main), '..'), node: context.node, archive, packages: [] },
-        progress,
-      )
-    return await askDaemon(context, flags, {
-      method: 'POST',
-      path: '/upgrade',
-      openStream: () => Promise.resolve(createReadStream(archive)),
-      sizeBytes: statSync(archive).size,
-      timeoutMs: sendTimeoutMs,
+    const archive = await makeArchive({
+      project: join(dirname(context.main), '..'),
+      node: context.node,
+      processor,
+      work,
     })
+    progress.step(`the package for ${processor} is written`)
+    return await sendFile(context, flags, archive)
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(work, { recursive: true, force: true })
   }
+}
+
+/** The processor that --arch names, as Node calls it. */
+function namedProcessor({ arch }: Flags, file: string | undefined): string | undefined {
+  if (arch === undefined) return undefined
+  if (file !== undefined) throw badArgument.make({ argument: '--arch', expected: 'no file with it' })
+  if (arch === 'amd64' || arch === 'x64') return 'x64'
+  if (arch === 'arm64') return arch
+  throw badArgument.make({ argument: `--arch ${arch}`, expected: 'amd64 or arm64' })
+}
+
+/** This machine's processor, unless the cluster is known to have only another. */
+export function defaultProcessor(own: string, ofCluster: readonly string[] = []): string {
+  return [own, 'x64', 'arm64'].find((processor) => ofCluster.includes(processor)) ?? own
 }
 
 /**
@@ -123,7 +142,7 @@ function tellOthers(context: CliContext, machines: readonly OtherProcessor[] = [
   if (machines.length === 0) return 'all machines'
   context.out(
     `${someOf(machines.map(({ name, processor }) => `${name} (${processor})`))}: not upgraded, since the package is for another type of processor. ` +
-      'Run `shoal bundle FILE` of the same version on a machine with such a processor, then `shoal upgrade FILE` here',
+      `Run \`shoal upgrade --arch ${machines[0]?.processor}\` of the same version, or upgrade to a release archive or a \`shoal bundle\` for that processor`,
   )
   return 'all others'
 }
@@ -161,6 +180,7 @@ export const upgradeVerb: Verb = {
     'bring all machines of the cluster to another version, one after the other (of many, several at a time), while Pods run on; back again if one fails. Without a file: to the version of this command',
   changes: (flags) => flags['status'] !== true,
   flags: [
+    ['--arch <name>', 'in a cluster with both architectures, the one to upgrade: amd64 or arm64'],
     ['--status', 'show how far the last upgrade is'],
     ['--json', 'with --status: as JSON'],
     ['--abort', 'end the upgrade that is under way: all go back to the version that they had'],
@@ -179,14 +199,21 @@ export const upgradeVerb: Verb = {
       return 0
     }
     if (file !== undefined && !existsSync(file))
-      throw badArgument.make({ argument: file, expected: 'a package that `shoal bundle` wrote' })
+      throw badArgument.make({
+        argument: file,
+        expected: 'a release archive for Linux, or a package that `shoal bundle` wrote',
+      })
     const progress = lineProgress(context.out, () => performance.now())
     if (flags['abort'] === true) await askDaemon(context, flags, { method: 'POST', path: '/upgrade/abort' })
     else {
       // Before a package is made for nothing.
-      await askDaemon(context, flags, { path: '/upgrade/may' })
+      const { processors } = await askDaemon<{ readonly processors?: readonly string[] }>(context, flags, {
+        path: '/upgrade/may',
+      })
+      const processor = namedProcessor(flags, file) ?? defaultProcessor(process.arch, processors)
       await nameClosedRoutes(context, flags)
-      const { version, machines, otherProcessors } = await send(context, flags, file, progress)
+      const { version, machines, otherProcessors } =
+        file === undefined ? await sendCopy(context, flags, processor, progress) : await sendFile(context, flags, file)
       if (machines === 0) {
         context.out(`${tellOthers(context, otherProcessors)} run this build of version ${version} already`)
         return 0

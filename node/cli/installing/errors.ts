@@ -1,0 +1,10 @@
+// Errors of preparing a copy of Shoal for another platform.
+import { defineError } from '../../base/errors.ts'
+
+/** The packages for another platform could not be downloaded. */
+export const noPackagesForProcessor = defineError<{ processor: string; reason: string }>({
+  code: 'SHOAL_NO_PACKAGES_FOR_PROCESSOR',
+  message: ({ processor, reason }) => `could not get Node and the native packages for ${processor}: ${reason}`,
+  remedy:
+    "Run the command from a release or a clone, with npm's registry in reach, or on Linux with that type of processor.",
+})
