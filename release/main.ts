@@ -1,5 +1,5 @@
-// `npm run release [-- --out FOLDER --tag vVERSION]`: builds the files of a release from this checkout, and publishes
-// nothing. All forms have the same build of Shoal, already linked. CONTRIBUTING.md lists them.
+// `npm run release [-- --out FOLDER --tag vVERSION --only linux-amd64]`: builds the files of a release from this
+// checkout, and publishes nothing. All forms have the same build of Shoal, already linked.
 import { ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
@@ -33,6 +33,8 @@ const packages = lockedPackages(read('package-lock.json')).filter((one) =>
   platforms.some((platform) => runsOn(one, platform)),
 )
 
+const nameOf = ({ system, processor }: Platform): string => `${system}-${debianArchitecture(processor)}`
+
 interface Folders {
   readonly out: string
   /** Temporary. */
@@ -45,7 +47,7 @@ interface Folders {
 async function buildPlatform(platform: Platform, { out, work, tree }: Folders): Promise<void> {
   const { system, processor } = platform
   const architecture = debianArchitecture(processor)
-  console.log(`building for ${system}-${architecture}`)
+  console.log(`building for ${nameOf(platform)}`)
   await fitToPlatform(tree, platform)
   if (system === 'linux') {
     await writePauseImage(join(tree, 'images/00-pause.tar'), architecture, work)
@@ -53,7 +55,7 @@ async function buildPlatform(platform: Platform, { out, work, tree }: Folders): 
     const archive = join(out, `shoal_${version}_${architecture}.deb`)
     await makeDebianPackage({ project: tree, node, archive, processor }, { step: () => undefined })
   }
-  await packFolder(tree, join(out, `shoal-${version}-${system}-${architecture}.tar.gz`), gzipLevel)
+  await packFolder(tree, join(out, `shoal-${version}-${nameOf(platform)}.tar.gz`), gzipLevel)
   rmSync(join(tree, 'images'), { recursive: true, force: true })
 }
 
@@ -77,8 +79,10 @@ async function buildNpmPackage({ out, work, tree }: Folders): Promise<void> {
   await packFolder(folder, join(out, `shoal-${version}.tgz`))
 }
 
-async function build(folders: Folders): Promise<void> {
+async function build(folders: Folders, only: string | undefined): Promise<void> {
   const { out, work, tree } = folders
+  const chosen = platforms.filter((platform) => only === undefined || only === nameOf(platform))
+  ok(chosen.length > 0, `--only takes one of ${platforms.map(nameOf).join(', ')}`)
   const notes = releaseNotes(read('CHANGELOG.md'), version)
   const installer = installerFor(read('install.sh'), process.env['SHOAL_DOWNLOAD_URL'] ?? '')
 
@@ -91,8 +95,8 @@ async function build(folders: Folders): Promise<void> {
   ok(linkedProgram(tree) !== undefined, 'the program could not be linked: the checkout is read-only or changing')
   mkdirSync(out, { recursive: true })
   for (const folder of [tree, out]) writeFileSync(join(folder, 'DEPENDENCIES.md'), dependencies)
-  for (const platform of platforms) await buildPlatform(platform, folders)
-  await buildNpmPackage(folders)
+  for (const platform of chosen) await buildPlatform(platform, folders)
+  if (only === undefined) await buildNpmPackage(folders)
   await packFolder(join(work, 'busybox-source'), join(out, 'busybox-source.tar.gz'))
   writeFileSync(join(out, 'NOTES.md'), notes)
   writeFileSync(join(out, 'install.sh'), installer, { mode: 0o755 })
@@ -104,14 +108,16 @@ async function build(folders: Folders): Promise<void> {
 }
 
 async function main(work: string): Promise<void> {
-  const { values } = parseArgs({ options: { out: { type: 'string' }, tag: { type: 'string' } } })
+  const { values } = parseArgs({
+    options: { out: { type: 'string' }, tag: { type: 'string' }, only: { type: 'string' } },
+  })
   ok(values.tag === undefined || values.tag === `v${version}`, `the tag must be v${version}, as in package.json`)
   const out = resolve(values.out ?? join(project, 'dist'))
   if (values.out === undefined) rmSync(out, { recursive: true, force: true })
   ok(!existsSync(out) || readdirSync(out).length === 0, `${out} is not empty`)
   // dpkg-deb would change the file times by which the linked program is known to be current.
   delete process.env['SOURCE_DATE_EPOCH']
-  await build({ out, work, tree: join(work, 'shoal') })
+  await build({ out, work, tree: join(work, 'shoal') }, values.only)
 }
 
 const temporary = mkdtempSync(join(tmpdir(), 'shoal-release-'))

@@ -4,6 +4,8 @@
 set -euo pipefail
 packages=(docker-compose etcd grpcurl k9s kubernetes-client=1.34.3 kubernetes-helm kubernetes-server=1.34.3 runc seaweedfs traefik)
 cache=$(cd "$(dirname "$0")/.." && pwd)/.cache
+# `conda-programs.sh actionlint` installs only that one, apart from the large ones.
+if [ "${1:-}" = actionlint ]; then packages=(actionlint) cache=$cache/actionlint; fi
 mkdir -p "$cache"
 exec 9> "$cache/conda.lock"
 flock 9

@@ -28,6 +28,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'test/e2e/adding/': sshServer,
   'test/e2e/apart/': ['e2fsprogs'],
   'test/e2e/compose/': ['debootstrap', 'docker-compose', 'docker.io'],
+  'test/e2e/release/': [...sshServer, 'debian-archive-keyring', 'file', 'git'],
   'test/e2e/root/': ['iputils-ping'],
   'test/e2e/sites/': builder,
   'test/e2e/unattended/': ['e2fsprogs', 'iputils-ping'],

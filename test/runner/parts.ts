@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { inCi } from './ci.ts'
-import { kubernetes132Commit, whyUnavailable } from './commits.ts'
+import { kubernetes132Commit, releasedCommit, whyUnavailable } from './commits.ts'
 import type { Job } from './job.ts'
 import { hasProgram, isRoot } from './machine.ts'
 
@@ -203,6 +203,18 @@ const add: Job = {
   command: 'mocha test/e2e/adding/cases.test.ts test/e2e/adding/processors.test.ts',
 }
 
+/** What `npm run release` builds, installed and uninstalled. */
+const release = testsIn('test/e2e/release').map((name) =>
+  needsRoot({
+    name: `release-${name}`,
+    command: `mocha test/e2e/release/${name}.test.ts`,
+    cores: 2,
+    after: [images.name],
+    obstacle: whyUnavailable(releasedCommit),
+  }),
+)
+const workflows: Job = { ...condaPrograms, name: 'workflows', command: 'npm run -s check:workflows' }
+
 /** Where it matters most who makes the machines, root or an ordinary user. */
 const rootless = [...named(apartClusters, 'e2e-machine', 'e2e-pods'), containerd, containerd2]
 const asUser = needsRoot({
@@ -287,6 +299,8 @@ const all = [
     asUser,
     addSample,
     add,
+    ...release,
+    workflows,
     compose,
     ...machines,
   ]),
@@ -302,6 +316,7 @@ export const parts: { readonly [name: string]: readonly Job[] } = {
   apart,
   rootless,
   packaged,
+  release,
   sites,
   kubernetes,
   unattended,

@@ -29,6 +29,7 @@ import { oidcVerbs } from './team/oidc.ts'
 import { userVerbs } from './team/user.ts'
 import { tokenCreateVerb, tokenDeleteVerb, tokenListVerb } from './token.ts'
 import { undoVerb } from './undo.ts'
+import { uninstallVerb } from './uninstalling/uninstall.ts'
 import { upgradeVerb } from './upgrade.ts'
 import { replacingVerbs } from './replacing/verbs.ts'
 import { volumeBackupVerb, volumeRestoreVerb } from './volume-backup.ts'
@@ -82,6 +83,7 @@ export const verbGroups: readonly VerbGroup[] = [
       addVerb,
       upgradeVerb,
       installVerb,
+      uninstallVerb,
       bundleVerb,
       initVerb,
       joinVerb,

@@ -106,7 +106,7 @@ describe('e2e / compose / real machines', function () {
 
   it('the commands that take it away leave nothing', async () => {
     const commands = page.slice(page.indexOf('## Uninstall Shoal')).split('\n').filter((line) => line.startsWith('    ')).map((line) => line.trim())
-    await machines.type('office-2', `set -e\n${commands.join('\n')}`)
+    await machines.type('office-2', `set -e\n${commands.map((line) => `${line} --yes`).join('\n')}`)
     await eventually('the Node is gone', async () => !(await kubectl.ok(['get', 'nodes', '-o', 'name'])).includes('office-2'), 30_000)
     equal((await machines.on('office-2', left)).stdout, '')
   })

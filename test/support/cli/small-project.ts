@@ -34,7 +34,7 @@ export function smallProject(): SmallProject {
   const systemd = 'node/cli/installing/systemd'
   mkdirSync(join(project, systemd), { recursive: true })
   for (const unit of ['shoal.service', 'shoal-containerd.service', 'shoal-warden.service', 'shoal-shutdown.service']) copyFileSync(join(root, systemd, unit), join(project, systemd, unit))
-  cpSync(join(root, 'node/cli/installing/debian'), join(project, 'node/cli/installing/debian'), { recursive: true })
+  for (const scripts of ['node/cli/installing/debian', 'node/cli/uninstalling']) cpSync(join(root, scripts), join(project, scripts), { recursive: true })
   put(join(project, 'package-lock.json'), JSON.stringify({ packages: { '': {}, 'node_modules/kept': {}, 'node_modules/kept/node_modules/inner': {}, 'node_modules/tests': { dev: true }, 'node_modules/elsewhere': {} } }))
   put(join(project, 'node_modules/.package-lock.json'), '{}')
   for (const name of ['kept', 'kept/node_modules/inner', 'tests']) put(join(project, 'node_modules', name, 'index.js'), name)

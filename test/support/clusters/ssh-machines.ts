@@ -44,13 +44,19 @@ const systemctl = `#!/bin/bash
 runs() { [ -e /run/daemon ] && kill -0 "$(cat /run/daemon)" 2> /dev/null; }
 stop() { while runs; do kill "$(cat /run/daemon)"; sleep 0.2; done; }
 case $1 in
-  stop) stop ;;
+  stop)
+    stop
+    if [ "$2" = shoal-containerd.service ] && [ -e /run/runtime ]; then
+      while kill "$(cat /run/runtime)" 2> /dev/null; do sleep 0.2; done
+      rm /run/runtime
+    fi ;;
   restart)
     [ ! -e /run/broken ] || { echo 'Job for shoal.service failed.' >&2; exit 1; }
     stop
     echo started >> /run/starts
     if [ -e /run/pods ] && [ ! -e /run/shoal-containerd ]; then
       setsid containerd --config /etc/shoal/containerd.toml < /dev/null >> /var/log/containerd.log 2>&1 &
+      echo $! > /run/runtime
       until /opt/shoal/node/cli/installing/import-images.sh 2> /dev/null; do sleep 0.2; done
     fi
     # A service gets nothing of the caller's environment.
@@ -130,7 +136,7 @@ export class SshMachine {
 
   /** Runs a script, which has to succeed; answers what it prints. */
   async sh(script: string): Promise<string> {
-    const { status, stdout, stderr } = await run('nsenter', this.entering(script), environment)
+    const { status, stdout, stderr } = await run('nsenter', this.entering(script), environment, undefined, commandTimeoutMs)
     equal(status, 0, `${script}: ${stdout}${stderr}`)
     return stdout.trim()
   }

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { UpgradeStatus } from '../../../../node/base/control.ts'
+import { defaultProcessor } from '../../../../node/cli/verbs/upgrade.ts'
 import { TestCommand } from '../../../support/cli/command.ts'
 
 describe('cli / verbs / upgrade', () => {
@@ -68,6 +69,14 @@ describe('cli / verbs / upgrade', () => {
     equal(exit, 0)
     match(out.at(-2) ?? '', /^pi \(arm64\): not upgraded.*shoal bundle/)
     equal(out.at(-1), 'all others run version 2.0.0')
+  })
+
+  it('packs for a processor that the cluster has, and refuses an unknown one', async () => {
+    equal(defaultProcessor('arm64', ['x64']), 'x64')
+    equal(defaultProcessor('arm64', ['x64', 'arm64']), 'arm64')
+    equal(defaultProcessor('arm64'), 'arm64')
+    await serve()
+    match((await command.ask('upgrade', '--arch', 'riscv')).err.join(' '), /amd64 or arm64/)
   })
 
   it('an upgrade that went back is a failure, and says why', async () => {

@@ -1,0 +1,64 @@
+#!/bin/sh
+# Removes what a stopped daemon has left in the machine's network: its rules in other programs' firewalls, its routes,
+# addresses and devices, and its nftables tables. The cluster's ranges are read from those tables, which go last, so it
+# needs no daemon and may be repeated.
+set -eu
+
+own_rules=$(for family in ip ip6; do nft --terse list table $family shoal 2> /dev/null || true; done)
+pod_ranges=$(echo "$own_rules" | sed -nE 's/^\s*ip6? saddr (\S+) jump dispatch_inside$/\1/p')
+dns_addresses=$(echo "$own_rules" | sed -nE 's/.* daddr (\S+) .*dport != 53 .*/\1/p')
+# The tunnel's ranges have such routes (`refusalMetric`).
+guarded_ranges=$(for family in -4 -6; do ip $family route show type unreachable metric 4096; done | cut -d ' ' -f 2)
+
+# Regular expressions.
+any_pod_range=$(echo "${pod_ranges:-none}" | paste -sd '|')
+any_device='shoal(0|\.wg)'
+
+close_nftables() {
+  nft --terse --handle list ruleset |
+    grep -E "^table |^\schain |^\s+(ip6? [sd]addr ($any_pod_range)|.*iifname \"$any_device\".*) counter packets [0-9]+ bytes [0-9]+ accept # handle" |
+    awk '$1 == "table" { table = $2 " " $3; next }
+         $1 == "chain" { chain = $2; next }
+         { print "delete rule", table, chain, "handle", $NF }' |
+    nft -f -
+}
+
+# $1 is ip or ip6. Asking the legacy iptables where nobody uses it would create its tables.
+close_legacy_iptables() {
+  grep -qsx filter "/proc/net/$1_tables_names" && command -v "$1tables-legacy" > /dev/null || return 0
+  "$1tables-legacy" -w -S |
+    grep -E "^-A (FORWARD -[sd] ($any_pod_range)|(INPUT|FORWARD) [^!]*-i $any_device( .*)?) -j ACCEPT\$" |
+    sed 's/^-A/-D/' | xargs -r -L 1 "$1tables-legacy" -w
+}
+
+close_firewalld() {
+  firewall-cmd --state > /dev/null 2>&1 || return 0
+  for range in $pod_ranges $guarded_ranges; do
+    firewall-cmd --quiet --zone=trusted --query-source="$range" || continue
+    firewall-cmd --quiet --zone=trusted --remove-source="$range"
+  done
+}
+
+remove_routes() {
+  for family in -4 -6; do
+    ip $family rule show 2> /dev/null | sed -nE 's/^90:\s+from all (to \S+ lookup main suppress_prefixlength 0).*/\1/p' |
+      xargs -r -L 1 ip $family rule del priority 90
+  done
+  for range in $guarded_ranges; do ip route del unreachable "$range" metric 4096; done
+  for address in $dns_addresses; do ip address flush dev lo to "$address"; done
+}
+
+remove_devices() {
+  ip -o link show master shoal0 2> /dev/null | sed -nE 's/.* link-netns (cni-[0-9a-f-]+).*/\1/p' | xargs -r -n 1 ip netns delete
+  for device in shoal0 shoal.vx shoal.wg; do
+    if ip link show $device > /dev/null 2>&1; then ip link delete $device; fi
+  done
+}
+
+close_nftables
+close_legacy_iptables ip
+close_legacy_iptables ip6
+close_firewalld
+remove_routes
+remove_devices
+nft list tables | sed -nE 's/^table \S+ shoal(_\w+)?$/delete &/p' | nft -f -
