@@ -1,6 +1,7 @@
 // What `status`, `doctor` and `upgrade` print of a thousand machines fits on a screen or two.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { DoctorReport, UpgradeStatus } from '../../../node/base/control.ts'
+import { versionWords } from '../../../node/cli/machine-words.ts'
 import { clusterStatus } from '../../../node/control/status.ts'
 import { chooseExamined } from '../../../node/peer/recovery/examined.ts'
 import { TestCommand } from '../../support/cli/command.ts'
@@ -14,6 +15,13 @@ describe('cli / machine words', () => {
   })
   afterEach(() => command.end())
   const input = largeStatus(1_000)
+
+  it('status names the version, and the machines if they differ', () => {
+    const { peers } = clusterStatus(input)
+    const upgraded = (count: number): string => versionWords(peers.map((peer, at) => ({ ...peer, version: at < count ? '2' : '1' })))
+    equal(upgraded(0), '  version 1')
+    match(upgraded(1), /2 \(m0000\)/)
+  })
 
   it('status counts the machines, lists those that matter, and says what followers are', async () => {
     const status = clusterStatus(input)
