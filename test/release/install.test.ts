@@ -2,7 +2,16 @@
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -26,7 +35,8 @@ describe('release / install.sh', function () {
   let url: string
   let home: string
 
-  const program = (path: string, text: string): void => writeFileSync(join(home, path), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
+  const program = (path: string, text: string): void =>
+    writeFileSync(join(home, path), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
   const reportSystem = (system: string, machine: string): void =>
     program('tools/uname', `if [ "$1" = -s ]; then echo ${system}; else echo ${machine}; fi`)
   const shell = (input: string, more = {}): Promise<CommandResult> =>
@@ -70,7 +80,10 @@ describe('release / install.sh', function () {
       equal(await installed(), version)
     }
     equal((await install()).status, 0)
-    deepEqual(readdirSync(copies()).map((name) => name.split('-')[0]), ['installed', 'release', 'release'])
+    deepEqual(
+      readdirSync(copies()).map((name) => name.split('-')[0]),
+      ['installed', 'release', 'release'],
+    )
     equal(commandIn(home), undefined)
     await commandIn(copies())?.remove()
     deepEqual(readdirSync(join(home, '.local'), { recursive: true }), ['bin', 'lib'])

@@ -19,9 +19,9 @@ export async function packFolder(folder: string, archive: string, level = 1): Pr
         portable: true,
         strict: true,
         filter: (path) => !/\/(\.DS_Store|\._[^/]*)$/.test(path),
-        onWriteEntry: ({ stat }) => {
+        onWriteEntry: (entry) => {
           // What a private umask made would be closed to the users of the machine.
-          if (stat !== undefined) stat.mode |= (stat.mode & 0o100) === 0 ? 0o044 : 0o055
+          entry.mode = ((entry.mode ?? 0) & 0o100) === 0 ? 0o644 : 0o755
         },
       },
       [basename(folder)],

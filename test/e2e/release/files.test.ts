@@ -12,7 +12,12 @@ import { ownVersion } from '../../../node/platform/version.ts'
 import { builtRelease } from '../../support/cli/release.ts'
 
 /** What file(1) says of a platform's binaries. */
-const binaries = { 'linux-amd64': /ELF.*x86-64/, 'linux-arm64': /ELF.*aarch64/, 'darwin-amd64': /Mach-O.*x86_64/, 'darwin-arm64': /Mach-O.*arm64/ }
+const binaries = {
+  'linux-amd64': /ELF.*x86-64/,
+  'linux-arm64': /ELF.*aarch64/,
+  'darwin-amd64': /Mach-O.*x86_64/,
+  'darwin-arm64': /Mach-O.*arm64/,
+}
 
 describe('e2e / release / files', function () {
   this.timeout(1_200_000)
@@ -21,8 +26,12 @@ describe('e2e / release / files', function () {
   let release: string
   let cwd: string
 
-  before(async () => { release = await builtRelease(work) })
-  beforeEach(() => { cwd = mkdtempSync(join(work, 'case-')) })
+  before(async () => {
+    release = await builtRelease(work)
+  })
+  beforeEach(() => {
+    cwd = mkdtempSync(join(work, 'case-'))
+  })
   after(() => rmSync(work, { recursive: true }))
 
   const sh = (script: string): string =>
@@ -31,12 +40,17 @@ describe('e2e / release / files', function () {
   async function checkCopy(folder: string, binary: RegExp): Promise<void> {
     ok(linkedProgram(join(cwd, folder)), 'it needs no build')
     equal(builds.add((await buildIn(join(cwd, folder)))?.id).size, 1)
-    const said = sh(`cd ${folder}/node_modules; file -b node-*/bin/node @esbuild/*/bin/* $(find @koromix @msgpackr-extract -name '*.node')`)
+    const said = sh(
+      `cd ${folder}/node_modules; file -b node-*/bin/node @esbuild/*/bin/* $(find @koromix @msgpackr-extract -name '*.node')`,
+    )
     for (const line of said.split('\n')) match(line, binary)
   }
 
   it('every file has its checksum', () => {
-    equal(sh(`cd ${release}; sha256sum -c SHA256SUMS | cut -d: -f1 | sort`), sh(`ls ${release} | grep -v SHA256SUMS | sort`))
+    equal(
+      sh(`cd ${release}; sha256sum -c SHA256SUMS | cut -d: -f1 | sort`),
+      sh(`ls ${release} | grep -v SHA256SUMS | sort`),
+    )
   })
 
   for (const [platform, binary] of Object.entries(binaries)) {
@@ -58,11 +72,18 @@ describe('e2e / release / files', function () {
   }
 
   it('the npm package runs without scripts, has what `shoal add` sends to arm64, and is removed', async () => {
-    sh(`npm install -g --prefix "$PWD/npm" --ignore-scripts --prefer-offline --no-audit ${release}/shoal-${ownVersion}.tgz`)
+    sh(
+      `npm install -g --prefix "$PWD/npm" --ignore-scripts --prefer-offline --no-audit ${release}/shoal-${ownVersion}.tgz`,
+    )
     equal(sh('npm/bin/shoal --version 2>&1'), `shoal ${ownVersion}`)
     const copy = sh('echo shoal/npm-*/release-*')
     await checkCopy(copy, /ELF/)
-    const archive = await makeArchive({ project: join(cwd, copy), node: process.execPath, processor: 'arm64', work: cwd })
+    const archive = await makeArchive({
+      project: join(cwd, copy),
+      node: process.execPath,
+      processor: 'arm64',
+      work: cwd,
+    })
     sh(`mkdir sent; tar -xf ${archive} -C sent`)
     await checkCopy('sent/shoal', binaries['linux-arm64'])
     await commandIn(join(cwd, copy, '..'))?.remove()

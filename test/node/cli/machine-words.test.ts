@@ -18,7 +18,8 @@ describe('cli / machine words', () => {
 
   it('status names the version, and the machines if they differ', () => {
     const { peers } = clusterStatus(input)
-    const upgraded = (count: number): string => versionWords(peers.map((peer, at) => ({ ...peer, version: at < count ? '2' : '1' })))
+    const upgraded = (count: number): string =>
+      versionWords(peers.map((peer, at) => ({ ...peer, version: at < count ? '2' : '1' })))
     equal(upgraded(0), '  version 1')
     match(upgraded(1), /2 \(m0000\)/)
   })

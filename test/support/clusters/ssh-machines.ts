@@ -136,7 +136,13 @@ export class SshMachine {
 
   /** Runs a script, which has to succeed; answers what it prints. */
   async sh(script: string): Promise<string> {
-    const { status, stdout, stderr } = await run('nsenter', this.entering(script), environment, undefined, commandTimeoutMs)
+    const { status, stdout, stderr } = await run(
+      'nsenter',
+      this.entering(script),
+      environment,
+      undefined,
+      commandTimeoutMs,
+    )
     equal(status, 0, `${script}: ${stdout}${stderr}`)
     return stdout.trim()
   }

@@ -4,13 +4,23 @@ import { type Plan, planUninstall, type Situation } from '../../../../node/cli/u
 
 const voters = (length: number): Situation['nodes'] => Array.from({ length }, () => ({ role: 'voter' }))
 const plan = (more: Partial<Situation>): Plan =>
-  planUninstall({ nodes: voters(3), dataDirectory: '/var/lib/shoal', volumes: ['db'], purges: false, isForced: false, ...more })
+  planUninstall({
+    nodes: voters(3),
+    dataDirectory: '/var/lib/shoal',
+    volumes: ['db'],
+    purges: false,
+    isForced: false,
+    ...more,
+  })
 const told = (more: Partial<Situation>): string => plan(more).consequences.join(' ')
 
 describe('cli / uninstalling / plan', () => {
   it('a node leaves if there are others, unless forced', () => {
     const situations = [{ nodes: [] }, { nodes: voters(1) }, { nodes: voters(2) }, { isForced: true }]
-    deepEqual(situations.map((one) => plan(one).leaves), [false, false, true, false])
+    deepEqual(
+      situations.map((one) => plan(one).leaves),
+      [false, false, true, false],
+    )
   })
 
   it('a silent daemon needs --force, which warns of the quorum', () => {

@@ -9,7 +9,13 @@ import { refusalMetric } from '../../../../node/tunnel/limits.ts'
 import { tunnelOpenings } from '../../../../node/tunnel/openings.ts'
 
 const script = join(import.meta.dirname, '../../../../node/cli/uninstalling/remove-network.sh')
-const context = { family: 'IPv4', podCidr: '10.8.1.0/24', clusterCidr: '10.8.0.0/14', dnsAddress: '10.96.0.10', outside: 'eth0' } as const
+const context = {
+  family: 'IPv4',
+  podCidr: '10.8.1.0/24',
+  clusterCidr: '10.8.0.0/14',
+  dnsAddress: '10.96.0.10',
+  outside: 'eth0',
+} as const
 
 const ofOthers = `ip link set lo up
 ip route add unreachable 192.0.2.0/24
@@ -20,7 +26,9 @@ for program in iptables-nft iptables-legacy; do
 done`
 
 const wanted = [...openings(context, bridgeName), ...tunnelOpenings({ peers: 7447, api: 6443, kubelet: 10250 })]
-const inNftables = wanted.map((one) => openingCommand({ family: 'inet', table: 'mine', name: one.hook, hook: one.hook }, one))
+const inNftables = wanted.map((one) =>
+  openingCommand({ family: 'inet', table: 'mine', name: one.hook, hook: one.hook }, one),
+)
 const inIptables = wanted.map(({ hook, options }) => `$program -I ${hook.toUpperCase()} ${options.join(' ')} -j ACCEPT`)
 const ofShoal = `nft -f - <<'END'
 ${wholeTable(context, elementsOf([]))}
