@@ -10,7 +10,7 @@ import { keysNotLost } from './errors.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { type ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../base/control.ts'
-import { podNetworkProblems } from '../why/pod-network.ts'
+import { podNetworkProblems } from '../why/network/check-words.ts'
 import type { PodNetworkChecker } from './pod-network/on-demand.ts'
 import { ownExceptionFindings } from './exception-findings.ts'
 

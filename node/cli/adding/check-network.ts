@@ -1,7 +1,7 @@
 // The last step of `shoal add`: the Pod network check of `shoal doctor`, run on a machine that was added.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { DoctorReport, PodNetworkCheck } from '../../base/control.ts'
-import { podNetworkLines, podNetworkProblems } from '../../why/pod-network.ts'
+import { podNetworkLines, podNetworkProblems } from '../../why/network/check-words.ts'
 import type { Progress } from '../progress.ts'
 import { podNetworkBroken, stepFailed } from './errors.ts'
 import type { Machine } from './machine.ts'

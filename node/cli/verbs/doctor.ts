@@ -1,7 +1,7 @@
 // The verb that says what is wrong: each cause in a sentence, then who sees whom. Its exit status is 1 when something is broken.
 import type { DoctorReport, PathsReport } from '../../base/control.ts'
 import { natWords, pathWords, roundTripWords } from '../../base/path-words.ts'
-import { podNetworkLines } from '../../why/pod-network.ts'
+import { podNetworkLines } from '../../why/network/check-words.ts'
 import { firstLines, pathCounts } from '../machine-words.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import { table } from '../table.ts'

@@ -1,4 +1,4 @@
-// The limits of the Pod network check.
+// The limits of the Pod network check: how long its steps may take, and how many probes run.
 
 /** A question between peers times out after 5 s. A step that takes longer than this is answered as pending. */
 export const pendingAfterMs = 2_000

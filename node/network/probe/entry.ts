@@ -14,11 +14,16 @@ const largeBytes = 32 * 1_024
  * Starts an attempt every second until one succeeds; earlier ones may still do so. It counts attempts, not time, so a
  * process that had to wait for the CPU does not give up early.
  */
-async function succeeds(seconds: number, attempt: () => Promise<void>): Promise<boolean> {
-  const attempts: Promise<void>[] = []
-  while (attempts.length < seconds) {
-    attempts.push(attempt())
-    if (await Promise.any([Promise.any(attempts).then(() => true), sleep(1_000, false)])) return true
+async function succeeds(seconds: number, attempt: () => Promise<boolean>): Promise<boolean> {
+  const success = Promise.withResolvers<boolean>()
+  for (let second = 0; second < seconds; second++) {
+    // A network error is a failed attempt.
+    void attempt()
+      .catch(() => false)
+      .then((hasWorked) => {
+        if (hasWorked) success.resolve(true)
+      })
+    if (await Promise.race([success.promise, sleep(1_000, false)])) return true
   }
   return false
 }
@@ -36,7 +41,7 @@ async function tryTarget(address: string, seconds: number): Promise<ProbeResult[
     connections++
     socket.end(Buffer.alloc(largeBytes))
     await once(socket.resume(), 'end')
-    if (socket.bytesRead !== largeBytes) throw new Error('the echo is incomplete')
+    return socket.bytesRead === largeBytes
   })
   if (echoes) return 'large'
   return connections > 0 ? 'small' : 'none'
@@ -47,11 +52,12 @@ async function perform({ dnsAddress, service, targets, seconds }: ProbeTask): Pr
   resolver.setServers([dnsAddress])
   const resolves = succeeds(seconds, async () => {
     const addresses = await resolver.resolve4(service.name)
-    if (!addresses.includes(service.address)) throw new Error('the answer is wrong')
+    return addresses.includes(service.address)
   })
   const connects = succeeds(seconds, async () => {
     const socket = await connection(service.address, service.port)
     socket.destroy()
+    return true
   })
   const reached = await Promise.all(targets.map((address) => tryTarget(address, seconds)))
   return { dns: await resolves, service: await connects, targets: reached }

@@ -5,7 +5,7 @@ import { probeLifetimeMs } from '../../../../node/control/pod-network/limits.ts'
 import { PodNetworkChecker } from '../../../../node/control/pod-network/on-demand.ts'
 import type { CheckDeps } from '../../../../node/control/pod-network/types.ts'
 import type { Probe } from '../../../../node/network/probe/probe.ts'
-import { podNetworkLines, podNetworkProblems } from '../../../../node/why/pod-network.ts'
+import { podNetworkLines, podNetworkProblems } from '../../../../node/why/network/check-words.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 

@@ -1,5 +1,5 @@
 // Puts the results of the Pod network check into words, for `shoal doctor` and `shoal add`. Pure.
-import type { PodNetworkCheck } from '../base/control.ts'
+import type { PodNetworkCheck } from '../../base/control.ts'
 
 /** What does not work on one machine, each with its likely cause. */
 export function podNetworkProblems(check: PodNetworkCheck): readonly string[] {
