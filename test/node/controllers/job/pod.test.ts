@@ -6,7 +6,7 @@ describe('controllers / job / pod', () => {
   it('has a new name after a failure or a suspension, though the earlier Pod is gone', () => {
     const names = (generation: number, failed: number): readonly string[] => {
       const job = { metadata: { name: 'sum', uid: 'u', generation }, status: { failed } }
-      return podNames(job, [], [{ index: undefined }], () => false)
+      return podNames(job, [], [{ index: undefined, failures: 0 }], () => false)
     }
     deepEqual(names(1, 0), names(1, 0))
     notDeepEqual(names(1, 1), names(1, 0))
