@@ -219,6 +219,8 @@ export interface DoctorReport {
   readonly volumes?: VolumesStatus
   /** Its failures are among the findings too. Absent from witnesses and daemons of earlier versions. */
   readonly podNetwork?: readonly PodNetworkCheck[] | undefined
+  /** The versions of each machine's programs, by package. Absent from daemons of earlier versions. */
+  readonly programs?: readonly { readonly machine: string; readonly versions: { readonly [name: string]: string } }[]
   /** Single points of failure. Absent from guests, witnesses and daemons of earlier versions. */
   readonly availability?: AvailabilityReport | undefined
 }

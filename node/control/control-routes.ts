@@ -27,6 +27,7 @@ import { dashboardToken } from './dashboard-access.ts'
 import { exceptionFindings } from './exception-findings.ts'
 import { alreadyMember, peerHoldsVolumes, peerLives, removesItself } from './errors.ts'
 import { otherPeerFailed } from '../kubelet/remote/errors.ts'
+import { withPrograms } from './program-findings.ts'
 import { stateOf } from './fresh-routes.ts'
 import { forgetNode } from './leaving.ts'
 import { dashboardTokenSeconds } from './limits.ts'
@@ -91,7 +92,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
   const examine: ExamineNetwork = async (isExamined) =>
     [...await ofState(name), ...await parts.examineNetwork?.(isExamined) ?? []]
   const complete = async (report: DoctorReport): Promise<DoctorReport> =>
-    withAvailability(await withVolumes(report, parts), parts)
+    withAvailability(await withVolumes(withPrograms(report, access.nodes(), storedVolumes(store)), parts), parts)
   return {
     'GET /state': () => Promise.resolve(stateOf(name, 'member', parts.awaitsEdge?.())),
     'POST /init': refuse,

@@ -28,7 +28,7 @@ export {
   placeHolder,
   placeSecretOf,
 } from './model/names.ts'
-export { recordAnnotation, recordOf, snapshotIn } from './model/record.ts'
+export { portableFormat, recordAnnotation, recordOf, snapshotIn } from './model/record.ts'
 export {
   discarding,
   filling,

@@ -50,6 +50,11 @@ export const checkEveryMs = dayMs
 /** and all of it in so many checks. */
 export const checkParts = 30
 
+/** At most so many machines are asked to read one copy on trial. */
+export const maxReaders = 3
+/** A sound repository that one in another format has replaced stays until the new one has as long a history. */
+export const keptSupersededMs = 28 * dayMs
+
 /** A repository that takes copies, and cannot be read in so many checks in a row, counts as damaged. */
 export const unreadableChecks = 3
 /** So many damaged repositories of a volume stay on one holder, as a last resort. */

@@ -8,12 +8,13 @@ import type { PersistentVolume } from '../objects/generated/core-v1.ts'
 import { Filler } from './filling/filler.ts'
 import { Desk } from './holding/desk.ts'
 import { Holders, type HoldersDeps } from './holding/holders.ts'
+import { Readers } from './reading/readers.ts'
 import { Repositories } from './repositories.ts'
 import { Copier } from './rounds/copier.ts'
 import { fingerprintOf } from './rounds/fingerprint.ts'
 import type { RoundDeps } from './rounds/types.ts'
 
-export interface StationDeps extends HoldersDeps, Omit<RoundDeps, 'repositories' | 'fingerprint'> {
+export interface StationDeps extends HoldersDeps, Omit<RoundDeps, 'repositories' | 'readers' | 'fingerprint'> {
   readonly volumes: Informer<PersistentVolume>
   readonly cacheDirectory: string
   readonly fingerprint?: RoundDeps['fingerprint']
@@ -31,11 +32,13 @@ export class Station {
   constructor(deps: StationDeps) {
     this.#volumes = deps.volumes
     this.holders = new Holders(deps)
-    this.desk = new Desk({ ...deps, holders: this.holders, volumes: () => deps.volumes.cache.list() })
     this.repositories = new Repositories({ ...deps, holders: this.holders })
+    const readers = new Readers({ self: deps.self, holders: this.holders, repositories: this.repositories })
+    this.desk = new Desk({ ...deps, readers, holders: this.holders, volumes: () => deps.volumes.cache.list() })
     this.#copier = new Copier({
       fingerprint: fingerprintOf,
       ...deps,
+      readers,
       repositories: this.repositories,
       volumes: deps.volumes.cache,
     })

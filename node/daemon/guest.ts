@@ -20,6 +20,7 @@ import { doctorRoutes } from '../control/survivor-routes.ts'
 import { alreadyMember, guestOnly } from '../control/errors.ts'
 import { ApiPassage } from '../guests/api-passage.ts'
 import { Passing } from '../guests/commands.ts'
+import { withOwnPrograms } from '../control/program-findings.ts'
 import { followerRoutes, namedInState, withFindingsOfState } from '../guests/follower-routes.ts'
 import { attachedHosts, fullPeerHosts, fullPeers, holdersToAsk } from '../guests/full-peers.ts'
 import { leaveAsGuest, moveOffGuest } from '../guests/guest-leaving.ts'
@@ -96,7 +97,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
   const known = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
   const ownStatus = (): ClusterStatus => statusOf({ store, peer, access, apiPort })
   const complete = (report: DoctorReport): Promise<DoctorReport> =>
-    isFollower(file) ? withFindingsOfState(report, asking) : Promise.resolve(report)
+    isFollower(file) ? withFindingsOfState(report, asking) : withOwnPrograms(report, name, true)
   const ofGuest: ControlRoutes = {
     'GET /status': () => askStatus(peer, clock, ownStatus()),
     '*': () => Promise.reject(guestOnly.make({ name, able: anyFullPeer(peer) })),

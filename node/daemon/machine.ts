@@ -19,6 +19,7 @@ import { nodes as nodeType, persistentVolumes, services as serviceType } from '.
 import { clusterNetworks } from '../objects/services/cluster-networks.ts'
 import { keepDirect } from '../platform/outside/route.ts'
 import type { Transport } from '../client/types.ts'
+import { ProgramReporter } from '../programs/reporter.ts'
 import { Copying } from '../copies/on-demand.ts'
 import { refusedDeed } from '../identity/deeds.ts'
 import { listsImage, namesImage } from '../kubelet/images/names.ts'
@@ -247,6 +248,7 @@ export async function runMachine(
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
       isShuttingDown: () => shutdown.isUnderWay,
+      annotations: () => programs.annotations,
       amendNode: (status, old) => {
         const disk = peer.agreed.disks.of(peer.peerId)
         return withMachineState(status, old, {
@@ -296,9 +298,11 @@ export async function runMachine(
     },
   )
   const copying = copyingOf(deps, options, api, kubelet)
+  const programs: ProgramReporter = new ProgramReporter({ clock, logger: logger.child('kubelet'), changed: () => kubelet.reportNode() })
   avoidOomKiller()
   await run(kubelet)
   await run(copying)
+  await run(programs)
   await run(vote)
   await run(shutdown)
   await run(upgrader)

@@ -11,6 +11,7 @@ import { stateOf } from '../control/fresh-routes.ts'
 import { farewellMs } from './limits.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { statusOf } from '../control/status.ts'
+import { withOwnPrograms } from '../control/program-findings.ts'
 import { survivorRoutes } from '../control/survivor-routes.ts'
 
 export interface WitnessParts {
@@ -36,7 +37,7 @@ export function witnessRoutes({ store, peer, clock, logger, location, farewell }
       if (!peer.removed()) await removeSelf(removal, name, () => peer.removed())
       clock.after(farewellMs, farewell)
     },
-    ...survivorRoutes(peer, clock, undefined, location),
+    ...survivorRoutes(peer, clock, undefined, location, (report) => withOwnPrograms(report, name, false)),
     ...Object.fromEntries(['POST /init', 'POST /join', 'GET /kubeconfig', 'GET /tokens', 'POST /tokens', 'DELETE /tokens/*', 'DELETE /peers/*', 'POST /images', 'POST /keys', 'POST /backup', 'POST /restore', 'GET /keys/rotation', 'POST /keys/rotation', 'GET /upgrade', 'GET /upgrade/may', 'POST /upgrade', 'POST /upgrade/abort', 'POST /overlay'].map((route) => [route, refuse])),
   }
 }

@@ -69,6 +69,8 @@ export interface KubeletDeps {
   readonly place?: () => NodePlace
   /** Adds to the Node's status what only the daemon knows of the machine. */
   readonly amendNode?: (status: NodeStatus, old: NodeStatus | undefined) => NodeStatus
+  /** Further annotations of the Node. */
+  readonly annotations?: () => { readonly [name: string]: string }
   /** While the machine shuts down, nothing starts. */
   readonly isShuttingDown?: () => boolean
 }

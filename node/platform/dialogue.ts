@@ -5,6 +5,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { messageOf } from '../base/errors.ts'
 import { expecting } from './failures.ts'
 import { putBehind } from './priority.ts'
+import { inCLocale } from './text/locale.ts'
 
 export interface DialogueOptions {
   readonly file: string
@@ -54,7 +55,7 @@ export class Dialogue {
     this.#options = options
     try {
       // One pipe for both outputs: what was said before the mark stands before it. A group of its own: what it runs ends with it.
-      this.#child = spawn('sh', ['-c', 'exec "$0" "$@" 2>&1', options.file, ...options.args], { stdio: 'pipe', detached: true })
+      this.#child = spawn('sh', ['-c', 'exec "$0" "$@" 2>&1', options.file, ...options.args], { stdio: 'pipe', detached: true, env: inCLocale() })
     } catch (error) {
       this.#end({ kind: 'unstarted', text: messageOf(error) })
       return

@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises'
 import { messageOf } from '../base/errors.ts'
 import { failureCode } from './failures.ts'
 import { putBehind } from './priority.ts'
+import { inCLocale } from './text/locale.ts'
 
 /** How a program ended: nothing, or why it counts as failed. */
 type Judge = (status: number | null, said: string) => string | undefined
@@ -21,7 +22,7 @@ interface Running {
 }
 
 function start(file: string, args: readonly string[], judge: Judge): Running {
-  const child = spawn(file, [...args])
+  const child = spawn(file, [...args], { env: inCLocale() })
   putBehind(child.pid)
   let said = ''
   child.stderr.setEncoding('utf8').on('data', (text: string) => {

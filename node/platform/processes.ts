@@ -6,6 +6,7 @@ import { messageOf } from '../base/errors.ts'
 import { killedMs, killGroup } from './dialogue.ts'
 import { putBehind } from './priority.ts'
 import { type CommandResult, killedStatus, StandingShells, unstartedStatus } from './standing-shells.ts'
+import { inCLocale } from './text/locale.ts'
 
 export interface CommandOptions {
   /** Written to standard input, which is then closed. */
@@ -71,7 +72,7 @@ function startCommand(file: string, args: readonly string[], options: CommandOpt
       // With a signal it has a group of its own, so that its children end with it.
       child = spawn(file, [...args], {
         stdio: ['pipe', 'pipe', 'pipe'],
-        env: options.env ?? process.env,
+        env: options.env ?? inCLocale(),
         detached: signal !== undefined,
         ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
       })

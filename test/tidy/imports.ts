@@ -9,6 +9,7 @@ export const zones: readonly string[] = [
   'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/tunnel', 'node/acme', 'node/copies', 'node/deploy', 'node/daemon', 'node/start.ts', 'node/main.ts', 'sim', 'test',
   'node/control', 'node/guests', 'node/shutdown', 'node/tunnel/member', 'node/kubelet/remote', 'node/images', 'node/cel', 'node/why',
   'node/ingress/proxy', 'node/ingress/controllers', 'node/ingress/definitions',
+  'node/programs', 'node/programs/model',
   'node/acme/model', 'node/copies/api.ts', 'node/copies/model', 'node/identity/model', 'node/images/model', 'node/ingress/model',
 ]
 
@@ -56,18 +57,18 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/upgrade': ['node/objects', 'node/client', 'node/base', 'node/platform', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'protocol/state', 'node:*'],
   'node/acme': ['node/acme/model', 'node/ingress/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
   // Its controller makes keys and asks holders, so it is not among the pure ones. The kubelet gives it volumes as of one instant.
-  'node/copies': ['node/copies/model', 'node/backup', 'node/kubelet', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
+  'node/copies': ['node/programs/model', 'node/copies/model', 'node/backup', 'node/kubelet', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
   // Runs in the command, never in a daemon.
   'node/deploy': ['node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
   'node/works': ['node/images/model', 'node/acme/model', 'node/copies/api.ts', 'node/ingress/definitions', 'node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
-  'node/cli': ['node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
+  'node/cli': ['node/programs/model', 'node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
   'node/dashboard': ['node/why', 'node/base', 'node/objects'],
   'node/acme/model': ['node/base', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/cel': ['node/base', 'node/objects', 'protocol/base'],
   // Its routes answer for all other parts, so it lies directly below the daemon.
-  'node/control': ['node/network', 'node/images/model', 'node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
+  'node/control': ['node/programs', 'node/programs/model', 'node/network', 'node/images/model', 'node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
   'node/copies/api.ts': ['node/copies/model'],
   'node/copies/model': ['node/base', 'node/objects', 'protocol/base'],
   'node/guests': ['node/apiserver', 'node/base', 'node/client', 'node/control', 'node/copies/api.ts', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node:*', 'protocol/base', 'protocol/engine'],
@@ -80,11 +81,13 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/ingress/proxy': ['node/acme/model', 'node/base', 'node/client', 'node/ingress/model', 'node/network', 'node/objects', 'node/platform', 'node:*', 'protocol/base'],
   // Calls the kubelets of other machines, over the API server's connections.
   'node/kubelet/remote': ['node/apiserver', 'node/base', 'node/kubelet', 'node/objects', 'node/platform', 'node:*', 'protocol/base'],
+  'node/programs': ['node/programs/model', 'node/base', 'node/platform'],
+  'node/programs/model': ['node/base', 'node/objects'],
   'node/shutdown': ['node/base', 'node/client', 'node/control', 'node/kubelet', 'node/objects', 'node/peer', 'node/store', 'node:*', 'protocol/base', 'protocol/engine'],
   // Unlike the rest of the tunnel, it knows the peer and its table of members.
   'node/tunnel/member': ['node/base', 'node/config', 'node/identity', 'node/kubelet', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/tunnel', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message', 'protocol/paths'],
   'node/why': ['node/acme/model', 'node/base', 'node/copies/api.ts', 'node/ingress/model', 'node/objects', 'protocol/base'],
-  'node/daemon': ['node/apiserver', 'node/base', 'node/client', 'node/config', 'node/control', 'node/copies', 'node/guests', 'node/identity', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/resources', 'node/shutdown', 'node/store', 'node/telemetry', 'node/tunnel', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/works', 'node:*', 'protocol/base'],
+  'node/daemon': ['node/programs', 'node/apiserver', 'node/base', 'node/client', 'node/config', 'node/control', 'node/copies', 'node/guests', 'node/identity', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/resources', 'node/shutdown', 'node/store', 'node/telemetry', 'node/tunnel', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/works', 'node:*', 'protocol/base'],
   'node/main.ts': ['node/start.ts', 'node/platform', 'node:*'],
   'node/start.ts': ['node/daemon', 'node/config', 'node/cli', 'node/platform', 'node/base', 'node/telemetry', 'node:*'],
   // The command `shoal sim` starts it as a process of its own. Of the store it uses the history, for its watches.

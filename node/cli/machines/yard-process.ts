@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { required } from '../../../protocol/base/assert.ts'
+import { asMappedRoot } from '../../platform/kernel/user-namespace.ts'
 import { removeCgroup, thawCgroups } from '../../platform/cgroups.ts'
 import { childrenOf, commandLine, hasEnded, killProcess } from '../../platform/process-table.ts'
 import { controlRequest } from '../control-client.ts'
@@ -69,7 +70,7 @@ export async function startYard(config: YardConfig): Promise<void> {
   keepYardConfig(config)
   rmSync(layout.control, { force: true })
   const log = openSync(layout.log, 'a')
-  const user = config.rootless ? ['--user', '--map-root-user', '--map-auto'] : []
+  const user = config.rootless ? await asMappedRoot() : []
   const child = spawn(
     'unshare',
     [...user, '--net', '--mount', '--pid', '--ipc', '--uts', '--fork', '--kill-child', '--mount-proc', config.node, ...nodeOptions, config.main, 'yard', layout.config],

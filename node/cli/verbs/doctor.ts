@@ -2,6 +2,7 @@
 import type { DoctorReport, PathsReport } from '../../base/control.ts'
 import { natWords, pathWords, roundTripWords } from '../../base/path-words.ts'
 import { podNetworkLines } from '../../why/network/check-words.ts'
+import { versionPhrases } from '../../programs/model/findings.ts'
 import { firstLines, pathCounts } from '../machine-words.ts'
 import { askDaemon, targetFlags } from '../target.ts'
 import { table } from '../table.ts'
@@ -30,6 +31,9 @@ function showViews({ views, paths }: DoctorReport): readonly string[] {
   return [...table([['PEER', 'ANSWERS', 'SEES', 'MISSES'], ...rows]), ...(paths === undefined ? [] : showPaths(paths))]
 }
 
+const showPrograms = ({ programs = [] }: DoctorReport): readonly string[] =>
+  programs.length === 0 ? [] : ['', `programs: ${versionPhrases(programs).join(', ')}`]
+
 /** Of a large cluster only numbers, unless more is asked for: the findings name what is wrong. */
 function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
   const { findings, views, paths, volumes, unasked, availability } = report
@@ -46,6 +50,7 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
     '',
     ...sample,
     ...(isBrief ? counted : showViews(report)),
+    ...showPrograms(report),
     ...(volumes === undefined ? [] : ['', ...volumeLines(volumes, false)]),
     ...(availability === undefined ? [] : ['', ...availabilityLines(availability, isVerbose)]),
   ]
@@ -65,8 +70,8 @@ export const doctorVerb: Verb = {
       return 0
     }
     const report = await examine()
-    const { findings, podNetwork, views, unasked, paths, volumes, availability } = report
-    if (flags['json'] === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability }, null, 2))
+    const { findings, podNetwork, views, unasked, paths, volumes, availability, programs } = report
+    if (flags['json'] === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability, programs }, null, 2))
     else for (const line of show(report, flags['verbose'] === true)) context.out(line)
     return findings.some(({ level }) => level === 'broken') ? 1 : 0
   },

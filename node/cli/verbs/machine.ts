@@ -3,6 +3,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { dirname, join, resolve } from 'node:path'
 import { overlays } from '../../base/cluster-network.ts'
+import { asMappedRoot } from '../../platform/kernel/user-namespace.ts'
 import { linkedProgram } from '../../platform/linked-program.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { lineProgress } from '../progress.ts'
@@ -151,7 +152,7 @@ export const downVerb: Verb = {
 
 /** An ordinary user's files belong to mapped ids: they are removed from inside a user namespace of the same map. */
 async function purge(context: CliContext): Promise<void> {
-  if (process.getuid?.() !== 0) await runCommand('unshare', ['--user', '--map-root-user', '--map-auto', 'rm', '-rf', context.home])
+  if (process.getuid?.() !== 0) await runCommand('unshare', [...await asMappedRoot(), 'rm', '-rf', context.home])
   rmSync(context.home, { recursive: true, force: true })
 }
 

@@ -20,6 +20,7 @@ import { assignmentAnnotation, assignmentOf, receiversOf } from '../model/assign
 import { isToBeFilled, sourcesOf } from '../model/copies.ts'
 import { bucketHolder, copiesNamespace, keyField, keySecretName, keySecretType, placeSecretOf } from '../model/names.ts'
 import { recordOf } from '../model/record.ts'
+import { hasOldRestic } from '../../programs/model/versions.ts'
 import { sweepEveryMs } from '../limits.ts'
 import { planAssignment } from './plan.ts'
 import { keyClusterAnnotation, keyFinalizer, keyVolumeAnnotation, type SweepView } from './sweep-plan.ts'
@@ -38,12 +39,13 @@ export interface CopiesParts {
 
 const isKey = ({ type, metadata }: Secret): boolean => type === keySecretType && metadata.namespace === copiesNamespace
 
-/** What the choice of holders asks of a Node. */
+/** What an assignment asks of a Node. */
 const fitnessOf = (node: Node | undefined): string =>
   JSON.stringify([
     node?.metadata.labels,
     node?.spec?.unschedulable,
     node?.spec?.taints,
+    node !== undefined && hasOldRestic(node),
     node?.status?.conditions?.map(({ status }) => status),
   ])
 

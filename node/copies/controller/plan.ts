@@ -14,6 +14,7 @@ import { type CopySettings, hookIn, settingNames, settingsIn, type WrittenSettin
 import { storedText } from '../model/stored.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
+import { hasOldRestic } from '../../programs/model/versions.ts'
 import { avoidedMs, keptSourcesMs } from '../limits.ts'
 import { chooseHolders } from './choice.ts'
 
@@ -145,6 +146,7 @@ export function planAssignment(view: AssignmentView): AssignmentPlan {
     ofClass,
     requests,
     pinned: pinned.length === 0 ? undefined : pinned,
+    needsPortable: view.nodes.some(hasOldRestic) || undefined,
   }
   return annotating(volume, { ...sources, [assignmentAnnotation]: storedText(assignment) })
 }

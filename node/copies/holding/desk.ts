@@ -4,6 +4,7 @@ import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { keyOfRepository } from '../model/names.ts'
 import { holderFull, repositoryRefused } from '../errors.ts'
 import { guestFileLeastBytes, guestSizeFactor } from '../limits.ts'
+import type { Readers } from '../reading/readers.ts'
 import { fileKinds, type RepositoryFiles } from '../repository/files.ts'
 import { type Target, targetOf } from '../repository/rest-paths.ts'
 import { answerFailure, type Exchange, serveFiles } from '../repository/rest-server.ts'
@@ -13,6 +14,7 @@ import type { Holders } from './holders.ts'
 export interface DeskDeps {
   readonly self: string
   readonly holders: Pick<Holders, 'filesOf'>
+  readonly readers: Pick<Readers, 'read'>
   readonly isFullPeer: (node: string) => boolean
   readonly volumes: () => readonly PersistentVolume[]
 }
@@ -25,6 +27,9 @@ export interface Asked {
   /** Below the holder. */
   readonly path: string
 }
+
+/** The one path that is not restic's: `REPOSITORY/read/SNAPSHOT` asks this machine to read a copy on trial. */
+const trialReadPath = /^([^/]+)\/read\/([0-9a-f]{8,64})$/
 
 const forbidden = (reason: string): Error => repositoryRefused.make({ httpStatus: 403, reason })
 
@@ -51,7 +56,8 @@ export class Desk {
   async #serve({ machine, holder, path }: Asked, exchange: Exchange, signal: AbortSignal): Promise<void> {
     const { self, holders, isFullPeer } = this.#deps
     const { method, headers } = exchange.request
-    const target = targetOf(path)
+    const [, repository = path, id] = trialReadPath.exec(path) ?? []
+    const target = targetOf(repository)
     if (target === undefined)
       throw repositoryRefused.make({ httpStatus: 400, reason: 'this is no path of a repository' })
     if (holder !== self && !isFullPeer(self)) throw forbidden(`${self} is a guest, and passes no requests on`)
@@ -59,6 +65,10 @@ export class Desk {
     const isReading = method === 'GET' || method === 'HEAD'
     if (right?.may === 'nothing' || (right?.may === 'read' && !isReading))
       throw forbidden(`${machine} is a guest, and this is no repository of its volumes`)
+    if (id !== undefined) {
+      exchange.response.end(await this.#deps.readers.read({ holder, repository, id }, machine ?? '', signal))
+      return
+    }
     const files = await holders.filesOf(holder, signal)
     if (right?.may === 'write' && target.is === 'file' && method === 'POST') {
       await this.#count(

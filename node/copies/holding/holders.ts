@@ -6,6 +6,7 @@ import type { MembershipView } from '../../base/views.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
+import type { CopyAddress } from '../model/copies.ts'
 import { copiesNamespace, placeSecretOf } from '../model/names.ts'
 import { holderFailed } from '../errors.ts'
 import type { RepositoryFiles } from '../repository/files.ts'
@@ -60,12 +61,24 @@ export class Holders {
     return this.#through(isFullPeer(self) || isFullPeer(holder) ? holder : this.#anyFullPeer(), holder, signal)
   }
 
+  /** The machines that may read the keys of all volumes, and are not known to be gone. */
+  fullPeersAlive(): readonly string[] {
+    const { membership, isFullPeer } = this.#deps
+    const present = membership.members().filter(({ state }) => state === 'alive' || state === 'suspect')
+    return present.map(({ name }) => name).filter(isFullPeer)
+  }
+
+  /** Asks another machine to read a copy, as `RemoteFiles.askToRead`. */
+  askToRead(reader: string, { holder, repository, id }: CopyAddress, signal: AbortSignal): Promise<string | undefined> {
+    return this.#through(reader, holder, signal).askToRead(repository, id)
+  }
+
   /** Follows the members no more. */
   close(): void {
     this.#unfollow()
   }
 
-  #through(peer: string, holder: string, signal: AbortSignal): RepositoryFiles {
+  #through(peer: string, holder: string, signal: AbortSignal): RemoteFiles {
     return new RemoteFiles({ holder, address: () => this.#addressOf(peer), signal })
   }
 

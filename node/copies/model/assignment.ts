@@ -1,6 +1,6 @@
 // What the cluster tells the peer of a volume about its copies: under which key, to whom and how often. The controller
 // writes it on the PersistentVolume, which is all that a guest sees. Pure.
-import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isKeyId } from './names.ts'
 import { type CopyRequest, requestIn } from './requests.ts'
@@ -28,6 +28,8 @@ export interface CopyAssignment {
   readonly requests: readonly CopyRequest[]
   /** The snapshots that another volume is being filled from. */
   readonly pinned?: readonly string[] | undefined
+  /** Some machine's restic reads only `portableFormat`, so repositories in another format get no further copies. */
+  readonly needsPortable?: true | undefined
   /** Why it has fewer holders than it asks for, for people. */
   readonly lack?: string | undefined
 }
@@ -50,6 +52,7 @@ export function assignmentOf(volume: PersistentVolume): CopyAssignment | undefin
     ofClass: textsIn('ofClass'),
     requests: objectsIn(value, 'requests').map((request) => requestIn(request, stringIn(request, 'by'))),
     pinned: stringsIn(value, 'pinned'),
+    needsPortable: isTrue(value, 'needsPortable') || undefined,
     lack: unlessEmpty(stringIn(value, 'lack')),
   }
 }

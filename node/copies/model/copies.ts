@@ -21,6 +21,9 @@ export interface Copy extends Snapshot {
   readonly damage?: string | undefined
 }
 
+/** Where a copy is. */
+export type CopyAddress = Pick<Copy, 'holder' | 'repository' | 'id'>
+
 /** The annotations of a volume that is to be filled from the first of these copies that can be read. */
 export const fillingFrom = (copies: readonly Copy[]): { readonly [name: string]: string } => ({
   [fillAnnotation]: storedText({ copies }),

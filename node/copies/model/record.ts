@@ -25,12 +25,28 @@ export interface Snapshot {
   readonly tags?: readonly string[] | undefined
 }
 
+/** The repository format that every supported restic reads. Format 2 adds compression, and needs restic 0.14. */
+export const portableFormat = 1
+
+/** Which machine has read which snapshot on trial, and when. */
+export interface TrialRead {
+  readonly by: string
+  readonly at: string
+  readonly snapshot: string
+}
+
 /** A restic repository on one holder. */
 export interface Repository {
   readonly holder: string
   readonly name: string
   /** The oldest first. */
   readonly snapshots: readonly Snapshot[]
+  /** The version of restic's format. Shoal 0.1 left it to restic, and did not record it. */
+  readonly format?: number | undefined
+  /** The last trial read that worked. */
+  readonly lastRead?: TrialRead | undefined
+  /** Why the last one did not. Until one works, its copies do not count as good. */
+  readonly readFailure?: string | undefined
   /** When a part of its data was last read again, and how often that was done. */
   readonly checkedAt?: string | undefined
   readonly checks?: number | undefined
@@ -86,10 +102,18 @@ export function snapshotIn(value: Json): readonly Snapshot[] {
   ]
 }
 
+function trialReadIn(value: Json): TrialRead | undefined {
+  const by = stringIn(value, 'by')
+  return by === '' ? undefined : { by, at: stringIn(value, 'at'), snapshot: stringIn(value, 'snapshot') }
+}
+
 const repositoryIn = (value: Json): Repository => ({
   holder: stringIn(value, 'holder'),
   name: stringIn(value, 'name'),
   snapshots: objectsIn(value, 'snapshots').flatMap(snapshotIn),
+  format: numberIn(value, 'format'),
+  lastRead: trialReadIn(objectIn(value, 'lastRead')),
+  readFailure: unlessEmpty(stringIn(value, 'readFailure')),
   checkedAt: unlessEmpty(stringIn(value, 'checkedAt')),
   checks: numberIn(value, 'checks'),
   damage: unlessEmpty(stringIn(value, 'damage')),

@@ -77,6 +77,14 @@ export class RemoteFiles implements RepositoryFiles {
     await bodyOf(await this.#ask('DELETE', `${repository}/`))
   }
 
+  /** Asks the peer to read a snapshot, and answers as `Readers.read`; undefined if its daemon is too old for that. */
+  async askToRead(repository: string, id: string): Promise<string | undefined> {
+    const response = await this.#ask('POST', `${repository}/read/${id}`)
+    if (response.statusCode !== 400) return bodyOf(response)
+    response.resume()
+    return undefined
+  }
+
   async #listing(path: string): Promise<Json> {
     const listing = jsonIn(await bodyOf(await this.#ask('GET', path)))
     if (!Array.isArray(listing))

@@ -1,4 +1,4 @@
-// Runs restic, from 0.14 on, against one repository. It ends with the daemon, and gets its
+// Runs restic, from 0.12 on, against one repository. It ends with the daemon, and gets its
 // secrets by the environment, never as arguments. What is copied when, and what is kept, is decided elsewhere.
 import { mkdir, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
@@ -6,12 +6,14 @@ import { assert } from '../../../protocol/base/assert.ts'
 import { timestamp } from '../../base/clock.ts'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { numberIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
-import { isSnapshotId } from '../model/record.ts'
+import type { Json } from '../../objects/json.ts'
+import { isSnapshotId, portableFormat } from '../model/record.ts'
 import { jsonIn } from '../model/stored.ts'
 import { environmentWith, runCommand } from '../../platform/processes.ts'
 import { copyDamaged, holderFailed, resticFailed } from '../errors.ts'
 import { checkParts, reasonChars } from '../limits.ts'
 import type { RepositoryFiles } from '../repository/files.ts'
+import { noteFiles, repairFiles } from './file-notes.ts'
 import { openGateway } from './gateway.ts'
 
 /** A repository, and what opens it. */
@@ -46,14 +48,21 @@ const behind = ['nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
 /** Each function rejects with holderFailed, holderFull, copyDamaged or resticFailed. */
 export class Restic {
   readonly #access: ResticAccess
+  /** What restic has said of snapshots, by id. Each run takes half a second to derive the key. */
+  readonly #snapshots = new Map<string, Json | undefined>()
 
   constructor(access: ResticAccess) {
     this.#access = access
   }
 
-  /** Makes the repository. */
+  /** Makes the repository, in the format that every supported restic reads. */
   async init(): Promise<void> {
-    await this.run(['init'])
+    await this.run(['init', ...(await this.#ifSupported('init', `--repository-version=${portableFormat}`))])
+  }
+
+  /** The version of the repository's format. */
+  async format(): Promise<number | undefined> {
+    return numberIn(jsonIn(await this.run(['cat', '--quiet', 'config'])), 'version')
   }
 
   /**
@@ -67,9 +76,12 @@ export class Restic {
     // Without a parent restic would choose one by its time, and a clock may have been wrong.
     const since = parent === undefined ? ['--force'] : ['--parent', checked(parent)]
     const time = timestamp(atMs).replace('T', ' ').replace('Z', '')
+    const tags = (await noteFiles(folder, this.#access.signal)).map((tag) => `--tag=${tag}`)
     const output = await this.run(
-      ['backup', '--json', '--quiet', '--host', 'shoal', '--time', time, ...since, '--', basename(folder)],
+      ['backup', '--json', '--quiet', '--host', 'shoal', '--time', time, ...since, ...tags, '--', basename(folder)],
       dirname(folder),
+      // Old versions report their progress 60 times a second in spite of --quiet, which would fill the daemon's memory.
+      { RESTIC_PROGRESS_FPS: '1' },
     )
     const summary = output
       .split('\n')
@@ -82,8 +94,7 @@ export class Restic {
 
   /** The name of the one folder that a snapshot has. */
   async folderName(id: string): Promise<string> {
-    const [snapshot] = objectsIn(jsonIn(await this.run(['snapshots', '--json', '--', checked(id)])))
-    const [path = ''] = stringsIn(snapshot, 'paths')
+    const [path = ''] = stringsIn(await this.#snapshot(id), 'paths')
     const name = basename(path)
     if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) throw copyDamaged.make({ reason: `the snapshot ${id} is missing` })
     return name
@@ -91,9 +102,18 @@ export class Restic {
 
   /** Writes a snapshot's one folder into `target`, with all owners, modes and attributes. It is not synced. */
   async restore(id: string, target: string, more: readonly string[] = []): Promise<void> {
-    // Restic 0.14 writes the holes of files as zeros.
-    const sparse = (await this.run(['restore', '--help'])).includes('--sparse') ? ['--sparse'] : []
+    const tags = stringsIn(await this.#snapshot(id), 'tags')
+    const sparse = await this.#ifSupported('restore', '--sparse')
     await this.run(['restore', '--quiet', `--target=${target}`, ...sparse, ...more, '--', checked(id)])
+    await repairFiles(target, tags, this.#access.signal)
+  }
+
+  /** Decrypts all folders of a snapshot, and looks up the data of each file in the index. */
+  async read(id: string): Promise<void> {
+    const output = await this.run(['stats', '--json', '--quiet', '--mode=raw-data', '--', checked(id)])
+    // Restic only warns of a snapshot that it does not find.
+    const blobs = numberIn(jsonIn(output.slice(output.indexOf('{'))), 'total_blob_count') ?? 0
+    if (blobs === 0) throw copyDamaged.make({ reason: `the snapshot ${id} is missing` })
   }
 
   /** Removes these snapshots. A place of backups may keep some, so pruning is a run of its own, which sees them. */
@@ -120,8 +140,20 @@ export class Restic {
     }
   }
 
+  async #snapshot(id: string): Promise<Json | undefined> {
+    if (!this.#snapshots.has(id))
+      this.#snapshots.set(id, objectsIn(jsonIn(await this.run(['snapshots', '--json', '--', checked(id)])))[0])
+    return this.#snapshots.get(id)
+  }
+
+  /** The option, or nothing if this version of restic lacks it. */
+  async #ifSupported(command: string, option: string): Promise<readonly string[]> {
+    const help = await this.run([command, '--help'])
+    return help.includes(option.replace(/=.*/, '')) ? [option] : []
+  }
+
   /** Runs any command of restic; answers what it has printed. */
-  async run(args: readonly string[], cwd?: string): Promise<string> {
+  async run(args: readonly string[], cwd?: string, variables: { readonly [name: string]: string } = {}): Promise<string> {
     const { files, repository, password, cacheDirectory, signal, isBackground = false } = this.#access
     // Always the same, so that what a killed daemon has left there goes with the next run.
     const temporary = join(cacheDirectory, 'tmp')
@@ -134,6 +166,7 @@ export class Restic {
         RESTIC_CACHE_DIR: cacheDirectory,
         TMPDIR: temporary,
         TZ: 'UTC',
+        ...variables,
       })
       const { status, stdout, stderr } = await runCommand(
         'setpriv',
@@ -180,6 +213,8 @@ function complaintIn(line: string): string {
 function reasonOf(status: number, stderr: string): string {
   if (status === notFound) return 'this machine has no restic: install it there (apt install restic)'
   if (status >= firstBySignal) return `restic was ended by signal ${status - firstBySignal}, perhaps for want of memory`
+  if (stderr.includes('unsupported repository version'))
+    return 'the restic of this machine is too old for this copy: use another machine, or install restic 0.14 or later'
   const said = stderr.trim().split('\n').slice(0, 3).map(complaintIn).join('; ').slice(0, reasonChars)
   return status === incomplete ? `restic cannot read all files: ${said}` : `restic says: ${said}`
 }

@@ -4,7 +4,7 @@ import { timeMs } from '../../objects/times.ts'
 import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
 import { keptUnusedMs } from '../model/expiry.ts'
 import type { CopyFailure, CopyRecord, Repository, Snapshot } from '../model/record.ts'
-import { keptDamaged, reasonChars } from '../limits.ts'
+import { keptDamaged, keptSupersededMs, reasonChars } from '../limits.ts'
 import type { RepositoryAddress } from '../repositories.ts'
 import { thinned } from './thinning.ts'
 
@@ -71,8 +71,9 @@ export function tidied(record: CopyRecord, assignment: CopyAssignment, nowMs: nu
   const isServed = receivers.some(hasCopy) && assignment.holders.every(hasCopy)
 
   function retired(repository: Repository): Repository {
-    const { holder, damage, retiredAt } = repository
-    const isReplaced = receivers.includes(holder) ? damage !== undefined && hasCopy(holder) : isServed
+    const { holder, retiredAt } = repository
+    const isCurrent = repository === currentAt(record.repositories, holder)
+    const isReplaced = receivers.includes(holder) ? !isCurrent && hasCopy(holder) : isServed
     const sinceMs = Math.min(nowMs, timeMs(retiredAt) ?? nowMs)
     return { ...repository, retiredAt: isReplaced ? timestamp(sinceMs) : undefined }
   }
@@ -88,7 +89,8 @@ export function tidied(record: CopyRecord, assignment: CopyAssignment, nowMs: nu
     const laterDamaged = record.repositories
       .slice(index + 1)
       .filter((one) => one.holder === holder && one.damage !== undefined)
-    return laterDamaged.length < keptDamaged && nowMs - (timeMs(retiredAt) ?? nowMs) < keptUnusedMs
+    const keptMs = damage === undefined && receivers.includes(holder) ? keptSupersededMs : keptUnusedMs
+    return laterDamaged.length < keptDamaged && nowMs - (timeMs(retiredAt) ?? nowMs) < keptMs
   }
 
   return {

@@ -9,10 +9,12 @@ import type { Instant } from '../../kubelet/volumes/instant/types.ts'
 import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
 import { copyWithData } from '../model/copies.ts'
 import { placeSecretOf, repositoryName } from '../model/names.ts'
+import { portableFormat } from '../model/record.ts'
 import { requestsOf, tagOf } from '../model/requests.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { copyDamaged, notCopied, resticFailed } from '../errors.ts'
 import { cutBackFromTries, hookTimeoutMs } from '../limits.ts'
+import { afterReading, isReadDue } from '../reading/plan.ts'
 import { Draft } from './draft.ts'
 import { inventoryOf, verify } from './inventory.ts'
 import type { Delivery } from './plan.ts'
@@ -27,6 +29,9 @@ import { keepUp } from './upkeep.ts'
  */
 export const isCopiedOften = ({ everyMs, requests }: CopyAssignment): boolean =>
   everyMs !== undefined || requests.some(({ to = '' }) => placeSecretOf(to) === undefined)
+
+/** A copy that is requested for a peer is a move's, whose Pod may be stopped. */
+const isForMove = ({ holder, tags }: Delivery): boolean => tags.length > 0 && placeSecretOf(holder) === undefined
 
 export class Round {
   readonly #deps: RoundDeps
@@ -54,6 +59,7 @@ export class Round {
     ready.sort((a, b) => Number(draft.newest(a) === undefined) - Number(draft.newest(b) === undefined))
     if (ready.length > 0) await this.#trying(ready, () => this.#deliver(ready))
     for (const destination of ready) this.#cutBackIfFull(destination)
+    for (const destination of ready) await this.#haveRead(destination)
     await draft.write()
     for (const destination of ready) await keepUp(destination, draft, this.#order, this.#deps.clock.wallMs())
     await draft.write()
@@ -79,21 +85,46 @@ export class Round {
         await draft.damaged(destination, error.message)
         destination = await this.#open(delivery, next)
       }
-      await destination.files.removeAll(destination.repository)
-      await destination.restic.init()
-      destination.learnt.inventory = new Map()
+      await this.#begin(destination)
+    }
+    if (assignment.needsPortable === true && (await this.#formatOf(destination)) !== portableFormat) {
+      destination = await this.#open(delivery, next)
+      await this.#begin(destination)
     }
     const { checkedAt = timestamp(this.#deps.clock.wallMs()) } = draft.repository(destination)
     draft.change(destination, { checkedAt })
     return destination
   }
 
+  async #begin(destination: Destination): Promise<void> {
+    await destination.files.removeAll(destination.repository)
+    await destination.restic.init()
+    destination.learnt.inventory = new Map()
+    this.#draft.change(destination, { format: portableFormat })
+  }
+
+  async #formatOf(destination: Destination): Promise<number | undefined> {
+    const format = this.#draft.repository(destination).format ?? (await destination.restic.format())
+    this.#draft.change(destination, { format })
+    return format
+  }
+
+  /** Has another machine read the copy of this round, if that is due. A move reads its copy itself. */
+  async #haveRead(destination: Destination): Promise<void> {
+    const { readers, clock } = this.#deps
+    const { holder, repository } = destination
+    const before = this.#draft.repository(destination)
+    const newest = before.snapshots.at(-1)
+    if (newest?.round !== this.#draft.record.round || isForMove(destination) || !isReadDue(before, clock.wallMs())) return
+    const outcomes = await readers.ask({ holder, repository, id: newest.id }, this.#order.signal)
+    this.#draft.change(destination, afterReading(before, newest.id, outcomes, clock.wallMs()))
+  }
+
   async #open(delivery: Delivery, repository: string): Promise<Destination> {
     const { learnt, signal } = this.#order
     const known = learnt.get(repository) ?? {}
     learnt.set(repository, known)
-    // A copy that is requested for a peer is a move's, whose Pod may be stopped.
-    const isBackground = delivery.tags.length === 0 || placeSecretOf(delivery.holder) !== undefined
+    const isBackground = !isForMove(delivery)
     const open = await this.#deps.repositories.open(
       this.#name,
       { holder: delivery.holder, repository },

@@ -6,6 +6,7 @@ import type { EventRecorder } from '../../client/event-recorder.ts'
 import type { VolumeInstants } from '../../kubelet/volumes/instant/types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { CopyAssignment } from '../model/assignment.ts'
+import type { Readers } from '../reading/readers.ts'
 import type { OpenRepository, Repositories } from '../repositories.ts'
 import type { Inventory } from './inventory.ts'
 import type { Delivery } from './plan.ts'
@@ -17,6 +18,7 @@ export interface RoundDeps {
   readonly logger: Logger
   readonly recorder: EventRecorder
   readonly repositories: Repositories
+  readonly readers: Pick<Readers, 'ask'>
   readonly instants: Pick<VolumeInstants, 'use' | 'whenUnused' | 'forget'>
   readonly volumesDirectory: string
   /** As `fingerprintOf`. */

@@ -35,6 +35,8 @@ export interface AgentDeps {
   readonly place?: () => NodePlace
   /** Adds what only the daemon knows of the machine. */
   readonly amendNode?: (status: NodeStatus, old: NodeStatus | undefined) => NodeStatus
+  /** Further annotations of the Node. */
+  readonly annotations?: () => { readonly [name: string]: string }
   /** What device plugins bring to the machine. */
   readonly devices: () => DeviceAmounts
   /** What the machine has left, and is short of. */
@@ -259,7 +261,7 @@ export class NodeAgent {
   #missingMetadata(node: Node, { machine, place }: NodeFacts): object | undefined {
     const placed = placeMetadata(node, place)
     const labels = { ...nodeLabels(this.#options, machine), ...placed.labels }
-    const annotations = { ...nodeAnnotations(this.#options), ...placed.annotations }
+    const annotations = { ...nodeAnnotations(this.#options), ...placed.annotations, ...this.#deps.annotations?.() }
     const isMissing = Object.entries(labels).some(([name, value]) => (node.metadata.labels?.[name] ?? null) !== value)
       || Object.entries(annotations).some(([name, value]) => (node.metadata.annotations?.[name] ?? null) !== value)
     return isMissing ? { labels, annotations } : undefined

@@ -7,7 +7,8 @@ import { killedStatus } from '../../platform/standing-shells.ts'
 import { pathFailed } from '../errors.ts'
 import { pathTimeoutMs } from '../limits.ts'
 
-const missing = /: (No such file or directory|Not a directory)\n?$/
+/** These programs end with status 1 whatever has failed, so only the C library's words tell. uutils adds the number. */
+const missing = /: (No such file or directory|Not a directory)( \(os error \d+\))?\n?$/
 
 /** What the program says of the path; undefined if the path leads to nothing. Rejects with pathFailed. */
 async function ask(
@@ -15,8 +16,7 @@ async function ask(
   [program = '', ...args]: readonly string[],
   timeoutMs = pathTimeoutMs,
 ): Promise<string | undefined> {
-  // In the C locale: what is missing is known by its words alone.
-  const { status, stdout, stderr } = await runCommand('env', ['LC_ALL=C', program, ...args, '--', path], { timeoutMs })
+  const { status, stdout, stderr } = await runCommand(program, [...args, '--', path], { timeoutMs })
   if (status === 0) return stdout
   if (missing.test(stderr)) return undefined
   const words = stderr.trim()

@@ -1,7 +1,7 @@
 // How the copies of a volume stand, for `status`, `doctor`, metrics and the dashboard. Pure.
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
-import { assignmentOf, type Copy, holderWords, newestCopy, recordOf, repositoriesOf } from '../../copies/api.ts'
+import { assignmentOf, copiesOf, type Copy, holderWords, recordOf, repositoriesOf } from '../../copies/api.ts'
 
 /** A copy is overdue when it is older than two intervals and this, which leaves time for a round and a reboot. */
 const overdueGraceMs = 600_000
@@ -10,6 +10,7 @@ const overdueGraceMs = 600_000
 export interface CopyHealth {
   readonly everyMs: number
   readonly holders: readonly string[]
+  /** The newest good one: it is not damaged, and its trial read has not failed. */
   readonly newest: Copy | undefined
   /** Of the newest copy; 0 for one whose time lies in the future. */
   readonly ageMs: number | undefined
@@ -26,7 +27,10 @@ export function copyHealthOf(volume: PersistentVolume, nowMs: number): CopyHealt
   const assignment = assignmentOf(volume)
   if (assignment?.everyMs === undefined) return undefined
   const { everyMs, holders, since, lack } = assignment
-  const newest = newestCopy(volume)
+  const unread = repositoriesOf(volume).filter(({ readFailure }) => readFailure !== undefined)
+  const newest = copiesOf(volume).find(
+    ({ damage, repository }) => damage === undefined && !unread.some(({ name }) => name === repository),
+  )
   const ageOf = (at: string | undefined): number => Math.max(0, nowMs - (timeMs(at) ?? nowMs))
   const ageMs = newest === undefined ? undefined : ageOf(newest.at)
   const isOverdue = Math.min(ageMs ?? Number.POSITIVE_INFINITY, ageOf(since)) > 2 * everyMs + overdueGraceMs
@@ -36,6 +40,9 @@ export function copyHealthOf(volume: PersistentVolume, nowMs: number): CopyHealt
   const damaged = repositoriesOf(volume)
     .filter(({ damage, retiredAt }) => damage !== undefined && retiredAt === undefined)
     .map(({ holder, damage }) => `the copy that ${holderWords(holder)} holds is damaged, and is made anew: ${damage}`)
+  const unproven = unread
+    .filter(({ retiredAt }) => retiredAt === undefined)
+    .map(({ holder, readFailure }) => `the copy that ${holderWords(holder)} holds does not count: ${readFailure}`)
   const alone = holders.length === 0 ? [lack ?? 'nobody can hold a copy'] : []
-  return { everyMs, holders, newest, ageMs, isOverdue, problems: [...alone, ...failed, ...damaged], lack }
+  return { everyMs, holders, newest, ageMs, isOverdue, problems: [...alone, ...failed, ...damaged, ...unproven], lack }
 }

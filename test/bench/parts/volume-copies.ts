@@ -110,6 +110,8 @@ function roundsOf(bench: InstantBench, home: string, onFrozen: (frozenMs: number
     logger: silentLogger,
     recorder: { event: () => undefined },
     fingerprint: fingerprintOf,
+    // The trial read is another machine's work.
+    readers: { ask: async () => [] },
   }
   const order = {
     assignment,

@@ -3,7 +3,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
 import type { Secret } from '../../../node/objects/generated/core-v1.ts'
-import { newestCopy } from '../../../node/copies/model/copies.ts'
+import { newestCopy, repositoriesOf } from '../../../node/copies/model/copies.ts'
 import { copyHealthOf } from '../../../node/why/volumes/copy-health.ts'
 import { keyField, keyOfRepository, keySecretName } from '../../../node/copies/model/names.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'
@@ -43,6 +43,7 @@ describe('e2e / unattended / copies', function () {
     const copy = await eventually('its copy', async () => newestCopy(await notes.volume()), 60_000)
     equal(copy.bytes, 'dumped\n'.length)
     deepEqual(copyHealthOf(await notes.volume(), Date.now())?.problems, [])
+    equal(repositoriesOf(await notes.volume())[0]?.lastRead?.by, copy.holder)
   })
 
   it('keeps the copies of a full peer on the others, and a guest has neither their text nor their key', async () => {
@@ -64,6 +65,13 @@ describe('e2e / unattended / copies', function () {
       'system:nodes',
     ])
     match(asked.stderr, /no relationship found/)
+  })
+
+  it('has a full peer read the copy on the guest, and knows the restic of every machine', async () => {
+    const isRead = async (): Promise<boolean> => repositoriesOf(await ledger.volume()).every(({ lastRead }) => lastRead?.by === 'peer-2')
+    await eventually('both trial reads', isRead, 60_000)
+    const report = async (): Promise<string> => (await cluster.kubectl.run(['get', 'node', guest, '-o', 'json'])).stdout
+    await eventually('the programs of the guest', async () => /,restic=\d/.test(await report()), 60_000)
   })
 
   it('lets that claim come back on the guest, which then sends its copies to the full peers', async () => {

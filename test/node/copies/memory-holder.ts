@@ -5,7 +5,7 @@ import { Restic } from '../../../node/copies/restic/restic.ts'
 
 /** Repositories whose files have names and sizes, and no content. */
 export class MemoryHolder implements RepositoryFiles {
-  /** Sizes by `REPOSITORY/KIND/NAME`. */
+  /** Sizes by `REPOSITORY/KIND/NAME`. That of `config` stands for the format. */
   readonly files = new Map<string, number>()
 
   async repositories(): Promise<readonly string[]> {
@@ -69,6 +69,11 @@ export class MemoryRestic extends Restic {
   override async init(): Promise<void> {
     this.#holder.files.set(`${this.#repository}/config/`, 1)
     this.#onCall('init')
+  }
+
+  override async format(): Promise<number | undefined> {
+    this.#onCall('format')
+    return this.#holder.files.get(`${this.#repository}/config/`)
   }
 
   override async backup(): ReturnType<Restic['backup']> {

@@ -49,6 +49,7 @@ export class CopiesBench {
       logger: silentLogger,
       recorder: { event: (_about, _type, reason, message) => void this.events.push(`${reason}: ${message}`) },
       repositories: new Repositories({ client, holders, cacheDirectory: join(this.directory, 'cache') }),
+      readers: { ask: async () => [] },
       volumesDirectory: join(this.directory, 'volumes'),
       fingerprint: (folder, signal) => fingerprintOf(folder, signal, 0),
       instants: {

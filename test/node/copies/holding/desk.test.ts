@@ -105,7 +105,8 @@ describe('copies / holding / desk', () => {
         address,
         makeRoom: () => Promise.resolve(false),
       })
-      const desk = new Desk({ self, holders, isFullPeer, volumes: () => (isFullPeer(self) ? volumes : []) })
+      const readers = { read: async ({ id }: { readonly id: string }) => `${self} has tried ${id}` }
+      const desk = new Desk({ self, readers, holders, isFullPeer, volumes: () => (isFullPeer(self) ? volumes : []) })
       const server = createServer(
         { cert: certificates.server.certificate, key: certificates.server.key, ca, requestCert: true },
         (request, response) => {
@@ -139,6 +140,14 @@ describe('copies / holding / desk', () => {
     deepEqual([await files.size(foreign, file), await files.read(foreign, file)], [undefined, undefined])
     await files.removeAll(foreign)
     deepEqual(await files.repositories(), [])
+  })
+
+  it('reads a copy on trial for a full peer, and for no guest whose volume it is not', async () => {
+    const ask = (machine: string, id: string): Promise<string | undefined> =>
+      required(machines.get(machine), machine).askToRead('full', { holder: 'full', repository: foreign, id }, new AbortController().signal)
+    equal(await ask('other', 'abcdef12'), 'full has tried abcdef12')
+    equal(await ask('other', 'latest'), undefined)
+    await rejects(ask('guest', 'abcdef12'), /no repository of its volumes/)
   })
 
   it('keeps no file that was changed or cut off on its way, and lets none replace a good one', async () => {

@@ -66,7 +66,7 @@ describe('copies / restic / restic', () => {
   })
 
   it('passes on failures, and removes its temporary files', async () => {
-    const restic = running('case "$*" in *--help) ;; *) exit 1 ;; esac')
+    const restic = running('case "$*" in *--help | *snapshots*) ;; *) exit 1 ;; esac')
     await rejects(restic.init(), resticFailed.is)
     await rejects(restic.restore(id, home), resticFailed.is)
     await rejects(restic.forget([id]), resticFailed.is)
@@ -79,6 +79,17 @@ describe('copies / restic / restic', () => {
       await running('').prune(isFull)
       equal(lastArguments().includes('--max-repack-size=0'), isFull)
     }
+  })
+
+  it('asks for format 1 if this version of restic has a choice', async () => {
+    for (const help of ['--repository-version', '']) {
+      await running(`echo ${help}`).init()
+      equal(lastArguments().includes('--repository-version=1'), help !== '')
+    }
+  })
+
+  it('fails a restore whose notes cannot be applied', async () => {
+    await rejects(running(`echo '[{"tags":["shoal-files-1:AAAA"]}]'`).restore(id, home), /header/)
   })
 
   it('restores sparse files only if this version of restic can', async () => {

@@ -11,6 +11,8 @@ import {
   pruneAtSnapshots,
   unreadableChecks,
 } from '../../../../node/copies/limits.ts'
+import type { ReadOutcome } from '../../../../node/copies/reading/plan.ts'
+import { copyHealthOf } from '../../../../node/why/volumes/copy-health.ts'
 import { Repositories } from '../../../../node/copies/repositories.ts'
 import { Round } from '../../../../node/copies/rounds/round.ts'
 import type { Learnt, RoundDeps } from '../../../../node/copies/rounds/types.ts'
@@ -19,7 +21,7 @@ import { ownCopiesOf } from '../../../../node/copies/model/copies.ts'
 import { type CopyRequest, requesting, tagOf } from '../../../../node/copies/model/requests.ts'
 import { MemoryHolder, MemoryRestic } from '../memory-holder.ts'
 import { CopiesBench } from '../../../support/copies/bench.ts'
-import { dayMs, makeAssignment, minuteMs } from '../../../support/copies/fixtures.ts'
+import { dayMs, makeAssignment, minuteMs, testKey } from '../../../support/copies/fixtures.ts'
 
 const damaged = copyDamaged.make({ reason: 'a pack is missing' })
 const unreachable = holderFailed.make({ reason: 'no answer' })
@@ -38,6 +40,8 @@ describe('copies / rounds / guards', () => {
     readonly laterMs?: number
     readonly fingerprint?: string
     readonly bytes?: number
+    /** What a trial read comes to. */
+    readonly read?: ReadOutcome
     /** By the names in `calls`: a failure, or what else happens at that moment. */
     readonly on?: { readonly [call: string]: Error | (() => void) }
   }
@@ -46,6 +50,7 @@ describe('copies / rounds / guards', () => {
     laterMs = 1000,
     fingerprint,
     bytes = 1000,
+    read,
     on = {},
     ...fields
   }: Circumstances = {}): Promise<void> {
@@ -71,6 +76,13 @@ describe('copies / rounds / guards', () => {
     const deps: RoundDeps = {
       ...bench.deps,
       repositories,
+      readers: {
+        ask: async () => {
+          if (read === undefined) return []
+          called('trial read')
+          return [read]
+        },
+      },
       fingerprint: async () => fingerprint,
       instants: {
         ...instants,
@@ -117,6 +129,52 @@ describe('copies / rounds / guards', () => {
     abort = new AbortController()
   })
   afterEach(() => bench.remove())
+
+  describe('trial reads', () => {
+    const read: ReadOutcome = { kind: 'read', by: 'b' }
+    const unreached: ReadOutcome = { kind: 'unreached', by: 'b', reason: 'gone' }
+    const health = (): ReturnType<typeof copyHealthOf> => copyHealthOf(bench.volume, bench.api.clock.wallMs())
+
+    it('counts a copy as good only while another machine can read it', async () => {
+      await round({ read: unreached })
+      equal(health()?.newest, undefined)
+      await round({ read })
+      deepEqual(bench.record.repositories[0]?.lastRead, { by: 'b', at: bench.newest.at, snapshot: bench.newest.id })
+      await round({ read: unreached })
+      deepEqual([health()?.newest, health()?.problems], [bench.newest, []])
+      await round({ read: { kind: 'failed', by: 'b', reason: 'no restic' }, laterMs: dayMs })
+      deepEqual(health()?.problems, ['the copy that b holds does not count: b cannot read it: no restic'])
+      equal(health()?.isOverdue, true)
+    })
+
+    it('reads over the network once a day, and neither for a move nor without a new copy', async () => {
+      async function isRead(circumstances: Circumstances): Promise<boolean> {
+        await round({ read: { kind: 'read', by: 'c' }, ...circumstances })
+        return calls.includes('trial read')
+      }
+      equal(await isRead({ requests: [move] }), false)
+      equal(await isRead({ on: { 'b backup': unreachable } }), false)
+      equal(await isRead({}), true)
+      equal(await isRead({}), false)
+      equal(await isRead({ laterMs: dayMs }), true)
+      equal(await isRead({ holders: ['place:p'], requests: [{ by: 'backup', id: '1', to: 'place:p' }] }), true)
+    })
+  })
+
+  describe('formats', () => {
+    const formats = (): (number | undefined)[] => bench.record.repositories.map(({ format }) => format)
+
+    it('replaces format 2 only if a machine needs that, and keeps its history for four weeks', async () => {
+      holders.b.files.set(`${testKey}-1-0/config/`, 2)
+      await round()
+      deepEqual(formats(), [undefined])
+      await round({ needsPortable: true })
+      await round({ needsPortable: true, laterMs: 27 * dayMs })
+      deepEqual([formats(), recorded().length, calls.includes('b format')], [[2, 1], 3, false])
+      await round({ needsPortable: true, laterMs: 2 * dayMs })
+      deepEqual(formats(), [1])
+    })
+  })
 
   describe('verifying', () => {
     it('records no copy whose snapshot has not arrived', async () => {

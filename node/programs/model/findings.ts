@@ -1,0 +1,48 @@
+// What `shoal doctor` says of programs that are missing or too old, and its list of their versions. Pure.
+import type { DoctorReport } from '../../base/control.ts'
+import { type Package, packages } from './catalog.ts'
+import { isOlder, unnumbered } from './versions.ts'
+
+type Machines = NonNullable<DoctorReport['programs']>
+
+/** Further machines are only counted. */
+const maxNamed = 3
+
+/** `a, b, c and 4 more`. */
+export function someNames(names: readonly string[]): string {
+  const named = names.slice(0, maxNamed).join(', ')
+  return names.length > maxNamed ? `${named} and ${names.length - maxNamed} more` : named
+}
+
+function problemOf({ name, minimum = '0', isOptional }: Package, version: string | undefined): string | undefined {
+  if (version === undefined) return isOptional === true ? undefined : `${name} is missing or incomplete`
+  if (version === unnumbered.busyBox) return `${name} is replaced by BusyBox`
+  if (version === unnumbered.failing) return isOptional === true ? undefined : `${name} does not run`
+  return isOlder(version, minimum) ? `${name} ${version} is older than ${minimum}` : undefined
+}
+
+const byVersion = (machines: Machines, { name }: Package): readonly (readonly [string | undefined, string])[] =>
+  [...Map.groupBy(machines, ({ versions }) => versions[name])].map(([version, some]) => [
+    version,
+    someNames(some.map(({ machine }) => machine)),
+  ])
+
+/** One warning for each problem, with the machines that have it. */
+export const programFindings = (machines: Machines): DoctorReport['findings'] =>
+  packages.flatMap((one) =>
+    byVersion(machines, one).flatMap(([version, names]) => {
+      const problem = problemOf(one, version)
+      if (problem === undefined) return []
+      const remedy = `Install or upgrade it there: apt install ${one.name}`
+      return [{ level: 'warning' as const, text: `${names}: ${problem}, and is needed for ${one.neededFor}. ${remedy}` }]
+    }),
+  )
+
+/** Each package that some machine has, with its versions. Machines are named where they differ. */
+export const versionPhrases = (machines: Machines): readonly string[] =>
+  packages.flatMap((one) => {
+    const groups = byVersion(machines, one)
+    if (groups.every(([version]) => version === undefined)) return []
+    const versions = groups.map(([version = 'missing', names]) => (groups.length > 1 ? `${version} (${names})` : version))
+    return [`${one.name} ${versions.join(' / ')}`]
+  })

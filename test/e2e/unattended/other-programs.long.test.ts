@@ -1,0 +1,110 @@
+// Shoal with other versions of its programs than this machine has: restic from before format 2 beside later ones, and
+// uutils in place of GNU's coreutils.
+import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readdirSync, readlinkSync, rmSync, statSync, symlinkSync } from 'node:fs'
+import { mkdir, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { persistentVolumes } from '../../../node/client/resource-types.ts'
+import { unpack } from '../../../node/copies/filling/unpacking.ts'
+import { assignmentAnnotation } from '../../../node/copies/model/assignment.ts'
+import type { Copy } from '../../../node/copies/model/copies.ts'
+import { repositoryName } from '../../../node/copies/model/names.ts'
+import { storedText } from '../../../node/copies/model/stored.ts'
+import { Readers } from '../../../node/copies/reading/readers.ts'
+import { packages } from '../../../node/programs/model/catalog.ts'
+import { CopiesBench } from '../../support/copies/bench.ts'
+import { makeAssignment, minuteMs, testKey } from '../../support/copies/fixtures.ts'
+
+const root = join(import.meta.dirname, '../../..')
+const machinesPath = process.env['PATH'] ?? ''
+const { signal } = new AbortController()
+const programsOf = (release: string, name: string): string =>
+  join(execFileSync(join(root, 'test/later-package.sh'), [release, name], { encoding: 'utf8' }).trim(), 'usr/bin')
+
+function useRestic(release: string): void {
+  process.env['PATH'] = `${programsOf(release, 'restic')}:${machinesPath}`
+}
+
+describe('e2e / unattended / other versions of restic', function () {
+  this.timeout(400_000)
+  let bench: CopiesBench
+  beforeEach(() => {
+    bench = new CopiesBench()
+    const script = String.raw`ln -s "$(printf 'caf\351')" link; truncate -s 20M sparse; echo end >> sparse`
+    execFileSync('sh', ['-ec', script], { cwd: bench.folder })
+  })
+  afterEach(() => {
+    process.env['PATH'] = machinesPath
+    bench.remove()
+  })
+
+  function read(copy: Copy): Promise<string> {
+    const holders = { fullPeersAlive: () => [], askToRead: async () => undefined }
+    return new Readers({ self: 'b', holders, repositories: bench.deps.repositories }).read(copy, 'a', signal)
+  }
+
+  async function fill(copy: Copy, held?: Copy): Promise<string> {
+    const { restic } = await bench.deps.repositories.open('moved', copy, signal)
+    const [folder, workshop] = [join(bench.directory, 'moved'), join(bench.directory, 'work')]
+    const folders = { make: mkdir, remove: (path: string) => rm(path, { recursive: true, force: true }), workshop: String }
+    await unpack(folders, bench.api.clock, { restic, copy, held, folder, workshop, signal, report: () => {} })
+    return folder
+  }
+
+  for (const [from, to] of [['trixie', 'bullseye'], ['bullseye', 'bookworm'], ['bookworm', 'forky']] as const) {
+    it(`moves a volume with its links and holes in two passes from ${from} to ${to}`, async () => {
+      useRestic(from)
+      await bench.round()
+      const first = bench.newest
+      bench.write('later', 'text')
+      await bench.round(minuteMs)
+      useRestic(to)
+      equal(await read(bench.newest), '')
+      await fill(first)
+      const folder = await fill(bench.newest, first)
+      deepEqual(readdirSync(folder), ['later', 'link', 'sparse'])
+      equal(readlinkSync(join(folder, 'link'), 'latin1'), 'caf\u00E9')
+      ok(statSync(join(folder, 'sparse')).blocks < 2048)
+      execFileSync('cmp', [join(folder, 'sparse'), join(bench.folder, 'sparse')])
+      match(await read({ ...first, id: 'a'.repeat(12) }), /missing|restic says/)
+      for (const file of bench.filesOf(first, 'data')) rmSync(file)
+      match(await read(first), /is missing/)
+    })
+  }
+
+  it('replaces a repository in format 2 once a machine cannot read it, and keeps its copies', async () => {
+    useRestic('bookworm')
+    const { restic } = await bench.deps.repositories.open('v', { holder: 'b', repository: repositoryName(testKey, 1) }, signal)
+    await restic.run(['init'])
+    await bench.round()
+    const compressed = bench.newest
+    const annotations = { [assignmentAnnotation]: storedText(makeAssignment({ needsPortable: true })) }
+    await bench.deps.client.resource(persistentVolumes).patch('v', undefined, { metadata: { annotations } })
+    await bench.round(minuteMs)
+    deepEqual(bench.record.repositories.map(({ format }) => format), [2, 1])
+    equal(await read(compressed), '')
+    useRestic('bullseye')
+    match(await read(compressed), /too old for this copy/)
+    equal(await read(bench.newest), '')
+  })
+})
+
+describe('e2e / unattended / uutils', function () {
+  this.timeout(400_000)
+
+  it('passes the tests of what calls coreutils', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'shoal-uutils-'))
+    const program = join(programsOf('bookworm', 'rust-coreutils'), 'coreutils')
+    for (const name of packages.find((one) => one.name === 'coreutils')?.programs ?? []) symlinkSync(program, join(folder, name))
+    const tests = ['kubelet/volumes/guarded-paths', 'copies/restic/file-notes', 'copies/filling/unpacking']
+    try {
+      const env = { ...process.env, PATH: `${folder}:${machinesPath}` }
+      match(execFileSync('sh', ['-c', 'stat /nonexistent 2>&1 || :'], { env, encoding: 'utf8' }), /os error 2/)
+      execFileSync('mocha', tests.map((name) => `test/node/${name}.test.ts`), { cwd: root, env, stdio: 'inherit' })
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+  })
+})
