@@ -22,7 +22,11 @@ function formatFindings(nodes: readonly Node[], volumes: readonly PersistentVolu
 }
 
 /** With what the Nodes report. */
-export function withPrograms(report: DoctorReport, nodes: readonly Node[], volumes: readonly PersistentVolume[]): DoctorReport {
+export function withPrograms(
+  report: DoctorReport,
+  nodes: readonly Node[],
+  volumes: readonly PersistentVolume[],
+): DoctorReport {
   const programs = nodes.flatMap((node) => {
     const versions = versionsOf(node)
     return versions === undefined ? [] : [{ machine: nameOf(node), versions }]

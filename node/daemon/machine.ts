@@ -298,7 +298,11 @@ export async function runMachine(
     },
   )
   const copying = copyingOf(deps, options, api, kubelet)
-  const programs: ProgramReporter = new ProgramReporter({ clock, logger: logger.child('kubelet'), changed: () => kubelet.reportNode() })
+  const programs: ProgramReporter = new ProgramReporter({
+    clock,
+    logger: logger.child('kubelet'),
+    changed: () => kubelet.reportNode(),
+  })
   avoidOomKiller()
   await run(kubelet)
   await run(copying)

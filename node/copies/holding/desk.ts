@@ -1,10 +1,10 @@
 // Answers what other machines ask of the repositories that this one holds, and on a full peer also of those of other
 // holders, for guests. The kubelet's server has found out who asks.
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import type { CopyAddress } from '../model/copies.ts'
 import { keyOfRepository } from '../model/names.ts'
 import { holderFull, repositoryRefused } from '../errors.ts'
 import { guestFileLeastBytes, guestSizeFactor } from '../limits.ts'
-import type { Readers } from '../reading/readers.ts'
 import { fileKinds, type RepositoryFiles } from '../repository/files.ts'
 import { type Target, targetOf } from '../repository/rest-paths.ts'
 import { answerFailure, type Exchange, serveFiles } from '../repository/rest-server.ts'
@@ -14,7 +14,8 @@ import type { Holders } from './holders.ts'
 export interface DeskDeps {
   readonly self: string
   readonly holders: Pick<Holders, 'filesOf'>
-  readonly readers: Pick<Readers, 'read'>
+  /** As `Readers.read`. */
+  readonly readers: { read(copy: CopyAddress, asker: string, signal: AbortSignal): Promise<string> }
   readonly isFullPeer: (node: string) => boolean
   readonly volumes: () => readonly PersistentVolume[]
 }

@@ -111,7 +111,9 @@ async function digHoles(path: string, holeBytes: number, signal: AbortSignal): P
   if (holeBytes - presentHoleBytes < minHoleBytes) return
   // An argument cannot hold a name that is not UTF-8.
   await using handle = await open(bytesOf(path))
-  const { status, stderr } = await runCommand('sh', ['-c', digScript, `/proc/${process.pid}/fd/${handle.fd}`], { signal })
+  const { status, stderr } = await runCommand('sh', ['-c', digScript, `/proc/${process.pid}/fd/${handle.fd}`], {
+    signal,
+  })
   if (status !== 0) throw notCopied.make({ reason: `a sparse file cannot be restored: ${stderr.trim()}` })
 }
 
@@ -124,7 +126,8 @@ export async function repairFiles(target: string, tags: readonly string[], signa
   const root = await realpath(target, 'latin1')
   // A character beyond Latin-1 could turn into a slash after the path was checked.
   const pathOf = (name: string): string => bytesOf(`${root}/${name}`).toString('latin1')
-  for (const link of objectsIn(notes, 'links')) await repairLink(pathOf(stringIn(link, 'path')), stringIn(link, 'target'))
+  for (const link of objectsIn(notes, 'links'))
+    await repairLink(pathOf(stringIn(link, 'path')), stringIn(link, 'target'))
   for (const file of objectsIn(notes, 'sparse'))
     await digHoles(pathOf(stringIn(file, 'path')), numberIn(file, 'holeBytes') ?? 0, signal)
 }

@@ -153,7 +153,11 @@ export class Restic {
   }
 
   /** Runs any command of restic; answers what it has printed. */
-  async run(args: readonly string[], cwd?: string, variables: { readonly [name: string]: string } = {}): Promise<string> {
+  async run(
+    args: readonly string[],
+    cwd?: string,
+    variables: { readonly [name: string]: string } = {},
+  ): Promise<string> {
     const { files, repository, password, cacheDirectory, signal, isBackground = false } = this.#access
     // Always the same, so that what a killed daemon has left there goes with the next run.
     const temporary = join(cacheDirectory, 'tmp')

@@ -115,7 +115,8 @@ export class Round {
     const { holder, repository } = destination
     const before = this.#draft.repository(destination)
     const newest = before.snapshots.at(-1)
-    if (newest?.round !== this.#draft.record.round || isForMove(destination) || !isReadDue(before, clock.wallMs())) return
+    if (newest?.round !== this.#draft.record.round || isForMove(destination) || !isReadDue(before, clock.wallMs()))
+      return
     const outcomes = await readers.ask({ holder, repository, id: newest.id }, this.#order.signal)
     this.#draft.change(destination, afterReading(before, newest.id, outcomes, clock.wallMs()))
   }

@@ -39,9 +39,14 @@ export async function programAt(entry: URL, args: readonly string[]): Promise<Pr
 
 /** A new session has the usual weight whatever its nice values are (sched(7), autogroups). Only root may raise it. */
 const inBackground = `
-nice=$1 errors=$2; shift 2; cd /
+nice=$1; shift; cd /
 { echo "$nice" > /proc/self/autogroup; renice -n "$nice" $$; } > /dev/null 2>&1
-env -i "$@" < /dev/null > /dev/null 2>> "$errors" &
+exec env -i "$@"`
+
+/** This comes after `env`, which in some versions of uutils gives its program another process id than its own. */
+const printingPid = `
+unset PWD
+"$@" < /dev/null > /dev/null 2>> "$0" &
 echo $!`
 
 /**
@@ -50,6 +55,7 @@ echo $!`
  */
 export function startDetached({ executable, args, environment }: Program, errorFile: string): Promise<CommandResult> {
   const variables = Object.entries(environment).map(([name, value = '']) => `${name}=${value}`)
-  const shell = ['sh', '-c', inBackground, 'sh', String(getPriority()), errorFile]
-  return runCommand('setsid', ['--wait', ...shell, ...variables, executable, ...args])
+  const shell = ['sh', '-c', inBackground, 'sh', String(getPriority())]
+  const starter = ['/bin/sh', '-c', printingPid, errorFile]
+  return runCommand('setsid', ['--wait', ...shell, ...variables, ...starter, executable, ...args])
 }

@@ -40,7 +40,13 @@ export const packages: readonly Package[] = [
   { name: 'socat', programs: ['socat'], versionArgs: ['-V'], neededFor: 'graceful shutdowns', isOptional: true },
   { name: 'systemd', programs: ['systemctl'], neededFor: 'reboots', isOptional: true },
   { name: 'iptables', programs: ['iptables'], minimum: '1.8', neededFor: 'opening the firewall', isOptional: true },
-  { name: 'firewalld', programs: ['firewall-cmd'], versionArgs: 'none', neededFor: 'opening the firewall', isOptional: true },
+  {
+    name: 'firewalld',
+    programs: ['firewall-cmd'],
+    versionArgs: 'none',
+    neededFor: 'opening the firewall',
+    isOptional: true,
+  },
   { name: 'wireguard-tools', programs: ['wg'], minimum: '1.0', neededFor: 'the tunnel', isOptional: true },
   { name: 'wireguard-go', programs: ['wireguard-go|wireguard'], neededFor: 'the tunnel', isOptional: true },
   { name: 'natpmpc', programs: ['natpmpc'], versionArgs: 'none', neededFor: 'port mapping', isOptional: true },
@@ -48,6 +54,12 @@ export const packages: readonly Package[] = [
   { name: 'btrfs-progs', programs: ['btrfs'], neededFor: 'snapshots on btrfs', isOptional: true },
   { name: 'nfs-common', programs: ['mount.nfs'], versionArgs: ['-V'], neededFor: 'NFS volumes', isOptional: true },
   { name: 'open-iscsi', programs: ['iscsiadm'], neededFor: 'iSCSI volumes', isOptional: true },
-  { name: 'e2fsprogs', programs: ['dumpe2fs', 'mkfs.ext4'], versionArgs: ['-V'], neededFor: 'iSCSI volumes', isOptional: true },
+  {
+    name: 'e2fsprogs',
+    programs: ['dumpe2fs', 'mkfs.ext4'],
+    versionArgs: ['-V'],
+    neededFor: 'iSCSI volumes',
+    isOptional: true,
+  },
   { name: 'xfsprogs', programs: ['mkfs.xfs'], versionArgs: ['-V'], neededFor: 'iSCSI volumes', isOptional: true },
 ]

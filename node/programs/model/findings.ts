@@ -34,7 +34,9 @@ export const programFindings = (machines: Machines): DoctorReport['findings'] =>
       const problem = problemOf(one, version)
       if (problem === undefined) return []
       const remedy = `Install or upgrade it there: apt install ${one.name}`
-      return [{ level: 'warning' as const, text: `${names}: ${problem}, and is needed for ${one.neededFor}. ${remedy}` }]
+      return [
+        { level: 'warning' as const, text: `${names}: ${problem}, and is needed for ${one.neededFor}. ${remedy}` },
+      ]
     }),
   )
 
@@ -43,6 +45,8 @@ export const versionPhrases = (machines: Machines): readonly string[] =>
   packages.flatMap((one) => {
     const groups = byVersion(machines, one)
     if (groups.every(([version]) => version === undefined)) return []
-    const versions = groups.map(([version = 'missing', names]) => (groups.length > 1 ? `${version} (${names})` : version))
+    const versions = groups.map(([version = 'missing', names]) =>
+      groups.length > 1 ? `${version} (${names})` : version,
+    )
     return [`${one.name} ${versions.join(' / ')}`]
   })

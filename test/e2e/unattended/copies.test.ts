@@ -68,7 +68,8 @@ describe('e2e / unattended / copies', function () {
   })
 
   it('has a full peer read the copy on the guest, and knows the restic of every machine', async () => {
-    const isRead = async (): Promise<boolean> => repositoriesOf(await ledger.volume()).every(({ lastRead }) => lastRead?.by === 'peer-2')
+    const isRead = async (): Promise<boolean> =>
+      repositoriesOf(await ledger.volume()).every(({ lastRead }) => lastRead?.by === 'peer-2')
     await eventually('both trial reads', isRead, 60_000)
     const report = async (): Promise<string> => (await cluster.kubectl.run(['get', 'node', guest, '-o', 'json'])).stdout
     await eventually('the programs of the guest', async () => /,restic=\d/.test(await report()), 60_000)

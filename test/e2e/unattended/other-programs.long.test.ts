@@ -48,12 +48,20 @@ describe('e2e / unattended / other versions of restic', function () {
   async function fill(copy: Copy, held?: Copy): Promise<string> {
     const { restic } = await bench.deps.repositories.open('moved', copy, signal)
     const [folder, workshop] = [join(bench.directory, 'moved'), join(bench.directory, 'work')]
-    const folders = { make: mkdir, remove: (path: string) => rm(path, { recursive: true, force: true }), workshop: String }
+    const folders = {
+      make: mkdir,
+      remove: (path: string) => rm(path, { recursive: true, force: true }),
+      workshop: String,
+    }
     await unpack(folders, bench.api.clock, { restic, copy, held, folder, workshop, signal, report: () => {} })
     return folder
   }
 
-  for (const [from, to] of [['trixie', 'bullseye'], ['bullseye', 'bookworm'], ['bookworm', 'forky']] as const) {
+  for (const [from, to] of [
+    ['trixie', 'bullseye'],
+    ['bullseye', 'bookworm'],
+    ['bookworm', 'forky'],
+  ] as const) {
     it(`moves a volume with its links and holes in two passes from ${from} to ${to}`, async () => {
       useRestic(from)
       await bench.round()
@@ -76,14 +84,21 @@ describe('e2e / unattended / other versions of restic', function () {
 
   it('replaces a repository in format 2 once a machine cannot read it, and keeps its copies', async () => {
     useRestic('bookworm')
-    const { restic } = await bench.deps.repositories.open('v', { holder: 'b', repository: repositoryName(testKey, 1) }, signal)
+    const { restic } = await bench.deps.repositories.open(
+      'v',
+      { holder: 'b', repository: repositoryName(testKey, 1) },
+      signal,
+    )
     await restic.run(['init'])
     await bench.round()
     const compressed = bench.newest
     const annotations = { [assignmentAnnotation]: storedText(makeAssignment({ needsPortable: true })) }
     await bench.deps.client.resource(persistentVolumes).patch('v', undefined, { metadata: { annotations } })
     await bench.round(minuteMs)
-    deepEqual(bench.record.repositories.map(({ format }) => format), [2, 1])
+    deepEqual(
+      bench.record.repositories.map(({ format }) => format),
+      [2, 1],
+    )
     equal(await read(compressed), '')
     useRestic('bullseye')
     match(await read(compressed), /too old for this copy/)
@@ -97,12 +112,22 @@ describe('e2e / unattended / uutils', function () {
   it('passes the tests of what calls coreutils', () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-uutils-'))
     const program = join(programsOf('bookworm', 'rust-coreutils'), 'coreutils')
-    for (const name of packages.find((one) => one.name === 'coreutils')?.programs ?? []) symlinkSync(program, join(folder, name))
-    const tests = ['kubelet/volumes/guarded-paths', 'copies/restic/file-notes', 'copies/filling/unpacking']
+    for (const name of packages.find((one) => one.name === 'coreutils')?.programs ?? [])
+      symlinkSync(program, join(folder, name))
+    const tests = [
+      'platform/detached/start',
+      'kubelet/volumes/guarded-paths',
+      'copies/restic/file-notes',
+      'copies/filling/unpacking',
+    ]
     try {
       const env = { ...process.env, PATH: `${folder}:${machinesPath}` }
       match(execFileSync('sh', ['-c', 'stat /nonexistent 2>&1 || :'], { env, encoding: 'utf8' }), /os error 2/)
-      execFileSync('mocha', tests.map((name) => `test/node/${name}.test.ts`), { cwd: root, env, stdio: 'inherit' })
+      execFileSync(
+        'mocha',
+        tests.map((name) => `test/node/${name}.test.ts`),
+        { cwd: root, env, stdio: 'inherit' },
+      )
     } finally {
       rmSync(folder, { recursive: true })
     }

@@ -14,8 +14,12 @@ import { isOlder, versionIn, type Versions, versionsOf, versionsText } from '../
 import { surveyPrograms } from '../../../node/programs/survey.ts'
 import { copiedVolume, makeAssignment, makeRepository, makeSnapshot } from '../../support/copies/fixtures.ts'
 
-const annotated = (name: string, value: string): Node => ({ metadata: { name, annotations: { 'shoal.dev/programs': value } } })
-const needed = Object.fromEntries(packages.filter(({ isOptional }) => isOptional !== true).map(({ name }) => [name, '99']))
+const annotated = (name: string, value: string): Node => ({
+  metadata: { name, annotations: { 'shoal.dev/programs': value } },
+})
+const needed = Object.fromEntries(
+  packages.filter(({ isOptional }) => isOptional !== true).map(({ name }) => [name, '99']),
+)
 const nodeWith = (name: string, versions: Versions): Node => annotated(name, versionsText({ ...needed, ...versions }))
 const findings = (nodes: readonly Node[], volumes: readonly PersistentVolume[] = []): string[] =>
   withPrograms({ findings: [], views: [] }, nodes, volumes).findings.map((finding) => finding.text)
@@ -42,7 +46,10 @@ describe('programs', () => {
       'BusyBox v1.35.0 multi-call binary.': 'BusyBox',
     }))
       equal(versionIn(output, 0), version)
-    deepEqual(['0.9.6', '0.12', '0.12.1', '1.0', 'installed'].filter((one) => isOlder(one, '0.12')), ['0.9.6'])
+    deepEqual(
+      ['0.9.6', '0.12', '0.12.1', '1.0', 'installed'].filter((one) => isOlder(one, '0.12')),
+      ['0.9.6'],
+    )
   })
 
   it('reads version 1 of the annotation, without what is no version', () => {
@@ -68,19 +75,28 @@ describe('programs', () => {
 
   it('names the machines whose programs do not do, and not those of older daemons', () => {
     const old = { restic: '0.11.0' }
-    const nodes = [nodeWith('a', old), nodeWith('b', { ...old, rsync: '', tar: 'BusyBox' }), { metadata: { name: 'c' } }]
-    deepEqual(findings(nodes).map((one) => one.split(', and')[0]), [
-      'a, b: restic 0.11.0 is older than 0.12',
-      'b: rsync is missing or incomplete',
-      'b: tar is replaced by BusyBox',
-    ])
-    const machines = [{ machine: 'a', versions: { ...old, tar: '1.34' } }, { machine: 'b', versions: { tar: '1.34' } }]
+    const nodes = [
+      nodeWith('a', old),
+      nodeWith('b', { ...old, rsync: '', tar: 'BusyBox' }),
+      { metadata: { name: 'c' } },
+    ]
+    deepEqual(
+      findings(nodes).map((one) => one.split(', and')[0]),
+      ['a, b: restic 0.11.0 is older than 0.12', 'b: rsync is missing or incomplete', 'b: tar is replaced by BusyBox'],
+    )
+    const machines = [
+      { machine: 'a', versions: { ...old, tar: '1.34' } },
+      { machine: 'b', versions: { tar: '1.34' } },
+    ]
     deepEqual(versionPhrases(machines), ['restic 0.11.0 (a) / missing (b)', 'tar 1.34'])
   })
 
   it('says beforehand which machine cannot read which copies', () => {
     const volumeIn = (format?: number): PersistentVolume =>
-      copiedVolume({ assignment: makeAssignment(), record: { repositories: [makeRepository('b', [makeSnapshot(1)], { format })] } })
+      copiedVolume({
+        assignment: makeAssignment(),
+        record: { repositories: [makeRepository('b', [makeSnapshot(1)], { format })] },
+      })
     const old = nodeWith('b', { restic: '0.12.1' })
     match(findings([old], [volumeIn()]).join(), /^b: restic before 0.14 cannot read the copies of default\/data/)
     deepEqual(findings([old], [volumeIn(1)]), [])

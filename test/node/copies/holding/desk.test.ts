@@ -144,7 +144,11 @@ describe('copies / holding / desk', () => {
 
   it('reads a copy on trial for a full peer, and for no guest whose volume it is not', async () => {
     const ask = (machine: string, id: string): Promise<string | undefined> =>
-      required(machines.get(machine), machine).askToRead('full', { holder: 'full', repository: foreign, id }, new AbortController().signal)
+      required(machines.get(machine), machine).askToRead(
+        'full',
+        { holder: 'full', repository: foreign, id },
+        new AbortController().signal,
+      )
     equal(await ask('other', 'abcdef12'), 'full has tried abcdef12')
     equal(await ask('other', 'latest'), undefined)
     await rejects(ask('guest', 'abcdef12'), /no repository of its volumes/)

@@ -63,13 +63,13 @@ describe('copies / holding / rights', () => {
     ['a guest that has finished filling', former, {}, ''],
   ] as const) {
     it('lets a guest have only its own copies read, which removes nothing', async () => {
-    holder.files.set(`${testKey}-1/config/`, 1)
-    equal(await status('POST', `${former}/read/abcdef12`), 403)
-    equal(await status('DELETE', `${testKey}-1/read/abcdef12`), 200)
-    equal(holder.files.size, 1)
-  })
+      holder.files.set(`${testKey}-1/config/`, 1)
+      equal(await status('POST', `${former}/read/abcdef12`), 403)
+      equal(await status('DELETE', `${testKey}-1/read/abcdef12`), 200)
+      equal(holder.files.size, 1)
+    })
 
-  it(`${who} may [${methods}]`, async () => {
+    it(`${who} may [${methods}]`, async () => {
       const allowed: string[] = []
       for (const method of ['GET', 'HEAD', 'DELETE'])
         if ((await status(method, `${repository}/config`, asked)) !== 403) allowed.push(method)

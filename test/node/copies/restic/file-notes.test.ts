@@ -37,7 +37,11 @@ describe('copies / restic / file notes', () => {
     sh('ln -s kept v/link; ln -s ../../v to/v/out; ln -s wrong to/v/link')
     const links = ['v/link', '../v/link', 'v/out/link', 'v/out\u012Flink'].map((path) => ({ path, target: 'new' }))
     const encoded = gzipSync(JSON.stringify({ links })).toString('base64url')
-    await repairFiles(join(home, 'to'), [`shoal-files-1:${encoded.slice(0, 9)}`, 'other', `shoal-files-1:${encoded.slice(9)}`], signal)
+    await repairFiles(
+      join(home, 'to'),
+      [`shoal-files-1:${encoded.slice(0, 9)}`, 'other', `shoal-files-1:${encoded.slice(9)}`],
+      signal,
+    )
     equal(targetOf('to/v/link'), 'new')
     equal(targetOf('v/link'), 'kept')
   })
