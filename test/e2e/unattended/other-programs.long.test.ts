@@ -2,10 +2,10 @@
 // uutils in place of GNU's coreutils.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readlinkSync, rmSync, statSync, symlinkSync } from 'node:fs'
+import { globSync, mkdtempSync, readdirSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { mkdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { persistentVolumes } from '../../../node/client/resource-types.ts'
 import { unpack } from '../../../node/copies/filling/unpacking.ts'
 import { assignmentAnnotation } from '../../../node/copies/model/assignment.ts'
@@ -111,9 +111,12 @@ describe('e2e / unattended / uutils', function () {
 
   it('passes the tests of what calls coreutils', () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-uutils-'))
-    const program = join(programsOf('bookworm', 'rust-coreutils'), 'coreutils')
+    const program = join(programsOf('trixie', 'rust-coreutils'), 'coreutils')
+    // It needs the C library of its own release.
+    const [loader = ''] = globSync(join(programsOf('trixie', 'libc6'), '../lib/*/ld-linux-*'))
+    const start = `exec '${loader}' --library-path '${dirname(loader)}' '${program}'`
     for (const name of packages.find((one) => one.name === 'coreutils')?.programs ?? [])
-      symlinkSync(program, join(folder, name))
+      writeFileSync(join(folder, name), `#!/bin/sh\n${start} ${name} "$@"\n`, { mode: 0o755 })
     const tests = [
       'platform/detached/start',
       'kubelet/volumes/guarded-paths',
