@@ -25,7 +25,8 @@ export function forwardIpv6(): void {
   const listening = read(`${settings}/all/forwarding`) === '1' ? ['2'] : ['1', '2']
   for (const device of readdirSync(settings)) {
     const file = `${settings}/${device}/accept_ra`
-    if (!['all', 'default', 'lo'].includes(device) && listening.includes(read(file) ?? '')) keepSetting(file, '2')
+    // Pods are no routers. A 0 stays: network managers set it when they listen themselves.
+    if (!/^(all|default|lo|shoal.*)$/.test(device) && listening.includes(read(file) ?? '')) keepSetting(file, '2', '1')
   }
   keepSetting(`${settings}/all/forwarding`, '1')
 }

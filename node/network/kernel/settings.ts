@@ -3,28 +3,37 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expecting } from '../../platform/failures.ts'
 
+interface Wanted {
+  readonly value: string
+  readonly replaces: string | undefined
+}
+
 /** Values by file. A process has one kernel, so it has one such table. */
-const kept = new Map<string, string>()
+const kept = new Map<string, Wanted>()
 
 /** Writes only a value that differs: some writes flush caches, or overwrite the settings of every interface. */
-function write(file: string, value: string): boolean {
-  if (readFileSync(file, 'utf8').trim() === value) return false
+function write(file: string, { value, replaces }: Wanted): boolean {
+  const current = readFileSync(file, 'utf8').trim()
+  if (current === value || (replaces !== undefined && current !== replaces)) return false
   writeFileSync(file, value)
   return true
 }
 
-/** Sets a file below /proc/sys, now and at each `restoreSettings`. Throws if the kernel refuses. */
-export function keepSetting(file: string, value: string): void {
-  write(file, value)
-  kept.set(file, value)
+/**
+ * Sets a file below /proc/sys, now and at each `restoreSettings`. With `replaces`, only that value is overwritten.
+ * Throws if the kernel refuses.
+ */
+export function keepSetting(file: string, value: string, replaces?: string): void {
+  write(file, { value, replaces })
+  kept.set(file, { value, replaces })
 }
 
 /** Restores the settings that another program has changed, and returns their files. */
 export function restoreSettings(): readonly string[] {
   const restored: string[] = []
-  for (const [file, value] of kept) {
+  for (const [file, wanted] of kept) {
     try {
-      if (write(file, value)) restored.push(file)
+      if (write(file, wanted)) restored.push(file)
     } catch (error) {
       // The setting's interface is gone, and may come back.
       expecting(['ENOENT'], undefined)(error)

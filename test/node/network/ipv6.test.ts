@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isIpv6On } from '../../../node/platform/ipv6.ts'
 import { skipBecause } from '../../runner/skip.ts'
+import { onOwnMachine, sources } from '../../support/network/own-machine.ts'
 
 const source = join(import.meta.dirname, '../../../node/network/ipv6.ts')
 
@@ -18,6 +19,20 @@ describe('network / ipv6', () => {
     const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
     const { stdout, stderr } = spawnSync('unshare', [...user, '--net', 'sh', '-c', shell, process.execPath, script], { encoding: 'utf8' })
     equal(stdout, 'true\n2\n0\n1\n', stderr)
+  })
+
+  it('listens again after a reset, but not where that was switched off, and never to Pods', function () {
+    if (!isIpv6On()) skipBecause(this, 'IPv6 is off')
+    const values = onOwnMachine(`
+      import { forwardIpv6 } from '${source}'
+      import { restoreSettings } from '${sources}/network/kernel/settings.ts'
+      process.chdir('/proc/sys/net/ipv6/conf')
+      sh('ip link add lan type veth peer name wan')
+      forwardIpv6()
+      sh('echo 1 > lan/accept_ra; echo 0 > wan/accept_ra; echo 0 > all/forwarding')
+      restoreSettings()
+      answer(sh('cat {lan,wan,shoal0}/accept_ra all/forwarding'))`)
+    equal(values, '2\n0\n1\n1')
   })
 
   it('does without it where the kernel lacks a part of what the proxy needs', () => {
