@@ -48,6 +48,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-conda-strangers': ['tmux'],
   'e2e-copies-faults.long': [...fileSystems, 'python3'],
   'e2e-instant-disks.long': fileSystems,
+  'e2e-local-disks': ['xfsprogs'],
   'e2e-mac': [...sshServer, ...bsdTools, 'git', 'openssl'],
   'e2e-mapped-port': ['miniupnpd-nftables'],
   'e2e-packed': ['git'],

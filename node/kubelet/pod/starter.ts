@@ -34,6 +34,7 @@ import type { CgroupAbilities } from '../../platform/cgroups.ts'
 import type { SandboxContext } from '../spec/configs.ts'
 import { hostNetworkHostsFile, hostsFile } from '../spec/dns.ts'
 import { environment } from '../spec/environment.ts'
+import { neededVolumes } from '../spec/needed-volumes.ts'
 import { imageMounts, volumeImages, type WantedImage } from '../spec/image-volumes.ts'
 import { wantsRecursion } from '../spec/recursive-mounts.ts'
 import { containerResources, oomScore, withPodLimits } from '../spec/resources.ts'
@@ -161,7 +162,8 @@ export class Starter {
   /** Sets up the Pod's volumes, or refreshes them. Throws volumeFailed. */
   async setUpVolumes(view: PodView, objects: PodObjects, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
     const machine = this.#deps.machine()
-    return this.#deps.volumes.setUp(view.pod, { objects, signal, podAddresses: view.addresses, hostAddresses: machine.hostAddresses, allocatable: machine.allocatable })
+    const context = { objects, signal, podAddresses: view.addresses, hostAddresses: machine.hostAddresses, allocatable: machine.allocatable }
+    return this.#deps.volumes.setUp(view.pod, context, neededVolumes(view.pod))
   }
 
   /** Reads again what the Pod's volumes show. */

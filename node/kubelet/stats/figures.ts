@@ -18,7 +18,7 @@ import {
   nodeName,
   volumes,
 } from '../metrics.ts'
-import { specOf } from '../view.ts'
+import { neededVolumes } from '../spec/needed-volumes.ts'
 import type { Room } from '../volumes/guarded-paths.ts'
 import { pluginOf } from '../volumes/ready-volumes.ts'
 import type { ReadyVolume } from '../volumes/ready-volumes.ts'
@@ -56,7 +56,7 @@ export function recordFigures(deps: FiguresDeps, node: string): void {
 function countVolumes({ pods, readyVolumes }: FiguresDeps): Values<'plugin_name' | 'state'> {
   const wanted = pods()
     .filter((pod) => !isPodTerminal(pod))
-    .flatMap((pod) => specOf(pod).volumes ?? [])
+    .flatMap(neededVolumes)
     .map(pluginOf)
   const count = (state: string, plugins: readonly string[]): Values<'plugin_name' | 'state'> =>
     [...Map.groupBy(plugins, (plugin) => plugin)].map(([plugin, own]) => [{ plugin_name: plugin, state }, own.length])

@@ -7,20 +7,29 @@ import { volumeFailed } from '../errors.ts'
 const nothingFound = 2
 const uncorrected = 4
 
-/**
- * Makes the disk ready to be mounted with this type of file system, `ext4` for one that is not said. Throws
- * volumeFailed. The signal ends what may take long.
- */
+/** A disk, and how it is going to be mounted. */
+export interface WantedDisk {
+  readonly device: string
+  /** Of its file system. */
+  readonly type: string
+  readonly isReadOnly: boolean
+  /** Whether other machines can reach it too. */
+  readonly isShared: boolean
+}
+
+/** Whether the text can name a file system, and so the programs that format and mount it. */
+export const isFileSystemName = (type: string): boolean => /^[a-z][a-z0-9_]*$/.test(type)
+
+/** Makes the disk ready to be mounted. Throws volumeFailed. The signal ends what may take long. */
 export async function ensureFileSystem(
   volume: string,
-  device: string,
-  type: string,
-  isReadOnly: boolean,
+  { device, type, isReadOnly, isShared }: WantedDisk,
   signal: AbortSignal,
 ): Promise<void> {
   const refuse = (reason: string): Error => volumeFailed.make({ volume, reason: `${device}: ${reason}` })
   const run = (file: string, ...args: readonly string[]): ReturnType<typeof runCommand> =>
     runCommand(file, args, { signal })
+  if (!isFileSystemName(type)) throw refuse(`${JSON.stringify(type)} is not a file system, as ext4 or xfs are`)
   const read = await run('dd', `if=${device}`, 'of=/dev/null', 'bs=64K', 'count=16')
   if (read.status !== 0) throw refuse(`it cannot be read: ${read.stderr.split('\n')[0] ?? ''}`)
   const found = await run('blkid', '-p', '-u', 'filesystem,raid,crypto', '-o', 'export', device)
@@ -46,7 +55,8 @@ export async function ensureFileSystem(
   if (isReadOnly) throw refuse('it is empty, and the volume is read-only')
   // No machine can mount what another one has, and one that was cut off writes no more when it returns (multiple mount
   // protection). For that each mount takes some ten seconds.
-  const options = type === 'ext4' ? ['-F', '-m0', '-O', 'mmp'] : type === 'ext3' ? ['-F', '-m0'] : []
+  const protection = isShared && type === 'ext4' ? ['-O', 'mmp'] : []
+  const options = type === 'ext4' || type === 'ext3' ? ['-F', '-m0', ...protection] : []
   const made = await run(`mkfs.${type}`, ...options, device)
   const debianPackage = type === 'xfs' ? 'xfsprogs' : type === 'btrfs' ? 'btrfs-progs' : 'e2fsprogs'
   if (made.status === unstartedStatus)

@@ -10,7 +10,7 @@ import { ifMissing } from '../../platform/failures.ts'
 import { volumeFailed } from '../errors.ts'
 import { readObject } from '../objects-reader.ts'
 import { identityOf, specOf } from '../view.ts'
-import { ensureFileSystem } from './disk-format.ts'
+import { ensureFileSystem, isFileSystemName } from './disk-format.ts'
 import { GroupOwnership } from './group-ownership.ts'
 import {
   deviceOf,
@@ -65,7 +65,7 @@ function checkDisk(volume: string, { iqn, portals, iface }: IscsiDisk, type: str
       volume,
       reason: `iscsi: ${JSON.stringify(wrong)} is not the name of a target, a portal or an interface`,
     })
-  if (!/^[a-z][a-z0-9_]*$/.test(type))
+  if (!isFileSystemName(type))
     throw volumeFailed.make({
       volume,
       reason: `iscsi: the fsType ${JSON.stringify(type)} is not the name of a file system, as ext4 or xfs are`,
@@ -110,7 +110,7 @@ class Iscsi implements VolumeKind {
     await logIn(name, disk, await this.#credentials(wanted, source), signal)
     const device = await this.#device(name, disk, signal)
     const isInUse = (await readFile('/proc/self/mounts', 'utf8')).includes(`${device} `)
-    if (!isInUse) await ensureFileSystem(name, device, type, isReadOnly, signal)
+    if (!isInUse) await ensureFileSystem(name, { device, type, isReadOnly, isShared: true }, signal)
     await mkdir(folder, { recursive: true, mode: 0o750 })
     await mountFor(
       {

@@ -1,5 +1,6 @@
 // What the kubelet asks of a kind of volume, and what it hands to it. The Pod worker knows volumes only by this: where
 // one lies on this machine, or why it cannot be had. Kinds are listed in registry.ts.
+import type { Clock } from '../../base/clock.ts'
 import type { EventRecorder } from '../../client/event-recorder.ts'
 import type { Transport } from '../../client/types.ts'
 import type { PersistentVolume, Pod, Volume } from '../../objects/generated/core-v1.ts'
@@ -41,6 +42,7 @@ export interface VolumeFolders {
 }
 
 export interface VolumeKindDeps {
+  readonly clock: Pick<Clock, 'wallMs'>
   readonly tokens: TokenKeeper
   /** For what a volume refers to and its Pod does not. */
   readonly transport: Transport
@@ -69,6 +71,8 @@ export interface VolumeKind {
    * machine's peer in it.
    */
   readonly isApart?: boolean
+  /** The same for a kind where it depends on the path that `setUp` answered. */
+  isApartAt?(wanted: PodVolume, path: string): boolean
   /** Whether the volume is of this kind. */
   serves(wanted: PodVolume): boolean
   /**

@@ -20,6 +20,7 @@ import { identityOf, specOf } from '../view.ts'
 import { claimedVolume } from './claimed.ts'
 import type { CsiStorage } from './csi/storage.ts'
 import { VolumeContents } from './contents.ts'
+import { ExclusiveVolumes } from './exclusive-volumes.ts'
 import type { VolumeInstants } from './instant/types.ts'
 import { removeFolder } from './mount-table.ts'
 import { withoutPeerData } from './peer-data.ts'
@@ -33,7 +34,7 @@ import type { PodVolume, VolumeContext, VolumeFolders, VolumeKind } from './type
 export interface VolumeDeps {
   readonly tokens: TokenKeeper
   readonly transport: Transport
-  readonly clock: Pick<Clock, 'bootMs'>
+  readonly clock: Pick<Clock, 'bootMs' | 'wallMs'>
   readonly metrics: Metrics
   readonly recorder?: EventRecorder | undefined
   /** This peer's Node, as far as it is known. */
@@ -55,12 +56,14 @@ export class Volumes {
   readonly #folders: VolumeFolders
   readonly #kinds: readonly VolumeKind[]
   readonly #ready = new ReadyVolumes()
+  readonly #exclusive: ExclusiveVolumes
   /** What is in the volumes that Shoal made. */
   readonly contents: VolumeContents
 
   constructor(deps: VolumeDeps, folders: VolumeFolders) {
     this.#deps = deps
     this.#folders = folders
+    this.#exclusive = new ExclusiveVolumes(folders.podsDirectory)
     const isUsed = (folder: string): boolean => this.#ready.list().some(({ path }) => path === folder)
     this.contents = new VolumeContents({ isUsed, instants: deps.instants, volumesDirectory: folders.volumesDirectory })
     this.#kinds = makeVolumeKinds({ ...deps, contents: this.contents, folders, podDirectory: (podUid) => this.podDirectory(podUid) })
@@ -72,13 +75,13 @@ export class Volumes {
   }
 
   /**
-   * Makes every volume ready and answers where each lies on this machine. Safe to repeat; refreshes content. Throws volumeFailed with
+   * Makes the volumes ready and answers where each lies on this machine. Safe to repeat; refreshes content. Throws volumeFailed with
    * all that failed, but only when the others are ready: a ConfigMap that was deleted must not let the token beside it expire. None waits
    * for another, whose server may be slow.
    */
-  async setUp(pod: Pod, context: VolumeContext): Promise<ReadonlyMap<string, string>> {
+  async setUp(pod: Pod, context: VolumeContext, wanted = specOf(pod).volumes ?? []): Promise<ReadonlyMap<string, string>> {
     // Images are mounted by the runtime.
-    const volumes = (specOf(pod).volumes ?? []).filter(({ image }) => image === undefined)
+    const volumes = wanted.filter(({ image }) => image === undefined)
     const results = await Promise.all(volumes.map(async (volume) => {
       try {
         return { name: volume.name, path: await this.#setUpOne(pod, volume, context) }
@@ -100,6 +103,7 @@ export class Volumes {
     const kind = this.#kindOf(wanted)
     if (kind === undefined) throw volumeFailed.make({ volume: volume.name, reason: refusedKind(wanted) })
     if (persistent?.spec?.volumeMode === 'Block' && kind.hasDevices !== true) throw volumeFailed.make({ volume: volume.name, reason: 'only volumes of kind local and csi can be block devices: use a claim with volumeMode Filesystem, under volumeMounts' })
+    await this.#exclusive.lock(wanted)
     const { clock, metrics } = this.#deps
     const [startMs, plugin] = [clock.bootMs(), pluginOf(volume)]
     let status = 'fail-unknown'
@@ -108,7 +112,8 @@ export class Volumes {
       status = 'success'
       const { namespace, uid } = identityOf(pod)
       const claim = claimOf(pod, volume)
-      this.#ready.add(uid, volume.name, { plugin, path, isApart: kind.isApart, measure: kind.measure === undefined ? undefined : () => kind.measure?.(wanted) ?? Promise.resolve(undefined), claim: claim === undefined ? undefined : { namespace, name: claim.name } })
+      const isApart = kind.isApart ?? kind.isApartAt?.(wanted, path)
+      this.#ready.add(uid, volume.name, { plugin, path, isApart, measure: kind.measure === undefined ? undefined : () => kind.measure?.(wanted) ?? Promise.resolve(undefined), claim: claim === undefined ? undefined : { namespace, name: claim.name } })
       return path
     } finally {
       metrics.histogram(volumeSeconds).observe({ volume_plugin: plugin, operation_name: 'volume_mount', status }, (clock.bootMs() - startMs) / 1000)

@@ -103,7 +103,7 @@ function differences(spec: Spec): readonly string[] {
   const instead = insteadOfKind(kind)
   if (instead !== undefined) return [unsupported(`spec.${kind}`, instead)]
   const warnings: string[] = []
-  const isFolder = kind === 'hostPath' || kind === 'local'
+  const isFolder = kind === 'hostPath' || (kind === 'local' && !stringIn(spec, 'local', 'path').startsWith('/dev/'))
   if (isFolder && listIn(spec, 'mountOptions').length > 0) warnings.push(noEffect('spec.mountOptions', `a ${kind} volume is used as the machine has mounted it`))
   if (spec.volumeMode === 'Block' && kind !== 'csi' && kind !== 'local') warnings.push(unsupported(`spec.volumeMode Block of ${kind}`, 'only csi and local volumes can be devices'))
   if (spec.persistentVolumeReclaimPolicy === 'Recycle') warnings.push(unsupported('spec.persistentVolumeReclaimPolicy Recycle', 'a released volume keeps its data and becomes Failed'))

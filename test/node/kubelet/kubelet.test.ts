@@ -195,7 +195,8 @@ describe('kubelet', () => {
   it('has those end that fill the disk though nothing can be written, nor images be listed', async () => {
     mkdirSync(join(bench.folder, 'data/observed-version.new'))
     bench.runtime.listImages = () => Promise.reject(new RangeError('not now'))
-    const { uid = '' } = (await bench.create('greedy', { volumes: [{ name: 'work', emptyDir: { sizeLimit: '64Ki' } }] })).metadata
+    const containers = [{ name: 'main', image: 'busybox', volumeMounts: [{ name: 'work', mountPath: '/work' }] }]
+    const { uid = '' } = (await bench.create('greedy', { containers, volumes: [{ name: 'work', emptyDir: { sizeLimit: '64Ki' } }] })).metadata
     await bench.until('it runs', 'greedy', (pod) => pod?.status?.phase === 'Running')
     writeFileSync(join(bench.folder, 'data/pods', uid, 'volumes/kubernetes.io~empty-dir/work/file'), Buffer.alloc(100_000))
     await bench.until('its end', 'greedy', (pod) => pod?.status?.reason === 'Evicted', 1_000)

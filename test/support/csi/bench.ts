@@ -12,7 +12,14 @@ import { CsiStorage } from '../../../node/kubelet/volumes/csi/storage.ts'
 import { unmountAll } from '../../../node/kubelet/volumes/mount-table.ts'
 import { TokenKeeper } from '../../../node/kubelet/volumes/tokens.ts'
 import { Volumes } from '../../../node/kubelet/volumes/volumes.ts'
-import type { Node, PersistentVolumeSpec, Pod, PodSpec } from '../../../node/objects/generated/core-v1.ts'
+import type {
+  Node,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  PersistentVolumeSpec,
+  Pod,
+  PodSpec,
+} from '../../../node/objects/generated/core-v1.ts'
 import type { CSIDriverSpec } from '../../../node/objects/generated/storage-v1.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { eventually } from '../eventually.ts'
@@ -93,7 +100,7 @@ export class CsiBench {
       { nodeName: 'n1', dataDirectory, knownDirectory: join(this.folder, 'known') },
     )
     this.volumes = new Volumes(
-      { ...deps, metrics: noMetrics, csi: this.storage },
+      { ...deps, metrics: noMetrics, csi: this.storage, recorder: this.storage.deps.recorder },
       {
         podsDirectory: join(dataDirectory, 'pods'),
         volumesDirectory: join(this.folder, 'claimed'),
@@ -155,6 +162,31 @@ export class CsiBench {
     this.api.change(`/api/v1/persistentvolumes/pv-${id}`, (volume: { spec: { claimRef: object } }) => ({
       ...volume,
       spec: { ...volume.spec, claimRef: { ...volume.spec.claimRef, uid } },
+    }))
+  }
+
+  claim(id: string): PersistentVolumeClaim | undefined {
+    return this.api.get(`/api/v1/namespaces/default/persistentvolumeclaims/${id}`)
+  }
+
+  /** Changes the size that the claim asks for. */
+  request(id: string, storage: string): void {
+    this.api.change(`/api/v1/namespaces/default/persistentvolumeclaims/${id}`, (claim: PersistentVolumeClaim) => ({
+      ...claim,
+      spec: { ...claim.spec, resources: { requests: { storage } } },
+    }))
+  }
+
+  /** Does what a user and a resizer do, up to the node's part. */
+  expand(id: string, storage: string): void {
+    this.request(id, storage)
+    this.api.change(`/api/v1/persistentvolumes/pv-${id}`, (volume: PersistentVolume) => ({
+      ...volume,
+      spec: { ...volume.spec, capacity: { storage } },
+    }))
+    this.api.change(`/api/v1/namespaces/default/persistentvolumeclaims/${id}`, (claim: PersistentVolumeClaim) => ({
+      ...claim,
+      status: { ...claim.status, allocatedResourceStatuses: { storage: 'NodeResizePending' } },
     }))
   }
 

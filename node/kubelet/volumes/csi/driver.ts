@@ -80,6 +80,14 @@ const notFound: status.NOT_FOUND = 5
 const outOfRange: status.OUT_OF_RANGE = 11
 /** In an attachment's error: the machine has no room for another volume. */
 export const resourceExhausted: number = 8 satisfies status.RESOURCE_EXHAUSTED
+/** After these errors the driver may still be at work. */
+const transientCodes: readonly number[] = [
+  1 satisfies status.CANCELLED,
+  4 satisfies status.DEADLINE_EXCEEDED,
+  resourceExhausted,
+  10 satisfies status.ABORTED,
+  14 satisfies status.UNAVAILABLE,
+]
 
 export class CsiDriver {
   readonly name: string
@@ -157,6 +165,10 @@ export class CsiDriver {
 /** Whether a driver says that the volume itself does not exist. */
 export const isVolumeMissing = (error: unknown): boolean =>
   pluginCallFailed.is(error) && error.details.code === notFound
+
+/** Whether a driver says that the call has failed and that it does not go on with it. */
+export const isFinal = (error: unknown): boolean =>
+  pluginCallFailed.is(error) && !transientCodes.includes(error.details.code)
 
 /** Whether a driver says that to ask again is of no use. */
 export const isInfeasible = (error: unknown): boolean =>

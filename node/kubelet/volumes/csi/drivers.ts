@@ -28,7 +28,7 @@ export interface CsiDriversDeps {
 }
 
 /** So often it is looked whether a driver has begun to ask for its limit of volumes to be kept up to date. */
-const declarationLookMs = 60_000
+const declarationLookMs = 10_000
 /** Timers cannot wait for as long as the API allows. */
 const periodMostMs = 86_400_000
 

@@ -40,14 +40,40 @@ export function grownStatus(claim: PersistentVolumeClaim, volume: PersistentVolu
   }
 }
 
-/** What is new in the claim's status once the driver has said that the file system can never have that size. */
-export function infeasibleStatus(claim: PersistentVolumeClaim, why: string, now: string): object {
-  const others = (claim.status?.conditions ?? []).filter(({ type }) => type !== failed)
+/** What is new in the claim's status when the node begins; undefined if nothing is. */
+export function startedStatus({ status }: PersistentVolumeClaim): object | undefined {
+  if (status?.allocatedResourceStatuses?.['storage'] !== 'NodeResizePending') return undefined
+  return { allocatedResourceStatuses: { storage: 'NodeResizeInProgress' } }
+}
+
+/** Whether the claim's request has changed since an expansion to `bytes` failed. */
+export function isWithdrawn({ spec, status }: PersistentVolumeClaim, bytes: number): boolean {
+  const hasFailed = status?.conditions?.some(({ type }) => type === failed) === true
+  // A driver may round the size up, so the volume's size is not always the one that was requested.
+  const requested = bytesOf(status?.allocatedResources) || bytes
+  return hasFailed && bytesOf(spec?.resources?.requests) !== requested
+}
+
+interface Failure {
+  readonly reason: string
+  /** The node does not try this size again. */
+  readonly givesUp: boolean
+  readonly now: string
+}
+
+/** What is new in the claim's status once the driver has refused the expansion; undefined if nothing is. */
+export function failedStatus({ status }: PersistentVolumeClaim, { reason, givesUp, now }: Failure): object | undefined {
+  // Only a resizer that keeps these states can take a claim out of one.
+  if (status?.allocatedResourceStatuses === undefined) return undefined
+  const { conditions = [] } = status
   const condition = {
     type: failed,
     status: 'True',
-    lastTransitionTime: now,
-    message: `failed to expand pvc with ${why}`,
+    lastTransitionTime: conditions.find(({ type }) => type === failed)?.lastTransitionTime ?? now,
+    message: `failed to expand pvc with ${reason}`,
   }
-  return { conditions: [...others, condition], allocatedResourceStatuses: { storage: 'NodeResizeInfeasible' } }
+  return {
+    conditions: [...conditions.filter(({ type }) => type !== failed), condition],
+    allocatedResourceStatuses: { storage: givesUp ? 'NodeResizeInfeasible' : 'NodeResizeInProgress' },
+  }
 }

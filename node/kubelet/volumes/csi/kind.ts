@@ -1,20 +1,16 @@
 // Volumes of storage drivers (CSI) as the Pod worker knows volumes. A driver may take minutes, or hang: so the work
 // goes on by itself, and the Pod's worker, which has to look after containers as well, only asks how far it is. Volumes
 // of a running Pod are looked after in the same way.
-import { delay, timestamp } from '../../../base/clock.ts'
+import { delay } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
-import { isConflict } from '../../../client/errors.ts'
 import { referenceTo } from '../../../client/event-recorder.ts'
-import { persistentVolumeClaims, pods } from '../../../client/resource-types.ts'
-import type { PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
-import { claimOf } from '../../../objects/volumes/claims.ts'
+import { pods } from '../../../client/resource-types.ts'
 import { volumeFailed } from '../../errors.ts'
 import { csiPatienceMs } from '../../limits.ts'
 import { identityOf } from '../../view.ts'
 import type { Room } from '../guarded-paths.ts'
 import type { PodVolume, VolumeContext, VolumeKind } from '../types.ts'
-import { isInfeasible } from './driver.ts'
-import { grownStatus, infeasibleStatus, sizeToGrowTo } from './growth.ts'
+import { expandIfPending } from './expansion.ts'
 import { sourceOf } from './requests.ts'
 import type { CsiSource } from './requests.ts'
 import type { CsiStorage } from './storage.ts'
@@ -146,7 +142,8 @@ class CsiPodVolumes {
     if (ofPod.has(key)) return
     const work = this.#refresh(wanted, source, context, signal)
       .catch((error: unknown) => {
-        if (!signal.aborted) this.#tell(wanted, 'Warning', 'FailedMount', messageOf(error))
+        if (signal.aborted) return
+        this.#csi.deps.recorder.event(referenceTo(pods, wanted.pod), 'Warning', 'FailedMount', messageOf(error))
       })
       .finally(() => ofPod.delete(key))
     ofPod.set(key, { work, doing: async () => '', isLeft: false })
@@ -155,54 +152,7 @@ class CsiPodVolumes {
   async #refresh(wanted: PodVolume, source: CsiSource, { objects }: VolumeContext, signal: AbortSignal): Promise<void> {
     const volumes = await this.#csi.volumes()
     await volumes.refresh(wanted, source, signal)
-    const { pod, volume, persistent } = wanted
-    const claim = objects.claim(claimOf(pod, volume)?.name ?? '')
-    const bytes = source.readOnly ? undefined : sizeToGrowTo(claim, persistent)
-    if (bytes === undefined || claim === undefined || persistent === undefined) return
-    try {
-      await volumes.grow(wanted, source, bytes, signal)
-    } catch (error) {
-      if (!signal.aborted)
-        this.#tell(
-          wanted,
-          'Warning',
-          'VolumeResizeFailed',
-          `NodeExpandVolume failed for volume "${source.name}" : ${messageOf(error)}`,
-        )
-      // Only a resizer that keeps these states can take a claim out of one.
-      const isFinal = isInfeasible(error) && claim.status?.allocatedResourceStatuses !== undefined
-      if (isFinal)
-        await this.#writeStatus(
-          claim,
-          infeasibleStatus(claim, messageOf(error), timestamp(this.#csi.deps.clock.wallMs())),
-        )
-      return
-    }
-    const isWritten = await this.#writeStatus(claim, grownStatus(claim, persistent))
-    if (isWritten)
-      this.#tell(
-        wanted,
-        'Normal',
-        'FileSystemResizeSuccessful',
-        `NodeExpandVolume succeeded for volume "${source.name}"`,
-      )
-  }
-
-  /** Answers false if the claim has changed meanwhile: then it is done with the next look. */
-  async #writeStatus(claim: PersistentVolumeClaim, status: object): Promise<boolean> {
-    const { name = '', namespace, resourceVersion } = claim.metadata
-    try {
-      await this.#csi.deps.client
-        .resource(persistentVolumeClaims)
-        .patch(name, namespace, { metadata: { resourceVersion }, status }, { subresource: 'status' })
-      return true
-    } catch (error) {
-      if (isConflict(error)) return false
-      throw error
-    }
-  }
-
-  #tell({ pod }: PodVolume, type: 'Normal' | 'Warning', reason: string, message: string): void {
-    this.#csi.deps.recorder.event(referenceTo(pods, pod), type, reason, message)
+    const grow = (bytes: number): Promise<void> => volumes.grow(wanted, source, bytes, signal)
+    await expandIfPending(this.#csi.deps, wanted, { objects, signal }, grow)
   }
 }

@@ -118,7 +118,7 @@ export class CsiPlaces {
     return this.#progress((await readData(this.#home(volume)))?.staging)
   }
 
-  async noteStaged(volume: PlacedVolume, progress: 'begun' | 'done'): Promise<void> {
+  async noteStaged(volume: PlacedVolume, progress: Progress): Promise<void> {
     const home = this.#home(volume)
     await writeWhole(
       join(home, dataFile),
@@ -199,7 +199,8 @@ export class CsiPlaces {
     return (await Promise.all(homes.map(readData))).flatMap((data) => data?.attachedAs ?? [])
   }
 
-  #noted(progress: 'begun' | 'done'): string {
+  #noted(progress: Progress): string {
+    if (progress === 'none') return ''
     return progress === 'done' ? this.#life : progress
   }
 

@@ -9,19 +9,19 @@ import type { Secret, SecretReference } from '../../../objects/generated/core-v1
 import type { CSIDriver, VolumeAttachment } from '../../../objects/generated/storage-v1.ts'
 import { attachedName, attachmentName, isAttachable } from '../../../objects/volumes/attachments.ts'
 import { ifMissing } from '../../../platform/failures.ts'
-import { csiFailed } from '../../errors.ts'
+import { csiFailed, pluginCallFailed } from '../../errors.ts'
 import { csiAttachLookMs } from '../../limits.ts'
 import { readObject } from '../../objects-reader.ts'
 import { oneByOne } from '../../one-by-one.ts'
 import { identityOf, type Refusal } from '../../view.ts'
 import { giveToGroup, tellOfPassedOver } from '../group-ownership.ts'
-import { roomAt } from '../guarded-paths.ts'
+import { roomAt, typeOfPath } from '../guarded-paths.ts'
 import type { Room } from '../guarded-paths.ts'
-import { isMountPoint } from '../mount-table.ts'
+import { isMountPoint, mountsIn } from '../mount-table.ts'
 import type { TokenKeeper } from '../tokens.ts'
 import type { PodVolume } from '../types.ts'
-import { isVolumeMissing, resourceExhausted } from './driver.ts'
-import type { CsiDriver, PublishRequest, Texts, VolumeUsage } from './driver.ts'
+import { isFinal, isVolumeMissing, resourceExhausted } from './driver.ts'
+import type { CsiDriver, PublishRequest, StageRequest, Texts, VolumeUsage } from './driver.ts'
 import { type CsiDrivers, readDeclaration } from './drivers.ts'
 import { InOrder } from '../../in-order.ts'
 import type { CsiPlaces, PlacedVolume } from './places.ts'
@@ -44,6 +44,12 @@ export interface CsiVolumesDeps {
 /** Says what a set-up waits for; asked only if somebody wants to know. */
 export type Report = (doing: () => Promise<string>) => void
 
+/** On a CSIDriver or a PersistentVolume: the driver provides a plain folder or a link, and mounts nothing. */
+const allowUnmounted = 'shoal.dev/allow-unmounted'
+
+/** Ends the name of a folder among those of Pods that only records volumes which remain to be unstaged. */
+const unstageSuffix = '-unstage'
+
 const keyOf = ({ driver, handle }: Pick<CsiSource, 'driver' | 'handle'>): string => `${driver} ${handle}`
 
 export class CsiVolumes {
@@ -61,7 +67,8 @@ export class CsiVolumes {
     const placed = placedVolume(wanted, source)
     const target = this.#deps.places.target(placed)
     const isThere =
-      (await this.#deps.places.published(placed)) === 'done' && (source.isDevice || (await isMountPoint(target)))
+      (await this.#deps.places.published(placed)) === 'done' &&
+      (source.isDevice || (await this.#isFolderThere(wanted, source)))
     return isThere ? target : undefined
   }
 
@@ -101,10 +108,7 @@ export class CsiVolumes {
       if (isStaging && !isStaged) {
         const secrets = await this.secrets(source.stageSecret)
         report(async () => `${driver.name} has not answered NodeStageVolume yet`)
-        await mkdir(request.stagingTargetPath, { recursive: true, mode: 0o750 })
-        await places.noteStaged(placed, 'begun')
-        await driver.act('NodeStageVolume', { ...request, secrets }, signal)
-        await places.noteStaged(placed, 'done')
+        await this.#stage(driver, placed, { ...request, secrets }, signal)
       }
       const publish = {
         ...request,
@@ -114,7 +118,7 @@ export class CsiVolumes {
       report(async () => `${driver.name} has not answered NodePublishVolume yet`)
       await places.notePublished(placed, 'begun')
       await driver.act('NodePublishVolume', publish, signal)
-      await checkPublished(driver.name, publish.targetPath, source.isDevice)
+      await this.#checkPublished(wanted, source)
       const group = groupToGive(wanted.pod, source, declared, driver)
       report(async () => `all that is in the volume is given to the group ${group}`)
       const onlyOnMismatch = wanted.pod.spec?.securityContext?.fsGroupChangePolicy === 'OnRootMismatch'
@@ -122,6 +126,47 @@ export class CsiVolumes {
       tellOfPassedOver(this.#deps.recorder, wanted.pod, wanted.volume.name, passedOver)
       await places.notePublished(placed, 'done')
     })
+  }
+
+  async #stage(driver: CsiDriver, volume: PlacedVolume, request: StageRequest, signal: AbortSignal): Promise<void> {
+    const { places } = this.#deps
+    const isFirst = (await places.staged(volume)) === 'none'
+    await mkdir(request.stagingTargetPath, { recursive: true, mode: 0o750 })
+    await places.noteStaged(volume, 'begun')
+    try {
+      await driver.act('NodeStageVolume', request, signal)
+    } catch (error) {
+      // A driver that refuses a volume may refuse to unstage it too, which would keep its Pod for ever.
+      const isUntouched = isFirst && isFinal(error) && (await mountsIn(request.stagingTargetPath)).length === 0
+      if (isUntouched) await places.noteStaged(volume, 'none')
+      throw error
+    }
+    await places.noteStaged(volume, 'done')
+  }
+
+  /** A driver may mount where nobody else sees it: then the Pod would write to this machine's own disk, and lose it. */
+  async #checkPublished(wanted: PodVolume, source: CsiSource): Promise<void> {
+    const target = this.#deps.places.target(placedVolume(wanted, source))
+    const isThere = source.isDevice
+      ? (await stat(target).catch(ifMissing(undefined)))?.isBlockDevice() === true
+      : await this.#isFolderThere(wanted, source)
+    if (isThere) return
+    const missing = source.isDevice ? 'there is no device' : 'nothing is mounted'
+    const remedy = "the driver's container must mount the folder above with mountPropagation Bidirectional"
+    const other = source.isDevice
+      ? ''
+      : `. If the driver never mounts, annotate its CSIDriver with ${allowUnmounted}=true`
+    throw csiFailed.make({
+      reason: `${source.driver} says that the volume is ready, but ${missing} at ${target}: ${remedy}${other}`,
+    })
+  }
+
+  async #isFolderThere(wanted: PodVolume, source: CsiSource): Promise<boolean> {
+    const target = this.#deps.places.target(placedVolume(wanted, source))
+    if (await isMountPoint(target)) return true
+    const objects = [wanted.persistent, await this.declared(source.driver)]
+    const isAllowed = objects.some((object) => object?.metadata.annotations?.[allowUnmounted] === 'true')
+    return isAllowed && (await typeOfPath(target)) === 'folder'
   }
 
   /** Publishes a volume that is ready once more, with new tokens, if its driver has asked for that. */
@@ -208,25 +253,47 @@ export class CsiVolumes {
   }
 
   async #takeDown(volume: PlacedVolume): Promise<void> {
-    const { places, used } = this.#deps
-    const { driver, handle: volumeId, attachedAs } = volume
+    const { places } = this.#deps
+    const { driver, handle: volumeId } = volume
     if ((await places.published(volume)) !== 'none') {
       const targetPath = places.target(volume)
       await this.#driver(driver, volume.podUid)
         .act('NodeUnpublishVolume', { volumeId, targetPath })
         .catch((error: unknown) => ifNothingIsLeft(error, targetPath))
     }
-    if (await places.endUse(volume)) {
-      if ((await places.staged(volume)) !== 'none') {
-        const stagingTargetPath = places.staging(volume)
-        await this.#driver(driver, volume.podUid)
-          .act('NodeUnstageVolume', { volumeId, stagingTargetPath })
-          .catch((error: unknown) => ifNothingIsLeft(error, stagingTargetPath))
-      }
-      await places.removeHome(volume)
-      if (attachedAs !== undefined) used.release(attachedAs)
-    }
+    if (await places.endUse(volume))
+      await this.#unstage(volume).catch((error: unknown) => this.#unstageLater(volume, error))
     await places.end(volume)
+  }
+
+  async #unstage(volume: PlacedVolume): Promise<void> {
+    const { places, used } = this.#deps
+    if ((await places.staged(volume)) !== 'none') {
+      const stagingTargetPath = places.staging(volume)
+      const driver = this.#driver(volume.driver, volume.podUid)
+      try {
+        await driver.act('NodeUnstageVolume', { volumeId: volume.handle, stagingTargetPath })
+      } catch (error) {
+        // It may be half done, so the next Pod must stage it again.
+        await places.noteStaged(volume, 'begun')
+        await ifNothingIsLeft(error, stagingTargetPath)
+      }
+    }
+    await places.removeHome(volume)
+    if (volume.attachedAs !== undefined) used.release(volume.attachedAs)
+  }
+
+  /**
+   * Lets the Pod go although the driver failed to unstage its volume, if nothing is mounted any more. The volume is
+   * recorded as that of a Pod that does not exist, which the kubelet tries to clean up until it succeeds.
+   */
+  async #unstageLater(volume: PlacedVolume, error: unknown): Promise<void> {
+    const { places } = this.#deps
+    if (!pluginCallFailed.is(error) || volume.podUid.endsWith(unstageSuffix)) throw error
+    if (volume.isDevice || (await mountsIn(places.staging(volume))).length > 0) throw error
+    const leftover = { ...volume, podUid: volume.podUid + unstageSuffix }
+    await places.begin(leftover)
+    await places.endUse(leftover)
   }
 
   /** How the driver wants to be treated, as far as anybody has said so. */
@@ -307,6 +374,11 @@ export class CsiVolumes {
     for (;;) {
       const { status } = ((await used.isAttached(name)) ? await this.#attachment(source) : undefined) ?? {}
       if (status?.attached === true) return status.attachmentMetadata ?? {}
+      // The CSIDriver may be created after the Pod.
+      if (!isAttachable(await this.declared(source.driver))) {
+        used.release(name)
+        return {}
+      }
       await this.#giveUpIfFull(wanted, source)
       await delay(clock, csiAttachLookMs)
       signal.throwIfAborted()
@@ -341,17 +413,6 @@ const placedVolume = ({ pod }: PodVolume, { name, driver, handle, isDevice }: Cs
   handle,
   isDevice,
 })
-
-/** A driver may mount where nobody else sees it: then the Pod would write to this machine's own disk, and lose it. */
-async function checkPublished(driver: string, target: string, isDevice: boolean): Promise<void> {
-  const isThere = isDevice
-    ? (await stat(target).catch(ifMissing(undefined)))?.isBlockDevice() === true
-    : await isMountPoint(target)
-  if (!isThere)
-    throw csiFailed.make({
-      reason: `${driver} says that the volume is ready, but ${isDevice ? 'there is no device' : 'nothing is mounted'} at ${target}: the driver's container must mount the folder above with mountPropagation Bidirectional`,
-    })
-}
 
 /** A volume that does not exist any more has nothing to be taken down, unless it is still mounted. */
 async function ifNothingIsLeft(error: unknown, path: string): Promise<void> {

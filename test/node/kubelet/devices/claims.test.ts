@@ -232,7 +232,8 @@ describe('kubelet / devices / claims', () => {
   it('frees the disk of an ended Pod without waiting for its driver, which may need that room to come back', async () => {
     const driver = await startDriver()
     addClaim('c')
-    await addPod('p', 'c', { restartPolicy: 'Never', volumes: [{ name: 'scratch', emptyDir: {} }] })
+    const containers = [{ ...using(), volumeMounts: [{ name: 'scratch', mountPath: '/scratch' }] }]
+    await addPod('p', 'c', { restartPolicy: 'Never', containers, volumes: [{ name: 'scratch', emptyDir: {} }] })
     await bench.ready('p')
     const volumes = join(bench.folder, 'data/pods', (await bench.pod('p'))?.metadata.uid ?? '', 'volumes')
     equal(existsSync(volumes), true)

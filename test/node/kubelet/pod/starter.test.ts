@@ -129,8 +129,8 @@ describe('kubelet / pod / starter', () => {
   })
   it('says which volumes cannot be had, and which part of one', async () => {
     const volumeMounts = [{ name: 'work', mountPath: '/work', subPathExpr: 'of/$(NOBODY)' }]
-    const unmounted = await start(named('main', { volumeMounts }), [{ name: 'config', configMap: { name: 'none' } }])
-    const message = 'MountVolume.SetUp failed for volume "config" : configmap "none" not found'
+    const unmounted = await start(named('main', { volumeMounts }), [{ name: 'work', configMap: { name: 'none' } }, { name: 'unused', secret: { secretName: 'none' } }])
+    const message = 'MountVolume.SetUp failed for volume "work" : configmap "none" not found'
     deepEqual([unmounted?.waiting, events], [{ reason: 'ContainerCreating', message }, [`Warning FailedMount ${message}`]])
     const partly = await start(named('main', { volumeMounts }), [{ name: 'work', emptyDir: {} }])
     deepEqual([partly?.waiting, events.at(-1)], [{ reason: 'CreateContainerConfigError', message: 'missing value for NOBODY' }, 'Warning Failed Error: missing value for NOBODY'])

@@ -19,6 +19,7 @@ describe('kubelet / stats / figures', () => {
     let ready = [claimed('data', tmpdir()), claimed('lost', '/nowhere')]
     const pods = [
       makePod({
+        containers: [{ name: 'main', volumeMounts: ['data', 'tmp'].map((name) => ({ name, mountPath: `/${name}` })) }],
         volumes: [
           { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
           { name: 'tmp', emptyDir: {} },

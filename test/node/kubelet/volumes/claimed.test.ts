@@ -50,7 +50,7 @@ describe('kubelet / volumes / claimed', () => {
     equal(await place(bound(), local(join(folder, 'disk'))), join(folder, 'disk'))
     await rejects(place(bound(), local(join(folder, 'none'))), /path ".*none" does not exist/)
     writeFileSync(join(folder, 'sda'), 'a disk that nobody has mounted')
-    await rejects(place(bound(), local(join(folder, 'sda'))), /path ".*sda" is not a folder: mount the disk/)
+    await rejects(place(bound(), local(join(folder, 'sda'))), /path ".*sda" is neither a folder nor a block device/)
     equal(await place(bound(), makeVolume('pv', { claimRef: ofClaim, hostPath: { path: join(folder, 'host'), type: 'DirectoryOrCreate' } })), join(folder, 'host'))
     await rejects(place(bound(), makeVolume('pv', { claimRef: ofClaim, flocker: {} })), /persistent volumes of kind flocker are not supported/)
   })

@@ -17,7 +17,7 @@ describe('kubelet / volumes / disk format', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
   const ensure = (type = 'ext4', isReadOnly = false): Promise<void> =>
-    ensureFileSystem('v', disk, type, isReadOnly, new AbortController().signal)
+    ensureFileSystem('v', { device: disk, type, isReadOnly, isShared: true }, new AbortController().signal)
   const typeNow = (): string =>
     execFileSync('blkid', ['-p', '-s', 'TYPE', '-o', 'value', disk], { encoding: 'utf8' }).trim()
 

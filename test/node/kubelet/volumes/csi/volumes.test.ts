@@ -1,11 +1,13 @@
 // Volumes of a storage driver at a real socket, with real mounts: set up, used, taken down. Needs root.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sizeToGrowTo } from '../../../../../node/kubelet/volumes/csi/growth.ts'
+import { unmountAll } from '../../../../../node/kubelet/volumes/mount-table.ts'
 import { VolumeRooms } from '../../../../../node/kubelet/volumes/volume-rooms.ts'
 import type { PersistentVolumeClaim } from '../../../../../node/objects/generated/core-v1.ts'
+import type { CSIDriver } from '../../../../../node/objects/generated/storage-v1.ts'
 import { systemClock } from '../../../../../node/platform/clock.ts'
 import { CsiBench } from '../../../../support/csi/bench.ts'
 import { eventually } from '../../../../support/eventually.ts'
@@ -13,6 +15,14 @@ import { eventually } from '../../../../support/eventually.ts'
 describe('kubelet / volumes / csi / volumes', () => {
   let bench: CsiBench
   afterEach(() => bench.stop())
+  const driverPath = '/apis/storage.k8s.io/v1/csidrivers/test.csi'
+  const failsWith = (uid: string, reason: RegExp): Promise<unknown> =>
+    eventually(`the Pod is told ${reason}`, () =>
+      bench.look(bench.podOf(uid, 'v1')).then(
+        () => false,
+        (error: unknown) => reason.test(String(error)),
+      ),
+    )
 
   it('stages a volume once, publishes it for each Pod, and takes all that down with the last one', async () => {
     bench = await CsiBench.start()
@@ -152,14 +162,7 @@ describe('kubelet / volumes / csi / volumes', () => {
     await bench.setUp(pod)
     const path = '/api/v1/namespaces/default/persistentvolumeclaims/v1'
     bench.driver.store.order('NodeExpandVolume', { kind: 'fail', code: 11, times: 9 })
-    bench.api.change('/api/v1/persistentvolumes/pv-v1', (volume: { spec: object }) => ({
-      ...volume,
-      spec: { ...volume.spec, capacity: { storage: '16Mi' } },
-    }))
-    bench.api.change(path, (one: { status: object }) => ({
-      ...one,
-      status: { ...one.status, allocatedResourceStatuses: { storage: 'NodeResizePending' } },
-    }))
+    bench.expand('v1', '16Mi')
     const claim = await eventually('the claim says so', async () => {
       await bench.look(pod)
       const found = bench.api.get<PersistentVolumeClaim>(path)
@@ -170,6 +173,89 @@ describe('kubelet / volumes / csi / volumes', () => {
       ['NodeResizeError'],
     )
     equal(sizeToGrowTo(claim, bench.api.get('/api/v1/persistentvolumes/pv-v1')), undefined)
+  })
+
+  it('retries an expansion that the driver refuses, until the claim asks for another size', async () => {
+    bench = await CsiBench.start()
+    bench.addVolume('v1')
+    const stateAfterLook = async (): Promise<string | undefined> => {
+      await bench.setUp(bench.podOf('a', 'v1'))
+      return bench.claim('v1')?.status?.allocatedResourceStatuses?.['storage']
+    }
+    bench.driver.store.order('NodeExpandVolume', { kind: 'fail', code: 7 })
+    bench.expand('v1', '16Mi')
+    await eventually(
+      'it is retried',
+      async () => (await stateAfterLook()) === 'NodeResizeInProgress' && bench.events.length > 2,
+    )
+    equal(bench.claim('v1')?.status?.conditions?.[0]?.type, 'NodeResizeError')
+    bench.request('v1', '12Mi')
+    await eventually('the node gives up', async () => (await stateAfterLook()) === 'NodeResizeInfeasible')
+  })
+
+  for (const [codes, isUnstaged] of [
+    [[3], false],
+    [[4], true],
+    [[4, 3], true],
+  ] as const) {
+    it(`${isUnstaged ? 'unstages' : 'does not unstage'} after staging failed with ${codes.join(', ')}`, async () => {
+      bench = await CsiBench.start()
+      bench.addVolume('v1')
+      for (const code of codes) {
+        bench.driver.store.order('NodeStageVolume', { kind: 'fail', code })
+        await failsWith('a', /refused NodeStageVolume/)
+      }
+      await bench.volumes.tearDown('a')
+      equal(bench.calls.includes('NodeUnstageVolume'), isUnstaged)
+    })
+  }
+
+  it('keeps a Pod whose volume cannot be unstaged only while it is mounted, and finishes later', async () => {
+    bench = await CsiBench.start()
+    bench.addVolume('v1')
+    await bench.setUp(bench.podOf('a', 'v1'))
+    bench.driver.store.order('NodeUnstageVolume', { kind: 'fail', times: 3 })
+    await rejects(bench.volumes.tearDown('a'), /refused NodeUnstageVolume/)
+    await unmountAll(bench.folder)
+    await bench.volumes.tearDown('a')
+    await bench.restart()
+    await rejects(bench.volumes.tearDown('a-unstage'), /refused NodeUnstageVolume/)
+    deepEqual(readdirSync(join(bench.folder, 'kubelet/pods')), ['a-unstage'])
+    await bench.volumes.tearDown('a-unstage')
+    deepEqual(readdirSync(join(bench.folder, 'kubelet/plugins/kubernetes.io/csi/test.csi')), [])
+  })
+
+  it('stops waiting for an attachment when the driver declares that it needs none', async () => {
+    bench = await CsiBench.start({}, {})
+    bench.addVolume('v1')
+    await failsWith('a', /not attached to this machine yet/)
+    bench.api.change(driverPath, (driver: CSIDriver) => ({ ...driver, spec: { attachRequired: false } }))
+    await bench.setUp(bench.podOf('a', 'v1'))
+    await eventually('the attachment is released', () => bench.node?.status?.volumesInUse === undefined)
+  })
+
+  it('accepts a plain folder only from a driver that is annotated for that', async () => {
+    bench = await CsiBench.start()
+    bench.addVolume('v1')
+    bench.driver.store.order('NodePublishVolume', { kind: 'lie' })
+    const target = join(bench.folder, 'kubelet/pods/a/volumes/kubernetes.io~csi/pv-v1/mount')
+    mkdirSync(target, { recursive: true })
+    await failsWith('a', /nothing is mounted/)
+    const annotations = { 'shoal.dev/allow-unmounted': 'true' }
+    bench.api.change(driverPath, (driver: CSIDriver) => ({ ...driver, metadata: { ...driver.metadata, annotations } }))
+    equal((await bench.setUp(bench.podOf('a', 'v1'))).get('v1'), target)
+    await failsWith('without-folder', /nothing is mounted/)
+  })
+
+  it('gives a ReadWriteOncePod volume to one Pod at a time, also after a restart', async () => {
+    bench = await CsiBench.start()
+    bench.addVolume('v1', { accessModes: ['ReadWriteOncePod'] })
+    await bench.setUp(bench.podOf('a', 'v1'))
+    await bench.restart()
+    await failsWith('b', /already in use by another pod/)
+    await bench.setUp(bench.podOf('a', 'v1'))
+    await bench.volumes.free('a')
+    await bench.setUp(bench.podOf('b', 'v1'))
   })
 
   it('publishes a volume again and again for drivers that want new tokens, without waiting for them', async () => {

@@ -1,0 +1,18 @@
+// Which volumes of a Pod are set up.
+import { deepEqual } from 'node:assert/strict'
+import { neededVolumes } from '../../../../node/kubelet/spec/needed-volumes.ts'
+import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
+
+describe('kubelet / spec / needed volumes', () => {
+  it('are those that any container mounts, gets as a device, or reads variables from', () => {
+    const fileKeyRef = { volumeName: 'variables', path: 'env', key: 'A' }
+    const needed = ['device', 'variables', 'debug'].map((name) => ({ name }))
+    const pod = makePod({
+      volumes: [{ name: 'unused' }, ...needed],
+      initContainers: [{ name: 'first', volumeDevices: [{ name: 'device', devicePath: '/dev/x' }] }],
+      containers: [{ name: 'main', env: [{ name: 'A', valueFrom: { fileKeyRef } }] }],
+      ephemeralContainers: [{ name: 'late', volumeMounts: [{ name: 'debug', mountPath: '/x' }] }],
+    })
+    deepEqual(neededVolumes(pod), needed)
+  })
+})
