@@ -96,8 +96,10 @@ describe('e2e / release / nodes', function () {
       equal(await server.sh('find /var/lib/shoal/volumes -name note -exec cat {} +'), 'stopped')
     })
 
-    it('is purged later', async () => {
-      await server.sh(`SHOAL_DOWNLOAD_URL=${release} sh ${release}/install.sh && shoal uninstall --purge --yes`)
+    it('comes back with its Pod when Shoal is installed again, and is purged', async () => {
+      await server.sh(`SHOAL_DOWNLOAD_URL=${release} sh ${release}/install.sh && shoal install`)
+      await eventually('the Pod', async () => (await server.sh('pgrep -xf "sleep 99999" || true')) !== '', waitMs)
+      await server.sh('shoal uninstall --purge --yes')
       equal(await server.sh(data), '')
       equal(await server.sh(footprint), untouched)
     })

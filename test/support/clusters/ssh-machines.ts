@@ -54,7 +54,7 @@ case $1 in
     [ ! -e /run/broken ] || { echo 'Job for shoal.service failed.' >&2; exit 1; }
     stop
     echo started >> /run/starts
-    if [ -e /run/pods ] && [ ! -e /run/shoal-containerd ]; then
+    if [ -e /run/pods ] && [ ! -e /run/runtime ]; then
       setsid containerd --config /etc/shoal/containerd.toml < /dev/null >> /var/log/containerd.log 2>&1 &
       echo $! > /run/runtime
       until /opt/shoal/node/cli/installing/import-images.sh 2> /dev/null; do sleep 0.2; done
