@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 
 const manifest: { readonly version: string } = JSON.parse(
-  readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
 )
 
 /** Read at the start, since an upgrade replaces the file under a running daemon. */
