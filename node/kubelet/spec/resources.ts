@@ -91,8 +91,14 @@ export function oomScore(pod: Pod, container: Container, machineMemoryBytes: num
   const quality = qosClass(pod)
   if (quality === 'Guaranteed' || specOf(pod).priorityClassName === 'system-node-critical') return -997
   if (quality === 'BestEffort') return 1000
-  const score = 1000 - (1000 * memoryShare(specOf(pod), container)) / machineMemoryBytes
-  return Math.floor(Math.min(999, Math.max(3, score)))
+  const spec = specOf(pod)
+  const isInit = spec.initContainers?.some(({ name }) => name === container.name) === true
+  const isSidecar = isInit && container.restartPolicy === 'Always'
+  // A sidecar must not be killed sooner than all the containers that it serves.
+  const leastBytes = isSidecar ? Math.min(...spec.containers.map((each) => memoryShare(spec, each))) : 0
+  const bytes = Math.max(leastBytes, memoryShare(spec, container))
+  const score = 1000 - Math.floor((1000 * bytes) / machineMemoryBytes)
+  return Math.min(999, Math.max(3, score))
 }
 
 /** How Kubernetes says that other Pods have too much of a resource. */

@@ -38,6 +38,18 @@ describe('kubelet / spec / resources', () => {
     equal(score({}), 1000)
     equal(score({ limits: { cpu: '1', memory: '1Gi' }, requests: { cpu: '1', memory: '1Gi' } }), -997)
     equal(score({ requests: { memory: '512Mi' } }), 500)
+    equal(score({ requests: { memory: '2Mi' } }), 999, 'only whole thousandths count')
+  })
+  it('scores a sidecar no higher than the smallest container of its Pod', () => {
+    const requesting = (memory: string) => ({ resources: { requests: { memory } } })
+    const initContainers = [
+      named('small', { restartPolicy: 'Always' }),
+      named('large', { restartPolicy: 'Always', ...requesting('768Mi') }),
+      named('init'),
+    ]
+    const containers = [named('a', requesting('256Mi')), named('b', requesting('512Mi'))]
+    const pod = makePod({ initContainers, containers })
+    deepEqual(initContainers.map((each) => oomScore(pod, each, 1024 ** 3)), [750, 250, 999])
   })
   it('what a node itself needs is killed last, whatever it requests', () => {
     deepEqual(oomScore(makePod({ priorityClassName: 'system-node-critical' }), named('main'), 1024 ** 3), -997)
