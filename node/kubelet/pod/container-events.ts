@@ -8,7 +8,7 @@ import type { PodPlan } from './plan.ts'
 
 const probeNames = { liveness: 'Liveness', readiness: 'Readiness', startup: 'Startup' }
 
-/** One attempt of a probe has failed, or could not be made. */
+/** One attempt of a probe has failed, passed with a warning, or could not be made. */
 export function tellProbeFailure(
   recorder: EventRecorder,
   pod: Pod,
@@ -16,8 +16,10 @@ export function tellProbeFailure(
   container: Container,
   result: AttemptResult,
 ): void {
-  const message = `${probeNames[kind]} probe ${result.isUnknown === true ? 'errored' : 'failed'}: ${result.message}`
-  recorder.event(referenceTo(pods, pod, `spec.containers{${container.name}}`), 'Warning', 'Unhealthy', message)
+  const failure = result.isUnknown === true ? 'errored' : 'failed'
+  const reason = result.ok ? 'ProbeWarning' : 'Unhealthy'
+  const message = `${probeNames[kind]} probe ${result.ok ? 'warning' : failure}: ${result.message}`
+  recorder.event(referenceTo(pods, pod, `spec.containers{${container.name}}`), 'Warning', reason, message)
 }
 
 /** One event for each container that waits in a crash loop. */

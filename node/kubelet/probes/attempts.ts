@@ -7,7 +7,7 @@ import { request as httpsRequest } from 'node:https'
 import { connect } from 'node:net'
 import { newestRelease } from '../../base/releases.ts'
 import type { Container, GRPCAction, HTTPGetAction } from '../../objects/generated/core-v1.ts'
-import { probeBodyBytes } from '../limits.ts'
+import { probeBodyBytes, probeOutputBytes } from '../limits.ts'
 
 /** What an attempt found. `message` is what people read. */
 export interface AttemptResult {
@@ -15,6 +15,8 @@ export interface AttemptResult {
   readonly message: string
   /** Nothing was learned about the container: who should have asked it did not answer. */
   readonly isUnknown?: boolean
+  /** It counts as a success, but may not have checked what it was meant to. */
+  readonly isWarning?: boolean
 }
 
 /** A port by number, or by its name in the container's list. */
@@ -56,12 +58,33 @@ function drain(answer: IncomingMessage): void {
   answer.on('error', () => undefined)
 }
 
+/** The beginning of a body, as far as it arrives. */
+function bodyOf(answer: IncomingMessage): Promise<string> {
+  return new Promise((resolve) => {
+    const chunks: Buffer[] = []
+    answer.on('data', (chunk: Buffer) => chunks.push(chunk))
+    answer.once('close', () => resolve(Buffer.concat(chunks).subarray(0, probeOutputBytes).toString()))
+  })
+}
+
+/** What the last answer of an attempt means. */
+async function resultOf(answer: IncomingMessage, isFromPod: boolean): Promise<AttemptResult> {
+  const status = answer.statusCode ?? 0
+  if (status < 200 || status >= 400) return { ok: false, message: `HTTP probe failed with statuscode: ${status}` }
+  if (status < 300) return { ok: true, message: '' }
+  // Events must not disclose the answers of other hosts, which only the node may be able to reach.
+  const body = isFromPod ? `, Response body: ${await bodyOf(answer)}` : ''
+  return { ok: true, isWarning: true, message: `Probe terminated redirects${body}` }
+}
+
+const urlHost = (host: string): string => (host.includes(':') ? `[${host}]` : host)
+
 /** GET; 200 to 399 is success, after redirects on the same host. Certificates are not checked, as Kubernetes says of probes. `unwanted` ends it early. */
 export async function httpAttempt(action: HTTPGetAction, port: number, address: string, timeoutMs: number, unwanted = new AbortController().signal): Promise<AttemptResult> {
   const host = action.host === undefined || action.host === '' ? address : action.host
   const headers: { [name: string]: string } = { 'User-Agent': `kube-probe/${newestRelease}`, Accept: '*/*', Connection: 'close' }
   for (const { name, value } of action.httpHeaders ?? []) headers[name] = value
-  const text = `${action.scheme === 'HTTPS' ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${port}${action.path?.startsWith('/') === true ? action.path : `/${action.path ?? ''}`}`
+  const text = `${action.scheme === 'HTTPS' ? 'https' : 'http'}://${urlHost(host)}:${port}${action.path?.startsWith('/') === true ? action.path : `/${action.path ?? ''}`}`
   try {
     const signal = AbortSignal.any([timeout(timeoutMs), unwanted])
     let url = new URL(text)
@@ -69,10 +92,7 @@ export async function httpAttempt(action: HTTPGetAction, port: number, address: 
       const answer = await request(url, headers, signal)
       drain(answer)
       const next = redirect(answer, url)
-      if (next === undefined) {
-        const status = answer.statusCode ?? 0
-        return status >= 200 && status < 400 ? { ok: true, message: '' } : { ok: false, message: `HTTP probe failed with statuscode: ${status}` }
-      }
+      if (next === undefined) return await resultOf(answer, host === address)
       if (redirects === mostRedirects - 1) return { ok: false, message: `Get "${next}": stopped after ${mostRedirects} redirects` }
       url = next
     }
@@ -109,7 +129,7 @@ export function grpcAttempt(action: GRPCAction, address: string, timeoutMs: numb
   const frame = Buffer.concat([Buffer.alloc(5), message])
   frame.writeUInt32BE(message.length, 1)
   return new Promise((resolve) => {
-    const session = connectHttp2(`http://${address}:${action.port}`)
+    const session = connectHttp2(`http://${urlHost(address)}:${action.port}`)
     const done = (result: AttemptResult): void => {
       session.destroy()
       resolve(result)

@@ -15,7 +15,7 @@ export interface ProberDeps {
   readonly attempt: (probe: Probe, container: Container, containerId: string) => Promise<AttemptResult>
   /** A verdict changed. */
   readonly onChange: () => void
-  /** A probe failed once, or found out nothing; for events. */
+  /** A probe failed once, passed with a warning, or found out nothing; for events. */
   readonly onFailure: (kind: ProbeKind, container: Container, result: AttemptResult) => void
 }
 
@@ -138,7 +138,7 @@ export class Prober {
     const result = await this.#deps.attempt(probe, running.container, id)
     if (running.stopped) return
     this.#count(running.container.name, kind, result.isUnknown === true ? 'unknown' : result.ok ? 'successful' : 'failed')
-    if (!result.ok && !this.#ending) this.#deps.onFailure(kind, running.container, result)
+    if ((!result.ok || result.isWarning === true) && !this.#ending) this.#deps.onFailure(kind, running.container, result)
     if (result.isUnknown === true) {
       this.#schedule(id, running, kind, (probe.periodSeconds ?? 10) * 1000)
       return

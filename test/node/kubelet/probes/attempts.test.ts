@@ -17,7 +17,7 @@ describe('kubelet / probes / attempts', () => {
       if (request.url === '/slow') return
       const [, to] = /^\/to(.*)/.exec(request.url ?? '') ?? []
       if (to !== undefined) {
-        response.writeHead(302, { location: to }).end()
+        response.writeHead(302, { location: to }).end('moved')
         return
       }
       response.writeHead(Number(/\d+/.exec(request.url ?? '')?.[0] ?? 200)).end('x'.repeat(20_000))
@@ -40,6 +40,12 @@ describe('kubelet / probes / attempts', () => {
     deepEqual([(await get('/to/200')).ok, (await get('/to/503')).message], [true, 'HTTP probe failed with statuscode: 503'])
     equal((await get('/tohttp://example.org/503')).ok, true)
     equal((await get('/to/to/to/to/to/to/to/to/to/to/to/200')).message, `Get "http://127.0.0.1:${port}/to/200": stopped after 10 redirects`)
+  })
+  it('warns of a redirect that it does not follow, and quotes only the Pod itself', async () => {
+    const path = '/tohttp://127.0.0.2/'
+    deepEqual(await get(path), { ok: true, isWarning: true, message: 'Probe terminated redirects, Response body: moved' })
+    const ofOtherHost = await httpAttempt({ port, path, host: '127.0.0.1' }, port, '127.0.0.3', 2_000)
+    equal(ofOtherHost.message, 'Probe terminated redirects')
   })
   it('fails where the Pod names what nobody can ask for', async () => {
     match((await httpAttempt({ port, host: 'no host' }, port, '127.0.0.1', 1_000)).message, /^Get "http:\/\/no host:\d+\/": Invalid URL$/)

@@ -1,9 +1,10 @@
 // The prober in manual time: paces, delays, what waits for what.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { Container } from '../../../../node/objects/generated/core-v1.ts'
+import { tellProbeFailure } from '../../../../node/kubelet/pod/container-events.ts'
 import { Prober } from '../../../../node/kubelet/probes/prober.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
-import { named } from '../../../support/kubelet/pod-fixtures.ts'
+import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / probes / prober', () => {
   let clock: ManualClock
@@ -37,6 +38,20 @@ describe('kubelet / probes / prober', () => {
   it('calls containers without probes healthy', () => {
     follow({})
     deepEqual(health(), [true, true, undefined])
+  })
+  it('passes an attempt with a warning, and records the warning', async () => {
+    const events: string[] = []
+    const recorder = { event: (_: unknown, ...words: readonly unknown[]) => events.push(words.join(' ')) }
+    prober = new Prober({
+      clock,
+      attempt: () => Promise.resolve({ ok: true, isWarning: true, message: 'moved' }),
+      onChange: () => undefined,
+      onFailure: (kind, container, result) => tellProbeFailure(recorder, makePod(), kind, container, result),
+    })
+    follow({ readinessProbe: probe })
+    await pass(0)
+    deepEqual(health(), [true, true, undefined])
+    deepEqual(events, ['Warning ProbeWarning Readiness probe warning: moved'])
   })
   it('asks at once, then at the probe\'s pace', async () => {
     follow({ readinessProbe: probe })
