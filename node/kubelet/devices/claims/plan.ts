@@ -58,6 +58,11 @@ export function obstacleTo(
   if (isOwn && !isOwnedBy(claim, pod)) return notOwned(claim, pod)
   if (!isReservedFor(claim, pod))
     return `pod ${pod.metadata.name} (${pod.metadata.uid}) is not allowed to use ResourceClaim ${wanted.name} (${wanted.uid})`
+  const sameName = held.find(
+    ({ namespace, name, uid }) => namespace === wanted.namespace && name === wanted.name && uid !== wanted.uid,
+  )
+  if (sameName !== undefined)
+    return `old ResourceClaim with same name ${sameName.name} and different UID ${sameName.uid} still exists`
   // A Pod that was deleted by force, or while this machine was away, has lost its devices in the API before it lost
   // them here.
   const devices = exclusiveDevices(wanted)

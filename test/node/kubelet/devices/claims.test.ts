@@ -258,6 +258,22 @@ describe('kubelet / devices / claims', () => {
     deepEqual(driver.calls.slice(-2), ['unprepare old', 'prepare new'])
   })
 
+  it('prepares a claim only after an earlier claim of its name is unprepared', async () => {
+    const driver = await startDriver()
+    addClaim('c')
+    await addPod('p', 'c')
+    await bench.ready('p')
+    driver.before = () => Promise.reject(new Error('busy'))
+    bench.api.remove(`${podsPath}/p`)
+    bench.api.remove(`${claimsPath}/c`)
+    addClaim('c', { gpu: 'gpu-1' })
+    await addPod('q', 'c')
+    await told('old ResourceClaim with same name c and different UID')
+    driver.before = () => Promise.resolve()
+    await until('the next claim', () => driver.calls.lastIndexOf('prepare c') > 0, 1_000)
+    deepEqual(driver.calls.slice(-2), ['unprepare c', 'prepare c'])
+  })
+
   it('asks the newer of two drivers of one name, and the older when that has gone', async () => {
     const [older, newer] = [await startDriver(), await startDriver({ instance: 'second' })]
     addClaim('c')
