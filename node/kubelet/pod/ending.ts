@@ -75,11 +75,15 @@ export class Ending {
     if (running[0] !== undefined && view.addresses.length > 0) await this.#withdraw(view.addresses, running[0].id)
     const kinds = new Map(containersOf(view.pod).map((each) => [each.container.name, each]))
     const isSidecar = (each: RuntimeContainerStatus): boolean => kinds.get(each.name)?.kind === 'sidecar'
-    await Promise.all(running.filter((each) => !isSidecar(each)).map((each) => this.endContainer(view, each, kinds.get(each.name))))
-    // Sidecars end in the reverse order of their start (KEP-753).
+    let ended: Promise<unknown> = Promise.all(running.filter((each) => !isSidecar(each)).map((each) => this.endContainer(view, each, kinds.get(each.name))))
+    // Sidecars end in the reverse order of their start, but their hooks run at once (KEP-753).
     const order = [...kinds.keys()]
     const sidecars = running.filter(isSidecar).sort((a, b) => order.indexOf(b.name) - order.indexOf(a.name))
-    for (const each of sidecars) await this.endContainer(view, each, kinds.get(each.name))
+    for (const each of sidecars) {
+      const announced = this.#announce(view, each, kinds.get(each.name))
+      ended = Promise.all([ended, announced]).then(() => this.#stop(view, each))
+    }
+    await ended
   }
 
   /** Ends containers of a Pod that goes on, all at once and without their hooks. Rejects with runtimeError. */
@@ -120,9 +124,20 @@ export class Ending {
   }
 
   /** Ends one container within the time that is left. Rejects with runtimeError. */
-  async endContainer(view: PodView, container: RuntimeContainerStatus, target: NamedContainer | undefined, message = `Stopping container ${container.name}`): Promise<void> {
+  async endContainer(
+    view: PodView, container: RuntimeContainerStatus, target: NamedContainer | undefined, message?: string,
+  ): Promise<void> {
+    await this.#announce(view, container, target, message)
+    await this.#stop(view, container)
+  }
+
+  /** Records the event and runs the preStop hook. */
+  async #announce(view: PodView, container: RuntimeContainerStatus, target: NamedContainer | undefined, message = `Stopping container ${container.name}`): Promise<void> {
     this.#deps.recorder.event(referenceTo(pods, view.pod, `spec.containers{${container.name}}`), 'Normal', 'Killing', message)
     await this.#preStop(view, container, target)
+  }
+
+  async #stop(view: PodView, container: RuntimeContainerStatus): Promise<void> {
     this.#stopping.add(container.id)
     try {
       const signal = stopSignalOf(view.pod, container.name)

@@ -33,6 +33,22 @@ describe('kubelet / pod / ending', () => {
     rules = Promise.resolve()
   })
 
+  it('runs the hook of a sidecar at once, and stops the sidecar last', async () => {
+    const sleeping = (seconds: number) => ({ lifecycle: { preStop: { sleep: { seconds } } } })
+    const initContainers = [named('side', { restartPolicy: 'Always', ...sleeping(5) })]
+    const pod = makePod({ initContainers, containers: [named('main', sleeping(10))] })
+    runtime.containers.set('b', makeContainer({ id: 'b', name: 'side' }))
+    const done = ending(30).endContainers({ ...view(), pod })
+    await settle()
+    clock.advance(5_000)
+    await settle()
+    equal(runtime.calls.length, 0)
+    clock.advance(5_000)
+    await settle()
+    deepEqual(runtime.calls, ['stopContainer main 20', 'stopContainer side 20'])
+    await done
+  })
+
   for (const { grace, waitMs, left } of [{ grace: 60, waitMs: 5_000, left: 55 }, { grace: 4, waitMs: 2_000, left: 2 }]) {
     it(`of ${grace} s it waits at most ${waitMs} ms for the rules to let go, and sends no signal before`, async () => {
       isOut = new Promise(() => undefined)
