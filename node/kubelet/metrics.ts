@@ -15,6 +15,19 @@ export const uniqueStops = counter('kubelet_unique_pod_stops_total', 'Pods that 
 
 export const containersRunning = gauge('kubelet_running_containers', 'Containers in the runtime by state: created, running, exited, unknown.', ['container_state'])
 
+export const containersTerminated = counter(
+  'kubelet_terminated_containers_total', 'Containers that have exited.', ['container_type', 'exit_code', 'reason'],
+)
+
+export const userNamespaceStarts = counter(
+  'kubelet_started_user_namespaced_pods_total', 'Attempts to start a Pod in a user namespace.',
+)
+
+export const userNamespaceErrors = counter(
+  'kubelet_started_user_namespaced_pods_errors_total',
+  'Attempts to start a Pod in a user namespace in which its sandbox or a container failed to start.',
+)
+
 export const startSeconds = histogram(
   'kubelet_pod_start_duration_seconds', 'Time from when the kubelet first saw a Pod until the Pod ran.',
   [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600],

@@ -10,11 +10,13 @@ import { nodeUnable, runtimeError } from '../errors.ts'
 import { syncBackOffFirstMs } from '../limits.ts'
 import { specOf } from '../view.ts'
 import { type Attempts, sandboxStep } from './attempts.ts'
+import type { PodCounts } from './counts.ts'
 import type { Starter } from './starter.ts'
 
 export interface SandboxDeps {
   readonly clock: Clock
   readonly recorder: EventRecorder
+  readonly counts: PodCounts
   readonly starter: Pick<Starter, 'createSandbox'>
   readonly devices: Pick<Devices, 'prepare'>
   /** Bounds how many sandboxes are made at the same time. With addresses, the sandbox gets them if they are free. */
@@ -48,6 +50,7 @@ export async function startSandbox(
     attempts.failed(sandboxStep, { reason: 'ContainerCreating', message: unprepared }, undefined)
     return 'failed'
   }
+  deps.counts.started(pod)
   try {
     // A machine that starts while it is cut off cannot tell the others new addresses: its Pods keep those that are
     // known.
@@ -56,6 +59,7 @@ export async function startSandbox(
     attempts.succeeded(sandboxStep)
     return 'made'
   } catch (error) {
+    deps.counts.failed()
     // Folders may fail as well: on a full disk, or for a Pod whose name is too long for one.
     const reason = runtimeError.is(error) || nodeUnable.is(error) ? error.details.reason : failureCode(error)
     if (reason === undefined) throw error

@@ -7,7 +7,6 @@ import { reportIfUnexpected } from '../../base/exceptions.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
 import type { Client } from '../../client/client.ts'
-import { isConflict, isNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { versionOf } from '../../client/object-cache.ts'
 import { pods } from '../../client/resource-types.ts'
@@ -30,7 +29,9 @@ import type { Devices } from '../devices/devices.ts'
 import type { Admitter } from './admitter.ts'
 import { Attempts } from './attempts.ts'
 import { tellBackOffs, tellProbeFailure } from './container-events.ts'
+import { PodCounts } from './counts.ts'
 import { Crashes } from './crashes.ts'
+import { deletePodObject } from './deletion.ts'
 import { Ending, type EndingDeps, endOf, withoutNetwork } from './ending.ts'
 import type { LocalReporter } from './local-reporter.ts'
 import { Observer } from './observe.ts'
@@ -77,6 +78,7 @@ export class PodWorker implements StoppablePod {
   readonly #status: StatusWriter
   readonly #attempts: Attempts
   readonly #times: PodTimes
+  readonly #counts: PodCounts
   readonly #remains: Remains
   readonly #resizer: Resizer
   readonly #shutdownNote: ShutdownNote
@@ -113,6 +115,7 @@ export class PodWorker implements StoppablePod {
     this.#pod = pod
     this.#attempts = new Attempts(deps.clock)
     this.#times = new PodTimes(deps, pod)
+    this.#counts = new PodCounts(deps.metrics)
     this.#remains = new Remains(deps)
     this.#shutdownNote = new ShutdownNote(deps)
     this.#resizer = new Resizer({ ...deps, restart: (id) => this.#restarts.add(id), onResized: () => { this.#refreshedMs = -Infinity } })
@@ -328,7 +331,10 @@ export class PodWorker implements StoppablePod {
     const found = await this.#observer.observe()
     const observed = { ...found, containers: [...found.containers, ...this.#remains.removedContainers()].map((each) => passedOver(this.#pod, each)) }
     for (const each of observed.containers) {
-      if (each.state === 'exited' && !this.#messages.has(each.id)) this.#messages.set(each.id, await terminationMessage(this.#pod, each))
+      if (each.state !== 'exited' || this.#messages.has(each.id)) continue
+      this.#messages.set(each.id, await terminationMessage(this.#pod, each))
+      // What the first look finds has exited before this daemon started.
+      if (this.#view !== undefined) this.#counts.exited(this.#pod, each)
     }
     for (const known of [this.#messages, this.#restarts]) {
       for (const id of known.keys()) if (!observed.containers.some((each) => each.id === id)) known.delete(id)
@@ -420,7 +426,7 @@ export class PodWorker implements StoppablePod {
   }
 
   async #createSandbox(view: PodView, plan: PodPlan, attempt: number): Promise<boolean> {
-    const outcome = await startSandbox(this.#deps, this.#attempts, this.#pod, attempt, this.#noStarts.signal)
+    const outcome = await startSandbox({ ...this.#deps, counts: this.#counts }, this.#attempts, this.#pod, attempt, this.#noStarts.signal)
     if (outcome === 'failed') this.#report(view, plan)
     return outcome === 'made'
   }
@@ -436,6 +442,7 @@ export class PodWorker implements StoppablePod {
       return true
     }
     this.#attempts.failed(name, failure.waiting, failure.retryAtMs)
+    if (refused === undefined && failure.waiting.reason !== 'ContainerCreating') this.#counts.failed()
     const after = { ...view, ...await this.#look(), pod: view.pod }
     const made = newestContainer(after, name)
     // One that could not start has ended, like one that crashes: what follows from that is planned anew.
@@ -479,20 +486,10 @@ export class PodWorker implements StoppablePod {
     }
     await this.#deps.starter.tearDownVolumes(this.#pod)
     this.#deps.devices.free(identityOf(this.#pod).uid)
-    if (!this.#gone) await this.#deleteObject()
+    if (!this.#gone) await deletePodObject(this.#deps.client, this.#pod)
     await this.#remains.removeAll(view)
     this.#stopped = true
     this.#status.stop()
     this.#deps.onGone(identityOf(this.#pod).uid)
-  }
-
-  async #deleteObject(): Promise<void> {
-    const { namespace, name, uid } = identityOf(this.#pod)
-    try {
-      await this.#deps.client.resource(pods).delete(name, namespace, { gracePeriodSeconds: 0, uid })
-    } catch (error) {
-      // Gone already, or another Pod has the name by now: both are what was wanted.
-      if (!isNotFound(error) && !isConflict(error)) throw error
-    }
   }
 }

@@ -35,6 +35,8 @@ export class KubeletBench {
   readonly lease = new HandLease()
   readonly takeover = new HandTakeover()
   networkReady = true
+  /** Those of the next daemon. */
+  metrics = noMetrics
   isShuttingDown = (): boolean => false
   /** Resolves when the rules are those of the daemon's present life. */
   rules: Promise<void> = Promise.resolve()
@@ -57,7 +59,7 @@ export class KubeletBench {
     this.reporter = this.#newReporter()
     return createKubelet({
       localReporter: this.reporter,
-      lease: this.lease, takeover: this.takeover, transport: this.api, volumeTransport: this.api, runtime: this.runtime, clock: this.clock, logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1),
+      lease: this.lease, takeover: this.takeover, transport: this.api, volumeTransport: this.api, runtime: this.runtime, clock: this.clock, logger: reportingLogger(silentLogger), metrics: this.metrics, random: seededRandom(1),
       endpointsWithdrawn: (addresses) => {
         this.withdrawn.push(...addresses)
         this.runtime.calls.push('withdrawn')
