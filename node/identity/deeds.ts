@@ -10,6 +10,7 @@ export type KubeletDeed =
   | 'attach'
   | 'portForward'
   | 'pods'
+  | 'runningPods'
   | 'healthz'
   | 'metrics'
   | 'containerMetrics'
@@ -51,6 +52,7 @@ const deeds: { readonly [deed in KubeletDeed]: Row } = {
   attach: forUsers,
   portForward: forUsers,
   pods: forUsers,
+  runningPods: forUsers,
   healthz: forUsers,
   metrics: forUsers,
   containerMetrics: forUsers,

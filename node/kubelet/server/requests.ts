@@ -2,7 +2,7 @@
 import type { LogOptions } from '../logs/reader.ts'
 import type { ExecStreams } from '../runtime/types.ts'
 
-type PlainKind = 'healthz' | 'metrics' | 'containerMetrics' | 'healthMetrics' | 'probeMetrics' | 'resourceMetrics' | 'pods' | 'statsSummary' | 'statsPast'
+type PlainKind = 'healthz' | 'metrics' | 'containerMetrics' | 'healthMetrics' | 'probeMetrics' | 'resourceMetrics' | 'pods' | 'runningPods' | 'statsSummary' | 'statsPast'
 
 export type KubeletRequest =
   /** A brief summary has only what was measured already: the use of processor and memory. */
@@ -27,6 +27,7 @@ export type KubeletRequest =
 const plainPaths: ReadonlyMap<string, PlainKind> = new Map([
   ['/healthz', 'healthz'], ['/pods', 'pods'], ['/stats/summary', 'statsSummary'], ['/stats/past', 'statsPast'], ['/metrics', 'metrics'], ['/metrics/cadvisor', 'containerMetrics'],
   ['/metrics/probes', 'probeMetrics'], ['/metrics/resource', 'resourceMetrics'], ['/metrics/slis', 'healthMetrics'],
+  ['/runningpods', 'runningPods'], ['/runningpods/', 'runningPods'],
 ])
 
 const isTrue = (text: string | null): boolean => text === '1' || text === 'true'

@@ -187,6 +187,9 @@ export class KubeletServer {
       case 'pods':
         json({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items: this.#deps.pods() })
         return
+      case 'runningPods':
+        json({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items: await this.#targets.runningPods() })
+        return
       case 'statsSummary':
         json(asked.isBrief === true ? summaryOf(this.#deps.stats()) : summaryOf(this.#deps.stats(), await this.#deps.volumeStats?.(), await this.#deps.pressures?.()))
         return

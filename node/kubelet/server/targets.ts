@@ -63,6 +63,17 @@ export class Targets {
     }
   }
 
+  /** The Pods that the runtime runs, whether or not the API has them. Rejects with runtimeError. */
+  async runningPods(): Promise<readonly Pod[]> {
+    const { runtime } = this.#deps
+    const [sandboxes, containers] = await Promise.all([runtime.listSandboxes(), runtime.listContainers()])
+    const running = Map.groupBy(containers.filter(({ state }) => state === 'running'), ({ sandboxId }) => sandboxId)
+    return sandboxes.filter(({ id, ready }) => ready || running.has(id)).map((sandbox) => ({
+      metadata: { name: sandbox.podName, namespace: sandbox.podNamespace, uid: sandbox.podUid },
+      spec: { containers: (running.get(sandbox.id) ?? []).map(({ name, image }) => ({ name, image })) },
+    }))
+  }
+
   #pod(namespace: string, name: string): Pod {
     const pod = this.#deps.pods().find((each) => each.metadata.name === name && each.metadata.namespace === namespace)
     if (pod === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: `pod "${name}" not found` })

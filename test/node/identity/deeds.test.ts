@@ -8,6 +8,7 @@ const deeds: readonly KubeletDeed[] = [
   'attach',
   'portForward',
   'pods',
+  'runningPods',
   'healthz',
   'metrics',
   'containerMetrics',

@@ -12,6 +12,7 @@ describe('kubelet / server / access', () => {
     deepEqual(attributesOf('GET', 'resourceMetrics'), { verb: 'get', subresources: ['metrics'] })
     deepEqual(attributesOf('GET', 'statsSummary'), { verb: 'get', subresources: ['stats'] })
     deepEqual(attributesOf('GET', 'pods'), { verb: 'get', subresources: ['pods', 'proxy'] })
+    deepEqual(attributesOf('GET', 'runningPods'), attributesOf('GET', 'pods'))
     deepEqual(attributesOf('GET', 'containerLogs'), { verb: 'get', subresources: ['proxy'] })
     deepEqual(attributesOf('POST', 'loadImage'), { verb: 'create', subresources: ['proxy'] })
   })

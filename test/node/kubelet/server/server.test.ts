@@ -19,7 +19,7 @@ import type { MachineStats } from '../../../../node/kubelet/stats/summary.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { keptFor } from '../../../support/network/kept-for.ts'
-import { makeContainer, makePod } from '../../../support/kubelet/pod-fixtures.ts'
+import { makeContainer, makePod, makeSandbox } from '../../../support/kubelet/pod-fixtures.ts'
 import { testCertificates } from '../../../support/identity/test-certificates.ts'
 import type { TestCertificates } from '../../../support/identity/test-certificates.ts'
 
@@ -122,6 +122,15 @@ describe('kubelet / server', () => {
     equal(await ask('/shoal/endpoint-out?ip=10.0.0.1'), '200 {"out":true}')
     equal(await ask('/shoal/endpoint-out?ip=10.0.0.2'), '200 {"out":false}')
     match(await ask('/nothing'), /^404/)
+  })
+  it('lists the Pods that the runtime runs', async () => {
+    runtime.sandboxes.set('s0', { ...makeSandbox(), address: '' })
+    runtime.sandboxes.set('s1', { ...makeSandbox({ id: 's1', podName: 'ended', ready: false }), address: '' })
+    const answer = await ask('/runningpods/')
+    runtime.sandboxes.clear()
+    const metadata = { name: 'web', namespace: 'default', uid: 'uid-1' }
+    const items = [{ metadata, spec: { containers: [{ name: 'main', image: makeContainer().image }] } }]
+    equal(answer, `200 ${JSON.stringify({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items })}`)
   })
   it('says which images it holds, gives their parts, and takes a copy', async () => {
     equal(await ask('/shoal/held-images'), '200 {"architecture":"arm64","images":[{"name":"web:1"}]}')

@@ -15,6 +15,7 @@ import {
   makeDeviceClaim,
   makeSlice,
   request,
+  selecting,
   wanted,
 } from '../../../support/devices/device-fixtures.ts'
 import { claimsPath, DevicePlane, ownClaim, podsPath, sharedClaim } from '../../../support/devices/device-plane.ts'
@@ -53,6 +54,17 @@ describe('scheduler / devices / binder', () => {
     deepEqual(claim.status.allocation?.devices?.results, [
       { request: 'gpu', driver: gpuDriver, pool: 'b', device: 'gpu-0' },
     ])
+  })
+
+  it('rules out only the node on whose device a selector fails', async () => {
+    plane.addClassAndTemplate()
+    plane.addSlice(makeSlice('a', gpus(1)))
+    const selectors = selecting(`device.attributes["${gpuDriver}"].fast`)
+    plane.api.put(claimsPath, makeDeviceClaim('c', [request('gpu', { selectors })]))
+    plane.addPod('p', sharedClaim('c'))
+    await plane.waits('p', 'CEL runtime error')
+    plane.addSlice(makeSlice('b', [{ name: 'gpu-0', attributes: { fast: { bool: true } } }]))
+    equal(await plane.bound('p'), 'b')
   })
 
   it('warns no Pod whose claim is made in a moment, and tells one whose template is missing', async () => {
