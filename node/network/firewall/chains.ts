@@ -75,13 +75,27 @@ export function readIptables(listed: string): Table {
   return table
 }
 
+/** Matches that single out a few packets: by source, interface or port, or those of known connections. */
+const narrowMatch = /(?:^| )(?:saddr|iif|iifname|dport|-s|-i|--dports?|--match-set) |established/i
+/** Matches that may well include the packets of Pods. */
+const wideMatch = /!|limit|\bnew\b|shoal/i
+
+/**
+ * Whether a rule of a subchain may let Pods past that chain's final drop. A rate limit does. An entry of an allow list
+ * does not, whether it accepts or returns.
+ */
+function mayPass({ text, matches, verdict }: Rule): boolean {
+  if (verdict !== 'return') return verdict === 'accept' && matches === 'all'
+  const uncommented = text.replace(/(?:-m comment --)?comment (?:"[^"]*"|\S+)/, '')
+  return wideMatch.test(uncommented) || !narrowMatch.test(uncommented)
+}
+
 /** Whether no new connection gets past the rule. The kernel refuses jumps that form a loop. */
 function blocks(table: Table, { matches, verdict, target }: Rule): boolean {
   if (matches === 'some') return false
   if (verdict !== 'jump') return verdict === 'drop' || verdict === 'reject'
   for (const rule of table.get(target)?.rules ?? []) {
-    // A chain that returns some packets and drops the rest is a filter, such as a rate limit.
-    if (rule.verdict === 'return' || (rule.verdict === 'accept' && rule.matches === 'all')) return false
+    if (mayPass(rule)) return false
     if (blocks(table, rule)) return true
   }
   return false

@@ -79,6 +79,26 @@ table inet firewalld {\n\tchain nat_PREROUTING {\n\t\ttype nat hook prerouting p
     deepEqual(missingIn(input, readIptables(limited), wanted), [])
   })
 
+  for (const [iptables, nft, closes] of [
+    ['-m conntrack --ctstate RELATED,ESTABLISHED', 'ct state established,related', true],
+    ['-s 192.0.2.0/24 -m comment --comment "new office"', 'ip saddr 192.0.2.0/24', true],
+    ['-p tcp -m tcp --dport 22', 'tcp dport 22', true],
+    ['-i lo', 'iif "lo"', true],
+    ['-i shoal0', 'iifname "shoal0"', false],
+    ['! -i eth0', 'iifname != "eth0"', false],
+    ['-m addrtype --dst-type LOCAL', 'fib daddr type local', false],
+    ['-m conntrack --ctstate NEW,ESTABLISHED', 'ct state established,new', false],
+    ['-m hashlimit --hashlimit-upto 9/sec', 'add @rates { ip saddr limit rate 9/second }', false],
+  ] as const) {
+    it(`a subchain that returns ${nft} and drops the rest ${closes ? 'closes' : 'does not close'} a chain`, () => {
+      const tables = [
+        readIptables(`-P INPUT ACCEPT\n-N sub\n-A INPUT -j sub\n-A sub ${iptables} -j RETURN\n-A sub -j DROP`),
+        readNftTable(`\tchain INPUT {\n\t\tjump sub\n\t}\n\tchain sub {\n\t\t${nft} return\n\t\tdrop\n\t}\n`),
+      ]
+      for (const table of tables) deepEqual(isClosed(table, 'INPUT'), closes)
+    })
+  }
+
   it('reads the older iptables as well', () => {
     const missingInLegacy = (listed: string) =>
       missingIn({ ...input, name: 'FORWARD', hook: 'forward' }, readIptables(listed), wanted)
