@@ -5,6 +5,9 @@ const removed = '[removed]'
 
 /** In each, the first group is kept and the rest is removed. */
 const credentials: readonly RegExp[] = [
+  // The output of an application's copy hook, and the values that an exception quotes.
+  /(\bits hook .*?(?:ended with status \d+|cannot run): )[^]*/g,
+  /(\bInternal error in [^'"]*)['"][^]*/g,
   /()-----BEGIN [^]*?(?:-----END [^-]*-----|$)/g,
   // Invitations and JSON Web Tokens.
   /()\b(?:shoal\d+\.|eyJ)[\w.-]+/g,

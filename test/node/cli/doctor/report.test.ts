@@ -19,6 +19,8 @@ const planted = [
   'AWS_SECRET_ACCESS_KEY=PLANTED',
   '{"password": "two PLANTED words"}',
   'run --token PLANTED',
+  'its hook in the container db of the Pod db-0 ended with status 2: + mysqldump -pPLANTED\nPLANTED',
+  'Internal error in kubelet (Pod a/b): SyntaxError: Unexpected token \'P\', "PLANTED" is not valid JSON',
   '-----BEGIN PRIVATE KEY-----\nPLANTED\n-----END PRIVATE KEY-----',
   'q8Zr/PLANTED+u7Hk2mXw9-Lp4sTb6_Nc1vYd3e=',
 ]
