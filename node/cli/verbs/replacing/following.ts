@@ -1,9 +1,9 @@
 // How the command follows volumes that come back or move: it says each step once, until all have ended. The controllers
 // go on without it.
 import { keyOf } from '../../../client/object-cache.ts'
-import { type ClaimReport, type MovesReport, progressOf, requestOf } from '../../../copies/api.ts'
+import { type ClaimReport, isToBeFilled, type MovesReport, newestCopy, progressOf, requestOf } from '../../../copies/api.ts'
 import { badArgument, requestRefused } from '../../errors.ts'
-import { poll } from '../../polling.ts'
+import { poll, pollUntil } from '../../polling.ts'
 import { lineProgress } from '../../progress.ts'
 import { askDaemon } from '../../target.ts'
 import type { CliContext, Flags } from '../../verb.ts'
@@ -11,6 +11,9 @@ import { volumeNotReplaced, volumesStay } from './errors.ts'
 
 /** Terabytes over a line at home take days. */
 const patiently = { everyMs: 400, timeoutMs: Number.POSITIVE_INFINITY }
+
+/** Enough for the first copy of a small volume. That of a large one goes on without the command. */
+const briefly = { everyMs: 400, timeoutMs: 60_000 }
 
 /** Throws badArgument unless this is written as a claim is. */
 export function checkClaim(claim: string): void {
@@ -73,6 +76,23 @@ export async function replaceVolumes(context: CliContext, flags: Flags, wishes: 
         : all.filter(({ state }) => state === 'failed').map(({ line }) => line)
     }, patiently)) ?? []
   if (reasons.length > 0) throw volumeNotReplaced.make({ reasons })
+}
+
+/** Waits until claims that had a copy before their move have one again. Copies on the new peer do not outlast a move. */
+export async function awaitCopies(context: CliContext, flags: Flags, before: readonly ClaimReport[]): Promise<void> {
+  const say = news(context)
+  for (const { claim } of before.filter(({ volume }) => newestCopy(volume) !== undefined)) {
+    const key = keyOf(claim)
+    const hasCopy = await pollUntil(async () => {
+      const { volume } = await reportOf(context, flags, key)
+      // Until then it also names the copy that the move itself has used.
+      if (isToBeFilled(volume)) return false
+      if (newestCopy(volume) !== undefined) return true
+      say([`${key}: waiting for its first copy on another peer`])
+      return false
+    }, briefly)
+    if (!hasCopy) say([`${key} has moved, but has no copy yet. See: shoal volume list`])
+  }
 }
 
 /** Moves the volumes off the peer that is asked. Throws volumesStay. */

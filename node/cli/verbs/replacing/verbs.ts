@@ -18,7 +18,7 @@ import { confirmed } from '../../confirming.ts'
 import { askDaemon, targetFlags } from '../../target.ts'
 import type { CliContext, Flags, Verb } from '../../verb.ts'
 import { noSuchCopy } from './errors.ts'
-import { checkClaim, replaceVolumes, reportOf, type Wish } from './following.ts'
+import { awaitCopies, checkClaim, replaceVolumes, reportOf, type Wish } from './following.ts'
 import { claimWords, describeCopies, peerWords, podWarnings } from './words.ts'
 
 const toFlag = [
@@ -140,6 +140,7 @@ const volumeMoveVerb: Verb = {
       flags,
       reports.map((one) => ({ report: one, source: current })),
     )
+    await awaitCopies(context, flags, reports)
     return 0
   },
 }

@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { createClient } from '../../../../../node/client/client.ts'
 import { volumeRoutes } from '../../../../../node/control/volumes/volume-routes.ts'
 import { replacingRoutes } from '../../../../../node/control/volumes/replacing-routes.ts'
+import { isToBeFilled } from '../../../../../node/copies/api.ts'
 import { homeOf } from '../../../../../node/objects/volumes/matching.ts'
 import { putJson } from '../../../../../node/peer/records.ts'
 import { featureLevelKey } from '../../../../../protocol/state/rows.ts'
@@ -88,6 +89,20 @@ describe('cli / verbs / replacing', () => {
     )
     equal((await shoal('volume', 'discard', old, '--yes')).status, 0)
     equal((await shoal('volume', 'list')).said.includes(old), false)
+  })
+
+  it('a move to the only holder ends when the claim has a copy again', async () => {
+    await begin()
+    await world.copy(['b'])
+    const moving = command.ask('volume', 'move', claim, '--to', 'b')
+    while (homeOf(world.volume()) !== 'b' || isToBeFilled(world.volume())) {
+      await delay(15)
+      await world.step()
+    }
+    equal(await Promise.race([moving, delay(600)]), undefined)
+    const id = await world.copy(['a'])
+    equal((await moving).status, 0)
+    match((await shoal('volume', 'copies', claim)).said, new RegExp(`^${id}`, 'm'))
   })
 
   it('what cannot be is refused with its reason, and nothing is asked for', async () => {
