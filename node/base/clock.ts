@@ -112,6 +112,13 @@ export function every(clock: Clock, intervalMs: number, run: () => void): Timer 
 /** Resolves after `delayMs`. */
 export const delay = (clock: Clock, delayMs: number): Promise<void> => new Promise((resolve) => void clock.after(delayMs, resolve))
 
+/** The result of `work`, or `late` after `timeoutMs`. The work goes on. */
+export function withTimeout<T>(clock: Clock, timeoutMs: number, work: Promise<T>, late: T): Promise<T> {
+  const timeout = Promise.withResolvers<T>()
+  const timer = clock.after(timeoutMs, () => timeout.resolve(late))
+  return Promise.race([work, timeout.promise]).finally(() => timer.cancel())
+}
+
 /** Each write asks twice, nearly always for the same second as the one before. */
 let lastStamp = { second: Number.NaN, text: '' }
 

@@ -52,6 +52,8 @@ export const checkParts = 30
 
 /** At most so many machines are asked to read one copy on trial. */
 export const maxReaders = 3
+/** If trial reads take longer, the copies are recorded meanwhile: only those in the record can be recovered. */
+export const slowReadMs = minuteMs
 /** A sound repository that one in another format has replaced stays until the new one has as long a history. */
 export const keptSupersededMs = 28 * dayMs
 

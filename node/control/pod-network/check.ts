@@ -2,12 +2,12 @@
 // daemon does this, so an interrupted command changes nothing. A guest's answers count only for the guest itself.
 import { isTrusted } from '../../../protocol/base/roles.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
+import { withTimeout } from '../../base/clock.ts'
 import type { PodNetworkCheck } from '../../base/control.ts'
 import { addressNumber, addressRange, contains } from '../../objects/address-ranges.ts'
 import { type Json, parseObject } from '../../peer/records.ts'
 import { maxTargets, pendingAfterMs, stepTimeoutMs } from './limits.ts'
 import type { Probes } from './probes.ts'
-import { withTimeout } from './timeout.ts'
 import type { CheckDeps, Step } from './types.ts'
 
 /** A machine's probe, or without an address the answer that says why it has none. */

@@ -3,13 +3,12 @@
 import { isIPv4 } from 'node:net'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { isTrusted } from '../../../protocol/base/roles.ts'
-import type { Timer } from '../../base/clock.ts'
+import { type Timer, withTimeout } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Probe } from '../../network/probe/probe.ts'
 import type { ProbeResult } from '../../network/probe/types.ts'
 import type { Json } from '../../peer/records.ts'
 import { maxProbes, maxTargets, pendingAfterMs, probeLifetimeMs, trySeconds } from './limits.ts'
-import { withTimeout } from './timeout.ts'
 import type { CheckDeps, Step } from './types.ts'
 
 interface Session {

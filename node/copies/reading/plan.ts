@@ -20,6 +20,10 @@ export function isReadDue({ holder, snapshots, lastRead, readFailure }: Reposito
   return Math.abs(nowMs - (timeMs(lastRead.at) ?? 0)) >= checkEveryMs
 }
 
+/** The fields of a repository's record that change while a trial read is still running. */
+export const whileReading = ({ lastRead, readFailure }: Repository): Partial<Repository> =>
+  lastRead === undefined ? { readFailure: readFailure ?? 'it is still being read for the first time' } : {}
+
 /** The fields of a repository's record that change with these attempts to read a snapshot. */
 export function afterReading(
   { lastRead }: Repository,

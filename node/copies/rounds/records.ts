@@ -4,9 +4,9 @@ import { timeMs } from '../../objects/times.ts'
 import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
 import { keptUnusedMs } from '../model/expiry.ts'
 import type { CopyFailure, CopyRecord, Repository, Snapshot } from '../model/record.ts'
-import { keptDamaged, keptSupersededMs, reasonChars } from '../limits.ts'
+import { keptBeforeShrinkingMs, keptDamaged, keptSupersededMs, reasonChars } from '../limits.ts'
 import type { RepositoryAddress } from '../repositories.ts'
-import { thinned } from './thinning.ts'
+import { beforeShrinking, thinned } from './thinning.ts'
 
 /** The repository of a holder that gets its copies; undefined if it needs a new one. */
 export const currentAt = (repositories: readonly Repository[], holder: string): Repository | undefined =>
@@ -89,7 +89,8 @@ export function tidied(record: CopyRecord, assignment: CopyAssignment, nowMs: nu
     const laterDamaged = record.repositories
       .slice(index + 1)
       .filter((one) => one.holder === holder && one.damage !== undefined)
-    const keptMs = damage === undefined && receivers.includes(holder) ? keptSupersededMs : keptUnusedMs
+    const historyMs = beforeShrinking(snapshots) === undefined ? keptSupersededMs : keptBeforeShrinkingMs
+    const keptMs = damage === undefined && receivers.includes(holder) ? historyMs : keptUnusedMs
     return laterDamaged.length < keptDamaged && nowMs - (timeMs(retiredAt) ?? nowMs) < keptMs
   }
 

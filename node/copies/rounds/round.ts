@@ -3,7 +3,7 @@
 // name it. So a daemon may be killed anywhere.
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { timestamp } from '../../base/clock.ts'
+import { timestamp, withTimeout } from '../../base/clock.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import type { Instant } from '../../kubelet/volumes/instant/types.ts'
 import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
@@ -13,8 +13,8 @@ import { portableFormat } from '../model/record.ts'
 import { requestsOf, tagOf } from '../model/requests.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { copyDamaged, notCopied, resticFailed } from '../errors.ts'
-import { cutBackFromTries, hookTimeoutMs } from '../limits.ts'
-import { afterReading, isReadDue } from '../reading/plan.ts'
+import { cutBackFromTries, hookTimeoutMs, slowReadMs } from '../limits.ts'
+import { afterReading, isReadDue, whileReading } from '../reading/plan.ts'
 import { Draft } from './draft.ts'
 import { inventoryOf, verify } from './inventory.ts'
 import type { Delivery } from './plan.ts'
@@ -59,7 +59,7 @@ export class Round {
     ready.sort((a, b) => Number(draft.newest(a) === undefined) - Number(draft.newest(b) === undefined))
     if (ready.length > 0) await this.#trying(ready, () => this.#deliver(ready))
     for (const destination of ready) this.#cutBackIfFull(destination)
-    for (const destination of ready) await this.#haveRead(destination)
+    await this.#haveRead(ready)
     await draft.write()
     for (const destination of ready) await keepUp(destination, draft, this.#order, this.#deps.clock.wallMs())
     await draft.write()
@@ -109,16 +109,27 @@ export class Round {
     return format
   }
 
-  /** Has another machine read the copy of this round, if that is due. A move reads its copy itself. */
-  async #haveRead(destination: Destination): Promise<void> {
+  /** Has other machines read the copies of this round, where that is due. A move reads its copy itself. */
+  async #haveRead(destinations: readonly Destination[]): Promise<void> {
     const { readers, clock } = this.#deps
-    const { holder, repository } = destination
-    const before = this.#draft.repository(destination)
-    const newest = before.snapshots.at(-1)
-    if (newest?.round !== this.#draft.record.round || isForMove(destination) || !isReadDue(before, clock.wallMs()))
-      return
-    const outcomes = await readers.ask({ holder, repository, id: newest.id }, this.#order.signal)
-    this.#draft.change(destination, afterReading(before, newest.id, outcomes, clock.wallMs()))
+    const draft = this.#draft
+    const due = destinations.flatMap((destination) => {
+      const { holder, repository } = destination
+      const before = draft.repository(destination)
+      const newest = before.snapshots.at(-1)
+      if (newest?.round !== draft.record.round || isForMove(destination) || !isReadDue(before, clock.wallMs())) return []
+      return [{ holder, repository, id: newest.id }]
+    })
+    for (const copy of due) {
+      const asking = readers.ask(copy, this.#order.signal)
+      const isSlow = (await withTimeout(clock, slowReadMs, asking, undefined)) === undefined
+      if (isSlow) {
+        for (const one of due) draft.change(one, whileReading(draft.repository(one)))
+        await draft.write()
+      }
+      const outcomes = await asking
+      draft.change(copy, afterReading(draft.repository(copy), copy.id, outcomes, clock.wallMs()))
+    }
   }
 
   async #open(delivery: Delivery, repository: string): Promise<Destination> {

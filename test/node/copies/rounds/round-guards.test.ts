@@ -2,6 +2,7 @@
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { persistentVolumes } from '../../../../node/client/resource-types.ts'
 import { copyDamaged, holderFailed, holderFull, resticFailed } from '../../../../node/copies/errors.ts'
 import {
@@ -9,6 +10,7 @@ import {
   cutBackSnapshots,
   keptLast,
   pruneAtSnapshots,
+  slowReadMs,
   unreadableChecks,
 } from '../../../../node/copies/limits.ts'
 import type { ReadOutcome } from '../../../../node/copies/reading/plan.ts'
@@ -41,7 +43,7 @@ describe('copies / rounds / guards', () => {
     readonly fingerprint?: string
     readonly bytes?: number
     /** What a trial read comes to. */
-    readonly read?: ReadOutcome
+    readonly read?: ReadOutcome | (() => Promise<ReadOutcome>)
     /** By the names in `calls`: a failure, or what else happens at that moment. */
     readonly on?: { readonly [call: string]: Error | (() => void) }
   }
@@ -80,7 +82,7 @@ describe('copies / rounds / guards', () => {
         ask: async () => {
           if (read === undefined) return []
           called('trial read')
-          return [read]
+          return [typeof read === 'function' ? await read() : read]
         },
       },
       fingerprint: async () => fingerprint,
@@ -147,6 +149,19 @@ describe('copies / rounds / guards', () => {
       equal(health()?.isOverdue, true)
     })
 
+    it('records a copy during a slow read, so that it can be recovered, but not yet as a good one', async () => {
+      const seen: (readonly [number, boolean])[] = []
+      const readIn = (durationMs: number) => async (): Promise<ReadOutcome> => {
+        await nextTurn()
+        bench.api.clock.advance(durationMs)
+        for (let turn = 0; turn < 20; turn++) await nextTurn()
+        seen.push([recorded().length, health()?.newest !== undefined])
+        return read
+      }
+      for (const durationMs of [slowReadMs, 0, slowReadMs]) await round({ read: readIn(durationMs) })
+      deepEqual(seen, [[1, false], [1, true], [3, true]])
+    })
+
     it('reads over the network once a day, and neither for a move nor without a new copy', async () => {
       async function isRead(circumstances: Circumstances): Promise<boolean> {
         await round({ read: { kind: 'read', by: 'c' }, ...circumstances })
@@ -172,6 +187,18 @@ describe('copies / rounds / guards', () => {
       await round({ needsPortable: true, laterMs: 27 * dayMs })
       deepEqual([formats(), recorded().length, calls.includes('b format')], [[2, 1], 3, false])
       await round({ needsPortable: true, laterMs: 2 * dayMs })
+      deepEqual(formats(), [1])
+    })
+
+    it('keeps a replaced repository for 90 days if it has the copy from before the volume shrank', async () => {
+      holders.b.files.set(`${testKey}-1-0/config/`, 2)
+      await round()
+      await round({ bytes: 10 })
+      const shrunk = { needsPortable: true, bytes: 10 }
+      await round(shrunk)
+      await round({ ...shrunk, laterMs: 89 * dayMs })
+      deepEqual(formats(), [2, 1])
+      await round({ ...shrunk, laterMs: 2 * dayMs })
       deepEqual(formats(), [1])
     })
   })
