@@ -70,6 +70,7 @@ describe('tidy / reference', () => {
   it('every path of the repository that a page names exists', () => {
     const folders = ['protocol', 'node', 'sim', 'test'].map((folder) => join(root, folder))
     const fileNames = new Set(folders.flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' })).map((path) => basename(path)))
+    for (const name of readdirSync(root)) fileNames.add(name)
     deepEqual(pages.flatMap((page) => missingPaths(page, fileNames).map((path) => `${page}: ${path}`)), [])
   })
 

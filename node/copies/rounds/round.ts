@@ -117,7 +117,8 @@ export class Round {
       const { holder, repository } = destination
       const before = draft.repository(destination)
       const newest = before.snapshots.at(-1)
-      if (newest?.round !== draft.record.round || isForMove(destination) || !isReadDue(before, clock.wallMs())) return []
+      if (newest?.round !== draft.record.round || isForMove(destination) || !isReadDue(before, clock.wallMs()))
+        return []
       return [{ holder, repository, id: newest.id }]
     })
     for (const copy of due) {

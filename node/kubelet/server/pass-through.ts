@@ -3,7 +3,7 @@
 import type { IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { joinStreams } from '../../platform/joined-streams.ts'
+import { joinStreams } from '../../platform/streams/joined-streams.ts'
 
 /** Repeats the caller's request towards the runtime's streaming server and joins the two connections. */
 export function passThrough(request: Pick<IncomingMessage, 'method' | 'rawHeaders'>, socket: Duplex, head: Buffer, url: URL): void {

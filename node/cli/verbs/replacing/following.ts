@@ -1,7 +1,14 @@
 // How the command follows volumes that come back or move: it says each step once, until all have ended. The controllers
 // go on without it.
 import { keyOf } from '../../../client/object-cache.ts'
-import { type ClaimReport, isToBeFilled, type MovesReport, newestCopy, progressOf, requestOf } from '../../../copies/api.ts'
+import {
+  type ClaimReport,
+  isToBeFilled,
+  type MovesReport,
+  newestCopy,
+  progressOf,
+  requestOf,
+} from '../../../copies/api.ts'
 import { badArgument, requestRefused } from '../../errors.ts'
 import { poll, pollUntil } from '../../polling.ts'
 import { lineProgress } from '../../progress.ts'

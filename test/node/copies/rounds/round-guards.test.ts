@@ -159,7 +159,11 @@ describe('copies / rounds / guards', () => {
         return read
       }
       for (const durationMs of [slowReadMs, 0, slowReadMs]) await round({ read: readIn(durationMs) })
-      deepEqual(seen, [[1, false], [1, true], [3, true]])
+      deepEqual(seen, [
+        [1, false],
+        [1, true],
+        [3, true],
+      ])
     })
 
     it('reads over the network once a day, and neither for a move nor without a new copy', async () => {
