@@ -20,7 +20,7 @@ import { packFolder } from '../node/cli/installing/packing.ts'
 import { copyTree } from '../node/cli/installing/tree.ts'
 import { buildIn } from '../node/platform/build.ts'
 import { linkedProgram } from '../node/platform/linked-program.ts'
-import { ownVersion as version } from '../node/config/version.ts'
+import { ownVersion as version } from '../node/platform/files/version.ts'
 import { writePauseImage } from './pause-image.ts'
 import { dependencyList, installerFor, releaseNotes } from './texts.ts'
 

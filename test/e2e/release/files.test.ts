@@ -8,7 +8,7 @@ import { makeArchive } from '../../../node/cli/adding/archive.ts'
 import { commandIn } from '../../../node/cli/uninstalling/removal.ts'
 import { buildIn } from '../../../node/platform/build.ts'
 import { linkedProgram } from '../../../node/platform/linked-program.ts'
-import { ownVersion } from '../../../node/config/version.ts'
+import { ownVersion } from '../../../node/platform/files/version.ts'
 import { builtRelease } from '../../support/cli/release.ts'
 
 /** What file(1) says of a platform's binaries. */
