@@ -2,7 +2,6 @@
 // emptyDir).
 import { chmod, chown, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
 import type { Volume } from '../../objects/generated/core-v1.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { volumeFailed } from '../errors.ts'
@@ -42,8 +41,8 @@ async function makeEmpty({ pod, volume }: PodVolume, { allocatable }: VolumeCont
   if (made !== undefined || isToMount) {
     const group = specOf(pod).securityContext?.fsGroup
     if (group !== undefined) await chown(folder, -1, group)
-    // Ruby, for one, refuses a /tmp that lacks the sticky bit.
-    const sticky = isToMount && hasDockerDefaults(pod) ? 0o1000 : 0
+    // A tmpfs keeps its sticky bit, as in Kubernetes and Docker.
+    const sticky = isToMount ? 0o1000 : 0
     await chmod(folder, sticky | (group === undefined ? 0o777 : 0o2777))
   }
   return folder

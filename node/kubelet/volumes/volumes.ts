@@ -184,7 +184,8 @@ export class Volumes {
 
   /** Whether no container may write there. */
   #isReadOnly(pod: Pod, volume: Volume): boolean {
-    return claimOf(pod, volume)?.readOnly ?? this.#kindOf({ pod, volume })?.isReadOnly ?? false
+    const source = claimOf(pod, volume) ?? volume.csi ?? volume.nfs ?? volume.iscsi
+    return source?.readOnly ?? this.#kindOf({ pod, volume })?.isReadOnly ?? false
   }
 }
 

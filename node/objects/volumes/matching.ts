@@ -51,7 +51,9 @@ const sizeOf = (amounts: { readonly [name: string]: string } | undefined): strin
 /** Why the volume cannot fulfil the claim, whoever has it, or undefined. */
 export function mismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (compareQuantities(quantity(sizeOf(volume.spec?.capacity)), quantity(sizeOf(claim.spec?.resources?.requests))) < 0) return 'requested PV is too small'
-  if (classNameOf(volume) !== classNameOf(claim)) return 'storageClassName does not match'
+  // A volume that was reserved for the claim by hand may be of any class: the claim may only have got the default one.
+  const isReserved = isMeantFor(volume, claim) && !isOwnVolume(volume)
+  if (!isReserved && classNameOf(volume) !== classNameOf(claim)) return 'storageClassName does not match'
   // A local-path volume has no attributes, so the class that its claim names has no effect.
   const attributesMatch = isOwnVolume(volume) || attributesClassOf(volume) === attributesClassOf(claim)
   if (!attributesMatch) return 'volumeAttributesClassName does not match'

@@ -56,6 +56,7 @@ describe('kubelet / volumes', () => {
   it('mounts memory once, within its limit', async () => {
     const list = [{ name: 'mem', emptyDir: { medium: 'Memory', sizeLimit: '2Mi' } }]
     const path = (await setUp(list)).get('mem') ?? ''
+    equal(statSync(path).mode & 0o7777, 0o1777)
     chmodSync(path, 0o700)
     await setUp(list)
     equal(statSync(path).mode & 0o777, 0o700)
@@ -129,6 +130,12 @@ describe('kubelet / volumes', () => {
     const container = named('main', { volumeMounts: list.map(({ name }) => ({ name, mountPath: `/${name}` })) })
     const mounts = await volumes.mounts(makePod({ volumes: list }), container, new Map(list.map(({ name }) => [name, folder])), new Map())
     deepEqual(mounts.map((each) => each.readonly), [true, true, true, true, false])
+  })
+  it('mounts an inline volume read-only if its source says so', async () => {
+    const list = [{ name: 'c', csi: { driver: 'd', readOnly: true } }, { name: 'n', nfs: { server: 's', path: '/', readOnly: true } }]
+    const container = named('main', { volumeMounts: list.map(({ name }) => ({ name, mountPath: `/${name}` })) })
+    const mounts = await volumes.mounts(makePod({ volumes: list }), container, new Map(list.map(({ name }) => [name, folder])), new Map())
+    deepEqual(mounts.map((each) => each.readonly), [true, true])
   })
   it('refuses kinds that it does not know, by name', async () => {
     await rejects(setUp([{ name: 'v', flocker: {} }]), /kind flocker are not supported/)

@@ -4,6 +4,13 @@ import { allowsTopology, bestVolume, homeOf, isBound, isDelayed, isMeantFor, mis
 import { makeClaim, makeClass, makeNode, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('objects / volumes / matching', () => {
+  it('binds a volume of another class only if it was reserved for the claim by hand', () => {
+    const spec = { storageClassName: 'other', claimRef: { namespace: 'default', name: 'data' } }
+    const own = makeVolume('own', spec, { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path' } })
+    equal(bestVolume(makeClaim(), [own, makeVolume('free', { storageClassName: 'other' })]), undefined)
+    equal(bestVolume(makeClaim(), [makeVolume('reserved', spec)])?.metadata.name, 'reserved')
+  })
+
   it('says what does not fit, in the words of the reference', () => {
     const claim = makeClaim({ accessModes: ['ReadWriteOnce'] })
     deepEqual([
