@@ -85,7 +85,7 @@ export async function replaceVolumes(context: CliContext, flags: Flags, wishes: 
   if (reasons.length > 0) throw volumeNotReplaced.make({ reasons })
 }
 
-/** Waits until claims that had a copy before their move have one again. Copies on the new peer do not outlast a move. */
+/** Waits until claims that had a copy before their move have one again. A move drops the copies on the new peer. */
 export async function awaitCopies(context: CliContext, flags: Flags, before: readonly ClaimReport[]): Promise<void> {
   const say = news(context)
   for (const { claim } of before.filter(({ volume }) => newestCopy(volume) !== undefined)) {
