@@ -3,14 +3,13 @@
 import type { Node, Pod, Service } from '../../objects/generated/core-v1.ts'
 import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { controllerReference } from '../../objects/pods/owners.ts'
-import { managedBy, managedByLabel, serviceNameLabel } from '../../objects/services/endpoints.ts'
+import { headlessLabel, managedBy, managedByLabel, serviceNameLabel } from '../../objects/services/endpoints.ts'
 import { familiesOf, type Family } from '../../objects/services/ip-families.ts'
 import { endpointOf, isHeadless, podAddresses, type ResolvedPort } from '../../objects/services/pod-addresses.ts'
 import { trafficDistributionOf } from '../../objects/services/traffic.ts'
 import { distribute, keyOfGroup, type SliceGroup, type SlicesPlan } from './distribution.ts'
 
-export { managedBy, managedByLabel }
-export const headlessLabel = 'service.kubernetes.io/headless'
+export { headlessLabel, managedBy, managedByLabel }
 
 export interface SlicesView {
   readonly service: Service

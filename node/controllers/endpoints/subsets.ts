@@ -1,12 +1,12 @@
 // The older form of a Service's endpoints: one Endpoints object with subsets, ready and not ready addresses apart. Pure.
 // Source: Kubernetes API reference, Endpoints. Ending Pods are left out; of too many addresses the first thousand stay.
 import type { EndpointAddress, EndpointSubset, Endpoints, Pod, Service } from '../../objects/generated/core-v1.ts'
+import { headlessLabel } from '../../objects/services/endpoints.ts'
 import { orderedJson, sameJson } from '../../objects/pods/fnv.ts'
 import { familiesOf } from '../../objects/services/ip-families.ts'
 import { endpointsPerObject } from '../limits.ts'
 import { isHeadless, type PodAddress, podAddresses } from '../../objects/services/pod-addresses.ts'
 
-const headlessLabel = 'service.kubernetes.io/headless'
 /** Says that the controller made the object, so that a leftover is recognised after its Service is gone. */
 export const endpointsManagedByLabel = 'endpoints.kubernetes.io/managed-by'
 export const endpointsManagedBy = 'endpoint-controller'

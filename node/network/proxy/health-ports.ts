@@ -10,7 +10,7 @@ import { services } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
-import { endpointsIn } from '../../objects/services/endpoints.ts'
+import { endpointsIn, hasOtherProxy } from '../../objects/services/endpoints.ts'
 import { healthConnections, healthIdleMs, retryDelayMs } from '../limits.ts'
 
 export interface HealthPortsDeps {
@@ -19,8 +19,10 @@ export interface HealthPortsDeps {
   readonly logger: Logger
 }
 
-const portOf = (service: Service | undefined): number =>
-  service?.spec?.type === 'LoadBalancer' && service.spec.externalTrafficPolicy === 'Local' ? service.spec.healthCheckNodePort ?? 0 : 0
+function portOf(service: Service | undefined): number {
+  if (service?.spec?.type !== 'LoadBalancer' || hasOtherProxy(service)) return 0
+  return service.spec.externalTrafficPolicy === 'Local' ? service.spec.healthCheckNodePort ?? 0 : 0
+}
 
 export class HealthPorts {
   readonly #deps: HealthPortsDeps
@@ -83,12 +85,14 @@ export class HealthPorts {
       this.#open.delete(key)
       this.#retries.set(key, this.#deps.clock.after(retryDelayMs, () => this.#follow(key)))
     })
-    server.listen(port, '0.0.0.0', () => this.#taken.delete(key))
+    // Without a host, it listens on IPv6 too where the machine has that.
+    server.listen(port, () => this.#taken.delete(key))
     this.#open.set(key, { port, server })
   }
 
   #localEndpoints(key: string): number {
     const ready = this.#slicesOf(key).flatMap(endpointsIn).filter((endpoint) => endpoint.nodeName === this.#self && endpoint.conditions?.ready !== false)
-    return new Set(ready.flatMap((endpoint) => endpoint.addresses)).size
+    // A dual-stack Pod is in two slices, and counts once.
+    return new Set(ready.flatMap((endpoint) => endpoint.targetRef?.uid ?? endpoint.addresses)).size
   }
 }

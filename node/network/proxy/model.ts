@@ -6,7 +6,7 @@ import type { Service, ServicePort } from '../../objects/generated/core-v1.ts'
 import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import type { MemberView } from '../../base/views.ts'
 import { addressRange, addressText, plainAddress } from '../../objects/address-ranges.ts'
-import { endpointsIn } from '../../objects/services/endpoints.ts'
+import { endpointsIn, hasOtherProxy, headlessLabel } from '../../objects/services/endpoints.ts'
 import { servesEveryPort } from '../../objects/services/every-port.ts'
 import { familiesOf, type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { sourceRangesOf } from '../../objects/services/load-balancer.ts'
@@ -28,7 +28,7 @@ export interface Frontend {
   readonly address: string | 'node' | 'node6'
   readonly protocol: Protocol
   readonly port: number
-  /** Only for what comes from Pods and from this machine itself, and then before the frontend for everybody. */
+  /** Only for what comes from this machine and its Pods, and then before the frontend for everybody. */
   readonly inside?: true | undefined
 }
 
@@ -207,7 +207,8 @@ function sourcesOf(service: Service, family: Family): readonly string[] | undefi
 function rulesOf(service: Service, port: ServicePort, family: Family, input: ProxyInput, out: Suspension): readonly Rule[] {
   const spec = service.spec
   const key = `${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`
-  const all = candidates(port, family, input.slicesOf(key), input.nodeByAddress)
+  const slices = input.slicesOf(key).filter(({ metadata }) => metadata.labels?.[headlessLabel] === undefined)
+  const all = candidates(port, family, slices, input.nodeByAddress)
   const local = all.filter((c) => c.node === input.self)
   const inner = choose(spec?.internalTrafficPolicy === 'Local' ? local : all, out, input)
   const everywhere = choose(all, out, input)
@@ -250,7 +251,7 @@ function everyPortRules(service: Service, input: ProxyInput, out: Suspension): r
 
 /** Every rule of a Service. */
 function serviceRules(service: Service, input: ProxyInput, out: Suspension): readonly Rule[] {
-  if (service.spec?.type === 'ExternalName') return []
+  if (service.spec?.type === 'ExternalName' || hasOtherProxy(service)) return []
   const listed = (service.spec?.ports ?? []).flatMap((port) => familiesOf(service).flatMap((family) => rulesOf(service, port, family, input, out)))
   return [...listed, ...everyPortRules(service, input, out)]
 }

@@ -236,6 +236,7 @@ export function wholeTable(context: RulesContext, elements: Elements): string {
   // Clients outside are masqueraded on their way to Pods elsewhere and to other machines, but not on that to containers of Docker,
   // which has given the packets their address itself: those see who asks.
   // This machine's Pods are masqueraded on every interface that is not Shoal's: no other network has a route back to them.
+  // Another machine's Pod at a node port is masqueraded if the endpoint is elsewhere, or the answer would bypass us.
   // Other programs' firewalls let Pods through to the DNS address (firewall/plan.ts), where without this all servers of the machine answer.
   // A Pod whose packets come back to its own bridge would be told to send them there itself, past these rules.
   const redirect = context.family === 'IPv4' ? 'icmp type redirect' : 'icmpv6 type nd-redirect'
@@ -278,7 +279,7 @@ ${protocols.map((protocol) => `  set admitted_${protocol} { type ${type} . inet_
     fib daddr type local ${ip} daddr != ${loopback} meta l4proto . th dport vmap @inside_node_ports
   }
   chain dispatch {
-    ${ip} saddr ${context.clusterCidr} jump dispatch_inside
+    ${ip} saddr ${context.podCidr} jump dispatch_inside
     fib saddr type local jump dispatch_inside
     ${ip} daddr . meta l4proto . th dport vmap @services
     ${ip} daddr . meta l4proto vmap @every_port
@@ -322,6 +323,7 @@ ${onlyNames}    ct state new jump refuse
     iifname "shoal0" ${ip} saddr ${context.podCidr} ${ip} daddr != ${context.clusterCidr} oifname != "shoal0" oifname != "shoal.*" masquerade
     oifname "br-*" accept
     ct status dnat ${ip} saddr != ${context.clusterCidr} masquerade
+    ct status dnat ${ip} saddr != ${context.podCidr} ${ip} daddr != ${context.podCidr} masquerade
     ${ip} saddr ${context.podCidr} ${ip} daddr != ${context.clusterCidr} oifname "${context.outside}" masquerade
   }
 }

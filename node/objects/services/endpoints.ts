@@ -1,4 +1,5 @@
 // What an EndpointSlice says of itself: the Service that it belongs to, and its endpoints.
+import type { Service } from '../generated/core-v1.ts'
 import type { Endpoint, EndpointSlice } from '../generated/discovery-v1.ts'
 
 /** The endpoints as a list: the API writes null where there are none. */
@@ -14,6 +15,13 @@ export function serviceKeys({ metadata }: EndpointSlice): readonly string[] {
   const name = metadata.labels?.[serviceNameLabel]
   return name === undefined ? [] : [`${metadata.namespace ?? ''}/${name}`]
 }
+
+/** Marks the endpoints of a headless Service. DNS and Ingress use them, and the Service proxy does not. */
+export const headlessLabel = 'service.kubernetes.io/headless'
+
+/** Whether another Service proxy is responsible for the Service and its endpoints. */
+export const hasOtherProxy = ({ metadata }: Service): boolean =>
+  metadata.labels?.['service.kubernetes.io/service-proxy-name'] !== undefined
 
 /** Names the writer of an EndpointSlice. */
 export const managedByLabel = 'endpointslice.kubernetes.io/managed-by'

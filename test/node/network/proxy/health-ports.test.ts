@@ -3,12 +3,14 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { networkInterfaces } from 'node:os'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
 import { services } from '../../../../node/client/resource-types.ts'
 import { HealthPorts } from '../../../../node/network/proxy/health-ports.ts'
 import type { Service } from '../../../../node/objects/generated/core-v1.ts'
+import { skipBecause } from '../../../runner/skip.ts'
 import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 
 const path = '/api/v1/namespaces/default/services'
@@ -21,8 +23,8 @@ describe('network / proxy / health ports', () => {
   let port = 0
   let warnings = 0
 
-  const ask = async (): Promise<readonly unknown[]> => {
-    const answer = await fetch(`http://127.0.0.1:${port}/healthz`, { headers: { connection: 'close' } })
+  const ask = async (host = '127.0.0.1'): Promise<readonly unknown[]> => {
+    const answer = await fetch(`http://${host}:${port}/healthz`, { headers: { connection: 'close' } })
     return [answer.status, answer.headers.get('x-load-balancing-endpoint-weight'), await answer.json()]
   }
   const said = (localEndpoints: number): object => ({ service: { namespace: 'default', name: 'web' }, localEndpoints, serviceProxyHealthy: true })
@@ -63,6 +65,29 @@ describe('network / proxy / health ports', () => {
     api.remove(`${slices}/web-1`)
     await settle()
     deepEqual(await ask(), [503, '0', said(0)])
+  })
+
+  it('answers over IPv6', async function () {
+    if (networkInterfaces().lo?.some(({ address }) => address === '::1') !== true) skipBecause(this, 'no IPv6')
+    deepEqual(await ask('[::1]'), [200, '1', said(1)])
+  })
+
+  it('counts a dual-stack Pod once', async () => {
+    api.remove(`${slices}/web-1`)
+    for (const [addressType, address] of Object.entries({ IPv4: '10.244.0.1', IPv6: 'fd00::1' })) {
+      const metadata = { name: addressType.toLowerCase(), labels: { 'kubernetes.io/service-name': 'web' } }
+      const slice = { metadata, addressType, endpoints: [{ addresses: [address], nodeName: 'a', targetRef: { uid: 'pod' } }] }
+      api.put(slices, slice)
+    }
+    await settle()
+    deepEqual(await ask(), [200, '1', said(1)])
+  })
+
+  it('leaves the port to another proxy that the Service names', async () => {
+    const labels = { 'service.kubernetes.io/service-proxy-name': 'other' }
+    api.change(`${path}/web`, (old: Service) => ({ ...old, metadata: { ...old.metadata, labels } }))
+    await settle()
+    await rejects(ask())
   })
 
   it('closes when the traffic may go anywhere, and with its Service', async () => {

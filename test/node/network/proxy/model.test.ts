@@ -1,7 +1,7 @@
 // The proxy's model: which endpoints are behind which address, and what soft membership may take away.
 import { deepEqual, equal } from 'node:assert/strict'
 import type { MemberView } from '../../../../node/base/views.ts'
-import { type ProxyInput, ProxyModel, type Rule, suspension } from '../../../../node/network/proxy/model.ts'
+import { type ProxyInput, ProxyModel, type Rule, servingBackends, suspension } from '../../../../node/network/proxy/model.ts'
 import { changedRules, firstRules } from '../../../../node/network/proxy/rules.ts'
 import { seededRandom } from '../../../../protocol/base/random.ts'
 import type { Pod, Service } from '../../../../node/objects/generated/core-v1.ts'
@@ -47,6 +47,18 @@ describe('network / proxy / model', () => {
     const all = ['10.244.1.2:8080', '10.244.2.2:8080', '10.244.3.2:8080']
     deepEqual(backends({}), all)
     deepEqual(backends({}, 'node'), all)
+  })
+
+  it('makes no rules for a Service that names another proxy', () => {
+    const metadata = { ...service.metadata, labels: { 'service.kubernetes.io/service-proxy-name': 'other' } }
+    deepEqual(proxyModel(input({ services: [{ ...service, metadata }] })), [])
+  })
+
+  it('leaves headless slices to Ingress', () => {
+    const metadata = { labels: { 'service.kubernetes.io/headless': '' } }
+    const slices = [{ ...slice([{ address: '10.244.1.2', node: 'a' }]), metadata }]
+    deepEqual(backends({ slices }), [])
+    deepEqual(servingBackends(service, { name: 'http', port: 80 }, input({ slices })), [{ address: '10.244.1.2', port: 8080 }])
   })
   it('takes a suspected peer out at once', () => {
     deepEqual(backends({ members: [member('b', 'suspect'), member('c', 'alive')] }), ['10.244.1.2:8080', '10.244.3.2:8080'])
