@@ -198,7 +198,7 @@ describe('copies / rounds / guards', () => {
       holders.b.files.set(`${testKey}-1-0/config/`, 2)
       await round()
       await round({ bytes: 10 })
-      const shrunk = { needsPortable: true, bytes: 10 }
+      const shrunk = { needsPortable: true, bytes: 10 } as const
       await round(shrunk)
       await round({ ...shrunk, laterMs: 89 * dayMs })
       deepEqual(formats(), [2, 1])

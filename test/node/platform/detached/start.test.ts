@@ -11,7 +11,12 @@ describe('platform / detached / start', () => {
   it('answers the process id of the program itself', async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'shoal-detached-'))
     const errors = join(folder.path, 'errors')
-    const program = { executable: '/bin/sh', args: ['-c', 'echo "$WORDS$HOME $$" >&2'], environment: { WORDS: 'a b' } }
+    const program = {
+      build: 'test',
+      executable: '/bin/sh',
+      args: ['-c', 'echo "$WORDS$HOME $$" >&2'],
+      environment: { WORDS: 'a b' },
+    }
     const { stdout } = await startDetached(program, errors)
     const written = (): Promise<string> => readFile(errors, 'utf8').catch(ifMissing(''))
     await eventually('its line', async () => (await written()).endsWith('\n'), 10_000)
