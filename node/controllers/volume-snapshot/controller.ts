@@ -15,12 +15,19 @@ import {
   volumeSnapshotContents as contentType,
   volumeSnapshots as snapshotType,
 } from '../../client/resource-types.ts'
+import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import { ownProvisioner } from '../../objects/volumes/classes.ts'
 import { classNameOf, isBound } from '../../objects/volumes/matching.ts'
-import { copyOf, isFromOwnSnapshot, snapshotOf, type VolumeSnapshotContent } from '../../objects/volumes/snapshots.ts'
+import {
+  copyOf,
+  isFromOwnSnapshot,
+  ownSnapshotClass,
+  snapshotOf,
+  type VolumeSnapshotContent,
+} from '../../objects/volumes/snapshots.ts'
 import { type Controller, type ControllerDeps, settled } from '../controller.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
-import { contentFinalizer, contentName, copyName, planContent, planSnapshot, volumeFrom } from './plan.ts'
+import { contentName, copyName, driverFinalizers, planContent, planSnapshot, volumeFrom } from './plan.ts'
 
 const [contentPrefix, claimPrefix] = ['content:', 'claim:']
 
@@ -49,6 +56,7 @@ export function volumeSnapshotController({ client, informers, clock }: Controlle
       content: contents.cache.get(source.volumeSnapshotContentName ?? contentName(snapshot)),
       volume: volumes.cache.get(claim?.spec?.volumeName ?? ''),
       snapshotClass: snapshotClasses.cache.get(volumeSnapshotClassName),
+      hasOwnClass: snapshotClasses.cache.get(ownSnapshotClass)?.driver === ownProvisioner,
       now: timestamp(clock.wallMs()),
     })
     if (step?.kind === 'make content')
@@ -56,11 +64,18 @@ export function volumeSnapshotController({ client, informers, clock }: Controlle
         .resource(contentType)
         .create(step.content)
         .then((made) => contents.assume(made), ifAlreadyExists(undefined))
+    else if (step?.kind === 'set class') await setOwnClass(snapshot.metadata)
     // What somebody has said of it before, as that it is none of a CSI driver, is over.
     else if (step !== undefined)
       await patchStatus(client, snapshots, snapshot, { error: null, ...step.status }).catch(ifNotFound(undefined))
     return settled
   }
+
+  const setOwnClass = ({ name = '', namespace, resourceVersion }: ObjectMeta): Promise<void> =>
+    client
+      .resource(snapshotType)
+      .patch(name, namespace, { metadata: { resourceVersion }, spec: { volumeSnapshotClassName: ownSnapshotClass } })
+      .then((changed) => snapshots.assume(changed), ifNotFound(undefined))
 
   const reconcileContent = async (name: string): Promise<WorkResult> => {
     const content = contents.cache.get(name)
@@ -93,7 +108,7 @@ export function volumeSnapshotController({ client, informers, clock }: Controlle
         return reconcileContent(name)
       }
       case 'let go': {
-        const finalizers = (content.metadata.finalizers ?? []).filter((one) => one !== contentFinalizer)
+        const finalizers = (content.metadata.finalizers ?? []).filter((one) => !driverFinalizers.has(one))
         await client
           .resource(contentType)
           .patch(name, undefined, {

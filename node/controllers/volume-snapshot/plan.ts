@@ -1,7 +1,9 @@
 // What snapshots of Shoal's own volumes need next, in the objects that external-snapshotter has for them: a content for
 // each snapshot, a copy of the volume for each content, and a volume for each claim that begins with a snapshot. Copies
 // are volumes as well; their peer's kubelet makes and removes the folders. Pure; one write at a time. Snapshots of
-// other drivers are left to their own controllers.
+// other drivers are left to their own controllers. If the CSI snapshot controller is installed for them, it also writes
+// to our snapshots and contents.
+import { timestamp } from '../../base/clock.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { quantity, quantityUnits } from '../../objects/quantity.ts'
@@ -18,12 +20,18 @@ import {
 import { volumeFor } from '../persistent-volume/provisioning.ts'
 
 /** On a content: it stays until its copy is on its way out. */
-export const contentFinalizer = 'shoal.dev/volume-snapshot'
+const contentFinalizer = 'shoal.dev/volume-snapshot'
+/** What we remove from a deleted content. The CSI snapshot controller adds the second and leaves it to the driver. */
+export const driverFinalizers: ReadonlySet<string> = new Set([
+  contentFinalizer,
+  'snapshot.storage.kubernetes.io/volumesnapshotcontent-bound-protection',
+])
 /** No claim asks for volumes of this class. */
 const copiesClass = 'snapshots.shoal.dev'
 
 export type SnapshotStep =
   | { readonly kind: 'make content'; readonly content: VolumeSnapshotContent }
+  | { readonly kind: 'set class' }
   | { readonly kind: 'status'; readonly status: NonNullable<VolumeSnapshot['status']> }
 
 export interface SnapshotView {
@@ -33,6 +41,8 @@ export interface SnapshotView {
   readonly claim: PersistentVolumeClaim | undefined
   readonly volume: PersistentVolume | undefined
   readonly snapshotClass: VolumeSnapshotClass | undefined
+  /** Whether the built-in snapshot class exists. */
+  readonly hasOwnClass: boolean
   readonly now: string
 }
 
@@ -40,34 +50,56 @@ export interface SnapshotView {
 export const contentName = ({ metadata }: VolumeSnapshot): string => `snapcontent-${metadata.uid ?? ''}`
 
 /** The next write for a snapshot. */
-export function planSnapshot({
-  snapshot,
-  content,
-  claim,
-  volume,
-  snapshotClass,
-  now,
-}: SnapshotView): SnapshotStep | undefined {
-  const { spec, status, metadata } = snapshot
-  if (metadata.deletionTimestamp !== undefined || status?.readyToUse === true) return undefined
-  const say = (next: NonNullable<VolumeSnapshot['status']>): SnapshotStep => ({ kind: 'status', status: next })
-  const failed = (message: string): SnapshotStep | undefined =>
-    status?.error?.message === message ? undefined : say({ readyToUse: false, error: { message, time: now } })
-  if (content !== undefined) {
-    if (content.spec.driver !== ownProvisioner) return undefined
-    const boundVolumeSnapshotContentName = content.metadata.name
-    const { creationTime = 0, readyToUse, restoreSize } = content.status ?? {}
-    if (readyToUse === true)
-      return say({
+export function planSnapshot(view: SnapshotView): SnapshotStep | undefined {
+  const { snapshot, content } = view
+  if (snapshot.metadata.deletionTimestamp !== undefined) return undefined
+  if (content !== undefined) return content.spec.driver === ownProvisioner ? followContent(view, content) : undefined
+  return snapshot.status?.readyToUse === true ? undefined : makeContent(view)
+}
+
+/**
+ * Reports an error, unless the CSI snapshot controller has reported one: the two would overwrite each other without
+ * end. Its messages begin with a capital letter, and ours do not.
+ */
+function failure({ snapshot, now }: SnapshotView, message: string): SnapshotStep | undefined {
+  const reported = snapshot.status?.error?.message ?? ''
+  if (reported === message || /^[A-Z]/.test(reported)) return undefined
+  return { kind: 'status', status: { readyToUse: false, error: { message, time: now } } }
+}
+
+function followContent(view: SnapshotView, content: VolumeSnapshotContent): SnapshotStep | undefined {
+  const { spec, status, metadata } = view.snapshot
+  const owner = content.spec.volumeSnapshotRef
+  const isReady = status?.readyToUse === true
+  if (owner.namespace !== metadata.namespace || owner.name !== metadata.name)
+    return isReady ? undefined : failure(view, `the content ${content.metadata.name} belongs to another snapshot`)
+
+  // The CSI snapshot controller finds no default class for a volume without a CSI driver, and keeps reporting that.
+  // Its error stays cleared only once the snapshot has a class.
+  const hasError = status?.error !== undefined
+  const needsClass = spec.volumeSnapshotClassName === undefined && spec.source.persistentVolumeClaimName !== undefined
+  if (hasError && needsClass && view.hasOwnClass) return { kind: 'set class' }
+  if (isReady && (!hasError || view.snapshotClass === undefined)) return undefined
+
+  const boundVolumeSnapshotContentName = content.metadata.name
+  const { creationTime = 0, readyToUse, restoreSize } = content.status ?? {}
+  if (readyToUse === true)
+    return {
+      kind: 'status',
+      status: {
         boundVolumeSnapshotContentName,
         readyToUse,
-        creationTime: new Date(creationTime / 1_000_000).toISOString().replace(/\.\d+Z/, 'Z'),
+        creationTime: timestamp(creationTime / 1_000_000),
         restoreSize: String(restoreSize ?? 0),
-      })
-    return status?.boundVolumeSnapshotContentName === boundVolumeSnapshotContentName
-      ? undefined
-      : say({ boundVolumeSnapshotContentName, readyToUse: false })
-  }
+      },
+    }
+  if (status?.boundVolumeSnapshotContentName === boundVolumeSnapshotContentName) return undefined
+  return { kind: 'status', status: { boundVolumeSnapshotContentName, readyToUse: false } }
+}
+
+function makeContent(view: SnapshotView): SnapshotStep | undefined {
+  const { snapshot, claim, volume, snapshotClass } = view
+  const { spec, metadata } = snapshot
   const name = spec.source.persistentVolumeClaimName
   const className = spec.volumeSnapshotClassName
   // Of a class that is another driver's, or of none while nobody knows whose the claim is, somebody else speaks.
@@ -79,10 +111,10 @@ export function planSnapshot({
   if (claim === undefined || !isBound(claim))
     return snapshotClass === undefined
       ? undefined
-      : failed(`the claim ${name} ${claim === undefined ? 'does not exist' : 'has no volume yet'}`)
+      : failure(view, `the claim ${name} ${claim === undefined ? 'does not exist' : 'has no volume yet'}`)
   if (volume === undefined || !isOwnVolume(volume)) return undefined
   if (className !== undefined && snapshotClass === undefined)
-    return failed(`there is no VolumeSnapshotClass ${className}`)
+    return failure(view, `there is no VolumeSnapshotClass ${className}`)
   return {
     kind: 'make content',
     content: {
@@ -128,7 +160,7 @@ export function planContent({ content, hasSnapshot, source, copy }: ContentView)
   if (metadata.deletionTimestamp !== undefined) {
     if (spec.deletionPolicy === 'Delete' && copy !== undefined && copy.metadata.deletionTimestamp === undefined)
       return { kind: 'delete copy' }
-    return metadata.finalizers?.includes(contentFinalizer) === true ? { kind: 'let go' } : undefined
+    return metadata.finalizers?.some((one) => driverFinalizers.has(one)) === true ? { kind: 'let go' } : undefined
   }
   if (!hasSnapshot && (spec.volumeSnapshotRef.uid ?? '') !== '')
     return spec.deletionPolicy === 'Delete' ? { kind: 'delete' } : undefined

@@ -145,4 +145,70 @@ describe('controllers / volume snapshot', () => {
     )
     equal(contents().length, 0)
   })
+  it('does not bind to the content of another snapshot, whatever its namespace', async () => {
+    await take()
+    await copyFolders()
+    const name = contents()[0]?.metadata.name
+    for (const metadata of [
+      { namespace: 'default', name: 'other' },
+      { namespace: 'kube-system', name: 'before' },
+    ]) {
+      const path = `${group}/namespaces/${metadata.namespace}/volumesnapshots`
+      const other = { metadata, spec: { source: { volumeSnapshotContentName: name } } }
+      plane.api.put(path, other)
+      await plane.run()
+      const status = plane.api.get<VolumeSnapshot>(`${path}/${metadata.name}`)?.status
+      deepEqual(
+        [status?.readyToUse, status?.error?.message],
+        [false, `the content ${name} belongs to another snapshot`],
+      )
+    }
+  })
+
+  describe('beside the CSI snapshot controller', () => {
+    const message = 'Failed for want of a class'
+    const reportError = async (): Promise<void> => {
+      plane.api.change(`${snapshotPath}/before`, (old: VolumeSnapshot) => ({
+        ...old,
+        status: { ...old.status, error: { message } },
+      }))
+      await plane.run()
+    }
+
+    it('removes the finalizer that is left to the driver, and no other', async () => {
+      await take()
+      await copyFolders()
+      const added = ['snapshot.storage.kubernetes.io/volumesnapshotcontent-bound-protection', 'example.com/keep']
+      plane.api.change(
+        `${group}/volumesnapshotcontents/${contents()[0]?.metadata.name}`,
+        (old: VolumeSnapshotContent) => ({
+          ...old,
+          metadata: { ...old.metadata, finalizers: [...(old.metadata.finalizers ?? []), ...added] },
+        }),
+      )
+      plane.api.remove(`${snapshotPath}/before`)
+      await plane.run()
+      deepEqual(contents()[0]?.metadata.finalizers, ['example.com/keep'])
+    })
+    it('sets the class when that controller misses it, and clears the error', async () => {
+      await take()
+      await copyFolders()
+      equal(snapshot()?.spec.volumeSnapshotClassName, undefined)
+      await reportError()
+      equal(snapshot()?.spec.volumeSnapshotClassName, 'local-path')
+      deepEqual([snapshot()?.status?.readyToUse, snapshot()?.status?.error], [true, undefined])
+    })
+    it('keeps an error that would come back because there is no class', async () => {
+      plane.api.remove(`${group}/volumesnapshotclasses/local-path`)
+      await take()
+      await copyFolders()
+      await reportError()
+      deepEqual([snapshot()?.spec.volumeSnapshotClassName, snapshot()?.status?.error], [undefined, { message }])
+    })
+    it('does not replace its error with our own', async () => {
+      await take('before', { volumeSnapshotClassName: 'none' })
+      await reportError()
+      equal(snapshot()?.status?.error?.message, message)
+    })
+  })
 })
