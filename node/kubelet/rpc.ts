@@ -7,6 +7,9 @@ import type { MethodDefinition, ServiceError } from '@grpc/grpc-js'
 import protobuf from 'protobufjs'
 import { required } from '../../protocol/base/assert.ts'
 import { rpcMessageBytes } from './limits.ts'
+import { acceptPaddedHeaders } from './rpc-headers.ts'
+
+acceptPaddedHeaders()
 
 export interface CallFailure {
   readonly call: string

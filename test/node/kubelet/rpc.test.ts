@@ -1,6 +1,8 @@
 // Calls to programs on this machine and from them, over real sockets.
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { createServer } from 'node:http2'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readDefinitions, RpcClient } from '../../../node/kubelet/rpc.ts'
@@ -42,6 +44,17 @@ describe('kubelet / rpc', () => {
     match(await ask(caller), /it is on fire/)
     caller.close()
     await server.stop()
+  })
+
+  it('keeps an error message that ends with an unescaped space, as Go servers send it', async () => {
+    const headers = { 'content-type': 'application/grpc', 'grpc-status': 2, 'grpc-message': 'no mount%0AOutput: ' }
+    const server = createServer((request) => request.stream.respond(headers, { endStream: true }))
+    await once(server.listen(path), 'listening')
+    const caller = client()
+    const answer = await ask(caller)
+    caller.close()
+    server.close()
+    equal(answer, 'Error: no mount\nOutput: ')
   })
 
   it('reaches the program that has the path now, though the one before still runs', async () => {
