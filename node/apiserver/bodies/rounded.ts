@@ -1,9 +1,13 @@
 // Finds whole numbers that Kubernetes keeps exactly and Shoal cannot: those of 64 bits beyond 2^53.
 import { isObject } from '../../objects/encoding.ts'
-import type { Json } from '../../objects/json.ts'
+import type { Json, JsonObject } from '../../objects/json.ts'
 
 const isBeyondExact = (value: number): boolean =>
   Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) <= 2 ** 63
+
+/** The bounds of a number in a JSON schema, which Kubernetes also stores as floating-point numbers. */
+const isSchemaBound = (parent: JsonObject, name: string): boolean =>
+  (name === 'maximum' || name === 'minimum') && (parent['type'] === 'integer' || parent['type'] === 'number')
 
 /**
  * The path of the first such number, with a dot in front; undefined if there is none. What `known` has at the same
@@ -20,7 +24,7 @@ function roundedPath(value: Json | undefined, known: Json | undefined): string |
   } else if (isObject(value)) {
     for (const name in value) {
       const below = roundedPath(value[name], isObject(known) ? known[name] : undefined)
-      if (below !== undefined) return `.${name}${below}`
+      if (below !== undefined && !isSchemaBound(value, name)) return `.${name}${below}`
     }
   }
   return undefined
