@@ -33,12 +33,17 @@ function logText(text: string): string {
   return lines.slice(-terminationLogLines).join('').slice(-terminationLogBytes)
 }
 
-/** The message of an ended container; empty when it left none. */
+/** What the runtime says of an ended container, such as why it did not start, followed by what the container left. */
 export async function terminationMessage(pod: Pod, ended: RuntimeContainerStatus): Promise<string> {
+  const parts = [ended.message, await ownMessage(pod, ended)]
+  return parts.filter((part) => part !== '').join(': ')
+}
+
+async function ownMessage(pod: Pod, ended: RuntimeContainerStatus): Promise<string> {
   const path = ended.annotations[terminationFileAnnotation]
   const message = path === undefined ? '' : await readPart(path, terminationMessageBytes, false)
   if (message !== '') return message
   const policy = containersOf(pod).find((each) => each.container.name === ended.name)?.container.terminationMessagePolicy
-  if (policy !== 'FallbackToLogsOnError' || ended.exitCode === 0) return ended.message
+  if (policy !== 'FallbackToLogsOnError' || ended.exitCode === 0) return ''
   return logText(await readPart(ended.logPath, terminationLogBytes * 4, true))
 }

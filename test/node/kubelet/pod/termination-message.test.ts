@@ -26,6 +26,13 @@ describe('kubelet / pod / termination message', () => {
     equal(await message('message', 'File'), 'because')
     equal((await message('long', 'File')).length, 4096)
   })
+  it('keeps what the runtime says, whether the log is empty or not', async () => {
+    const pod = makePod({ containers: [named('main', { terminationMessagePolicy: 'FallbackToLogsOnError' })] })
+    const withLog = (file: string): Promise<string> =>
+      terminationMessage(pod, ended(128, 0, { message: 'cannot start', logPath: join(folder, file) }))
+    equal(await withLog('empty'), 'cannot start')
+    equal(await withLog('log'), 'cannot start: last words\n')
+  })
   it('falls back to the log after an error, where that is asked for', async () => {
     equal(await message('empty', 'FallbackToLogsOnError'), 'last words\n')
     equal(await message('empty', 'FallbackToLogsOnError', 0), '')
