@@ -1,4 +1,4 @@
-// Which volumes of a Pod are set up.
+// The kubelet sets up only those volumes of a Pod that one of its containers uses.
 import { deepEqual } from 'node:assert/strict'
 import { neededVolumes } from '../../../../node/kubelet/spec/needed-volumes.ts'
 import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
