@@ -19,6 +19,7 @@ const context = {
 
 const ofOthers = `ip link set lo up
 ip route add unreachable 192.0.2.0/24
+ip route add unreachable default metric ${refusalMetric}
 nft 'add table inet mine; add chain inet mine input; add chain inet mine forward'
 nft 'add rule inet mine forward ip saddr 10.0.0.0/8 counter accept; add rule inet mine input iifname "${bridgeName}" drop'
 for program in iptables-nft iptables-legacy; do
