@@ -1,6 +1,8 @@
 // Finds and removes what `shoal install`, the Debian package, install.sh and npm have put on a machine.
 import { existsSync, lstatSync, readFileSync, readlinkSync, realpathSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { daemonOptions } from '../../config/options.ts'
+import { mountPoints } from '../../platform/files/mount-points.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { logindFile, place, units } from '../installing/machine-files.ts'
 import { removeCopy } from '../installing/replacing.ts'
@@ -9,6 +11,16 @@ import { uninstallFailed } from './errors.ts'
 const unitFolder = '/etc/systemd/system'
 /** dpkg keeps this file until the package is purged. */
 const packageRecord = '/var/lib/dpkg/info/shoal.list'
+
+/** What upgrades and `shoal add` leave of the program. */
+const otherCopies = [
+  ...['before', 'old', 'new', 'failed'].map((ending) => `${place}.${ending}`),
+  '/var/cache/shoal-add',
+]
+const settings = ['/etc/shoal', '/etc/default/shoal']
+
+const realPath = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
+const isIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`${realPath(folder)}/`)
 
 async function must(step: string, file: string, ...args: readonly string[]): Promise<void> {
   const { status, stderr } = await runCommand(file, args, { cwd: '/' })
@@ -19,7 +31,7 @@ async function must(step: string, file: string, ...args: readonly string[]): Pro
 function removeLinkInto(folder: string, link: string): void {
   if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return
   const target = existsSync(link) ? realpathSync(link) : readlinkSync(link)
-  if (target.startsWith(`${existsSync(folder) ? realpathSync(folder) : folder}/`)) rmSync(link)
+  if (isIn(target, folder)) rmSync(link)
 }
 
 /** Whether Shoal is installed as a service. A clone in its place is not, and must not be deleted. */
@@ -28,6 +40,22 @@ export const hasService = (): boolean =>
 
 /** Whether the service is installed, or has been removed without its data. */
 export const hasServiceData = (): boolean => existsSync('/etc/shoal/containerd.toml')
+
+/** Throws SHOAL_UNINSTALL_FAILED if `removeService` would reach the administrator's mounts, or data that is to stay. */
+export async function checkRemovable(dataDirectory: string, purges: boolean): Promise<void> {
+  const step = 'remove Shoal'
+  const deleted = [place, ...otherCopies, ...(purges ? settings : [])]
+  const isDeleted = (path: string): boolean => deleted.some((folder) => isIn(path, folder))
+  if (isDeleted(dataDirectory))
+    throw uninstallFailed.make({ step, reason: `the data directory ${dataDirectory} is among its files; move it` })
+
+  // The data may have a disk of its own, and `stopNode` unmounts the volumes of Pods.
+  const data = daemonOptions.dataDirectory.default
+  const isPurged = (path: string): boolean =>
+    purges && isIn(dirname(path), data) && !isIn(path, join(dataDirectory, 'kubelet'))
+  const mount = (await mountPoints()).find((path) => isDeleted(path) || isPurged(path))
+  if (mount !== undefined) throw uninstallFailed.make({ step, reason: `${mount} is a mount point; unmount it` })
+}
 
 /** Stops the daemon and the Pods, and removes their mounts and network. Throws SHOAL_UNINSTALL_FAILED. */
 export function stopNode(dataDirectory: string): Promise<void> {
@@ -48,9 +76,7 @@ export async function removeService(purges: boolean): Promise<void> {
   if (purges) await must('delete the data', 'sh', join(import.meta.dirname, '../installing/debian/postrm'), 'purge')
   if (existsSync(packageRecord)) await must('remove the package', 'dpkg', purges ? '--purge' : '--remove', 'shoal')
   await removeInstalledFiles()
-  const ofUpgrades = ['before', 'old', 'new', 'failed'].map((ending) => `${place}.${ending}`)
-  const settings = purges ? ['/etc/shoal', '/etc/default/shoal'] : []
-  for (const path of [...ofUpgrades, '/var/cache/shoal-add', ...settings]) removeCopy(path)
+  for (const path of [...otherCopies, ...(purges ? settings : [])]) removeCopy(path)
 }
 
 /** The command alone, without a service. */

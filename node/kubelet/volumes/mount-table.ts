@@ -2,23 +2,15 @@
 // What lies behind a mount belongs to somebody: a folder is removed only when the kernel's table names no mount in it
 // any more. That rmdir refuses a mount point is no guard: a folder that is immutable, as people make those for disks,
 // is refused for another reason, and then emptied.
-import { readFile, realpath, rm } from 'node:fs/promises'
+import { realpath, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { failureCode, ifMissing } from '../../platform/failures.ts'
+import { mountPoints } from '../../platform/files/mount-points.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { folderInUse } from '../errors.ts'
 
 /** It is gone from the table at once; after this long nobody waits for what the kernel still has to say to a server. */
 const unmountTimeoutMs = 10_000
-
-const mountPoints = async (): Promise<readonly string[]> =>
-  (await readFile('/proc/self/mounts', 'utf8'))
-    .split('\n')
-    .map((line) =>
-      (line.split(' ')[1] ?? '').replace(/\\([0-7]{3})/g, (_, octal: string) =>
-        String.fromCharCode(Number.parseInt(octal, 8)),
-      ),
-    )
 
 /**
  * The path as the kernel names it, unless the folder above it is missing. What is mounted at the path itself is not

@@ -35,7 +35,8 @@ spec:
     volumeMounts: [{ name: data, mountPath: /data }, { name: ram, mountPath: /ram }]`
 
 const footprint = `nft --stateless list ruleset; ip -4 route; ip rule; ip -4 -brief address; ip netns
-  grep -E ' /(run|var/lib)/shoal' /proc/mounts; pgrep -l -r D,R,S 'containerd|shoal|wireguard|MainThread'
+  grep -E ' /(run|var/lib)/shoal' /proc/mounts
+  for name in containerd shoal wireguard MainThread; do pgrep -l -r D,R,S $name; done; pgrep -axf 'sleep 99999'
   find /opt /usr/local/bin /usr/local/lib /usr/bin /etc/systemd /usr/lib/systemd -maxdepth 3 -name '*shoal*'`
 const data = "find /etc /run /var/lib -maxdepth 2 -name 'shoal*' ! -name '*.lock' ! -name '*.sock'"
 
@@ -90,7 +91,24 @@ describe('e2e / release / nodes', function () {
       match(await server.sh('! shoal uninstall --purge 2>&1'), /only node[^]*DELETED.*pvc-[^]*--yes/)
     })
 
+    it('refuses to delete through a mount, and changes nothing', async () => {
+      await server.sh('mkdir /run/photos && echo mine > /run/photos/one')
+      for (const folder of ['/opt/shoal/my disk', '/etc/shoal/disk', '/var/lib/shoal/disk']) {
+        await server.sh(`mkdir '${folder}' && mount --bind /run/photos '${folder}'`)
+        match(await server.sh('! shoal uninstall --purge --yes 2>&1'), new RegExp(`${folder} is a mount point`))
+        await server.sh(`umount '${folder}' && rmdir '${folder}'`)
+      }
+      equal(await server.sh('cat /run/photos/one; shoal state'), 'mine\nmember')
+    })
+
+    it('refuses to delete a data directory together with the program', async () => {
+      await server.sh('echo SHOAL_DATA_DIR=/opt/shoal/data >> /etc/default/shoal')
+      match(await server.sh('! shoal uninstall --yes 2>&1'), /data directory \/opt\/shoal\/data/)
+      await server.sh("sed -i '$d' /etc/default/shoal")
+    })
+
     it('is uninstalled with its Pods, mounts and network, and keeps its data', async () => {
+      match(await server.sh(footprint), /table ip shoal[^]*kubelet\/pods[^]*\d containerd-shim[^]*\d sleep 99999/)
       await server.sh('shoal uninstall --yes')
       equal(await server.sh(footprint), untouched)
       equal(await server.sh('find /var/lib/shoal/volumes -name note -exec cat {} +'), 'stopped')

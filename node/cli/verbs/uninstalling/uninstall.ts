@@ -11,7 +11,14 @@ import { readYardConfig } from '../../machines/yard-process.ts'
 import { askDaemon, isUnanswered } from '../../target.ts'
 import { cannotLeave } from '../../uninstalling/errors.ts'
 import { planUninstall, type Situation } from '../../uninstalling/plan.ts'
-import { commandIn, hasService, hasServiceData, removeService, stopNode } from '../../uninstalling/removal.ts'
+import {
+  checkRemovable,
+  commandIn,
+  hasService,
+  hasServiceData,
+  removeService,
+  stopNode,
+} from '../../uninstalling/removal.ts'
 import type { CliContext, Flags, Verb } from '../../verb.ts'
 import { leaveVerb } from '../cluster.ts'
 import { downVerb } from '../machine.ts'
@@ -46,6 +53,7 @@ async function nodeStep(context: CliContext, flags: Flags): Promise<Step> {
   const purges = flags['purge'] === true
   const configured = variablesInFile('/etc/default/shoal')['SHOAL_DATA_DIR'] || daemonOptions.dataDirectory.default
   const dataDirectory = existsSync(configured) ? realpathSync(configured) : configured
+  await checkRemovable(dataDirectory, purges)
   const volumeFolder = join(dataDirectory, 'volumes')
   const { leaves, consequences } = planUninstall({
     nodes: await nodesOfCluster(context, flags, dataDirectory),

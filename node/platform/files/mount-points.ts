@@ -1,0 +1,11 @@
+// Reads the kernel's table of mounts.
+import { readFile } from 'node:fs/promises'
+
+const unescaped = (path: string): string =>
+  path.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)))
+
+/** The real paths of all mounts that this process sees. */
+export async function mountPoints(): Promise<readonly string[]> {
+  const table = await readFile('/proc/self/mounts', 'utf8')
+  return table.split('\n').map((line) => unescaped(line.split(' ')[1] ?? ''))
+}
