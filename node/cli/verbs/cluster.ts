@@ -28,9 +28,10 @@ async function readStatus(context: CliContext, flags: Flags): Promise<ClusterSta
   const pids = await machinePids(context.home)
   const peers = status.peers.map((peer): PeerStatus => {
     const { pid: inner, ...rest } = peer
+    if (!isLocal) return rest
     // Without machines the daemon may live where we do: then its number is ours too.
     const seen = pids.size === 0 && inner !== undefined && isDaemon(inner) ? { pid: inner } : pids.get(peer.name)
-    return isLocal ? { ...rest, ...seen } : rest
+    return { ...rest, ...seen }
   })
   // In a large cluster that takes questions to some dozen machines, and tells of those alone.
   const wantsPaths = peers.length <= fewMachines || flags['verbose'] === true
