@@ -38,7 +38,7 @@ const footprint = `nft --stateless list ruleset; ip -4 route; ip rule; ip -4 -br
   grep -E ' /(run|var/lib)/shoal' /proc/mounts
   for name in containerd shoal wireguard MainThread; do pgrep -l -r D,R,S $name; done; pgrep -axf 'sleep 99999'
   find /opt /usr/local/bin /usr/local/lib /usr/bin /etc/systemd /usr/lib/systemd -maxdepth 3 -name '*shoal*'`
-const data = "find /etc /run /var/lib -maxdepth 2 -name 'shoal*' ! -name '*.lock' ! -name '*.sock'"
+const data = "find /etc /run /var/lib -maxdepth 3 -name 'shoal*' ! -name '*.lock' ! -name '*.sock'"
 
 const kubectl = (machine: SshMachine, line: string): Promise<string> => machine.sh(`${kubectlPath()} ${line}`)
 const awaitDaemon = (machine: SshMachine): Promise<unknown> =>
