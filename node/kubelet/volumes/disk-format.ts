@@ -49,8 +49,10 @@ export async function ensureFileSystem(
       )
     return
   }
-  const partitions = await run('blkid', '-p', '-s', 'PTTYPE', '-o', 'value', device)
-  if (found.status !== nothingFound || partitions.stdout.trim() !== '')
+  // Any other signature counts as data too: a partition table, swap, bcache or a Ceph OSD.
+  const anything = await run('blkid', '-p', '-s', 'TYPE', '-s', 'PTTYPE', '-o', 'value', device)
+  const wasProbed = anything.status === 0 || anything.status === nothingFound
+  if (found.status !== nothingFound || !wasProbed || anything.stdout.trim() !== '')
     throw refuse('it is not empty, and has no file system that is known')
   if (isReadOnly) throw refuse('it is empty, and the volume is read-only')
   // No machine can mount what another one has, and one that was cut off writes no more when it returns (multiple mount

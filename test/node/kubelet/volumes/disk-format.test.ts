@@ -44,6 +44,11 @@ describe('kubelet / volumes / disk format', () => {
     rmSync(disk)
     await rejects(ensure(), /cannot be read/)
   })
+  it('formats nothing that has a signature other than a file system', async () => {
+    execFileSync('mkswap', [disk], { stdio: 'pipe' })
+    await rejects(ensure(), /not empty/)
+    equal(typeNow(), 'swap')
+  })
   it('formats nothing for those who may only read', () =>
     rejects(ensure('ext4', true), /it is empty, and the volume is read-only/))
 })
