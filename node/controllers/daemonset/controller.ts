@@ -37,7 +37,10 @@ class DaemonSetController implements Controller {
   readonly #nodes
   readonly #revisions
   readonly #events
-  /** By DaemonSet and node: the UID of the latest Pod, kept after it is gone. Losing it can only repeat a name. */
+  /**
+   * By DaemonSet and node: the UID of the latest Pod, kept after it is gone. After a restart without it, a name may
+   * repeat, or a node may get a second Pod, which the next pass deletes.
+   */
   readonly #latestPods = new Map<string, Map<string, string>>()
 
   constructor(deps: ControllerDeps) {

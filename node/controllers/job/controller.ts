@@ -75,7 +75,8 @@ class JobController implements Controller {
     for (const condition of plan.news) this.#tell(job, condition)
     for (const pod of plan.release) await this.#release(pod)
     for (const pod of plan.end) await this.#end(job, pod)
-    await this.#create(job, pods, plan, signal)
+    // Names depend on the status, and a retry reads the one that was just written.
+    await this.#create({ ...job, status: plan.status }, pods, plan, signal)
     return { againAfterMs: plan.againAfterMs === undefined ? undefined : Math.min(longestWaitMs, Math.max(0, plan.againAfterMs)) }
   }
 
