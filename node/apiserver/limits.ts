@@ -25,6 +25,8 @@ export const watchedLabelsKept = 256
 export const acceptBacklog = 4_096
 /** The request line and headers over HTTP/1.1, which hold the command of an exec. More is refused with 431. */
 export const maxHeaderBytes = 1024 * 1024
+/** Connections without a client certificate that may send so much at once. Others may send 16 KiB. */
+export const maxLongHeaderConnections = 64
 /** Connections. */
 export const maxConnections = 6_000
 /** Bytes of bodies that have arrived and whose requests are not answered yet. */

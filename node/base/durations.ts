@@ -23,8 +23,12 @@ const allUnits: Units = new Map([...goUnits, ['d', 24n * hour], ['w', 7n * 24n *
 
 const termPattern = /(\d*)(?:\.(\d*))?([^\d.]+)/gy
 
+/** Longer text is not a duration. Adding up its numbers would take quadratic time. */
+const longestText = 256
+
 function sumOfTerms(text: string, units: Units): bigint | undefined {
   if (text === '0') return 0n
+  if (text.length > longestText) return undefined
   let sum = 0n
   let parsedLength = 0
   for (const [term, whole = '', fraction = '', unit = ''] of text.matchAll(termPattern)) {

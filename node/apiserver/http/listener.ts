@@ -12,7 +12,8 @@ import { dropUnsigned, judgeClient } from '../../platform/tls-clients.ts'
 import { cannotListen } from '../errors.ts'
 import { clientCertificate, connectionOf, exchangeOfHttp1, exchangeOfHttp2 } from '../exchange.ts'
 import type { Exchange } from '../exchange.ts'
-import { acceptBacklog, answeredBodyMs, handshakeMostMs, idleConnectionMs, keepAliveMs, maxHeaderBytes } from '../limits.ts'
+import { allowLongHeaders } from '../../platform/streams/long-headers.ts'
+import { acceptBacklog, answeredBodyMs, handshakeMostMs, idleConnectionMs, keepAliveMs, maxHeaderBytes, maxLongHeaderConnections } from '../limits.ts'
 import type { Connections } from './connections.ts'
 import { limitHttp1Body, limitHttp2Body } from './unfinished-bodies.ts'
 
@@ -36,7 +37,7 @@ export interface ListenerHandlers {
 }
 
 /** Node would end an upload after five minutes. Other requests are limited in front.ts and unfinished-bodies.ts. */
-const http1Options = { keepAliveTimeout: idleConnectionMs, requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: maxHeaderBytes }
+const http1Options = { keepAliveTimeout: idleConnectionMs, requestTimeout: 0, headersTimeout: 60_000 }
 
 export class Listener {
   readonly #server: Http2SecureServer
@@ -78,6 +79,7 @@ export class Listener {
       else socket.destroy()
     })
     server.on('secureConnection', (socket) => this.#track(socket))
+    allowLongHeaders(server, { bytes: maxHeaderBytes, uncertifiedConnections: maxLongHeaderConnections })
     const { nowMs } = handlers
     if (nowMs !== undefined) server.prependListener('secureConnection', (socket: TLSSocket) => judgeClient(socket, this.#clientCa, nowMs()))
     server.on('session', (session) => {

@@ -23,6 +23,7 @@ import { keyExchange } from '../../platform/key-exchange.ts'
 import { dropUnsigned, judgeClient } from '../../platform/tls-clients.ts'
 import { kubeletCannotListen, kubeletRefused } from '../errors.ts'
 import type { Images } from '../images/images.ts'
+import { allowLongHeaders } from '../../platform/streams/long-headers.ts'
 import { callerIdleMs, callerSilentMs, endpointOutWaitMs, serverHeaderBytes } from '../limits.ts'
 import { readLog } from '../logs/reader.ts'
 import type { Runtime } from '../runtime/types.ts'
@@ -91,7 +92,7 @@ export class KubeletServer {
     if (certificates === undefined) return
     // A caller that is gone without a word is noticed by the machines' own questions.
     const server = createServer({
-      ...contextOf(certificates), requestCert: true, rejectUnauthorized: false, maxHeaderSize: serverHeaderBytes, keepAlive: true, keepAliveInitialDelay: callerSilentMs,
+      ...contextOf(certificates), requestCert: true, rejectUnauthorized: false, keepAlive: true, keepAliveInitialDelay: callerSilentMs,
       keepAliveTimeout: callerIdleMs,
     })
     // An image takes as long as it takes; Node would cut it off after five minutes.
@@ -102,6 +103,7 @@ export class KubeletServer {
     server.on('connection', (socket) => this.#follow(socket))
     server.on('secureConnection', (socket) => this.#follow(socket))
     this.#authorities = certificates.ca
+    allowLongHeaders(server, { bytes: serverHeaderBytes, uncertifiedConnections: 0 })
     server.prependListener('secureConnection', (socket: TLSSocket) => judgeClient(socket, this.#authorities, this.#deps.clock.wallMs()))
     this.#server = server
     await new Promise<void>((resolve, reject) => {

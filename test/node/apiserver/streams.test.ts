@@ -9,11 +9,14 @@ import { connect, Socket } from 'node:net'
 import type { AddressInfo } from 'node:net'
 import { PassThrough } from 'node:stream'
 import type { Duplex } from 'node:stream'
+import { connect as connectTls } from 'node:tls'
 import { WebSocket, WebSocketServer } from 'ws'
 import { administrator, ApiFixture } from '../../support/api/api-fixture.ts'
 import { restOver } from '../../support/api/rest.ts'
 import { SpdyStandIn } from '../../support/api/spdy-stand-in.ts'
 import type { KubeletEndpoint } from '../../../node/apiserver/kubelets/kubelet-connection.ts'
+import { eventually } from '../../support/eventually.ts'
+import { maxLongHeaderConnections } from '../../../node/apiserver/limits.ts'
 import { Upgrades } from '../../../node/apiserver/streams/upgrades.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { serverHeaderBytes } from '../../../node/kubelet/limits.ts'
@@ -107,6 +110,26 @@ describe('apiserver / streams', function () {
     const words = Array.from({ length: 10 }, () => 'x'.repeat(100_000))
     strictEqual(await fixture.kubectl.ok(['exec', 'talker', '--', ...words]), words.join(' '))
     strictEqual((await fixture.http('GET', `/version?${'x'.repeat(1024 * 1024)}`)).status, 431)
+  })
+
+  it('takes long headers on only so many connections without a certificate', async () => {
+    const path = `/version?${'x'.repeat(20_000)}`
+    const sockets: Duplex[] = []
+    const askAnonymously = async (): Promise<string> => {
+      const socket = connectTls({ host: '127.0.0.1', port: fixture.server.port, ca: fixture.authority.certificate, servername: 'localhost' })
+      sockets.push(socket.on('error', () => socket.destroy()))
+      socket.write(`GET ${path} HTTP/1.1\r\nhost: localhost\r\n\r\n`)
+      return String(await once(socket, 'data')).slice(9, 12)
+    }
+    try {
+      for (let open = 0; open < maxLongHeaderConnections; open++) strictEqual(await askAnonymously(), '200')
+      strictEqual(await askAnonymously(), '431')
+      strictEqual((await fixture.http('GET', path)).status, 200)
+      sockets[0]?.destroy()
+      await eventually('a free place', async () => (await askAnonymously()) === '200', 10_000)
+    } finally {
+      for (const socket of sockets) socket.destroy()
+    }
   })
 
   it('exec -i passes standard input and its end', async () => {

@@ -54,6 +54,10 @@ describe('base / durations', () => {
     equal(goDurationNs('2562047h47m16.854775807s'), 2n ** 63n - 1n)
   })
 
+  it('refuses text of more than 256 characters', () => {
+    deepEqual(['1s'.repeat(128), '1s'.repeat(129)].map(goDurationMs), [128_000, undefined])
+  })
+
   it('writes the largest unit that fits', () => {
     deepEqual([7 * day, 1.5 * day, 90 * minute, 90_400].map(inSingleUnit), ['7d', '36h', '90m', '90s'])
   })

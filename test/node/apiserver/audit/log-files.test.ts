@@ -78,4 +78,11 @@ describe('apiserver / audit / log files', () => {
     )
     ok(lineOf({ objectRef: { name: long } }).length < 2_000)
   })
+
+  it('keeps a long URL only for a known user', () => {
+    const requestURI = 'x'.repeat(100_000)
+    const users = [{}, { username: 'system:anonymous' }, { username: 'ann' }]
+    const kept = users.map((user) => JSON.parse(lineOf({ user, requestURI }).toString()).requestURI.length)
+    deepEqual(kept, [1_024, 1_024, 100_000])
+  })
 })
