@@ -1,4 +1,4 @@
-// Reads the kernel's table of mounts.
+// Reads the kernel's table of mounts, to find what is mounted where.
 import { readFile } from 'node:fs/promises'
 
 const unescaped = (path: string): string =>
