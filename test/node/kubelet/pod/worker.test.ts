@@ -196,7 +196,7 @@ describe('kubelet / pod / worker', () => {
   it('refreshes volumes though an old sandbox cannot be removed', async () => {
     const configMap = '/api/v1/namespaces/default/configmaps'
     await bench.api.send({ method: 'POST', path: configMap, body: { metadata: { name: 'cm', namespace: 'default' }, data: { k: 'old' } } })
-    const { uid = '' } = (await bench.create('web', { volumes: [{ name: 'c', configMap: { name: 'cm' } }] })).metadata
+    const { uid = '' } = (await bench.create('web', { volumes: [{ name: 'c', configMap: { name: 'cm' } }], containers: [named('main', { volumeMounts: [{ name: 'c', mountPath: '/c' }] })] })).metadata
     await bench.ready('web')
     bench.runtime.failures.set('removeSandbox', 'its network does not let go')
     // The first one is empty when the second one has gone too: one ended container is kept.
