@@ -1,11 +1,10 @@
 // Asks the cluster where a project that was just deployed is reached, and waits a while for certificates that are being
 // ordered. Of what lies outside the project's namespace it uses as much as the user may read.
-import { delay } from '../../base/clock.ts'
 import { ifNotFound, ifOutOfReach } from '../../client/errors.ts'
 import { nodes, pods, services } from '../../client/resource-types.ts'
 import { type Conversion, type ProjectObject, type PublishedPort, serviceLabel } from '../../deploy/convert/types.ts'
 import { hostsOf } from '../../deploy/rollout/kinds.ts'
-import { lookEveryMs } from '../../deploy/rollout/limits.ts'
+import { pause } from '../../deploy/rollout/session.ts'
 import { accountName, acmeLabel, acmeNamespace } from '../../acme/model/account.ts'
 import { whyLeftAlone } from '../../acme/model/wanted.ts'
 import type { Event, Node } from '../../objects/generated/core-v1.ts'
@@ -60,11 +59,12 @@ async function awaitSites(
 ): Promise<Sites> {
   const untilMs = clock.bootMs() + certificateWaitMs
   for (let isFirst = true; ; isFirst = false) {
+    const askedMs = clock.bootMs()
     const found = await explained(client, (world) => sitesIn(world, conversion, before))
     const ordering = found.sites.filter(({ certificate }) => certificate.state === 'ordering')
     if (ordering.length === 0 || signal.aborted || clock.bootMs() >= untilMs) return found
     if (isFirst) say(`getting a certificate for ${ordering.map(({ host }) => host).join(', ')}`)
-    await delay(clock, lookEveryMs)
+    await pause({ clock, checkpoint: () => Promise.resolve() }, clock.bootMs() - askedMs)
   }
 }
 

@@ -3,6 +3,10 @@
 /** Between two looks at the cluster. */
 export const lookEveryMs = 400
 
+/** After a slow look the pause is this many times as long as the look took, up to `longestPauseMs`. */
+export const pausePerLook = 3
+export const longestPauseMs = 10_000
+
 /** So many objects are checked by the cluster at a time: a project has dozens, and the cluster may be far away. */
 export const rehearsalsAtOnce = 8
 

@@ -63,8 +63,10 @@ class Rollout {
   }
 
   async run(): Promise<RolloutResult> {
+    const { clock } = this.#session
     for (;;) {
       const hasBegunMore = await this.#beginWhatMay()
+      const askedMs = clock.bootMs()
       const running = await readRunning(this.#session)
       for (const step of this.#steps) this.#look(step, running)
       const failures = this.#steps.flatMap((step) => this.#failureOf(step) ?? [])
@@ -74,7 +76,7 @@ class Rollout {
       )
       if (fatal !== undefined || isOver)
         return { fatal, tolerated: failures.filter(({ workload }) => !this.#isFatal(workload)) }
-      if (!hasBegunMore) await pause(this.#session)
+      if (!hasBegunMore) await pause(this.#session, clock.bootMs() - askedMs)
     }
   }
 

@@ -1,7 +1,7 @@
 // What every step of a deployment works with, and the one way in which it waits.
 import { type Clock, delay } from '../../base/clock.ts'
 import type { Client } from '../../client/client.ts'
-import { lookEveryMs } from './limits.ts'
+import { longestPauseMs, lookEveryMs, pausePerLook } from './limits.ts'
 
 /** One command's work on one project. */
 export interface Session {
@@ -26,8 +26,14 @@ export function sessionOf(namespace: string, { client, clock, say }: SessionDeps
   return { client, clock, say, namespace, checkpoint: () => Promise.resolve() }
 }
 
-/** Waits until it is time for the next look at the cluster. */
-export async function pause({ clock, checkpoint }: Session): Promise<void> {
-  await delay(clock, lookEveryMs)
-  await checkpoint()
+/**
+ * Waits until it is time for the next look at the cluster; the last one took `lookMs`. A slow server is asked less
+ * often, or it would spend its CPU on the answers and not on starting the Pods.
+ */
+export async function pause({ clock, checkpoint }: Pick<Session, 'clock' | 'checkpoint'>, lookMs = 0): Promise<void> {
+  const untilMs = clock.bootMs() + Math.min(pausePerLook * lookMs, longestPauseMs)
+  do {
+    await delay(clock, lookEveryMs)
+    await checkpoint()
+  } while (clock.bootMs() < untilMs)
 }
