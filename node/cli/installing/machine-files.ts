@@ -1,7 +1,9 @@
 // What a real machine gets besides its data, whoever puts it there: `shoal install` or the Debian package. Texts and
 // places are here; writing them is the business of install.ts and debian-package.ts.
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
+import { access, constants, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { expecting } from '../../platform/failures.ts'
 import { containerdConfig } from '../machines/containerd-config.ts'
 import { buildImage, pauseRecipe } from '../machines/images.ts'
 import { copyTree } from './tree.ts'
@@ -62,8 +64,17 @@ export async function fillProgram(project: string, node: string, folder: string)
   const bundled = [join(project, 'bundle/images'), join(project, 'images')].find((one) => existsSync(one))
   if (bundled !== undefined)
     for (const name of readdirSync(bundled)) copyFileSync(join(bundled, name), join(images, name))
-  const packages = join(project, 'bundle/packages')
   const pause = join(images, '00-pause.tar')
-  if (!existsSync(pause))
-    await buildImage(pauseRecipe, pause, existsSync(packages) ? packages : join(project, '.cache/packages'))
+  if (!existsSync(pause)) await buildPauseImage(project, pause)
+}
+
+/** The project keeps the packages for the next time, unless it is read-only, as on a medium or a network share. */
+async function buildPauseImage(project: string, archive: string): Promise<void> {
+  const bundled = join(project, 'bundle/packages')
+  if (existsSync(bundled)) return buildImage(pauseRecipe, archive, bundled)
+  const isWritable = await access(project, constants.W_OK).then(() => true, expecting(['EACCES', 'EROFS'], false))
+  if (isWritable) return buildImage(pauseRecipe, archive, join(project, '.cache/packages'))
+  const downloads = `${archive}.packages`
+  await buildImage(pauseRecipe, archive, downloads)
+  await rm(downloads, { recursive: true })
 }
