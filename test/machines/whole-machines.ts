@@ -4,46 +4,75 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { makeArchive } from '../../node/cli/adding/archive.ts'
+import type { Processor } from '../../node/cli/adding/plan.ts'
 import { buildImage, busyboxRecipe, type ImageRecipe } from '../../node/cli/machines/images.ts'
 import { crashesIn, failOnCrashes } from '../support/clusters/crashes.ts'
+import type { SshMachine } from '../support/clusters/ssh-machines.ts'
 import { kubectlPath } from '../support/kubectl.ts'
 
 const project = join(import.meta.dirname, '../..')
 const script = join(import.meta.dirname, 'machines.sh')
 
-function must(file: string, args: readonly string[], input = ''): string {
-  const { status, stdout, stderr } = spawnSync(file, args, { encoding: 'utf8', input, stdio: ['pipe', 'pipe', 'pipe'] })
+function must(file: string, args: readonly string[], input: string | Buffer = '', env = process.env): string {
+  const { status, stdout, stderr } = spawnSync(file, args, { encoding: 'utf8', input, env })
   if (status !== 0) throw new Error(`${file} ${args.join(' ')} ended with ${status}: ${stdout}${stderr}`)
   return stdout
+}
+
+/** What the machines are like; machines.sh has the defaults. */
+export interface MachineOptions {
+  /** See systems.sh. */
+  readonly system?: 'prepared' | 'rented' | 'arm64'
+  readonly cores?: number
+  readonly memoryMiB?: number
 }
 
 export class WholeMachines {
   readonly #folder = mkdtempSync(join(tmpdir(), 'shoal-machines-'))
   readonly #names: string[] = []
+  readonly #environment: NodeJS.ProcessEnv
+
+  constructor({ system = 'prepared', cores, memoryMiB }: MachineOptions = {}) {
+    this.#environment = { ...process.env, SYSTEM: system }
+    if (cores !== undefined) this.#environment['CORES'] = String(cores)
+    if (memoryMiB !== undefined) this.#environment['MEMORY'] = String(memoryMiB)
+  }
 
   /**
    * Starts machines on which nothing is installed yet; their second disk has what `shoal bundle` makes of this
    * checkout.
    */
   start(...names: readonly string[]): void {
-    must(script, ['image'])
     const archive = join(this.#folder, 'shoal.tar.gz')
     must(join(project, 'shoal'), ['bundle', archive])
-    must(script, ['bundle', archive])
-    must(script, ['start', ...names])
-    this.#names.push(...names)
+    this.#script(['bundle', archive])
+    this.#boot(names)
+  }
+
+  /** Starts a machine whose second disk has what `shoal add` sends to a machine with this processor. */
+  async startWithArchive(name: string, processor: Processor): Promise<void> {
+    this.#script(['bundle', await makeArchive({ project, node: process.execPath, processor, work: this.#folder })])
+    this.#boot([name])
+  }
+
+  /** Starts a machine that has nothing of Shoal, in the network of a laptop that may log in as root. */
+  async startBeside(name: string, laptop: SshMachine): Promise<void> {
+    this.#script(['attach', laptop.pid])
+    this.#boot([name])
+    this.run(name, 'cat >> .ssh/authorized_keys', await laptop.sh('ssh-keygen -y -f ~/.ssh/id_ed25519'))
+    await laptop.sh(`echo '* ${this.run(name, 'cat /etc/ssh/ssh_host_ed25519_key.pub')}' > ~/.ssh/known_hosts`)
   }
 
   /**
    * Starts a machine on whose disk Shoal was installed beforehand, as in an image for many machines, with these images.
    */
   async startInstalled(name: string, recipes: readonly ImageRecipe[] = [busyboxRecipe]): Promise<void> {
-    must(script, ['image'])
+    this.#script(['image'])
     const archives = new Map(recipes.map((recipe, index) => [recipe, join(this.#folder, `image-${index}.tar`)]))
     for (const [recipe, archive] of archives) await buildImage(recipe, archive, join(project, '.cache/packages'))
-    must(script, ['installed', name, ...archives.values()])
-    must(script, ['start', name])
-    this.#names.push(name)
+    this.#script(['installed', name, ...archives.values()])
+    this.#boot([name])
   }
 
   /**
@@ -56,23 +85,23 @@ export class WholeMachines {
     )
     const archive = join(this.#folder, 'packages.tar.gz')
     must('tar', ['-I', 'gzip -1', '-chf', archive, ...folders.flatMap((folder) => ['-C', folder, 'bin'])])
-    must(script, ['bundle', archive])
+    this.#script(['bundle', archive])
   }
 
   stop(): void {
     // A machine that the test has switched off has no log to show.
-    const options = { encoding: 'utf8', timeout: 60_000, maxBuffer: 1 << 26 } as const
+    const options = { encoding: 'utf8', timeout: 60_000, maxBuffer: 1 << 26, env: this.#environment } as const
     const logs = this.#names.map(
       (name) => spawnSync(script, ['on', name, 'journalctl -u shoal -o cat'], options).stdout,
     )
-    must(script, ['stop'])
+    this.#script(['stop'])
     rmSync(this.#folder, { recursive: true })
     failOnCrashes(logs.flatMap(crashesIn))
   }
 
   /** Runs a command on a machine, as root; answers what it printed. */
-  run(name: string, command: string): string {
-    return must(script, ['on', name, command])
+  run(name: string, command: string, input?: string | Buffer): string {
+    return this.#script(['on', name, command], input)
   }
 
   /** Installs Shoal from the second disk. */
@@ -91,6 +120,16 @@ export class WholeMachines {
   kubectl(name: string): (args: readonly string[], input?: string) => string {
     const kubeconfig = join(this.#folder, `${name}.kubeconfig`)
     if (!existsSync(kubeconfig)) writeFileSync(kubeconfig, this.run(name, 'shoal kubeconfig'))
-    return (args, input) => must(script, ['beside', kubectlPath(), '--kubeconfig', kubeconfig, ...args], input)
+    return (args, input) => this.#script(['beside', kubectlPath(), '--kubeconfig', kubeconfig, ...args], input)
+  }
+
+  #boot(names: readonly string[]): void {
+    this.#script(['image'])
+    this.#script(['start', ...names])
+    this.#names.push(...names)
+  }
+
+  #script(args: readonly string[], input?: string | Buffer): string {
+    return must(script, args, input, this.#environment)
   }
 }

@@ -20,7 +20,7 @@ const builder = ['buildah', 'busybox-static']
 const sshServer = ['openssh-client', 'openssh-server', 'sudo']
 const bsdTools = ['libarchive-tools', 'original-awk']
 const fileSystems = ['btrfs-progs', 'xfsprogs']
-const emulator = ['e2fsprogs', 'mmdebstrap', 'openssh-client', 'qemu-system-x86']
+const emulator = ['dpkg-dev', 'e2fsprogs', 'mmdebstrap', 'openssh-client', 'qemu-system-x86']
 
 /** A key is a job's name, or a folder: then it stands for all jobs whose command names a file in it. */
 export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
@@ -55,6 +55,8 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-registry': ['docker-registry'],
   'e2e-running': [...sshServer, 'git', 'openssl'],
   'e2e-start': sshServer,
+  'machines-arm64': ['kmod', 'qemu-system-arm'],
+  'machines-start': [...sshServer, ...builder],
 }
 
 /** Whether a key of {@link declaredPackages} stands for this job. */

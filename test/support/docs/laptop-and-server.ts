@@ -14,25 +14,28 @@ export interface LaptopAndServer {
   readonly addDnsRecord: (name: string) => Promise<unknown>
 }
 
-/** Adds the hooks that set it up and remove it to the current suite. */
-export function laptopAndServer(): LaptopAndServer {
+/** Starts a server in the laptop's network, and answers its address. `dnsServer` has the records of `addDnsRecord`. */
+export type StartServer = (laptop: SshMachine, dnsServer: string) => Promise<string>
+
+/** Adds the hooks that set it up and remove it to the current suite. By default the server is a set of namespaces. */
+export function laptopAndServer(startServer?: StartServer): LaptopAndServer {
   const lab = new SshMachines()
   let laptop: SshMachine
-  let server: SshMachine
+  let serverAddress: string
   let pebble: Pebble
   let shell: Shell
 
-  const nameServer = (name: string) => laptop.sh(`echo '${server.address} ${name}' >> /etc/hosts`)
+  const nameServer = (name: string) => laptop.sh(`echo '${serverAddress} ${name}' >> /etc/hosts`)
 
   before(async () => {
     laptop = await lab.start()
-    server = await lab.machineForPods('server')
+    pebble = await Pebble.at({ address: laptop.address, enter: ['nsenter', '--target', laptop.pid, '--net'] })
+    serverAddress = (await startServer?.(laptop, pebble.dnsServer)) ?? (await lab.machineForPods('server')).address
     await nameServer('server.example.org')
     await laptop.sh("sed -i 's/^\\*/server.example.org/' ~/.ssh/known_hosts")
     // No registry is there for the Dockerfile's FROM.
     const container = await laptop.sh(`buildah from --quiet docker-archive:${await testImage('busybox')}`)
     await laptop.sh(`buildah commit --quiet --squash --rm ${container} docker.io/library/busybox`)
-    pebble = await Pebble.at({ address: laptop.address, enter: ['nsenter', '--target', laptop.pid, '--net'] })
     const root = await pebble.rootFile()
     shell = lab.shell({
       ...pebble.environment,
@@ -50,6 +53,6 @@ export function laptopAndServer(): LaptopAndServer {
   return {
     laptop: () => laptop,
     type: (commands, timeoutMs) => shell.run(commands, timeoutMs),
-    addDnsRecord: (name) => Promise.all([nameServer(name), pebble.point(name, server.address)]),
+    addDnsRecord: (name) => Promise.all([nameServer(name), pebble.point(name, serverAddress)]),
   }
 }
