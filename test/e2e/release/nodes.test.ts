@@ -76,6 +76,9 @@ describe('e2e / release / nodes', function () {
       await kubectl(server, 'wait --for=create serviceaccount/default --timeout=100s')
       await kubectl(server, `apply -f - <<'END'\n${database}\nEND`)
       await kubectl(server, 'wait --for=condition=Ready pod/db --timeout=200s')
+      // A new node refuses upgrades until it has reported its build.
+      const ask = 'curl -s --unix-socket /var/lib/shoal/shoal.sock http://localhost/upgrade/may'
+      await eventually('its report', async () => (await server.sh(ask)).includes('"machines":1'), waitMs)
     })
 
     it('upgrades to the archive by its own command, under a running Pod', async () => {
