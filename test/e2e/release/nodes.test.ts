@@ -37,7 +37,7 @@ spec:
 const footprint = `nft --stateless list ruleset; ip -4 route; ip rule; ip -4 -brief address; ip netns
   grep -E ' /(run|var/lib)/shoal' /proc/mounts
   for name in containerd shoal wireguard MainThread; do pgrep -l -r D,R,S $name; done; pgrep -axf 'sleep 99999'
-  find /opt /usr/local/bin /usr/local/lib /usr/bin /etc/systemd /usr/lib/systemd -maxdepth 3 -name '*shoal*'`
+  find /opt /usr/local/bin /usr/local/lib /usr/bin /etc/systemd /usr/lib/systemd -maxdepth 3 -name '*shoal*' -prune`
 const data = "find /etc /run /var/lib -maxdepth 3 -name 'shoal*' ! -name '*.lock' ! -name '*.sock'"
 
 const kubectl = (machine: SshMachine, line: string): Promise<string> => machine.sh(`${kubectlPath()} ${line}`)
