@@ -25,6 +25,6 @@ jobs:
       - run: npm run release -- --tag "$GITHUB_REF_NAME"
         env:
           SHOAL_DOWNLOAD_URL: ${{ vars.SHOAL_DOWNLOAD_URL }}
-      - run: release/draft.sh "$GITHUB_REF_NAME"
+      - run: .ci/release/draft.sh "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}

@@ -19,7 +19,7 @@ import { packFolder } from '../../node/cli/installing/packing.ts'
 import { commandIn } from '../../node/cli/uninstalling/removal.ts'
 import { runCommand } from '../../node/platform/processes.ts'
 import type { CommandResult } from '../../node/platform/standing-shells.ts'
-import { installerFor } from '../../release/texts.ts'
+import { installerFor } from '../../.ci/release/texts.ts'
 
 const script = readFileSync(join(import.meta.dirname, '../../install.sh'), 'utf8')
 /** All that the script may call. macOS has these too. */

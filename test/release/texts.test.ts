@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { lockedPackages } from '../../node/cli/installing/native-packages.ts'
 import { ownVersion } from '../../node/platform/files/version.ts'
-import { dependencyList, installerFor, releaseNotes } from '../../release/texts.ts'
+import { dependencyList, installerFor, releaseNotes } from '../../.ci/release/texts.ts'
 
 const read = (file: string): string => readFileSync(join(import.meta.dirname, '../..', file), 'utf8')
 

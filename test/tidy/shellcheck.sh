@@ -10,7 +10,7 @@ fi
 
 # The scripts of the Debian package have no file extension, so the first line counts too. Golden files are output.
 scripts() {
-  find shoal install.sh .ci node protocol release sim test -type f ! -name '*.ts' ! -path 'test/golden/*' -exec \
+  find shoal install.sh .ci node protocol sim test -type f ! -name '*.ts' ! -path 'test/golden/*' -exec \
     awk '/^#!.*[\/ ](ba)?sh( |$)/ || FILENAME ~ /\.sh$/ { print "/" FILENAME } { nextfile }' {} +
 }
 

@@ -86,7 +86,7 @@ export interface InstalledCommand {
   readonly remove: () => Promise<void>
 }
 
-/** The command whose versions are in this folder, by the note that install.sh or release/npm-command.sh left there. */
+/** The command whose versions are in this folder, by the note that install.sh or .ci/release/npm-command.sh left there. */
 export function commandIn(folder: string): InstalledCommand | undefined {
   const note = (name: string): string | undefined =>
     existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8').trimEnd() : undefined

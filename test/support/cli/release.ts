@@ -8,7 +8,7 @@ export async function builtRelease(work: string, ...args: readonly string[]): Pr
   const built = process.env['SHOAL_TEST_RELEASE']
   if (built !== undefined) return built
   const out = join(work, 'dist')
-  const script = join(import.meta.dirname, '../../../release/build.sh')
+  const script = join(import.meta.dirname, '../../../.ci/release/build.sh')
   const { status, stderr } = await runCommand(script, ['--out', out, ...args])
   equal(status, 0, stderr)
   return out

@@ -7,24 +7,24 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { messageOf } from '../node/base/errors.ts'
-import { debianArchitecture, makeDebianPackage } from '../node/cli/installing/debian-package.ts'
+import { messageOf } from '../../node/base/errors.ts'
+import { debianArchitecture, makeDebianPackage } from '../../node/cli/installing/debian-package.ts'
 import {
   fitToPlatform,
   isNative,
   lockedPackages,
   type Platform,
   runsOn,
-} from '../node/cli/installing/native-packages.ts'
-import { packFolder } from '../node/cli/installing/packing.ts'
-import { copyTree } from '../node/cli/installing/tree.ts'
-import { buildIn } from '../node/platform/build.ts'
-import { linkedProgram } from '../node/platform/linked-program.ts'
-import { ownVersion as version } from '../node/platform/files/version.ts'
+} from '../../node/cli/installing/native-packages.ts'
+import { packFolder } from '../../node/cli/installing/packing.ts'
+import { copyTree } from '../../node/cli/installing/tree.ts'
+import { buildIn } from '../../node/platform/build.ts'
+import { linkedProgram } from '../../node/platform/linked-program.ts'
+import { ownVersion as version } from '../../node/platform/files/version.ts'
 import { writePauseImage } from './pause-image.ts'
 import { dependencyList, installerFor, releaseNotes } from './texts.ts'
 
-const project = join(import.meta.dirname, '..')
+const project = join(import.meta.dirname, '../..')
 const read = (file: string): string => readFileSync(join(project, file), 'utf8')
 
 const gzipLevel = 6
@@ -74,7 +74,7 @@ async function buildNpmPackage({ out, work, tree }: Folders): Promise<void> {
   writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest, undefined, 2))
   writeFileSync(join(folder, 'native-packages'), natives.map((native) => `${native.name}\n`).join(''))
   writeFileSync(join(folder, 'build'), `release-${(await buildIn(tree))?.id}\n`)
-  cpSync(join(project, 'release/npm-command.sh'), join(folder, 'shoal'))
+  cpSync(join(project, '.ci/release/npm-command.sh'), join(folder, 'shoal'))
   for (const file of ['LICENSE', 'README.md']) cpSync(join(project, file), join(folder, file))
   await packFolder(folder, join(out, `shoal-${version}.tgz`))
 }
@@ -87,7 +87,7 @@ async function build(folders: Folders, only: string | undefined): Promise<void> 
   const installer = installerFor(read('install.sh'), process.env['SHOAL_DOWNLOAD_URL'] ?? '')
 
   console.log('downloading BusyBox for the pause image')
-  execFileSync(join(project, 'release/fetch-busybox.sh'), [work], { stdio: ['ignore', 'ignore', 'inherit'] })
+  execFileSync(join(project, '.ci/release/fetch-busybox.sh'), [work], { stdio: ['ignore', 'ignore', 'inherit'] })
   const [, busyboxVersion = ''] = readdirSync(join(work, 'amd64'))[0]?.split('_') ?? []
   const dependencies = dependencyList(packages, decodeURIComponent(busyboxVersion))
 

@@ -1,6 +1,6 @@
 // The text files of a release: its notes, its installer, and the list of dependencies. Pure.
 import { ok } from 'node:assert/strict'
-import type { LockedPackage } from '../node/cli/installing/native-packages.ts'
+import type { LockedPackage } from '../../node/cli/installing/native-packages.ts'
 
 /** The section of CHANGELOG.md on a version. Links into the repository become text, since they lead nowhere outside. */
 export function releaseNotes(changelog: string, version: string): string {

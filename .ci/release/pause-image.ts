@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { create, extract } from 'tar'
-import { buildImage, pauseRecipe } from '../node/cli/machines/images.ts'
+import { buildImage, pauseRecipe } from '../../node/cli/machines/images.ts'
 
 /** Writes the image to `file`. `busybox` is the temporary folder that fetch-busybox.sh has filled. */
 export async function writePauseImage(file: string, architecture: string, busybox: string): Promise<void> {
