@@ -13,6 +13,7 @@ const ofThisMachine = [
   'up',
   'down',
   'demo',
+  'uninstall',
   'machine',
   'where',
   'install',
