@@ -15,4 +15,11 @@ describe('kubelet / spec / needed volumes', () => {
     })
     deepEqual(neededVolumes(pod), needed)
   })
+
+  it('include the claim that only ties a deployed service to its node', () => {
+    const volumes = [{ name: 'machine', persistentVolumeClaim: { claimName: 'machine' } }]
+    const pod = makePod({ volumes })
+    const labels = { 'app.kubernetes.io/managed-by': 'shoal', 'app.kubernetes.io/part-of': 'shop' }
+    deepEqual(neededVolumes({ ...pod, metadata: { ...pod.metadata, labels } }), volumes)
+  })
 })
