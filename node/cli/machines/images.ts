@@ -192,8 +192,12 @@ async function download(packages: readonly string[], step: string, cache: string
     const [lists, indexes] = [join(cache, 'apt/lists'), join(cache, 'apt/cache')]
     for (const folder of [lists, indexes]) mkdirSync(join(folder, 'partial'), { recursive: true })
     const own = ['-o', `Dir::State::lists=${lists}`, '-o', `Dir::Cache=${indexes}`]
-    await must(step, 'apt-get', [...own, 'update', '-qq'], cache)
-    await fetch(own)
+    // One dead source makes the update fail, and the others may have all that we need.
+    const update = await runCommand('apt-get', [...own, 'update', '-qq'], { cwd: cache })
+    await fetch(own).catch((failure: unknown) => {
+      if (update.status === 0 || !yardFailed.is(failure)) throw failure
+      throw yardFailed.make({ step, reason: `${update.stderr.trim().slice(-400)}\n${failure.details.reason}` }, failure)
+    })
   }
 }
 

@@ -1,5 +1,5 @@
 // Images from packages, with a cache that holds them already: what is in the archive, and that it is made once.
-import { deepEqual, equal, ok } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -78,6 +78,15 @@ describe('cli / machines / images', () => {
       await buildImage({ ...pauseRecipe, packages: ['busybox-static', 'newest | newer | old'] }, join(folder, 'some.tar'), cache)
       deepEqual(readdirSync(cache), ['busybox-static_1_all.deb', 'newer_1_all.deb'])
       ok(tar('-xOf', join(folder, 'some.tar'), 'layer.tar').includes('./newer'))
+    })
+
+    it('goes on without a dead source, and names it if a package is then missing', async () => {
+      const failingUpdate = '{ touch "$lists/fresh"; echo "E: dead source" >&2; exit 100; }'
+      program('apt-get', apt('[ -e "$lists/fresh" ] || exit 100').replace('exec touch "$lists/fresh"', failingUpdate))
+      await buildImage(pauseRecipe, join(folder, 'some.tar'), cache)
+      ok(existsSync(join(folder, 'some.tar')))
+      const lacking = { ...pauseRecipe, packages: ['absent'] }
+      await rejects(buildImage(lacking, join(folder, 'other.tar'), cache), /dead source[^]*absent/)
     })
 
     it('reads lists of its own when those of the system are missing or old', async () => {
