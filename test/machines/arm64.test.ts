@@ -19,24 +19,23 @@ spec:
 
 describe('machines / arm64', () => {
   const machines = new WholeMachines({ system: 'arm64', cores: 1, memoryMiB: 1024 })
+  const kubectl = machines.patientKubectl('m1', 600_000)
   before(() => machines.startWithArchive('m1', 'arm64'))
   after(() => machines.stop())
 
-  it('installs from a read-only disk, and makes a cluster', () => {
+  it('installs from a read-only disk, and makes a cluster', async () => {
     machines.install('m1')
-    machines.run('m1', 'shoal init')
-    const kubectl = machines.kubectl('m1')
-    kubectl(['wait', '--for=create', 'node/m1', '--timeout=600s'])
-    kubectl(['wait', '--for=condition=Ready', 'node/m1', '--timeout=600s'])
-    equal(kubectl(['get', 'node/m1', '--output=jsonpath={.status.nodeInfo.architecture}']), 'arm64')
+    machines.init('m1')
+    await kubectl(['wait', '--for=create', 'node/m1', '--timeout=600s'])
+    await kubectl(['wait', '--for=condition=Ready', 'node/m1', '--timeout=600s'])
+    equal(await kubectl(['get', 'node/m1', '--output=jsonpath={.status.nodeInfo.architecture}']), 'arm64')
   })
 
-  it('a first Pod runs, and resolves the name of a Service', () => {
-    const kubectl = machines.kubectl('m1')
-    kubectl(['wait', '--for=create', 'serviceaccount/default', '--timeout=600s'])
-    kubectl(['create', '--validate=false', '-f', '-'], pod)
-    kubectl(['wait', '--for=jsonpath={.status.phase}=Succeeded', 'pod/first', '--timeout=600s'])
-    const log = kubectl(['logs', 'first'])
+  it('a first Pod runs, and resolves the name of a Service', async () => {
+    await kubectl(['wait', '--for=create', 'serviceaccount/default', '--timeout=600s'])
+    await kubectl(['create', '--validate=false', '-f', '-'], pod)
+    await kubectl(['wait', '--for=jsonpath={.status.phase}=Succeeded', 'pod/first', '--timeout=600s'])
+    const log = await kubectl(['logs', 'first'])
     match(log, /^aarch64$/m)
     match(log, /^Name:\s+kubernetes\.default\.svc\.cluster\.local$/m)
   })

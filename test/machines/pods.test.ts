@@ -16,30 +16,12 @@ import { WholeMachines } from './whole-machines.ts'
 
 const patienceMs = 600_000
 
-/**
- * Undefined if kubectl has not got to ask: it gives a handshake ten seconds, and an emulated machine that starts Pods
- * may need more.
- */
-function unlessUnconnected(kubectl: () => string): string | undefined {
-  try {
-    return kubectl()
-  } catch (error) {
-    if (!String(error).includes('TLS handshake timeout')) throw error
-    return undefined
-  }
-}
-
 describe('machines / pods', () => {
   const machines = new WholeMachines()
   const stage: Stage = {
     node: 'm1',
     patienceMs,
-    kubectl: (args, input) =>
-      eventually(
-        'a connection to the API',
-        () => unlessUnconnected(() => machines.kubectl('m1')(args, input)),
-        patienceMs,
-      ),
+    kubectl: machines.patientKubectl('m1', patienceMs),
     inside: ({ metadata: { name = '' } }, script) =>
       stage.kubectl(['exec', name, '-c', 'main', '--', 'sh', '-c', script]),
     outside: (script) => machines.run('m1', script),

@@ -9,6 +9,7 @@ import type { Processor } from '../../node/cli/adding/plan.ts'
 import { buildImage, busyboxRecipe, type ImageRecipe } from '../../node/cli/machines/images.ts'
 import { crashesIn, failOnCrashes } from '../support/clusters/crashes.ts'
 import type { SshMachine } from '../support/clusters/ssh-machines.ts'
+import { eventually } from '../support/eventually.ts'
 import { kubectlPath } from '../support/kubectl.ts'
 
 const project = join(import.meta.dirname, '../..')
@@ -18,6 +19,19 @@ function must(file: string, args: readonly string[], input: string | Buffer = ''
   const { status, stdout, stderr } = spawnSync(file, args, { encoding: 'utf8', input, env })
   if (status !== 0) throw new Error(`${file} ${args.join(' ')} ended with ${status}: ${stdout}${stderr}`)
   return stdout
+}
+
+/**
+ * Undefined if kubectl has not got to ask: it gives a handshake ten seconds, and an emulated machine that starts Pods
+ * may need more.
+ */
+function unlessUnconnected(kubectl: () => string): string | undefined {
+  try {
+    return kubectl()
+  } catch (error) {
+    if (!String(error).includes('TLS handshake timeout')) throw error
+    return undefined
+  }
 }
 
 /** What the machines are like; machines.sh has the defaults. */
@@ -121,6 +135,12 @@ export class WholeMachines {
     const kubeconfig = join(this.#folder, `${name}.kubeconfig`)
     if (!existsSync(kubeconfig)) writeFileSync(kubeconfig, this.run(name, 'shoal kubeconfig'))
     return (args, input) => this.#script(['beside', kubectlPath(), '--kubeconfig', kubeconfig, ...args], input)
+  }
+
+  /** The same, but it waits for a machine that is too busy to accept the connection. */
+  patientKubectl(name: string, patienceMs: number): (args: readonly string[], input?: string) => Promise<string> {
+    return (args, input) =>
+      eventually('a connection to the API', () => unlessUnconnected(() => this.kubectl(name)(args, input)), patienceMs)
   }
 
   #boot(names: readonly string[]): void {
