@@ -13,6 +13,8 @@ export interface Subject {
 export interface Cause extends OwnCause {
   /** The next links of the chain. */
   readonly behind?: readonly Answer[]
+  /** Makes the cause a problem of its own in notifications, apart from others of its object, even if it is a note. */
+  readonly topic?: string
 }
 
 export interface Answer {
@@ -40,6 +42,9 @@ export const broken = (what: string, remedy = ''): Cause => ({ level: 'broken', 
 export const waiting = (what: string, remedy = ''): Cause => ({ level: 'waiting', what, remedy })
 /** Something worth knowing that breaks nothing. */
 export const note = (what: string, remedy = ''): Cause => ({ level: 'note', what, remedy })
+
+/** The same cause with a topic. */
+export const about = (topic: string, cause: Cause): Cause => ({ ...cause, topic })
 
 const worstFirst: readonly Level[] = ['broken', 'waiting', 'note']
 

@@ -7,7 +7,7 @@ import type { HostCertificate } from '../acme/model/records.ts'
 import { textIn } from '../acme/model/secret-data.ts'
 import { whyLeftAlone } from '../acme/model/wanted.ts'
 import type { Event, Secret } from '../objects/generated/core-v1.ts'
-import { broken, note, waiting } from './answer.ts'
+import { about, broken, note, waiting } from './answer.ts'
 import type { Cause } from './answer.ts'
 import { kinds } from './kinds.ts'
 import type { Item } from './kinds.ts'
@@ -37,6 +37,9 @@ export interface Certificate {
 
 /** What helps where no certificate is ordered. */
 export const accountRemedy = '`shoal acme setup --email ADDRESS` has the cluster get certificates by itself.'
+
+/** The site still works, but somebody has to act before it stops. */
+const expiring = (what: string, remedy: string): Cause => about('certificate', note(what, remedy))
 
 /** What is ordered, by namespace and host; undefined if that is hidden. */
 const ordersIn = oncePerWorld((world) => {
@@ -69,7 +72,7 @@ function ordered(
     causes:
       problem === undefined
         ? []
-        : [note(`The certificate for ${host} is not being renewed, and expires on ${dayText(notAfterMs)}`, remedy)],
+        : [expiring(`The certificate for ${host} is not being renewed, and expires on ${dayText(notAfterMs)}`, remedy)],
   }
 }
 
@@ -103,7 +106,7 @@ function held(secret: Secret, host: string, nowMs: number): Certificate {
       broken(`${which} is not valid before ${new Date(notBeforeMs).toISOString()}`, 'Are the clocks right?'),
     )
   const isExpiring = notAfterMs - nowMs < (notAfterMs - notBeforeMs) * expiringShare
-  return isExpiring ? stands('valid', note(`${which} expires on ${dayText(notAfterMs)}`, remedy)) : stands('valid')
+  return isExpiring ? stands('valid', expiring(`${which} expires on ${dayText(notAfterMs)}`, remedy)) : stands('valid')
 }
 
 /** Who may not read the records is told the same by events. */

@@ -3,7 +3,7 @@ import { levelOf, rootCause } from './answer.ts'
 import { whyClaim } from './claim.ts'
 import { kinds } from './kinds.ts'
 import { whyService } from './service.ts'
-import { whyEach, whyEachPod, whyWorkloads } from './troubles.ts'
+import { answersOf, checkEach, checkWorkloads, whyEachPod } from './troubles.ts'
 import type { World } from './world.ts'
 
 export { claimDataOf, volumeRows } from './claim-data.ts'
@@ -16,9 +16,9 @@ export { World } from './world.ts'
 /** The answers about the rows of each list. */
 const lists = {
   pods: (world: World) => whyEachPod(world.surveyed(kinds.pods), world),
-  services: (world: World) => whyEach(kinds.services, whyService, world),
-  claims: (world: World) => whyEach(kinds.claims, whyClaim, world),
-  workloads: (world: World) => whyWorkloads(world.surveyed(kinds.jobs), world),
+  services: (world: World) => answersOf(checkEach(kinds.services, whyService, world)),
+  claims: (world: World) => answersOf(checkEach(kinds.claims, whyClaim, world)),
+  workloads: (world: World) => answersOf(checkWorkloads(world.surveyed(kinds.jobs), world)),
 } as const
 
 export type ListName = keyof typeof lists

@@ -12,7 +12,7 @@ import type { Kind } from './kinds.ts'
 import { longestDeletionMs, mostListed } from './limits.ts'
 import { whyNode } from './node.ts'
 import { whyPod } from './pod.ts'
-import { answersIn, withoutRepeats } from './troubles.ts'
+import { answersOf, type Check, checksIn, withoutRepeats } from './troubles.ts'
 import { counted, forHowLong, listed } from './words.ts'
 import type { World } from './world.ts'
 
@@ -64,7 +64,7 @@ function deletionCauses(namespace: Namespace, world: World): readonly Cause[] {
 /** What is in trouble in a namespace, of which only the name is needed. */
 export function whyContent(name: string, world: World): Answer {
   const survey = world.surveying([name])
-  const troubles = withoutRepeats(answersIn(survey))
+  const troubles = withoutRepeats(answersOf(checksIn(survey)))
   const causes =
     troubles.length === 0
       ? []
@@ -88,18 +88,23 @@ export function whyNamespace(namespace: Namespace, world: World): Answer {
   return { subject: subjectOf(kinds.namespaces, namespace), causes: deletionCauses(namespace, world), well: '' }
 }
 
-/** All that is not well in these namespaces, with an empty name for all, and the Nodes that are not. */
-export function whyAll(namespaces: readonly string[], world: World): readonly Answer[] {
+/** The checks of everything in these namespaces, with an empty name for all, and of the Nodes. */
+export function allChecks(namespaces: readonly string[], world: World): readonly Check[] {
   const survey = world.surveying(namespaces)
   const isMeant = (name = ''): boolean => namespaces.includes('') || namespaces.includes(name)
   const ending = (survey.list(kinds.namespaces) ?? []).filter(
     ({ metadata }) => metadata.deletionTimestamp !== undefined && isMeant(metadata.name),
   )
   // What is in a namespace that ends is meant to fail.
-  const staying = answersIn(survey).filter(
-    ({ subject }) => !ending.some(({ metadata }) => metadata.name === subject.namespace),
-  )
-  const nodes = (survey.list(kinds.nodes) ?? []).map((node) => whyNode(node, survey))
-  const deletions = ending.map((namespace) => whyNamespace(namespace, world))
-  return withoutRepeats([...whyExceptions(survey), ...nodes, ...deletions, ...staying])
+  const stays = ({ subject }: Answer): boolean => !ending.some(({ metadata }) => metadata.name === subject.namespace)
+  return [
+    () => whyExceptions(survey),
+    () => (survey.list(kinds.nodes) ?? []).map((node) => whyNode(node, survey)),
+    ...ending.map((namespace) => () => [whyNamespace(namespace, world)]),
+    ...checksIn(survey).map((check) => () => check().filter(stays)),
+  ]
 }
+
+/** All that these checks find not to be well. */
+export const whyAll = (namespaces: readonly string[], world: World): readonly Answer[] =>
+  withoutRepeats(answersOf(allChecks(namespaces, world)))

@@ -4,7 +4,7 @@ import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { shortagesOf } from '../objects/pods/node-shortages.ts'
 import { amountsOf, podRequests } from '../objects/pods/requests.ts'
 import { isShutDown } from '../objects/pods/shutdown.ts'
-import { broken, note, subjectOf } from './answer.ts'
+import { about, broken, note, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
@@ -44,7 +44,7 @@ export function whyNode(node: Node, world: World): Answer {
     spec,
     status,
   } = node
-  const pressed = shortagesOf(node).map(({ what, remedy }) => broken(what.replace(/^i/, 'I'), remedy))
+  const pressed = shortagesOf(node).map(({ of, what, remedy }) => about(of, broken(what.replace(/^i/, 'I'), remedy)))
   const hasNoNetwork =
     status?.conditions?.some(({ type, status: is }) => type === 'NetworkUnavailable' && is === 'True') === true
   const unconnected = hasNoNetwork ? [broken('Its network is not set up', 'Run `shoal doctor` on that machine.')] : []

@@ -57,35 +57,41 @@ function ofOtherPods(world: World): readonly Answer[] {
   return whyEachPod(others, world)
 }
 
-/** An answer for each object of a kind in the namespaces that the world surveys. */
-export const whyEach = <T extends Item>(
+/** One step of a survey. A daemon runs them one at a time, and serves requests in between. */
+export type Check = () => readonly Answer[]
+
+/** The answers of all the checks. */
+export const answersOf = (checks: readonly Check[]): readonly Answer[] => checks.flatMap((check) => check())
+
+/** A check for each object of a kind in the namespaces that the world surveys. */
+export const checkEach = <T extends Item>(
   kind: Kind<T>,
   why: (item: T, world: World) => Answer,
   world: World,
-): readonly Answer[] => world.surveyed(kind).map((item) => why(item, world))
+): readonly Check[] => world.surveyed(kind).map((item) => () => [why(item, world)])
 
 /** The same for all workloads; of Jobs only for these. */
-export const whyWorkloads = (jobs: readonly Job[], world: World): readonly Answer[] => [
-  ...whyEach(kinds.deployments, whyDeployment, world),
-  ...whyEach(kinds.statefulSets, whyStatefulSet, world),
-  ...whyEach(kinds.daemonSets, whyDaemonSet, world),
-  ...whyEach(kinds.cronJobs, whyCronJob, world),
-  ...jobs.map((job) => whyJob(job, world)),
+export const checkWorkloads = (jobs: readonly Job[], world: World): readonly Check[] => [
+  ...checkEach(kinds.deployments, whyDeployment, world),
+  ...checkEach(kinds.statefulSets, whyStatefulSet, world),
+  ...checkEach(kinds.daemonSets, whyDaemonSet, world),
+  ...checkEach(kinds.cronJobs, whyCronJob, world),
+  ...jobs.map((job) => () => [whyJob(job, world)]),
 ]
 
 /** The same for everything, well or not. */
-export function answersIn(world: World): readonly Answer[] {
+export function checksIn(world: World): readonly Check[] {
   // Earlier Jobs of a CronJob are history.
   const ownJobs = world.surveyed(kinds.jobs).filter(({ metadata }) => controllerOf(metadata)?.kind !== 'CronJob')
   return [
-    ...whyEach(kinds.claims, whyClaim, world),
-    ...whyOrphanedVolumes(world),
-    ...whyWorkloads(ownJobs, world),
-    ...ofOtherPods(world),
-    ...whyEach(kinds.services, whyService, world),
-    ...whyEach(kinds.gateways, whyGateway, world),
-    ...whyEach(kinds.listenerSets, whyGateway, world),
-    ...routeKinds.flatMap((kind) => whyEach(kind, (route) => whyRoute(kind, route, world), world)),
-    ...whyEach(kinds.ingresses, whyIngress, world),
+    ...checkEach(kinds.claims, whyClaim, world),
+    () => whyOrphanedVolumes(world),
+    ...checkWorkloads(ownJobs, world),
+    () => ofOtherPods(world),
+    ...checkEach(kinds.services, whyService, world),
+    ...checkEach(kinds.gateways, whyGateway, world),
+    ...checkEach(kinds.listenerSets, whyGateway, world),
+    ...routeKinds.flatMap((kind) => checkEach(kind, (route) => whyRoute(kind, route, world), world)),
+    ...checkEach(kinds.ingresses, whyIngress, world),
   ]
 }

@@ -4,6 +4,7 @@ import type { Node } from '../generated/core-v1.ts'
 
 /** A shortage in words. */
 export interface Shortage {
+  readonly of: 'memory' | 'disk' | 'processes'
   /** Of the machine, without a capital. */
   readonly what: string
   readonly remedy: string
@@ -13,6 +14,7 @@ const shortages: ReadonlyMap<string, Shortage> = new Map([
   [
     'MemoryPressure',
     {
+      of: 'memory',
       what: 'it is short of memory, and evicts Pods',
       remedy:
         'Give its Pods requests and limits for memory, or move some elsewhere. `kubectl top pods -A` shows who uses it.',
@@ -21,6 +23,7 @@ const shortages: ReadonlyMap<string, Shortage> = new Map([
   [
     'DiskPressure',
     {
+      of: 'disk',
       what: 'its disk is nearly full, and it evicts Pods',
       remedy: 'Free space on that machine, or give it a larger disk. It takes no new Pods until then.',
     },
@@ -28,6 +31,7 @@ const shortages: ReadonlyMap<string, Shortage> = new Map([
   [
     'PIDPressure',
     {
+      of: 'processes',
       what: 'it has too many processes, and evicts Pods',
       remedy:
         'Find the program that starts them: `ps -eLo comm | sort | uniq -c | sort -n` on that machine counts them.',
