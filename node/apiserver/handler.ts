@@ -138,6 +138,7 @@ export class Handler {
       return await this.#elsewhere(call, group, version, forms) ??
         discover({ kinds: rest.kinds, release: rest.release(), remotes: version === '' ? await aggregation.versions() : [] }, info.path, forms.aggregated, this.#deps.serverAddress) ?? paths.handle(call, info.path, forms.accept ?? '')
     }
+    if (info.isTraffic === true) return (await import('./usage/traffic.ts')).answerTraffic(this.#deps, call)
     return withConversions(rest, () => this.#resource(call, info, forms))
   }
 

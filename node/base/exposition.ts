@@ -9,6 +9,8 @@ export type LabelSet = { readonly [name: string]: string }
 
 /** One value of a metric. */
 export interface Sample {
+  /** Added to the name for the parts of a histogram, such as `_bucket`. */
+  readonly suffix?: string
   readonly labels: LabelSet
   readonly value: number
   /** When it was measured; scrapers take their own time without it. */
@@ -18,7 +20,7 @@ export interface Sample {
 /** A metric with all its values. */
 export interface Family {
   readonly name: string
-  readonly type: 'counter' | 'gauge'
+  readonly type: 'counter' | 'gauge' | 'histogram'
   readonly help: string
   readonly samples: readonly Sample[]
 }
@@ -45,7 +47,9 @@ export const headLines = (name: string, type: string, help: string): readonly st
 export function expositionText(families: readonly Family[]): string {
   const lines = families.flatMap(({ name, type, help, samples }) => [
     ...headLines(name, type, help),
-    ...samples.map(({ labels, value, atMs }) => sampleLine(name, labelTexts(labels), value, atMs)),
+    ...samples.map(({ suffix = '', labels, value, atMs }) =>
+      sampleLine(name + suffix, labelTexts(labels), value, atMs),
+    ),
   ])
   return `${lines.join('\n')}\n`
 }

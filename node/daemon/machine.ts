@@ -245,6 +245,7 @@ export async function runMachine(
       serveCopies: async (asked, exchange) => (await copying.station()).desk.answer(asked, exchange),
       serveCommand: api.serveCommand,
       machines: () => nodeCache.size,
+      ingressTraffic: async (query) => (await network.traffic()).answer(query),
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
       isShuttingDown: () => shutdown.isUnderWay,

@@ -29,6 +29,7 @@ const places = [
   ['/', 'Overview', '◉'],
   ['/projects', 'Projects', '▣'],
   ['/sites', 'Sites', '↗'],
+  ['/traffic', 'Traffic', '≈'],
   ['/nodes', 'Nodes', '▦'],
   ['/workloads', 'Workloads', '❖'],
   ['/pods', 'Pods', '●'],
@@ -77,6 +78,8 @@ function page({ path, count }: Visit, isStale: boolean): JSX.Element {
         load: async () => (await import('./views/sites.ts')).Sites,
         props: { filter },
       })
+    case 'traffic':
+      return h(Later, { key: count, load: async () => (await import('./views/traffic.ts')).TrafficPage, props: {} })
     case 'nodes':
       return h(Nodes, {})
     case 'workloads':

@@ -19,6 +19,7 @@ export type KubeletDeed =
   | 'resourceMetrics'
   | 'statsSummary'
   | 'statsPast'
+  | 'ingressTraffic'
   | 'endpointOut'
   | 'loadImage'
   | 'sendImage'
@@ -61,6 +62,7 @@ const deeds: { readonly [deed in KubeletDeed]: Row } = {
   resourceMetrics: forUsers,
   statsSummary: forUsers,
   statsPast: forUsers,
+  ingressTraffic: forUsers,
   // Before it ends a Pod it waits until nobody's rules lead there.
   endpointOut: { peer: true, witness: false, guest: true },
   loadImage: { peer: true, witness: false, guest: false },

@@ -63,6 +63,8 @@ export interface KubeletDeps {
   readonly serveCopies?: ServeCopies
   /** Answers the commands of followers. Without it this machine does not hold the state. */
   readonly serveCommand?: ServeCommand | undefined
+  /** The counters or the access log of this machine's Ingress proxy. */
+  readonly ingressTraffic?: (query: URLSearchParams) => Promise<readonly object[]>
   /** Whether the Pod network of this peer is set up. */
   readonly networkReady: () => boolean
   /** Where the machine is now; asked whenever the Node's status is looked at. */

@@ -16,8 +16,9 @@ import { nodes, pods, services } from '../client/resource-types.ts'
 import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts } from '../platform/kernel/listening-ports.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
+import type { NodeTraffic } from '../ingress/proxy/traffic/node-traffic.ts'
 import { edgeDirectory } from './edge/files.ts'
-import { edgeProgram, EdgeSupervisor } from './edge/supervisor.ts'
+import { edgeProgram, EdgeSupervisor, type SupervisorDeps } from './edge/supervisor.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import type { Entrances } from './entrances.ts'
@@ -81,6 +82,7 @@ export class Network implements Startable {
   #zone: FollowedZone | undefined
   #healthPorts: HealthPorts | undefined
   #edge: EdgeSupervisor | undefined
+  #traffic: Promise<NodeTraffic> | undefined
   #entrances: Entrances | undefined
   readonly #endings: (() => void)[] = []
   readonly #proxyWaiters: (() => void)[] = []
@@ -118,13 +120,20 @@ export class Network implements Startable {
     this.#overlay.start(ipv6 ? ['IPv4', 'IPv6'] : ['IPv4'])
   }
 
+  /** The requests to Ingresses and Gateways at this machine. */
+  traffic(): Promise<NodeTraffic> {
+    this.#traffic ??= import('../ingress/proxy/traffic/node-traffic.ts').then(({ NodeTraffic }) => new NodeTraffic(this.#deps, dirname(this.#options.ipamDirectory)))
+    return this.#traffic
+  }
+
   /** The process loads while the rules are made. */
   async #startEdge(): Promise<void> {
     const { nodeName, domain, dnsAddress, ipamDirectory } = this.#options
     const directories = { directory: edgeDirectory, dataDirectory: resolve(dirname(ipamDirectory)) }
     const program = await edgeProgram({ ...directories, nodeName, domain, dnsAddress, dnsPort: 53 })
     if (this.#stopped) return
-    this.#edge = new EdgeSupervisor(this.#deps, edgeDirectory, program)
+    const onTraffic: SupervisorDeps['onTraffic'] = (report) => void this.traffic().then(({ history }) => history.add(report))
+    this.#edge = new EdgeSupervisor({ ...this.#deps, onTraffic }, edgeDirectory, program)
     this.#edge.start()
   }
 

@@ -240,6 +240,13 @@ describe('browser / pages', () => {
     await page.getByRole('region', { name: 'What is wrong' }).getByText('leads to 198.51.100.7').waitFor()
   })
 
+  it('traffic has three plots for each host', async () => {
+    const page = await at('/traffic')
+    await page.getByRole('heading', { name: 'www.example.org' }).waitFor()
+    match(await page.locator('.traffic').innerText(), /Requests: [1-9][^]*4xx: 0, 5xx: [1-9][^]*95% within \d+ ms/)
+    equal(await page.locator('.traffic').getByRole('img').count(), 3)
+  })
+
   it('a Service whose port no Pod has is in trouble, says why, and is well once that is mended', async () => {
     const path = '/api/v1/namespaces/default/services'
     await cluster.create(path, {

@@ -46,7 +46,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/scheduler': ['node/cel', 'node/copies/api.ts', 'node/base', 'node/objects', 'node/client', 'protocol/base'],
   'node/kubelet': ['node/copies/api.ts', 'node/images/model', 'node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
   // The edge process hosts the Ingress proxy.
-  'node/network': ['node/ingress/proxy', 'node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
+  'node/network': ['node/ingress/model', 'node/ingress/proxy', 'node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
   // It lies below the peer, and knows nothing of it. Of the network it uses the runners of `ip` and `nft`, and is a back end of the overlay.
   'node/tunnel': ['node/base', 'node/objects', 'node/platform', 'node/network', 'protocol/base', 'protocol/message', 'protocol/paths', 'node:*'],
   'node/backup': ['node/images/model', 'node/copies/api.ts', 'node/base', 'node/objects', 'node/platform', 'protocol/base', 'node:*'],
@@ -59,12 +59,12 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // Its controller makes keys and asks holders, so it is not among the pure ones. The kubelet gives it volumes as of one instant.
   'node/copies': ['node/programs/model', 'node/copies/model', 'node/backup', 'node/kubelet', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
   // Runs in the command, never in a daemon.
-  'node/deploy': ['node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
+  'node/deploy': ['node/ingress/model', 'node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
   'node/works': ['node/images/model', 'node/acme/model', 'node/copies/api.ts', 'node/ingress/definitions', 'node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
   'node/cli': ['node/programs/model', 'node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
-  'node/dashboard': ['node/why', 'node/base', 'node/objects'],
+  'node/dashboard': ['node/ingress/model', 'node/why', 'node/base', 'node/objects'],
   'node/acme/model': ['node/base', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/cel': ['node/base', 'node/objects', 'protocol/base'],
   // Its routes answer for all other parts, so it lies directly below the daemon.

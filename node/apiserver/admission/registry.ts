@@ -5,6 +5,7 @@ import { defaultIngressClass } from './default-ingress-class.ts'
 import { defaultTolerations } from './default-tolerations.ts'
 import { deviceClaims } from './device-claims.ts'
 import { certificateRequests } from './certificate-requests.ts'
+import { siteOptionChecks } from './site-options.ts'
 import { ingressWarnings } from './ingress-warnings.ts'
 import { limitRanger } from './limit-ranger.ts'
 import { admissionGroup } from './matching.ts'
@@ -41,7 +42,7 @@ const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDef
 
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
-  teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, ingressWarnings, claimWarnings, serviceRanges, deviceClaims, copySettings, replaceRequests,
+  teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, siteOptionChecks, ingressWarnings, claimWarnings, serviceRanges, deviceClaims, copySettings, replaceRequests,
 ]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */

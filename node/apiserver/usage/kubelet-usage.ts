@@ -60,6 +60,11 @@ export class KubeletUsage {
     return this.#read<PastUse>(node, '/stats/past')
   }
 
+  /** The counters or the access log of a node's Ingress proxy; undefined if its kubelet does not say. */
+  traffic<Item>(node: string, query: URLSearchParams): Promise<readonly Item[] | undefined> {
+    return this.#read(node, `/shoal/traffic?${query.toString()}`)
+  }
+
   async #read<T>(node: string, path: string): Promise<T | undefined> {
     try {
       return await this.#fetch<T>(node, path)

@@ -36,6 +36,7 @@ import { volumeBackupVerb, volumeRestoreVerb } from './volume-backup.ts'
 import { volumeAbandonVerb, volumeListVerb } from './volume.ts'
 import { volumeDeletedVerb, volumePurgeVerb } from './volumes/deleted.ts'
 import { acmeVerbs } from './web/acme.ts'
+import { accessLogVerb } from './web/access-log.ts'
 import { ingressVerb } from './web/ingress.ts'
 import { whyVerb } from './why.ts'
 
@@ -97,7 +98,7 @@ export const verbGroups: readonly VerbGroup[] = [
       daemonVerb,
     ],
   },
-  { title: 'Network', verbs: [...acmeVerbs, ingressVerb, overlayVerb, useProxyVerb] },
+  { title: 'Network', verbs: [...acmeVerbs, ingressVerb, accessLogVerb, overlayVerb, useProxyVerb] },
   { title: 'Access', verbs: [kubeconfigVerb, ...userVerbs, ...oidcVerbs, ...auditVerbs, keysRotateVerb] },
   { title: 'Local clusters and development', verbs: [upVerb, demoVerb, downVerb, machineVerb, simVerb, benchVerb] },
   {

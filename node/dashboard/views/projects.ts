@@ -15,6 +15,7 @@ import type { Claim, Item, Kind, Workload } from '../objects.ts'
 import { ask } from '../parts/asking.ts'
 import { absence, badge, card, empty, link } from '../parts/pieces.ts'
 import { siteLine } from './sites.ts'
+import { Traffic } from './traffic.ts'
 
 const configMaps = { kind: 'ConfigMap', root: '/api/v1', resource: 'configmaps' }
 const workloadKinds = [kinds.deployments, kinds.daemonSets, kinds.cronJobs, kinds.jobs]
@@ -133,6 +134,7 @@ function Project({ name }: ProjectProps): JSX.Element {
     h('header', { class: 'top' }, h('h1', null, name, h('small', null, `Project${origin}`))),
     card('Services', missing ?? lines(services.map(serviceLine), 'No service is deployed.')),
     h('div', { class: 'two' }, hosts, volumes),
+    (sites ?? []).length > 0 && h(Traffic, { namespace: name }),
     card('History', absence(stored, 'the history') ?? lines(history, noHistory)),
   )
 }

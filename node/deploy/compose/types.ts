@@ -192,6 +192,8 @@ export interface Schedule {
 export interface Site {
   readonly hosts: readonly string[]
   readonly port: number | undefined
+  /** For its Ingress. */
+  readonly annotations?: Readonly<Record<string, string>>
 }
 
 export interface Service extends Written {

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
 import { readTarget } from '../model/ingress/paths.ts'
 import { clientOn, type Connection, connectionAt } from './doors/clients.ts'
-import { type ClientFacts, pairsOf, valuesOf, without } from './forwarding.ts'
+import { type ClientFacts, pairsOf, unpadded, valuesOf, without } from './forwarding.ts'
 
 /** Names and values in turn, as they came. */
 export type Fields = readonly string[]
@@ -225,7 +225,7 @@ export class Exchange2 implements Exchange {
     this.hasBody = !stream.endAfterHeaders
     this.headers = asVersion1(raw, host, this.hasBody)
     this.client = clientOn(connection, host, raw)
-    if (this.hasBody) stream.on('trailers', (_, __, trailers) => (this.#received = trailers))
+    if (this.hasBody) stream.on('trailers', (_, __, trailers) => (this.#received = unpadded(trailers)))
     if (first('expect')?.toLowerCase() === '100-continue') stream.additionalHeaders({ ':status': 100 })
   }
 

@@ -14,6 +14,8 @@ export interface ClientFacts {
   readonly clientAuthorities?: string | undefined
   /** By which it reached a trusted proxy, if that says so. */
   readonly scheme?: 'http' | 'https' | undefined
+  /** Sent to the backend as X-Request-ID. */
+  readonly requestId?: string | undefined
 }
 
 /** The scheme of the URL that the client asked for. */
@@ -110,7 +112,41 @@ export function edited(raw: readonly string[], edits: readonly HeaderEdits[]): s
 }
 
 /** The headers without those whose names, in lower case, pass the test. */
-export const without = (raw: readonly string[], isDropped: (name: string) => boolean): string[] => pairsOf(raw).filter(([name]) => !isDropped(name.toLowerCase())).flat()
+export function without(raw: readonly string[], isDropped: (name: string) => boolean): string[] {
+  const left: string[] = []
+  for (let at = 0; at + 1 < raw.length; at += 2) {
+    const name = raw[at] ?? ''
+    if (!isDropped(name.toLowerCase())) left.push(name, raw[at + 1] ?? '')
+  }
+  return left
+}
+
+/** The headers with this one in place of all of its name, however they are spelt. */
+export function withHeader(raw: readonly string[], name: string, value: string): string[] {
+  const lower = name.toLowerCase()
+  const headers = without(raw, (other) => other.length === lower.length && asBackendsRead(other) === lower)
+  headers.push(name, value)
+  return headers
+}
+
+const isBlank = (code: number): boolean => code === 0x20 || code === 0x09
+
+/** A part of a text without the spaces and tabs around it. `trim` would also remove the byte 0xa0 of UTF-8. */
+export function withoutBlanks(text: string, start = 0, end = text.length): string {
+  let from = start
+  let to = end
+  while (from < to && isBlank(text.charCodeAt(from))) from++
+  while (to > from && isBlank(text.charCodeAt(to - 1))) to--
+  return text.slice(from, to)
+}
+
+/**
+ * Fields of HTTP/2 without blanks around their values, for which the next hop may drop them (RFC 9113, section 8.2.1).
+ * gRPC libraries send such values. A gRPC message is percent-encoded, so it can keep its blanks.
+ */
+export function unpadded(raw: readonly string[]): string[] {
+  return raw.map((text, at) => (at % 2 === 1 && raw[at - 1] === 'grpc-message' ? text.replace(/^[\t ]|[\t ]$/g, encodeURIComponent) : withoutBlanks(text)))
+}
 
 /** Headers of a message for its next hop, names and values in turn, as they came. */
 export const endToEnd = (raw: readonly string[]): string[] => kept(raw, nothing)
@@ -120,7 +156,7 @@ export const fromClient = (raw: readonly string[]): string[] => kept(raw, posesA
 
 /** The headers that reach the backend whatever protocol it speaks. */
 function forBackend(raw: readonly string[], client: ClientFacts, edits: readonly HeaderEdits[] | undefined): string[] {
-  const headers = fromClient(raw)
+  const headers = client.requestId === undefined ? fromClient(raw) : withHeader(fromClient(raw), 'X-Request-ID', client.requestId)
   headers.push(
     'X-Forwarded-For', client.address, 'X-Real-IP', client.address, 'X-Forwarded-Proto', schemeOf(client),
     'X-Forwarded-Host', client.host, 'X-Forwarded-Port', String(client.scheme === undefined ? client.port : usualPorts[client.scheme]),

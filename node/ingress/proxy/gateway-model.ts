@@ -20,6 +20,7 @@ import { refusingRule, ruleOf } from './gateway/rule-model.ts'
 import { Targets } from './gateway/targets.ts'
 import type { GatewayListener, GatewayRoute, GatewayTable } from './gateway-table.ts'
 import type { ServedCertificate, StreamRoute } from './routing.ts'
+import { readSiteOptions } from '../model/traffic/site-options.ts'
 
 export interface GatewayInput
   extends
@@ -69,11 +70,17 @@ const placeOf = ({ at: { gateway, listener }, hosts }: Attachment): GatewayRoute
 })
 
 /** A route once for each of its Gateways, since each has a certificate of its own for backends. */
-function routesOf({ route, parents, rules }: RouteView, targets: Targets): readonly GatewayRoute[] {
+function routesOf(
+  { route, parents, rules }: RouteView,
+  targets: Targets,
+  classes: readonly GatewayClass[],
+): readonly GatewayRoute[] {
   const attachments = parents.flatMap((parent) => parent.attachments).filter(({ at }) => isInTable(at))
   const held = [...Map.groupBy(attachments, ({ at }) => at.gateway)].map(([gateway, places]) => {
     const reach = targets.of(gateway, kindOf(route))
-    return { at: places.map(placeOf), rules: rules.map((rule) => ruleOf(rule, reach)) }
+    const ownClass = classes.find(({ metadata }) => metadata.name === gateway.spec.gatewayClassName)
+    const site = { namespace: route.metadata.namespace, ...readSiteOptions(route, gateway, ownClass) }
+    return { ...site, at: places.map(placeOf), rules: rules.map((rule) => ruleOf(rule, reach)) }
   })
   const forfeited = parents
     .flatMap((parent) => parent.forfeited ?? [])
@@ -96,7 +103,7 @@ export function gatewayParts(input: GatewayInput): GatewayParts | undefined {
     gateways: {
       listeners: listeners.filter((view) => speaksHttp(view) && isServed(view)).map(listenerOf),
       unserved: listeners.filter((view) => speaksHttp(view) && lacksCertificates(view)).map(listenerOf),
-      routes: routes.flatMap((view) => routesOf(view, targets)),
+      routes: routes.flatMap((view) => routesOf(view, targets, input.gatewayClasses)),
       datagrams: datagramsOf(ports),
     },
     certificates: certificatesOf(ports),

@@ -10,6 +10,7 @@ import { valuesOf } from './forwarding.ts'
 import type {
   CallMatch,
   GatewayListener,
+  GatewayRoute,
   GatewayRule,
   GatewayTable,
   PathEdit,
@@ -34,7 +35,7 @@ export interface Asked {
 type Test = (asked: Asked, path: string, parameters: () => URLSearchParams) => boolean
 
 /** A rule by one of its matches. */
-export interface Candidate {
+export interface Candidate extends Pick<GatewayRoute, 'namespace' | 'options'> {
   readonly host: string
   readonly match: RuleMatch
   readonly rule: GatewayRule
@@ -152,8 +153,8 @@ export function indexRules({ listeners, unserved = [], routes }: GatewayTable): 
     )
     return within<string, Listening>(siblings, listener.host, () => ({ listener, byHost: new Map() }))
   })
-  for (const [age, { at, rules }] of routes.entries()) {
-    const made = rules.flatMap(compiled)
+  for (const [age, { at, rules, namespace, options }] of routes.entries()) {
+    const made = rules.flatMap(compiled).map((one) => ({ ...one, namespace, options }))
     for (const { gateway, port, listener: name, hosts } of at) {
       const siblings = index.get(port)?.get(gateway)
       const { listener, byHost } = siblings?.get(name) ?? {}

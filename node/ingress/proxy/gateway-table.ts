@@ -2,6 +2,7 @@
 // it, and gateway-rules.ts finds in it what a request is answered by.
 import type { HeaderEdits } from './forwarding.ts'
 import type { Target } from './types.ts'
+import type { SiteOptions } from '../model/traffic/site-options.ts'
 
 /** A name and what its value must be. */
 export interface ValueMatch {
@@ -99,6 +100,9 @@ export interface DatagramRoute {
 
 /** The rules of one HTTPRoute or GRPCRoute and where they hold. */
 export interface GatewayRoute {
+  /** Its requests are counted and logged under this namespace. */
+  readonly namespace?: string | undefined
+  readonly options?: SiteOptions | undefined
   readonly at: readonly {
     readonly gateway: string
     readonly port: number

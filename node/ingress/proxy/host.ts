@@ -1,11 +1,14 @@
 // Runs the Ingress proxy by the daemon's orders: starts it with the first table, and reports what people must know.
 import { messageOf } from '../../base/errors.ts'
+import type { Logger } from '../../base/logger.ts'
 import { Listeners } from '../../network/listeners.ts'
 import type { IngressPorts } from './doors.ts'
 import type { EndpointNews } from './endpoints.ts'
 import type { CertificateOrigin, ServedCertificate, TableNews } from './routing.ts'
 import { IngressServer } from './server.ts'
 import { ingressTimes } from './times.ts'
+import { AccessLogWriter } from './traffic/access-log.ts'
+import { TrafficRecorder } from './traffic/recorder.ts'
 
 /** What the proxy is told. `unwanted`: there is nothing to serve, so it gives up its ports and keys. */
 export type IngressOrder =
@@ -29,14 +32,24 @@ export interface IngressProxy {
   follow(reported: (report: IngressReport) => void, connected: () => void): () => void
 }
 
+/** What the proxy has only in an edge process. */
+export interface EdgeDeps {
+  /** The daemon's, which holds the access log. */
+  readonly dataDirectory: string
+  readonly logger: Logger
+}
+
 /** See the head of this file. */
 export class IngressHost {
+  readonly traffic = new TrafficRecorder((entry) => this.#accessLog?.write(entry))
+  readonly #accessLog: AccessLogWriter | undefined
   readonly #report: (report: IngressReport) => void
   readonly #listeners: Listeners
   #server: IngressServer | undefined
   #certificates: readonly ServedCertificate[] = []
 
-  constructor(report: (report: IngressReport) => void, listeners: Listeners) {
+  constructor(report: (report: IngressReport) => void, listeners: Listeners, edge?: EdgeDeps) {
+    this.#accessLog = edge && new AccessLogWriter(edge.dataDirectory, edge.logger)
     this.#report = report
     this.#listeners = listeners
   }
@@ -61,13 +74,14 @@ export class IngressHost {
   /** Accepts no more connections, and resolves when the open ones have ended. */
   async drain(): Promise<void> {
     await this.#server?.drain()
+    await this.#accessLog?.flush()
   }
 
   async #start(table: TableNews, ports: IngressPorts): Promise<void> {
     const broken = ({ hosts, ingress, secret, isGateway = false }: CertificateOrigin, reason: string): void =>
       this.#report({ kind: 'broken', certificate: { hosts, ingress, secret, isGateway }, reason })
     const closed = (port: number, reason: string): void => this.#report({ kind: 'closed', port, reason })
-    this.#server = new IngressServer(broken, ingressTimes, closed, this.#listeners)
+    this.#server = new IngressServer(broken, ingressTimes, closed, this.#listeners, this.traffic)
     const failure = this.#server.start(ports).then(() => undefined, messageOf)
     // In the same turn, so that no client arrives before the table.
     this.#server.use(table)

@@ -6,10 +6,11 @@ import { HostClaims, isSharedWith } from '../model/hosts/claims.ts'
 import { claimsOfIngresses } from '../model/hosts/ingress-claims.ts'
 import { hostsOf, type IngressPath } from '../model/ingress/rules.ts'
 import { trustedProxies } from '../model/ingress/trusted-proxies.ts'
-import { isOwnIngress } from '../../objects/services/ingress-class.ts'
+import { isOwnIngress, servingClass } from '../../objects/services/ingress-class.ts'
 import { IngressRoutes, type RouteWorld } from './annotated/policies.ts'
 import { pairOf } from './named.ts'
 import type { Route, RouteTable, ServedCertificate, StreamRoute } from './routing.ts'
+import { readSiteOptions } from '../model/traffic/site-options.ts'
 
 export interface IngressInput extends RouteWorld {
   readonly ingresses: readonly Ingress[]
@@ -115,7 +116,10 @@ export function routeTable(input: IngressInput): RouteTable {
   const streams = all.flatMap((one) => neighbours.streamsOf(one))
   const proxies = trustedProxies(input.classes)
   return {
-    routes: all.flatMap((one) => neighbours.routesOf(one)),
+    routes: all.flatMap((one) => {
+      const { options } = readSiteOptions(one.ingress, servingClass(one.ingress, input.classes))
+      return neighbours.routesOf(one).map((route) => (options === undefined ? route : { ...route, options }))
+    }),
     certificates: own.flatMap((ingress) => certificatesOf(ingress, input)),
     ...(streams.length === 0 ? {} : { streams }),
     ...(proxies === undefined ? {} : { proxies }),

@@ -4,7 +4,7 @@
 // is the last of its connection.
 import { ingressHeaderBytes } from '../../network/limits.ts'
 import type { Fields } from './exchange.ts'
-import { valuesOf } from './forwarding.ts'
+import { valuesOf, withoutBlanks } from './forwarding.ts'
 import { bareLineFeed } from './line-ends.ts'
 
 /** The head of a final response. */
@@ -35,18 +35,13 @@ const blankLine = Buffer.from('\r\n\r\n')
 /** Where the parts of a status line begin. */
 const [minorAt, statusAt, messageAt] = [7, 9, 13]
 
-const isBlank = (code: number): boolean => code === 0x20 || code === 0x09
-
 /** The fields behind the first line of a text that is well formed. */
 function fieldsIn(text: string): string[] {
   const fields: string[] = []
   for (let at = text.indexOf('\n') + 1; at < text.length;) {
     const colon = text.indexOf(':', at)
     const next = text.indexOf('\n', colon) + 1
-    let [from, to] = [colon + 1, next - lineEnd.length]
-    while (from < to && isBlank(text.charCodeAt(from))) from++
-    while (to > from && isBlank(text.charCodeAt(to - 1))) to--
-    fields.push(text.slice(at, colon), text.slice(from, to))
+    fields.push(text.slice(at, colon), withoutBlanks(text, colon + 1, next - lineEnd.length))
     at = next
   }
   return fields

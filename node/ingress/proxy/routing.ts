@@ -7,6 +7,7 @@ import { pathPattern } from './annotated/patterns.ts'
 import type { AddressLists, Policy } from './annotated/policy.ts'
 import type { GatewayTable } from './gateway-table.ts'
 import type { Target } from './types.ts'
+import type { SiteOptions } from '../model/traffic/site-options.ts'
 
 /** A path of an Ingress. */
 export interface Route extends Target {
@@ -22,6 +23,7 @@ export interface Route extends Target {
   readonly isText?: boolean
   /** What its annotations add; undefined for a plain route. */
   readonly policy?: Policy
+  readonly options?: SiteOptions
 }
 
 /** What people know a certificate by. */

@@ -20,13 +20,25 @@ import { refuse, Relay } from './relay.ts'
 import { type CertificateOrigin, hostName, type StreamRoute, type TableNews } from './routing.ts'
 import { joinToBackend } from './streaming.ts'
 import { type IngressTimes, ingressTimes } from './times.ts'
-import type { Target } from './types.ts'
+import { TrafficRecorder } from './traffic/recorder.ts'
+import type { OwnAnswer, Target } from './types.ts'
 import { Upstreams } from './upstream.ts'
 import { findWay, type FoundWay, indexWays, type WayIndex } from './ways.ts'
 
 const plainText = ['content-type', 'text/plain', 'x-content-type-options', 'nosniff']
 
+/** Why no route is looked for, if none is. */
+function refusalOf({ method, path, client }: Exchange, raw: Fields): OwnAnswer | undefined {
+  if (namesTwoHosts(raw)) return { status: 400, why: 'The request names more than one host.', headers: [] }
+  if (method === 'CONNECT') return { status: 405, why: 'This proxy opens no tunnels.', headers: [] }
+  // It goes into the URLs of redirects and of external authentication.
+  if (/[/\\?#@\s]/.test(client.host)) return { status: 400, why: 'The host of the request is no name.', headers: [] }
+  if (path === undefined) return { status: 400, why: 'The path leads above the root, or servers would disagree about it.', headers: [] }
+  return undefined
+}
+
 export class IngressServer {
+  readonly #traffic: TrafficRecorder
   readonly #times: IngressTimes
   readonly #upstreams: Upstreams
   readonly #relay: Relay
@@ -46,7 +58,9 @@ export class IngressServer {
     times = ingressTimes,
     closed: (port: number, reason: string) => void = () => undefined,
     listeners = new Listeners(),
+    traffic = new TrafficRecorder(),
   ) {
+    this.#traffic = traffic
     this.#times = times
     this.#upstreams = new Upstreams(times)
     const inService = (): ReadonlySet<string> => this.#endpoints.inService()
@@ -127,17 +141,15 @@ export class IngressServer {
     return findWay(this.#index, { method, target, path, headers, host, port, isEncrypted, scheme, serverName, clientAuthorities, isUsualPort }, Math.random)
   }
 
-  #answer(exchange: Exchange, raw: Fields): void {
-    const { path, target, client } = exchange
-    if (namesTwoHosts(raw)) return refuse(exchange, { status: 400, why: 'The request names more than one host.', headers: [] })
-    if (exchange.method === 'CONNECT') return refuse(exchange, { status: 405, why: 'This proxy opens no tunnels.', headers: [] })
-    // It goes into the URLs of redirects and of external authentication.
-    if (/[/\\?#@\s]/.test(client.host)) return refuse(exchange, { status: 400, why: 'The host of the request is no name.', headers: [] })
-    if (path === undefined) return refuse(exchange, { status: 400, why: 'The path leads above the root, or servers would disagree about it.', headers: [] })
+  #answer(asked: Exchange, raw: Fields): void {
+    const { path = '', target, client } = asked
+    const refusal = refusalOf(asked, raw)
+    if (refusal !== undefined) return refuse(this.#traffic.track(asked), refusal)
     const host = hostName(client.host)
     const proof = challengeAnswer(this.#acme.challenges, host, target)
-    if (proof !== undefined) return void exchange.answerWhole(200, 'OK', [...plainText, 'content-length', String(proof.length)], proof)
-    const way = this.#way(exchange, host, path)
+    if (proof !== undefined) return void asked.answerWhole(200, 'OK', [...plainText, 'content-length', String(proof.length)], proof)
+    const way = this.#way(asked, host, path)
+    const exchange = this.#traffic.track(asked, way.route ?? way.rule)
     if (way.kind === 'answer') {
       const isSecured = way.status === 404 && this.#acme.secured?.has(host) === true
       return refuse(exchange, (isSecured ? httpsRedirect({ scheme: schemeOf(client), host, path, target }) : undefined) ?? way)

@@ -54,7 +54,8 @@ export class Http2Sessions {
     const socket = dial(backend, dialing, this.#times, 'h2').on('error', () => socket.destroy())
     if (socket.destroyed) return undefined
     // What a client may say twice in version 1.1 it may say twice here. Node's types know the option of servers alone.
-    const lenient: object = { strictSingleValueFields: false }
+    // Values with blanks around them would be dropped without a word; `unpadded` repairs them.
+    const lenient: object = { strictSingleValueFields: false, strictFieldWhitespaceValidation: false }
     const session = connect('http://backend.invalid', { ...lenient, createConnection: () => socket, settings: { enablePush: false, maxHeaderListSize: ingressHeaderBytes } })
     // Each request that comes before the connection is made waits for it.
     session.setMaxListeners(0)

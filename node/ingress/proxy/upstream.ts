@@ -9,7 +9,7 @@ import { ingressKeptConnections, ingressKeptForBodiesMs } from '../../network/li
 import type { Backend } from '../../network/proxy/model.ts'
 import { backendIn, dial, type Dialing, lineKey, whenEstablished } from './dialing.ts'
 import { type Fields, fieldsObject, flow, isWritten, type Sent, whenWhole } from './exchange.ts'
-import { fromClient, pairsOf, requestFields, requestHeaders, valuesOf } from './forwarding.ts'
+import { fromClient, pairsOf, requestFields, requestHeaders, unpadded, valuesOf } from './forwarding.ts'
 import { acceptBareLineFeeds } from './line-ends.ts'
 import { Pools } from './pools.ts'
 import { Http2Sessions } from './sessions.ts'
@@ -174,9 +174,9 @@ export class Upstreams {
         isAnswered = true
         const status = Number(valuesOf(raw, ':status')[0] ?? 502)
         const hasBody = (flags & constants.NGHTTP2_FLAG_END_STREAM) === 0
-        asker.answered({ status, message: '', headers: raw, hasBody, ...streamed(stream, () => (isWhole ? trailers : undefined)) })
+        asker.answered({ status, message: '', headers: unpadded(raw), hasBody, ...streamed(stream, () => (isWhole ? trailers : undefined)) })
       })
-      stream.on('trailers', (_, __, raw) => (trailers = raw))
+      stream.on('trailers', (_, __, raw) => (trailers = unpadded(raw)))
       // It ends also when it is cancelled, or loses its connection.
       stream.once('end', () => (isWhole = stream.rstCode === constants.NGHTTP2_NO_ERROR))
       // What is wrong with a stream is told by its closing.

@@ -3,12 +3,12 @@
 // chance that picks a backend is passed in.
 import { readTarget } from '../model/ingress/paths.ts'
 import { wayOfRule, wayWithoutRule } from './gateway/way.ts'
-import { findRule, goesBefore, indexRules, type RuleIndex } from './gateway-rules.ts'
+import { type Candidate, findRule, goesBefore, indexRules, type RuleIndex } from './gateway-rules.ts'
 import { findRoute, hasPrefix, indexRoutes, type Route, type RouteIndex, type TableNews } from './routing.ts'
 import type { Question, Way } from './types.ts'
 
-/** A way, with the route if it is that of an Ingress. */
-export type FoundWay = Way & { readonly route?: Route }
+/** A way, with the route of an Ingress or the rule of a Gateway that leads there. */
+export type FoundWay = Way & { readonly route?: Route; readonly rule?: Candidate }
 
 export interface WayIndex {
   readonly routes: RouteIndex
@@ -29,6 +29,6 @@ export function findWay({ routes, rules }: WayIndex, asked: Question, chance: ()
   const found = findRule(rules, asked.port, asked.host, asked)
   // A pattern, which is blind to case, may fit beyond the path that its Ingress has claimed.
   if (found !== undefined && (route === undefined || goesBefore(found, route) || !hasPrefix(path, route.path)))
-    return wayOfRule(found, asked, chance)
+    return { rule: found, ...wayOfRule(found, asked, chance) }
   return route === undefined ? wayWithoutRule(rules, asked) : { kind: 'target', target: route, route }
 }

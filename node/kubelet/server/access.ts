@@ -76,6 +76,7 @@ const subresources: { readonly [kind in KubeletRequest['kind']]: readonly string
   metrics: ['metrics'], containerMetrics: ['metrics'], healthMetrics: ['metrics'], probeMetrics: ['metrics'], resourceMetrics: ['metrics'], statsSummary: ['stats'], statsPast: ['stats'], pods: ['pods', 'proxy'], healthz: ['healthz', 'proxy'],
   containerLogs: ['proxy'], exec: ['proxy'], attach: ['proxy'], portForward: ['proxy'], endpointOut: ['proxy'], loadImage: ['proxy'], sendImage: ['proxy'], sendPackage: ['proxy'], volumeContent: ['proxy'],
   sendImagePart: ['proxy'], heldImages: ['proxy'], keepImage: ['proxy'], volumeCopies: ['proxy'], command: ['proxy'],
+  ingressTraffic: ['proxy'],
   runningPods: ['pods', 'proxy'],
 }
 

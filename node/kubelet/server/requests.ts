@@ -16,6 +16,7 @@ export type KubeletRequest =
   | { readonly kind: 'sendImage'; readonly image: string }
   | { readonly kind: 'sendImagePart'; readonly image: string; readonly layer: string | undefined }
   | { readonly kind: 'heldImages' }
+  | { readonly kind: 'ingressTraffic'; readonly query: URLSearchParams }
   | { readonly kind: 'keepImage'; readonly image: string; readonly from: string | undefined }
   | { readonly kind: 'sendPackage'; readonly hash: string }
   | { readonly kind: 'volumeContent'; readonly volume: string }
@@ -76,6 +77,7 @@ export function parseRequest(url: string, nowMs: number): KubeletRequest | undef
   if (plain === 'statsSummary' && isTrue(query.get('only_cpu_and_memory'))) return { kind: plain, isBrief: true }
   if (plain !== undefined) return { kind: plain }
   if (pathname === '/shoal/endpoint-out') return { kind: 'endpointOut', address: query.get('ip') ?? '' }
+  if (pathname === '/shoal/traffic') return { kind: 'ingressTraffic', query }
   if (pathname === '/shoal/images') return { kind: 'loadImage' }
   if (pathname === '/shoal/image') return { kind: 'sendImage', image: query.get('name') ?? '' }
   if (pathname === '/shoal/image-part') return { kind: 'sendImagePart', image: query.get('name') ?? '', layer: query.get('layer') ?? undefined }

@@ -58,6 +58,8 @@ export interface ServerDeps {
   readonly volumes: Pick<VolumeContents, 'archive' | 'replace'>
   readonly serveCopies?: ServeCopies
   readonly serveCommand?: ServeCommand | undefined
+  /** The counters or the access log of this machine's Ingress proxy. */
+  readonly ingressTraffic?: (query: URLSearchParams) => Promise<readonly object[]>
   readonly stats: () => MachineStats
   readonly volumeStats?: () => Promise<readonly VolumeStats[]>
   readonly pressures?: () => Promise<MachinePressures>
@@ -197,6 +199,9 @@ export class KubeletServer {
         return
       case 'statsPast':
         json(this.#deps.pastUse())
+        return
+      case 'ingressTraffic':
+        json(await this.#deps.ingressTraffic?.(asked.query) ?? [])
         return
       case 'resourceMetrics':
         metrics(resourceMetricsText(this.#deps.stats()))

@@ -95,7 +95,7 @@ export class Edge {
   #obey(order: EdgeOrder): void {
     switch (order.kind) {
       case 'ping':
-        this.#report(this.#telemetry.take())
+        this.#report(this.#servers.takePong())
         // Its port may have been taken at the last attempt.
         this.#inTurn(() => this.#servers.startDns())
         return this.#check()
@@ -132,7 +132,7 @@ export class Edge {
     this.#successor = startSuccessor(program, this.#listeners)
     this.#successor.on('error', (error) => this.#telemetry.logger.warn('the handover of the ports failed', { error }))
     this.#successor.once('disconnect', () => this.#check())
-    this.#report(this.#telemetry.take())
+    this.#report(this.#servers.takePong())
     this.#report({ kind: 'successor', pid: this.#successor.pid })
   }
 

@@ -7,6 +7,7 @@ import type { LogFields } from '../../base/logger.ts'
 import type { Program } from '../../platform/detached/program.ts'
 import type { ZoneNews } from '../dns/zone-copy.ts'
 import type { IngressOrder, IngressReport } from '../../ingress/proxy/host.ts'
+import type { SiteCounts } from '../../ingress/model/traffic/types.ts'
 
 /** The version of the messages that pass between versions of Shoal. */
 export const edgeProtocol = 1
@@ -53,6 +54,8 @@ export interface Pong {
   /** By their source. */
   readonly dnsAnswers: readonly (readonly [source: string, count: number])[]
   readonly log: readonly LogLine[]
+  /** Absent until the proxy runs. */
+  readonly traffic?: readonly SiteCounts[] | undefined
 }
 
 /** From the edge process. `serving`: it has all tables and sockets. `successor` has no pid if none could be started. */

@@ -5,7 +5,7 @@ import { DnsServer } from '../dns/server.ts'
 import { ZoneCopy, type ZoneNews } from '../dns/zone-copy.ts'
 import type { IngressHost, IngressOrder } from '../../ingress/proxy/host.ts'
 import type { Listeners } from '../listeners.ts'
-import type { EdgeReport, EdgeSettings } from './messages.ts'
+import type { EdgeReport, EdgeSettings, Pong } from './messages.ts'
 import type { EdgeTelemetry } from './telemetry.ts'
 
 /** What the servers need of their process. */
@@ -53,6 +53,11 @@ export class EdgeServers {
     return this.servesDns && this.#knowsIngress
   }
 
+  /** Takes out what has happened since the last ping. */
+  takePong(): Pong {
+    return { ...this.#deps.telemetry.take(), traffic: this.#ingress?.traffic.take() }
+  }
+
   async useZone(news: ZoneNews): Promise<void> {
     this.#zone.apply(news)
     if (!news.isWhole) return
@@ -87,7 +92,12 @@ export class EdgeServers {
     if (order.kind === 'table' && this.#ingress === undefined) {
       // A cluster without Ingresses and Gateways never loads the proxy.
       const { IngressHost } = await import('../../ingress/proxy/host.ts')
-      this.#ingress = new IngressHost((report) => this.#deps.report({ kind: 'proxy', report }), this.#deps.listeners)
+      const edge = { dataDirectory: this.#settings.dataDirectory, logger: this.#deps.telemetry.logger }
+      this.#ingress = new IngressHost(
+        (report) => this.#deps.report({ kind: 'proxy', report }),
+        this.#deps.listeners,
+        edge,
+      )
     }
     await this.#ingress?.apply(order)
     this.#knowsIngress ||= order.kind !== 'endpoints'

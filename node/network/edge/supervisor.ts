@@ -34,6 +34,8 @@ export interface SupervisorDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly metrics: Metrics
+  /** Told of the requests that the proxy has served since the last ping. */
+  readonly onTraffic?: (traffic: NonNullable<Pong['traffic']>) => void
 }
 
 /** The connection to one edge process. */
@@ -257,7 +259,8 @@ export class EdgeSupervisor {
     else send(connection.socket, { kind: 'replace', program: this.#program })
   }
 
-  #record({ dnsAnswers: answers, log }: Pong): void {
+  #record({ dnsAnswers: answers, log, traffic }: Pong): void {
+    if (traffic !== undefined) this.#deps.onTraffic?.(traffic)
     for (const [source, count] of answers) this.#answers.add({ source }, count)
     for (const { severity, message, fields } of log) {
       if (message === exceptionMessage) reportException({ loop: 'edge process' }, fields['error'])

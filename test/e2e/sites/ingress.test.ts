@@ -97,6 +97,31 @@ describe('e2e / sites / ingress', () => {
     await answers(200, '--user', 'ann:second')
   })
 
+  it('counts and logs the requests of all peers', async () => {
+    await cluster.kubectl.ok(['annotate', 'ingress', 'admin', 'shoal.dev/access-log=true'])
+    for (const name of cluster.names) {
+      const isLogged = async (): Promise<boolean> => {
+        await cluster.inside(
+          name,
+          'curl',
+          '-s',
+          '--noproxy',
+          '*',
+          '-H',
+          'Host: admin.example.test',
+          `http://127.0.0.1/${name}?a=b`,
+        )
+        const { stdout } = await cluster.shoal('access-log', 'admin.example.test', '-n', 'default', '--since', '1h')
+        return new RegExp(`401 .* GET admin.example.test/${name}$`, 'm').test(stdout)
+      }
+      await eventually(`the request to ${name} in the log`, isLogged, 60_000)
+    }
+    const shows = (path: string, pattern: RegExp) =>
+      eventually(path, async () => pattern.test(await cluster.kubectl.ok(['get', '--raw', path])), 60_000)
+    await shows('/metrics', /^shoal_ingress_requests_total.*host="admin.example.test",status="2xx"\} [1-9]/m)
+    await shows('/shoal/ingress/traffic?namespace=default', /"host":"admin.example.test".*"missing":\[\]/)
+  })
+
   it('serves the class nginx once it is told to', async () => {
     await cluster.kubectl.ok([
       'patch',

@@ -17,6 +17,7 @@ const deeds: readonly KubeletDeed[] = [
   'resourceMetrics',
   'statsSummary',
   'statsPast',
+  'ingressTraffic',
   'endpointOut',
   'loadImage',
   'sendImage',

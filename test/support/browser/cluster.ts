@@ -14,6 +14,18 @@ import { createCsr, issueCertificate } from '../../../node/identity/certificates
 import { recordConfigMap } from '../../../node/acme/model/records.ts'
 import { ApiFixture } from '../api/api-fixture.ts'
 import { SpdyStandIn } from '../api/spdy-stand-in.ts'
+import { countResponse, minuteMs, noCounts } from '../../../node/ingress/model/traffic/counts.ts'
+import type { SiteHistory } from '../../../node/ingress/model/traffic/types.ts'
+
+/** Half an hour of requests to one host, a few of which fail. */
+function recentTraffic(): readonly SiteHistory[] {
+  const minutes = Array.from({ length: 30 }, (_, age) => {
+    const counts = noCounts()
+    for (let index = 0; index < 10 + (age % 7); index++) countResponse(counts, index > 14 ? 502 : 200, index / 200)
+    return [Math.floor(Date.now() / minuteMs) - age, counts] as const
+  })
+  return [{ namespace: 'default', host: 'www.example.org', minutes }]
+}
 
 const names = ['amber', 'basil', 'coral', 'delta', 'ember']
 
@@ -86,6 +98,7 @@ export class BrowserCluster {
     const serving = await api.serving()
     const measured = async (): Promise<{ readonly summary: object; readonly past: object }> => use(await api.transport().send({ method: 'GET', path: '/api/v1/pods' }) as unknown as PodNames)
     const kubelet = createServer({ cert: serving.certificate, key: serving.privateKey }, (request, response) => {
+      if ((request.url ?? '').startsWith('/shoal/traffic')) return void response.end(JSON.stringify(recentTraffic()))
       if ((request.url ?? '').startsWith('/stats/')) {
         void measured().then((figures) => response.end(JSON.stringify(request.url === '/stats/past' ? figures.past : figures.summary)))
         return

@@ -9,6 +9,8 @@ import { type IngressInput, routeTable } from '../../../node/ingress/proxy/model
 import { IngressServer } from '../../../node/ingress/proxy/server.ts'
 import type { Secret } from '../../../node/objects/generated/core-v1.ts'
 import type { Ingress, IngressClass } from '../../../node/objects/generated/networking-v1.ts'
+import type { AccessEntry } from '../../../node/ingress/model/traffic/types.ts'
+import { TrafficRecorder } from '../../../node/ingress/proxy/traffic/recorder.ts'
 
 type Texts = { readonly [name: string]: string }
 
@@ -117,7 +119,9 @@ export interface Answer {
 }
 
 export class IngressSite {
-  readonly proxy = new IngressServer(() => undefined)
+  readonly accessLog: AccessEntry[] = []
+  readonly traffic = new TrafficRecorder((entry) => this.accessLog.push(entry))
+  readonly proxy = new IngressServer(() => undefined, undefined, undefined, undefined, this.traffic)
   /** By `namespace/name`: the ports of each Service's endpoints, and Secrets. */
   readonly services = new Map<string, readonly number[]>()
   readonly secrets = new Map<string, Secret>()

@@ -5,6 +5,7 @@ import { portRange } from '../spellings.ts'
 import type { ExposedPort, Port, Protocol, Service, Site } from '../types.ts'
 import { declared, type Reading } from './reading.ts'
 import { uniqueFields } from './storage.ts'
+import { siteOptions } from '../../../ingress/model/traffic/site-options.ts'
 
 const protocols: readonly Protocol[] = ['tcp', 'udp', 'sctp']
 
@@ -46,10 +47,30 @@ function exposedOf(item: Field): readonly ExposedPort[] {
   return targets.map((target) => ({ target, protocol }))
 }
 
+/** The keys of `x-shoal` that become annotations of the Ingress. */
+const siteKeys = {
+  compression: siteOptions.compression,
+  hsts: siteOptions.hsts,
+  request_id: siteOptions.requestId,
+  access_log: siteOptions.accessLog,
+}
+
+function siteAnnotationsOf(extension: Field): Pick<Site, 'annotations'> {
+  const entries = Object.entries(siteKeys).flatMap(([key, option]) => {
+    const field = extension.get(key)
+    const text = field.text()
+    if (text === undefined) return []
+    const value = /^(?:yes|no|y|n)$/i.test(text) ? String(field.flag()) : text
+    if (option.read(value) === undefined) throw field.mistake(`must be ${option.expected}, not "${text}"`)
+    return [[option.annotation, value] as const]
+  })
+  return entries.length === 0 ? {} : { annotations: Object.fromEntries(entries) }
+}
+
 function siteOf(field: Field): Site | undefined {
   const hosts = field.get('host').texts()
   const port = field.get('port').port()
-  return field.isSet ? { hosts, port } : undefined
+  return field.isSet ? { hosts, port, ...siteAnnotationsOf(field) } : undefined
 }
 
 function modeOf(field: Field, { findings }: Reading): Service['networkMode'] {

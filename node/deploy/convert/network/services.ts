@@ -97,7 +97,7 @@ function addIngress(service: Service, { hosts, port }: WebSite, converting: Conv
     { ports: [{ name: webPortName, protocol: 'TCP', port, targetPort: webPortName }] },
     converting,
   )
-  const metadata = converting.metadata(objectName(service.name), service)
+  const metadata = converting.metadata(objectName(service.name), service, service.site?.annotations)
   const http = {
     paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: backend, port: { name: webPortName } } } }],
   }

@@ -123,6 +123,9 @@ export function planSites(converting: Converting): ReadonlyMap<string, WebSite> 
       ...new Set((flagged.get(service) ?? service.site?.hosts ?? []).map((host) => hostOf(host, origin, converting))),
     ]
     checkProxyLabels(service, hosts.length > 0, converting)
+    if (hosts.length === 0 && service.site?.annotations !== undefined) {
+      findings.warn(service.at('x-shoal'), 'its HTTP options have no effect without x-shoal.host or --host')
+    }
     if (hosts.length === 0) continue
     for (const host of hosts) {
       if (owners.has(host)) findings.refuse(origin, `${host} is the host of ${owners.get(host)} already`)

@@ -31,6 +31,7 @@ import {
   tokens,
   Values,
 } from './values.ts'
+import { isSiteOption } from '../traffic/site-options.ts'
 
 /** The annotations of an Ingress, read. */
 export interface Reading {
@@ -164,6 +165,8 @@ function readSettings(values: Values, namespace: string): IngressSettings {
   const protocol = values.guarding('backend-protocol', oneOf('HTTP', 'HTTPS', 'GRPC', 'GRPCS'))
   // The time itself is read together with Shoal's own annotation for it.
   values.optional(usualTimeoutAnnotation.slice(nginxPrefix.length), seconds)
+  // Likewise with the options of sites.
+  values.optional('enable-access-log', flag)
   const settings: IngressSettings = {
     request: readRequest(values),
     basicAuth: readBasicAuth(values, namespace),
@@ -230,7 +233,7 @@ function read(ingress: Ingress, classes: readonly IngressClass[]): Reading {
     const why = 'does not count on a canary, which has the annotations of the Ingress beside it'
     const inherited = own
       .unread()
-      .filter(([key]) => isForProxies(key))
+      .filter(([key]) => isForProxies(key) || isSiteOption(key))
       .map(([annotation]): Objection => ({ annotation, why, closes: 'nothing' }))
     return { settings: { request: {}, canary }, objections: [...own.objections, ...inherited] }
   }

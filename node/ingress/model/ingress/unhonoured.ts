@@ -53,7 +53,6 @@ const alreadySo = new Map([
   ['load-balance', 'round_robin'],
   ['service-upstream', 'false'],
   ['preserve-trailing-slash', 'true'],
-  ['enable-access-log', 'false'],
 ])
 
 const nameOf = (key: string): string => key.slice(key.indexOf('/') + 1).toLowerCase()

@@ -12,6 +12,7 @@ import {
   ingressStreams,
 } from '../../../network/limits.ts'
 import { type Exchange, Exchange1, Exchange2, type Fields, hasBody, Upgrade } from '../exchange.ts'
+import { unpadded } from '../forwarding.ts'
 import type { IngressTimes } from '../times.ts'
 import type { Connection } from './clients.ts'
 
@@ -97,6 +98,8 @@ export function createMultiplexed(keeper: RequestKeeper, times: IngressTimes): H
     streamResetRate: ingressResetsPerSecond,
     // What a backend may say twice in version 1.1 it may say twice here.
     strictSingleValueFields: false,
+    // Values with blanks around them would be dropped without a word; `unpadded` repairs them.
+    strictFieldWhitespaceValidation: false,
   })
   server.on('session', (session) => {
     const open = new Set<ServerHttp2Stream>()
@@ -112,7 +115,8 @@ export function createMultiplexed(keeper: RequestKeeper, times: IngressTimes): H
       if (stream.destroyed || stream.closed) return
       open.add(stream)
       stream.once('close', () => open.delete(stream))
-      keeper.asked(new Exchange2(stream, raw, connection), raw)
+      const fields = unpadded(raw)
+      keeper.asked(new Exchange2(stream, fields, connection), fields)
     })
     // In this time nothing moved, in neither direction: either nobody waits for an answer, or one is there and is not
     // taken.

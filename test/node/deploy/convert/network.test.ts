@@ -13,6 +13,21 @@ const webPort = (result: Converted, service = 'web'): number | undefined =>
 const host = { hosts: ['shop.example.org'] }
 
 describe('deploy / convert / network', () => {
+  it('puts the HTTP options on the Ingress alone, and names a wrong one', () => {
+    const result = web(
+      'x-shoal: { compression: yes, hsts: max-age=60, request_id: false, access_log: with-query }',
+      host,
+    )
+    deepEqual(result.all('Ingress')[0]?.metadata.annotations, {
+      'shoal.dev/compression': 'true',
+      'shoal.dev/hsts': 'max-age=60',
+      'shoal.dev/request-id': 'false',
+      'shoal.dev/access-log': 'with-query',
+    })
+    deepEqual(result.all('Deployment'), web('', host).all('Deployment'))
+    throws(() => web('x-shoal: { hsts: 1 }', host), /hsts.*max-age/)
+  })
+
   it('has a headless Service for each name, so that every port is reached in any Kubernetes', () => {
     const result = converted(
       'services: { My_DB: { image: a, container_name: pg, networks: { default: { aliases: [db.internal] } } } }',

@@ -52,6 +52,35 @@ describe('cli / verbs / web / ingress', function () {
   })
   after(() => Promise.all([api.stop(), command.end()]))
 
+  it('refuses an invalid site option', async () => {
+    const answer = await annotateClass({ 'shoal.dev/hsts': 'max-age=1\r\nSet-Cookie: a' })
+    equal(answer.status, 422)
+  })
+
+  it('shows traffic and the access log only to those with rights in the namespace', async () => {
+    const post = (resource: string, fields: object): Promise<HttpAnswer> =>
+      api.http('POST', `/apis/rbac.authorization.k8s.io/v1/namespaces/default/${resource}`, {
+        body: JSON.stringify({ metadata: { name: 'logs' }, ...fields }),
+      })
+    const oneIngress = { apiGroups: ['*'], resources: ['ingresses'], verbs: ['list'], resourceNames: ['a'] }
+    await post('roles', { rules: [{ apiGroups: [''], resources: ['pods/log'], verbs: ['get'] }, oneIngress] })
+    await post('rolebindings', { roleRef: { kind: 'Role', name: 'logs' }, subjects: [{ kind: 'User', name: 'ann' }] })
+    for (const [path, code] of Object.entries({
+      'access-log?namespace=default': 200,
+      'access-log?namespace=default&tail=1001': 400,
+      'access-log?namespace=kube-system': 403,
+      'access-log': 403,
+      'traffic?namespace=default': 403,
+      'traffic?namespace=default&fieldSelector=metadata.name=a': 400,
+    })) {
+      equal(
+        (await api.http('GET', `/shoal/ingress/${path}`, { headers: { 'impersonate-user': 'ann' } })).status,
+        code,
+        path,
+      )
+    }
+  })
+
   it('a write warns of what closes and of what has no effect, but not for the Ingress of another proxy', async () => {
     match(
       await create('admin', { 'auth-type': 'basic', 'auth-secret': 'admins' }),
