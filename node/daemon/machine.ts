@@ -276,6 +276,8 @@ export async function runMachine(
       wardenDirectory: '/run/shoal/warden',
       podLogDirectory: '/var/log/pods',
       containerLogDirectory: '/var/log/containers',
+      logRetentionHours: options.logRetentionHours,
+      logRetentionMib: options.logRetentionMib,
       criEndpoint: options.criEndpoint,
       ctrPath: 'ctr',
       port: options.kubeletPort,

@@ -6,6 +6,7 @@ import { isNodeCertificateOf, type CertificateNames } from './certificates.ts'
 /** What a kubelet does for others, in the words of its server (node/kubelet/server/requests.ts). */
 export type KubeletDeed =
   | 'containerLogs'
+  | 'logHistory'
   | 'exec'
   | 'attach'
   | 'portForward'
@@ -49,6 +50,7 @@ const forUsers: Row = { peer: true, witness: false, guest: false }
 /** Each deed, and who may ask for it. Whoever is not in the agreed table may ask for nothing. */
 const deeds: { readonly [deed in KubeletDeed]: Row } = {
   containerLogs: forUsers,
+  logHistory: forUsers,
   exec: forUsers,
   attach: forUsers,
   portForward: forUsers,

@@ -9,13 +9,10 @@ import { required } from '../../protocol/base/assert.ts'
 import { BackOff, shortBackOff } from '../base/back-off.ts'
 import { afterAbout, type Timer } from '../base/clock.ts'
 import { expositionText } from '../base/exposition.ts'
-import { createClient } from '../client/client.ts'
-import type { Client } from '../client/client.ts'
-import { createEventRecorder, referenceTo } from '../client/event-recorder.ts'
-import type { EventRecorder } from '../client/event-recorder.ts'
+import { type Client, createClient } from '../client/client.ts'
+import { createEventRecorder, type EventRecorder, referenceTo } from '../client/event-recorder.ts'
 import { Informer } from '../client/informer.ts'
-import { versionOf } from '../client/object-cache.ts'
-import type { Change } from '../client/object-cache.ts'
+import { type Change, versionOf } from '../client/object-cache.ts'
 import { nodes, pods } from '../client/resource-types.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
@@ -34,11 +31,11 @@ import { credentialFiles, readNodeCredentials } from './images/node-credentials.
 import { leadToFolders, ownFolder, sharedFolder } from './known-folders.ts'
 import { Leftovers } from './leftovers.ts'
 import { logCheckMs } from './limits.ts'
+import { LogKeeper } from './logs/keeper.ts'
 import { LogLinks } from './logs/links.ts'
 import type { RuntimeContainer } from './runtime/types.ts'
 import { rotateLogs } from './logs/rotation.ts'
-import { readMachine, readUse } from './machine.ts'
-import type { Machine } from './machine.ts'
+import { type Machine, readMachine, readUse } from './machine.ts'
 import { NodeAgent } from './node/agent.ts'
 import { newNode } from './node/node-status.ts'
 import { ObservedVersion } from './observed-version.ts'
@@ -102,6 +99,7 @@ class NodeKubelet implements Kubelet {
   readonly #relist: Relist
   readonly #cgroups: PodCgroups
   readonly #weights: CpuWeights
+  readonly #logs: LogKeeper
   readonly #logLinks: LogLinks
   readonly #server: KubeletServer
   readonly #agent: NodeAgent
@@ -192,14 +190,16 @@ class NodeKubelet implements Kubelet {
       devices: this.#devices, unregistered: () => newNode(options, required(this.#machine, 'the machine'), {}),
       pressureRefusal: (pod) => this.#pressure.refusal(pod), allocatedPod, lack: (pod) => required(this.#starter, 'the starter').lack(pod),
     }, options)
+    const isDiskShort = (): boolean => this.#pressure.isOwnDiskShort
+    this.#logs = new LogKeeper({ ...deps, client: createClient(deps.volumeTransport), workers: this.#workers, readUse, isDiskShort }, options)
     this.#leftovers = new Leftovers({
-      ...deps, volumes: this.#volumes, devices: this.#devices, guard: this.#guard,
+      ...deps, logs: this.#logs, volumes: this.#volumes, devices: this.#devices, guard: this.#guard,
       hasWorker: (uid) => this.#workers.has(uid), removeCgroups: (uid) => removeGroups(this.#deps, this.#cgroups, uid),
     }, options)
     this.#cgroups = new PodCgroups(deps.runtime, options.rootless ? undefined : options.cgroupParent)
     this.#pressure = new NodePressure({
       ...deps, machine: () => required(this.#machine, 'the machine'), cgroups: this.#cgroups, volumes: this.#volumes, workers: this.#workers,
-      logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), makeRoom: async (isOwnDisk) => await this.#reclaimer.makeRoom(isOwnDisk, options.dataDirectory) || this.#imageRemoval.makeRoom(),
+      logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), makeRoom: async (isOwnDisk) => (isOwnDisk && await this.#logs.makeRoom()) || await this.#reclaimer.makeRoom(isOwnDisk, options.dataDirectory) || this.#imageRemoval.makeRoom(),
       containerUse: async (byProcesses) => (await readContainers({ ...this.#readerDeps(), isRootless: byProcesses })).containers,
       tell: (...event) => this.#tellNode(...event), onChange: () => this.#agent.hurry(),
     }, options)
@@ -210,7 +210,7 @@ class NodeKubelet implements Kubelet {
     const { clock, logger, runtime } = deps
     this.#stats = new StatsCollector({ clock, logger, signals: () => this.#pressure.readings, runtime: { listContainers, listContainerStats: () => runtime.listContainerStats(), containerPid: (id) => runtime.containerPid(id) } }, options)
     this.#server = new KubeletServer({
-      ...deps, access: new ReviewedAccess({ ...deps, client: this.#client }, options.nodeName),
+      ...deps, logs: this.#logs, access: new ReviewedAccess({ ...deps, client: this.#client }, options.nodeName),
       pods: () => this.#pods.cache.list(), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), loadImage: (archive) => this.loadImage(archive), archiveOf: (image) => this.#images.archiveOf(image), images: this.#images, volumes: this.#volumes.contents,
       volumeStats: () => this.#rooms.ofAll(this.#volumes.ready()), stats: () => this.#stats.latest(), pastUse: () => this.#stats.past(),
       pressures: () => readMachinePressures(this.#readerDeps()), containerMetrics: async () => containerMetricsText(await readContainers(this.#readerDeps())), probeMetrics: () => probeMetricsText([...this.#workers.values()]),
@@ -269,8 +269,8 @@ class NodeKubelet implements Kubelet {
     await this.#tidy('the observed version', () => this.#version.save())
   }
 
-  makeRoom(): Promise<boolean> {
-    return this.#reclaimer.makeRoom(true, this.#options.dataDirectory)
+  async makeRoom(): Promise<boolean> {
+    return await this.#logs.makeRoom() || this.#reclaimer.makeRoom(true, this.#options.dataDirectory)
   }
 
   get images(): Images {
@@ -320,7 +320,7 @@ class NodeKubelet implements Kubelet {
   #makeStarter(machine: Machine): Starter {
     const options = this.#options
     return new Starter({
-      ...this.#deps, freezer: this.instants.freezer,
+      ...this.#deps, logs: this.#logs, freezer: this.instants.freezer,
       images: this.#images,
       volumes: this.#volumes,
       podCgroups: this.#pressure,
@@ -468,6 +468,7 @@ class NodeKubelet implements Kubelet {
 
   /** What makes room comes first: on a full disk that which writes must fail. */
   async #housekeep(): Promise<void> {
+    await this.#tidy('archived logs', () => this.#logs.tidy())
     await this.#tidy('snapshots of volumes', () => this.instants.sweep())
     await this.#tidy('folders of deleted volumes', () => this.#reclaimer.makeRoom())
     await this.#tidy('released volumes', () => this.#reclaimer.look())

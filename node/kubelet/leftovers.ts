@@ -1,10 +1,11 @@
 // Removes what is left on this machine of Pods that have no worker, because they were deleted while the daemon was
 // away: what still runs of them, their volumes, devices, logs and folders.
-import { readdir, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Logger } from '../base/logger.ts'
 import type { Devices } from './devices/devices.ts'
 import { firstRulesMs } from './limits.ts'
+import type { LogKeeper } from './logs/keeper.ts'
 import { oneByOne } from './one-by-one.ts'
 import { removeOrphan } from './orphans.ts'
 import type { Runtime } from './runtime/types.ts'
@@ -19,12 +20,13 @@ export interface LeftoversDeps {
   readonly volumes: Pick<Volumes, 'tearDown'>
   readonly devices: Pick<Devices, 'free' | 'holders'>
   readonly guard: Pick<UniqueGuard, 'known' | 'forget'>
+  readonly logs: Pick<LogKeeper, 'removePod'>
   readonly hasWorker: (podUid: string) => boolean
   readonly removeCgroups: (podUid: string) => void
   readonly rulesInForce: (timeoutMs: number) => Promise<void>
 }
 
-type Folders = Pick<KubeletOptions, 'dataDirectory' | 'volatileDirectory' | 'podLogDirectory'>
+type Folders = Pick<KubeletOptions, 'dataDirectory' | 'volatileDirectory'>
 
 /** The leftovers of all Pods. */
 export class Leftovers {
@@ -70,18 +72,10 @@ export class Leftovers {
       .then(() => removeOrphan(runtime, uid))
       .then(() => volumes.tearDown(uid))
       .then(() => devices.free(uid))
-      .then(() => this.#removeLogs(uid))
+      .then(() => this.#deps.logs.removePod(uid))
       .then(() => this.#deps.removeCgroups(uid))
       .then(() => guard.forget(uid))
       .catch((error: unknown) => logger.warn('what is left of a Pod could not be removed yet', { uid, error }))
       .finally(() => this.#orphans.delete(uid))
-  }
-
-  /** The log folders of others may lie beside ours: only the one with this uid goes. */
-  async #removeLogs(uid: string): Promise<void> {
-    const { podLogDirectory } = this.#folders
-    for (const entry of await readdir(podLogDirectory)) {
-      if (entry.endsWith(`_${uid}`)) await rm(join(podLogDirectory, entry), { recursive: true, force: true })
-    }
   }
 }

@@ -114,6 +114,9 @@ export interface KubeletOptions {
   /** On disk: archives of images on their way. It is emptied at the start. */
   readonly archivesDirectory: string
   readonly podLogDirectory: string
+  /** How long the logs of removed containers are kept, 0 for not at all, and how much disk they may take. */
+  readonly logRetentionHours: number
+  readonly logRetentionMib: number
   /** Links to the logs of containers, for log collectors. */
   readonly containerLogDirectory: string
   /** On tmpfs: what the warden reads. */
@@ -157,7 +160,7 @@ export interface Kubelet extends Startable {
   nodeCredentials(): Promise<readonly Secret[]>
   /** Its volumes as of one instant, for those who copy them. */
   readonly instants: VolumeInstants
-  /** Removes the oldest folder that is kept of a deleted volume; answers whether there was one. */
+  /** Removes the archived logs, or else the oldest folder that is kept of a deleted volume; answers whether there was any. */
   makeRoom(): Promise<boolean>
   /** Loads a docker or OCI archive into this peer's runtime. Throws imageLoadFailed. */
   loadImage(archive: string | Readable): Promise<void>

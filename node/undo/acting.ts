@@ -8,6 +8,7 @@ import { ApiError, ifNotFound, isAlreadyExists, isNotFound } from '../client/err
 import type { Transport } from '../client/types.ts'
 import { mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
+import { withFormerUid } from '../objects/logs/history.ts'
 import { kindOf, withOwners } from '../objects/returning/as-new.ts'
 import { releasePatch } from '../objects/returning/volumes.ts'
 import { asking, placeholderFor, restoringFrom } from '../copies/api.ts'
@@ -133,7 +134,7 @@ class Acting {
 
   async #createObject({ object, uid, releases, note }: Comeback): Promise<UndoStep> {
     const { transport } = this.#deps
-    const owned = this.#withOwners(object)
+    const owned = this.#withOwners(withFormerUid(object, uid))
     const notes = note === undefined ? [] : [note]
     try {
       if (releases !== undefined)

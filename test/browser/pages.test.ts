@@ -222,6 +222,16 @@ describe('browser / pages', () => {
     equal(await page.getByRole('columnheader', { name: 'Memory' }).getAttribute('aria-sort'), 'descending')
   })
 
+  for (const place of ['/deployments/default/search/history', '/pods/default/gone-1']) {
+    it(`${place} shows the log of a deleted Pod, from a chosen time on`, async () => {
+      const page = await at(place)
+      await page.getByRole('log').getByText('gone-1  last words').waitFor()
+      const asked = page.waitForRequest(/history=true&sinceTime=2025-06-1/)
+      await page.getByLabel('Since').fill('2025-06-15T12:00')
+      equal((await (await asked).response())?.status(), 200)
+    })
+  }
+
   it('a log has its colours, and is searched without them', async () => {
     const page = await at('/pods/default/search-7d4b9-9/log')
     await page.getByLabel('Find lines').fill('INFO listening')

@@ -1,5 +1,5 @@
 // `shoal logs SERVICE`: the logs of all replicas. With --follow it keeps looking for new Pods and restarted containers,
-// and continues after the last line when a connection breaks.
+// and continues after the last line when a connection breaks. With --since it begins with the log history.
 import { once } from 'node:events'
 import { styleText } from 'node:util'
 import { delay } from '../../base/clock.ts'
@@ -9,7 +9,6 @@ import { serviceNotRunning } from '../../deploy/operating/errors.ts'
 import {
   containerOf,
   containerStatusOf,
-  isOneOff,
   readPods,
   readServices,
   replicasIn,
@@ -17,12 +16,15 @@ import {
 } from '../../deploy/operating/services.ts'
 import { serviceOf } from '../../deploy/rollout/kinds.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
+import type { HistoryLine } from '../../objects/logs/history.ts'
+import { type LogLine, logLines, logTime, mergedByTime } from '../../objects/logs/lines.ts'
+import { isAttachedOneOff, projectLabel, serviceLabel } from '../../objects/pods/projects.ts'
 import { badArgument } from '../errors.ts'
 import { pastTime } from '../past-time.ts'
 import { plainLine } from '../pod-words.ts'
 import { openBody } from '../streams/dial.ts'
-import { type LogLine, logLines, logTime, mergedByTime } from '../streams/log-lines.ts'
 import { type CliContext, type FlagLists, type Flags, integerFlag } from '../verb.ts'
+import { readHistory } from './log-history.ts'
 import { indexOf, type ProjectConnection, textFlag, withProject } from './project.ts'
 
 const lookEveryMs = 1_000
@@ -39,15 +41,27 @@ interface Reading {
   readonly project: ProjectConnection
   readonly range: Range
   readonly findPods: () => Promise<readonly Pod[]>
-  readonly print: (pod: Pod, line: LogLine) => Promise<void>
-  readonly warn: (pod: Pod, error: unknown) => void
+  readonly print: (line: HistoryLine) => Promise<void>
+  readonly warn: (message: string) => void
+  /** By `originKey`: the time of the last line that was printed before following. */
+  readonly printedUntil: Map<string, string>
 }
+
+function lineOf({ metadata: { name = '', uid = '' }, spec }: Pod, line: LogLine): HistoryLine {
+  return { ...line, pod: name, uid, node: spec?.nodeName ?? '' }
+}
+
+/** Includes the node, so that one node cannot make the command skip the lines of another. */
+const originKey = (node = '', podUid = ''): string => `${node}/${podUid}`
+
+const unreadable = (pod: Pod, error: unknown): string =>
+  `cannot read the log of ${pod.metadata.name}: ${messageOf(error)}`
 
 /** How far the log of a Pod has been followed. */
 interface Cursor {
   /** The container that ran when the command began. Only its log is cut by --tail. */
   readonly initialRun: string | undefined
-  time?: string
+  time?: string | undefined
   /** The last container whose log was read to its end. */
   finishedRun?: string | undefined
   isOpen?: boolean
@@ -110,7 +124,8 @@ function printer(flags: Flags, pods: readonly Pod[]): Reading['print'] {
     return flags['color'] === false ? plain : styleText(colours[prefixes.size % colours.length] ?? 'cyan', plain)
   }
   let drained: Promise<unknown> | undefined
-  return async ({ metadata: { name = '' } }, { time, text }) => {
+  return async ({ pod, node, guest, time, text }) => {
+    const name = guest === true ? `${pod} (guest ${node})` : pod
     const prefix = prefixes.get(name) ?? prefixOf(name)
     prefixes.set(name, prefix)
     if (process.stdout.write(`${prefix}${flags['timestamps'] === true ? `${time} ` : ''}${text}\n`)) return
@@ -120,22 +135,43 @@ function printer(flags: Flags, pods: readonly Pod[]): Reading['print'] {
 }
 
 /** A log that cannot be read does not hide the others, but makes the exit status 1. */
-async function printOnce({ project, range, print, warn }: Reading, pods: readonly Pod[]): Promise<number> {
+async function printOnce({ project, range, print, warn, printedUntil }: Reading, pods: readonly Pod[], history: readonly AsyncIterator<HistoryLine>[] = []): Promise<number> {
   let status = 0
-  async function* read(pod: Pod): AsyncGenerator<LogLine & { readonly pod: Pod }> {
+  async function* read(pod: Pod): AsyncGenerator<HistoryLine> {
     try {
       for await (const line of linesOf(project, pod, range)) {
         if (range.until !== undefined && line.time >= range.until) return
-        yield { ...line, pod }
+        yield lineOf(pod, line)
       }
     } catch (error) {
       if (isNotFound(error) || pod.metadata.deletionTimestamp !== undefined) return
-      warn(pod, error)
+      warn(unreadable(pod, error))
       status = 1
     }
   }
-  for await (const line of mergedByTime(pods.map(read))) await print(line.pod, line)
+  for await (const line of mergedByTime([...history, ...pods.map(read)])) {
+    const key = originKey(line.node, line.uid)
+    if (line.time > (printedUntil.get(key) ?? '')) printedUntil.set(key, line.time)
+    await print(line)
+  }
   return status
+}
+
+/** Prints the history of the Pods that match the selector, or without one of `pods`. Returns the exit status. */
+async function printHistory(reading: Reading, pods: readonly Pod[], labelSelector: string | undefined): Promise<number> {
+  const { project, range } = reading
+  const parameters = { labelSelector, sinceTime: range.since, untilTime: range.until, tailLines: range.tail }
+  const query = new URLSearchParams()
+  for (const [name, value] of Object.entries(parameters)) if (value !== undefined) query.set(name, String(value))
+
+  const warnings = new Map<string, boolean>()
+  const warn = (message: string, isFailure: boolean): void => {
+    if (!warnings.has(message)) reading.warn(message)
+    warnings.set(message, isFailure)
+  }
+  const { lines, uncovered } = await readHistory({ project, query, pods, warn, wantsAll: labelSelector !== undefined })
+  const status = await printOnce(reading, uncovered, [lines])
+  return warnings.values().some((isFailure) => isFailure) ? 1 : status
 }
 
 async function followPod(
@@ -155,13 +191,13 @@ async function followPod(
     )) {
       if (line.time > (cursor.time ?? '')) cursor.time = line.time
       cursor.hasWarned = false
-      await print(pod, line)
+      await print(lineOf(pod, line))
     }
     if (containerStatusOf(pod)?.state?.running === undefined) cursor.finishedRun = runOf(pod)
   } catch (error) {
     if (error instanceof ApiError && [401, 403].includes(error.code)) end.abort(error)
     const isExpected = end.signal.aborted || isNotFound(error) || pod.metadata.deletionTimestamp !== undefined
-    if (!isExpected && cursor.hasWarned !== true) warn(pod, error)
+    if (!isExpected && cursor.hasWarned !== true) warn(unreadable(pod, error))
     cursor.hasWarned = true
   } finally {
     cursor.isOpen = false
@@ -178,6 +214,7 @@ async function follow(reading: Reading, initial: readonly Pod[]): Promise<never>
       for (const pod of pods) {
         const cursor = cursors.get(pod.metadata.uid) ?? { initialRun: undefined }
         cursors.set(pod.metadata.uid, cursor)
+        cursor.time ??= reading.printedUntil.get(originKey(pod.spec?.nodeName, pod.metadata.uid))
         if (cursor.isOpen !== true && cursor.finishedRun !== runOf(pod)) void followPod(reading, pod, cursor, end)
       }
       await delay(reading.project.clock, lookEveryMs)
@@ -188,9 +225,7 @@ async function follow(reading: Reading, initial: readonly Pod[]): Promise<never>
   }
 }
 
-/** The output of an attached `shoal run` has gone to its caller, and may be a whole dump. */
-const hasLog = (pod: Pod): boolean =>
-  runOf(pod) !== undefined && !(isOneOff(pod) && pod.spec?.containers[0]?.stdin === true)
+const hasLog = (pod: Pod): boolean => runOf(pod) !== undefined && !isAttachedOneOff(pod)
 
 /** Answers the exit status. */
 export function runLogs(
@@ -213,11 +248,16 @@ export function runLogs(
     const service = services.map(serviceOf).join(', ')
     if (pods.length === 0 && index !== undefined)
       throw serviceNotRunning.make({ service, reason: `has no replica ${index} with a log` })
-    if (pods.length === 0)
-      context.err(`No container of ${service || project.project} has a log; see \`shoal ps --all\`.`)
-    const warn: Reading['warn'] = (pod, error) =>
-      context.err(plainLine(`warning: cannot read the log of ${pod.metadata.name}: ${messageOf(error)}`))
-    const reading = { project, range, findPods, warn, print: printer(flags, pods) }
-    return flags['follow'] === true && range.until === undefined ? follow(reading, pods) : printOnce(reading, pods)
+    if (pods.length === 0 && range.since === undefined)
+      context.err(`No container of ${service || project.project} has a log; see \`shoal ps --all\`, or add --since 12h for Pods that are gone.`)
+    const warn = (message: string): void => context.err(plainLine(`warning: ${message}`))
+    const reading: Reading = { project, range, findPods, warn, print: printer(flags, pods), printedUntil: new Map() }
+    const follows = flags['follow'] === true && range.until === undefined
+    if (range.since === undefined) return follows ? follow(reading, pods) : printOnce(reading, pods)
+
+    const ofServices = names.length === 0 ? '' : `,${serviceLabel} in (${service})`
+    const selector = index === undefined ? `${projectLabel}=${project.project}${ofServices}` : undefined
+    const status = await printHistory(reading, pods, selector)
+    return follows ? follow(reading, pods) : status
   })
 }

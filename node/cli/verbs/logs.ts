@@ -43,7 +43,7 @@ export function describeLine(line: string): string {
 }
 
 const serviceFlags = [
-  ['--since <time>', 'only lines since then, such as 42m or 2026-01-31T14:05'],
+  ['--since <time>', 'lines since then, such as 12h or 2026-01-31T14:05, also of Pods that are gone'],
   ['--until <time>', 'only lines before then'],
   ['-t, --timestamps', 'show the time of each line'],
   ['--index <n>', 'only this replica, counted from 1 in the order of `shoal ps`'],

@@ -24,7 +24,7 @@ interface Shown extends Line {
 }
 
 /** A line with its colours taken out of its text. */
-function shownOf({ time, text }: Line, from: string): Shown {
+export function shownOf({ time, text }: Line, from: string): Shown {
   const runs = runsIn(text)
   return { time, from, runs, text: runs.map((run) => run.text).join('') }
 }
@@ -109,8 +109,8 @@ export function LastLines({ namespace, pod, container }: Source): JSX.Element | 
 }
 
 /** Saves the whole log, which may be longer than what the page keeps. */
-async function save(sources: readonly Source[], name: string): Promise<string> {
-  const texts = await Promise.all(sources.map(async (source) => (await ask(logPath(source, {}))).text()))
+async function save(readAll: LogTextProps['readAll'], name: string): Promise<string> {
+  const texts = await readAll()
   const address = URL.createObjectURL(new Blob(texts, { type: 'text/plain' }))
   const way = document.createElement('a')
   way.href = address
@@ -127,15 +127,27 @@ interface LinesProps {
 }
 
 function Lines({ sources, name, isPrevious }: LinesProps): JSX.Element {
+  const readAll = (): Promise<string[]> => Promise.all(sources.map(async (source) => (await ask(logPath(source, {}))).text()))
+  return h(LogText, { ...useLogs(sources, isPrevious), name, hasOrigins: sources.length > 1, readAll })
+}
+
+interface LogTextProps extends Followed {
+  readonly name: string
+  /** Whether each line begins with its Pod. */
+  readonly hasOrigins: boolean
+  readonly readAll: () => Promise<string[]>
+}
+
+/** Lines that can be searched and saved. */
+export function LogText({ lines, states, name, hasOrigins, readAll }: LogTextProps): JSX.Element {
   const [search, setSearch] = useState('')
   const [hasTimes, setTimes] = useState(false)
   const box = useRef<HTMLPreElement>(null)
   const atEnd = useRef(true)
-  const { lines, states } = useLogs(sources, isPrevious)
   const wanted = search.toLowerCase()
   const found = wanted === '' ? lines : lines.filter(({ text }) => text.toLowerCase().includes(wanted))
   const text = useMemo(() => drawn(found.flatMap(({ time, from, runs }, at) => {
-    const before = `${at === 0 ? '' : '\n'}${hasTimes && time !== '' ? `${time} ` : ''}${sources.length > 1 ? `${from}  ` : ''}`
+    const before = `${at === 0 ? '' : '\n'}${hasTimes && time !== '' ? `${time} ` : ''}${hasOrigins ? `${from}  ` : ''}`
     return [{ text: before, style: '' }, ...runs]
   })), [lines, wanted, hasTimes])
   useLayoutEffect(() => {
@@ -149,7 +161,7 @@ function Lines({ sources, name, isPrevious }: LinesProps): JSX.Element {
       h('input', { type: 'search', placeholder: 'Find lines', 'aria-label': 'Find lines', value: search, onInput: (event: Event) => { if (event.target instanceof HTMLInputElement) setSearch(event.target.value) } }),
       wanted === '' ? undefined : h('span', { class: 'quiet', role: 'status' }, `${found.length} of ${lines.length} lines`),
       h('label', null, h('input', { type: 'checkbox', checked: hasTimes, onChange: () => setTimes(!hasTimes) }), ' times'),
-      h('button', { class: 'small', onClick: () => attempt(() => save(sources, name)) }, 'Save')),
+      h('button', { class: 'small', onClick: () => attempt(() => save(readAll, name)) }, 'Save')),
     h('pre', { class: 'text log', ref: box, onScroll: scrolled, tabIndex: 0, role: 'log', 'aria-label': `Log of ${name}` }, text, states.length === 0 ? undefined : h('span', { class: 'quiet' }, `\n${states.join('\n')}`)))
 }
 

@@ -13,7 +13,7 @@ import type { Fact } from './about.ts'
 import { NodeActs, WorkloadActs } from './acts.ts'
 import { Later } from './later.ts'
 import { LogTogether } from './log.ts'
-import { podLook } from './pod.ts'
+import { logHistory, podLook } from './pod.ts'
 import type { RevisionsProps } from './revisions.ts'
 import { Single } from './single.ts'
 import type { Look, Tab } from './single.ts'
@@ -69,11 +69,18 @@ function Logs({ workload, path }: { readonly workload: Workload; readonly path: 
   return absence(found, 'Pods') ?? (found.items.length === 0 ? empty('There are no Pods of it.') : h(LogTogether, { pods: found.items, name: workload.metadata.name }))
 }
 
+/** Only a CronJob has no selector. */
+function historyOf({ metadata: { namespace = '', name }, spec }: Workload): JSX.Element {
+  const selection = spec?.selector === undefined ? { cronJob: name } : { labelSelector: selectorText(spec.selector) }
+  return logHistory({ namespace, name, selection })
+}
+
 /** What belongs to a workload that has Pods, and earlier revisions if it is one that lasts. */
 function workloadTabs(kind: Kind): readonly Tab<Workload>[] {
   const logs: Tab<Workload> = { key: 'log', title: 'Log', part: (workload) => h(Logs, { workload, path: podsOf(workload) ?? '' }) }
   const revisions: Tab<Workload> = { key: 'revisions', title: 'Revisions', part: (workload) => h(Later<RevisionsProps>, { load: async () => (await import('./revisions.ts')).Revisions, props: { kind, workload } }) }
-  return kind.kind === 'CronJob' ? [] : kind.kind === 'Job' ? [logs] : [logs, revisions]
+  const history: Tab<Workload> = { key: 'history', title: 'Log history', part: historyOf }
+  return kind.kind === 'CronJob' ? [history] : kind.kind === 'Job' ? [logs, history] : [logs, history, revisions]
 }
 
 function workloadLook(kind: Kind): Look<Workload> {

@@ -7,6 +7,7 @@ import type { ContainerStatus, Pod } from '../objects.ts'
 import { badge, card, link, useNow } from '../parts/pieces.ts'
 import { conditionsCard, factsList, forwardCard, markings } from './about.ts'
 import { Later } from './later.ts'
+import type { LogHistoryProps } from './log-history.ts'
 import { Log } from './log.ts'
 import type { Look } from './single.ts'
 import { PastUse } from './use.ts'
@@ -55,10 +56,16 @@ function Overview({ pod }: { readonly pod: Pod }): JSX.Element {
     conditionsCard(conditions), markings(pod))
 }
 
+/** The log history, loaded when it is first opened. */
+export const logHistory = (props: LogHistoryProps): JSX.Element =>
+  h(Later<LogHistoryProps>, { key: 'history', load: async () => (await import('./log-history.ts')).LogHistory, props })
+
 export const podLook: Look<Pod> = {
   kind: kinds.pods, health: (pod) => podHealth(pod, Date.now()), overview: (pod) => h(Overview, { pod }),
+  whenGone: (namespace, name) => logHistory({ namespace, name }),
   tabs: [
     { key: 'log', title: 'Log', part: (pod) => h(Log, { pod }) },
+    { key: 'history', title: 'Log history', part: ({ metadata: { namespace = '', name } }) => logHistory({ namespace, name }) },
     { key: 'shell', title: 'Shell', part: (pod) => h(Later<{ readonly pod: Pod }>, { load: async () => (await import('./shell.ts')).Shell, props: { pod } }) },
   ],
 }

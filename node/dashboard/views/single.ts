@@ -27,6 +27,8 @@ export interface Look<T extends Item> {
   readonly overview: (item: T) => JSX.Element
   /** Beside overview, events and YAML. */
   readonly tabs?: readonly Tab<T>[]
+  /** What is still known of an object that does not exist. */
+  readonly whenGone?: (namespace: string, name: string) => JSX.Element
   /** Nodes are not deleted by hand: their peer would make them anew. */
   readonly isKept?: boolean
   /** Of kinds whose pages are not under the name of their resource. */
@@ -49,7 +51,7 @@ export function Single<T extends Item>({ look, namespace, name, tab }: SinglePro
   const found = useCollection<T>(selectedPath(kind, { namespace, name }))
   const answer = useAnswer({ kind, namespace, name })
   const item = found.items[0]
-  if (item === undefined) return h('div', { class: 'page' }, h('h1', null, name), absence(found, `this ${kind.kind}`) ?? empty(`There is no such ${kind.kind} (any more).`))
+  if (item === undefined) return h('div', { class: 'page' }, h('h1', null, name), absence(found, `this ${kind.kind}`) ?? [empty(`There is no such ${kind.kind} (any more).`), look.whenGone?.(namespace, name)])
   const own = health?.(item)
   const isBroken = answer !== undefined && levelOf(answer.causes) === 'broken'
   const fares = isBroken ? failing(own) : own

@@ -24,7 +24,7 @@ import { SignalObserver } from './observer.ts'
 import { pressureRefusal } from './plan.ts'
 import type { Use } from './plan.ts'
 import { RuntimeReserve } from './runtime-reserve.ts'
-import { conditionOf, conditionWords, nextPressures, pressureTypes, resourceOf, untilLookMs } from './signals.ts'
+import { conditionOf, conditionWords, isShort, nextPressures, pressureTypes, resourceOf, untilLookMs } from './signals.ts'
 import type { Pressures, Reading, Resource } from './signals.ts'
 
 export interface NodePressureDeps {
@@ -172,6 +172,11 @@ export class NodePressure {
   /** The signals at the last look. */
   get readings(): readonly Reading[] {
     return this.#readings
+  }
+
+  /** Whether the disk of the data directory was short at the last look. */
+  get isOwnDiskShort(): boolean {
+    return this.#ownDisk().some(isShort)
   }
 
   /** The conditions that hold. */

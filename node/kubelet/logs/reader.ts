@@ -104,7 +104,8 @@ class LineSplitter {
   }
 }
 
-async function* newBytes(file: FileHandle, fromBytes: number, untilBytes: number): AsyncGenerator<Buffer> {
+/** A range of a file, in blocks. */
+export async function* newBytes(file: FileHandle, fromBytes: number, untilBytes: number): AsyncGenerator<Buffer> {
   let at = fromBytes
   for (;;) {
     const block = Buffer.alloc(Math.min(blockBytes, untilBytes - at))

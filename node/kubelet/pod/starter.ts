@@ -1,6 +1,6 @@
 // Carries out the planned actions that make a Pod run: its sandbox, its volumes, its containers with their hooks. Each
 // step is safe to repeat after a crash between any two. It decides nothing; failures come back as what the API shows.
-import { chmod, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { EventRecorder } from '../../client/event-recorder.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
@@ -17,7 +17,7 @@ import { keptDeadContainers, postStartMostMs } from '../limits.ts'
 import type { ImageResult, Images } from '../images/images.ts'
 import { credentialsFor } from '../images/credentials.ts'
 import { ifMissing } from '../../platform/failures.ts'
-import { removeLog } from '../logs/rotation.ts'
+import type { LogKeeper } from '../logs/keeper.ts'
 import { readPodObjects, readRuntimeHandler, readServices } from '../objects-reader.ts'
 import type { PodObjects } from '../objects-reader.ts'
 import { type HandlerDeps, runHook } from '../probes/handlers.ts'
@@ -61,6 +61,7 @@ export interface MachineContext {
 export interface StarterDeps extends HandlerDeps {
   readonly images: Images
   readonly volumes: Volumes
+  readonly logs: Pick<LogKeeper, 'record' | 'removeInstance' | 'removePod'>
   readonly devices: Pick<Devices, 'fit'>
   readonly podCgroups: Pick<PodCgroups, 'bound'>
   readonly userRanges: Pick<UserRanges, 'of'>
@@ -156,6 +157,7 @@ export class Starter {
   async createSandbox(pod: Pod, attempt: number): Promise<void> {
     await this.#checkAbilities(pod)
     await mkdir(this.logFolder(pod), { recursive: true })
+    void this.#deps.logs.record(this.logFolder(pod))
     await this.#deps.runtime.runSandbox(await this.sandboxConfig(pod, attempt), await readRuntimeHandler(this.#deps.transport, pod))
   }
 
@@ -280,7 +282,7 @@ export class Starter {
     for (const each of [...stuck, ...ended.slice(keptDeadContainers)]) await this.removeContainer(each)
   }
 
-  /** Removes a container and its logs. */
+  /** Removes a container, and moves its logs to the archive. */
   async removeContainer(container: RuntimeContainerStatus): Promise<void> {
     try {
       if (container.state === 'unknown') await this.#deps.runtime.stopContainer(container.id, 0)
@@ -288,12 +290,12 @@ export class Starter {
     } catch (error) {
       if (!isRuntimeNotFound(error)) throw error
     }
-    if (container.logPath !== '') await removeLog(container.logPath)
+    if (container.logPath !== '') await this.#deps.logs.removeInstance(container.logPath)
   }
 
-  /** Removes the Pod's logs. */
+  /** Moves the Pod's logs to the archive. */
   async removeLogs(pod: Pod): Promise<void> {
-    await rm(this.logFolder(pod), { recursive: true, force: true })
+    await this.#deps.logs.removePod(identityOf(pod).uid)
   }
 
   /** All images that the container needs, or why the first that is missing cannot be had. */

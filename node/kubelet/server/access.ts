@@ -77,7 +77,7 @@ const subresources: { readonly [kind in KubeletRequest['kind']]: readonly string
   containerLogs: ['proxy'], exec: ['proxy'], attach: ['proxy'], portForward: ['proxy'], endpointOut: ['proxy'], loadImage: ['proxy'], sendImage: ['proxy'], sendPackage: ['proxy'], volumeContent: ['proxy'],
   sendImagePart: ['proxy'], heldImages: ['proxy'], keepImage: ['proxy'], volumeCopies: ['proxy'], command: ['proxy'],
   ingressTraffic: ['proxy'],
-  runningPods: ['pods', 'proxy'],
+  runningPods: ['pods', 'proxy'], logHistory: ['proxy'],
 }
 
 /** They reach programs in containers, or the data of volumes. Such a request may be a GET, and who may read a node may not do that. */

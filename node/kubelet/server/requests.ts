@@ -8,6 +8,7 @@ export type KubeletRequest =
   /** A brief summary has only what was measured already: the use of processor and memory. */
   | { readonly kind: PlainKind; readonly isBrief?: true }
   | { readonly kind: 'containerLogs'; readonly namespace: string; readonly pod: string; readonly container: string; readonly previous: boolean; readonly options: LogOptions }
+  | { readonly kind: 'logHistory'; readonly query: URLSearchParams }
   | { readonly kind: 'exec'; readonly namespace: string; readonly pod: string; readonly container: string; readonly command: readonly string[]; readonly streams: ExecStreams }
   | { readonly kind: 'attach'; readonly namespace: string; readonly pod: string; readonly container: string; readonly streams: ExecStreams }
   | { readonly kind: 'portForward'; readonly namespace: string; readonly pod: string; readonly ports: readonly number[] }
@@ -78,6 +79,7 @@ export function parseRequest(url: string, nowMs: number): KubeletRequest | undef
   if (plain !== undefined) return { kind: plain }
   if (pathname === '/shoal/endpoint-out') return { kind: 'endpointOut', address: query.get('ip') ?? '' }
   if (pathname === '/shoal/traffic') return { kind: 'ingressTraffic', query }
+  if (pathname === '/shoal/log-history') return { kind: 'logHistory', query }
   if (pathname === '/shoal/images') return { kind: 'loadImage' }
   if (pathname === '/shoal/image') return { kind: 'sendImage', image: query.get('name') ?? '' }
   if (pathname === '/shoal/image-part') return { kind: 'sendImagePart', image: query.get('name') ?? '', layer: query.get('layer') ?? undefined }

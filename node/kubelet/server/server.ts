@@ -19,12 +19,14 @@ import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
+import { historyContentType } from '../../objects/logs/history.ts'
 import { keyExchange } from '../../platform/key-exchange.ts'
 import { dropUnsigned, judgeClient } from '../../platform/tls-clients.ts'
 import { kubeletCannotListen, kubeletRefused } from '../errors.ts'
 import type { Images } from '../images/images.ts'
 import { allowLongHeaders } from '../../platform/streams/long-headers.ts'
 import { callerIdleMs, callerSilentMs, endpointOutWaitMs, serverHeaderBytes } from '../limits.ts'
+import type { LogKeeper } from '../logs/keeper.ts'
 import { readLog } from '../logs/reader.ts'
 import type { Runtime } from '../runtime/types.ts'
 import type { PastUse } from '../stats/past.ts'
@@ -48,6 +50,7 @@ export interface ServerDeps {
   readonly waitEndpointOut: (address: string, timeoutMs: number) => Promise<boolean>
   readonly pods: () => readonly Pod[]
   readonly logFolder: (pod: Pod) => string
+  readonly logs?: LogKeeper
   readonly metrics: Pick<Metrics, 'text'>
   readonly loadImage: (archive: Readable) => Promise<void>
   /** What makes an archive of an image that was loaded here; undefined when there is none. */
@@ -264,6 +267,9 @@ export class KubeletServer {
       case 'containerLogs':
         await this.#sendLog(asked, response)
         return
+      case 'logHistory':
+        await this.#sendHistory(asked.query, response)
+        return
       default:
         throw kubeletRefused.make({ httpStatus: 400, reason: 'upgrade request required' })
     }
@@ -278,11 +284,24 @@ export class KubeletServer {
 
   async #sendLog(asked: Extract<KubeletRequest, { readonly kind: 'containerLogs' }>, response: ServerResponse): Promise<void> {
     const source = await this.#targets.log(asked)
+    await this.#sendChunks(response, 'text/plain', (signal) => readLog(source, asked.options, this.#deps.clock, signal))
+  }
+
+  async #sendHistory(query: URLSearchParams, response: ServerResponse): Promise<void> {
+    const { logs } = this.#deps
+    if (logs === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'this machine keeps no log history' })
+    const { readHistory } = await import('../logs/history.ts')
+    await this.#sendChunks(response, historyContentType, (signal) => readHistory(logs, query, signal))
+  }
+
+  async #sendChunks(response: ServerResponse, contentType: string, read: (signal: AbortSignal) => AsyncIterable<Uint8Array>): Promise<void> {
+    if (response.destroyed) return
     const abort = new AbortController()
     response.once('close', () => abort.abort())
-    response.writeHead(200, { 'content-type': 'text/plain' })
+    const chunks = read(abort.signal)
+    response.writeHead(200, { 'content-type': contentType })
     response.flushHeaders()
-    for await (const chunk of readLog(source, asked.options, this.#deps.clock, abort.signal)) {
+    for await (const chunk of chunks) {
       if (!response.write(chunk)) await unlessAborted(once(response, 'drain'), abort.signal)
     }
     response.end()

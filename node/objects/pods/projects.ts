@@ -30,6 +30,11 @@ export function isOfProject({ metadata }: { readonly metadata: ObjectMeta }): bo
   return metadata.labels?.[managerLabel] === 'shoal' && metadata.labels[projectLabel] !== undefined
 }
 
+/** Whether the Pod is of an attached `shoal run`. Its output has gone to the caller, and may be a whole dump. */
+export function isAttachedOneOff({ metadata, spec }: Pod): boolean {
+  return metadata.labels?.[oneOffLabel] !== undefined && spec?.containers[0]?.stdin === true
+}
+
 /** Whether the Service is the backend of a project's Ingress. Unlike the Ingress, it is written before any Pod. */
 export function servesHost(service: Service): boolean {
   return isOfProject(service) && (service.spec?.ports ?? []).some(({ targetPort }) => targetPort === webPortName)

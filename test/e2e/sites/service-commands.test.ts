@@ -210,6 +210,15 @@ describe('e2e / service commands', function () {
     equal((await sh('shoal logs --index 1 web')).match(/started 2/g)?.length, 2)
   })
 
+  it('logs --since include Pods that are gone, and -f continues without a line twice', async () => {
+    equal(await sh('shoal logs --since 1h --no-log-prefix web | grep started | cut -c9 | xargs'), '1 1 2 2 2\n')
+    const logs = background('shoal logs --since 1h -f web')
+    await logs.prints(/(started 2.*){3}/s)
+    await sh(`shoal exec web sh -c 'echo later > /proc/1/fd/1'`)
+    await logs.prints(/later/)
+    equal(logs.output().match(/started/g)?.length, 5)
+  })
+
   it('a scheduled service runs by itself', async () => {
     await background('shoal logs -f report').prints(/report-\d+-\w+ +\| reported/)
   })

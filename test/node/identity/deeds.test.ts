@@ -5,6 +5,7 @@ import { refusedDeed, type KubeletDeed, type Machine } from '../../../node/ident
 const deeds: readonly KubeletDeed[] = [
   'containerLogs',
   'exec',
+  'logHistory',
   'attach',
   'portForward',
   'pods',

@@ -103,6 +103,10 @@ export class BrowserCluster {
         void measured().then((figures) => response.end(JSON.stringify(request.url === '/stats/past' ? figures.past : figures.summary)))
         return
       }
+      if ((request.url ?? '').startsWith('/shoal/log-history')) {
+        response.end(JSON.stringify({ time: '2026-01-01T00:00:00Z', pod: 'gone-1', uid: 'gone', text: `last words ${said}` }))
+        return
+      }
       if (!(request.url ?? '').startsWith('/containerLogs/')) {
         response.writeHead(404).end()
         return

@@ -20,7 +20,7 @@ export const testOptions = (folder: string): KubeletOptions => ({
   nodeName: 'n1', addresses: ['192.168.1.1'], labels: { 'example.test/former': null }, dataDirectory: join(folder, 'data'), knownDirectory: join(folder, 'known'), volumesDirectory: join(folder, 'volumes'), volatileDirectory: join(folder, 'volatile'),
   archivesDirectory: join(folder, 'archives'), podLogDirectory: join(folder, 'logs'), containerLogDirectory: join(folder, 'container-logs'), wardenDirectory: join(folder, 'warden'), criEndpoint: '/none', ctrPath: 'ctr', port: 0, listenAddress: undefined, certificates: undefined, rootless: true,
   cgroupParent: '', clusterDomain: 'cluster.local', clusterDns: ['10.96.0.10'], version: 'v1.32.3+shoal', capacity: {}, allowedUnsafeSysctls: ['kernel.msg*'], maxRestartDelaySeconds: 300,
-  systemReserved: [], evictionHard: [], evictionTransitionSeconds: 300, podMaxPids: 0,
+  systemReserved: [], evictionHard: [], evictionTransitionSeconds: 300, podMaxPids: 0, logRetentionHours: 168, logRetentionMib: 512,
 })
 
 /** Real time, which says nothing about the kubelet: some conditions lie hundreds of steps of the manual clock ahead. */

@@ -43,6 +43,7 @@ describe('kubelet / pod / starter', () => {
       ...deps,
       images: new Images(deps, { ctrPath: 'false', endpoint: '', archivesDirectory: join(folder, 'archives'), dataDirectory: folder }),
       volumes: new Volumes({ ...deps, metrics: noMetrics, tokens: new TokenKeeper(deps), node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') }),
+      logs: { record: () => Promise.resolve(undefined), removeInstance: () => Promise.resolve(), removePod: () => Promise.resolve() },
       podCgroups: { bound: () => Promise.resolve() },
       userRanges: new UserRanges(join(folder, 'pods')),
       devices: { fit: () => Promise.resolve(undefined) },

@@ -13,6 +13,7 @@ describe('kubelet / server / access', () => {
     deepEqual(attributesOf('GET', 'statsSummary'), { verb: 'get', subresources: ['stats'] })
     deepEqual(attributesOf('GET', 'pods'), { verb: 'get', subresources: ['pods', 'proxy'] })
     deepEqual(attributesOf('GET', 'runningPods'), attributesOf('GET', 'pods'))
+    deepEqual(attributesOf('GET', 'logHistory'), { verb: 'get', subresources: ['proxy'] })
     deepEqual(attributesOf('GET', 'containerLogs'), { verb: 'get', subresources: ['proxy'] })
     deepEqual(attributesOf('POST', 'loadImage'), { verb: 'create', subresources: ['proxy'] })
   })

@@ -1,11 +1,11 @@
 // Logs as lines: split anywhere, written in any time zone, and merged by time.
 import { deepEqual } from 'node:assert/strict'
 import { Readable } from 'node:stream'
-import { logLines, mergedByTime } from '../../../../node/cli/streams/log-lines.ts'
+import { logLines, mergedByTime } from '../../../../node/objects/logs/lines.ts'
 
 const byteByByte = (text: string): Readable => Readable.from([...Buffer.from(text)].map((byte) => Buffer.of(byte)))
 
-describe('cli / streams / log lines', () => {
+describe('objects / logs / lines', () => {
   it('merges logs across time zones and precisions, with empty and unfinished lines', async () => {
     const logs = [
       '2026-01-01T10:00:00Z größe\n2026-01-01T10:00:00.25Z \n',

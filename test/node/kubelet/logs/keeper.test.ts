@@ -1,0 +1,171 @@
+// Logs on their way to the archive and back to a reader, with real files.
+import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { mkdirSync, readdirSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { createClient } from '../../../../node/client/client.ts'
+import { namespaces } from '../../../../node/client/resource-types.ts'
+import { readHistory } from '../../../../node/kubelet/logs/history.ts'
+import { entryTexts, type KubeletEntry } from '../../../../node/objects/logs/history.ts'
+import { oneOffLabel } from '../../../../node/objects/pods/projects.ts'
+import { FakeApi } from '../../../support/api/fake-api.ts'
+import { lineAt, LogBench, timeAt } from '../../../support/kubelet/log-bench.ts'
+import { makeSandbox } from '../../../support/kubelet/pod-fixtures.ts'
+
+describe('kubelet / logs / keeper', function () {
+  this.timeout(60_000)
+  let bench: LogBench
+  let namespaceUid: string
+
+  async function* texts(parameters: Record<string, string> = {}): AsyncGenerator<string> {
+    const query = new URLSearchParams({ namespace: 'default', namespaceUid, ...parameters })
+    for await (const json of entryTexts(readHistory(bench.keeper, query, new AbortController().signal))) {
+      const entry: KubeletEntry = JSON.parse(json)
+      yield 'warning' in entry ? entry.warning : entry.text
+    }
+  }
+  const read = (parameters?: Record<string, string>): Promise<string[]> => Array.fromAsync(texts(parameters))
+  const archived = (): string[] => readdirSync(bench.keeper.archive.directory)
+
+  beforeEach(async () => {
+    const client = createClient(new FakeApi())
+    namespaceUid = (await client.resource(namespaces).create({ metadata: { name: 'default' } })).metadata.uid ?? ''
+    bench = new LogBench(client)
+  })
+  afterEach(() => bench.remove())
+
+  it('merges crashed instances, rotated files and deleted Pods, also after a restart', async () => {
+    const pod = bench.addPod('web')
+    await bench.keeper.removeInstance(bench.write(pod, lineAt(1, 'crash')))
+    bench.write(pod, lineAt(3, 'rotated'), 'main/1.log.2')
+    bench.write(pod, lineAt(5, 'long ', 'stdout P'), 'main/1.log.1')
+    bench.write(pod, lineAt(5, 'line') + lineAt(6, 'no newline', 'stderr P'), 'main/1.log')
+    await bench.runPod('job', `${lineAt(2, 'begun')}\0\0\n2020-01-01T02:00:04.5+02:00 stdout F done ü\n`)
+    const all = ['crash', 'begun', 'rotated', 'done ü', 'long line', 'no newline']
+    deepEqual(await read(), all)
+    await bench.keeper.removePod('web')
+    deepEqual(await bench.restart().folders(), [])
+    deepEqual(await read(), all)
+    deepEqual(await read({ sinceTime: timeAt(3), untilTime: timeAt(5) }), ['rotated', 'done ü'])
+    deepEqual(await read({ tailLines: '1' }), ['crash', 'done ü', 'no newline'])
+  })
+
+  it('selects by namespace, name, labels, CronJob and container', async () => {
+    await bench.runPod('a', lineAt(1, 'a'), { labels: { 'job-name': 'report-123' } })
+    await bench.runPod('b', lineAt(2, 'b'), { labels: { 'job-name': 'report-2-123', app: 'x' } })
+    bench.write(bench.addPod('c'), lineAt(3, 'sidecar'), 'proxy/0.log')
+    deepEqual(await read(), ['a', 'b'])
+    deepEqual(await read({ pod: 'a' }), ['a'])
+    deepEqual(await read({ labelSelector: 'app in (x, y)' }), ['b'])
+    deepEqual(await read({ cronJob: 'report' }), ['a'])
+    deepEqual(await read({ container: 'proxy' }), ['sidecar'])
+    deepEqual(await read({ namespace: 'other' }), [])
+    for (const container of ['main', 'proxy']) deepEqual(await read({ namespaceUid: 'newer', container }), [])
+  })
+
+  it('archives a Pod that was deleted while the daemon was down, once nothing of it runs', async () => {
+    bench.write(bench.addPod('web'), lineAt(1, 'last words'))
+    await bench.keeper.tidy()
+    bench.workers.clear()
+    await bench.restart({ nodeName: 'another' }).tidy()
+    bench.runtime.sandboxes.set('s', { ...makeSandbox({ podUid: 'web' }), address: '' })
+    await bench.restart().tidy()
+    equal((await bench.keeper.folders()).length, 1)
+    bench.runtime.sandboxes.clear()
+    await bench.keeper.tidy()
+    deepEqual([await bench.keeper.folders(), await read()], [[], ['last words']])
+  })
+
+  it('shows no line twice if the daemon died between copying and removing', async () => {
+    const pod = bench.addPod('web')
+    await bench.keeper.removeInstance(bench.write(pod, lineAt(1, 'once')))
+    utimesSync(bench.write(pod, lineAt(1, 'once')), new Date(timeAt(1)), new Date(timeAt(1)))
+    writeFileSync(join(bench.restart().archive.directory, 'incoming'), 'half')
+    deepEqual(await read(), ['once'])
+    await bench.keeper.removePod('web')
+    equal(archived().length, 1)
+  })
+
+  it('finds a log that is archived during the response', async () => {
+    await bench.runPod('early', lineAt(1, 'x'.repeat(1_000)).repeat(200))
+    bench.write(bench.addPod('late'), lineAt(2, 'moved'))
+    const reading = texts()
+    await reading.next()
+    await bench.keeper.removePod('late')
+    equal((await Array.fromAsync(reading)).at(-1), 'moved')
+  })
+
+  it('keeps nothing of an attached run, or of a Pod whose namespace has been replaced', async () => {
+    const containers = [{ name: 'main', stdin: true }]
+    bench.write(bench.addPod('run', { labels: { [oneOffLabel]: 'db' } }, { containers }), lineAt(1, 'dump'))
+    await bench.keeper.removePod('run')
+    await bench.runPod('old', lineAt(1, 'secret'), { creationTimestamp: '2001-01-01T00:00:00Z' })
+    deepEqual([await bench.keeper.folders(), await bench.keeper.archive.list()], [[], []])
+  })
+
+  it('removes logs after a week', async () => {
+    await bench.runPod('web', lineAt(1, 'old'))
+    bench.clock.jump(168 * 3_600_000 - 1)
+    await bench.restart().tidy()
+    equal(archived().length, 1)
+    bench.clock.jump(1)
+    await bench.keeper.tidy()
+    deepEqual(archived(), [])
+  })
+
+  it('keeps the end of a log that is too long', async () => {
+    bench.restart({ logRetentionMib: 1 })
+    await bench.runPod('noisy', lineAt(1, 'x'.repeat(983)).repeat(1_000) + lineAt(2, 'end'))
+    const lines = await read()
+    deepEqual([lines.length, lines.at(-1)], [256, 'end'])
+  })
+
+  it('gives way when the disk fills, and says so', async () => {
+    await bench.runPod('a', lineAt(1, 'a'))
+    bench.disk.diskAvailableBytes = 15
+    equal((await bench.keeper.limits()).bytes, 32 * 1024 ** 2)
+    bench.disk.isShort = true
+    deepEqual([await bench.keeper.makeRoom(), await bench.keeper.makeRoom()], [true, false])
+    await bench.runPod('b', lineAt(1, 'b'))
+    deepEqual(archived(), [])
+    match((await read()).join(), /disk is full/)
+  })
+
+  it('when switched off, deletes the archive and still shows existing Pods', async () => {
+    await bench.runPod('a', lineAt(1, 'a'))
+    await bench.restart({ logRetentionHours: 0 }).tidy()
+    await bench.runPod('b', lineAt(2, 'b'))
+    bench.write(bench.addPod('c'), lineAt(3, 'c'))
+    match((await read()).join(), /log-retention-hours is 0,c$/)
+    deepEqual(archived(), [])
+  })
+
+  it('removes the logs of a Pod even if the archive cannot be written', async () => {
+    writeFileSync(bench.keeper.archive.directory, '')
+    await bench.runPod('a', lineAt(1, 'a'))
+    deepEqual(await bench.keeper.folders(), [])
+  })
+
+  it('reports a file that a power cut has damaged, and shows the others', async () => {
+    await bench.runPod('a', lineAt(1, 'a'))
+    for (const file of archived()) truncateSync(join(bench.keeper.archive.directory, file), 20)
+    await bench.runPod('b', lineAt(2, 'b'))
+    const [line, warning] = await read()
+    equal(line, 'b')
+    ok(warning?.startsWith('a log file cannot be read'))
+  })
+
+  it('reads version 1 of the archive and of the record', async () => {
+    const record =
+      '{"version":1,"namespace":"default","name":"web","uid":"web","node":"n1","namespaceUid":"abc",' +
+      '"workload":"/","firstContainer":"main","labels":{"app":"x"}}'
+    const content = gzipSync(`${record}\n2020-01-01T00:00:01Z stdout F archived\n`)
+    const name = `v1_1767225600000_1577836801000_1577836802000_${content.length}_ba7816bf8f01cfea_0a_0b_main.gz`
+    mkdirSync(join(bench.folder, 'log-archive'))
+    writeFileSync(join(bench.folder, 'log-archive', name), content)
+    const pod = bench.addPod('web')
+    bench.write(pod, record, 'shoal-pod.json')
+    bench.write(pod, lineAt(2, 'current'))
+    deepEqual(await read({ namespaceUid: 'abc', labelSelector: 'app=x', pod: 'web' }), ['archived', 'current'])
+  })
+})
