@@ -28,8 +28,13 @@ export function plainSource(file: string): string {
 
 const hasOpenTemplate = (code: string): boolean => code.split('\n').some((line) => line.split('`').length % 2 === 0)
 
-/** A simple string, or the rest of a line from anything else that may begin a text; or else punctuation with blanks. */
-const textOrPunctuation = /('[^'\\\n]*'|['"`/].*)| *([{}(),;:=?&|<>[\]]) */g
+/** A simple string or template, or the rest of a line from anything else that may begin a text; or else punctuation. */
+const textOrPunctuation = /('[^'\\\n]*'|`(?:[^`\\$\n]|\$\{[^`{}\n]*\})*`|['"`/].*)| *([{}(),;:=?&|<>[\]!*]) */g
+/** What may be a comment, with its line break; or else a line break that cannot end a statement. */
+const commentOrInnerBreak = /(\/\/.*\n)|,?\n(?=[)\]}])|\n(?=[.?:])|(?<=[{(,[=>?:&|;])\n/g
+
+/** JavaScript without indentation, and with only the line breaks that may matter. */
+export const joined = (code: string): string => code.replaceAll(/\n\s*/g, '\n').replaceAll(commentOrInnerBreak, '$1')
 
 /** JavaScript without the blanks around its punctuation. */
 export const compacted = (code: string): string =>
@@ -114,12 +119,18 @@ export function linkedSource(entry: string): string {
   const parts = neededParts(entry)
   const texts: string[] = []
   const variables = new Map<string, string>()
+  /** Exports that all files see, and so need not import: by name, the file that was first to have it. */
+  const shared = new Map<string, string>()
+  const isFree = (name: string): boolean =>
+    !shared.has(name) && !(name in globalThis) && parts.get(entry)?.exports.includes(name) !== true
   const link = (file: string): string => {
     const known = variables.get(file)
     if (known !== undefined) return known
     const { imports, statements, exports, needed } = required(parts.get(file), 'a file that is needed')
+    const used = [...imports].filter(([alias]) => needed.has(alias))
+    for (const [, origin] of used) link(origin.file)
     const byFile = Map.groupBy(
-      [...imports].filter(([alias]) => needed.has(alias)),
+      used.filter(([alias, origin]) => alias !== origin.name || shared.get(alias) !== origin.file),
       ([, origin]) => origin.file,
     )
     const heads = [...byFile].map(
@@ -133,8 +144,11 @@ export function linkedSource(entry: string): string {
     const variable = `$${variables.size}`
     variables.set(file, variable)
     texts.push(
-      `const ${variable} = (() => {\n${heads.join('')}${compacted(body).replaceAll(/\n\s*/g, '\n')}\nreturn { ${exports.filter((name) => needed.has(name)).join(', ')} }\n})();`,
+      `const ${variable} = (() => {\n${heads.join('')}${joined(compacted(body))}\nreturn { ${exports.filter((name) => needed.has(name)).join(', ')} }\n})();`,
     )
+    const toShare = exports.filter((name) => needed.has(name) && isFree(name))
+    for (const name of toShare) shared.set(name, file)
+    texts.push(`const { ${toShare.join(', ')} } = ${variable};`)
     return variable
   }
   const variable = link(entry)

@@ -4,7 +4,7 @@ import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { globSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
-import { compacted, linkedSource, plainSource, unindented } from '../../../../node/apiserver/dashboard/sources.ts'
+import { compacted, joined, linkedSource, plainSource, unindented } from '../../../../node/apiserver/dashboard/sources.ts'
 import { WebSocket } from 'ws'
 import { dashboardToken } from '../../../../node/control/dashboard-access.ts'
 import * as explanations from '../../../../node/why/for-pages.ts'
@@ -52,7 +52,7 @@ describe('apiserver / dashboard / desk', () => {
     const root = join(import.meta.dirname, '../../../../node')
     const scripts = globSync(join(root, '{dashboard,why}/**/*.ts')).map(plainSource)
     const parsed = (code: string): string => transformSync(code, { minifyWhitespace: true }).code
-    for (const script of scripts) equal(parsed(compacted(script)), parsed(script))
+    for (const script of scripts) equal(parsed(joined(compacted(script))), parsed(script))
   })
 
   it('all scripts together are under 250 KiB gzipped', async () => {
