@@ -61,9 +61,11 @@ async function* linesOf(request: HistoryRequest, name: string, uncovered: Set<Po
       const entry: HistoryEntry = JSON.parse(json)
       if ('warning' in entry) {
         request.warn(entry.warning, entry.reason === 'Unreachable')
-        for (const pod of pods) if (entry.reason === 'Unsupported' && pod.spec?.nodeName === entry.node) uncovered.add(pod)
+        for (const pod of pods)
+          if (entry.reason === 'Unsupported' && pod.spec?.nodeName === entry.node) uncovered.add(pod)
       } else {
-        if (entry.guest === true) request.warn(`some lines come from the guest ${entry.node}, which is not trusted`, false)
+        if (entry.guest === true)
+          request.warn(`some lines come from the guest ${entry.node}, which is not trusted`, false)
         yield entry
       }
     }

@@ -135,7 +135,11 @@ function printer(flags: Flags, pods: readonly Pod[]): Reading['print'] {
 }
 
 /** A log that cannot be read does not hide the others, but makes the exit status 1. */
-async function printOnce({ project, range, print, warn, printedUntil }: Reading, pods: readonly Pod[], history: readonly AsyncIterator<HistoryLine>[] = []): Promise<number> {
+async function printOnce(
+  { project, range, print, warn, printedUntil }: Reading,
+  pods: readonly Pod[],
+  history: readonly AsyncIterator<HistoryLine>[] = [],
+): Promise<number> {
   let status = 0
   async function* read(pod: Pod): AsyncGenerator<HistoryLine> {
     try {
@@ -158,7 +162,11 @@ async function printOnce({ project, range, print, warn, printedUntil }: Reading,
 }
 
 /** Prints the history of the Pods that match the selector, or without one of `pods`. Returns the exit status. */
-async function printHistory(reading: Reading, pods: readonly Pod[], labelSelector: string | undefined): Promise<number> {
+async function printHistory(
+  reading: Reading,
+  pods: readonly Pod[],
+  labelSelector: string | undefined,
+): Promise<number> {
   const { project, range } = reading
   const parameters = { labelSelector, sinceTime: range.since, untilTime: range.until, tailLines: range.tail }
   const query = new URLSearchParams()
@@ -249,7 +257,9 @@ export function runLogs(
     if (pods.length === 0 && index !== undefined)
       throw serviceNotRunning.make({ service, reason: `has no replica ${index} with a log` })
     if (pods.length === 0 && range.since === undefined)
-      context.err(`No container of ${service || project.project} has a log; see \`shoal ps --all\`, or add --since 12h for Pods that are gone.`)
+      context.err(
+        `No container of ${service || project.project} has a log; see \`shoal ps --all\`, or add --since 12h for Pods that are gone.`,
+      )
     const warn = (message: string): void => context.err(plainLine(`warning: ${message}`))
     const reading: Reading = { project, range, findPods, warn, print: printer(flags, pods), printedUntil: new Map() }
     const follows = flags['follow'] === true && range.until === undefined

@@ -76,7 +76,12 @@ export function LogHistory({ namespace, name, selection }: LogHistoryProps): JSX
     const all = await readPage(path, Infinity, null)
     return all.lines.map((line) => `${line.time} ${originOf(line)} ${line.text}\n`)
   }
-  const since = h('label', null, 'Since ', h('input', { type: 'datetime-local', value: localTime(sinceTime), onChange }))
+  const since = h(
+    'label',
+    null,
+    'Since ',
+    h('input', { type: 'datetime-local', value: localTime(sinceTime), onChange }),
+  )
   const later = next && h('button', { class: 'small', onClick: () => setSince(next) }, 'Later lines')
   const shown = useMemo(() => lines.map((line) => shownOf(line, originOf(line))), [lines])
   return h(

@@ -24,7 +24,15 @@ import { SignalObserver } from './observer.ts'
 import { pressureRefusal } from './plan.ts'
 import type { Use } from './plan.ts'
 import { RuntimeReserve } from './runtime-reserve.ts'
-import { conditionOf, conditionWords, isShort, nextPressures, pressureTypes, resourceOf, untilLookMs } from './signals.ts'
+import {
+  conditionOf,
+  conditionWords,
+  isShort,
+  nextPressures,
+  pressureTypes,
+  resourceOf,
+  untilLookMs,
+} from './signals.ts'
 import type { Pressures, Reading, Resource } from './signals.ts'
 
 export interface NodePressureDeps {

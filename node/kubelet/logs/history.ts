@@ -33,6 +33,11 @@ interface Source extends TimeSpan {
   readonly lines: () => AsyncGenerator<PodLine>
 }
 
+interface CurrentLog extends TimeSpan {
+  readonly record: PodRecord
+  readonly logPath: string
+}
+
 /** Scheduled Jobs end with a number, and those that the dashboard starts with `by-hand` and a suffix. */
 const cronJobOf = ({ labels }: PodRecord): string | undefined =>
   /^(.+?)-(\d+|by-hand-\w+)$/.exec(stringIn(labels, 'job-name'))?.[1]
@@ -101,7 +106,8 @@ async function* currentLines(reading: Reading, record: PodRecord, logPath: strin
 }
 
 /** The logs that are still in the folders of their Pods. */
-async function* currentLogs(reading: Reading): AsyncGenerator<TimeSpan & { record: PodRecord; logPath: string }> {
+async function currentLogs(reading: Reading): Promise<readonly CurrentLog[]> {
+  const logs: CurrentLog[] = []
   for (const folder of await reading.keeper.folders()) {
     if (!basename(folder).startsWith(`${reading.namespace}_`)) continue
     const record = await reading.keeper.record(folder)
@@ -110,15 +116,16 @@ async function* currentLogs(reading: Reading): AsyncGenerator<TimeSpan & { recor
       if (!isWanted(reading, record, containerAt(logPath))) continue
       const log = await InstanceLog.open(logPath)
       const span = await log.span().finally(() => log.close())
-      if (span !== undefined) yield { ...span, record, logPath }
+      if (span !== undefined) logs.push({ ...span, record, logPath })
     }
   }
+  return logs
 }
 
 /** Logs move to the archive at any time: each must be found, and only once. */
 async function findSources(reading: Reading): Promise<readonly Source[]> {
   const { archive } = reading.keeper
-  const current = await Array.fromAsync(currentLogs(reading))
+  const current = await currentLogs(reading)
   const namespaceKeys = reading.namespaceUids.map(keyOf)
   const archived = (await archive.list()).filter(({ namespaceKey }) => namespaceKeys.includes(namespaceKey))
   const sources: Source[] = archived.map((log) => ({ ...log, lines: () => archivedLines(reading, log) }))

@@ -10,7 +10,7 @@ import { readHistory as readForCommand } from '../../../../node/cli/running/log-
 import { type Client, createClient } from '../../../../node/client/client.ts'
 import { namespaces, nodes } from '../../../../node/client/resource-types.ts'
 import { readHistory } from '../../../../node/kubelet/logs/history.ts'
-import { type HistoryEntry, withFormerUid } from '../../../../node/objects/logs/history.ts'
+import { type HistoryEntry, type HistoryLine, withFormerUid } from '../../../../node/objects/logs/history.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { lineAt, LogBench, timeAt } from '../../../support/kubelet/log-bench.ts'
 import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
@@ -36,7 +36,13 @@ describe('apiserver / subresources / log history', function () {
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const address = server.address()
     const port = typeof address === 'string' ? 0 : (address?.port ?? 0)
-    endpoints.set(name, { ...api.admin, host: '127.0.0.1', port, ca: api.authority.certificate, serverName: 'localhost' })
+    endpoints.set(name, {
+      ...api.admin,
+      host: '127.0.0.1',
+      port,
+      ca: api.authority.certificate,
+      serverName: 'localhost',
+    })
     started.push({ server, bench })
     await client.resource(nodes).create({ metadata: { name } })
     return bench
@@ -75,7 +81,8 @@ describe('apiserver / subresources / log history', function () {
       wantsAll: true,
       warn: (message, isFailure) => warnings.push(`${isFailure ? 'failure' : 'note'}: ${message}`),
     })
-    return { lines: await Array.fromAsync(lines), uncovered, warnings: warnings.join('\n') }
+    const all: HistoryLine[] = await Readable.from(lines).toArray()
+    return { lines: all, uncovered, warnings: warnings.join('\n') }
   }
 
   before(async () => {

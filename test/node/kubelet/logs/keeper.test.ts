@@ -2,6 +2,7 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { mkdirSync, readdirSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import { createClient } from '../../../../node/client/client.ts'
 import { namespaces } from '../../../../node/client/resource-types.ts'
@@ -24,7 +25,7 @@ describe('kubelet / logs / keeper', function () {
       yield 'warning' in entry ? entry.warning : entry.text
     }
   }
-  const read = (parameters?: Record<string, string>): Promise<string[]> => Array.fromAsync(texts(parameters))
+  const read = (parameters?: Record<string, string>): Promise<string[]> => Readable.from(texts(parameters)).toArray()
   const archived = (): string[] => readdirSync(bench.keeper.archive.directory)
 
   beforeEach(async () => {
@@ -92,7 +93,7 @@ describe('kubelet / logs / keeper', function () {
     const reading = texts()
     await reading.next()
     await bench.keeper.removePod('late')
-    equal((await Array.fromAsync(reading)).at(-1), 'moved')
+    equal((await Readable.from(reading).toArray()).at(-1), 'moved')
   })
 
   it('keeps nothing of an attached run, or of a Pod whose namespace has been replaced', async () => {
