@@ -66,6 +66,11 @@ async function carryOut(plan: Partial<UndoPlan>, ...answers: (Error | undefined)
 const create = (object: JsonObject, ...answers: Error[]) => carryOut({ returns: [{ object, uid: 'old' }] }, ...answers)
 
 describe('undo / acting', () => {
+  it('a namespace remembers the UID under which its logs are kept', async () => {
+    const { bodies } = await carryOut({ returns: [{ object: objectOf('Namespace', 'shop'), uid: 'old-shop' }] })
+    match(bodies, /"shoal.dev\/former-uids":"old-shop"/)
+  })
+
   it('gives a volume to the claim that it has just made, and to no other', async () => {
     const { requests, bodies, notes } = await carryOut({ returns: [{ ...comeback, note: 'with data' }] })
     deepEqual([requests, notes], [['POST PersistentVolumeClaim', 'POST PersistentVolume'], ['with data']])
