@@ -107,7 +107,7 @@ class LineSplitter {
 /** A range of a file, in blocks. */
 export async function* newBytes(file: FileHandle, fromBytes: number, untilBytes: number): AsyncGenerator<Buffer> {
   let at = fromBytes
-  for (;;) {
+  while (at < untilBytes) {
     const block = Buffer.alloc(Math.min(blockBytes, untilBytes - at))
     const { bytesRead } = await file.read(block, 0, block.length, at)
     if (bytesRead === 0) return
@@ -134,12 +134,12 @@ export async function* readLog(source: LogSource, options: LogOptions, clock: Cl
   try {
     const sizeBytes = await wholeLinesBytes(file)
     let at = options.tailLines === undefined ? 0 : await tailOffset(file, sizeBytes, options.tailLines)
-    // Who does not follow gets what there was: a busy container writes more meanwhile, and would never let the answer end.
-    const untilBytes = options.follow ? Number.POSITIVE_INFINITY : sizeBytes
     for (;;) {
       // Both are asked before reading: what was written until then is read after it.
       const mayGrow = options.follow && await source.isRunning()
       const fresh: FileHandle | undefined = options.follow ? await rotated(source.path, file) : undefined
+      // Who does not follow gets what there was: a busy container writes more meanwhile, and would never let the answer end.
+      const untilBytes = options.follow ? (await file.stat()).size : sizeBytes
       for await (const bytes of newBytes(file, at, untilBytes)) {
         at += bytes.length
         for (const line of splitter.split(bytes)) {
