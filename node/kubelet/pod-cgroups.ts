@@ -97,14 +97,17 @@ export class PodCgroups {
   }
 
   /**
-   * Holds a Pod whose sandbox runs to the limits that it states for itself. While its containers change theirs, it is
+   * Holds a Pod whose sandbox runs to the limits of the whole Pod. While its containers change theirs, it is
    * `atLeast` as wide as before: in version 1 no container may have more than its Pod. Rejects with limitsFailed.
    */
   async bound(pod: Pod, abilities: CgroupAbilities, how: 'exactly' | 'atLeast'): Promise<void> {
-    const group = specOf(pod).resources?.limits === undefined ? undefined : await this.groupOf(pod)
+    const wanted = podBounds(pod)
+    // A resize cannot remove a limit, so there is none to lift.
+    if (wanted.cpuQuota === Infinity && wanted.memoryBytes === Infinity) return
+    const group = await this.groupOf(pod)
     if (group === undefined) return
     try {
-      const [now, wanted] = [await readCgroupBounds(group, abilities), podBounds(pod)]
+      const now = await readCgroupBounds(group, abilities)
       const widest = {
         cpuQuota: Math.max(now.cpuQuota, wanted.cpuQuota),
         memoryBytes: Math.max(now.memoryBytes, wanted.memoryBytes),
@@ -115,6 +118,8 @@ export class PodCgroups {
         ? this.#boundSlice(group, sliceBounds(next))
         : setCgroupBounds(group, next, abilities))
     } catch (error) {
+      // A runtime may make no group for the Pod. The containers' own limits hold without one.
+      if (failureCode(error) === 'ENOENT' && specOf(pod).resources?.limits === undefined) return
       throw asLimitsFailed(error)
     }
   }

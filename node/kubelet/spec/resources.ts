@@ -1,5 +1,6 @@
 // Requests and limits of containers as the kernel's control groups take them, and the quality of service class that
 // follows from them (Kubernetes documentation, Pod Quality of Service Classes). Pure.
+import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
 import type { Container, Pod, PodSpec, ResourceRequirements, Volume } from '../../objects/generated/core-v1.ts'
 import { qualityOfService } from '../../objects/pods/quality.ts'
 import { amountsOf, specLimits } from '../../objects/pods/requests.ts'
@@ -57,13 +58,23 @@ export function withPodLimits(own: ResourceRequirements | undefined, ofPod: Reso
   return ofPod?.limits === undefined ? own ?? {} : { ...own, limits: { ...ofPod.limits, ...own?.limits } }
 }
 
-/** The bounds of the Pod's own control group: the limits that it states for itself, with the overhead of its runtime class. */
-export function podBounds(pod: Pod): CgroupBounds {
+/** The limit of a whole Pod: its own, or the total of its containers if each has one. Includes the Pod's overhead. */
+function podLimit(pod: Pod, name: string): number | undefined {
   const spec = specOf(pod)
-  const stated = amountsOf(spec.resources?.limits)
-  const limitOf = (name: string): number | undefined => ((stated.get(name) ?? 0) > 0 ? specLimits(spec).get(name) : undefined)
-  const millis = limitOf('cpu')
-  return { cpuQuota: millis === undefined ? Infinity : cpuQuota(millis), memoryBytes: limitOf('memory') ?? Infinity }
+  const hasLimit = ({ resources }: Pick<Container, 'resources'>): boolean =>
+    (amountsOf(resources?.limits).get(name) ?? 0) > 0
+  // Under Docker, neither the sandbox nor what an earlier run left in memory counts against a container's limit.
+  const isSummed = !hasDockerDefaults(pod) && [...spec.initContainers ?? [], ...spec.containers].every(hasLimit)
+  return hasLimit(spec) || isSummed ? specLimits(spec).get(name) : undefined
+}
+
+/** The bounds of the Pod's own control group. */
+export function podBounds(pod: Pod): CgroupBounds {
+  const millis = podLimit(pod, 'cpu')
+  return {
+    cpuQuota: millis === undefined ? Infinity : cpuQuota(millis),
+    memoryBytes: podLimit(pod, 'memory') ?? Infinity,
+  }
 }
 
 /**

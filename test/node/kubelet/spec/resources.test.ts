@@ -1,6 +1,7 @@
 // Control group settings and quality of service (Kubernetes documentation, Pod Quality of Service Classes).
 import { deepEqual, equal } from 'node:assert/strict'
 import { containerResources, memoryFolderBytes, oomScore, podBounds, qosClass } from '../../../../node/kubelet/spec/resources.ts'
+import { dockerDefaultsAnnotation } from '../../../../node/objects/docker/annotations.ts'
 import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / spec / resources', () => {
@@ -24,10 +25,25 @@ describe('kubelet / spec / resources', () => {
     equal(of({ limits: { cpu: '1', memory: '1Gi' }, requests: { cpu: '1000m', memory: '1024Mi' } }), 'Guaranteed')
     equal(of({ limits: { cpu: '1', memory: '1Gi' } }, {}), 'Burstable')
   })
-  it('bounds a Pod by its own limits and its overhead, and not by those of its containers', () => {
-    const containers = [named('a', { resources: { limits: { cpu: '100m', memory: '1Mi' } } })]
-    deepEqual(podBounds(makePod({ containers })), { cpuQuota: Infinity, memoryBytes: Infinity })
-    deepEqual(podBounds(makePod({ containers, resources: { limits: { cpu: '500m' } }, overhead: { cpu: '10m', memory: '1Mi' } })), { cpuQuota: 51_000, memoryBytes: Infinity })
+  describe('the bounds of a Pod', () => {
+    const limited = (name: string, limits: Record<string, string>) => named(name, { resources: { limits } })
+    const containers = [limited('a', { cpu: '100m', memory: '1M' }), limited('b', { cpu: '200m', memory: '2M' })]
+    const unbounded = { cpuQuota: Infinity, memoryBytes: Infinity }
+
+    it("are its own limits, or else the sum of its containers' limits, plus its overhead", () => {
+      deepEqual(podBounds(makePod({ containers })), { cpuQuota: 30_000, memoryBytes: 3e6 })
+      const own = { resources: { limits: { cpu: '500m' } }, overhead: { cpu: '10m', memory: '1M' } }
+      deepEqual(podBounds(makePod({ containers, ...own })), { cpuQuota: 51_000, memoryBytes: 4e6 })
+    })
+    it('leave room for a container with a higher limit or none', () => {
+      const initContainers = [limited('init', { cpu: '1' })]
+      deepEqual(podBounds(makePod({ containers, initContainers })), { cpuQuota: 100_000, memoryBytes: Infinity })
+      deepEqual(podBounds(makePod({ containers: [...containers, limited('c', { cpu: '0' })] })), unbounded)
+    })
+    it("are not summed with Docker's defaults", () => {
+      const metadata = { annotations: { [dockerDefaultsAnnotation]: 'true' } }
+      deepEqual(podBounds({ ...makePod({ containers }), metadata }), unbounded)
+    })
   })
   it('shares among containers the memory that only their Pod requests', () => {
     const pod = makePod({ containers: [named('a'), named('b')], resources: { requests: { memory: '512Mi' } } })
