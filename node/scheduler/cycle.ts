@@ -44,6 +44,10 @@ export function decide(pod: Pod, cluster: ClusterState, plugins: readonly Plugin
   const isSampled = cluster.nodes.length > comparedNodesMost && !prepared.some(({ verdict }) => verdict.hasFavourites === true)
   for (const node of isSampled ? shuffled(cluster.nodes, random) : cluster.nodes) {
     const rejection = reject(node)
+    if (rejection?.isFatal === true) {
+      const explanation = explainRefusal(pod, cluster.nodes.length, rejection.reasons.join(', '))
+      return { kind: 'unschedulable', ...explanation, preemptible: [] }
+    }
     if (rejection === undefined) feasible.push(node)
     else rejected.push({ node, rejection })
     if (isSampled && feasible.length === comparedNodesMost) break

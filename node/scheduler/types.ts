@@ -49,6 +49,8 @@ export interface Rejection {
   readonly reasons: readonly string[]
   /** Whether taking Pods off the node could help. */
   readonly preemptionHelps: boolean
+  /** The node has revealed a mistake in the Pod, which therefore goes to no other node either. */
+  readonly isFatal?: boolean
 }
 
 /** Looks at all nodes together, then answers for single ones of them. */

@@ -29,7 +29,9 @@ export interface Inventory {
 }
 
 /** The devices of each claim, in the order of the claims; or why the Node has none for them. */
-export type Outcome = { readonly choices: readonly (readonly Choice[])[] } | { readonly reason: string }
+export type Outcome =
+  | { readonly choices: readonly (readonly Choice[])[] }
+  | { readonly reason: string; readonly isSelectorError?: true }
 
 const timedOut = { reason: 'timed out trying to allocate devices' }
 
@@ -79,9 +81,11 @@ export function allocate(claims: readonly ResourceClaim[], node: Node, inventory
   const choices = search.run()
   if (choices !== undefined) return { choices: claims.map((_, at) => choices.filter(({ claim }) => claim === at)) }
   if (effort.isOver) return timedOut
+  const selectorError = search.problem ?? firstProblem(demands)
+  if (selectorError !== undefined) return { reason: selectorError, isSelectorError: true }
   const unclear = pools.find(({ problem }) => problem !== undefined)
   const hint = unclear === undefined ? '' : ` (resource pool ${unclear.id} ${unclear.problem})`
-  return { reason: search.problem ?? firstProblem(demands) ?? `cannot allocate all claims${hint}` }
+  return { reason: `cannot allocate all claims${hint}` }
 }
 
 const firstProblem = (demands: readonly Demand[]): string | undefined =>

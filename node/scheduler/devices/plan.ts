@@ -5,9 +5,10 @@ import { isOwnedBy, isReservedFor, notOwned, referenceOf, resultsOf } from '../.
 import { alternativesMost, consumersMost } from '../../objects/devices/limits.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { AllocationResult, ResourceClaim } from '../../objects/generated/resource-v1.ts'
+import { isGuestNode } from '../../objects/guest-nodes.ts'
 import { meetsNodeSelector } from '../../objects/pods/node-match.ts'
 import { amountsOf, podRequests } from '../../objects/pods/requests.ts'
-import { reject, type Verdict } from '../types.ts'
+import { reject, type Rejection, type Verdict } from '../types.ts'
 import { allocate, allocationOf, type Inventory, type Outcome } from './allocator.ts'
 import { alternativesOf, requestsOf } from './candidates.ts'
 import { Effort } from './effort.ts'
@@ -124,11 +125,8 @@ export class DevicePlan {
         : {
             filter:
               () =>
-              ({ node }) => {
-                const reason = this.#reasonAgainst(node)
-                // Pods are not ended for their devices, as in Kubernetes.
-                return reason === undefined ? undefined : reject(reason, false)
-              },
+              ({ node }) =>
+                this.#rejectionOf(node),
             score:
               () =>
               ({ node }) =>
@@ -154,7 +152,8 @@ export class DevicePlan {
     return [...this.#claims.filter(isAllocated).map((claim) => ({ claim, allocation: undefined })), ...fresh]
   }
 
-  #reasonAgainst(node: Node): string | undefined {
+  /** Pods are not preempted for their devices, as in Kubernetes. */
+  #rejectionOf(node: Node): Rejection | undefined {
     const unavailable = this.#claims.filter((claim) => {
       const selector = claim.status?.allocation?.nodeSelector
       return (
@@ -163,9 +162,12 @@ export class DevicePlan {
       )
     })
     for (const claim of unavailable) this.obstacles.add(claim)
-    if (unavailable.length > 0) return 'resourceclaim not available on the node'
+    if (unavailable.length > 0) return reject('resourceclaim not available on the node', false)
     const { outcome } = this.#find(node)
-    return 'reason' in outcome ? outcome.reason : undefined
+    if ('choices' in outcome) return undefined
+    // The devices of a guest must not keep Pods from other nodes.
+    const isFatal = outcome.isSelectorError === true && !isGuestNode(node)
+    return { ...reject(outcome.reason, false), isFatal }
   }
 
   #score(node: Node): number {

@@ -6,6 +6,7 @@ import type { ApiRequest } from '../../../../node/client/types.ts'
 import { claimFinalizer } from '../../../../node/objects/devices/claims.ts'
 import type { Container, Node } from '../../../../node/objects/generated/core-v1.ts'
 import type { ResourceClaim } from '../../../../node/objects/generated/resource-v1.ts'
+import { guestLabel } from '../../../../node/objects/guest-nodes.ts'
 import { deviceBindingMostMs } from '../../../../node/scheduler/devices/limits.ts'
 import {
   devicesPath,
@@ -56,14 +57,16 @@ describe('scheduler / devices / binder', () => {
     ])
   })
 
-  it('rules out only the node on whose device a selector fails', async () => {
+  it('keeps a Pod pending if its selector fails on any node but a guest', async () => {
     plane.addClassAndTemplate()
     plane.addSlice(makeSlice('a', gpus(1)))
+    plane.addSlice(makeSlice('b', [{ name: 'gpu-0', attributes: { fast: { bool: true } } }]))
     const selectors = selecting(`device.attributes["${gpuDriver}"].fast`)
     plane.api.put(claimsPath, makeDeviceClaim('c', [request('gpu', { selectors })]))
     plane.addPod('p', sharedClaim('c'))
     await plane.waits('p', 'CEL runtime error')
-    plane.addSlice(makeSlice('b', [{ name: 'gpu-0', attributes: { fast: { bool: true } } }]))
+    const labels = { [guestLabel]: 'true' }
+    plane.api.change('/api/v1/nodes/a', (node: Node) => ({ ...node, metadata: { ...node.metadata, labels } }))
     equal(await plane.bound('p'), 'b')
   })
 
