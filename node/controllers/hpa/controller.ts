@@ -56,7 +56,9 @@ class HpaController implements Controller {
     // Its own status must not hurry it: the pace is that of the measures.
     return this.#hpas.onChange(({ kind, object, previous }) => {
       if (kind === 'updated' && previous !== undefined && previous !== object && sameJson(object.spec, previous.spec)) return
-      sink.add(keyOf(object))
+      // A new one waits for one period, as in Kubernetes: its target is often created just after it.
+      if (kind === 'added') sink.addAfter(keyOf(object), syncEveryMs)
+      else sink.add(keyOf(object))
     })
   }
 

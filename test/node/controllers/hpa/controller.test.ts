@@ -203,17 +203,17 @@ describe('controllers / hpa / controller', () => {
     equal(conditions()[1], 'ScalingActive=True ValidMetricFound')
   })
 
-  it('is not hurried by its own status, and is by a new wish', async () => {
+  it('starts after one period, and is hurried not by its own status but by a new wish', async () => {
     const keys: string[] = []
-    const end = controller.watch({ add: (key) => void keys.push(key), addAfter: () => undefined })
+    const end = controller.watch({ add: (key) => void keys.push(key), addAfter: (key, ms) => void keys.push(`${key} in ${ms}`) })
     add()
     await settle(12)
     api.change(`${hpaPath}/web`, (old: HorizontalPodAutoscaler) => ({ ...old, status: { desiredReplicas: 1 } }))
     await settle(12)
-    deepEqual(keys, ['default/web'])
+    deepEqual(keys, ['default/web in 5000'])
     api.change(`${hpaPath}/web`, (old: HorizontalPodAutoscaler) => ({ ...old, spec: { ...old.spec, maxReplicas: 9 } }))
     await settle(12)
-    deepEqual(keys, ['default/web', 'default/web'])
+    deepEqual(keys, ['default/web in 5000', 'default/web'])
     end()
   })
 })
