@@ -165,7 +165,9 @@ export class ApiServer implements Startable {
     const connections = new Connections(room, deps.clock, deps.metrics)
     const { mainWaitedMs = () => 0 } = deps
     const areProcessorsShort = shortageOf(deps.clock, mainWaitedMs, shortageShare)
-    const front = new Front({ handler, pace: new WatchPace(deps.clock, areProcessorsShort), flows: new FlowControl(rest, deps.clock), room, connections, tokens: this.tokens, ...team, storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
+    const flows = new FlowControl(rest, deps.clock)
+    deps.metrics.lookUp(() => [flows.nominalSeats()])
+    const front = new Front({ handler, pace: new WatchPace(deps.clock, areProcessorsShort), flows, room, connections, tokens: this.tokens, ...team, storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
     this.#upgrades = new Upgrades({ front, handler, aggregation, rest, renderer, kubelets: deps.kubelets, logger: this.#logger })
     const pace = new InformerPace(deps.clock, shortageOf(deps.clock, mainWaitedMs, informerShortageShare))
     this.#inProcess = { handler, pace, auditing, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }

@@ -301,3 +301,12 @@ function drainOf(target: Writable): Promise<boolean> {
     target.on('close', closed)
   })
 }
+
+/** The exchange, with the headers of its answer passed through `change`. */
+export function withHeaders(exchange: Exchange, change: (headers: Headers, code: number) => Headers): Exchange {
+  return {
+    ...exchange,
+    respond: (code, headers, parts) => exchange.respond(code, change(headers, code), parts),
+    begin: (code, headers) => exchange.begin(code, change(headers, code)),
+  }
+}

@@ -46,3 +46,9 @@ export const unavailableServices = gauge('aggregator_unavailable_apiservice', '1
 export const clientRequests = counter('rest_client_requests_total', "Requests of the daemon's own parts to the API, by method and answer. They stay within the process.", ['method', 'code', 'host'])
 
 export const clientSeconds = histogram('rest_client_request_duration_seconds', 'Time that the API took to answer requests of the daemon\'s own parts.', [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60], ['verb', 'host'])
+
+export const nominalSeats = gauge(
+  'apiserver_flowcontrol_nominal_limit_seats',
+  'Requests that a limited priority level may run at once.',
+  ['priority_level'],
+)

@@ -2,15 +2,19 @@
 // Without flow schemas nobody waits. The limits that protect the machine itself (http/front.ts) are kept beside them.
 // Source: Kubernetes documentation, "API Priority and Fairness". Queues are one a flow and not drawn by shuffle sharding: the same bounds hold.
 import type { Clock } from '../../base/clock.ts'
+import type { Family } from '../../base/exposition.ts'
+import { lookedUp } from '../../base/metrics.ts'
 import { mastersGroup } from '../../identity/users.ts'
 import type { User } from '../../identity/users.ts'
 import { numberIn, objectIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { type Exchange, withHeaders } from '../exchange.ts'
 import { flowWaitMs, maxReadsInFlight, maxWritesInFlight, referenceShares } from '../limits.ts'
+import { nominalSeats } from '../metrics.ts'
 import type { RequestInfo } from '../request-info.ts'
 import { allObjects, findObject } from '../rest.ts'
 import type { Rest } from '../rest.ts'
-import { flowOf } from './matching.ts'
+import { flowOf, schemaOf } from './matching.ts'
 import type { Flow } from './matching.ts'
 import { RetryAfter } from './retry-after.ts'
 
@@ -39,8 +43,7 @@ export class FlowControl {
 
   /** Lets a request in at its turn, and answers what to call at its end; undefined for one that no level limits. Throws TooManyRequests. */
   enter(user: User, info: RequestInfo): Release | Promise<Release> | undefined {
-    // Nobody locks administrators out of what would let them in again.
-    const schemas = user.groups.includes(mastersGroup) ? [] : [...allObjects(this.#rest, group, 'flowschemas')]
+    const schemas = this.#schemasFor(user)
     const flow = schemas.length === 0 ? undefined : flowOf(schemas, user, info)
     const found = flow === undefined ? undefined : findObject(this.#rest, group, 'prioritylevelconfigurations', '', flow.level)
     const limited = objectIn(found, 'spec', 'limited')
@@ -58,6 +61,34 @@ export class FlowControl {
     if (waiting.length >= hand * length || all >= queues * length) throw level.retries.refusal(all)
     level.waiting.set(flow.key, waiting)
     return this.#wait(flow, level, waiting)
+  }
+
+  /** The exchange, whose answer names the schema and the priority level of the request, if it has any. */
+  classified(exchange: Exchange, user: User, info: RequestInfo): Exchange {
+    const schema = schemaOf(this.#schemasFor(user), user, info)
+    if (schema === undefined) return exchange
+    const levelName = stringIn(schema, 'spec', 'priorityLevelConfiguration', 'name')
+    const level = findObject(this.#rest, group, 'prioritylevelconfigurations', '', levelName)
+    return withHeaders(exchange, (headers) => ({
+      ...headers,
+      'x-kubernetes-pf-flowschema-uid': stringIn(schema, 'metadata', 'uid'),
+      'x-kubernetes-pf-prioritylevel-uid': stringIn(level, 'metadata', 'uid'),
+    }))
+  }
+
+  /** The seats of each limited level, as a metric. */
+  nominalSeats(): Family {
+    const levels = [...allObjects(this.#rest, group, 'prioritylevelconfigurations')]
+    const limited = levels.filter((level) => stringIn(level, 'spec', 'type') === 'Limited')
+    return lookedUp(nominalSeats, limited.map((level) => [
+      { priority_level: stringIn(level, 'metadata', 'name') },
+      this.#seats(objectIn(level, 'spec', 'limited')),
+    ]))
+  }
+
+  #schemasFor(user: User): readonly JsonObject[] {
+    // Nobody locks administrators out of what would let them in again.
+    return user.groups.includes(mastersGroup) ? [] : [...allObjects(this.#rest, group, 'flowschemas')]
   }
 
   /** The level's part of all requests, as large as it would be beside the reference's own levels. */

@@ -35,16 +35,27 @@ function isAsked(rule: JsonObject, info: RequestInfo): boolean {
     && (info.namespace === '' ? isTrue(one, 'clusterScope') : names(one, 'namespaces', info.namespace)))
 }
 
+const precedenceOf = (schema: JsonObject): number => numberIn(schema, 'spec', 'matchingPrecedence') ?? 0
+const nameOf = (schema: JsonObject): string => stringIn(schema, 'metadata', 'name')
+const isCatchAll = (schema: JsonObject): boolean => nameOf(schema) === 'catch-all'
+
+/** Names break ties, except that the default schema hides no other. */
+function byPrecedence(left: JsonObject, right: JsonObject): number {
+  return precedenceOf(left) - precedenceOf(right)
+    || Number(isCatchAll(left)) - Number(isCatchAll(right))
+    || (nameOf(left) < nameOf(right) ? -1 : 1)
+}
+
+/** The schema of a request; undefined when none of them is for it. */
+export function schemaOf(schemas: readonly JsonObject[], user: User, info: RequestInfo): JsonObject | undefined {
+  const matches = (rule: JsonObject): boolean =>
+    objectsIn(rule, 'subjects').some((subject) => isSubject(subject, user)) && isAsked(rule, info)
+  return schemas.filter((schema) => objectsIn(schema, 'spec', 'rules').some(matches)).sort(byPrecedence)[0]
+}
+
 /** The flow of a request, by the schemas as they are stored; undefined when none of them is for it. */
 export function flowOf(schemas: readonly JsonObject[], user: User, info: RequestInfo): Flow | undefined {
-  const order = (schema: JsonObject): readonly [number, string] => [numberIn(schema, 'spec', 'matchingPrecedence') ?? 0, stringIn(schema, 'metadata', 'name')]
-  const found = schemas
-    .filter((schema) => objectsIn(schema, 'spec', 'rules').some((rule) => objectsIn(rule, 'subjects').some((subject) => isSubject(subject, user)) && isAsked(rule, info)))
-    .reduce<JsonObject | undefined>((first, schema) => {
-      if (first === undefined) return schema
-      const [[a, nameA], [b, nameB]] = [order(first), order(schema)]
-      return b < a || (b === a && nameB < nameA) ? schema : first
-    }, undefined)
+  const found = schemaOf(schemas, user, info)
   if (found === undefined) return undefined
   const by = stringIn(found, 'spec', 'distinguisherMethod', 'type')
   const distinguished = by === 'ByUser' ? user.name : by === 'ByNamespace' && info.kind === 'resource' ? info.namespace : ''

@@ -1,6 +1,6 @@
 // Tells clients of a kind that Kubernetes has deprecated so, with every answer: lists, watches and refusals too.
 import { resourceByName } from '../../resources/registry.ts'
-import type { Exchange, Headers } from '../exchange.ts'
+import { type Exchange, type Headers, withHeaders } from '../exchange.ts'
 import { warningHeaders } from './warnings.ts'
 import type { RequestInfo } from '../request-info.ts'
 
@@ -13,9 +13,5 @@ export function withDeprecation(exchange: Exchange, info: RequestInfo): Exchange
     ...headers,
     warning: [warningHeaders([text]), headers['warning'] ?? []].flat(),
   })
-  return {
-    ...exchange,
-    respond: (code, headers, parts) => exchange.respond(code, warned(headers), parts),
-    begin: (code, headers) => exchange.begin(code, warned(headers)),
-  }
+  return withHeaders(exchange, warned)
 }

@@ -173,7 +173,8 @@ export class Front {
     return { real, user: other?.user ?? real }
   }
 
-  async #guarded(exchange: Exchange, served: Served): Promise<number> {
+  async #guarded(sent: Exchange, served: Served): Promise<number> {
+    let exchange = sent
     const { path, info, trail } = served
     let release: (() => void) | undefined
     try {
@@ -181,6 +182,7 @@ export class Front {
       if (isDashboard(path)) return await this.#dashboard.serve(withBodyInTime(exchange, this.#deps.clock), path)
       const { real, user } = await this.#users(exchange, served)
       refuseProxied(exchange.headers, info)
+      if (!isLongRunning(info)) exchange = this.#deps.flows.classified(exchange, user, info)
       if (isLongRunning(info)) release = this.#deps.openStreams.guard(real, (why) => this.#refuse(exchange, unauthorized(why), path))
       return await (trail === undefined ? this.#serveInTime(exchange, served, user) : trail.during(() => this.#serveInTime(exchange, served, user)))
     } catch (error) {

@@ -1,7 +1,7 @@
 // Tells clients of a peer without a quorum how old its answer is: kubectl by a warning, programs by a header.
 import { noQuorumHeader } from '../../objects/no-quorum.ts'
 import { shortDuration } from '../../objects/times.ts'
-import type { Exchange, Headers } from '../exchange.ts'
+import { type Exchange, type Headers, withHeaders } from '../exchange.ts'
 import type { Storage } from '../storage.ts'
 import { warningHeaders } from './warnings.ts'
 
@@ -17,14 +17,10 @@ function warningText(ageMs: number): string {
 export function withQuorumWarning(exchange: Exchange, storage: Pick<Storage, 'ageWithoutQuorumMs'>): Exchange {
   const ageMs = exchange.method === 'GET' ? storage.ageWithoutQuorumMs() : undefined
   if (ageMs === undefined) return exchange
-  const warned = (code: number, headers: Headers): Headers => {
+  const warned = (headers: Headers, code: number): Headers => {
     if (code === 401 || code === 403) return headers
     const warning = [warningHeaders([warningText(ageMs)]), headers['warning'] ?? []].flat()
     return { ...headers, warning, [noQuorumHeader]: String(Math.round(ageMs)) }
   }
-  return {
-    ...exchange,
-    respond: (code, headers, parts) => exchange.respond(code, warned(code, headers), parts),
-    begin: (code, headers) => exchange.begin(code, warned(code, headers)),
-  }
+  return withHeaders(exchange, warned)
 }

@@ -4,6 +4,7 @@ import { FlowControl } from '../../../../node/apiserver/flow/flow-control.ts'
 import { flowOf } from '../../../../node/apiserver/flow/matching.ts'
 import { requestInfo } from '../../../../node/apiserver/request-info.ts'
 import type { RequestInfo } from '../../../../node/apiserver/request-info.ts'
+import { catchAllSchema, exemptLevel } from '../../../../node/controllers/flow-schema/defaults.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -48,12 +49,30 @@ describe('apiserver / flow / flow control', () => {
     match(await fixture.kubectl.ok(['get', 'prioritylevelconfigurations']), /none +Limited +0 +<none> +<none> +<none>/)
   })
 
+  it("names a request's schema and level in the answer, also in a refusal", async () => {
+    const apiVersion = 'flowcontrol.apiserver.k8s.io/v1'
+    const create = (object: object): Promise<string> =>
+      fixture.kubectl.ok(['create', '-f', '-', '-o', 'jsonpath={.metadata.uid}'], JSON.stringify(object))
+    const ask = async (name: string): Promise<readonly unknown[]> => {
+      const { status, headers } = await fixture.http('GET', '/api/v1/nodes', { as: await fixture.user(name, ['ops']) })
+      return [status, headers['x-kubernetes-pf-flowschema-uid'], headers['x-kubernetes-pf-prioritylevel-uid']]
+    }
+    await fixture.kubectl.ok(['create', 'clusterrolebinding', 'ops', '--clusterrole=cluster-admin', '--group=ops'])
+    const exempt = await create({ apiVersion, kind: 'PriorityLevelConfiguration', ...exemptLevel })
+    const catchAll = await create({ apiVersion, kind: 'FlowSchema', ...catchAllSchema })
+    const closed = await create(level('closed', { nominalConcurrencyShares: 0, limitResponse: { type: 'Reject' } }))
+    const last = await create(schema('last', 'closed', [user('eve')], { matchingPrecedence: 10_000 }))
+    deepEqual(await ask('eve'), [429, last, closed])
+    deepEqual(await ask('bob'), [200, catchAll, exempt])
+  })
+
   it('flows take turns at a full level; who waits too long, or finds no room, is refused', async () => {
     // Of 600 requests one.
     const one = { nominalConcurrencyShares: 1, limitResponse: { type: 'Queue', queuing: { queues: 2, handSize: 1, queueLengthLimit: 2 } } }
     await fixture.kubectl.ok(['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [level('narrow', one), level('wide', { nominalConcurrencyShares: 100_000, limitResponse: { type: 'Reject' } }), schema('dev', 'narrow', [{ kind: 'Group', group: { name: 'dev' } }])] }))
     const clock = new ManualClock()
     const flows = new FlowControl(restOver(fixture.server.storage, clock), clock)
+    equal(flows.nominalSeats().samples.find(({ labels }) => labels['priority_level'] === 'narrow')?.value, 1)
     const order: string[] = []
     const enter = async (who: typeof jane, name: string): Promise<() => void> => {
       const leave = await flows.enter(who, pods)
