@@ -2,12 +2,13 @@
 // same. Pure. Policies add up; a Pod that none selects takes and sends anything. Each peer looks at both directions of its own Pods only.
 // Source: Kubernetes documentation, "Network Policies"; API reference, NetworkPolicy v1.
 import { isolated, type NamedObject } from '../../base/exceptions.ts'
-import { plainAddress, plainNetwork } from '../../objects/address-ranges.ts'
+import { addressNumber, addressRange, contains, plainAddress, plainNetwork } from '../../objects/address-ranges.ts'
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../objects/generated/networking-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { selects } from '../../objects/pods/label-match.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
+import { familyOf } from '../../objects/services/ip-families.ts'
 import { type PortRange, rangesOf } from '../../objects/services/policy-ports.ts'
 
 export type { PortRange }
@@ -112,7 +113,32 @@ function allowances(policy: NetworkPolicy, direction: Direction, one: Placed, ch
     // Whose port a name means: that of the Pod that is connected to.
     if (direction === 'in') return withPorts([...everybody, ...others.peers], rangesOf(ports, [one.pod]))
     const toAll = rangesOf(ports, [])
-    return [...withPorts(everybody, toAll), ...(ports.some(({ port }) => typeof port === 'string') ? others.byPorts(ports) : withPorts(others.peers, toAll))]
+    const named = ports.filter(isNamedPort)
+    if (named.length === 0) return withPorts([...everybody, ...others.peers], toAll)
+    const toPodsInNetworks = everybody.flatMap((network) => within(network, choices.of([everyPod], '').byPorts(named)))
+    return [...withPorts(everybody, toAll), ...others.byPorts(ports), ...toPodsInNetworks]
+  })
+}
+
+/** Selects all Pods of the cluster. */
+export const everyPod: NetworkPolicyPeer = { namespaceSelector: {} }
+
+/** Whether the port's number depends on the Pod that is connected to. */
+export const isNamedPort = ({ port }: NetworkPolicyPort): boolean => typeof port === 'string'
+
+/** Allowances for the addresses of Pods, narrowed to those in the network, if it is one. */
+function within(network: Peers, allowed: readonly Allowance[]): readonly Allowance[] {
+  if (network.kind !== 'network') return allowed
+  const included = addressRange(network.cidr)
+  const excluded = network.except.flatMap((cidr) => addressRange(cidr) ?? [])
+  const isInside = (address: string): boolean => {
+    const number = addressNumber(address)
+    if (number === undefined || included === undefined || familyOf(address) !== familyOf(network.cidr)) return false
+    return contains([included], number) && !contains(excluded, number)
+  }
+  return allowed.flatMap(({ peers, ports }) => {
+    const addresses = peers.kind === 'addresses' ? peers.addresses.filter(isInside) : []
+    return addresses.length === 0 ? [] : [{ peers: { kind: 'addresses', addresses }, ports }]
   })
 }
 

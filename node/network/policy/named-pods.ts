@@ -2,13 +2,17 @@
 // own Pods. Pure.
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { LabelSelector } from '../../objects/generated/meta-v1.ts'
-import type { NetworkPolicy, NetworkPolicyPeer } from '../../objects/generated/networking-v1.ts'
+import type {
+  NetworkPolicy,
+  NetworkPolicyEgressRule,
+  NetworkPolicyPeer,
+} from '../../objects/generated/networking-v1.ts'
 import { selects } from '../../objects/pods/label-match.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { formatLabelSelector, parseLabelSelector, selectorOf } from '../../objects/selector.ts'
 import { namespacesWatchedApart } from '../limits.ts'
 import type { Narrowing } from '../selection.ts'
-import { failingClosed, isSelected } from './model.ts'
+import { everyPod, failingClosed, isNamedPort, isSelected } from './model.ts'
 
 /** Watches that take in every Pod which `isolations` may choose for the `own` Pods. */
 export function namedPods(
@@ -26,9 +30,15 @@ export function namedPods(
   return holding.flatMap((policy) => failingClosed(policy, () => namedBy(policy), []))
 }
 
+/** A named port of any destination, or of a network, may be that of any Pod. */
+function destinationsOf({ to = [], ports = [] }: NetworkPolicyEgressRule): readonly NetworkPolicyPeer[] {
+  const isByAddress = to.length === 0 || to.some(({ ipBlock }) => ipBlock !== undefined)
+  return isByAddress && ports.some(isNamedPort) ? [everyPod] : to
+}
+
 function peersOf({ spec }: NetworkPolicy): readonly NetworkPolicyPeer[] {
   const from = spec?.policyTypes?.includes('Ingress') === true ? spec.ingress?.flatMap((rule) => rule.from ?? []) : []
-  const to = spec?.policyTypes?.includes('Egress') === true ? spec.egress?.flatMap((rule) => rule.to ?? []) : []
+  const to = spec?.policyTypes?.includes('Egress') === true ? spec.egress?.flatMap(destinationsOf) : []
   return [...(from ?? []), ...(to ?? [])].filter(({ ipBlock }) => ipBlock === undefined)
 }
 

@@ -3,7 +3,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { type Allowance, concernsPolicies, isolations, type Isolation } from '../../../../node/network/policy/model.ts'
 import type { Namespace, Pod } from '../../../../node/objects/generated/core-v1.ts'
-import type { NetworkPolicySpec } from '../../../../node/objects/generated/networking-v1.ts'
+import type { NetworkPolicyPeer, NetworkPolicySpec } from '../../../../node/objects/generated/networking-v1.ts'
 
 const pod = (name: string, address: string, fields: { readonly namespace?: string; readonly node?: string; readonly app?: string; readonly port?: number } = {}): Pod => ({
   metadata: { name, namespace: fields.namespace ?? 'shop', uid: name, labels: { app: fields.app ?? name } },
@@ -46,6 +46,15 @@ describe('network / policy / model', () => {
     deepEqual(allowed({ podSelector: db, policyTypes: ['Egress'], egress: [{ to: [{ podSelector: { matchLabels: { app: 'web' } } }], ports: [{ port: 'http' }] }] }),
       [{ peers: from('10.0.1.2'), ports: tcp(80) }, { peers: from('10.0.2.2'), ports: tcp(8080) }])
     deepEqual(allowed({ podSelector: db, policyTypes: ['Ingress'], ingress: [{ ports: [{ port: 'nobody' }] }] }), [])
+  })
+
+  it('a named port without a destination, or with a network, is that of each Pod there', () => {
+    const allowedTo = (...to: readonly NetworkPolicyPeer[]): readonly Allowance[] =>
+      allowed({ podSelector: db, policyTypes: ['Egress'], egress: [{ to, ports: [{ port: 'http' }] }] })
+    const far = { peers: from('10.0.2.2'), ports: tcp(8080) }
+    deepEqual(allowedTo(), [{ peers: from('10.0.1.2', '10.0.1.3', '10.0.2.3'), ports: tcp(80) }, far])
+    deepEqual(allowedTo({ ipBlock: { cidr: '10.0.2.0/24', except: ['10.0.2.3/32'] } }), [far])
+    deepEqual(allowedTo({ ipBlock: { cidr: '::/0' } }), [])
   })
 
   it('the same rule in two namespaces chooses the Pods of each; one that names namespaces is looked at once', () => {

@@ -73,6 +73,17 @@ describe('network / policy / named Pods', () => {
     ])
   })
 
+  it('are all for a named egress port, unless selectors say whose it is', () => {
+    const watchesFor = (...to: readonly NetworkPolicyPeer[]): readonly string[] =>
+      watches({
+        metadata: { name: 'p', namespace: 'n0' },
+        spec: { podSelector: {}, policyTypes: ['Egress'], egress: [{ to, ports: [{ port: 'http' }] }] },
+      })
+    deepEqual(watchesFor(), ['* *'])
+    deepEqual(watchesFor({ ipBlock: { cidr: '10.244.0.0/16' } }), ['* *'])
+    deepEqual(watchesFor({ podSelector: only('b') }), ['n0 app=b'])
+  })
+
   it('a selector that cannot be written as text is left to the model', () => {
     deepEqual(watches(policy('n0', {}, [{ podSelector: { matchLabels: { 'a b': 'c' } } }])), ['n0 *'])
   })
