@@ -2,6 +2,7 @@
 // before the first Pod comes. Its name is Shoal's own: `cni0` belongs to whoever made it, and another Kubernetes on the
 // machine has one. Shoal's was called that once; one with Pods on it takes the new name and keeps them.
 import { required } from '../../../protocol/base/assert.ts'
+import { serviceNetworkIpv6 } from '../../objects/services/service-ranges.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { ip } from '../iproute.ts'
 import { countRoutes } from '../kernel/routes.ts'
@@ -39,6 +40,15 @@ export async function makeBridge(podCidr: string, mtu: number, earlier: EarlierB
   await ip('link', 'set', bridgeName, 'up')
   if (countRoutes(bridgeName) === 0)
     await ip('route', 'prepend', podCidr, 'dev', bridgeName, 'proto', 'kernel', 'src', gatewayOf(podCidr))
+}
+
+/**
+ * Lets a machine without an IPv6 default route connect to IPv6 Services: the kernel needs some route to an address
+ * before the proxy's rules see the packet.
+ */
+export async function routeIpv6Services(): Promise<void> {
+  const routes = await ip('-6', 'route', 'show', 'match', serviceNetworkIpv6, 'type', 'unicast')
+  if (routes.trim() === '') await ip('-6', 'route', 'replace', serviceNetworkIpv6, 'dev', bridgeName)
 }
 
 /**

@@ -10,7 +10,7 @@ import type { Family } from '../../objects/services/ip-families.ts'
 import { countRoutes } from '../kernel/routes.ts'
 import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
 import type { OutsideInterface, OverlayBackend, OverlayNode } from './backend.ts'
-import { makeBridge } from './bridge.ts'
+import { makeBridge, routeIpv6Services } from './bridge.ts'
 import { bridgeName, type CniDirectories, configureCni, preferAddress, toldBefore } from './cni.ts'
 import { forward } from './forwarding.ts'
 import { interfaceWith, outsideInterface } from './outside.ts'
@@ -125,6 +125,12 @@ export class Overlay {
     const outside = await outsideInterface(this.#options.outsideAddress?.() ?? address)
     const { mtu } = await this.#deps.backend.setUp({ name: nodeName, address, podCidr, outside, families })
     await makeBridge(podCidr, mtu, toldBefore(cniDirectory))
+    if (families.includes('IPv6')) {
+      // Pods do not need this route, so they start without it.
+      await routeIpv6Services().catch((error: unknown) => {
+        this.#deps.logger.warn('this machine has no route to IPv6 Services', { error })
+      })
+    }
     forward(families, [bridgeName, outside.name])
     configureCni(this.#options, podRanges(podCidr, families), mtu)
     this.#outside = outside

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
+import { skipBecause } from '../../../runner/skip.ts'
 
 const zone = join(import.meta.dirname, '../../../../node')
 
@@ -30,8 +31,8 @@ const until = async (check) => { while (!check()) await new Promise((resolve) =>
 const real = systemClock()
 const clock = { ...real, after: (ms, run) => real.after(Math.min(ms, 50), run) }
 const outsides = []
-const begin = async () => {
-  new Overlay({ nodes, backend: new VxlanBackend(), clock, logger, ready: ({ name }) => outsides.push(name) }, { nodeName: 'm1', address: '192.0.2.1', cniDirectory: directory + '/cni', ipamDirectory: directory + '/ipam' }).start(['IPv4'])
+const begin = async (families = ['IPv4']) => {
+  new Overlay({ nodes, backend: new VxlanBackend(), clock, logger, ready: ({ name }) => outsides.push(name) }, { nodeName: 'm1', address: '192.0.2.1', cniDirectory: directory + '/cni', ipamDirectory: directory + '/ipam' }).start(families)
   await until(() => outsides.length > 0)
 }
 const links = () => [...ip('-o', 'link').matchAll(/^\\d+: ([^:@]+)/gm)].map((found) => found[1]).sort()
@@ -90,6 +91,16 @@ describe('network / overlay', () => {
       answer({ forStatus, errors })
     `)
     deepEqual(after, { forStatus: 0, errors: [] })
+  })
+
+  it('adds a route to IPv6 Services unless the machine has one', function () {
+    if (!isIpv6On()) skipBecause(this, 'this machine has no IPv6')
+    const lookUp = `
+      await begin(['IPv4', 'IPv6'])
+      answer(JSON.parse(ip('-json', 'route', 'get', 'fd00:10:96::7'))[0].dev)
+    `
+    equal(onMachine(lookUp), 'shoal0')
+    equal(onMachine(`ip('-6', 'route', 'add', 'default', 'dev', 'lan')${lookUp}`), 'lan')
   })
 
   it('restores routes and a bridge that another program has removed', () => {
