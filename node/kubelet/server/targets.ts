@@ -1,6 +1,7 @@
 // Finds what a request to the kubelet's server names: the container of a Pod with its log, or the runtime's address for a
 // stream. Refusals carry the text that kubectl shows.
 import { join } from 'node:path'
+import type { Clock } from '../../base/clock.ts'
 import type { ContainerStatus, Pod } from '../../objects/generated/core-v1.ts'
 import { isRuntimeNotFound, kubeletRefused, runtimeError } from '../errors.ts'
 import type { LogSource } from '../logs/reader.ts'
@@ -9,7 +10,11 @@ import { containersOf, identityOf } from '../view.ts'
 import type { Runtime, RuntimeContainer } from '../runtime/types.ts'
 import type { KubeletRequest } from './requests.ts'
 
+/** How often a followed log asks the runtime about its container. The log ends up to this long after the container. */
+const runningCheckMs = 1_000
+
 export interface TargetDeps {
+  readonly clock: Pick<Clock, 'bootMs'>
   readonly runtime: Runtime
   readonly pods: () => readonly Pod[]
   readonly logFolder: (pod: Pod) => string
@@ -44,7 +49,7 @@ export class Targets {
     }
     return {
       path: join(this.#deps.logFolder(pod), containerLogPath(container.name, container.attempt)),
-      isRunning: () => this.#isRunning(container.id),
+      isRunning: this.#runningCheck(container.id),
     }
   }
 
@@ -101,6 +106,18 @@ export class Targets {
     const ready = sandboxes.find((each) => each.ready)
     if (ready === undefined) throw kubeletRefused.make({ httpStatus: 500, reason: `the sandbox of pod "${podName}" does not run` })
     return ready.id
+  }
+
+  /** Caches the answer, because a follower asks each time it polls the file. */
+  #runningCheck(id: string): LogSource['isRunning'] {
+    const { clock } = this.#deps
+    let validUntilMs = Number.NEGATIVE_INFINITY
+    return async () => {
+      if (clock.bootMs() < validUntilMs) return true
+      const isRunning = await this.#isRunning(id)
+      if (isRunning) validUntilMs = clock.bootMs() + runningCheckMs
+      return isRunning
+    }
   }
 
   async #isRunning(id: string): Promise<boolean> {

@@ -10,13 +10,15 @@ import { ended, makeContainer, makePod } from '../../../support/kubelet/pod-fixt
 const options: LogOptions = { follow: false, tailLines: undefined, sinceMs: undefined, timestamps: false, limitBytes: undefined }
 
 describe('kubelet / server / targets', () => {
+  let clock: ManualClock
   let runtime: FakeRuntime
   let targets: Targets
   let pod: Pod
   beforeEach(() => {
     pod = makePod()
-    runtime = new FakeRuntime(new ManualClock())
-    targets = new Targets({ runtime, pods: () => [pod], logFolder: () => '/logs/web' })
+    clock = new ManualClock()
+    runtime = new FakeRuntime(clock)
+    targets = new Targets({ clock, runtime, pods: () => [pod], logFolder: () => '/logs/web' })
   })
   const log = (previous: boolean): ReturnType<Targets['log']> => targets.log({ kind: 'containerLogs', namespace: 'default', pod: 'web', container: 'main', previous, options })
 
@@ -29,6 +31,17 @@ describe('kubelet / server / targets', () => {
     const previous = await log(true)
     equal(previous.path, '/logs/web/main/0.log')
     equal(await previous.isRunning(), false)
+  })
+  it('asks the runtime once a second whether a followed container still runs', async () => {
+    runtime.containers.set('a', makeContainer({ id: 'a' }))
+    const source = await log(false)
+    equal(await source.isRunning(), true)
+    runtime.containers.set('a', ended(1, 0, { id: 'a' }))
+    clock.advance(999)
+    equal(await source.isRunning(), true)
+    clock.advance(1)
+    equal(await source.isRunning(), false)
+    equal(await source.isRunning(), false)
   })
   const inState = (state: ContainerState): void => {
     pod = makePod({}, {}, { containerStatuses: [{ name: 'main', state, image: '', imageID: '', ready: false, restartCount: 1 }] })
