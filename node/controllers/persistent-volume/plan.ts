@@ -6,6 +6,7 @@ import type { StorageClass } from '../../objects/generated/storage-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { boundByController, claimProtection, storageProvisioner } from '../../objects/volumes/annotations.ts'
+import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { isOwnVolume, ownProvisioner } from '../../objects/volumes/classes.ts'
 import { attributesClassOf, bestVolume, classNameOf, isBound, isDelayed, isMeantFor, mismatch, selectedNodeOf } from '../../objects/volumes/matching.ts'
 import { awaitedBy, inPlaceOf, restoredName, restoringFrom } from '../../copies/api.ts'
@@ -42,10 +43,19 @@ export function planClaim(view: ClaimView): ClaimPlan {
   return volumeName === '' ? planUnbound(view) : planNamed(view)
 }
 
-/** A Pod that has no Node yet does not keep the claim: no kubelet starts it with a claim that is being deleted. */
+/** Whether a Pod that uses a deleted claim delays its removal. */
+function keepsClaim(pod: Pod, { metadata }: PersistentVolumeClaim): boolean {
+  // No kubelet starts a Pod with a claim that is being deleted.
+  if (!isScheduled(pod)) return false
+  // The kubelet sets the grace period to zero once it has unmounted everything. In a foreground deletion the Pod then
+  // waits for its ephemeral claims, so they must not wait for it.
+  const isShutDown = pod.metadata.deletionGracePeriodSeconds === 0
+  return !isShutDown || lastingClaimKeysOf(pod).includes(`${metadata.namespace}/${metadata.name}`)
+}
+
 function planEnd({ claim, users }: ClaimView): ClaimPlan {
   const finalizers = claim.metadata.finalizers ?? []
-  if (!finalizers.includes(claimProtection) || users.some(isScheduled)) return {}
+  if (!finalizers.includes(claimProtection) || users.some((pod) => keepsClaim(pod, claim))) return {}
   return { step: { kind: 'finalizers', finalizers: finalizers.filter((one) => one !== claimProtection) } }
 }
 

@@ -2,6 +2,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { ClaimView } from '../../../../node/controllers/persistent-volume/plan.ts'
 import { planClaim } from '../../../../node/controllers/persistent-volume/plan.ts'
+import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { makeClaim, makeClass, makeNode, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const view = (more: Partial<ClaimView>): ClaimView => ({
@@ -80,6 +81,21 @@ describe('controllers / persistent volume / plan', () => {
     const claim = makeClaim({}, { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers: ['kubernetes.io/pvc-protection', 'a.b/c'] })
     equal(kindOf({ claim, users: [makeUser('data', 'n1')] }), undefined)
     deepEqual(planClaim(view({ claim, users: [makeUser('data')] })).step, { kind: 'finalizers', finalizers: ['a.b/c'] })
+  })
+
+  it('an ephemeral claim goes once its Pod is shut down, so that a foreground deletion ends', () => {
+    const deletionTimestamp = '2026-01-01T00:00:00Z'
+    const claim = makeClaim({}, { name: 'web-tmp', deletionTimestamp, finalizers: ['kubernetes.io/pvc-protection'] })
+    const byName = makeUser('web-tmp', 'n1')
+    const owner = { ...byName, spec: { containers: [], nodeName: 'n1', volumes: [{ name: 'tmp', ephemeral: {} }] } }
+    const deleted = (pod: Pod, deletionGracePeriodSeconds: number): Pod => ({
+      ...pod,
+      metadata: { ...pod.metadata, deletionTimestamp, deletionGracePeriodSeconds },
+    })
+    equal(kindOf({ claim, users: [owner] }), undefined)
+    equal(kindOf({ claim, users: [deleted(owner, 30)] }), undefined)
+    equal(kindOf({ claim, users: [deleted(owner, 0)] }), 'finalizers')
+    equal(kindOf({ claim, users: [deleted(owner, 0), deleted(byName, 0)] }), undefined)
   })
 
   it('says at once what can never be made, and chooses another peer for one that is gone', () => {
