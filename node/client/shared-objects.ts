@@ -18,6 +18,15 @@ export class SharedObjects {
     return () => caches.delete(cache)
   }
 
+  /** The object of this key, if some cache holds it in this very version. */
+  find(kind: string, key: string, resourceVersion: string): ApiObject | undefined {
+    for (const cache of this.#caches.get(kind) ?? []) {
+      const known = cache.get(key)
+      if (known?.metadata.resourceVersion === resourceVersion) return known
+    }
+    return undefined
+  }
+
   /** The object as some cache holds it in this very version, or the object itself. */
   same<T extends ApiObject>(kind: string, object: T): T {
     const { uid, resourceVersion } = object.metadata

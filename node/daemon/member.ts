@@ -10,6 +10,7 @@ import { Informers } from '../client/informers.ts'
 import { SharedObjects } from '../client/shared-objects.ts'
 import { horizontalPodAutoscalers, nodes, services } from '../client/resource-types.ts'
 import { authenticatedGroup, mastersGroup, nodesGroup } from '../identity/users.ts'
+import { monitorOf } from '../notify/of-peer.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
 import { formerHolders } from '../peer/holders/places.ts'
@@ -131,8 +132,10 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   }
   const farewells = guestFarewells(client, manage)
   const checker = await run(new PodNetworkChecker({ clock, peer, network, nodes: () => access.nodes() }))
+  const { dataDirectory } = options
+  const monitor = await run(monitorOf({ store: shown, objects, peer, clock, logger: logger.child('daemon'), dataDirectory, location, network }))
   peer.follow({
-    asked: async (from, frame) => tellStatus(status, frame) ?? await checker.answer(from, frame) ?? farewells(from, frame),
+    asked: async (from, frame) => tellStatus(status, frame) ?? await checker.answer(from, frame) ?? await monitor.answer(from, frame) ?? farewells(from, frame),
     renewed: (identity) => {
       api.renew(apiServingOf(peer))
       // What an authority has signed that was replaced counts no more, on connections that are open neither.
@@ -174,6 +177,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     }),
     ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),
     ...changes,
+    ...monitor.routes,
     ...shutdown.routes(),
     ...upgradeRoutes({ store, clock, commit: manage.commit, upgrader, name }),
     // For a follower that has held the state, and still keeps images.

@@ -72,6 +72,11 @@ export class DataDirectory {
     return this.stateOf(this.#incarnation())
   }
 
+  /** This peer's copy of the history of problems. */
+  get problems(): string {
+    return join(this.path, 'problems.json')
+  }
+
   /** The audit log of this peer's API server. */
   get audit(): string {
     return join(this.path, 'audit')
@@ -165,7 +170,7 @@ export class DataDirectory {
   #removeHeld(next: Standing): void {
     // Nobody else has the audit log of this machine's API server, so it stays for as long as the machine is trusted.
     const audit = isTrusted(next) ? [] : [this.audit]
-    for (const path of [this.incoming, this.#condemned, this.journal, ...audit]) rmSync(path, { recursive: true, force: true })
+    for (const path of [this.incoming, this.#condemned, this.journal, this.problems, ...audit]) rmSync(path, { recursive: true, force: true })
     this.firstTransactionDone()
     this.#keepIncarnations([])
   }
@@ -246,7 +251,7 @@ export class DataDirectory {
 
   /** Removes the peer that lived here, for good. The cluster file goes first: without it there is no peer. */
   forget(): void {
-    for (const name of ['cluster.json', 'first-transaction.json', 'peer.key', 'peer.key.next', 'joins-anew', 'proposal-counter', 'certificates', 'kubelet', 'state-incoming', 'journal', 'tunnel.json']) {
+    for (const name of ['cluster.json', 'first-transaction.json', 'peer.key', 'peer.key.next', 'joins-anew', 'proposal-counter', 'certificates', 'kubelet', 'state-incoming', 'journal', 'problems.json', 'tunnel.json']) {
       rmSync(join(this.path, name), { recursive: true, force: true })
     }
     this.#keepIncarnations([])

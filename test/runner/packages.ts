@@ -45,6 +45,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-conda-docker': ['docker.io'],
   'e2e-conda-ingress': ['haproxy'],
   'e2e-conda-proxy': ['sudo', 'tinyproxy-bin'],
+  'e2e-conda-receivers': ['python3-aiosmtpd'],
   'e2e-conda-strangers': ['tmux'],
   'e2e-copies-faults.long': [...fileSystems, 'python3'],
   'e2e-instant-disks.long': fileSystems,

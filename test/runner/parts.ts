@@ -165,7 +165,7 @@ const sitePrograms: Job = {
 }
 const condaPrograms: Job = {
   name: 'conda-programs',
-  command: 'test/conda-programs.sh',
+  command: 'test/conda-programs.sh && test/conda-programs.sh ntfy',
   cores: clusterCores,
   obstacle: hasProgram('micromamba') ? undefined : 'needs micromamba',
 }

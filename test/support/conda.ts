@@ -3,8 +3,8 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 
-/** The path of a program of the packages that test/conda-programs.sh lists. */
-export function condaProgram(name: string): string {
-  const folder = execFileSync(join(import.meta.dirname, '../conda-programs.sh'), { encoding: 'utf8' })
+/** The path of a program of the packages that test/conda-programs.sh lists, or of one that it installs `apart`. */
+export function condaProgram(name: string, ...apart: readonly string[]): string {
+  const folder = execFileSync(join(import.meta.dirname, '../conda-programs.sh'), apart, { encoding: 'utf8' })
   return join(folder.trim(), name)
 }

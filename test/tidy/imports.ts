@@ -10,6 +10,7 @@ export const zones: readonly string[] = [
   'node/control', 'node/guests', 'node/shutdown', 'node/tunnel/member', 'node/kubelet/remote', 'node/images', 'node/cel', 'node/why',
   'node/ingress/proxy', 'node/ingress/controllers', 'node/ingress/definitions',
   'node/programs', 'node/programs/model',
+  'node/notify', 'node/notify/model',
   'node/acme/model', 'node/copies/api.ts', 'node/copies/model', 'node/identity/model', 'node/images/model', 'node/ingress/model',
 ]
 
@@ -62,7 +63,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/deploy': ['node/ingress/model', 'node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
   'node/works': ['node/images/model', 'node/acme/model', 'node/copies/api.ts', 'node/ingress/definitions', 'node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
-  'node/cli': ['node/programs/model', 'node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
+  'node/cli': ['node/notify/model', 'node/programs/model', 'node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
   'node/dashboard': ['node/ingress/model', 'node/why', 'node/base', 'node/objects'],
   'node/acme/model': ['node/base', 'node/ingress/model', 'node/objects', 'protocol/base'],
@@ -81,13 +82,15 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/ingress/proxy': ['node/acme/model', 'node/base', 'node/client', 'node/ingress/model', 'node/network', 'node/objects', 'node/platform', 'node:*', 'protocol/base'],
   // Calls the kubelets of other machines, over the API server's connections.
   'node/kubelet/remote': ['node/apiserver', 'node/base', 'node/kubelet', 'node/objects', 'node/platform', 'node:*', 'protocol/base'],
+  'node/notify': ['node/notify/model', 'node/base', 'node/client', 'node/control', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/state'],
+  'node/notify/model': ['node/acme/model', 'node/base', 'node/objects', 'node/why'],
   'node/programs': ['node/programs/model', 'node/base', 'node/platform'],
   'node/programs/model': ['node/base', 'node/objects'],
   'node/shutdown': ['node/base', 'node/client', 'node/control', 'node/kubelet', 'node/objects', 'node/peer', 'node/store', 'node:*', 'protocol/base', 'protocol/engine'],
   // Unlike the rest of the tunnel, it knows the peer and its table of members.
   'node/tunnel/member': ['node/base', 'node/config', 'node/identity', 'node/kubelet', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/tunnel', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message', 'protocol/paths'],
   'node/why': ['node/acme/model', 'node/base', 'node/copies/api.ts', 'node/ingress/model', 'node/objects', 'protocol/base'],
-  'node/daemon': ['node/programs', 'node/apiserver', 'node/base', 'node/client', 'node/config', 'node/control', 'node/copies', 'node/guests', 'node/identity', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/resources', 'node/shutdown', 'node/store', 'node/telemetry', 'node/tunnel', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/works', 'node:*', 'protocol/base'],
+  'node/daemon': ['node/notify', 'node/programs', 'node/apiserver', 'node/base', 'node/client', 'node/config', 'node/control', 'node/copies', 'node/guests', 'node/identity', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/resources', 'node/shutdown', 'node/store', 'node/telemetry', 'node/tunnel', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/works', 'node:*', 'protocol/base'],
   'node/main.ts': ['node/start.ts', 'node/platform', 'node:*'],
   'node/start.ts': ['node/daemon', 'node/config', 'node/cli', 'node/platform', 'node/base', 'node/telemetry', 'node:*'],
   // The command `shoal sim` starts it as a process of its own. Of the store it uses the history, for its watches.

@@ -52,6 +52,8 @@ const routesByClearance: { readonly [clearance in Clearance]: readonly string[] 
     'POST /upgrade',
     'POST /upgrade/abort',
     'GET /recovery',
+    'GET /problems',
+    'POST /notify/test',
   ],
   owner: ['GET /kubeconfig', 'POST /dashboard-token', 'POST /recovery'],
 }

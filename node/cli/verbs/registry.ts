@@ -1,4 +1,5 @@
 // The list of verbs. To add one: a file in this folder and a line here.
+import { notifyVerbs } from '../notify/verbs.ts'
 import type { Verb, VerbGroup } from '../verb.ts'
 import { addVerb } from './add.ts'
 import { deployVerb, historyVerb, rollbackVerb, undeployVerb } from './deploy.ts'
@@ -62,7 +63,7 @@ export const verbGroups: readonly VerbGroup[] = [
       undeployVerb,
     ],
   },
-  { title: 'Status and troubleshooting', verbs: [statusVerb, whyVerb, doctorVerb, dashboardVerb, diffVerb, undoVerb] },
+  { title: 'Status and troubleshooting', verbs: [statusVerb, whyVerb, doctorVerb, dashboardVerb, diffVerb, undoVerb, ...notifyVerbs] },
   {
     title: 'Data',
     verbs: [

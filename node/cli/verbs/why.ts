@@ -4,6 +4,7 @@ import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { badArgument, requestRefused } from '../errors.ts'
 import { clusterFlags, withClient } from '../kube-client.ts'
+import { pastTime } from '../past-time.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 import type { IsStale } from '../why/lines.ts'
 
@@ -12,6 +13,8 @@ type Question = (client: Client, isStale: IsStale) => Promise<readonly string[]>
 
 const expected =
   'a URL, the name of a Pod, or a kind with a name, as in deployment/web, service/web, ingress/web, pvc/data, namespace/shop or node/peer-1'
+
+const expectedWithSince = 'with --since, a workload, Ingress, claim or node, as in deployment/web; or only -n NAMESPACE'
 
 async function aboutUrl(target: string, namespace: string | undefined): Promise<Question> {
   const url = URL.parse(target)
@@ -50,6 +53,31 @@ async function aboutAll(namespace: string | undefined): Promise<Question> {
   return async (client, isStale) => troubleLines(client, await scopeOf(client, namespace), isStale)
 }
 
+function aboutPresent(target: string | undefined, namespace: string | undefined): Promise<Question> {
+  if (target === undefined) return aboutAll(namespace)
+  return target.includes('://') ? aboutUrl(target, namespace) : aboutObject(target, namespace ?? 'default')
+}
+
+/** The title under which the history knows the object. */
+async function titleIn(target: string, namespace: string): Promise<string> {
+  const { isNamespaced, kindNamed } = await import('../../why/subjects.ts')
+  const { titleOf } = await import('../../notify/model/problem.ts')
+  const [word = '', name = ''] = target.split('/')
+  const kind = kindNamed(word)
+  // The history has these under their workload, and the content of a namespace under its own name.
+  if (kind === undefined || name === '' || ['Pod', 'ReplicaSet', 'Namespace'].includes(kind.kind))
+    throw badArgument.make({ argument: target, expected: expectedWithSince })
+  return titleOf({ kind: kind.kind, namespace: isNamespaced(kind) ? namespace : '', name })
+}
+
+async function aboutPast(since: string, target: string | undefined, namespace: string | undefined): Promise<Question> {
+  const nowMs = Date.now()
+  const sinceMs = pastTime(since, nowMs)
+  const title = target === undefined ? undefined : await titleIn(target, namespace ?? 'default')
+  const { fetchHistory, historyLines } = await import('../notify/history.ts')
+  return async (client) => historyLines(await fetchHistory(client), { sinceMs, namespace, title }, nowMs)
+}
+
 /** Prints the answer, and before it that there is no quorum, if so. */
 async function answer(context: CliContext, flags: Flags, question: Question, namespace = ''): Promise<void> {
   const { Freshness } = await import('../why/freshness.ts')
@@ -72,9 +100,10 @@ async function answer(context: CliContext, flags: Flags, question: Question, nam
 export const whyVerb: Verb = {
   usage: 'why [what]',
   summary: 'why a URL, a workload or anything else does not work, and what to do about it',
-  flags: [...clusterFlags, ['-n, --namespace <name>', 'default: default for an object, and all for a URL or nothing']],
+  flags: [...clusterFlags, ['-n, --namespace <name>', 'default: default for an object, and all for a URL or nothing'], ['--since <time>', 'list the problems since then, with their start and end: 12h, 2d, 14:05 or 2026-01-31']],
   examples: [
     'shoal why',
+    'shoal why --since 12h',
     'shoal why https://shop.example.org/cart',
     'shoal why web-7d4b9-x2x4v',
     'shoal why deployment/web -n shop',
@@ -83,12 +112,8 @@ export const whyVerb: Verb = {
   ],
   run: async (context, [target], flags) => {
     const namespace = typeof flags['namespace'] === 'string' ? flags['namespace'] : undefined
-    const asked =
-      target === undefined
-        ? aboutAll(namespace)
-        : target.includes('://')
-          ? aboutUrl(target, namespace)
-          : aboutObject(target, namespace ?? 'default')
+    const since = flags['since']
+    const asked = typeof since === 'string' ? aboutPast(since, target, namespace) : aboutPresent(target, namespace)
     await answer(context, flags, await asked, namespace)
     return 0
   },

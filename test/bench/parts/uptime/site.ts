@@ -208,7 +208,8 @@ export class Site {
 
   async #serves(): Promise<void> {
     const sinceMs = performance.now()
-    const visits = this.#visitors?.visits ?? []
+    const visits = this.#visitors?.visits
+    if (visits === undefined) return
     await until('the site to serve', async () => servesAgainMs(visits, sinceMs) !== undefined).catch((error) => {
       throw new Error(`${error.message}: ${visits.findLast(({ failure }) => failure !== undefined)?.failure}`)
     })

@@ -1,0 +1,48 @@
+// Finds the problems that only this machine sees: a disk that fills, and what `shoal doctor` calls broken.
+import { statfs } from 'node:fs/promises'
+import type { Clock } from '../base/clock.ts'
+import type { DoctorReport } from '../base/control.ts'
+import { reportException } from '../base/exceptions.ts'
+import { diskProblems, fromDoctor, mentions, type Problem } from './model/problem.ts'
+import type { ClusterView } from './types.ts'
+
+/** What the checks need. */
+export interface MachineDeps {
+  readonly self: string
+  readonly clock: Clock
+  readonly dataDirectory: string
+  readonly view: () => ClusterView
+  /** The names of all machines. */
+  readonly machines: () => readonly string[]
+  /** It probes other machines, and may take many seconds. */
+  readonly examine: () => Promise<DoctorReport['findings']>
+}
+
+/** Findings are checked again sooner, so that one which has passed does not seem to last. */
+const examineEveryMs = { healthy: 5 * 60_000, broken: 60_000 } as const
+/** Further findings show once these are mended. They have to fit into a question to another peer. */
+const maxFindings = 10
+
+/** Makes the function that answers this machine's problems. It starts examinations, and does not wait for them. */
+export function machineChecks(deps: MachineDeps): () => Promise<readonly Problem[]> {
+  const { self, clock, view } = deps
+  let findings: readonly Problem[] = []
+  let examinedMs = clock.wallMs()
+
+  async function examine(): Promise<void> {
+    examinedMs = clock.wallMs()
+    const before = view()
+    const broken = before.hasQuorum ? (await deps.examine()).filter(({ level }) => level === 'broken') : []
+    const problems = broken.map(({ text }) => fromDoctor(text, deps.machines()))
+    findings = problems.filter((problem) => !mentions(problem, before.missing)).slice(0, maxFindings)
+  }
+
+  return async () => {
+    // All peers examine at the same times, so that what they find of one fault shares a message.
+    const periodOf = (ms: number): number => Math.floor(ms / examineEveryMs[findings.length > 0 ? 'broken' : 'healthy'])
+    if (periodOf(clock.wallMs()) !== periodOf(examinedMs))
+      examine().catch((error: unknown) => reportException({ loop: 'notifications' }, error))
+    const { bavail, blocks, bsize } = await statfs(deps.dataDirectory)
+    return [...diskProblems(self, bavail * bsize, blocks * bsize), ...findings]
+  }
+}

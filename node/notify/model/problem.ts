@@ -1,0 +1,99 @@
+// What a problem is, and the problems of machines, which no API object shows. Pure.
+import { mostListed } from '../../why/limits.ts'
+import { listed } from '../../why/words.ts'
+import { noQuorumEffect } from '../../objects/no-quorum.ts'
+import { safeLine } from './redaction.ts'
+
+/** One cause of trouble. All of its text may leave the cluster. */
+export interface Problem {
+  /** The same for as long as the cause lasts, whatever its text and whichever peer sees it. */
+  readonly key: string
+  readonly kind: string
+  readonly namespace: string
+  readonly name: string
+  readonly cause: string
+  readonly remedy: string
+  /** The titles of some objects that suffer from it. */
+  readonly affects: readonly string[]
+  /** It is a site that fails because of another problem. */
+  readonly isEffect: boolean
+}
+
+/** The object that a problem is about. */
+export type Named = Pick<Problem, 'kind' | 'namespace' | 'name'>
+
+/** A problem as one look at the cluster finds it. */
+export interface Sighting {
+  readonly problem: Problem
+  /** `waiting` counts only if it lasts. `starting` is a Pod on its way, and counts only once it is broken. */
+  readonly level: 'broken' | 'waiting' | 'starting'
+}
+
+/** `Deployment shop/web`. */
+export const titleOf = ({ kind, namespace, name }: Named): string =>
+  `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`.trim()
+
+/** A problem of an object. `topic` tells it apart from others of the same one. */
+export function problemOf(named: Named, topic: string, cause: string, remedy: string): Problem {
+  const { kind, namespace, name } = named
+  const key = `${kind}/${namespace}/${name}/${topic}`
+  return { key, kind, namespace, name, cause: safeLine(cause), remedy: safeLine(remedy), affects: [], isEffect: false }
+}
+
+/** One sighting for each key: the first broken one, with what all of them affect. */
+export function distinct(sightings: readonly Sighting[]): readonly Sighting[] {
+  return [...Map.groupBy(sightings, ({ problem }) => problem.key).values()].flatMap((same) => {
+    const worst = same.find(({ level }) => level === 'broken') ?? same[0]
+    const affects = [...new Set(same.flatMap(({ problem }) => problem.affects))].slice(0, mostListed)
+    return worst === undefined ? [] : [{ ...worst, problem: { ...worst.problem, affects } }]
+  })
+}
+
+/** The subject of problems that belong to no object. */
+export const cluster: Named = { kind: 'Cluster', namespace: '', name: '' }
+
+const node = (name: string): Named => ({ kind: 'Node', namespace: '', name })
+
+/** What a peer without a quorum reports. */
+export function noQuorum(self: string, missing: readonly string[]): Problem {
+  const cause = `No quorum: ${self} does not reach ${listed(missing) || 'a majority'}`
+  const remedy = 'Bring the missing machines or their connection back. Only if they are lost for good: `shoal recover`.'
+  return problemOf(cluster, 'quorum', cause, `${noQuorumEffect} ${remedy}`)
+}
+
+/** Whether it is a loss of the quorum, seen by whichever peer. */
+export const isNoQuorum = ({ key }: Problem): boolean => key === 'Cluster///quorum'
+
+/** A machine that seems dead. It has the key of a Node that is not Ready. */
+export function unreachable(self: string, name: string): Problem {
+  const remedy = 'Check that the machine is on and connected, and that Shoal runs there. `shoal doctor` says more.'
+  return problemOf(node(name), '', `It cannot be reached from ${self}`, remedy)
+}
+
+/** What a daemon reports of its own absence, which nobody else may have seen. */
+export const wasDown = (self: string): Problem =>
+  problemOf(node(self), '', 'Shoal did not run on it', '`journalctl -u shoal` on that machine may say why.')
+
+const gibibyte = 2 ** 30
+/** A disk is filling when less than both of these is free. */
+const lowDisk = { share: 0.1, bytes: 10 * gibibyte } as const
+
+/** The problem of a disk that is filling, if it is. It has the key of the disk pressure that would follow. */
+export function diskProblems(self: string, freeBytes: number, sizeBytes: number): readonly Problem[] {
+  if (freeBytes >= Math.min(lowDisk.bytes, lowDisk.share * sizeBytes)) return []
+  const inGibibytes = (bytes: number): string => (bytes / gibibyte).toFixed(1)
+  const cause = `Its disk is filling: ${inGibibytes(freeBytes)} of ${inGibibytes(sizeBytes)} GiB are free`
+  return [problemOf(node(self), 'disk', cause, 'Free space on that machine, or give it a larger disk.')]
+}
+
+const wordsOf = (text: string): readonly string[] => text.match(/\w+(?:[.-]+\w+)*/g) ?? []
+
+/** Whether the cause names one of the machines. */
+export const mentions = ({ cause }: Problem, machines: readonly string[]): boolean =>
+  wordsOf(cause).some((word) => machines.includes(word))
+
+/** A finding of `shoal doctor`. It is identified by its words without figures, which change while it lasts. */
+export function fromDoctor(text: string, machines: readonly string[]): Problem {
+  const words = wordsOf(safeLine(text)).filter((word) => machines.includes(word) || !/\d/.test(word))
+  return problemOf(cluster, words.toSorted().join(' '), text, '`shoal doctor` says more.')
+}

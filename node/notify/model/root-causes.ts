@@ -1,0 +1,109 @@
+// Reduces the answers of `shoal why` to their root causes: a hundred Pods, their workload and its Service are one
+// problem, and so is a dead machine with all that waits for it. Pure.
+import type { Job } from '../../objects/generated/batch-v1.ts'
+import { controllerOf } from '../../objects/pods/owners.ts'
+import { type Answer, type Cause, isWell, type Subject } from '../../why/answer.ts'
+import { type Kind, kinds } from '../../why/kinds.ts'
+import { allChecks } from '../../why/namespace.ts'
+import type { Check } from '../../why/troubles.ts'
+import { whyJob } from '../../why/workload.ts'
+import { ifThere, type World } from '../../why/world.ts'
+import { type Named, problemOf, type Sighting, titleOf } from './problem.ts'
+import { withoutOutput } from './redaction.ts'
+
+/** A cause with the object that it is about. */
+interface Link {
+  readonly subject: Subject
+  readonly cause: Cause
+}
+
+/** The links from the object that was checked down to a root cause. */
+interface Chain {
+  readonly above: readonly Link[]
+  readonly root: Link
+}
+
+/** Objects of these kinds are replaced while the problem of their owner lasts. */
+const replaceable: readonly Kind[] = [kinds.pods, kinds.replicaSets, kinds.jobs]
+
+const namedOf = ({ kind, namespace, name }: Subject): Named => ({ kind: kind.kind, namespace, name })
+
+function ownerOf(named: Named, world: World): Named {
+  let owner = named
+  for (const kind of replaceable) {
+    const object = kind.kind === owner.kind ? ifThere(world.get(kind, owner.namespace, owner.name)) : undefined
+    const controller = object && controllerOf(object.metadata)
+    if (controller !== undefined) owner = { ...owner, kind: controller.kind, name: controller.name }
+  }
+  return owner
+}
+
+/** A Service has no Pods although its workloads are well: somebody has stopped them. */
+const isStopped = ({ subject, cause: { behind = [] } }: Link): boolean =>
+  subject.kind === kinds.services && behind.length > 0 && behind.every(isWell)
+
+function chainsOf({ subject, causes }: Answer, above: readonly Link[]): readonly Chain[] {
+  return causes.flatMap((cause) => {
+    const link = { subject, cause }
+    if ((cause.level === 'note' && cause.topic === undefined) || isStopped(link)) return []
+    const deeper = (cause.behind ?? []).filter((answer) => !isWell(answer))
+    if (deeper.length === 0) return [{ above, root: link }]
+    return deeper.flatMap((answer) => chainsOf(answer, [...above, link]))
+  })
+}
+
+function textOf({ subject, cause: { what } }: Link): string {
+  // Refusals and exceptions may quote the object.
+  const mayQuote = subject.kind === kinds.pods || /^(It cannot make its Pods|It has not started|Internal error)/.test(what)
+  return mayQuote ? withoutOutput(what) : what
+}
+
+function levelOf({ subject, cause }: Link): Sighting['level'] {
+  if (cause.level !== 'waiting') return 'broken'
+  return subject.kind === kinds.pods ? 'starting' : 'waiting'
+}
+
+const isSite = ({ kind }: Subject): boolean => kind === kinds.ingresses || kind.kind.endsWith('Route')
+
+function sightingsOfChain({ above, root }: Chain, world: World): readonly Sighting[] {
+  const owner = ownerOf(namedOf(root.subject), world)
+  const level = levelOf(root)
+  const remedies = [root, ...above].map(({ cause }) => cause.remedy).filter((remedy) => remedy !== '')
+  const problem = problemOf(owner, root.cause.topic ?? '', textOf(root), remedies.join(' '))
+  const [top = root] = above
+  const affected = ownerOf(namedOf(top.subject), world)
+  if (titleOf(affected) === titleOf(owner)) return [{ level, problem }]
+  if (!isSite(top.subject)) return [{ level, problem: { ...problem, affects: [titleOf(affected)] } }]
+  // A site that goes down is news even if its cause is not, as when the last of three Pods fails too.
+  const cause = `${textOf(top)}, and fail because of ${titleOf(owner)}`
+  return [
+    { level, problem },
+    { level, problem: { ...problemOf(affected, 'backend', cause, ''), isEffect: true } },
+  ]
+}
+
+/** The root causes of an answer; none if it is well. */
+export const sightingsOf = (answer: Answer, world: World): readonly Sighting[] =>
+  chainsOf(answer, []).flatMap((chain) => sightingsOfChain(chain, world))
+
+const hasFinished = ({ status }: Job): boolean =>
+  status?.conditions?.some((one) => ['Complete', 'Failed'].includes(one.type) && one.status === 'True') === true
+
+/** A CronJob that has failed is not mended by starting its next Job, but by finishing one. */
+function lastFinishedJobs(world: World): readonly Answer[] {
+  const createdOf = ({ metadata }: Job): string => metadata.creationTimestamp ?? ''
+  const jobs = world
+    .surveyed(kinds.jobs)
+    .filter((job) => controllerOf(job.metadata)?.kind === 'CronJob' && hasFinished(job))
+    .sort((a, b) => createdOf(a).localeCompare(createdOf(b)))
+  const newest = new Map(jobs.map((job) => [controllerOf(job.metadata)?.uid, job]))
+  const succeeded = new Map(
+    world.surveyed(kinds.cronJobs).map(({ metadata, status }) => [metadata.uid, status?.lastSuccessfulTime]),
+  )
+  // The Jobs that succeeded since may have been removed.
+  const current = [...newest].filter(([owner, job]) => createdOf(job) >= (succeeded.get(owner) ?? ''))
+  return current.map(([, job]) => whyJob(job, world))
+}
+
+/** The checks of the whole cluster, for a world that surveys all namespaces. */
+export const clusterChecks = (world: World): readonly Check[] => [...allChecks([''], world), () => lastFinishedJobs(world)]

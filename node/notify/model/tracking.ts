@@ -1,0 +1,86 @@
+// Decides from each look at the cluster which incidents start, end or come back. Pure.
+import { hasLasted, type History, type Incident, resolvedAtMs } from './history.ts'
+import { flappingMs, hold, lastingMs, maxOpenProblems } from './limits.ts'
+import { cluster, type Problem, problemOf, type Sighting, titleOf } from './problem.ts'
+
+/** One look at the cluster. */
+export interface Look {
+  readonly nowMs: number
+  /** Without one, the objects are out of date, so no other problem is known to have ended. */
+  readonly hasQuorum: boolean
+  /** One for each key. */
+  readonly sightings: readonly Sighting[]
+}
+
+/** Since when each problem of the last look has been seen without a break, by key. It is not stored. */
+export type FirstSeen = ReadonlyMap<string, number>
+
+/** An incident that has just been noticed. */
+export const newIncident = (problem: Problem, fromMs: number): Incident => ({
+  problem,
+  fromMs,
+  toMs: undefined,
+  relapses: 0,
+  pausedMs: 0,
+  holdMs: hold.firstMs,
+  changedMs: fromMs,
+  told: [],
+  toldResolved: [],
+})
+
+const overflow = problemOf(cluster, 'overflow', `There are more than ${maxOpenProblems} problems`, '`shoal why` lists all.')
+
+/** The incident of a problem that is present again, or for the first time. */
+function started(problem: Problem, fromMs: number, last: Incident | undefined): Incident {
+  if (last?.toMs === undefined) return newIncident(problem, fromMs)
+  const awayMs = Math.max(0, fromMs - last.toMs)
+  const isFlapping = hasLasted(last, fromMs) && awayMs < flappingMs
+  const holdTimes = (factor: number): number => (isFlapping ? Math.min(hold.maxMs, factor * last.holdMs) : hold.firstMs)
+  if (awayMs >= last.holdMs || last.toldResolved.length > 0)
+    return { ...newIncident(problem, fromMs), holdMs: holdTimes(4) }
+  const relapse = { relapses: last.relapses + 1, pausedMs: last.pausedMs + awayMs, holdMs: holdTimes(2) }
+  return { ...last, problem, toMs: undefined, ...relapse }
+}
+
+/** The incidents that change, to be merged into the history, and what to pass with the next look. */
+export function track(
+  { incidents }: History,
+  seenBefore: FirstSeen,
+  { nowMs, hasQuorum, sightings }: Look,
+): { readonly changed: readonly Incident[]; readonly firstSeen: FirstSeen } {
+  const latest = new Map(incidents.map((incident) => [incident.problem.key, incident]))
+  const open = new Map([...latest].filter(([, { toMs }]) => toMs === undefined))
+  const sinceOf = ({ key }: Problem): number => seenBefore.get(key) ?? nowMs
+  const isConfirmed = ({ problem, level }: Sighting): boolean => {
+    if (level !== 'broken') return level === 'waiting' && nowMs - sinceOf(problem) >= lastingMs
+    const last = latest.get(problem.key)
+    return seenBefore.has(problem.key) || (last !== undefined && resolvedAtMs(last) > nowMs)
+  }
+  const going = sightings.filter(({ problem }) => open.has(problem.key))
+  const fresh = sightings.filter((one) => !open.has(one.problem.key) && isConfirmed(one))
+  // A namespace with many problems must not hide those of machines, nor a failed backup.
+  const ofUsers = fresh.filter(({ problem }) => !['', 'kube-system'].includes(problem.namespace))
+  const leftOut = new Set(ofUsers.slice(Math.max(0, maxOpenProblems - going.length)))
+  const present = [...going, ...fresh.filter((one) => !leftOut.has(one))]
+  if (leftOut.size > 0) present.push({ problem: overflow, level: 'broken' })
+
+  const changed: Incident[] = []
+  const change = (incident: Incident): void =>
+    // The cluster's time can be set back, and the change must still win.
+    void changed.push({ ...incident, changedMs: Math.max(nowMs, incident.changedMs + 1) })
+  for (const { problem, level } of present) {
+    const incident = open.get(problem.key)
+    open.delete(problem.key)
+    if (incident === undefined) change(started(problem, sinceOf(problem), latest.get(problem.key)))
+    // Later the text stays as it is: an age in it would cause a write in every round.
+    else if (level === 'broken' && !hasLasted(incident, nowMs)) change({ ...incident, problem })
+  }
+  // A crash loop is not over because its machine has died.
+  const hidden = new Set(sightings.flatMap(({ problem }) => problem.affects))
+  for (const incident of open.values()) {
+    const isHidden = hasLasted(incident, nowMs) && hidden.has(titleOf(incident.problem))
+    const hasEnded = hasQuorum && !isHidden
+    if (hasEnded) change({ ...incident, toMs: Math.max(nowMs, incident.fromMs) })
+  }
+  return { changed, firstSeen: new Map(sightings.map(({ problem }) => [problem.key, sinceOf(problem)])) }
+}
