@@ -53,7 +53,9 @@ export const resolvedAtMs = ({ toMs = Infinity, holdMs }: Incident): number => t
 
 const compareText = (a: string, b: string): number => Number(a > b) - Number(a < b)
 const byContent = (a: object, b: object): number => compareText(JSON.stringify(a), JSON.stringify(b))
-const byChange = (a: Incident, b: Incident): number => a.changedMs - b.changedMs || byContent(a, b)
+/** What the winner of a merge keeps, so that it also wins the next one. */
+const tieBreak = (one: Incident): object => [one.toMs === undefined, one.relapses, one.pausedMs, one.holdMs, one.problem]
+const byChange = (a: Incident, b: Incident): number => a.changedMs - b.changedMs || byContent(tieBreak(a), tieBreak(b))
 const byStart = (a: Incident, b: Incident): number =>
   a.fromMs - b.fromMs || compareText(a.problem.key, b.problem.key) || byChange(a, b)
 
