@@ -5,7 +5,10 @@ import type { Clock } from '../base/clock.ts'
 import { isolated } from '../base/exceptions.ts'
 import type { SharedObjects } from '../client/shared-objects.ts'
 import { stringIn } from '../objects/access.ts'
+import type { Pod } from '../objects/generated/core-v1.ts'
 import type { JsonObject } from '../objects/json.ts'
+import { isPodReady } from '../objects/pods/lifecycle.ts'
+import { controllerOf } from '../objects/pods/owners.ts'
 import { afterLongTurn } from '../platform/turn.ts'
 import type { StateReader, StoredValue } from '../store/types.ts'
 import { groupOf, type Item, type Kind, kinds } from '../why/kinds.ts'
@@ -25,6 +28,13 @@ export interface SurveyDeps {
 const idleSurveyMs = 5 * 60_000
 /** The pause after a survey is this many times as long as the survey, up to a limit. */
 const pause = { factor: 100, maxMs: 50_000 } as const
+/** Looking through more changes than this, counted once for each key that was read, would stall the daemon. */
+const maxComparisons = 250_000
+/** Each Pod without an owner is a problem of its own. Further ones that are not Ready are left out. */
+const maxUnreadyBarePods = 500
+
+const isUnreadyBarePod = (pod: Pod): boolean =>
+  controllerOf(pod.metadata) === undefined && pod.status?.phase !== 'Succeeded' && !isPodReady(pod)
 
 const prefixOf = (kind: Kind): string => `${objectPrefix}${groupOf(kind) || 'core'}/${kind.resource}/`
 const bytesOf = ({ value }: StoredValue): Buffer => Buffer.from(value.buffer, value.byteOffset, value.byteLength)
@@ -45,9 +55,12 @@ class StoredObjects implements Source {
   /** Reads all objects of a kind in steps, ahead of the checks, which cannot pause. */
   async preload(kind: Kind): Promise<void> {
     const items: Item[] = []
-    for (const row of this.#rows({ kind, namespace: '' })) {
-      items.push(this.#objectOf(kind, row))
-      if (items.length % 100 === 0) await afterLongTurn()
+    let barePods = 0
+    for (const [index, row] of this.#rows({ kind, namespace: '' }).entries()) {
+      const item = this.#objectOf(kind, row)
+      const isCounted = kind === kinds.pods && isUnreadyBarePod(item)
+      if (!isCounted || ++barePods <= maxUnreadyBarePods) items.push(item)
+      if (index % 100 === 0) await afterLongTurn()
     }
     this.#lists.set(prefixOf(kind), items)
   }
@@ -124,6 +137,7 @@ function isCurrent({ sightings, keys, revision, endMs, tookMs }: Outcome, { stor
   const ageMs = clock.bootMs() - endMs
   if (ageMs < Math.min(pause.maxMs, pause.factor * tookMs)) return true
   if (sightings.length > 0 || ageMs >= idleSurveyMs || revision < store.oldestRevision()) return false
+  if ((store.revision() - revision) * keys.length > maxComparisons) return false
   return keys.every((key) => store.changes(key, revision).length === 0)
 }
 

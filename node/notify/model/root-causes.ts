@@ -76,9 +76,10 @@ function sightingsOfChain({ above, root }: Chain, world: World): readonly Sighti
   if (!isSite(top.subject)) return [{ level, problem: { ...problem, affects: [titleOf(affected)] } }]
   // A site that goes down is news even if its cause is not, as when the last of three Pods fails too.
   const cause = `${textOf(top)}, and fail because of ${titleOf(owner)}`
+  const remedy = `\`shoal why -n ${affected.namespace}\` says what to do.`
   return [
     { level, problem },
-    { level, problem: { ...problemOf(affected, 'backend', cause, ''), isEffect: true } },
+    { level, problem: { ...problemOf(affected, 'backend', cause, remedy), isEffect: true } },
   ]
 }
 

@@ -1,6 +1,6 @@
 // Decides from each look at the cluster which incidents start, end or come back. Pure.
 import { hasLasted, type History, type Incident, resolvedAtMs } from './history.ts'
-import { flappingMs, hold, lastingMs, maxOpenProblems } from './limits.ts'
+import { flappingMs, hold, joiningMs, maxOpenProblems } from './limits.ts'
 import { cluster, type Problem, problemOf, type Sighting, titleOf } from './problem.ts'
 
 /** One look at the cluster. */
@@ -52,7 +52,7 @@ export function track(
   const open = new Map([...latest].filter(([, { toMs }]) => toMs === undefined))
   const sinceOf = ({ key }: Problem): number => seenBefore.get(key) ?? nowMs
   const isConfirmed = ({ problem, level }: Sighting): boolean => {
-    if (level !== 'broken') return level === 'waiting' && nowMs - sinceOf(problem) >= lastingMs
+    if (level !== 'broken') return level === 'waiting' && nowMs - sinceOf(problem) >= joiningMs
     const last = latest.get(problem.key)
     return seenBefore.has(problem.key) || (last !== undefined && resolvedAtMs(last) > nowMs)
   }
