@@ -33,20 +33,27 @@ export type Found<T> = T | 'missing' | 'hidden'
 export const ifThere = <T extends Item>(found: Found<T>): T | undefined =>
   typeof found === 'string' ? undefined : found
 
-/** The objects by a key of theirs. Lists do not change, so each is sorted once. */
+/** The objects by a key of theirs; of several keys, by the rarest. Lists do not change, so each is sorted once. */
 function grouping<T extends Item>(
   keysOf: (item: T) => readonly string[],
-): <Own extends T>(items: readonly Own[], key: string) => readonly Own[] {
-  const known = new WeakMap<readonly T[], ReadonlyMap<string, readonly { readonly at: number }[]>>()
-  return (items, key) => {
-    const groups =
-      known.get(items) ??
-      Map.groupBy(
-        items.flatMap((item, at) => keysOf(item).map((own) => ({ own, at }))),
-        ({ own }) => own,
-      )
+): <Own extends T>(items: readonly Own[], ...keys: readonly string[]) => readonly Own[] {
+  const known = new WeakMap<readonly T[], ReadonlyMap<string, readonly number[]>>()
+  const positionsIn = (items: readonly T[]): ReadonlyMap<string, readonly number[]> => {
+    const groups = new Map<string, number[]>()
+    for (const [at, item] of items.entries()) {
+      for (const key of keysOf(item)) {
+        const group = groups.get(key)
+        if (group === undefined) groups.set(key, [at])
+        else group.push(at)
+      }
+    }
     known.set(items, groups)
-    return (groups.get(key) ?? []).flatMap(({ at }) => items[at] ?? [])
+    return groups
+  }
+  return (items, ...keys) => {
+    const groups = known.get(items) ?? positionsIn(items)
+    const [smallest = []] = keys.map((key) => groups.get(key) ?? []).sort((a, b) => a.length - b.length)
+    return smallest.map((at) => items[at]).filter((item) => item !== undefined)
   }
 }
 
@@ -116,9 +123,8 @@ export class World {
     const all = this.#read(kind, { namespace: this.#widest(namespace) })
     if (all === undefined) return undefined
     const wanted = Object.entries(labels)
-    const [first] = wanted
-    const candidates =
-      first === undefined ? byNamespace(all, namespace) : byLabel(all, `${namespace}/${first[0]}=${first[1]}`)
+    const keys = wanted.map(([key, value]) => `${namespace}/${key}=${value}`)
+    const candidates = keys.length === 0 ? byNamespace(all, namespace) : byLabel(all, ...keys)
     return candidates.filter(({ metadata }) => wanted.every(([key, value]) => metadata.labels?.[key] === value))
   }
 
