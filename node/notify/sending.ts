@@ -24,7 +24,11 @@ async function sendHttp(receiver: ReceiverSettings, message: Message, signal: Ab
     'user-agent': 'Shoal',
     ...(url.username + url.password === '' ? {} : { authorization: `Basic ${credentials}` }),
   }
-  const post = { method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, body: JSON.stringify(body) }
+  const post = {
+    method: 'POST',
+    headers: { ...headers, 'content-type': 'application/json' },
+    body: JSON.stringify(body),
+  }
   const request = receiver.type === 'ping' ? { headers } : post
   const target = new URL(url.origin + url.pathname + url.search)
   const answer = await askOutside(target, { ...request, ca: receiver.ca, signal })

@@ -9,8 +9,17 @@ import { secrets } from '../../client/resource-types.ts'
 import type { Delivery } from '../../notify/model/history.ts'
 import { maxReceivers, pingSeconds } from '../../notify/model/limits.ts'
 import {
-  destinationOf, faultOf, type Receiver, receiverNamespace, receiverPrefix, receiverSecretType, type ReceiverSettings,
-  receiversIn, secretOf, silencePatch, typeOf,
+  destinationOf,
+  faultOf,
+  type Receiver,
+  receiverNamespace,
+  receiverPrefix,
+  receiverSecretType,
+  type ReceiverSettings,
+  receiversIn,
+  secretOf,
+  silencePatch,
+  typeOf,
 } from '../../notify/model/receivers.ts'
 import { certificatesIn } from '../acme/settings.ts'
 import { badArgument } from '../errors.ts'
@@ -81,7 +90,8 @@ export async function add(call: Call): Promise<number> {
   const { name, type } = settings
   const fault = faultOf(settings)
   if (fault !== undefined) refuse(fault)
-  if (!/^[a-z\d]([a-z\d-]{0,38}[a-z\d])?$/.test(name)) refuse('a name has up to 40 lowercase letters, digits and hyphens')
+  if (!/^[a-z\d]([a-z\d-]{0,38}[a-z\d])?$/.test(name))
+    refuse('a name has up to 40 lowercase letters, digits and hyphens')
   if (taken.includes(name)) refuse(`the name ${name} is taken`)
   const same = existing.find((one) => one.url === url && one.type === type && one.to.join() === settings.to.join())
   if (same !== undefined) refuse(`it exists already as ${same.name}`)
@@ -142,7 +152,10 @@ export async function remove({ client, args: [wanted = ''], out }: Call): Promis
 export async function silence({ client, args: [duration = '', wanted], out }: Call): Promise<number> {
   const forMs = duration === 'off' ? 0 : durationMs(duration)
   if (forMs === undefined || forMs > maxSilenceMs)
-    throw badArgument.make({ argument: duration, expected: `a duration of up to ${inSingleUnit(maxSilenceMs)}, or off` })
+    throw badArgument.make({
+      argument: duration,
+      expected: `a duration of up to ${inSingleUnit(maxSilenceMs)}, or off`,
+    })
   const untilMs = Date.now() + forMs
   for (const { name, type, silentUntilMs } of await chosenReceivers(client, wanted)) {
     if (type === 'ping') {

@@ -63,7 +63,10 @@ export const verbGroups: readonly VerbGroup[] = [
       undeployVerb,
     ],
   },
-  { title: 'Status and troubleshooting', verbs: [statusVerb, whyVerb, doctorVerb, dashboardVerb, diffVerb, undoVerb, ...notifyVerbs] },
+  {
+    title: 'Status and troubleshooting',
+    verbs: [statusVerb, whyVerb, doctorVerb, dashboardVerb, diffVerb, undoVerb, ...notifyVerbs],
+  },
   {
     title: 'Data',
     verbs: [

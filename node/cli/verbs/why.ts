@@ -100,7 +100,11 @@ async function answer(context: CliContext, flags: Flags, question: Question, nam
 export const whyVerb: Verb = {
   usage: 'why [what]',
   summary: 'why a URL, a workload or anything else does not work, and what to do about it',
-  flags: [...clusterFlags, ['-n, --namespace <name>', 'default: default for an object, and all for a URL or nothing'], ['--since <time>', 'list the problems since then, with their start and end: 12h, 2d, 14:05 or 2026-01-31']],
+  flags: [
+    ...clusterFlags,
+    ['-n, --namespace <name>', 'default: default for an object, and all for a URL or nothing'],
+    ['--since <time>', 'list the problems since then, with their start and end: 12h, 2d, 14:05 or 2026-01-31'],
+  ],
   examples: [
     'shoal why',
     'shoal why --since 12h',

@@ -54,13 +54,20 @@ export const resolvedAtMs = ({ toMs = Infinity, holdMs }: Incident): number => t
 const compareText = (a: string, b: string): number => Number(a > b) - Number(a < b)
 const byContent = (a: object, b: object): number => compareText(JSON.stringify(a), JSON.stringify(b))
 /** What the winner of a merge keeps, so that it also wins the next one. */
-const tieBreak = (one: Incident): object => [one.toMs === undefined, one.relapses, one.pausedMs, one.holdMs, one.problem]
+const tieBreak = (one: Incident): object => [
+  one.toMs === undefined,
+  one.relapses,
+  one.pausedMs,
+  one.holdMs,
+  one.problem,
+]
 const byChange = (a: Incident, b: Incident): number => a.changedMs - b.changedMs || byContent(tieBreak(a), tieBreak(b))
 const byStart = (a: Incident, b: Incident): number =>
   a.fromMs - b.fromMs || compareText(a.problem.key, b.problem.key) || byChange(a, b)
 
 /** The ids of both lists, in the order that every peer gives them. */
-export const union = (a: readonly string[], b: readonly string[]): readonly string[] => [...new Set([...a, ...b])].sort()
+export const union = (a: readonly string[], b: readonly string[]): readonly string[] =>
+  [...new Set([...a, ...b])].sort()
 
 function combined(a: Incident, b: Incident): Incident {
   const [older, newer] = byChange(a, b) < 0 ? [a, b] : [b, a]
@@ -101,7 +108,11 @@ function bounded(incidents: readonly Incident[], nowMs: number): readonly Incide
 }
 
 /** All that either knows, within the bounds of the history. The order of the two does not matter. */
-export function merged(history: History, { incidents = [], deliveries = [] }: Partial<History>, nowMs: number): History {
+export function merged(
+  history: History,
+  { incidents = [], deliveries = [] }: Partial<History>,
+  nowMs: number,
+): History {
   const byKey = Map.groupBy([...history.incidents, ...incidents], ({ problem }) => problem.key)
   const newestFirst = [...history.deliveries, ...deliveries].sort((a, b) => b.atMs - a.atMs || byContent(a, b))
   const byReceiver = Map.groupBy(newestFirst, ({ receiver }) => receiver)

@@ -110,7 +110,10 @@ export function postFor(type: string, url: URL, message: Message): { readonly ur
       // ntfy takes JSON at its root, with the topic inside.
       const topic = url.pathname.split('/').at(-1)
       const look = message.status === 'problem' ? { priority: 4, tags: ['warning'] } : { tags: ['white_check_mark'] }
-      return { url: new URL(`.${url.search}`, url), body: { topic, title: message.title, message: message.text, ...look } }
+      return {
+        url: new URL(`.${url.search}`, url),
+        body: { topic, title: message.title, message: message.text, ...look },
+      }
     }
     case 'slack':
       return { url, body: { text: slackEscaped(codeBlock(message)), unfurl_links: false, unfurl_media: false } }

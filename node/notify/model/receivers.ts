@@ -63,7 +63,9 @@ export function faultOf({ type, url: text, to, from }: ReceiverSettings): string
   if (type !== 'mail') return to.length > 0 || from !== '' ? '--to and --from are only for mail' : undefined
   if (url.search !== '' || url.pathname.length > 1) return 'the URL of a mail server has no path and no query'
   if (to.length === 0) return 'mail needs --to'
-  return [...to, from].every(isMailAddress) ? undefined : '--to and --from take plain addresses, such as you@example.org'
+  return [...to, from].every(isMailAddress)
+    ? undefined
+    : '--to and --from take plain addresses, such as you@example.org'
 }
 
 /** Where messages go, without anything that would let somebody else send or read them. */

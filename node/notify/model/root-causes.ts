@@ -54,7 +54,8 @@ function chainsOf({ subject, causes }: Answer, above: readonly Link[]): readonly
 
 function textOf({ subject, cause: { what } }: Link): string {
   // Refusals and exceptions may quote the object.
-  const mayQuote = subject.kind === kinds.pods || /^(It cannot make its Pods|It has not started|Internal error)/.test(what)
+  const mayQuote =
+    subject.kind === kinds.pods || /^(It cannot make its Pods|It has not started|Internal error)/.test(what)
   return mayQuote ? withoutOutput(what) : what
 }
 
@@ -107,4 +108,7 @@ function lastFinishedJobs(world: World): readonly Answer[] {
 }
 
 /** The checks of the whole cluster, for a world that surveys all namespaces. */
-export const clusterChecks = (world: World): readonly Check[] => [...allChecks([''], world), () => lastFinishedJobs(world)]
+export const clusterChecks = (world: World): readonly Check[] => [
+  ...allChecks([''], world),
+  () => lastFinishedJobs(world),
+]

@@ -28,7 +28,12 @@ export const newIncident = (problem: Problem, fromMs: number): Incident => ({
   toldResolved: [],
 })
 
-const overflow = problemOf(cluster, 'overflow', `There are more than ${maxOpenProblems} problems`, '`shoal why` lists all.')
+const overflow = problemOf(
+  cluster,
+  'overflow',
+  `There are more than ${maxOpenProblems} problems`,
+  '`shoal why` lists all.',
+)
 
 /** The incident of a problem that is present again, or for the first time. */
 function started(problem: Problem, fromMs: number, last: Incident | undefined): Incident {

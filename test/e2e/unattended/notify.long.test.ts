@@ -46,7 +46,10 @@ describe('e2e / notifications', function () {
     await cluster.kubectl.ok(['delete', 'deployment/web', 'job/once'])
     await cluster.whileDown('peer-1', () => undefined)
     await eventually('the next message', () => sink.messages[2], 480_000)
-    deepEqual(sink.messages.map(({ status }) => status), ['test', 'problem', 'resolved'])
+    deepEqual(
+      sink.messages.map(({ status }) => status),
+      ['test', 'problem', 'resolved'],
+    )
     match(await shoal('why', '--since', '1h'), /Deployment default\/web, from .* to /)
     ok(sink.pingsMs.length > 1)
   })

@@ -16,7 +16,10 @@ const version1 =
   '"remedy":"On","affects":["Service a/b"],"isEffect":false},"fromMs":1,"toMs":9,"relapses":2,"pausedMs":3,' +
   '"holdMs":4,"changedMs":9,"told":["x"],"toldResolved":["y"]}],"deliveries":[{"receiver":"x","atMs":5,"failure":"no"}]}'
 
-const ended = (name: string, fromMs: number, toMs: number): Incident => ({ ...newIncident(crashOf(name), fromMs), toMs })
+const ended = (name: string, fromMs: number, toMs: number): Incident => ({
+  ...newIncident(crashOf(name), fromMs),
+  toMs,
+})
 const historyOf = (incidents: readonly Incident[]): History => merged(emptyHistory, { incidents }, 1e7)
 
 describe('notify / history', () => {

@@ -66,7 +66,11 @@ describe('notify / monitor', () => {
     match(peers.titles[0] ?? '', /more than 100 problems \(and 100 more\)/)
   })
 
-  for (const [down, up, messages] of [[1, 1, 2], [4, 2, 2], [5, 10, 4]] as const) {
+  for (const [down, up, messages] of [
+    [1, 1, 2],
+    [4, 2, 2],
+    [5, 10, 4],
+  ] as const) {
     it(`sends ${messages} messages for what fails for ${down} and works for ${up} minutes, 20 times`, async () => {
       for (let turn = 0; turn < 20; turn++) {
         await during(down, web)
@@ -128,8 +132,14 @@ describe('notify / monitor', () => {
     await peers.pass(1)
     peers.kill('a')
     const { incidents } = await peers.history('b')
-    const minutes = incidents.map(({ problem, fromMs, toMs = 0 }) => [problem.key, Math.round((toMs - fromMs) / 60_000)])
-    deepEqual(minutes, [['Node//b/', 60], ['Cluster///quorum', 60]])
+    const minutes = incidents.map(({ problem, fromMs, toMs = 0 }) => [
+      problem.key,
+      Math.round((toMs - fromMs) / 60_000),
+    ])
+    deepEqual(minutes, [
+      ['Node//b/', 60],
+      ['Cluster///quorum', 60],
+    ])
   })
 
   it('a single peer tells afterwards that it was down', async () => {
@@ -150,13 +160,19 @@ describe('notify / monitor', () => {
     ok((await peers.history('b')).deliveries.some(({ failure }) => failure === 'no answer in time'))
     peers.offline = []
     await peers.pass(3)
-    deepEqual(peers.sent.map(({ to, status }) => `${to} ${status}`), ['hook problem', 'hook resolved', 'away resolved'])
+    deepEqual(
+      peers.sent.map(({ to, status }) => `${to} ${status}`),
+      ['hook problem', 'hook resolved', 'away resolved'],
+    )
   })
 
   it('another peer sends what the reporter cannot', async () => {
     peers.offline = ['a', 'c']
     await during(20, web)
-    deepEqual(peers.sent.map(({ sender }) => sender), ['b'])
+    deepEqual(
+      peers.sent.map(({ sender }) => sender),
+      ['b'],
+    )
   })
 
   it('after a silence, and to a new receiver, tells only what still lasts', async () => {

@@ -47,7 +47,9 @@ describe('notify / survey', function () {
     const object = { metadata: { name, namespace, labels, ...more }, spec }
     const { uid = '' } = (await resource.create(object)).metadata
     await resource.patch(name, namespace, { status }, { subresource: 'status' })
-    return { ownerReferences: [{ apiVersion: kind.root.slice('/apis/'.length), kind: kind.kind, name, uid, controller: true }] }
+    return {
+      ownerReferences: [{ apiVersion: kind.root.slice('/apis/'.length), kind: kind.kind, name, uid, controller: true }],
+    }
   }
 
   async function addSite(replicas: number, nodeIsReady: string): Promise<void> {

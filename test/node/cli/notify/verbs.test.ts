@@ -88,7 +88,10 @@ describe('cli / notify / verbs', function () {
   })
 
   it('why --since lists what was in trouble, and from when to when', async () => {
-    match(await shoal('why --since 12h'), /^Deployment shop\/web, from .* to .* \(10h\)\n {2}It crashes\n\nNode box, since /)
+    match(
+      await shoal('why --since 12h'),
+      /^Deployment shop\/web, from .* to .* \(10h\)\n {2}It crashes\n\nNode box, since /,
+    )
     match(await shoal('why --since 2d -n other'), /^Node box/)
     match(await shoal('why deploy/old -n shop --since 2d'), /^Deployment shop\/old.*\n {2}It crashes$/)
     match(await shoal('why node/a --since 90d'), /^No problem was recorded .*\n\nProblems are kept for 30d/)
