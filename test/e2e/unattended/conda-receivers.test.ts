@@ -52,7 +52,7 @@ describe('e2e / real receivers', () => {
     const server = spawn('/usr/bin/python3', [script, folder, ...ports], { stdio: ['pipe', 'pipe', 'ignore'] })
     servers.push(server)
     const lines = createInterface(server.stdout)[Symbol.asyncIterator]()
-    const nextLine = async (): Promise<unknown> => JSON.parse((await lines.next()).value)
+    const nextLine = async (): Promise<unknown> => JSON.parse((await lines.next()).value ?? 'null')
     equal(await nextLine(), 'listening')
 
     const [plain, startTls, tls] = ports.map((port) => `127.0.0.1:${port}`)
