@@ -1,10 +1,11 @@
 // A certificate authority as one account sees it: the steps of RFC 8555 by acme-client, and renewal information (RFC
 // 9773), which that library lacks. Each method is one step and waits for nothing, so that whoever calls can note where
 // it stands in between.
-import type { Client, Order } from 'acme-client'
+import type { Authorization, Client, Order } from 'acme-client'
 import { isTrue, objectIn, stringIn } from '../objects/access.ts'
 import type { AccountSettings } from './model/account.ts'
 import type { JsonObject } from '../objects/json.ts'
+import type { Challenge } from '../public-dns/model/status.ts'
 import { authorityFailed } from './errors.ts'
 import type { RenewalWindow } from './renewal.ts'
 import { type Answered, asking, library } from './requests.ts'
@@ -40,6 +41,10 @@ export async function newKey(): Promise<string> {
   const { crypto } = await library()
   return (await crypto.createPrivateEcdsaKey('P-256')).toString()
 }
+
+/** The name as it was ordered: the identifier of a wildcard lacks the asterisk (RFC 8555, 7.1.4). */
+const hostOf = ({ identifier, wildcard }: Authorization): string =>
+  `${wildcard === true ? '*.' : ''}${identifier.value}`
 
 /** See the head of this file. Methods reject with `authorityFailed`. */
 export class Authority {
@@ -95,18 +100,36 @@ export class Authority {
     )
   }
 
-  /** Has the authority try each HTTP-01 challenge that it has not begun with. */
-  async answerChallenges(order: Order): Promise<void> {
+  /** The challenge to answer for each name that is not yet validated: DNS-01 for `dnsHosts`, else HTTP-01. */
+  async #openChallenges(order: Order, dnsHosts: readonly string[]) {
     const { value: authorizations } = await this.#ask(() => this.#client.getAuthorizations(order))
-    for (const {
-      status,
-      challenges,
-      identifier: { value: host },
-    } of authorizations) {
-      if (status !== 'pending') continue
-      const challenge = challenges.find(({ type }) => type === 'http-01')
-      if (challenge === undefined)
-        throw authorityFailed.make({ type: '', detail: `it offers no HTTP-01 challenge for ${host}`, isOutage: false })
+    return authorizations
+      .filter(({ status }) => status === 'pending')
+      .map((authorization) => {
+        const host = hostOf(authorization)
+        const wanted = dnsHosts.includes(host) ? 'dns-01' : 'http-01'
+        const challenge = authorization.challenges.find(({ type }) => type === wanted)
+        if (challenge !== undefined) return { challenge, domain: authorization.identifier.value }
+        const detail = `it offers no ${wanted.toUpperCase()} challenge for ${host}`
+        throw authorityFailed.make({ type: '', detail, isOutage: false })
+      })
+  }
+
+  /** The TXT records that prove these hosts of an order. */
+  async dnsRecords(order: Order, dnsHosts: readonly string[]): Promise<readonly Challenge[]> {
+    const open = await this.#openChallenges(order, dnsHosts)
+    const records = open
+      .filter(({ challenge }) => challenge.type === 'dns-01')
+      .map(async ({ challenge, domain }) => ({
+        name: `_acme-challenge.${domain}`,
+        value: await this.#client.getChallengeKeyAuthorization(challenge),
+      }))
+    return Promise.all(records)
+  }
+
+  /** Has the authority try each challenge that it has not begun with. */
+  async answerChallenges(order: Order, dnsHosts: readonly string[] = []): Promise<void> {
+    for (const { challenge } of await this.#openChallenges(order, dnsHosts)) {
       if (challenge.status === 'pending') await this.#ask(() => this.#client.completeChallenge(challenge))
     }
   }
@@ -116,9 +139,9 @@ export class Authority {
     const { value: authorizations } = await this.#ask(() => this.#client.getAuthorizations(order))
     return authorizations
       .filter(({ status }) => status === 'invalid')
-      .map(({ identifier, challenges }) => {
-        const failed = challenges.find(({ error }) => error !== undefined)
-        return { host: identifier.value, detail: detailOf(failed?.error) }
+      .map((authorization) => {
+        const failed = authorization.challenges.find(({ error }) => error !== undefined)
+        return { host: hostOf(authorization), detail: detailOf(failed?.error) }
       })
   }
 

@@ -12,7 +12,8 @@ import type { WantedCertificate } from './model/wanted.ts'
 import type { Secret } from '../objects/generated/core-v1.ts'
 import { Authority } from './authority.ts'
 import { factsOf } from './certificate-facts.ts'
-import { firstProbeMs, firstProbePauseMs, sleepMostMs } from './limits.ts'
+import { dnsPermission } from './dns-challenge.ts'
+import { dnsRecordWaitMs, firstProbeMs, firstProbePauseMs, sleepMostMs } from './limits.ts'
 import { checkName, type NameCheck, type ProxyPorts } from './name-check.ts'
 import { Ordering } from './ordering.ts'
 import {
@@ -66,6 +67,25 @@ async function checkPatiently(
   }
 }
 
+/** Whether the host is to be proved by DNS-01. While that fails, HTTP-01 takes turns with it where it can work. */
+async function usesDns(
+  { store, clock }: CertificateParts,
+  host: string,
+  check: NameCheck,
+  record: CertificateRecord,
+): Promise<boolean> {
+  const permission = () => dnsPermission(host, record.namespace, store.publicDns())
+  const isKnown = record.problems.some((problem) => problem.host === host)
+  const untilMs = clock.bootMs() + (isKnown ? 0 : dnsRecordWaitMs)
+  while (permission() === 'undecided' && clock.bootMs() < untilMs) {
+    await delay(clock, firstProbePauseMs)
+    check.signal.throwIfAborted()
+  }
+  if (permission() !== 'granted') return false
+  const isFailing = store.publicDns().status?.problem !== undefined || (record.failures[host] ?? 0) % 2 === 1
+  return !isFailing || host.startsWith('*') || (await checkName(host, check)) !== undefined
+}
+
 async function take(
   parts: CertificateParts,
   step: Action,
@@ -84,14 +104,17 @@ async function take(
     ports: parts.ports,
     signal,
   }
+  const byDns = await Promise.all(step.hosts.map((host) => usesDns(parts, host, check, record)))
+  const dnsHosts = step.hosts.filter((_, index) => byDns[index])
   const found = await Promise.all(
     step.hosts.map(async (host) => {
+      if (dnsHosts.includes(host)) return [host, undefined] as const
       const obstacle = await checkPatiently(parts, host, check, record)
       return [host, blockingObstacle(host, obstacle, record, situation.nowMs)] as const
     }),
   )
   const checked = afterCheck(record, new Map(found), situation)
-  return checked.names.length === 0 ? checked.record : ordering.begin(checked.record, checked.names)
+  return checked.names.length === 0 ? checked.record : ordering.begin(checked.record, checked.names, dnsHosts)
 }
 
 /** A quota or a policy of the namespace may refuse the Secret. Any other failure is the queue's to repeat. */

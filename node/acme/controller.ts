@@ -6,6 +6,7 @@ import { lookedUp } from '../base/metrics.ts'
 import { together } from '../client/informer.ts'
 import { keyOf } from '../client/object-cache.ts'
 import type { Controller, ControllerDeps, KeySink } from '../controllers/controller.ts'
+import { dnsKey } from '../public-dns/model/status.ts'
 import { accountKeyName, accountName, acmeNamespace } from './model/account.ts'
 import { type CertificateRecord, readRecord } from './model/records.ts'
 import { type CertificateParts, reconcileCertificate } from './certificate.ts'
@@ -19,7 +20,11 @@ import { Wishes } from './wishes.ts'
 const accountKey = 'account'
 const wishesKey = 'wishes'
 
-const ofAccount: ReadonlySet<string> = new Set([accountName, accountKeyName].map((name) => `${acmeNamespace}/${name}`))
+/** The Secrets and ConfigMaps that concern every certificate. */
+const ofAccount: ReadonlySet<string> = new Set([
+  dnsKey,
+  ...[accountName, accountKeyName].map((name) => `${acmeNamespace}/${name}`),
+])
 
 /** The controller, and the metrics of what it keeps. */
 export interface AcmeController extends Controller {

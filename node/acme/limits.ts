@@ -78,3 +78,8 @@ export const urgentRenewalPart = 3 / 4
 export const gatherMs = 200
 /** No wait is longer without a look at the wall clock, which may have been set meanwhile. */
 export const sleepMostMs = hourMs
+
+/** A new host waits so long for its DNS record before it is looked up: resolvers would cache that it is missing. */
+export const dnsRecordWaitMs = 30_000
+/** After this time, the authority is asked to validate DNS-01 records even if this peer does not see them. */
+export const propagationMaxMs = 10 * minuteMs

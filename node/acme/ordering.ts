@@ -5,7 +5,9 @@ import type { Order } from 'acme-client'
 import type { CertificateRecord, IssuedCertificate, PendingOrder } from './model/records.ts'
 import { type Authority, detailOf, newKey } from './authority.ts'
 import { factsOf } from './certificate-facts.ts'
+import { havePropagated } from './dns-challenge.ts'
 import { type AuthorityFault, authorityFailed } from './errors.ts'
+import { propagationMaxMs } from './limits.ts'
 import { afterFault, afterIssue, afterPoll, isOverdue, withOrder } from './plan.ts'
 import type { Account, AcmeParts } from './registration.ts'
 import { issuedFrom, withWindow } from './renewal.ts'
@@ -25,12 +27,12 @@ export class Ordering {
     this.#authority = authority
   }
 
-  /** Makes an order for these names. */
-  begin(record: CertificateRecord, hosts: readonly string[]): Promise<CertificateRecord> {
+  /** Makes an order for these names. `dnsHosts` are proved by DNS-01, the others by HTTP-01. */
+  begin(record: CertificateRecord, hosts: readonly string[], dnsHosts: readonly string[]): Promise<CertificateRecord> {
     return this.#noting(record, hosts, async () => {
       await this.#parts.store.writeOrderKey(record, await newKey())
       const url = await this.#order(hosts, record.issued)
-      return withOrder(record, url, hosts, this.#parts.clock.wallMs())
+      return withOrder(record, url, hosts, this.#parts.clock.wallMs(), dnsHosts)
     })
   }
 
@@ -39,12 +41,19 @@ export class Ordering {
     return this.#noting(record, pending.hosts, async () => {
       const key = this.#parts.store.orderKey(record)
       if (key === '') return { ...record, order: undefined }
+      if (await this.#awaitsDns(pending))
+        return afterPoll(record, pending, undefined, this.#parts.clock.wallMs(), false)
       const looked = await this.#authority.look(pending.url)
       const { value: order, retryAfter } =
         looked.value.status === 'ready' ? await this.#authority.finalize(looked.value, pending.hosts, key) : looked
       if (order.status === 'valid') return this.#collect(record, order, key)
       if (order.status === 'invalid') throw authorityFailed.make(await this.#faultOf(order))
-      if (order.status === 'pending' && !pending.isAnswered) await this.#authority.answerChallenges(order)
+      if (order.status === 'pending' && !pending.isAnswered) {
+        const { dnsHosts, challenges } = pending
+        if (dnsHosts !== undefined && challenges === undefined)
+          return { ...record, order: { ...pending, challenges: await this.#authority.dnsRecords(order, dnsHosts) } }
+        await this.#authority.answerChallenges(order, dnsHosts)
+      }
       const nowMs = this.#parts.clock.wallMs()
       if (isOverdue(pending, nowMs))
         throw authorityFailed.make(refusal(`the order has been ${order.status} since ${pending.since}`))
@@ -59,6 +68,12 @@ export class Ordering {
       return { value: undefined, retryAfter: error.details.retryAfter }
     })
     return { ...record, issued: withWindow(issued, answer?.value, answer?.retryAfter, this.#parts.clock.wallMs()) }
+  }
+
+  async #awaitsDns({ challenges, isAnswered, since }: PendingOrder): Promise<boolean> {
+    const { store, clock } = this.#parts
+    if (challenges === undefined || isAnswered || clock.wallMs() - Date.parse(since) > propagationMaxMs) return false
+    return !(await havePropagated(challenges, store.publicDns(), this.#account.settings.dnsServers))
   }
 
   /** A fault of the authority goes into the record. */

@@ -297,9 +297,17 @@ export const withOrder = (
   url: string,
   hosts: readonly string[],
   nowMs: number,
+  dnsHosts: readonly string[] = [],
 ): CertificateRecord => ({
   ...record,
-  order: { url, hosts, since: timestamp(nowMs), isAnswered: false, pollAt: timestamp(nowMs) },
+  order: {
+    url,
+    hosts,
+    ...(dnsHosts.length === 0 ? {} : { dnsHosts }),
+    since: timestamp(nowMs),
+    isAnswered: false,
+    pollAt: timestamp(nowMs),
+  },
 })
 
 /** Whether an order has taken too long to hope for. */
@@ -311,10 +319,11 @@ export function afterPoll(
   order: PendingOrder,
   retryAfter: string | undefined,
   nowMs: number,
+  isAnswered = true,
 ): CertificateRecord {
   const ownMs = clamp((nowMs - Date.parse(order.since)) / 5, orderPollLeastMs, orderPollMostMs)
   const pollAt = timeAfter(nowMs, Math.max(ownMs, retryAfterMs(retryAfter, nowMs) ?? 0))
-  return { ...record, order: { ...order, isAnswered: true, pollAt }, problems: withoutPause(record.problems) }
+  return { ...record, order: { ...order, isAnswered, pollAt }, problems: withoutPause(record.problems) }
 }
 
 /** The record after the Secret got a new certificate. */
@@ -341,7 +350,7 @@ export function afterIssue(record: CertificateRecord, issued: IssuedCertificate,
 function blamedIn({ detail, subproblems = [] }: AuthorityFault, hosts: readonly string[]): ReadonlyMap<string, string> {
   const listed = subproblems.filter(({ host }) => hosts.includes(host))
   if (listed.length > 0) return new Map(listed.map((one) => [one.host, one.detail]))
-  const words = new Set(detail.toLowerCase().match(/[a-z\d-]+(\.[a-z\d-]+)*/g))
+  const words = new Set(detail.toLowerCase().match(/(\*\.)?[a-z\d-]+(\.[a-z\d-]+)*/g))
   return new Map(hosts.filter((host) => words.has(host)).map((host) => [host, detail]))
 }
 

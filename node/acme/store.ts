@@ -20,6 +20,9 @@ import { type Issued, isOwnSecret, withCertificate } from './model/own-secrets.t
 import { type CertificateRecord, readRecord, recordConfigMap, recordName } from './model/records.ts'
 import { dataOf, textIn } from './model/secret-data.ts'
 import type { ConfigMap, Secret } from '../objects/generated/core-v1.ts'
+import { readDnsSettings } from '../public-dns/model/settings.ts'
+import { dnsKey, readDnsStatus } from '../public-dns/model/status.ts'
+import type { PublicDns } from './dns-challenge.ts'
 
 /** A TLS Secret, by its names. */
 export type SecretName = Pick<CertificateRecord, 'namespace' | 'secret'>
@@ -47,6 +50,11 @@ export class AcmeStore {
   settings(): AccountSettings | undefined {
     const secret = this.secrets.cache.get(inSystem(accountName))
     return secret === undefined ? undefined : readSettings(secret)
+  }
+
+  publicDns(): PublicDns {
+    const settings = readDnsSettings(this.secrets.cache.get(dnsKey))
+    return { settings, status: readDnsStatus(this.configMaps.cache.get(dnsKey)) }
   }
 
   status(): AccountStatus | undefined {

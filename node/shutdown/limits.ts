@@ -8,6 +8,12 @@ export const handOverMs = 20_000
 /** For Pods elsewhere to serve in the place of those that are about to end. */
 export const replacementMs = 60_000
 
+/** For the node's address to leave public DNS. This and the next run at the same time as the two steps above. */
+export const dnsRemovalMs = 20_000
+
+/** For resolvers to forget the address. A longer TTL is not waited out. */
+export const dnsTtlMaxMs = 60_000
+
 /**
  * The longest grace period of ordinary Pods, of those of DaemonSets, which they may need to their end, and of critical
  * ones.

@@ -13,7 +13,17 @@ import { hasOtherNode, isReplaceable } from '../objects/pods/shutdown.ts'
 import { taintNotReady } from '../objects/pods/tolerations.ts'
 import { isUniquePod } from '../objects/unique-pods.ts'
 import { claimsOf } from '../objects/volumes/claims.ts'
-import { handOverMs, lastRequestsMs, replacementMs, shutdownLookMs, stageSeconds, stageSlackMs } from './limits.ts'
+import { publishedTtlMs } from '../public-dns/model/status.ts'
+import {
+  dnsRemovalMs,
+  dnsTtlMaxMs,
+  handOverMs,
+  lastRequestsMs,
+  replacementMs,
+  shutdownLookMs,
+  stageSeconds,
+  stageSlackMs,
+} from './limits.ts'
 import { isNeeded, type Stage, stageOf, stages } from './plan.ts'
 import { stayingPods } from './staying.ts'
 
@@ -31,6 +41,8 @@ export interface SequenceDeps {
   readonly hasQuorum: () => boolean
   /** Whether this peer leads or holds a work that another could take. */
   readonly hasRoles: () => boolean
+  /** The TTL of the DNS records that this node is to leave, as of the start of the shutdown. */
+  readonly dnsTtlMs?: number
 }
 
 /**
@@ -49,12 +61,26 @@ class Sequence {
   }
 
   async run(): Promise<void> {
-    const { clock, pods: known, hasQuorum, hasRoles } = this.#deps
+    await Promise.all([this.#handOver(), this.#leaveDns()])
+    for (const stage of stages) await this.#stop(stage)
+    await delay(this.#deps.clock, lastRequestsMs)
+  }
+
+  async #handOver(): Promise<void> {
+    const { pods: known, hasQuorum, hasRoles } = this.#deps
     const isHandedOver = (): boolean => !hasQuorum() || (this.#isTainted() && !hasRoles())
     await this.#until('others to take over', handOverMs, () => known() !== undefined && isHandedOver())
     await this.#replace()
-    for (const stage of stages) await this.#stop(stage)
-    await delay(clock, lastRequestsMs)
+  }
+
+  /** Visitors keep coming until the address has left the records and their TTL has passed. */
+  async #leaveDns(): Promise<void> {
+    const { clock, dnsTtlMs = 0 } = this.#deps
+    if (dnsTtlMs === 0) return
+    const hasLeft = (): boolean => publishedTtlMs(this.#deps.nodes(), this.#deps.name) === 0
+    await this.#until('the address to leave DNS', dnsRemovalMs, hasLeft)
+    const expiryMs = clock.bootMs() + dnsTtlMs
+    if (hasLeft()) await this.#until('the TTL to pass', dnsTtlMaxMs, () => clock.bootMs() >= expiryMs)
   }
 
   #pods(): readonly StoppablePod[] {

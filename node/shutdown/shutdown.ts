@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs'
 import type { Startable } from '../base/lifecycle.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
+import { publishedTtlMs } from '../public-dns/model/status.ts'
 import type { SequenceDeps } from './sequence.ts'
 
 /**
@@ -66,10 +67,12 @@ export class Shutdown implements Startable {
   }
 
   async #run(cancelled: AbortSignal): Promise<void> {
-    const { logger, changed } = this.#deps
+    const { logger, changed, hasQuorum, nodes, name } = this.#deps
+    // Read first: the annotation goes as soon as the cluster knows of the shutdown.
+    const dnsTtlMs = hasQuorum() ? publishedTtlMs(nodes(), name) : 0
     logger.warn('the machine shuts down: its Pods are stopped')
     const [{ shutDownInOrder }] = await Promise.all([import('./sequence.ts'), changed()])
-    await shutDownInOrder(this.#deps, cancelled)
+    await shutDownInOrder({ ...this.#deps, dnsTtlMs }, cancelled)
     if (!cancelled.aborted) logger.info('the machine may go down')
   }
 }

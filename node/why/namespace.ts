@@ -12,6 +12,7 @@ import type { Kind } from './kinds.ts'
 import { longestDeletionMs, mostListed } from './limits.ts'
 import { whyNode } from './node.ts'
 import { whyPod } from './pod.ts'
+import { whyPublicDns } from './network/public-dns.ts'
 import { answersOf, type Check, checksIn, withoutRepeats } from './troubles.ts'
 import { counted, forHowLong, listed } from './words.ts'
 import type { World } from './world.ts'
@@ -100,6 +101,7 @@ export function allChecks(namespaces: readonly string[], world: World): readonly
   return [
     () => whyExceptions(survey),
     () => (survey.list(kinds.nodes) ?? []).map((node) => whyNode(node, survey)),
+    () => whyPublicDns(survey),
     ...ending.map((namespace) => () => [whyNamespace(namespace, world)]),
     ...checksIn(survey).map((check) => () => check().filter(stays)),
   ]

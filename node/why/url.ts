@@ -10,6 +10,7 @@ import type { Cause } from './answer.ts'
 import { accountRemedy } from './certificate.ts'
 import { addressesOf } from './ingress.ts'
 import { kinds } from './kinds.ts'
+import { recordCauses } from './network/public-dns.ts'
 import { candidatesFor } from './routing.ts'
 import type { Candidate, Request } from './routing.ts'
 import { whyService } from './service.ts'
@@ -97,6 +98,8 @@ function nameLink(visit: Visit, world: World): Link {
     lookupFailure,
     attempts,
   } = visit
+  const ofRecords = recordCauses(host, world)
+  if (lookupFailure === 'ENOTFOUND' && !isWell({ causes: ofRecords })) return { causes: ofRecords }
   if (lookupFailure === 'ENOTFOUND')
     return {
       causes: [
@@ -123,7 +126,11 @@ function nameLink(visit: Visit, world: World): Link {
   )
   return {
     holds: `${host} leads to ${listed(addresses)}.`,
-    causes: addresses.includes(ownNameAddress) ? [ownName] : [],
+    // A record of somebody else may still lead here, as through a CDN: the next links tell.
+    causes: [
+      ...(addresses.includes(ownNameAddress) ? [ownName] : []),
+      ...ofRecords.map(({ what, remedy }) => note(what, remedy)),
+    ],
   }
 }
 

@@ -23,6 +23,7 @@ import { acmeLoader } from './acme-loader.ts'
 import { aggregationController } from './aggregation-controller.ts'
 import { apiServiceController } from './api-service-controller.ts'
 import { certificateSigner } from './certificate-signer.ts'
+import { dnsLoader } from './dns-loader.ts'
 import { policyStatusController } from './policy-status.ts'
 import { scheduledBackup } from './scheduled-backup.ts'
 import { secretsAnew } from './secrets-anew.ts'
@@ -89,6 +90,7 @@ export async function runWorks(
         secretsAnew(store, peer),
         scheduledBackup({ store, peer, clock, images, logger: logger.child('daemon') }),
         acmeLoader(metrics),
+        dnsLoader(peer.identity.file.cluster),
         policyStatusController,
         copiesController({ cluster: peer.identity.file.cluster, holders, logger: logger.child('controllers') }),
       ],

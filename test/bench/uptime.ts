@@ -1,10 +1,13 @@
 // shoal bench uptime: what faults cost the visitors of a deployed web service with PostgreSQL, in five layouts of
-// machines. While the machine that serves the site is well, no request may fail and no row may be lost.
+// machines. While the machine that serves the site is well, no request may fail and no row may be lost. In a
+// sixth layout, with two public machines, visitors follow DNS to the one that is left.
 import { seededRandom } from '../../protocol/base/random.ts'
+import { missingPackages } from '../runner/machine.ts'
 import { rootless } from '../support/clusters/cluster.ts'
 import { describeLoad } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, shown, timer } from './figures.ts'
-import { type Layout, layouts, oneHome } from './parts/uptime/layouts.ts'
+import { DnsSite, type ServerFault, ttlSeconds } from './parts/uptime/dns-site.ts'
+import { type Layout, layouts, oneHome, twoServers } from './parts/uptime/layouts.ts'
 import { comeBackSeconds } from './parts/uptime/project.ts'
 import { allScenarios, sampleScenarios, type Scenario } from './parts/uptime/scenarios.ts'
 import { type Measurement, Site } from './parts/uptime/site.ts'
@@ -13,6 +16,10 @@ import { type Measurement, Site } from './parts/uptime/site.ts'
 const recoverySeconds = 30
 /** From the server's loss: its lease ends, the claim waits, and the Pods start from the copy. */
 const failoverSeconds = 17.5 + comeBackSeconds + recoverySeconds
+/** From a public machine's death until DNS no longer has it. */
+const removalSeconds = 15
+/** From its death until every visitor is served again. */
+const dnsFailoverSeconds = ttlSeconds + 20
 
 const options = benchOptions(process.argv.slice(2))
 const print = process.stdout.write.bind(process.stdout)
@@ -59,11 +66,41 @@ async function measure(site: Site): Promise<readonly Figure[]> {
   return figures
 }
 
+const serverFaults: readonly (readonly [string, ServerFault])[] = [
+  ['peer-1', 'is killed'],
+  ['peer-2', 'is killed'],
+  ['peer-1', 'reboots'],
+  ['peer-2', 'gets a new address'],
+]
+
+async function measureTwoServers(): Promise<readonly Figure[]> {
+  await using cleanUp = new AsyncDisposableStack()
+  const site = await DnsSite.open(cleanUp)
+  await site.deploy()
+  const figures: Figure[] = []
+  for (const [machine, fault] of options.quick ? serverFaults.slice(0, 1) : serverFaults) {
+    const name = `${twoServers.name}, ${machine} ${fault}`
+    const measured = await site.measure(machine, fault)
+    const role = measured.wasWriter ? ', and it was the one that wrote the records' : ''
+    say(`${name}: out of DNS after ${measured.removalSeconds.toFixed(1)} s${role}`)
+    report(name, { ...measured, lostRows: 0 })
+    figures.push(
+      count(`${name}: failed requests`, measured.unexpected.length, '', { atMost: 0 }),
+      timer(`${name}: out of DNS after`, measured.removalSeconds, 's', removalSeconds),
+      ...measured.recoverySeconds.map((seconds) =>
+        timer(`${name}: serves again after`, seconds, 's', dnsFailoverSeconds),
+      ),
+    )
+  }
+  return figures
+}
+
 function chosenLayouts(): readonly Layout[] {
-  if (options.only === undefined) return options.quick ? [oneHome] : layouts
+  const all = [...layouts, twoServers]
+  if (options.only === undefined) return options.quick ? [oneHome] : all
   return options.only.split(',').map((name) => {
-    const layout = layouts.find((one) => one.name === name)
-    if (layout === undefined) throw new Error(`--only takes ${layouts.map((one) => one.name).join(', ')}, not ${name}`)
+    const layout = all.find((one) => one.name === name)
+    if (layout === undefined) throw new Error(`--only takes ${all.map((one) => one.name).join(', ')}, not ${name}`)
     return layout
   })
 }
@@ -73,13 +110,20 @@ async function main(): Promise<number> {
     say('bench uptime needs root, since it makes homes with routers: run it with sudo')
     return 2
   }
+  const chosen = chosenLayouts()
+  const missing = chosen.includes(twoServers) ? missingPackages(['bind9', 'bind9-dnsutils']) : []
+  if (missing.length > 0) say(`${twoServers.name} is left out: it needs the packages ${missing.join(' and ')}`)
+  if (missing.length > 0 && options.only !== undefined) return 2
+  // First and alone: under load, a death takes longer to detect.
+  const ofDns = chosen.includes(twoServers) && missing.length === 0 ? await measureTwoServers() : []
   await using cleanUp = new AsyncDisposableStack()
   const sites: Site[] = []
-  for (const layout of chosenLayouts()) sites.push(cleanUp.adopt(await Site.open(layout), (site) => site.close()))
+  for (const layout of chosen.filter((one) => one !== twoServers))
+    sites.push(cleanUp.adopt(await Site.open(layout), (site) => site.close()))
   // Side by side, since a cluster waits most of the time.
   const figures = (await Promise.all(sites.map(measure))).flat()
   say(describeLoad())
-  return answer(figures, options, (line) => print(`${line}\n`))
+  return answer([...figures, ...ofDns], options, (line) => print(`${line}\n`))
 }
 
 process.exitCode = await main()

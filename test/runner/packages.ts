@@ -18,6 +18,7 @@ export const packagesOfRoot = [
 
 const builder = ['buildah', 'busybox-static']
 const sshServer = ['openssh-client', 'openssh-server', 'sudo']
+const bind = ['bind9', 'bind9-dnsutils']
 const bsdTools = ['libarchive-tools', 'original-awk']
 const fileSystems = ['btrfs-progs', 'xfsprogs']
 const emulator = ['dpkg-dev', 'e2fsprogs', 'mmdebstrap', 'openssh-client', 'qemu-system-x86']
@@ -48,6 +49,8 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-conda-receivers': ['python3-aiosmtpd'],
   'e2e-conda-strangers': ['tmux'],
   'e2e-copies-faults.long': [...fileSystems, 'python3'],
+  'e2e-dns': bind,
+  'e2e-dns-providers': [...bind, 'lexicon', 'pdns-backend-sqlite3', 'pdns-server'],
   'e2e-instant-disks.long': fileSystems,
   'e2e-local-disks': ['xfsprogs'],
   'e2e-mac': [...sshServer, ...bsdTools, 'git', 'openssl'],

@@ -114,6 +114,7 @@ const heavy = [
   'e2e-upgrade',
   'e2e-bare-peers', // start peers from the sources, and write as fast as they can
   'e2e-uptime',
+  'e2e-dns',
   'e2e-return',
   'e2e-alone',
   'e2e-story', // visitors wait for Pods, which get the processor after all daemons

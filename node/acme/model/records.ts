@@ -2,6 +2,7 @@
 // record is a ConfigMap in kube-system, so it outlasts the peer that orders, the Ingress and its namespace, and tenants
 // cannot reset its waits. Pure.
 import type { ConfigMap } from '../../objects/generated/core-v1.ts'
+import type { Challenge } from '../../public-dns/model/status.ts'
 import { accountName, acmeLabel, acmeNamespace, objectIn, type Problem, readAccountStatus } from './account.ts'
 import { nameOf } from './own-secrets.ts'
 
@@ -24,6 +25,10 @@ export interface PendingOrder {
   readonly url: string
   readonly hosts: readonly string[]
   readonly since: string
+  /** Those of the hosts that are proved by DNS-01; absent if there are none. */
+  readonly dnsHosts?: readonly string[] | undefined
+  /** The TXT records that they need; absent until the authority has been asked. */
+  readonly challenges?: readonly Challenge[] | undefined
   /** The authority has been told to try the challenges. */
   readonly isAnswered: boolean
   /** When it is looked at next. */

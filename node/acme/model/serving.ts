@@ -52,7 +52,10 @@ export function acmeServing(world: AcmeWorld): AcmeServing {
   const wanted = all.map(([key, one]) => ({ ...one, held: world.secret(key) }))
   const ordered = hasAccount ? wanted.flatMap((one) => one.hosts) : []
   const secured = new Set(wanted.flatMap((one) => hostsIn(one.held).filter((host) => one.hosts.includes(host))))
-  const certificates = wanted.flatMap(({ isDefault, held, namespace, secret, wishers, hosts: own }) => {
+  const certificates = wanted.flatMap(({ isDefault, held, namespace, secret, wishers, hosts, refused }) => {
+    // A wildcard keeps the certificate that it has when the DNS provider is removed.
+    const kept = refused.filter(({ reason }) => reason === 'WildcardHost').map(({ host }) => host)
+    const own = [...hosts, ...kept]
     if (!isDefault || held === undefined || own.length === 0) return []
     const ingress = `${namespace}/${wishers[0]?.metadata.name ?? ''}`
     return [{ hosts: own, ingress, secret, ...pairIn(held) }]

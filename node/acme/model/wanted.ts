@@ -7,6 +7,8 @@ import type { HostWorld } from '../../ingress/model/hosts/all-claims.ts'
 import { type HostClaims, isSharedWith } from '../../ingress/model/hosts/claims.ts'
 import { dnsSubdomain } from '../../objects/names.ts'
 import { isOwnIngress } from '../../objects/services/ingress-class.ts'
+import { isAssigned, readDnsSettings } from '../../public-dns/model/settings.ts'
+import { dnsKey } from '../../public-dns/model/status.ts'
 import { defaultSecretName, isOwnSecret } from './own-secrets.ts'
 
 /**
@@ -183,10 +185,14 @@ function otherOwner({ host, port, namespace, through }: Wish, claims: HostClaims
   return owner.namespace === namespace || isHandedOn ? undefined : owner.namespace
 }
 
-function refusalOf(wish: Wish, claims: HostClaims, first: string): RefusedHost | undefined {
-  const { host } = wish
+function refusalOf(wish: Wish, { claims, secret }: AcmeWorld, first: string): RefusedHost | undefined {
+  const { host, namespace } = wish
   if (host.startsWith('*')) {
-    const message = `${host} is a wildcard, which HTTP-01 cannot prove. Name each host, or bring a certificate in a Secret of your own.`
+    // Its key is good for every name below it, so being first is not enough.
+    if (isAssigned(host, namespace, readDnsSettings(secret(dnsKey)))) return undefined
+    const message =
+      `${host} is a wildcard, which needs \`shoal dns setup\` and \`shoal dns assign '${host}' ${namespace}\`. ` +
+      'Or name each host, or bring a certificate in a Secret of your own.'
     return { host, reason: 'WildcardHost', message }
   }
   const owner = otherOwner(wish, claims, first)
@@ -225,9 +231,7 @@ export function wantedCertificates(world: AcmeWorld): ReadonlyMap<string, Wanted
   for (const [key, wishes] of Map.groupBy(ownWishes(all, world), keyOfSecret)) {
     const [namespace = '', secret = ''] = key.split('/')
     const ofEachHost = [...new Map(wishes.map((wish) => [wish.host, wish])).values()]
-    const refused = ofEachHost.flatMap(
-      (wish) => refusalOf(wish, world.claims, firstOfHost.get(wish.host) ?? namespace) ?? [],
-    )
+    const refused = ofEachHost.flatMap((wish) => refusalOf(wish, world, firstOfHost.get(wish.host) ?? namespace) ?? [])
     const hosts = ofEachHost.map(({ host }) => host).filter((host) => !refused.some((one) => one.host === host))
     const wishers = [
       ...new Map(wishes.map(({ wisher }) => [`${wisher.kind} ${wisher.metadata.name}`, wisher])).values(),

@@ -5,6 +5,7 @@ import { apiBalancer, apiService } from '../../objects/api-services.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { oneOffLabel } from '../../objects/pods/projects.ts'
 import { allocatorName, managedByLabel, ownServiceCidr } from '../../objects/services/service-ranges.ts'
+import { dnsLabel } from '../../public-dns/model/status.ts'
 
 /** What an object's key in the state says of it. */
 export interface Place {
@@ -58,6 +59,8 @@ export function controllerOf(object: JsonObject): { readonly uid: string; readon
 export function staysAway({ resource, namespace, name }: Place, object: JsonObject): 'cluster' | 'ended' | undefined {
   const label = managed[resource]
   if (never.has(resource) || (resource === 'core/configmaps' && name === 'kube-root-ca.crt')) return 'cluster'
+  // It says what is at the DNS provider now, which a restore does not set back.
+  if (valueIn(object, 'metadata', 'labels', dnsLabel) !== undefined) return 'cluster'
   if (resource === 'core/services' && ofApi(namespace, name)) return 'cluster'
   if (resource === 'networking.k8s.io/servicecidrs' && name === ownServiceCidr) return 'cluster'
   if (

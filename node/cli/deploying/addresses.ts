@@ -1,5 +1,6 @@
 // The last lines of a deployment: where the project is reached, and what is left to do for that. Pure.
 import type { PublishedPort } from '../../deploy/convert/types.ts'
+import type { Cause } from '../../why/answer.ts'
 import type { Certificate } from '../../why/certificate.ts'
 
 /** A host that the project serves. */
@@ -8,6 +9,8 @@ export interface Site {
   /** Whether this deployment has added it. */
   readonly isNew: boolean
   readonly certificate: Certificate
+  /** What is wrong with its DNS records. Undefined if they are not Shoal's concern. */
+  readonly dns?: readonly Cause[] | 'pending' | undefined
 }
 
 /** A published port with the number and the address that it has got. */
@@ -49,13 +52,21 @@ function certificateNotes({ host, certificate }: Site): readonly string[] {
   return certificate.causes.map(({ what, remedy }) => `${what}. ${remedy}`.trim())
 }
 
+function dnsNotes({ host, dns = [] }: Site): readonly string[] {
+  if (dns === 'pending') return [`${host} has no DNS record yet. The cluster keeps trying; see \`shoal dns status\`.`]
+  return dns.map(({ what, remedy }) => `${what}. ${remedy}`)
+}
+
 /** What the user has to know or to do before the addresses work. */
 export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonly string[] {
   // Where a certificate was tried, that has shown where the name leads.
   const untried = sites.filter(({ isNew, certificate }) => isNew && certificate.state === 'none')
-  const names = untried.map(({ host }) => host).join(' and ')
+  const names = untried
+    .filter((site) => site.dns === undefined)
+    .map(({ host }) => host)
+    .join(' and ')
   const dns =
-    untried.length === 0 || peers.length === 0 ? [] : [`In DNS, ${names} must lead to the cluster: ${peers.join(', ')}`]
+    names === '' || peers.length === 0 ? [] : [`In DNS, ${names} must lead to the cluster: ${peers.join(', ')}`]
   const https =
     untried.length > 0 && hasAccount === false
       ? ['For HTTPS, deploy with --email ADDRESS: then hosts get their certificates by themselves.']
@@ -63,7 +74,7 @@ export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonl
   const refusals = ports.flatMap(({ service, refusal }) =>
     refusal === undefined ? [] : [`warning: ${service}: ${refusal}`],
   )
-  return [...refusals, ...sites.flatMap(certificateNotes), ...dns, ...https]
+  return [...refusals, ...sites.flatMap(dnsNotes), ...sites.flatMap(certificateNotes), ...dns, ...https]
 }
 
 const urlOf = ({ host, certificate: { state } }: Site): string =>

@@ -1,5 +1,5 @@
-// Asks the cluster where a project that was just deployed is reached, and waits a while for certificates that are being
-// ordered. Of what lies outside the project's namespace it uses as much as the user may read.
+// Asks the cluster where a project that was just deployed is reached, and waits a while for DNS records and
+// certificates. Of what lies outside the project's namespace it uses as much as the user may read.
 import { ifNotFound, ifOutOfReach } from '../../client/errors.ts'
 import { nodes, pods, services } from '../../client/resource-types.ts'
 import { type Conversion, type ProjectObject, type PublishedPort, serviceLabel } from '../../deploy/convert/types.ts'
@@ -11,8 +11,10 @@ import type { Event, Node } from '../../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import { outerAddress, readyAddresses } from '../../objects/node-address.ts'
 import { isPodReady } from '../../objects/pods/lifecycle.ts'
+import { domainOf, scopeAnnotation } from '../../public-dns/model/status.ts'
 import { ingressCertificate } from '../../why/ingress.ts'
-import { kinds } from '../../why/kinds.ts'
+import { type Item, kinds } from '../../why/kinds.ts'
+import { dnsStatusIn, recordCauses, recordCausesByEvents } from '../../why/network/public-dns.ts'
 import { ifThere, type World } from '../../why/world.ts'
 import { eventsOf } from '../pod-words.ts'
 import { explained } from '../why/reading.ts'
@@ -26,6 +28,16 @@ const certificateWaitMs = 60_000
 const refusalHoldsMs = 360_000
 
 type Sites = Pick<Entrances, 'sites' | 'hasAccount'>
+
+function dnsOf(host: string, ingress: Item, world: World): Site['dns'] {
+  const status = dnsStatusIn(world)
+  if (status === undefined) return recordCausesByEvents(host, ingress, world)
+  const isOptedOut = ingress.metadata.annotations?.[scopeAnnotation] === 'false'
+  if (isOptedOut || domainOf(host, status.domains) === undefined) return undefined
+  const { state = 'pending' } = status.hosts.find((entry) => entry.host === host) ?? {}
+  const causes = recordCauses(host, world)
+  return state === 'pending' && causes.length === 0 ? 'pending' : causes
+}
 
 /** The certificates are judged as `shoal why` judges them. */
 function sitesIn(world: World, { namespace, hosts }: Conversion, before: readonly ProjectObject[]): Sites {
@@ -43,6 +55,7 @@ function sitesIn(world: World, { namespace, hosts }: Conversion, before: readonl
     return [
       {
         host,
+        dns: dnsOf(host, ingress, world),
         isNew: !known.includes(host),
         certificate: isAboutToBeOrdered ? { state: 'ordering', causes: [] } : found,
       },
@@ -62,8 +75,9 @@ async function awaitSites(
     const askedMs = clock.bootMs()
     const found = await explained(client, (world) => sitesIn(world, conversion, before))
     const ordering = found.sites.filter(({ certificate }) => certificate.state === 'ordering')
-    if (ordering.length === 0 || signal.aborted || clock.bootMs() >= untilMs) return found
-    if (isFirst) say(`getting a certificate for ${ordering.map(({ host }) => host).join(', ')}`)
+    const isSettled = ordering.length === 0 && found.sites.every(({ dns }) => dns !== 'pending')
+    if (isSettled || signal.aborted || clock.bootMs() >= untilMs) return found
+    if (isFirst && ordering.length > 0) say(`getting a certificate for ${ordering.map(({ host }) => host).join(', ')}`)
     await pause({ clock, checkpoint: () => Promise.resolve() }, clock.bootMs() - askedMs)
   }
 }

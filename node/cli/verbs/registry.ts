@@ -38,6 +38,7 @@ import { volumeAbandonVerb, volumeListVerb } from './volume.ts'
 import { volumeDeletedVerb, volumePurgeVerb } from './volumes/deleted.ts'
 import { acmeVerbs } from './web/acme.ts'
 import { accessLogVerb } from './web/access-log.ts'
+import { dnsVerbs } from './web/dns.ts'
 import { ingressVerb } from './web/ingress.ts'
 import { whyVerb } from './why.ts'
 
@@ -102,7 +103,7 @@ export const verbGroups: readonly VerbGroup[] = [
       daemonVerb,
     ],
   },
-  { title: 'Network', verbs: [...acmeVerbs, ingressVerb, accessLogVerb, overlayVerb, useProxyVerb] },
+  { title: 'Network', verbs: [...acmeVerbs, ...dnsVerbs, ingressVerb, accessLogVerb, overlayVerb, useProxyVerb] },
   { title: 'Access', verbs: [kubeconfigVerb, ...userVerbs, ...oidcVerbs, ...auditVerbs, keysRotateVerb] },
   { title: 'Local clusters and development', verbs: [upVerb, demoVerb, downVerb, machineVerb, simVerb, benchVerb] },
   {

@@ -8,7 +8,7 @@ import { isIP } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { getCACertificates } from 'node:tls'
 import { authorityFolders, keptAuthorities, keptProxyVariables } from './kept-settings.ts'
-import { bareHost, liesIn, proxyFor, proxyVariables, speaksOfProxy } from './proxy-settings.ts'
+import { bareHost, liesIn, proxyFor, proxyVariables, speaksOfProxy, type Variables } from './proxy-settings.ts'
 
 /** Behind a proxy, DNS may not answer for outside names at all. */
 const lookupTimeoutMs = 1_000
@@ -51,9 +51,18 @@ function addressesOf(host: string): Promise<readonly string[]> {
   return addresses
 }
 
+const proxySettings = (): Variables => (speaksOfProxy(process.env) ? process.env : keptProxyVariables('/'))
+
+/** The machine's proxy variables, for a program whose servers are not known in advance. */
+export function machineProxyVariables(): Variables {
+  const settings = proxySettings()
+  const names = proxyVariables.flatMap((name) => [name, name.toLowerCase()])
+  return Object.fromEntries(names.map((name) => [name, settings[name]]))
+}
+
 /** The proxy for a request; undefined if it goes directly. Throws SHOAL_BAD_PROXY. */
 export async function proxyTo(url: URL): Promise<URL | undefined> {
-  const proxy = proxyFor(url, speaksOfProxy(process.env) ? process.env : keptProxyVariables('/'))
+  const proxy = proxyFor(url, proxySettings())
   if (proxy === undefined) return undefined
   const networks = clusterNetworks()
   if (networks.length === 0) return proxy

@@ -51,6 +51,13 @@ export const packages: readonly Package[] = [
   { name: 'wireguard-go', programs: ['wireguard-go|wireguard'], neededFor: 'the tunnel', isOptional: true },
   { name: 'natpmpc', programs: ['natpmpc'], versionArgs: 'none', neededFor: 'port mapping', isOptional: true },
   { name: 'miniupnpc', programs: ['upnpc'], versionArgs: 'none', neededFor: 'port mapping', isOptional: true },
+  {
+    name: 'lexicon',
+    programs: ['lexicon', 'python3'],
+    versionArgs: 'none',
+    neededFor: 'DNS providers',
+    isOptional: true,
+  },
   { name: 'btrfs-progs', programs: ['btrfs'], neededFor: 'snapshots on btrfs', isOptional: true },
   { name: 'nfs-common', programs: ['mount.nfs'], versionArgs: ['-V'], neededFor: 'NFS volumes', isOptional: true },
   { name: 'open-iscsi', programs: ['iscsiadm'], neededFor: 'iSCSI volumes', isOptional: true },

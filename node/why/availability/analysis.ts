@@ -9,7 +9,7 @@ import { changesStop, failsOver, joined, type Outcome, risksOf, stops } from './
 import { machineOf, serviceOutcomes } from './service-outcome.ts'
 
 const remedies = {
-  publicMachine: 'Add a public machine at another site, and list both addresses in DNS.',
+  publicMachine: 'Add a public machine at another site, and run `shoal dns setup`.',
   machine: 'Add a machine.',
   addresses: 'Have DNS list the addresses of several machines, or on a LAN use a load balancer address.',
   otherSite: 'Run what must stay up at another site too.',

@@ -119,6 +119,23 @@ describe('shutdown', () => {
     equal(pod && podCondition(pod, 'DisruptionTarget')?.reason, 'TerminationByKubelet')
   })
 
+  it('Pods serve until the node has left DNS and the TTL has passed', async () => {
+    await run('web')
+    nodes = [{ ...own, metadata: { name: 'n1', annotations: { 'shoal.dev/dns-ttl': '40' } } }]
+    void shutdown.begin()
+    nodes = [own]
+    const expiryMs = bench.clock.bootMs() + 40_000
+    await bench.until('its end', 'web', () => stops().length > 0, 1_000)
+    equal(bench.clock.bootMs() >= expiryMs, true)
+  })
+
+  it('goes on if the node does not leave DNS', async () => {
+    await run('web')
+    nodes = [{ ...own, metadata: { name: 'n1', annotations: { 'shoal.dev/dns-ttl': '40' } } }]
+    void shutdown.begin()
+    await bench.until('its end', 'web', () => stops().length > 0, 1_000)
+  })
+
   it('the only Pod of a Service serves until another one does', async () => {
     await run('web', {}, 'ReplicaSet')
     const endpoint = {

@@ -20,6 +20,8 @@ export interface PebbleOptions {
   readonly httpPort?: number
   /** Each validation waits for a random number of seconds below this; 2 unless said otherwise. */
   readonly delaySeconds?: number
+  /** `ADDRESS:PORT` of the DNS server that it asks in place of its own. */
+  readonly resolver?: string
   /** More of its configuration, such as `domainBlocklist`. */
   readonly config?: object
 }
@@ -28,6 +30,13 @@ export interface PebbleOptions {
 export interface Place {
   readonly address: string
   readonly enter: readonly string[]
+}
+
+/** The network between the machines of a cluster of `shoal up`. */
+export function yardOf(cluster: TestCluster): Place {
+  const address = cluster.address(cluster.names[0] ?? '').replace(/\d+$/, String(yardHost))
+  const user = rootless ? ['-U', '--preserve-credentials'] : []
+  return { address, enter: ['nsenter', '-t', String(yardPid(cluster.home)), ...user, '-n'] }
 }
 
 interface Ports {
@@ -67,9 +76,7 @@ export class Pebble {
 
   /** On the network of a cluster of `shoal up`, where it reaches every machine and every machine reaches it. */
   static beside(cluster: TestCluster, options: PebbleOptions = {}): Promise<Pebble> {
-    const address = cluster.address(cluster.names[0] ?? '').replace(/\d+$/, String(yardHost))
-    const user = rootless ? ['-U', '--preserve-credentials'] : []
-    return Pebble.at({ address, enter: ['nsenter', '-t', String(yardPid(cluster.home)), ...user, '-n'] }, options)
+    return Pebble.at(yardOf(cluster), options)
   }
 
   /** Anywhere else. */
@@ -178,7 +185,7 @@ export class Pebble {
     rmSync(this.#folder, { recursive: true, force: true })
   }
 
-  async #start({ httpPort = 80, delaySeconds = 2, config }: PebbleOptions): Promise<void> {
+  async #start({ httpPort = 80, delaySeconds = 2, resolver = this.dnsServer, config }: PebbleOptions): Promise<void> {
     const { address } = this.#place
     const programs = join(
       execFileSync(join(import.meta.dirname, '../../later-package.sh'), ['forky', 'pebble'], {
@@ -211,7 +218,7 @@ export class Pebble {
       ],
       {},
     )
-    this.#spawn([join(programs, 'pebble'), '-strict', '-config', configFile, '-dnsserver', this.dnsServer], {
+    this.#spawn([join(programs, 'pebble'), '-strict', '-config', configFile, '-dnsserver', resolver], {
       PEBBLE_WFE_NONCEREJECT: '15',
       PEBBLE_VA_SLEEPTIME: String(delaySeconds),
     })

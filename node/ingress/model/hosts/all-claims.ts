@@ -6,7 +6,7 @@ import { viewRoutes } from '../gateway/routes.ts'
 import type { RouteWorld } from '../gateway/routes.ts'
 import type { AnyRoute, HttpRoute } from '../gateway/types.ts'
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
-import { HostClaims, isSharedWith, patternsFor } from './claims.ts'
+import { type Claim, HostClaims, isSharedWith, patternsFor } from './claims.ts'
 import { claimsOfIngresses, sharedByClass } from './ingress-claims.ts'
 import { claimsOfRoutes } from './route-claims.ts'
 
@@ -23,16 +23,16 @@ export interface HostWorld
 }
 
 /** Who has which host. */
-export function hostClaims(all: HostWorld): HostClaims {
+export const hostClaims = (all: HostWorld): HostClaims => new HostClaims(allClaims(all))
+
+/** What Ingresses and routes want to serve, whether or not they get it. */
+export function allClaims(all: HostWorld): readonly Claim[] {
   const { ingresses, ingressClasses, httpRoutes, otherRoutes = [], grants, labelsOfNamespace } = all
   const listeners = viewListeners({ ...all, classes: all.gatewayClasses })
   // Which Services and patterns there are changes no claim.
   const world = { listeners, grants, labelsOfNamespace, service: () => undefined, isPattern: () => true }
   const routes = listeners.length === 0 ? [] : viewRoutes([...httpRoutes, ...otherRoutes], world)
-  return new HostClaims([
-    ...claimsOfIngresses(ingresses, ingressClasses),
-    ...claimsOfRoutes(routes, sharedByClass(ingressClasses)),
-  ])
+  return [...claimsOfIngresses(ingresses, ingressClasses), ...claimsOfRoutes(routes, sharedByClass(ingressClasses))]
 }
 
 /** A certificate as far as it matters who may show it. */

@@ -15,7 +15,14 @@ export const oneHome: Layout = { name: 'one-home', up: ['--homes', 'public,restr
 /** No machine is public. */
 export const lan: Layout = { name: 'lan', up: ['--peers', '3'], homes: [] }
 
-/** All layouts. */
+/** Two public machines and a box. It has a project and faults of its own: see dns-site.ts. */
+export const twoServers: Layout = {
+  name: 'two-servers',
+  up: ['--homes', 'public,public,restricted'],
+  homes: ['peer-3'],
+}
+
+/** The layouts with one server. */
 export const layouts: readonly Layout[] = [
   { name: 'server', up: ['--homes', 'public'], homes: [] },
   { name: 'one-box', up: ['--homes', 'public,restricted'], homes: ['peer-2'] },

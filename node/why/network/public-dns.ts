@@ -1,0 +1,45 @@
+// What keeps the DNS records of hosts from following the nodes, as node/public-dns has noted it. Pure.
+import { dnsLabel, dnsName, dnsNamespace, type DnsProblem, readDnsStatus } from '../../public-dns/model/status.ts'
+import { about, type Answer, broken, type Cause } from '../answer.ts'
+import { type Item, kinds } from '../kinds.ts'
+import { oncePerWorld, type World } from '../world.ts'
+
+/** Undefined if the cluster has no DNS provider, or the user may not know. */
+export const dnsStatusIn = oncePerWorld((world) =>
+  readDnsStatus(world.marked(kinds.configMaps, dnsNamespace, dnsLabel)?.[0]),
+)
+
+function causesOf(problem: DnsProblem | undefined): readonly Cause[] {
+  if (problem === undefined) return []
+  const { level, what, remedy, detail } = problem
+  return [{ level, what, remedy, ...(detail === undefined ? {} : { figures: [detail] }) }]
+}
+
+/** What is wrong with the records of one host. */
+export function recordCauses(host: string, world: World): readonly Cause[] {
+  const status = dnsStatusIn(world)
+  const entry = status?.hosts.find((one) => one.host === host)
+  return causesOf(entry?.problem ?? (entry?.state === 'pending' ? status?.problem : undefined))
+}
+
+/** The same from the events of its Ingress, for users who may not read the status. Undefined if there are none. */
+export function recordCausesByEvents(host: string, owner: Item, world: World): readonly Cause[] | undefined {
+  const last = world
+    .eventsOf(owner, 'DnsPublished')
+    .findLast(({ source, message = '' }) => source?.component === 'public-dns' && message.split(' ').includes(host))
+  return last && (last.type === 'Warning' ? [broken(`${host} has a problem in DNS`, last.message)] : [])
+}
+
+/** The provider, and each host of the surveyed namespaces. */
+export function whyPublicDns(world: World): readonly Answer[] {
+  const status = dnsStatusIn(world)
+  if (status === undefined) return []
+  const hosts = status.hosts.filter((one) => one.unusedSinceMs === undefined && world.surveys(one.namespace))
+  const general = [status, ...status.nodes].flatMap(({ problem }) => problem ?? [])
+  const causes = [
+    ...general.flatMap((problem) => causesOf(problem).map((cause) => about(problem.reason, cause))),
+    ...hosts.flatMap(({ host, problem }) => causesOf(problem).map((cause) => about(host, cause))),
+  ]
+  const subject = { kind: { ...kinds.configMaps, kind: 'DNS records' }, namespace: dnsNamespace, name: dnsName }
+  return [{ subject, causes, well: '' }]
+}
