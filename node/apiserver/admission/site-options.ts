@@ -1,5 +1,5 @@
 // Refuses invalid annotations for compression, HSTS, request IDs and the access log, and warns of misplaced ones.
-import { siteOptions } from '../../ingress/model/traffic/site-options.ts'
+import { siteOptions } from '../../ingress/model/ingress/site-options.ts'
 import { objectIn, stringIn } from '../../objects/access.ts'
 import { invalid } from '../status.ts'
 import type { AdmissionPlugin } from './types.ts'

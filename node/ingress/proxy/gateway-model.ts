@@ -20,7 +20,7 @@ import { refusingRule, ruleOf } from './gateway/rule-model.ts'
 import { Targets } from './gateway/targets.ts'
 import type { GatewayListener, GatewayRoute, GatewayTable } from './gateway-table.ts'
 import type { ServedCertificate, StreamRoute } from './routing.ts'
-import { readSiteOptions } from '../model/traffic/site-options.ts'
+import { readSiteOptions } from '../model/ingress/site-options.ts'
 
 export interface GatewayInput
   extends

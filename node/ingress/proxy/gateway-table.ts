@@ -2,7 +2,7 @@
 // it, and gateway-rules.ts finds in it what a request is answered by.
 import type { HeaderEdits } from './forwarding.ts'
 import type { Target } from './types.ts'
-import type { SiteOptions } from '../model/traffic/site-options.ts'
+import type { SiteOptions } from '../model/ingress/site-options.ts'
 
 /** A name and what its value must be. */
 export interface ValueMatch {

@@ -10,7 +10,7 @@ import { isOwnIngress, servingClass } from '../../objects/services/ingress-class
 import { IngressRoutes, type RouteWorld } from './annotated/policies.ts'
 import { pairOf } from './named.ts'
 import type { Route, RouteTable, ServedCertificate, StreamRoute } from './routing.ts'
-import { readSiteOptions } from '../model/traffic/site-options.ts'
+import { readSiteOptions } from '../model/ingress/site-options.ts'
 
 export interface IngressInput extends RouteWorld {
   readonly ingresses: readonly Ingress[]

@@ -7,7 +7,7 @@ import { pathPattern } from './annotated/patterns.ts'
 import type { AddressLists, Policy } from './annotated/policy.ts'
 import type { GatewayTable } from './gateway-table.ts'
 import type { Target } from './types.ts'
-import type { SiteOptions } from '../model/traffic/site-options.ts'
+import type { SiteOptions } from '../model/ingress/site-options.ts'
 
 /** A path of an Ingress. */
 export interface Route extends Target {

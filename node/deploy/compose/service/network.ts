@@ -5,7 +5,7 @@ import { portRange } from '../spellings.ts'
 import type { ExposedPort, Port, Protocol, Service, Site } from '../types.ts'
 import { declared, type Reading } from './reading.ts'
 import { uniqueFields } from './storage.ts'
-import { siteOptions } from '../../../ingress/model/traffic/site-options.ts'
+import { siteOptions } from '../../../ingress/model/ingress/site-options.ts'
 
 const protocols: readonly Protocol[] = ['tcp', 'udp', 'sctp']
 

@@ -31,7 +31,7 @@ import {
   tokens,
   Values,
 } from './values.ts'
-import { isSiteOption } from '../traffic/site-options.ts'
+import { isSiteOption } from './site-options.ts'
 
 /** The annotations of an Ingress, read. */
 export interface Reading {

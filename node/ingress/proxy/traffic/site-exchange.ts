@@ -1,7 +1,7 @@
 // Applies the options of a route to an exchange: the request ID, HSTS, compression and the access log.
 import { randomUUID } from 'node:crypto'
 import { PassThrough, type Transform, type Writable } from 'node:stream'
-import type { SiteOptions } from '../../model/traffic/site-options.ts'
+import type { SiteOptions } from '../../model/ingress/site-options.ts'
 import type { AccessEntry } from '../../model/traffic/types.ts'
 import { type Exchange, type Fields, flow } from '../exchange.ts'
 import { schemeOf, valuesOf, withHeader } from '../forwarding.ts'

@@ -1,5 +1,5 @@
 // Reads the annotations for compression, HSTS, request IDs and the access log, which Ingresses and Gateway API share.
-import { type Annotations, flag, type Format, nginxPrefix } from '../ingress/values.ts'
+import { type Annotations, flag, type Format, nginxPrefix } from './values.ts'
 
 /** What the proxy adds to the requests and responses of a route. */
 export interface SiteOptions {
