@@ -2,6 +2,7 @@
 import { durationsLevel } from '../../protocol/base/levels.ts'
 import { isAhead } from '../base/ahead.ts'
 import { durationMs, inSingleUnit } from '../base/durations.ts'
+import type { TrialRestore } from '../base/volume-status.ts'
 import { badSchedule } from './errors.ts'
 import { everyLeastMs, everyMostMs, keepDefault, keepMost, retryMs } from './limits.ts'
 
@@ -35,6 +36,9 @@ export interface ScheduleRecord {
   readonly lacking?: string | undefined
   /** Why older ones were not removed after it. */
   readonly unthinned?: string | undefined
+  /** Whether the credentials may read it. Shoal 0.1 did not record that. */
+  readonly isReadable?: boolean | undefined
+  readonly trial?: TrialRestore | undefined
   /** The newest attempt, if it failed. */
   readonly failedMs?: number | undefined
   readonly reason?: string | undefined

@@ -3,7 +3,7 @@ import type { AvailabilityReport } from './availability.ts'
 import type { PeerRole } from '../../protocol/base/roles.ts'
 import type { NatKind, PathKind } from '../../protocol/paths/types.ts'
 import type { ClusterNetwork } from './cluster-network.ts'
-import type { VolumesStatus } from './volume-status.ts'
+import type { TrialRestore, VolumesStatus } from './volume-status.ts'
 
 /** One peer as `shoal status` shows it. */
 export interface PeerStatus {
@@ -115,6 +115,9 @@ export interface BackupStatus {
   /** When the newest attempt failed, or made a backup that lacks volumes. */
   readonly failed?: string
   readonly reason?: string
+  readonly trial?: TrialRestore
+  /** The credentials may not read backups, so there are no trial restores. */
+  readonly isWriteOnly?: true
 }
 
 /** How a daemon stands before and after it belongs to a cluster. */

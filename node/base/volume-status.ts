@@ -1,6 +1,17 @@
 // What daemon and command say to each other about the volumes that Shoal made: how large each is, and how its copies
 // stand.
 
+/** How the trial restores of a backup schedule, or of one holder's copies, have ended. */
+export interface TrialRestore {
+  /** How many have passed, and when the last of them did. */
+  readonly passes: number
+  readonly passedAt?: string | undefined
+  /** That one read only a part of the data. */
+  readonly isSample?: boolean | undefined
+  /** Of the last trial, if it failed. `tries` counts the failures in a row. */
+  readonly failure?: { readonly at: string; readonly reason: string; readonly tries: number } | undefined
+}
+
 /** The copies of a volume that is to have some. */
 export interface CopyStatus {
   readonly everyMs: number
@@ -13,6 +24,8 @@ export interface CopyStatus {
   readonly problems: readonly string[]
   /** Why there are fewer holders than asked for. */
   readonly lack?: string | undefined
+  /** The latest trial restore that passed. */
+  readonly trial?: { readonly ageMs: number; readonly isSample: boolean } | undefined
 }
 
 /** One volume of a claim. */
@@ -25,6 +38,8 @@ export interface VolumeStatus {
   readonly sizeBytes?: number | undefined
   /** Absent if it is to have none. */
   readonly copy?: CopyStatus | undefined
+  /** It was recovered from a copy, and the volume that it replaced is still set aside. */
+  readonly isRecovered?: true
 }
 
 /** The folder of a deleted volume that `shoal undo` can bring back. */

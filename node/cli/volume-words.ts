@@ -1,4 +1,5 @@
 // Sizes of volumes and ages of their copies in words, as `shoal status` and `shoal doctor` print them. Pure.
+import type { BackupStatus } from '../base/control.ts'
 import type { CopyStatus, VolumesStatus, VolumeStatus } from '../base/volume-status.ts'
 import { shortDuration } from '../objects/times.ts'
 import { copyFindings } from '../why/volumes/overview.ts'
@@ -17,6 +18,23 @@ export function copyCell(copy: CopyStatus | undefined): string {
   const age = copy.ageMs === undefined ? 'none yet' : `${shortDuration(copy.ageMs)} old`
   if (copy.isOverdue) return `${age}, OVERDUE`
   return copy.problems.length > 0 ? `${age}, in trouble` : age
+}
+
+const sampleWords = (isSample: boolean | undefined): string => (isSample === true ? ' (sample)' : '')
+
+function trialCell(copy: CopyStatus | undefined): string {
+  if (copy === undefined) return '-'
+  const { trial } = copy
+  return trial === undefined ? 'none yet' : `passed ${shortDuration(trial.ageMs)} ago${sampleWords(trial.isSample)}`
+}
+
+/** When a scheduled backup last passed a trial restore, and why a later one failed. */
+export function backupTrialLine({ trial, isWriteOnly }: BackupStatus): string {
+  if (isWriteOnly === true) return 'trial restore: not possible, because the credentials may not read the backups'
+  const { passedAt, isSample, failure } = trial ?? {}
+  const passed = passedAt === undefined ? 'none has passed yet' : `last passed at ${passedAt}${sampleWords(isSample)}`
+  const failed = failure === undefined ? '' : `; FAILED at ${failure.at}: ${failure.reason}`
+  return `trial restore: ${passed}${failed}`
 }
 
 /** `3 volumes (1.2 GB)`. */
@@ -46,9 +64,10 @@ export function volumeLines({ used, setAside, deleted }: VolumesStatus, isWhole:
     sizeCell(sizeBytes),
     copyCell(copy),
     copy?.holders.join(', ') || '-',
+    trialCell(copy),
   ])
   return [
-    ...(rows.length === 0 ? [] : table([['VOLUME', 'PEER', 'SIZE', 'COPY', 'HELD BY'], ...rows])),
+    ...(rows.length === 0 ? [] : table([['VOLUME', 'PEER', 'SIZE', 'COPY', 'HELD BY', 'TRIAL RESTORE'], ...rows])),
     ...restLines(used.slice(listed.length)),
     ...(setAside.length === 0
       ? []

@@ -58,6 +58,7 @@ export {
 } from './model/replacing/choices.ts'
 export { type BoundClaim, planDraining } from './model/replacing/draining.ts'
 export { fillingOf } from './model/replacing/filling.ts'
+export { readNote, writeNote } from './model/replacing/notes.ts'
 export {
   isResting,
   type Progress,
@@ -110,3 +111,12 @@ export {
   type WrittenSettings,
 } from './model/settings.ts'
 export { unlessEmpty } from './model/stored.ts'
+export {
+  afterTrial,
+  isTrialDue,
+  type Sample,
+  sampleCount,
+  trialBytes,
+  trialIn,
+  type TrialOutcome,
+} from './model/trial.ts'

@@ -17,6 +17,8 @@ export interface CommandOptions {
   readonly timeoutMs?: number
   /** Ends the child, and all that it has started, at once. */
   readonly signal?: AbortSignal
+  /** Gets standard output as it arrives. The result then has none. */
+  readonly onOutput?: ((chunk: Buffer) => void) | undefined
 }
 
 /** Shells from the start; what needs more at a time starts them. */
@@ -37,8 +39,8 @@ export function keepShells(count = firstShells): () => void {
 }
 
 /** The words and the input as one list of texts, when a shell can take them. */
-function forShell(file: string, args: readonly string[], { env, cwd, input = '' }: CommandOptions): { readonly words: readonly string[]; readonly input: string } | undefined {
-  if (env !== undefined || cwd !== undefined || typeof input !== 'string') return undefined
+function forShell(file: string, args: readonly string[], { env, cwd, onOutput, input = '' }: CommandOptions): { readonly words: readonly string[]; readonly input: string } | undefined {
+  if (env !== undefined || cwd !== undefined || onOutput !== undefined || typeof input !== 'string') return undefined
   const texts = [file, ...args, input]
   const fits = texts.reduce((sum, text) => sum + text.length, 0) <= shellInputMaxChars && !texts.some((text) => text.includes('\0'))
   return fits ? { words: [file, ...args], input } : undefined
@@ -102,7 +104,7 @@ function startCommand(file: string, args: readonly string[], options: CommandOpt
     signal?.addEventListener('abort', kill)
     child.on('error', (error) => settle(unstartedStatus, error.message))
     // There are no pipes when the system has no file left to open.
-    child.stdout?.on('data', (chunk: Buffer) => out.push(chunk))
+    child.stdout?.on('data', options.onOutput ?? ((chunk: Buffer) => out.push(chunk)))
     child.stderr?.on('data', (chunk: Buffer) => err.push(chunk))
     child.on('close', (code, by) => settle(code ?? 128 + (by === null ? 0 : constants.signals[by])))
     // A child that exits without reading closes the pipe; its status tells the story.

@@ -8,7 +8,7 @@ import { claimsOf } from '../objects/volumes/claims.ts'
 import { defaultClassOf, ownProvisioner, ownRefusal } from '../objects/volumes/classes.ts'
 import { ageWords, newestCopy, progressOf, requestOf } from '../copies/api.ts'
 import { classNameOf, homeOf, isDelayed, selectedNodeOf } from '../objects/volumes/matching.ts'
-import { copyComplaint, copyStatusOf } from './volumes/overview.ts'
+import { copyCauses } from './volumes/copies.ts'
 import { broken, hasLasted, note, subjectOf, waiting } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { ownVolumeOf } from './claim-data.ts'
@@ -97,18 +97,6 @@ function homeCauses({ metadata, spec }: PersistentVolumeClaim, world: World): re
   ]
 }
 
-/** Pods run whatever becomes of the copies. */
-function copyCauses(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
-  const volume = ownVolumeOf(claim, world)
-  const copy = volume === undefined ? undefined : copyStatusOf(volume, world.nowMs)
-  const complaint = copyComplaint(copy)
-  if (complaint === undefined)
-    return copy?.lack === undefined ? [] : [note(`It has fewer copies than it asks for: ${copy.lack}`)]
-  const what = complaint.charAt(0).toUpperCase() + complaint.slice(1)
-  const remedy = 'Shoal tries again by itself. `shoal doctor` says whether the machines reach each other.'
-  return [copy?.isOverdue === true ? broken(what, remedy) : waiting(what, remedy)]
-}
-
 function causesOf(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
   const [held] = finalizerCauses(kinds.claims, claim, world.nowMs)
   if (held !== undefined) {
@@ -145,6 +133,6 @@ export function whyClaimUnusable(claim: PersistentVolumeClaim, world: World): An
 /** A claim by itself. Of a machine that is gone no copies are expected. */
 export function whyClaim(claim: PersistentVolumeClaim, world: World): Answer {
   const answer = whyClaimUnusable(claim, world)
-  const causes = answer.causes.length > 0 ? answer.causes : copyCauses(claim, world)
+  const causes = answer.causes.length > 0 ? answer.causes : copyCauses(ownVolumeOf(claim, world), world)
   return { ...answer, causes: [...causes, ...setAsideCauses(claim, world)] }
 }

@@ -2,11 +2,12 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../objects/generated/core-v1.ts'
 import { homeOf } from '../objects/volumes/matching.ts'
 import { isSetAside } from '../objects/volumes/set-aside.ts'
-import { ageWords, setAsideAt, setAsideOf } from '../copies/api.ts'
-import { subjectOf, waiting } from './answer.ts'
+import { ageWords, progressOf, setAsideAt, setAsideOf } from '../copies/api.ts'
+import { about, subjectOf, waiting } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { whyAny } from './deletion.ts'
 import { kinds } from './kinds.ts'
+import { isRecoveryOf } from './volumes/overview.ts'
 import { ifThere, oncePerWorld } from './world.ts'
 import type { World } from './world.ts'
 
@@ -35,9 +36,18 @@ function causeOf(volume: PersistentVolume, world: World): Cause {
   return { ...waiting(what, `Once you do not need it: \`shoal volume discard ${name}\``), figures }
 }
 
-/** A cause for each volume that the claim has set aside. */
-export const setAsideCauses = (claim: PersistentVolumeClaim, world: World): readonly Cause[] =>
-  setAsideOf(claim, undecidedVolumes(world)).map((volume) => causeOf(volume, world))
+/** A cause for each volume that the claim has set aside. It also says if a copy took that volume's place. */
+export function setAsideCauses(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
+  return setAsideOf(claim, undecidedVolumes(world)).map((aside) => {
+    const cause = about(`set aside ${aside.metadata.name}`, causeOf(aside, world))
+    const volume = ifThere(world.get(kinds.volumes, '', claim.spec?.volumeName ?? ''))
+    if (volume === undefined || !isRecoveryOf(aside, volume)) return cause
+    const recovered = `It was recovered from a copy onto ${homeOf(volume)}, and lacks what was written on ${homeOf(aside)} after that copy`
+    const progress = progressOf(claim)
+    const outcome = progress?.state === 'done' ? [progress.message] : []
+    return { ...cause, what: `${recovered}. ${cause.what}`, figures: [...outcome, ...(cause.figures ?? [])] }
+  })
+}
 
 /** A PersistentVolume. */
 export function whyVolume(volume: PersistentVolume, world: World): Answer {

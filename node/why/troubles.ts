@@ -14,6 +14,7 @@ import type { Item, Kind } from './kinds.ts'
 import { whyPods } from './pod.ts'
 import { whyService } from './service.ts'
 import { whyOrphanedVolumes } from './set-aside.ts'
+import { whyBackups } from './volumes/backups.ts'
 import { podsOf, whyCronJob, whyDaemonSet, whyDeployment, whyJob, whyStatefulSet } from './workload.ts'
 import type { World } from './world.ts'
 
@@ -86,6 +87,7 @@ export function checksIn(world: World): readonly Check[] {
   return [
     ...checkEach(kinds.claims, whyClaim, world),
     () => whyOrphanedVolumes(world),
+    () => whyBackups(world),
     ...checkWorkloads(ownJobs, world),
     () => ofOtherPods(world),
     ...checkEach(kinds.services, whyService, world),

@@ -3,10 +3,11 @@
 // it has.
 import { scheduleChanged } from '../backup/errors.ts'
 import { imageLacksOf } from '../backup/file/images.ts'
+import { scheduledTimeoutMs } from '../backup/model/report.ts'
 import { openPlace } from '../backup/places/place.ts'
 import { thinOut } from '../backup/places/thinning.ts'
 import { afterFailure, dueMs, type Schedule, type ScheduleRecord, scheduleSecret } from '../backup/schedule.ts'
-import { longPatienceMs, scheduledTimeoutMs, shortPatienceMs } from '../backup/state/limits.ts'
+import { longPatienceMs, shortPatienceMs } from '../backup/state/limits.ts'
 import { type Saved, saveObjects, saveWithVolumes } from '../backup/state/saving.ts'
 import {
   readSchedule,
@@ -14,6 +15,7 @@ import {
   scheduleFields,
   scheduleRecordKey,
   scheduleSecretKey,
+  storedReportLease,
 } from '../backup/state/scheduled.ts'
 import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../backup/state/tidying.ts'
 import type { Place } from '../backup/places/types.ts'
@@ -34,6 +36,8 @@ import { backupLookMs, backupRecordCommitMs, backupTidyMs, lacksNamed } from './
 
 const backupKey = 'backup'
 const tidyKey = 'tidy'
+const trialKey = 'trial'
+const reportKey = 'report'
 
 export interface ScheduledParts {
   readonly store: StateReader
@@ -44,7 +48,7 @@ export interface ScheduledParts {
   readonly images?: OpenImages | undefined
 }
 
-/** Makes the controller. It has two keys, so that it tidies up while a backup takes its time. */
+/** Makes the controller. Each task has a key, so that the others go on while a backup or a trial takes its time. */
 export const scheduledBackup =
   (parts: ScheduledParts): ControllerFactory =>
   (deps) =>
@@ -70,19 +74,35 @@ class ScheduledBackup implements Controller {
   }
 
   watch(sink: KeySink): () => void {
-    sink.add(backupKey)
-    sink.add(tidyKey)
+    for (const key of [backupKey, tidyKey, trialKey, reportKey]) sink.add(key)
     return () => undefined
   }
 
   async reconcile(key: string, signal: AbortSignal): Promise<WorkResult> {
-    await (key === tidyKey ? this.#tidy() : this.#look(signal))
+    if (key === tidyKey) await this.#tidy()
+    else if (key === trialKey) await this.#try(signal)
+    else if (key === reportKey) await this.#report()
+    else await this.#look(signal)
     return { againAfterMs: backupLookMs }
   }
 
   /** Of the Secret. */
   get #revision(): number | undefined {
     return this.#parts.store.get(scheduleSecretKey)?.revision
+  }
+
+  async #try(signal: AbortSignal): Promise<void> {
+    if (this.#revision === undefined) return
+    const { tryNewestBackup } = await import('./backup-trial.ts')
+    const outcome = await tryNewestBackup({ ...this.#parts, state: this.#state }, signal)
+    if (outcome !== undefined && 'reason' in outcome) this.#warn('TrialRestoreFailed', outcome.reason)
+  }
+
+  async #report(): Promise<void> {
+    const { store, client, clock } = this.#parts
+    if (this.#revision === undefined && storedReportLease(store) === undefined) return
+    const { publishReport } = await import('../backup/state/reporting.ts')
+    await publishReport(this.#state, client, clock)
   }
 
   async #tidy(): Promise<void> {
@@ -121,7 +141,11 @@ class ScheduledBackup implements Controller {
       if (begunMs < dueMs(schedule, record, begunMs)) return
       const place = await openPlace(schedule.to, access)
       const saved = await this.#save(schedule, place, record === undefined, check)
-      await note({ ...of, begunMs, ...(await this.#finish(schedule, place, saved)) })
+      const finished = await this.#finish(schedule, place, saved)
+      const isReadable = place.warning === undefined
+      // A trial may have ended meanwhile.
+      const trial = isReadable && record?.to === of.to ? readScheduleRecord(store)?.trial : undefined
+      await note({ ...of, begunMs, ...finished, isReadable, trial })
     } catch (error) {
       if (signal.aborted || scheduleChanged.is(error)) return
       const reason = messageOf(error)

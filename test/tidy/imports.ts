@@ -12,7 +12,7 @@ export const zones: readonly string[] = [
   'node/programs', 'node/programs/model',
   'node/public-dns', 'node/public-dns/model',
   'node/notify', 'node/notify/model',
-  'node/acme/model', 'node/copies/api.ts', 'node/copies/model', 'node/identity/model', 'node/images/model', 'node/ingress/model',
+  'node/acme/model', 'node/backup/model', 'node/copies/api.ts', 'node/copies/model', 'node/identity/model', 'node/images/model', 'node/ingress/model',
 ]
 
 /** Zone -> what it may import besides itself. `node:*` stands for Node's own modules. */
@@ -52,8 +52,9 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // It lies below the peer, and knows nothing of it. Of the network it uses the runners of `ip` and `nft`, and is a back end of the overlay.
   'node/tunnel': ['node/base', 'node/objects', 'node/platform', 'node/network', 'protocol/base', 'protocol/message', 'protocol/paths', 'node:*'],
   'node/backup': ['node/public-dns/model', 'node/images/model', 'node/copies/api.ts', 'node/base', 'node/objects', 'node/platform', 'protocol/base', 'node:*'],
+  'node/backup/model': ['node/copies/api.ts', 'node/base', 'node/objects'],
   // The part of backups that only a peer runs; the command, which reads and writes the files, must not load it.
-  'node/backup/state': ['node/images/model', 'node/copies/api.ts', 'node/backup', 'node/base', 'node/objects', 'node/resources', 'node/apiserver', 'node/client', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
+  'node/backup/state': ['node/backup/model', 'node/images/model', 'node/copies/api.ts', 'node/backup', 'node/base', 'node/objects', 'node/resources', 'node/apiserver', 'node/client', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
   'node/undo': ['node/copies/api.ts', 'node/base', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'node/peer', 'node:*'],
   // Before a machine reboots, it evicts Pods as their disruption budgets allow.
   'node/upgrade': ['node/objects', 'node/client', 'node/base', 'node/platform', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'protocol/state', 'node:*'],
@@ -63,14 +64,14 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // Runs in the command, never in a daemon.
   'node/deploy': ['node/ingress/model', 'node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
-  'node/works': ['node/public-dns/model', 'node/public-dns', 'node/images/model', 'node/acme/model', 'node/copies/api.ts', 'node/ingress/definitions', 'node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
+  'node/works': ['node/backup/model', 'node/public-dns/model', 'node/public-dns', 'node/images/model', 'node/acme/model', 'node/copies/api.ts', 'node/ingress/definitions', 'node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
   'node/cli': ['node/public-dns/model', 'node/notify/model', 'node/programs/model', 'node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
   'node/dashboard': ['node/ingress/model', 'node/why', 'node/base', 'node/objects'],
   'node/acme/model': ['node/public-dns/model', 'node/base', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/cel': ['node/base', 'node/objects', 'protocol/base'],
   // Its routes answer for all other parts, so it lies directly below the daemon.
-  'node/control': ['node/programs', 'node/programs/model', 'node/network', 'node/images/model', 'node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
+  'node/control': ['node/backup/model', 'node/programs', 'node/programs/model', 'node/network', 'node/images/model', 'node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
   'node/copies/api.ts': ['node/copies/model'],
   'node/copies/model': ['node/base', 'node/objects', 'protocol/base'],
   'node/guests': ['node/apiserver', 'node/base', 'node/client', 'node/control', 'node/copies/api.ts', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node:*', 'protocol/base', 'protocol/engine'],
@@ -92,7 +93,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/shutdown': ['node/public-dns/model', 'node/base', 'node/client', 'node/control', 'node/kubelet', 'node/objects', 'node/peer', 'node/store', 'node:*', 'protocol/base', 'protocol/engine'],
   // Unlike the rest of the tunnel, it knows the peer and its table of members.
   'node/tunnel/member': ['node/base', 'node/config', 'node/identity', 'node/kubelet', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/tunnel', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message', 'protocol/paths'],
-  'node/why': ['node/public-dns/model', 'node/acme/model', 'node/base', 'node/copies/api.ts', 'node/ingress/model', 'node/objects', 'protocol/base'],
+  'node/why': ['node/backup/model', 'node/public-dns/model', 'node/acme/model', 'node/base', 'node/copies/api.ts', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/daemon': ['node/notify', 'node/programs', 'node/apiserver', 'node/base', 'node/client', 'node/config', 'node/control', 'node/copies', 'node/guests', 'node/identity', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/network', 'node/objects', 'node/peer', 'node/platform', 'node/resources', 'node/shutdown', 'node/store', 'node/telemetry', 'node/tunnel', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/works', 'node:*', 'protocol/base'],
   'node/main.ts': ['node/start.ts', 'node/platform', 'node:*'],
   'node/start.ts': ['node/daemon', 'node/config', 'node/cli', 'node/platform', 'node/base', 'node/telemetry', 'node:*'],
@@ -122,6 +123,7 @@ export const zonesWithoutNodeModules: readonly string[] = ['protocol', 'node/bas
 export const startersOfCopies: { readonly [importer: string]: string } = {
   'node/daemon/machine.ts': 'node/copies/on-demand.ts',
   'node/works/run-works.ts': 'node/copies/controller/controller.ts',
+  'node/works/backup-trial.ts': 'node/copies/restic/place-snapshots.ts',
   'node/control/backup-routes.ts': 'node/copies/restic/place-snapshots.ts',
 }
 

@@ -37,9 +37,5 @@ export const volumesLookMs = 500
  */
 export const shortPatienceMs = 10_000
 export const longPatienceMs = 10 * 60_000
-/**
- * So long it waits for copies that are under way: on a schedule, unless the next backup is due before, and for a single
- * one.
- */
-export const scheduledTimeoutMs = 6 * 3_600_000
+/** So long a single backup waits for copies that are under way. */
 export const singleTimeoutMs = 23 * 3_600_000

@@ -3,8 +3,10 @@
 import { timestamp } from '../../base/clock.ts'
 import type { BackupStatus } from '../../base/control.ts'
 import { type Schedule, type ScheduleRecord, scheduleIn, scheduleSecret } from '../schedule.ts'
+import { trialIn } from '../../copies/api.ts'
 import { objectIn } from '../../objects/access.ts'
 import { decodeObject } from '../../objects/encoding.ts'
+import type { Lease } from '../../objects/generated/coordination-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { parseObject } from '../../peer/records.ts'
 import type { StateReader } from '../../store/types.ts'
@@ -14,6 +16,12 @@ export const scheduleRecordKey = '/shoal/backup'
 
 /** Where the Secret lies. */
 export const scheduleSecretKey = `/registry/core/secrets/${scheduleSecret.namespace}/${scheduleSecret.name}`
+
+/** The Lease that reports on the schedule (model/report.ts). */
+export function storedReportLease(store: Pick<StateReader, 'get'>): Lease | undefined {
+  const stored = store.get(`/registry/coordination.k8s.io/leases/${scheduleSecret.namespace}/${scheduleSecret.name}`)
+  return stored === undefined ? undefined : JSON.parse(new TextDecoder().decode(stored.value))
+}
 
 /** The fields of the Secret; undefined without a schedule. `state` shows Secrets as people wrote them. */
 export function scheduleFields(state: Pick<StateReader, 'get'>): { readonly [name: string]: string } | undefined {
@@ -61,6 +69,8 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
     ...text('unthinned'),
     ...number('failedMs'),
     ...text('reason'),
+    isReadable: typeof record['isReadable'] === 'boolean' ? record['isReadable'] : undefined,
+    trial: trialIn(objectIn(record, 'trial')),
   }
 }
 
@@ -71,7 +81,19 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
 export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | undefined {
   const record = readScheduleRecord(store)
   if (record === undefined) return undefined
-  const { to, every, savedMs, name, sizeBytes, volumes, lacking, unthinned, reason = lacking } = record
+  const {
+    to,
+    every,
+    savedMs,
+    name,
+    sizeBytes,
+    volumes,
+    lacking,
+    unthinned,
+    trial,
+    isReadable,
+    reason = lacking,
+  } = record
   const failedMs = record.failedMs ?? (lacking === undefined ? undefined : savedMs)
   return {
     to,
@@ -79,6 +101,8 @@ export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | un
     ...(savedMs === undefined ? {} : { saved: timestamp(savedMs), name: name ?? '', sizeBytes: sizeBytes ?? 0 }),
     ...(volumes === undefined ? {} : { volumes }),
     ...(unthinned === undefined ? {} : { unthinned }),
+    ...(trial === undefined ? {} : { trial }),
+    ...(isReadable === false ? { isWriteOnly: true } : {}),
     ...(failedMs === undefined ? {} : { failed: timestamp(failedMs), reason: reason ?? '' }),
   }
 }

@@ -14,7 +14,7 @@ import { sizeText } from '../sizes.ts'
 import { askDaemon, findTarget, kubeconfigFlags, requireOwnMachine, socketFlags, targetFlags, withPrintedServer } from '../target.ts'
 import { table } from '../table.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
-import { complaintLines, volumeLines } from '../volume-words.ts'
+import { backupTrialLine, complaintLines, volumeLines } from '../volume-words.ts'
 import { renewOwn, sayMadeAnew } from './keys.ts'
 import { moveVolumesOff } from './replacing/following.ts'
 import { checkKeepsAccess, renewedKubeconfig } from './team/admin-kubeconfig.ts'
@@ -77,7 +77,7 @@ function show(status: ClusterStatus, isVerbose: boolean): readonly string[] {
     ...showPaths(status, isVerbose),
     ...(status.sharedApi === undefined ? [] : ['', `the API of whichever peer lives: ${status.sharedApi}`]),
     ...(status.volumes === undefined ? [] : ['', ...volumeLines(status.volumes, isVerbose), ...complaints]),
-    ...(status.backup === undefined ? [] : ['', describeBackup(status.backup)]),
+    ...(status.backup === undefined ? [] : ['', describeBackup(status.backup), backupTrialLine(status.backup)]),
     ...(status.rotation === undefined ? [] : ['', describeRotation(status.rotation)]),
     ...(status.journal === undefined ? [] : ['', journalWords(status.journal)]),
     ...(status.works.length === 0 ? [] : ['', ...table([['WORK', 'PEER', 'EPOCH'], ...status.works.map((w) => [w.work, w.peer, String(w.epoch)])])]),

@@ -1,5 +1,6 @@
 // The volumes as this peer's own copy of the state has them, so that `status`, `doctor` and metrics tell of them
 // without a majority too. They are read when somebody asks, and nothing follows them in between.
+import { storedReportLease } from '../../backup/state/scheduled.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { DoctorReport } from '../../base/control.ts'
 import type { Family } from '../../base/exposition.ts'
@@ -7,16 +8,24 @@ import { lookedUp, type Metrics } from '../../base/metrics.ts'
 import type { VolumesStatus, VolumeStatus } from '../../base/volume-status.ts'
 import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { StateReader } from '../../store/types.ts'
-import { copyAge, copyOverdue, copyProblems, deletedBytes, volumeBytes } from './metrics.ts'
+import {
+  copyAge,
+  copyOverdue,
+  copyProblems,
+  copyTrialAge,
+  deletedBytes,
+  volumeBytes,
+  volumeRecovered,
+} from './metrics.ts'
 
 export interface OverviewParts {
-  readonly store: Pick<StateReader, 'range'>
+  readonly store: Pick<StateReader, 'range' | 'get'>
   readonly access: { nodes(): readonly Node[] }
   readonly clock: Pick<Clock, 'wallMs'>
 }
 
 /** All PersistentVolumes. */
-export function storedVolumes(store: OverviewParts['store']): readonly PersistentVolume[] {
+export function storedVolumes(store: Pick<StateReader, 'range'>): readonly PersistentVolume[] {
   const decoder = new TextDecoder()
   return store
     .range('/registry/core/persistentvolumes/')
@@ -54,6 +63,8 @@ function familiesOf({ used, deleted }: VolumesStatus): readonly Family[] {
     family(copyAge, ({ copy }) => (copy?.ageMs === undefined ? undefined : Math.round(copy.ageMs / 1000))),
     family(copyOverdue, ({ copy }) => (copy === undefined ? undefined : Number(copy.isOverdue))),
     family(copyProblems, ({ copy }) => copy?.problems.length),
+    family(copyTrialAge, ({ copy }) => (copy?.trial === undefined ? undefined : Math.round(copy.trial.ageMs / 1000))),
+    family(volumeRecovered, ({ isRecovered }) => Number(isRecovered === true)),
     lookedUp(
       deletedBytes,
       byPeer.map(([node, own]) => [{ node }, own.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)]),
@@ -62,11 +73,17 @@ function familiesOf({ used, deleted }: VolumesStatus): readonly Family[] {
 }
 
 /**
- * Has the metrics tell of all volumes. Every full peer does: the one with an overdue copy may be the one that is dead.
+ * Has the metrics tell of all volumes and of backups. Every full peer does: the one with an overdue copy may be dead.
  */
 export function recordVolumes(metrics: Metrics, parts: OverviewParts): void {
   metrics.lookUp(async () => {
     const status = await readVolumes(parts)
     return status === undefined ? [] : familiesOf(status)
+  })
+  metrics.lookUp(async () => {
+    const lease = storedReportLease(parts.store)
+    if (lease === undefined) return []
+    const { backupFamilies } = await import('./backup-metrics.ts')
+    return backupFamilies(lease, parts.clock.wallMs())
   })
 }

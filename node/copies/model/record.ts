@@ -1,12 +1,14 @@
 // What is known of the copies of a volume. Its peer writes that on the PersistentVolume after each round, so it is
 // there when the machine is not. Order comes from the numbers of rounds, never from times: a clock may have been wrong.
 // Pure.
+import type { TrialRestore } from '../../base/volume-status.ts'
 import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
 import { timeMs } from '../../objects/times.ts'
 import { isRepositoryName } from './names.ts'
 import { storedIn, unlessEmpty } from './stored.ts'
+import { trialIn } from './trial.ts'
 
 /** On a PersistentVolume. */
 export const recordAnnotation = 'shoal.dev/copy-record'
@@ -47,6 +49,8 @@ export interface Repository {
   readonly lastRead?: TrialRead | undefined
   /** Why the last one did not. Until one works, its copies do not count as good. */
   readonly readFailure?: string | undefined
+  /** How its trial restores have ended. Unlike trial reads, they include the contents of files. */
+  readonly trial?: TrialRestore | undefined
   /** When a part of its data was last read again, and how often that was done. */
   readonly checkedAt?: string | undefined
   readonly checks?: number | undefined
@@ -114,6 +118,7 @@ const repositoryIn = (value: Json): Repository => ({
   format: numberIn(value, 'format'),
   lastRead: trialReadIn(objectIn(value, 'lastRead')),
   readFailure: unlessEmpty(stringIn(value, 'readFailure')),
+  trial: trialIn(objectIn(value, 'trial')),
   checkedAt: unlessEmpty(stringIn(value, 'checkedAt')),
   checks: numberIn(value, 'checks'),
   damage: unlessEmpty(stringIn(value, 'damage')),

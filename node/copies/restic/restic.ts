@@ -11,7 +11,7 @@ import { isSnapshotId, portableFormat } from '../model/record.ts'
 import { jsonIn } from '../model/stored.ts'
 import { environmentWith, runCommand } from '../../platform/processes.ts'
 import { copyDamaged, holderFailed, resticFailed } from '../errors.ts'
-import { checkParts, reasonChars } from '../limits.ts'
+import { checkParts, reasonChars, trialExtractMs } from '../limits.ts'
 import type { RepositoryFiles } from '../repository/files.ts'
 import { noteFiles, repairFiles } from './file-notes.ts'
 import { openGateway } from './gateway.ts'
@@ -29,6 +29,8 @@ export interface ResticAccess {
   readonly isBackground?: boolean
   /** Ends the run. */
   readonly signal: AbortSignal
+  /** Gets what restic prints, in place of the caller of `run`. */
+  readonly onOutput?: (chunk: Buffer) => void
 }
 
 /**
@@ -44,6 +46,10 @@ const idChars = 12
 const expendable = ['--pdeathsig', 'KILL', 'choom', '-n', '1000', '--']
 /** It comes last for processor and disk, without starving. */
 const behind = ['nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
+/** A trial restore reads everything from the holder, and takes no disk space. */
+const uncached = ['--no-cache']
+/** How restic says that what it has read is not what was written. */
+const damageWords = /ciphertext verification failed|invalid (data|hash)|not found in (repository|index)/
 
 /** Each function rejects with holderFailed, holderFull, copyDamaged or resticFailed. */
 export class Restic {
@@ -109,11 +115,50 @@ export class Restic {
   }
 
   /** Decrypts all folders of a snapshot, and looks up the data of each file in the index. */
-  async read(id: string): Promise<void> {
-    const output = await this.run(['stats', '--json', '--quiet', '--mode=raw-data', '--', checked(id)])
+  async read(id: string, more: readonly string[] = []): Promise<void> {
+    const output = await this.run(['stats', '--json', '--quiet', '--mode=raw-data', ...more, '--', checked(id)])
     // Restic only warns of a snapshot that it does not find.
     const blobs = numberIn(jsonIn(output.slice(output.indexOf('{'))), 'total_blob_count') ?? 0
     if (blobs === 0) throw copyDamaged.make({ reason: `the snapshot ${id} is missing` })
+  }
+
+  /**
+   * Extracts the files of a snapshot, which verifies their checksums, and discards them. It stops after `maxBytes` or
+   * `trialExtractMs`. Resolves with whether it has extracted all of them.
+   */
+  async restoreOnTrial(id: string, maxBytes: number): Promise<boolean> {
+    const enough = new AbortController()
+    const late = AbortSignal.timeout(trialExtractMs)
+    let bytes = 0
+    function onOutput(chunk: Buffer): void {
+      bytes += chunk.length
+      if (bytes > maxBytes || late.aborted) enough.abort()
+    }
+    const signal = AbortSignal.any([this.#access.signal, enough.signal])
+    try {
+      await new Restic({ ...this.#access, signal, onOutput }).run([
+        'dump',
+        '--quiet',
+        ...uncached,
+        '--',
+        checked(id),
+        '/',
+      ])
+      // Some versions end the archive at a damaged directory, and report success.
+      await this.read(id, uncached)
+      return true
+    } catch (error) {
+      this.#access.signal.throwIfAborted()
+      const reason = messageOf(error)
+      // An attribute that tar cannot express ends the archive, but would not stop a real restore.
+      if (enough.signal.aborted || reason.includes('archive/tar: ')) return false
+      throw resticFailed.is(error) && damageWords.test(reason) ? copyDamaged.make({ reason }, error) : error
+    }
+  }
+
+  /** Like `check`, for a trial restore: reads one of `count` parts of the data. */
+  async checkSample(turn: number, count: number): Promise<void> {
+    await this.run(['check', '--quiet', ...uncached, `--read-data-subset=${(turn % count) + 1}/${count}`])
   }
 
   /** Removes these snapshots. A place of backups may keep some, so pruning is a run of its own, which sees them. */
@@ -158,7 +203,7 @@ export class Restic {
     cwd?: string,
     variables: { readonly [name: string]: string } = {},
   ): Promise<string> {
-    const { files, repository, password, cacheDirectory, signal, isBackground = false } = this.#access
+    const { files, repository, password, cacheDirectory, signal, onOutput, isBackground = false } = this.#access
     // Always the same, so that what a killed daemon has left there goes with the next run.
     const temporary = join(cacheDirectory, 'tmp')
     await mkdir(temporary, { recursive: true, mode: 0o700 })
@@ -177,6 +222,7 @@ export class Restic {
         [...expendable, ...(isBackground ? behind : []), 'restic', ...args],
         {
           env,
+          onOutput,
           cwd: cwd ?? temporary,
           signal: AbortSignal.any([signal, gateway.failed]),
         },

@@ -20,6 +20,7 @@ import { inventoryOf, verify } from './inventory.ts'
 import type { Delivery } from './plan.ts'
 import { currentAt } from './records.ts'
 import { beforeShrinking, cutBack } from './thinning.ts'
+import { tryOneCopy } from './trial.ts'
 import type { Destination, RoundDeps, RoundOrder } from './types.ts'
 import { keepUp } from './upkeep.ts'
 
@@ -62,6 +63,7 @@ export class Round {
     await this.#haveRead(ready)
     await draft.write()
     for (const destination of ready) await keepUp(destination, draft, this.#order, this.#deps.clock.wallMs())
+    await tryOneCopy(ready, draft, this.#order, this.#deps.clock)
     await draft.write()
     await this.#deps.repositories.keepCaches(
       this.#name,

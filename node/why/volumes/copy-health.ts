@@ -1,10 +1,19 @@
 // How the copies of a volume stand, for `status`, `doctor`, metrics and the dashboard. Pure.
+import type { CopyStatus } from '../../base/volume-status.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
 import { assignmentOf, copiesOf, type Copy, holderWords, recordOf, repositoriesOf } from '../../copies/api.ts'
 
 /** A copy is overdue when it is older than two intervals and this, which leaves time for a round and a reboot. */
 const overdueGraceMs = 600_000
+
+/** Something that goes wrong with the copies on one holder; `alone` if there is no holder. */
+export interface CopyFault {
+  readonly kind: 'alone' | 'volume' | 'holder' | 'full' | 'damaged' | 'unread' | 'trial'
+  readonly holder: string
+  /** For people, with the reason. */
+  readonly phrase: string
+}
 
 /** The state of a volume's copies. */
 export interface CopyHealth {
@@ -16,10 +25,31 @@ export interface CopyHealth {
   readonly ageMs: number | undefined
   /** The newest copy is too old, or there is none and should be by now. */
   readonly isOverdue: boolean
-  /** What goes wrong, as phrases for people: holders that get no copy, and damage that is not mended yet. */
+  readonly trial: CopyStatus['trial']
+  readonly faults: readonly CopyFault[]
+  /** Their phrases. */
   readonly problems: readonly string[]
   /** Why there are fewer holders than asked for. That is no fault as long as there is one. */
   readonly lack: string | undefined
+}
+
+function* faultsOf(
+  volume: PersistentVolume,
+  holders: readonly string[],
+  lack: string | undefined,
+): Generator<CopyFault> {
+  if (holders.length === 0) yield { kind: 'alone', holder: '', phrase: lack ?? 'nobody can hold a copy' }
+  for (const { kind, holder, reason } of recordOf(volume).failures)
+    if (holders.includes(holder)) yield { kind, holder, phrase: `${holderWords(holder)} got no copy: ${reason}` }
+  for (const { holder, damage, readFailure, trial, retiredAt } of repositoriesOf(volume)) {
+    if (retiredAt !== undefined) continue
+    const copy = `the copy that ${holderWords(holder)} holds`
+    if (damage !== undefined)
+      yield { kind: 'damaged', holder, phrase: `${copy} is damaged, and is made anew: ${damage}` }
+    else if (trial?.failure !== undefined && holders.includes(holder))
+      yield { kind: 'trial', holder, phrase: `${copy} failed its trial restore: ${trial.failure.reason}` }
+    if (readFailure !== undefined) yield { kind: 'unread', holder, phrase: `${copy} does not count: ${readFailure}` }
+  }
 }
 
 /** How the copies of a volume stand; undefined if it is to have none. */
@@ -34,15 +64,12 @@ export function copyHealthOf(volume: PersistentVolume, nowMs: number): CopyHealt
   const ageOf = (at: string | undefined): number => Math.max(0, nowMs - (timeMs(at) ?? nowMs))
   const ageMs = newest === undefined ? undefined : ageOf(newest.at)
   const isOverdue = Math.min(ageMs ?? Number.POSITIVE_INFINITY, ageOf(since)) > 2 * everyMs + overdueGraceMs
-  const failed = recordOf(volume)
-    .failures.filter(({ holder }) => holders.includes(holder))
-    .map(({ holder, reason }) => `${holderWords(holder)} got no copy: ${reason}`)
-  const damaged = repositoriesOf(volume)
-    .filter(({ damage, retiredAt }) => damage !== undefined && retiredAt === undefined)
-    .map(({ holder, damage }) => `the copy that ${holderWords(holder)} holds is damaged, and is made anew: ${damage}`)
-  const unproven = unread
-    .filter(({ retiredAt }) => retiredAt === undefined)
-    .map(({ holder, readFailure }) => `the copy that ${holderWords(holder)} holds does not count: ${readFailure}`)
-  const alone = holders.length === 0 ? [lack ?? 'nobody can hold a copy'] : []
-  return { everyMs, holders, newest, ageMs, isOverdue, problems: [...alone, ...failed, ...damaged, ...unproven], lack }
+  const [trial] = repositoriesOf(volume)
+    .flatMap((repository) => (repository.damage === undefined ? (repository.trial ?? []) : []))
+    .filter(({ passedAt }) => passedAt !== undefined)
+    .map(({ passedAt, isSample = false }) => ({ ageMs: ageOf(passedAt), isSample }))
+    .sort((a, b) => a.ageMs - b.ageMs)
+  const faults = [...faultsOf(volume, holders, lack)]
+  const problems = faults.map(({ phrase }) => phrase)
+  return { everyMs, holders, newest, ageMs, isOverdue, trial, faults, problems, lack }
 }

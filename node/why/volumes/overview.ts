@@ -6,17 +6,18 @@ import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { shortDuration } from '../../objects/times.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { copyHealthOf } from './copy-health.ts'
-import { holderWords } from '../../copies/api.ts'
+import { holderWords, setAsideAt } from '../../copies/api.ts'
 import { folderReportOf, keptOn, purgeKeyOf } from '../../objects/volumes/deleted.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
+import { copiedAt } from '../../objects/volumes/snapshots.ts'
 
 /** How the copies of a volume stand; undefined if it is to have none. */
-export function copyStatusOf(volume: PersistentVolume, nowMs: number): CopyStatus | undefined {
+function copyStatusOf(volume: PersistentVolume, nowMs: number): CopyStatus | undefined {
   const health = copyHealthOf(volume, nowMs)
   if (health === undefined) return undefined
-  const { everyMs, holders, ageMs, isOverdue, problems, lack } = health
-  return { everyMs, holders: holders.map(holderWords), ageMs, isOverdue, problems, lack }
+  const { everyMs, holders, ageMs, isOverdue, problems, lack, trial } = health
+  return { everyMs, holders: holders.map(holderWords), ageMs, isOverdue, problems, lack, trial }
 }
 
 /** One volume. Only its own peer is believed about its size. */
@@ -34,13 +35,27 @@ export function volumeStatusOf(volume: PersistentVolume, nodes: readonly Node[],
   }
 }
 
+/** Whether `volume` was filled from a copy to replace `aside`. A move sets nothing aside. */
+export function isRecoveryOf(aside: PersistentVolume, volume: PersistentVolume): boolean {
+  const createdAt = volume.metadata.creationTimestamp ?? ''
+  return (
+    volume.metadata.annotations?.[copiedAt] !== undefined &&
+    volume.spec?.claimRef?.uid === aside.spec?.claimRef?.uid &&
+    (aside.metadata.creationTimestamp ?? '') < createdAt &&
+    createdAt <= setAsideAt(aside)
+  )
+}
+
+/** The phrase for a copy that is overdue. */
+export function overdueWords({ ageMs, everyMs }: Pick<CopyStatus, 'ageMs' | 'everyMs'>): string {
+  const state = ageMs === undefined ? 'there is none yet' : `the newest is ${shortDuration(ageMs)} old`
+  return `its copy is overdue: ${state}, and one is due every ${shortDuration(everyMs)}`
+}
+
 /** What is wrong with the copies, as a phrase; undefined if nothing is. */
 export function copyComplaint(copy: CopyStatus | undefined): string | undefined {
   if (copy === undefined) return undefined
-  const { isOverdue, ageMs, everyMs, problems } = copy
-  const state = ageMs === undefined ? 'there is none yet' : `the newest is ${shortDuration(ageMs)} old`
-  const overdue = isOverdue ? [`its copy is overdue: ${state}, and one is due every ${shortDuration(everyMs)}`] : []
-  const phrases = [...overdue, ...problems]
+  const phrases = copy.isOverdue ? [overdueWords(copy), ...copy.problems] : copy.problems
   return phrases.length === 0 ? undefined : phrases.join('; ')
 }
 
@@ -74,16 +89,19 @@ export function volumesStatusOf(
   const bound = claimed.filter((volume) => volume.status?.phase === 'Bound' && !isSetAside(volume))
   // For a moment after a move a claim has two.
   const used = new Map(bound.map((volume) => [volume.spec?.claimRef?.uid, volume]))
-  const shown = (some: readonly PersistentVolume[]): readonly VolumeStatus[] =>
-    some.map((volume) => volumeStatusOf(volume, nodes, nowMs)).sort(worstFirst)
   const living = new Set(
     volumes.filter(({ metadata }) => metadata.deletionTimestamp === undefined).map(({ metadata }) => metadata.name),
   )
+  const asides = claimed.filter((volume) => isSetAside(volume) && living.has(volume.metadata.name))
+  function statusOf(volume: PersistentVolume): VolumeStatus {
+    const status = volumeStatusOf(volume, nodes, nowMs)
+    return asides.some((aside) => isRecoveryOf(aside, volume)) ? { ...status, isRecovered: true } : status
+  }
   // A peer that is away still lists a folder that has come back since.
   const deleted = nodes.flatMap((node) => deletedOn(node, nowMs)).filter(({ volume }) => !living.has(volume))
   return {
-    used: shown([...used.values()]),
-    setAside: shown(claimed.filter((volume) => isSetAside(volume) && living.has(volume.metadata.name))),
+    used: [...used.values()].map(statusOf).sort(worstFirst),
+    setAside: asides.map(statusOf).sort(worstFirst),
     deleted: deleted.sort((a, b) => a.ageMs - b.ageMs),
   }
 }

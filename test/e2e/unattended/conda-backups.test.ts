@@ -4,12 +4,15 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { openPlace } from '../../../node/backup/places/place.ts'
 import { inKeeper, printed, shoalWith, startKeeper } from '../../support/buckets/keepers.ts'
 import { Seaweed } from '../../support/buckets/seaweed.ts'
 import { bucketSuite, bytesOf } from '../../support/buckets/suite.ts'
+import { trialSuite } from '../../support/buckets/trial-suite.ts'
 import { openWithin } from '../../support/buckets/within-machines.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'
+import { eventually } from '../../support/eventually.ts'
 
 describe('e2e / backups in SeaweedFS', function () {
   this.timeout(400_000)
@@ -35,9 +38,43 @@ describe('e2e / backups in SeaweedFS', function () {
       close = await openWithin(cluster, seaweed.endpoint)
       return cluster
     }
-    after(async () => {
-      await destroy()
-      rmSync(folder, { recursive: true })
+    afterEach(destroy)
+    after(() => rmSync(folder, { recursive: true }))
+
+    it('shows a trial restore in status, and damage, a recovery and a failed backup in why and the metrics', async () => {
+      writeFileSync(words, 'four words that nobody says')
+      const address = 's3://backups/watched'
+      const one = await up('--peers', '1')
+      const schedule = (to: string) =>
+        shoalWith(one, seaweed.environment, 'backup', to, '--every', '6h', '--volumes', '--passphrase-file', words)
+      const says = (verb: string, pattern: RegExp) =>
+        eventually(`${verb} to say ${pattern}`, async () => pattern.test((await one.shoal(verb)).stdout), 120_000)
+      const metrics = (): Promise<string> => one.kubectl.ok(['get', '--raw', '/metrics'])
+      await startKeeper(one, 'peer-1', 'photos')
+      await inKeeper(one, 'photos', 'head -c 300000 /dev/urandom > /data/file')
+      printed(await schedule(address))
+      await says('status', /trial restore: last passed at/)
+
+      const bucket = await openPlace(address, seaweed.environment)
+      const { name = '' } = (await bucket.listBelow('volumes')).find(({ sizeBytes }) => sizeBytes > 300_000) ?? {}
+      const pack = await buffer(await bucket.open(name))
+      await bucket.save(name, bytesOf(pack.with(150_000, pack.readUInt8(150_000) ^ 1)))
+      printed(await schedule(address))
+      await says('why', /The trial restore of a backup failed: the volume shop\/photos/)
+      match(await metrics(), /^shoal_backup_trial_failed 1$/m)
+      // The remedy that `why` gives.
+      printed(await schedule(`${address}-2`))
+      await says('status', /trial restore: last passed at/)
+
+      printed(await one.shoal('volume', 'recover', 'shop/photos', '--yes'))
+      await says('why', /It was recovered from a copy onto peer-1/)
+      match(await metrics(), /^shoal_volume_recovered\{.*"photos".* 1$/m)
+
+      await one.kubectl.ok(['patch', 'secret/shoal-backup', '-n', 'kube-system', '-p', '{"stringData":{"to":"/gone"}}'])
+      await says('why', /The scheduled backup failed .*\/gone/)
+      match(await metrics(), /^shoal_backup_failed 1$/m)
+      printed(await one.shoal('backup', '--every', 'never'))
+      await eventually('the report to go', async () => !(await metrics()).includes('shoal_backup_failed'), 60_000)
     })
 
     it('brings objects and data into a new cluster, and no Pod starts on an empty folder', async () => {
@@ -76,6 +113,8 @@ describe('e2e / backups in SeaweedFS', function () {
       deepEqual(await Promise.all(Object.keys(keepers).map((name) => inKeeper(fresh, name, look))), before)
     })
   })
+
+  describe('trial restores', () => trialSuite(() => openPlace('s3://backups/trial', seaweed.environment)))
 
   describe('the bucket', () => {
     bucketSuite({ environment: () => seaweed.environment, partBytes: 5 * 2 ** 20 })

@@ -6,6 +6,7 @@ import { globSync, mkdtempSync, readdirSync, readlinkSync, rmSync, statSync, wri
 import { mkdir, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { openPlace } from '../../../node/backup/places/place.ts'
 import { persistentVolumes } from '../../../node/client/resource-types.ts'
 import { unpack } from '../../../node/copies/filling/unpacking.ts'
 import { assignmentAnnotation } from '../../../node/copies/model/assignment.ts'
@@ -14,6 +15,7 @@ import { repositoryName } from '../../../node/copies/model/names.ts'
 import { storedText } from '../../../node/copies/model/stored.ts'
 import { Readers } from '../../../node/copies/reading/readers.ts'
 import { packages } from '../../../node/programs/model/catalog.ts'
+import { trialSuite } from '../../support/buckets/trial-suite.ts'
 import { CopiesBench } from '../../support/copies/bench.ts'
 import { makeAssignment, minuteMs, testKey } from '../../support/copies/fixtures.ts'
 
@@ -25,6 +27,22 @@ const programsOf = (release: string, name: string): string =>
 
 function useRestic(release: string): void {
   process.env['PATH'] = `${programsOf(release, 'restic')}:${machinesPath}`
+}
+
+for (const release of ['bullseye', 'forky']) {
+  describe(`e2e / unattended / trial restores from a folder with the restic of ${release}`, function () {
+    this.timeout(400_000)
+    let folder = ''
+    trialSuite(() => {
+      useRestic(release)
+      folder = mkdtempSync(join(tmpdir(), 'shoal-trial-'))
+      return openPlace(folder, {})
+    })
+    after(() => {
+      process.env['PATH'] = machinesPath
+      rmSync(folder, { recursive: true })
+    })
+  })
 }
 
 describe('e2e / unattended / other versions of restic', function () {

@@ -58,6 +58,8 @@ export class MemoryRestic extends Restic {
   readonly #onCall: (command: string) => void
   /** The size that a backup reports. */
   bytes = 1000
+  /** What a trial restore does. */
+  onTrial = (): boolean => true
 
   constructor(files: MemoryHolder, repository: string, onCall: (command: string) => void) {
     super({ files, repository, password: '', cacheDirectory: '', signal: AbortSignal.abort() })
@@ -90,6 +92,10 @@ export class MemoryRestic extends Restic {
 
   override async prune(isFull: boolean): Promise<void> {
     this.#onCall(isFull ? 'prune in place' : 'prune')
+  }
+
+  override async restoreOnTrial(): Promise<boolean> {
+    return this.onTrial()
   }
 
   override async check(part?: number): Promise<void> {

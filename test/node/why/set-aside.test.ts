@@ -1,6 +1,7 @@
 // What `why` says about data that needs a person: volumes that are set aside, or lie on a machine that is gone.
 import { deepEqual, doesNotMatch, match } from 'node:assert/strict'
 import { setAside } from '../../../node/objects/volumes/set-aside.ts'
+import { copiedAt } from '../../../node/objects/volumes/snapshots.ts'
 import { whyAll } from '../../../node/why/namespace.ts'
 import { whyPod } from '../../../node/why/pod.ts'
 import { database, pod, type Stored, worldOf } from './availability/clusters.ts'
@@ -25,6 +26,19 @@ describe('why / set aside', () => {
       ['data'],
     )
     match(JSON.stringify(answers), /set aside 40d ago.*discard old.*old on a .*recover shop\/data --from old/)
+  })
+
+  it('the claim says that it was recovered from a copy, but not of a later move', () => {
+    function withVolumeOf(creationTimestamp: string): string {
+      const filled = storage.map((one) => ({
+        ...one,
+        metadata: { ...one.metadata, creationTimestamp, annotations: { [copiedAt]: creationTimestamp } },
+        spec: { ...one.spec, claimRef: aside.spec.claimRef },
+      }))
+      return JSON.stringify(troubles([...filled, aside]))
+    }
+    match(withVolumeOf(since), /recovered from a copy onto a, and lacks what was written/)
+    doesNotMatch(withVolumeOf('2026-01-02T00:00:00Z'), /recovered from/)
   })
 
   it('it is named without its claim too, in the namespace of that', () => {

@@ -5,8 +5,9 @@ import type { Controller, ControllerDeps } from '../../../node/controllers/contr
 import { backupStatus } from '../../../node/backup/state/scheduled.ts'
 import { scheduledBackup, type ScheduledParts } from '../../../node/works/scheduled-backup.ts'
 import { concealing } from '../../../node/peer/keys/secrets-at-rest.ts'
+import { backupTrialLine } from '../../../node/cli/volume-words.ts'
 import { BucketServer } from '../../support/buckets/bucket-server.ts'
-import { BucketProxy } from '../../support/buckets/proxy.ts'
+import { BucketProxy, refusal } from '../../support/buckets/proxy.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 import { SingleAgreed } from '../../support/api/single-agreed.ts'
 
@@ -57,6 +58,11 @@ describe('works / scheduled backup', () => {
       told,
       set,
       look: () => controller.reconcile('backup', new AbortController().signal),
+      keys,
+      trial: async () => {
+        await controller.reconcile('trial', new AbortController().signal)
+        return backupTrialLine(backupStatus(single.store) ?? { to: '', every: '' })
+      },
       status: () => backupStatus(single.store),
     }
   }
@@ -139,6 +145,48 @@ describe('works / scheduled backup', () => {
       await look()
       deepEqual([status()?.name, [...server.objects.keys()]], [first, [`lossy/${first}`]])
       match(status()?.reason ?? '', /cannot read back .* no such file/)
+    } finally {
+      await proxy.stop()
+    }
+  })
+
+  it('restores the first backup on trial and then one a week, and reports a failure until one passes', async () => {
+    const { clock, told, set, look, trial } = make()
+    await set({ to: 's3://backups/tried', every: '1h', ...server.environment })
+    await look()
+    const passed = await trial()
+    match(passed, /^trial restore: last passed at \S+$/)
+    clock.advance(6 * 24 * hour)
+    await look()
+    server.objects.clear()
+    equal(await trial(), passed)
+    clock.advance(24 * hour)
+    match(await trial(), new RegExp(`^${passed}; FAILED at .*no such file`))
+    match(told.join(), /^TrialRestoreFailed: /)
+    await look()
+    match(await trial(), /FAILED/)
+    clock.advance(hour / 6)
+    match(await trial(), /^trial restore: last passed at \S+$/)
+  })
+
+  it('fails the trial of a backup whose Secrets no key opens', async () => {
+    const { set, look, trial, keys } = make()
+    await set({ to: 's3://backups/rotated', every: '1h', ...server.environment })
+    await look()
+    keys.dataKeys = () => ({ key: Buffer.alloc(32, 8), earlier: undefined, generation: 2 })
+    match(await trial(), /FAILED .* no longer has the key of its Secrets/)
+  })
+
+  it('makes no trial with credentials that may only write', async () => {
+    const { set, look, trial, status } = make()
+    const proxy = new BucketProxy()
+    await proxy.start(server.endpoint)
+    try {
+      proxy.fault = async ({ method }, pass) => (method === 'GET' ? refusal(403, 'AccessDenied') : pass())
+      await set({ to: 's3://backups/blind', every: '1h', ...server.environment, AWS_ENDPOINT_URL: proxy.endpoint })
+      await look()
+      match(await trial(), /not possible/)
+      equal(status()?.trial, undefined)
     } finally {
       await proxy.stop()
     }

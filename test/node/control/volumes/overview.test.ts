@@ -49,7 +49,7 @@ function partsOf(volumes: readonly PersistentVolume[], nodes: readonly Node[] = 
     terminating: false,
   }))
   return {
-    store: { range: () => ({ items, revision: 1, remaining: 0 }) },
+    store: { get: () => undefined, range: () => ({ items, revision: 1, remaining: 0 }) },
     access: { nodes: () => nodes },
     clock: { wallMs: () => nowMs },
   }
@@ -67,10 +67,10 @@ describe('control / volumes / overview', () => {
 
   it('lists those in trouble first, and complains about them', async () => {
     deepEqual(await statusLines(partsOf(few)), [
-      'VOLUME           PEER    SIZE       COPY                 HELD BY',
-      'default/mail     amber   700.0 MB   3h10m old, OVERDUE   basil, coral',
-      'default/photos   amber   41.0 GB    12m old              basil, coral',
-      'default/cache    amber   -          none                 -',
+      'VOLUME           PEER    SIZE       COPY                 HELD BY        TRIAL RESTORE',
+      'default/mail     amber   700.0 MB   3h10m old, OVERDUE   basil, coral   none yet',
+      'default/photos   amber   41.0 GB    12m old              basil, coral   none yet',
+      'default/cache    amber   -          none                 -              -',
       'set aside: 1 volume; `shoal volume list` names them, `shoal volume discard` deletes one',
       'kept for shoal undo: 1 deleted volume (2.0 MB); `shoal volume deleted` names them',
       '',
@@ -143,6 +143,7 @@ describe('control / volumes / overview', () => {
       return new World({ read: ({ kind }) => objects[kind.kind] ?? [], kindOf: () => undefined }, nowMs)
     }
     match(whyClaim(claim, worldWith(amber)).causes[0]?.what ?? '', /^Its copy is overdue/)
+    match(whyClaim(claim, worldWith(amber)).causes[0]?.remedy ?? '', /^Free disk space/)
     deepEqual(whyClaimUnusable(claim, worldWith(amber)).causes, [])
     match(
       whyClaim(claim, worldWith(makeNode('amber', { gone: true }))).causes[0]?.remedy ?? '',

@@ -44,6 +44,8 @@ describe('copies / rounds / guards', () => {
     readonly bytes?: number
     /** What a trial read comes to. */
     readonly read?: ReadOutcome | (() => Promise<ReadOutcome>)
+    /** Whether a trial restore reads everything. With this it appears in `calls`. */
+    readonly trial?: boolean
     /** By the names in `calls`: a failure, or what else happens at that moment. */
     readonly on?: { readonly [call: string]: Error | (() => void) }
   }
@@ -53,6 +55,7 @@ describe('copies / rounds / guards', () => {
     fingerprint,
     bytes = 1000,
     read,
+    trial,
     on = {},
     ...fields
   }: Circumstances = {}): Promise<void> {
@@ -73,6 +76,10 @@ describe('copies / rounds / guards', () => {
       const files = holder === 'b' ? holders.b : holders.c
       const restic = new MemoryRestic(files, repository, (command) => called(`${holder} ${command}`))
       restic.bytes = bytes
+      restic.onTrial = () => {
+        if (trial !== undefined) called(`${holder} trial`)
+        return trial ?? true
+      }
       return { holder, repository, files, restic }
     }
     const deps: RoundDeps = {
@@ -177,6 +184,37 @@ describe('copies / rounds / guards', () => {
       equal(await isRead({}), false)
       equal(await isRead({ laterMs: dayMs }), true)
       equal(await isRead({ holders: ['place:p'], requests: [{ by: 'backup', id: '1', to: 'place:p' }] }), true)
+    })
+  })
+
+  describe('trial restores', () => {
+    const health = (): ReturnType<typeof copyHealthOf> => copyHealthOf(bench.volume, bench.api.clock.wallMs())
+    async function tried(laterMs: number, circumstances: Circumstances = {}): Promise<string> {
+      await round({ trial: true, laterMs, ...circumstances })
+      return calls.filter((call) => call.endsWith(' trial')).join()
+    }
+
+    it('tries one holder in a round, soon after its first copy and then weekly', async () => {
+      const seen: string[] = []
+      for (const laterMs of [0, 10 * minuteMs, minuteMs, 6 * dayMs, dayMs])
+        seen.push(await tried(laterMs, { holders: ['b', 'c'], trial: false }))
+      deepEqual(seen, ['', 'b trial', 'c trial', '', 'b trial'])
+      deepEqual(health()?.trial, { ageMs: 0, isSample: true })
+    })
+
+    it('holds up no move, and tries no holder that got no copy', async () => {
+      await round()
+      equal(await tried(dayMs, { requests: [move] }), '')
+      equal(await tried(dayMs, { on: { 'b backup': unreachable } }), '')
+    })
+
+    it('reports a failure until a trial passes, and backs off', async () => {
+      await round()
+      await rounds(2, { laterMs: 10 * minuteMs, trial: true, on: { 'b trial': unreachable } })
+      equal(await tried(10 * minuteMs), '')
+      deepEqual(health()?.problems, ['the copy that b holds failed its trial restore: no answer'])
+      await tried(10 * minuteMs)
+      deepEqual([health()?.problems, damages()], [[], [undefined]])
     })
   })
 

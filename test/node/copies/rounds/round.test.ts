@@ -1,6 +1,7 @@
 // Rounds by the real restic. Its faults take long, and are in test/e2e/unattended/copies-faults.long.test.ts.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
-import { chmodSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { chmodSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { timestamp } from '../../../../node/base/clock.ts'
@@ -34,6 +35,16 @@ describe('copies / rounds / round', function () {
     await bench.round(5 * minuteMs)
     equal(bench.newest.id, first.id)
     match(bench.events.join(), /^CopyFailed: .*the folder of the volume is gone/)
+  })
+
+  it('finds a changed bit in a file by a trial restore', async () => {
+    bench.write('table', randomBytes(100_000))
+    await bench.round()
+    const [pack = ''] = bench.filesOf(bench.newest, 'data')
+    const bytes = readFileSync(pack)
+    writeFileSync(pack, bytes.with(50_000, bytes.readUInt8(50_000) ^ 1))
+    await bench.round(10 * minuteMs)
+    match(bench.record.repositories[0]?.damage ?? '', /ciphertext verification failed/)
   })
 
   it('takes no empty copy of a volume that has come back and lost its folder before its first round', async () => {

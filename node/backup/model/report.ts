@@ -1,0 +1,64 @@
+// The state of scheduled backups as an API object, for `shoal why`, notifications and metrics. It is a Lease because no
+// release restores or undoes those, and so it never describes another cluster or an earlier time. Pure.
+import { durationMs } from '../../base/durations.ts'
+import type { TrialRestore } from '../../base/volume-status.ts'
+import { readNote, trialIn, unlessEmpty, writeNote } from '../../copies/api.ts'
+import { stringIn } from '../../objects/access.ts'
+import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
+import { timeMs } from '../../objects/times.ts'
+
+/** The Lease has the name of the schedule's Secret. */
+export const reportLease = { namespace: 'kube-system', name: 'shoal-backup' } as const
+
+/** The label of the Lease, and the annotation that has the report. */
+export const reportLabel = 'shoal.dev/backup-status'
+
+/** A scheduled backup waits so long for the copies of its volumes, unless the next one is due before. */
+export const scheduledTimeoutMs = 6 * 3_600_000
+/** Leaves time for a reboot before a backup is overdue. */
+const overdueGraceMs = 600_000
+
+/** What the Lease says. */
+export interface BackupReport {
+  readonly every: string
+  /** When the newest backup was made. */
+  readonly savedAt?: string | undefined
+  /** Since when the schedule has been waiting for its first backup. */
+  readonly awaitedSince?: string | undefined
+  /** Why the last attempt made no backup. */
+  readonly failure?: string | undefined
+  /** Which volumes and images the newest backup lacks, and why. */
+  readonly lacking?: string | undefined
+  readonly trial?: TrialRestore | undefined
+}
+
+/** The metadata of the Lease with this report. */
+export const reportMetadata = (report: BackupReport): ObjectMeta => ({
+  ...reportLease,
+  labels: { [reportLabel]: 'true' },
+  annotations: { [reportLabel]: writeNote(report) },
+})
+
+/** The report of a Lease, if it has one. */
+export function reportOf(lease: { readonly metadata: ObjectMeta } | undefined): BackupReport | undefined {
+  const note = readNote(lease?.metadata.annotations?.[reportLabel])
+  if (note === undefined) return undefined
+  const text = (field: string): string | undefined => unlessEmpty(stringIn(note, field))
+  return {
+    every: text('every') ?? '',
+    savedAt: text('savedAt'),
+    awaitedSince: text('awaitedSince'),
+    failure: text('failure'),
+    lacking: text('lacking'),
+    trial: trialIn(note['trial']),
+  }
+}
+
+/** Whether the next backup should have been finished by now. */
+export function isOverdue({ every, savedAt, awaitedSince }: BackupReport, nowMs: number): boolean {
+  const everyMs = durationMs(every)
+  const sinceMs = timeMs(savedAt ?? awaitedSince)
+  if (everyMs === undefined || sinceMs === undefined) return false
+  const dueMs = savedAt === undefined ? sinceMs : sinceMs + everyMs
+  return nowMs > dueMs + Math.min(everyMs, scheduledTimeoutMs) + overdueGraceMs
+}

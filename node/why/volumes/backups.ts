@@ -1,0 +1,60 @@
+// Explains scheduled backups that failed, are overdue, or could not be restored on trial. Pure.
+import { type BackupReport, isOverdue, reportLabel, reportLease, reportOf } from '../../backup/model/report.ts'
+import { ageWords } from '../../copies/api.ts'
+import { about, type Answer, broken, type Cause } from '../answer.ts'
+import { type Kind, kinds } from '../kinds.ts'
+import type { World } from '../world.ts'
+
+const leases: Kind = { kind: 'Lease', root: '/apis/coordination.k8s.io/v1', resource: 'leases' }
+
+const scheduleCommand = '`shoal backup LOCATION --every INTERVAL`'
+
+/** A reason without credentials or restic's output, since notifications send `what`. `figures` has all of it. */
+export const sendable = (reason: string): string =>
+  reason.replace(/: restic says: .*/s, '').replaceAll(/(?<=\/\/)[^\s/]*@/g, '')
+
+function withReason(what: string, reason: string, remedy: string): Cause {
+  const shown = sendable(reason)
+  return { ...broken(`${what}: ${shown}`, remedy), figures: shown === reason ? [] : [reason] }
+}
+
+function savingCause(report: BackupReport, nowMs: number): Cause | undefined {
+  const { every, savedAt, failure, lacking } = report
+  const newest = savedAt === undefined ? 'there is none yet' : `the newest is ${ageWords(savedAt, nowMs)} old`
+  if (failure !== undefined)
+    return withReason(
+      `The scheduled backup failed (${newest})`,
+      failure,
+      'Check that the location is reachable from every full peer and has space; Shoal retries within ten minutes. ' +
+        `To change the location or credentials, run ${scheduleCommand} again.`,
+    )
+  if (isOverdue(report, nowMs))
+    return broken(
+      `The scheduled backup is overdue: ${newest}, and one is due every ${every}`,
+      'Check with `shoal status` that the cluster has a quorum, and that the backup location responds.',
+    )
+  if (lacking === undefined) return undefined
+  const remedy = `\`shoal status\` names them, with the cause. Fix that, then wait for the next backup or run ${scheduleCommand} again.`
+  return { ...broken('The newest backup lacks volumes or images', remedy), figures: [lacking] }
+}
+
+function trialCause({ trial }: BackupReport): Cause | undefined {
+  if (trial?.failure === undefined) return undefined
+  const cause = withReason(
+    'The trial restore of a backup failed',
+    trial.failure.reason,
+    'Check the backup location; Shoal repeats the trial. Backups share the data of volumes and images, so if that is ' +
+      `damaged, run ${scheduleCommand} with a new folder or prefix.`,
+  )
+  return about('trial restore', cause)
+}
+
+/** The answer about the backup schedule, if there is one, the survey includes it, and the user may read its report. */
+export function whyBackups(world: World): readonly Answer[] {
+  const { namespace, name } = reportLease
+  if (!world.surveys(namespace)) return []
+  const report = reportOf(world.marked(leases, namespace, reportLabel)?.find(({ metadata }) => metadata.name === name))
+  if (report === undefined) return []
+  const causes = [savingCause(report, world.nowMs), trialCause(report)].filter((cause) => cause !== undefined)
+  return [{ subject: { kind: { ...kinds.secrets, kind: 'Backup' }, namespace, name }, causes, well: '' }]
+}
