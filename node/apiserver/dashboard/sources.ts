@@ -114,15 +114,20 @@ function neededParts(entry: string): ReadonlyMap<string, Part> {
   return parts
 }
 
-/** One module with the exports of `entry`. Each file in it keeps a scope of its own. */
+/** One module with the exports of `entry`. A file keeps a scope of its own unless all of its names are free. */
 export function linkedSource(entry: string): string {
   const parts = neededParts(entry)
   const texts: string[] = []
   const variables = new Map<string, string>()
-  /** Exports that all files see, and so need not import: by name, the file that was first to have it. */
+  /** Names that all files see, and so need not import: by name, the file that was first to have it. */
   const shared = new Map<string, string>()
   const isFree = (name: string): boolean =>
     !shared.has(name) && !(name in globalThis) && parts.get(entry)?.exports.includes(name) !== true
+  const renamedFrom = new Set(
+    parts
+      .values()
+      .flatMap(({ imports }) => [...imports].flatMap(([alias, { name, file }]) => (alias === name ? [] : file))),
+  )
   const link = (file: string): string => {
     const known = variables.get(file)
     if (known !== undefined) return known
@@ -137,12 +142,20 @@ export function linkedSource(entry: string): string {
       ([from, names]) =>
         `const { ${names.map(([alias, { name }]) => (alias === name ? name : `${name}: ${alias}`)).join(', ')} } = ${link(from)};\n`,
     )
-    const body = statements
-      .filter(({ name }) => name === undefined || needed.has(name))
-      .map(({ text }) => text)
-      .join('')
+    const kept = statements.filter(({ name }) => name === undefined || needed.has(name))
+    const body = kept.map(({ text }) => text).join('')
     const variable = `$${variables.size}`
     variables.set(file, variable)
+    const needsScope =
+      heads.length > 0 ||
+      renamedFrom.has(file) ||
+      exports.some((name) => imports.has(name)) ||
+      kept.some(({ name, text }) => (name === undefined ? text.trim() !== '' : !isFree(name)))
+    if (!needsScope) {
+      for (const { name } of kept) if (name !== undefined) shared.set(name, file)
+      texts.push(`${joined(compacted(body))}\n;`)
+      return variable
+    }
     texts.push(
       `const ${variable} = (() => {\n${heads.join('')}${joined(compacted(body))}\nreturn { ${exports.filter((name) => needed.has(name)).join(', ')} }\n})();`,
     )
