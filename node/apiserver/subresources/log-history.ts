@@ -1,4 +1,4 @@
-// `pods/log?history=true`: asks all nodes for the logs of present and deleted Pods, and merges them by time. A node that
+// `pods/log?history=true`: asks all nodes for the logs of present and deleted Pods, merged by time. A node that
 // fails becomes a warning. Nobody can check where a deleted Pod ran, so each line is marked with the node that sent it.
 import { stripVTControlCharacters } from 'node:util'
 import { withTimeout } from '../../base/clock.ts'

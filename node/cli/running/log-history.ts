@@ -1,4 +1,4 @@
-// Reads the log history for `shoal logs --since`, and finds the Pods that it lacks because a node or the API server runs
+// Reads the log history for `shoal logs --since`, and finds the Pods it lacks because a node or the API server runs
 // an older version.
 import { messageOf } from '../../base/errors.ts'
 import { ApiError, ifNotFound } from '../../client/errors.ts'

@@ -1,4 +1,4 @@
-// Reads the log of one container instance where the runtime wrote it: the rotated files and the current one, as a whole.
+// Reads the log of one container instance where the runtime wrote it: the rotated files and the current one.
 import type { Stats } from 'node:fs'
 import { type FileHandle, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'

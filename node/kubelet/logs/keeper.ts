@@ -75,7 +75,7 @@ export class LogKeeper {
     return entries.map((entry) => join(podLogDirectory, entry))
   }
 
-  /** The record of a log folder, which is written if it is missing. Undefined if its logs are not kept. Never rejects. */
+  /** The record of a log folder, written if missing. Undefined if its logs are not kept. Never rejects. */
   record(folder: string): Promise<PodRecord | undefined> {
     const record = this.#records.get(folder) ?? this.#findRecord(folder)
     this.#records.set(folder, record)
@@ -104,7 +104,7 @@ export class LogKeeper {
     return (await this.#attempt(this.archive.directory, () => this.archive.prune(nothing))) === true
   }
 
-  /** Applies the limits, writes missing records, and archives what a crash has left. Call it once the Pods are known. */
+  /** Applies the limits, writes missing records, and archives what a crash has left. The Pods must be known. */
   async tidy(): Promise<void> {
     const { runtime, workers } = this.#deps
     await this.archive.prune()
