@@ -94,12 +94,19 @@ const slackEscaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 
 function plainBody({ incidents, ...message }: Message): object {
-  const problems = incidents.map(({ problem: { key, isEffect: _, ...problem }, fromMs, toMs }) => ({
-    id: key,
-    ...problem,
-    since: timestamp(fromMs),
-    until: toMs === undefined ? null : timestamp(toMs),
-  }))
+  const problems = incidents.map(
+    ({ problem: { key, kind, namespace, name, cause, remedy, affects }, fromMs, toMs }) => ({
+      id: key,
+      kind,
+      namespace,
+      name,
+      cause,
+      remedy,
+      affects,
+      since: timestamp(fromMs),
+      until: toMs === undefined ? null : timestamp(toMs),
+    }),
+  )
   return { version: 1, ...message, problems }
 }
 
