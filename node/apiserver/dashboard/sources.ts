@@ -123,16 +123,19 @@ export function linkedSource(entry: string): string {
   const shared = new Map<string, string>()
   const isFree = (name: string): boolean =>
     !shared.has(name) && !(name in globalThis) && parts.get(entry)?.exports.includes(name) !== true
-  const renamedFrom = new Set(
-    parts
-      .values()
-      .flatMap(({ imports }) => [...imports].flatMap(([alias, { name, file }]) => (alias === name ? [] : file))),
-  )
+  /** Follows re-exports, so that a file that has nothing else is left out. */
+  const declared = (origin: Origin): Origin => {
+    const next = parts.get(origin.file)?.imports.get(origin.name)
+    return next === undefined ? origin : declared(next)
+  }
+  const usedBy = ({ imports, needed }: Pick<Part, 'imports' | 'needed'>): readonly (readonly [string, Origin])[] =>
+    [...imports].filter(([alias]) => needed.has(alias)).map(([alias, origin]) => [alias, declared(origin)])
+  const renamed = [...parts.values()].flatMap(usedBy).filter(([alias, { name }]) => alias !== name)
   const link = (file: string): string => {
     const known = variables.get(file)
     if (known !== undefined) return known
     const { imports, statements, exports, needed } = required(parts.get(file), 'a file that is needed')
-    const used = [...imports].filter(([alias]) => needed.has(alias))
+    const used = usedBy({ imports, needed })
     for (const [, origin] of used) link(origin.file)
     const byFile = Map.groupBy(
       used.filter(([alias, origin]) => alias !== origin.name || shared.get(alias) !== origin.file),
@@ -148,8 +151,8 @@ export function linkedSource(entry: string): string {
     variables.set(file, variable)
     const needsScope =
       heads.length > 0 ||
-      renamedFrom.has(file) ||
-      exports.some((name) => imports.has(name)) ||
+      file === entry ||
+      renamed.some(([, origin]) => origin.file === file) ||
       kept.some(({ name, text }) => (name === undefined ? text.trim() !== '' : !isFree(name)))
     if (!needsScope) {
       for (const { name } of kept) if (name !== undefined) shared.set(name, file)
