@@ -103,5 +103,9 @@ export function readMachineUse(nowMs: number, proc = '/proc'): UsageSample {
     atMs: nowMs,
     cpuNanos: parseMachineTicks(stat) * nanosPerTick,
     memoryBytes: (kibibytesOf(memory, 'MemTotal') - kibibytesOf(memory, 'MemAvailable')) * 1024,
+    memoryDetails: {
+      usageBytes: (kibibytesOf(memory, 'MemTotal') - kibibytesOf(memory, 'MemFree')) * 1024,
+      rssBytes: kibibytesOf(memory, 'AnonPages') * 1024,
+    },
   }
 }

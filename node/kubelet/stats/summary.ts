@@ -50,7 +50,7 @@ function figures(usage: Usage, { cpu, memory, io }: Pressures = {}, availableByt
   return {
     // The reference's summary does not say over which time a rate was taken; readers of the reference skip what they don't know.
     cpu: { time, usageNanoCores: usage.cpuNanoCores, usageCoreNanoSeconds: usage.cpuNanos, windowMs: usage.windowMs, ...psi(cpu) },
-    memory: { time, ...(availableBytes === undefined ? {} : { availableBytes }), workingSetBytes: usage.memoryBytes, ...psi(memory) },
+    memory: { time, ...(availableBytes === undefined ? {} : { availableBytes }), workingSetBytes: usage.memoryBytes, ...usage.memoryDetails, ...psi(memory) },
     ...(io === undefined ? {} : { io: { time, psi: io } }),
   }
 }

@@ -9,6 +9,8 @@ export interface UsageSample {
   /** Processor time so far. */
   readonly cpuNanos: number
   readonly memoryBytes: number
+  /** Of the machine only: all memory in use including caches, and the anonymous part of it. */
+  readonly memoryDetails?: { readonly usageBytes: number; readonly rssBytes: number }
 }
 
 /** A measure with the rate since the one before. */

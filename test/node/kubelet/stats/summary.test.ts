@@ -1,5 +1,6 @@
 // The two documents of a kubelet's measures.
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { readMachineUse } from '../../../../node/kubelet/stats/processes.ts'
 import { resourceMetricsText, summaryOf } from '../../../../node/kubelet/stats/summary.ts'
 import type { MachineStats } from '../../../../node/kubelet/stats/summary.ts'
 import { parsePressure } from '../../../../node/platform/kernel/pressure.ts'
@@ -40,6 +41,11 @@ describe('kubelet / stats / summary', () => {
     match(text, /^pod_memory_working_set_bytes\{namespace="shop",pod="web"\} 200 1700000000000$/m)
     match(text, /^node_memory_working_set_bytes 900 1700000000000$/m)
     equal(text.split('\n').filter((line) => line.startsWith('# TYPE')).length, 7)
+  })
+  it("has the machine's total and anonymous memory, which clients expect to be there", () => {
+    const measured = { ...usage(9, 900), ...readMachineUse(1) }
+    const { memory } = JSON.parse(JSON.stringify(summaryOf({ ...stats, node: measured }))).node
+    ok(memory.rssBytes > 0 && memory.usageBytes > memory.rssBytes, JSON.stringify(memory))
   })
   it('tells what the machine has left where Kubernetes tells it', () => {
     const names = ['memory.available', 'allocatableMemory.available', 'nodefs.available', 'nodefs.inodesFree', 'pid.available'] as const
