@@ -34,11 +34,13 @@ interface Update {
 /** Whether two records or challenges have the same name and value. */
 export const isSameText = (a: Challenge, b: Challenge): boolean => a.name === b.name && a.value === b.value
 
-/** Writes, reads and deletes a test record in each domain of the zone. Rejects with `providerFailed`. */
+/** Writes, reads and deletes test records in each domain of the zone. Rejects with `providerFailed`. */
 export async function verifyZone({ name, zone, settings, draft }: ZoneJob): Promise<void> {
+  // Two of one name: a provider that keeps only one could not list several nodes.
+  const values = [1, 2].map((number) => `${draft.status.cluster}-${number}`)
   const tests = settings.domains
     .filter((domain) => zoneOf(domain, settings) === name)
-    .map((domain): DnsRecord => ({ name: `_shoal-check.${domain}`, type: 'TXT', value: draft.status.cluster }))
+    .flatMap((domain) => values.map((value): DnsRecord => ({ name: `_shoal-check.${domain}`, type: 'TXT', value })))
   const isAmong = (records: readonly DnsRecord[], one: DnsRecord) => records.some((other) => isSameText(one, other))
 
   async function apply(action: Change['action'], records: readonly DnsRecord[]) {
@@ -49,7 +51,7 @@ export async function verifyZone({ name, zone, settings, draft }: ZoneJob): Prom
 
   // Adding fails at some providers if an interrupted test has left its record, so the listing decides.
   const addFault = await apply('add', tests)
-  const listed = await zone.read(tests.map((test) => test.name)).catch((error: unknown) => {
+  const listed = await zone.read([...new Set(tests.map((test) => test.name))]).catch((error: unknown) => {
     throw addFault === undefined ? error : providerFailed.make(addFault, error)
   })
   const written = listed.filter((record) => isAmong(tests, record))

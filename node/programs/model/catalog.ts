@@ -53,7 +53,7 @@ export const packages: readonly Package[] = [
   { name: 'miniupnpc', programs: ['upnpc'], versionArgs: 'none', neededFor: 'port mapping', isOptional: true },
   {
     name: 'lexicon',
-    programs: ['lexicon', 'python3'],
+    programs: ['lexicon'],
     versionArgs: 'none',
     neededFor: 'DNS providers',
     isOptional: true,

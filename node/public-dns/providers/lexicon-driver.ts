@@ -3,11 +3,15 @@
 
 /** Reads one request as JSON from standard input, and prints one response. lexicon.ts has the types of both. */
 export const lexiconDriver = `
-import argparse, contextlib, json, os, sys, tempfile
+import argparse, contextlib, functools, json, os, sys, tempfile
 
 def connect(request, stack):
     from lexicon.client import Client
     from lexicon.config import ConfigResolver
+    import tldextract
+    # The list of public suffixes would be downloaded at every start.
+    local = [url for url in tldextract.tldextract.PUBLIC_SUFFIX_LIST_URLS if url.startswith("file:")]
+    tldextract.TLDExtract = functools.partial(tldextract.TLDExtract, suffix_list_urls=local)
     provider, zone, options = request["provider"], request["zone"], request["options"]
     config = {"provider_name": provider, "domain": zone, "delegated": zone, "ttl": request["ttl"], provider: options}
     client = Client(ConfigResolver().with_dict({**config, "action": "list", "type": "A"}))
@@ -20,6 +24,7 @@ def connect(request, stack):
     known = vars(parser.parse_args([]))
     if not set(options) <= set(known):
         raise ValueError("the provider takes only these options: " + ", ".join(known))
+    client.config.with_dict({provider: known})
     if is_recent:
         return stack.enter_context(client)
     client.provider.authenticate()

@@ -1,8 +1,10 @@
-// A zone at a hosted provider, reached through Lexicon (the Debian package `lexicon`). Credentials go to it on standard
-// input, and are removed from whatever it reports.
+// A zone at a hosted provider, reached through Lexicon. Credentials go to it on standard input, and are
+// removed from whatever it reports.
+import { readFile } from 'node:fs/promises'
+import { findProgram } from '../../platform/files/find-program.ts'
 import { machineAuthorities, machineProxyVariables } from '../../platform/outside/route.ts'
 import { environmentWith, runCommand } from '../../platform/processes.ts'
-import { killedStatus, unstartedStatus } from '../../platform/standing-shells.ts'
+import { killedStatus } from '../../platform/standing-shells.ts'
 import { type ProviderFault, providerFailed } from '../errors.ts'
 import type { DnsSettings } from '../model/settings.ts'
 import { domainOf } from '../model/status.ts'
@@ -10,8 +12,6 @@ import type { Change, DnsRecord, Zone } from '../types.ts'
 import { lexiconDriver } from './lexicon-driver.ts'
 import { canonicalAddress, canonicalName } from './spelling.ts'
 
-/** The interpreter that sees the distribution's packages. */
-const python = '/usr/bin/python3'
 /** Lexicon has no timeouts, so it is killed after this long. The next attempt continues where it stopped. */
 const timeoutMs = 60_000
 /** The provider's words are cut to this length. */
@@ -71,6 +71,15 @@ function argumentsOf({ action, record: { type, name, value, content = value } }:
   return [action, type, name, content]
 }
 
+/** The interpreter of the `lexicon` command has the library, whether apt or pipx has installed it. */
+async function findPython(): Promise<string> {
+  const command = findProgram(['lexicon'])
+  const script = command === undefined ? '' : await readFile(command.path, 'utf8')
+  const python = /^#!.*?(\S*python[\d.]*)\s/.exec(script)?.[1]
+  if (python !== undefined) return python
+  throw providerFailed.make({ reason: 'LexiconMissing', detail: 'no Python script named lexicon is in the PATH' })
+}
+
 /** Opens a zone. Each call starts one process. */
 export function lexiconZone(zone: string, settings: DnsSettings, signal: AbortSignal): Zone {
   const { provider, token, ttlSeconds: ttl } = settings
@@ -78,12 +87,12 @@ export function lexiconZone(zone: string, settings: DnsSettings, signal: AbortSi
   const faultOf = (failure: Failure): ProviderFault => faultOfFailure(failure, [token, ...settings.options.values()])
 
   async function call(request: object): Promise<DriverResponse> {
+    const python = await findPython()
     const input = JSON.stringify({ ...request, provider, zone, ttl, options, authorities: machineAuthorities() })
     // Without a path, the list of public suffixes is not cached in a home directory.
     const env = { ...environmentWith({ TLDEXTRACT_CACHE_PATH: '' }), ...machineProxyVariables() }
     const { status, stdout } = await runCommand(python, ['-I', '-c', lexiconDriver], { input, env, timeoutMs, signal })
     signal.throwIfAborted()
-    if (status === unstartedStatus) throw providerFailed.make({ reason: 'LexiconMissing', detail: `no ${python}` })
     if (status === killedStatus) throw providerFailed.make({ reason: 'ProviderUnreachable', detail: 'timed out' })
     if (status !== 0) throw providerFailed.make({ reason: 'ProviderFailed', detail: `Lexicon exited with ${status}` })
     const response: DriverResponse = JSON.parse(stdout)
