@@ -1,5 +1,5 @@
-// Decides which nodes are published, and with which addresses. A node leaves DNS as soon as it is not Ready, and returns
-// after a delay that grows if it flaps. Pure.
+// Decides which nodes are published, and with which addresses. A node leaves DNS as soon as it is not Ready, and
+// returns after a delay that grows if it flaps. Pure.
 import { isPublic } from '../../protocol/paths/endpoints.ts'
 import { backOffMs } from '../base/back-off.ts'
 import type { Node } from '../objects/generated/core-v1.ts'

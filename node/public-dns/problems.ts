@@ -12,7 +12,8 @@ const note = at('note')
 
 const forShell = (host: string): string => (host.startsWith('*') ? `'${host}'` : host)
 const optOut = `To manage the name yourself, annotate its Ingress or route with ${scopeAnnotation}=false.`
-const installLexicon = 'On every node, run `apt install lexicon`, or `pipx install --global dns-lexicon` if there is no such package.'
+const installLexicon =
+  'On every node, run `apt install lexicon`, or `pipx install --global dns-lexicon` if there is no such package.'
 
 const providerTexts: Readonly<Record<ProviderFault['reason'], readonly [cause: string, remedy: string]>> = {
   CredentialsRefused: [

@@ -41,7 +41,7 @@ function reasonOf({ kind, status, text }: Failure): ProviderFault['reason'] {
   return /Connect|Timeout|Proxy|SSL/.test(kind) ? 'ProviderUnreachable' : 'ProviderFailed'
 }
 
-/** The fault that an exception stands for. Providers put credentials into URLs and echo them, also in other encodings. */
+/** The fault that an exception stands for. Providers put credentials into URLs and echo them in any encoding. */
 export function faultOfFailure(failure: Failure, credentials: readonly string[]): ProviderFault {
   const { kind, text, status, retryAfter } = failure
   const spellings = credentials.flatMap((one) => (one === '' ? [] : [one, encodeURIComponent(one)]))

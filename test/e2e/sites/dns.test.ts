@@ -36,7 +36,8 @@ describe('public DNS', () => {
     await site.shoal('acme', 'setup', '--agree-terms', ...authority)
     match(await site.deploy('new.example.org'), /^https:\/\/new.example.org$/m)
     await site.shoal('dns', 'assign', '*.shop.example.org', 'shop')
-    await cluster.kubectl.ok(['-n', 'shop', 'create', 'ingress', 'all', '--rule', '*.shop.example.org/*=web:8080'])
+    const patch = JSON.stringify([{ op: 'replace', path: '/spec/rules/0/host', value: '*.shop.example.org' }])
+    await cluster.kubectl.ok(['-n', 'shop', 'patch', 'ingress', 'web', '--type=json', '--patch', patch])
     const trust = ['--cacert', await pebble.rootFile()]
     await until('the wildcard to be served', async () => {
       const [address] = await nameServer.values('any.shop.example.org')
