@@ -168,8 +168,8 @@ export class DataDirectory {
   }
 
   #removeHeld(next: Standing): void {
-    // Nobody else has the audit log of this machine's API server, so it stays for as long as the machine is trusted.
-    const audit = isTrusted(next) ? [] : [this.audit]
+    // Nobody else has this machine's audit log and access log, so they stay for as long as the machine is trusted.
+    const audit = isTrusted(next) ? [] : [this.audit, join(this.path, 'access-log')]
     for (const path of [this.incoming, this.#condemned, this.journal, this.problems, ...audit]) rmSync(path, { recursive: true, force: true })
     this.firstTransactionDone()
     this.#keepIncarnations([])
@@ -251,7 +251,7 @@ export class DataDirectory {
 
   /** Removes the peer that lived here, for good. The cluster file goes first: without it there is no peer. */
   forget(): void {
-    for (const name of ['cluster.json', 'first-transaction.json', 'peer.key', 'peer.key.next', 'joins-anew', 'proposal-counter', 'certificates', 'kubelet', 'state-incoming', 'journal', 'problems.json', 'tunnel.json']) {
+    for (const name of ['cluster.json', 'first-transaction.json', 'peer.key', 'peer.key.next', 'joins-anew', 'proposal-counter', 'certificates', 'kubelet', 'state-incoming', 'journal', 'problems.json', 'access-log', 'tunnel.json']) {
       rmSync(join(this.path, name), { recursive: true, force: true })
     }
     this.#keepIncarnations([])

@@ -61,13 +61,13 @@ export class KubeletUsage {
   }
 
   /** The counters or the access log of a node's Ingress proxy; undefined if its kubelet does not say. */
-  traffic<Item>(node: string, query: URLSearchParams): Promise<readonly Item[] | undefined> {
-    return this.#read(node, `/shoal/traffic?${query.toString()}`)
+  traffic<Item>(node: string, query: URLSearchParams, waitMs?: number): Promise<readonly Item[] | undefined> {
+    return this.#read(node, `/shoal/traffic?${query.toString()}`, waitMs)
   }
 
-  async #read<T>(node: string, path: string): Promise<T | undefined> {
+  async #read<T>(node: string, path: string, waitMs = usageWaitMs): Promise<T | undefined> {
     try {
-      return await this.#fetch<T>(node, path)
+      return await this.#fetch<T>(node, path, waitMs)
     } catch (error) {
       this.#deps.logger.info('a kubelet does not say what its Pods use', { node, path, error })
       return undefined
@@ -82,11 +82,11 @@ export class KubeletUsage {
     return answer
   }
 
-  async #fetch<T>(node: string, path: string): Promise<T | undefined> {
+  async #fetch<T>(node: string, path: string, waitMs: number): Promise<T | undefined> {
     const endpoint = this.#deps.kubelets.endpoint(node)
     if (endpoint === undefined) return undefined
     const late = new AbortController()
-    const timer = this.#deps.clock.after(usageWaitMs, () => late.abort())
+    const timer = this.#deps.clock.after(waitMs, () => late.abort())
     try {
       const chunks: Buffer[] = []
       let sizeBytes = 0

@@ -1,7 +1,7 @@
 // Collects the traffic of Ingresses and Gateways from all nodes that serve them. The caller is already authorized for
 // the namespace of the query.
 import { minuteMs, plotTraffic } from '../../ingress/model/traffic/counts.ts'
-import { accessLogPath, maxAccessLogLines } from '../../ingress/model/traffic/paths.ts'
+import { accessLogPath, accessLogWaitMs, maxAccessLogLines } from '../../ingress/model/traffic/paths.ts'
 import type { AccessEntry, Collected, SiteHistory, SiteTraffic } from '../../ingress/model/traffic/types.ts'
 import { stringIn } from '../../objects/access.ts'
 import { guestLabel } from '../../objects/guest-nodes.ts'
@@ -27,11 +27,15 @@ function scopeOf({ rest }: UsageDeps, namespace: string): Scope {
   return { namespace, createdMs: Date.parse(stringIn(found, 'metadata', 'creationTimestamp')) }
 }
 
-async function collect<Item>({ rest, usage }: UsageDeps, query: URLSearchParams): Promise<Collected<Item>> {
+async function collect<Item>(
+  { rest, usage }: UsageDeps,
+  query: URLSearchParams,
+  waitMs?: number,
+): Promise<Collected<Item>> {
   const nodes = [...allObjects(rest, '', 'nodes')]
     .filter((node) => stringIn(node, 'metadata', 'labels', guestLabel) !== 'true')
     .map((node) => stringIn(node, 'metadata', 'name'))
-  const answers = await Promise.all(nodes.map((node) => usage.traffic<Item>(node, query)))
+  const answers = await Promise.all(nodes.map((node) => usage.traffic<Item>(node, query, waitMs)))
   return {
     items: answers.flatMap((items) => items ?? []),
     missing: nodes.filter((_, index) => answers[index] === undefined),
@@ -52,7 +56,7 @@ async function accessLog(deps: UsageDeps, scope: Scope, asked: URLSearchParams):
   if (tail < 1 || tail > maxAccessLogLines) throw badRequest(`tail must be from 1 to ${maxAccessLogLines}`)
   const query = new URLSearchParams(asked)
   for (const [name, value] of Object.entries({ ...scope, tail })) query.set(name, String(value))
-  const { items, missing } = await collect<AccessEntry>(deps, query)
+  const { items, missing } = await collect<AccessEntry>(deps, query, accessLogWaitMs)
   return { items: items.toSorted((a, b) => Date.parse(a.time) - Date.parse(b.time)).slice(-tail), missing }
 }
 

@@ -8,3 +8,6 @@ export const accessLogPath = '/shoal/ingress/access-log'
 
 /** The most lines that one request for the access log returns. A larger `tail` is refused. */
 export const maxAccessLogLines = 1_000
+
+/** A node has this long to search its access log. Then it stops, and is reported as missing. */
+export const accessLogWaitMs = 10_000

@@ -13,6 +13,8 @@ const maxFileBytes = 4 * 2 ** 20
 const batchMs = 50
 /** If the disk falls this far behind, further lines are dropped: requests never wait for it. */
 const maxPendingChars = 2 ** 20
+/** Lines may be out of order by this much, since two processes write during a takeover. */
+const disorderMs = 5_000
 const warnEveryMs = 60_000
 
 const directoryIn = (dataDirectory: string): string => join(dataDirectory, 'access-log')
@@ -100,12 +102,26 @@ function matches(entry: AccessEntry, { namespace, host, sinceMs, untilMs, create
   return isInTime && (namespace === '' || entry.namespace === namespace) && (host === '' || entry.host === host)
 }
 
-/** The last entries that match, the oldest first. */
-export async function readAccessLog(dataDirectory: string, filter: AccessLogFilter): Promise<readonly AccessEntry[]> {
+/** The lines of a file, or none if all are from outside the filter's time. */
+async function linesOf(file: string, { sinceMs, untilMs }: AccessLogFilter): Promise<string[]> {
+  const found = await stat(file).catch(ifMissing(undefined))
+  if (found === undefined || found.mtimeMs < sinceMs - disorderMs) return []
+  const bytes = await readFile(file).catch(ifMissing(Buffer.alloc(0)))
+  const first = parseLine(bytes.toString('utf8', 0, bytes.indexOf('\n')))
+  return Date.parse(first?.time ?? '') > untilMs + disorderMs ? [] : bytes.toString().split('\n')
+}
+
+/** The last entries that match, the oldest first. Rejects once the signal is aborted. */
+export async function readAccessLog(
+  dataDirectory: string,
+  filter: AccessLogFilter,
+  signal: AbortSignal,
+): Promise<readonly AccessEntry[]> {
   const found: AccessEntry[] = []
   const firstLines = new Set<string | undefined>()
   for (let age = 0; age < fileCount && found.length < filter.tail; age++) {
-    const lines = (await readFile(fileIn(dataDirectory, age), 'utf8').catch(ifMissing(''))).split('\n')
+    signal.throwIfAborted()
+    const lines = await linesOf(fileIn(dataDirectory, age), filter)
     // After a rotation, the file that was just read has the next age.
     if (firstLines.has(lines[0])) continue
     firstLines.add(lines[0])

@@ -2,7 +2,7 @@
 import type { Clock } from '../../../base/clock.ts'
 import { ClusterClock } from '../../../base/cluster-clock.ts'
 import type { Metrics } from '../../../base/metrics.ts'
-import { maxAccessLogLines } from '../../model/traffic/paths.ts'
+import { accessLogWaitMs, maxAccessLogLines } from '../../model/traffic/paths.ts'
 import type { AccessEntry, SiteHistory } from '../../model/traffic/types.ts'
 import { readAccessLog } from './access-log.ts'
 import { TrafficHistory } from './history.ts'
@@ -37,8 +37,13 @@ export class NodeTraffic {
       createdMs: timeOf('createdMs', 0),
       tail: Math.min(Math.floor(Number(query.get('tail'))), maxAccessLogLines),
     }
-    const reading = Promise.allSettled([this.#lastRead]).then(() => readAccessLog(this.#dataDirectory, filter))
+    // Nobody waits for a later answer, and queries must not pile up.
+    const late = new AbortController()
+    const timer = this.#clock.after(accessLogWaitMs, () => late.abort())
+    const reading = Promise.allSettled([this.#lastRead]).then(() =>
+      readAccessLog(this.#dataDirectory, filter, late.signal),
+    )
     this.#lastRead = reading
-    return reading
+    return reading.finally(() => timer.cancel())
   }
 }

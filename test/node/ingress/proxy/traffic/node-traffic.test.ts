@@ -1,5 +1,5 @@
 // What a node keeps of its traffic, and the bounds of that.
-import { deepEqual, equal, ok } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -78,6 +78,13 @@ describe('ingress / proxy / traffic / node-traffic', () => {
     for (const filter of ['namespace=sho', 'host=test', 'sinceMs=5001', 'untilMs=4999', 'createdMs=3001']) {
       deepEqual(await read(`tail=9&${filter}`), [], filter)
     }
+  })
+
+  it('gives up a query that has waited too long, and answers the next', async () => {
+    const late = read('tail=9')
+    clock.advance(60_000)
+    await rejects(late, { name: 'AbortError' })
+    deepEqual(await read('tail=9'), [])
   })
 
   it('rotates the log within its bound', async () => {
