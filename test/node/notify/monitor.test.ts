@@ -193,6 +193,12 @@ describe('notify / monitor', () => {
     deepEqual(peers.titles, ['Problem: Node c: Its disk is filling: 2.0 of 40.0 GiB are free'])
   })
 
+  it('does not resolve a problem that another one hides', async () => {
+    await during(4, web)
+    await during(10, { level: 'broken', problem: { ...crashOf('db'), affects: ['Deployment shop/web'] } })
+    deepEqual(peers.statuses, ['problem', 'problem'])
+  })
+
   it('leaves out what doctor says of a dead machine', async () => {
     peers.ownProblems.set('b', [fromDoctor('TCP port 10250 of c is closed', peers.names)])
     peers.kill('c')

@@ -1,8 +1,12 @@
 // The problems that a peer finds in objects as the API server has stored them.
 import { deepEqual, doesNotMatch, equal, match, notEqual } from 'node:assert/strict'
+import { reportMetadata } from '../../../node/backup/model/report.ts'
+import { timestamp } from '../../../node/base/clock.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { resourceOf } from '../../../node/client/explaining.ts'
+import { ingresses, leases, secrets } from '../../../node/client/resource-types.ts'
 import { SharedObjects } from '../../../node/client/shared-objects.ts'
+import { validity } from '../../../node/identity/certificates.ts'
 import type { Problem } from '../../../node/notify/model/problem.ts'
 import { safeLine, withoutOutput } from '../../../node/notify/model/redaction.ts'
 import { surveyor } from '../../../node/notify/survey.ts'
@@ -90,6 +94,28 @@ describe('notify / survey', function () {
     const conditions = ['Ready', 'DiskPressure'].map((type) => ({ type, status: 'True' }))
     await add(kinds.nodes, 'full', {}, { conditions })
     deepEqual(await keys(), ['Node//full/disk'])
+  })
+
+  it('a certificate that is about to expire is a problem, although the site works', async () => {
+    await addSite(0, 'True')
+    const { certificate, privateKey } = api.admin
+    const client = createClient(api.transport())
+    const data = { 'tls.crt': btoa(certificate), 'tls.key': btoa(privateKey) }
+    await client.resource(secrets).create({ metadata: { namespace: 'default', name: 'site' }, data })
+    const defaultBackend = { service: { name: 'web', port: { number: 80 } } }
+    const spec = { rules: null, defaultBackend, tls: [{ secretName: 'site' }] }
+    await client.resource(ingresses).patch('web', 'default', { spec })
+    deepEqual(await keys(), [])
+    clock.advance(validity(certificate).toMs - clock.wallMs() - 60_000)
+    deepEqual(await keys(), ['Ingress/default/web/certificate'])
+  })
+
+  it('a backup becomes overdue without any change', async () => {
+    const metadata = reportMetadata({ every: '1h', savedAt: timestamp(clock.wallMs()) })
+    await createClient(api.transport()).resource(leases).create({ metadata })
+    deepEqual(await keys(), [])
+    clock.advance(3 * 3_600_000)
+    match((await problems())[0]?.cause ?? '', /backup is overdue/)
   })
 
   it('a CronJob stays failed while its next Job has not finished', async () => {
