@@ -1,6 +1,7 @@
 // Sends each receiver what is due, and retries. Every receiver has its own attempt, and no round waits for one.
 import { retryWaitMs } from '../base/back-off.ts'
 import { reportException } from '../base/exceptions.ts'
+import type { Delivery } from './model/history.ts'
 import { messagePauseMs, retry, roundMs, sendTimeoutMs } from './model/limits.ts'
 import { type Message, messageFor, testMessage } from './model/message.ts'
 import { asTold, newsFor } from './model/plan.ts'
@@ -33,7 +34,10 @@ export class Deliveries {
     const attempts = this.#attempts.get(receiver.id) ?? { isRunning: false, failures: 0, nextMs: 0 }
     this.#attempts.set(receiver.id, attempts)
     if (attempts.isRunning || this.#deps.clock.bootMs() < attempts.nextMs) return
-    const work = receiver.type === 'ping' ? this.#ping(receiver, attempts) : this.#tell(receiver, attempts, mayDelegate)
+    const work =
+      receiver.type === 'ping'
+        ? this.#ping(receiver, attempts, mayDelegate)
+        : this.#tell(receiver, attempts, mayDelegate)
     attempts.isRunning = true
     void work
       .catch((error: unknown) => reportException({ loop: 'notifications', item: receiver.name }, error))
@@ -52,12 +56,16 @@ export class Deliveries {
     for (const sending of this.#sending) sending.abort()
   }
 
-  async #ping(receiver: Receiver, attempts: Attempts): Promise<void> {
+  async #ping(receiver: Receiver, attempts: Attempts, mayDelegate: boolean): Promise<void> {
     const startMs = this.#deps.clock.bootMs()
     const failure = await this.#send(receiver, testMessage(this.#deps.self))
     // The nearest round sends the next one.
     if (failure === '') attempts.nextMs = startMs + receiver.everySeconds * 1000 - roundMs / 2
-    this.#record(receiver, failure)
+    const isFinal = failure === '' || !mayDelegate || this.#deps.view().peers.length === 0
+    if (isFinal) return this.#record(receiver, failure)
+    // A peer that gets through keeps its turn.
+    if (this.#lastDelivery(receiver.id)?.failure !== '') attempts.failures++
+    await this.#delegate(receiver, attempts.failures)
   }
 
   async #tell(receiver: Receiver, attempts: Attempts, mayDelegate: boolean): Promise<void> {
@@ -78,11 +86,15 @@ export class Deliveries {
     } else if (mayDelegate) {
       attempts.failures++
       attempts.nextMs = clock.bootMs() + retryWaitMs(clock, retry, attempts.failures)
-      // The receiver may be in a network that only some machines reach.
-      const { peers } = view()
-      const other = peers[attempts.failures % peers.length]
-      if (other !== undefined) await this.#replica.ask(other, { deliverTo: receiver.id })
+      await this.#delegate(receiver, attempts.failures)
     }
+  }
+
+  /** Has the other peers try in turn: the receiver may be in a network that only some machines reach. */
+  async #delegate({ id }: Receiver, turn: number): Promise<void> {
+    const { peers } = this.#deps.view()
+    const other = peers[turn % peers.length]
+    if (other !== undefined) await this.#replica.ask(other, { deliverTo: id })
   }
 
   async #send(receiver: Receiver, message: Message): Promise<string> {
@@ -97,10 +109,14 @@ export class Deliveries {
     }
   }
 
+  #lastDelivery(id: string): Delivery | undefined {
+    return this.#replica.history.deliveries.find(({ receiver }) => receiver === id)
+  }
+
   /** Only a change is recorded, so pings and retries cause no writes. */
   #record({ id, name }: Receiver, failure: string): void {
     const { clock, logger } = this.#deps
-    const last = this.#replica.history.deliveries.find(({ receiver }) => receiver === id)
+    const last = this.#lastDelivery(id)
     if (last?.failure === failure) return
     if (failure !== '') logger.warn('a receiver of notifications fails', { receiver: name, failure })
     const atMs = Math.max(clock.wallMs(), (last?.atMs ?? 0) + 1)

@@ -7,9 +7,6 @@ import type { JsonObject } from '../objects/json.ts'
 import { type History, readHistory } from './model/history.ts'
 import type { HistoryStorage } from './types.ts'
 
-/** So often the time of an unchanged file is set. The start of a downtime is known this exactly. */
-const touchEveryMs = 60_000
-
 /** What JSON.parse has made is JSON. */
 const isJson = (parsed: object | undefined): parsed is JsonObject => parsed !== undefined
 
@@ -22,7 +19,6 @@ export function jsonIn(bytes: Uint8Array): JsonObject {
 /** The storage in this file. A damaged file counts as none: the other peers have copies. */
 export function historyFile(path: string): HistoryStorage {
   let saved: History | undefined
-  let touchedMs = 0
   return {
     load: async () => {
       const bytes = await readFile(path).catch(ifMissing(undefined))
@@ -31,13 +27,11 @@ export function historyFile(path: string): HistoryStorage {
     },
     save: async (history, nowMs) => {
       const isSaved = history === saved
-      if (isSaved && Math.abs(nowMs - touchedMs) < touchEveryMs) return
       // After a failure, the next call writes the whole file.
       saved = undefined
       if (!isSaved) await writeFileAtomic(path, JSON.stringify(history), { mode: 0o600, flush: true })
       await utimes(path, new Date(nowMs), new Date(nowMs))
       saved = history
-      touchedMs = nowMs
     },
   }
 }

@@ -18,8 +18,8 @@ export interface MachineDeps {
   readonly examine: () => Promise<DoctorReport['findings']>
 }
 
-/** Findings are checked again sooner, so that one which has passed does not seem to last. */
-const examineEveryMs = { healthy: 5 * 60_000, broken: 60_000 } as const
+/** Sooner after a finding or a start: what has passed must not seem to last, nor what lasts to have passed. */
+const examineEveryMs = { healthy: 5 * 60_000, otherwise: 60_000 } as const
 /** Further findings show once these are mended. They have to fit into a question to another peer. */
 const maxFindings = 10
 
@@ -27,6 +27,7 @@ const maxFindings = 10
 export function machineChecks(deps: MachineDeps): () => Promise<readonly Problem[]> {
   const { self, clock, view } = deps
   let findings: readonly Problem[] = []
+  let isKnownHealthy = false
   let examinedMs = clock.wallMs()
 
   async function examine(): Promise<void> {
@@ -35,11 +36,12 @@ export function machineChecks(deps: MachineDeps): () => Promise<readonly Problem
     const broken = before.hasQuorum ? (await deps.examine()).filter(({ level }) => level === 'broken') : []
     const problems = broken.map(({ text }) => fromDoctor(text, deps.machines()))
     findings = problems.filter((problem) => !mentions(problem, before.missing)).slice(0, maxFindings)
+    isKnownHealthy = before.hasQuorum && findings.length === 0
   }
 
   return async () => {
     // All peers examine at the same times, so that what they find of one fault shares a message.
-    const periodOf = (ms: number): number => Math.floor(ms / examineEveryMs[findings.length > 0 ? 'broken' : 'healthy'])
+    const periodOf = (ms: number): number => Math.floor(ms / examineEveryMs[isKnownHealthy ? 'healthy' : 'otherwise'])
     if (periodOf(clock.wallMs()) !== periodOf(examinedMs))
       examine().catch((error: unknown) => reportException({ loop: 'notifications' }, error))
     const { bavail, blocks, bsize } = await statfs(deps.dataDirectory)

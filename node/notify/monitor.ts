@@ -10,7 +10,7 @@ import { Deliveries } from './deliveries.ts'
 import type { History } from './model/history.ts'
 import { downtimeMs, historyMs, roundMs } from './model/limits.ts'
 import { distinct, mentions, noQuorum, type Problem, type Sighting, unreachable, wasDown } from './model/problem.ts'
-import { type FirstSeen, newIncident, track } from './model/tracking.ts'
+import { afterDowntime, type FirstSeen, newIncident, track } from './model/tracking.ts'
 import { Replica } from './replica.ts'
 import type { ClusterView, MonitorDeps } from './types.ts'
 
@@ -39,9 +39,11 @@ export class Monitor {
     const { storage, clock } = this.#deps
     const stored = await storage.load().catch((error: unknown) => this.#failed(error))
     if (stored !== undefined) {
-      const awayMs = clock.wallMs() - stored.aliveMs
+      const { history, aliveMs } = stored
+      const awayMs = clock.wallMs() - aliveMs
+      const incidents = awayMs < downtimeMs ? history.incidents : afterDowntime(history.incidents, aliveMs)
       // The others have forgotten how the incidents in so old a copy ended.
-      if (awayMs < historyMs) this.#replica.merge(stored.history)
+      if (awayMs < historyMs) this.#replica.merge({ ...history, incidents })
       this.#recordDowntime(awayMs)
     }
     this.#schedule()
@@ -136,8 +138,8 @@ export class Monitor {
 
   async #report(view: ClusterView): Promise<void> {
     const { clock, receivers } = this.#deps
-    const { hasQuorum, peers } = view
-    const look = { hasQuorum, sightings: await this.#look(view), nowMs: clock.wallMs() }
+    const { hasQuorum, peers, missing } = view
+    const look = { hasQuorum, missing, sightings: await this.#look(view), nowMs: clock.wallMs() }
     const { changed, firstSeen } = track(this.#replica.history, this.#firstSeen, look)
     this.#firstSeen = firstSeen
     if (changed.length > 0) {

@@ -108,11 +108,11 @@ const plans: { readonly [layout: string]: (trial: Trial) => Promise<void> } = {
   },
 }
 
-async function measure(layout: Layout): Promise<readonly Figure[]> {
+async function measure(layout: Layout, opening: Promise<Site>): Promise<readonly Figure[]> {
   let trial: Trial | undefined
   try {
     await using cleanUp = new AsyncDisposableStack()
-    const site = cleanUp.adopt(await Site.open(layout), (opened) => opened.close())
+    const site = cleanUp.adopt(await opening, (opened) => opened.close())
     const sink = cleanUp.use(await startSink(site.cluster))
     await site.shoal('notify', 'add', sink.url)
     trial = new Trial(site, sink)
@@ -131,7 +131,14 @@ async function main(): Promise<number> {
     say(`bench notify needs root, and its --only takes ${known.join(', ')}`)
     return 2
   }
-  const figures = await Promise.all(layouts.filter(({ name }) => names.includes(name)).map(measure))
+  const measurements: Promise<readonly Figure[]>[] = []
+  for (const layout of layouts.filter(({ name }) => names.includes(name))) {
+    const opening = Site.open(layout)
+    measurements.push(measure(layout, opening))
+    // A cluster needs the processor only while it starts.
+    await Promise.allSettled([opening])
+  }
+  const figures = await Promise.all(measurements)
   say(describeLoad())
   return answer(figures.flat(), options, (line) => print(`${line}\n`))
 }

@@ -56,7 +56,7 @@ const node = (name: string): Named => ({ kind: 'Node', namespace: '', name })
 
 /** What a peer without a quorum reports. */
 export function noQuorum(self: string, missing: readonly string[]): Problem {
-  const cause = `No quorum: ${self} does not reach ${listed(missing) || 'a majority'}`
+  const cause = `No quorum on ${self}: it does not reach ${listed(missing) || 'a majority'}`
   const remedy = 'Bring the missing machines or their connection back. Only if they are lost for good: `shoal recover`.'
   return problemOf(cluster, 'quorum', cause, `${noQuorumEffect} ${remedy}`)
 }

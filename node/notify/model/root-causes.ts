@@ -2,7 +2,7 @@
 // problem, and so is a dead machine with all that waits for it. Pure.
 import type { Job } from '../../objects/generated/batch-v1.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
-import { type Answer, type Cause, isWell, type Subject } from '../../why/answer.ts'
+import { type Answer, broken, type Cause, isWell, type Subject, subjectOf } from '../../why/answer.ts'
 import { type Kind, kinds } from '../../why/kinds.ts'
 import { allChecks } from '../../why/namespace.ts'
 import type { Check } from '../../why/troubles.ts'
@@ -99,12 +99,17 @@ function lastFinishedJobs(world: World): readonly Answer[] {
     .filter((job) => controllerOf(job.metadata)?.kind === 'CronJob' && hasFinished(job))
     .sort((a, b) => createdOf(a).localeCompare(createdOf(b)))
   const newest = new Map(jobs.map((job) => [controllerOf(job.metadata)?.uid, job]))
-  const succeeded = new Map(
-    world.surveyed(kinds.cronJobs).map(({ metadata, status }) => [metadata.uid, status?.lastSuccessfulTime]),
-  )
-  // The Jobs that succeeded since may have been removed.
-  const current = [...newest].filter(([owner, job]) => createdOf(job) >= (succeeded.get(owner) ?? ''))
-  return current.map(([, job]) => whyJob(job, world))
+  return world.surveyed(kinds.cronJobs).flatMap((cronJob) => {
+    const { metadata, spec, status: { active = [], lastScheduleTime, lastSuccessfulTime } = {} } = cronJob
+    const isAfterSuccess = (time: string): boolean => time > (lastSuccessfulTime ?? '')
+    const job = newest.get(metadata.uid)
+    if (job !== undefined && isAfterSuccess(createdOf(job))) return [whyJob(job, world)]
+    // A Job that is removed at once may be gone before its success is noted.
+    const isUnknown = active.length > 0 || spec?.jobTemplate.spec?.ttlSecondsAfterFinished === 0
+    if (isUnknown || spec?.suspend === true || !isAfterSuccess(lastScheduleTime ?? '')) return []
+    const cause = broken('Its last Job did not succeed, and was removed', 'Keep failed Jobs longer to see the reason.')
+    return [{ subject: subjectOf(kinds.cronJobs, cronJob), causes: [cause], well: '' }]
+  })
 }
 
 /** The checks of the whole cluster, for a world that surveys all namespaces. */

@@ -1,13 +1,15 @@
 // Decides from each look at the cluster which incidents start, end or come back. Pure.
 import { hasLasted, type History, type Incident, resolvedAtMs } from './history.ts'
 import { flappingMs, hold, joiningMs, maxOpenProblems } from './limits.ts'
-import { cluster, type Problem, problemOf, type Sighting, titleOf } from './problem.ts'
+import { cluster, isNoQuorum, mentions, type Problem, problemOf, type Sighting, titleOf } from './problem.ts'
 
 /** One look at the cluster. */
 export interface Look {
   readonly nowMs: number
   /** Without one, the objects are out of date, so no other problem is known to have ended. */
   readonly hasQuorum: boolean
+  /** The machines that seem dead. Nothing is known of their other problems. */
+  readonly missing: readonly string[]
   /** One for each key. */
   readonly sightings: readonly Sighting[]
 }
@@ -27,6 +29,10 @@ export const newIncident = (problem: Problem, fromMs: number): Incident => ({
   told: [],
   toldResolved: [],
 })
+
+/** The incidents of a daemon that has been down since `aliveMs`. It cannot say that the quorum stayed lost. */
+export const afterDowntime = (incidents: readonly Incident[], aliveMs: number): readonly Incident[] =>
+  incidents.map((one) => (isNoQuorum(one.problem) ? { ...one, toMs: one.toMs ?? Math.max(one.fromMs, aliveMs) } : one))
 
 const overflow = problemOf(
   cluster,
@@ -51,7 +57,7 @@ function started(problem: Problem, fromMs: number, last: Incident | undefined): 
 export function track(
   { incidents }: History,
   seenBefore: FirstSeen,
-  { nowMs, hasQuorum, sightings }: Look,
+  { nowMs, hasQuorum, missing, sightings }: Look,
 ): { readonly changed: readonly Incident[]; readonly firstSeen: FirstSeen } {
   const latest = new Map(incidents.map((incident) => [incident.problem.key, incident]))
   const open = new Map([...latest].filter(([, { toMs }]) => toMs === undefined))
@@ -80,11 +86,15 @@ export function track(
     // Later the text stays as it is: an age in it would cause a write in every round.
     else if (level === 'broken' && !hasLasted(incident, nowMs)) change({ ...incident, problem })
   }
-  // A crash loop is not over because its machine has died.
-  const hidden = new Set(sightings.flatMap(({ problem }) => problem.affects))
+  // Neither a crash loop nor a filling disk is over because its machine has died.
+  const affected = new Set(sightings.flatMap(({ problem }) => problem.affects))
+  const isHidden = (problem: Problem): boolean => {
+    if (problem.kind === 'Node') return missing.includes(problem.name)
+    if (problem.kind === cluster.kind) return !isNoQuorum(problem) && mentions(problem, missing)
+    return affected.has(titleOf(problem))
+  }
   for (const incident of open.values()) {
-    const isHidden = hasLasted(incident, nowMs) && hidden.has(titleOf(incident.problem))
-    const hasEnded = hasQuorum && !isHidden
+    const hasEnded = hasQuorum && !(hasLasted(incident, nowMs) && isHidden(incident.problem))
     if (hasEnded) change({ ...incident, toMs: Math.max(nowMs, incident.fromMs) })
   }
   return { changed, firstSeen: new Map(sightings.map(({ problem }) => [problem.key, sinceOf(problem)])) }

@@ -340,7 +340,8 @@ function readyCause(looked: Looked): Cause | undefined {
     const cause = crashOf(looked, ended)
     const probe = killingProbe(looked, ended)
     const isLoop = (restartCount > 1 || probe !== undefined) && runsMs < 2 * lastedMs(ended) + outlastMs
-    if (isLoop) return cause
+    // A run that lasted, and ended with a reboot or a rare crash, is no part of a loop.
+    if (isLoop && lastedMs(ended) < restartToldMs) return cause
     const what = `Container ${name} runs again, and was restarted ${Math.max(0, Math.round(runsMs / 1000))} s ago: ${probe ?? endOf(ended, spec)}`
     return { level: 'note', what, remedy: '' }
   }

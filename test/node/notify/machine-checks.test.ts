@@ -6,7 +6,7 @@ import { diskProblems, fromDoctor } from '../../../node/notify/model/problem.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 
 describe('notify / machine checks', () => {
-  it('examines every five minutes, and every minute while something is broken', async () => {
+  it('examines every five minutes, and every minute after a start and while something is broken', async () => {
     const clock = new ManualClock()
     let broken = ['the Pod network of a is not up', 'no answer from b']
     const check = machineChecks({
@@ -24,10 +24,12 @@ describe('notify / machine checks', () => {
       clock.advance(minutes * 60_000)
       return (await check()).filter(({ kind }) => kind === 'Cluster').map(({ cause }) => cause)
     }
-    deepEqual(await after(4), [])
     deepEqual(await after(1), ['the Pod network of a is not up'])
     broken = []
     deepEqual(await after(1), [])
+    broken = ['a port is closed']
+    deepEqual(await after(2), [])
+    deepEqual(await after(1), broken)
   })
 
   it('knows a finding by its machines, and not by its figures', () => {

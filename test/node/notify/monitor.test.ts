@@ -108,7 +108,7 @@ describe('notify / monitor', () => {
     await during(10)
     peers.kill('d')
     await peers.pass(10)
-    deepEqual(peers.titles.slice(1), ['Problem: Cluster: No quorum: d does not reach a, b and c'])
+    deepEqual(peers.titles.slice(1), ['Problem: Cluster: No quorum on d: it does not reach a, b and c'])
   })
 
   for (const offline of [['a'], ['b', 'c']]) {
@@ -140,6 +140,24 @@ describe('notify / monitor', () => {
       ['Node//b/', 60],
       ['Cluster///quorum', 60],
     ])
+  })
+
+  it('a peer that was cut off and then down does not claim that the quorum stayed lost', async () => {
+    peers.apart = ['c']
+    await peers.pass(1)
+    peers.kill('c')
+    await peers.pass(60)
+    peers.apart = []
+    await peers.start('c')
+    await peers.pass(10)
+    deepEqual(peers.titles.slice(1), ['Resolved: Node c: It cannot be reached from a'])
+  })
+
+  it('another peer pings if the reporter cannot', async () => {
+    peers.receivers = [receiverWith({ type: 'ping' })]
+    peers.offline = ['a', 'c']
+    await peers.pass(20)
+    ok(peers.sent.length >= 12, `${peers.sent.length} pings`)
   })
 
   it('a single peer tells afterwards that it was down', async () => {
@@ -191,6 +209,9 @@ describe('notify / monitor', () => {
     peers.ownProblems.set('c', diskProblems('c', 2 * 2 ** 30, 40 * 2 ** 30))
     await peers.pass(20)
     deepEqual(peers.titles, ['Problem: Node c: Its disk is filling: 2.0 of 40.0 GiB are free'])
+    peers.kill('c')
+    await peers.pass(20)
+    deepEqual(peers.titles.slice(1), ['Problem: Node c: It cannot be reached from a'])
   })
 
   it('does not resolve a problem that another one hides', async () => {

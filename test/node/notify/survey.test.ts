@@ -37,7 +37,7 @@ describe('notify / survey', function () {
   beforeEach(async () => {
     api = await ApiFixture.start()
     clock = new ManualClock(Date.now())
-    survey = surveyor({ store: api.agreed.store, objects: new SharedObjects(), clock })
+    survey = surveyor({ store: api.server.storage.store, objects: new SharedObjects(), clock })
   })
   afterEach(() => api.stop())
 
@@ -116,6 +116,27 @@ describe('notify / survey', function () {
     deepEqual(await keys(), [])
     clock.advance(3 * 3_600_000)
     match((await problems())[0]?.cause ?? '', /backup is overdue/)
+  })
+
+  it('a CronJob whose failed Job was removed is still a problem', async () => {
+    const jobTemplate = { spec: { template: { spec: { containers, restartPolicy: 'Never' } } } }
+    for (const [name, day] of Object.entries({ failed: 1, succeeded: 2 })) {
+      const status = { lastScheduleTime: '2026-01-02T00:00:00Z', lastSuccessfulTime: `2026-01-0${day}T00:00:09Z` }
+      await add(kinds.cronJobs, name, { schedule: '@daily', jobTemplate }, status)
+    }
+    deepEqual(await keys(), ['CronJob/default/failed/'])
+  })
+
+  it('a container that is back after a long run, as after a reboot, is no crash loop', async () => {
+    const now = timestamp(clock.wallMs())
+    for (const [name, ranMs] of Object.entries({ looping: 30_000, rebooted: 86_400_000 })) {
+      const terminated = { exitCode: 0, startedAt: timestamp(clock.wallMs() - ranMs), finishedAt: now }
+      const running = { ready: true, state: { running: { startedAt: now } }, lastState: { terminated } }
+      const containerStatuses = crashing.containerStatuses.map((status) => ({ ...status, ...running }))
+      const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }], containerStatuses }
+      await add(kinds.pods, name, { containers, nodeName: 'box' }, status)
+    }
+    deepEqual(await keys(), ['Pod/default/looping/'])
   })
 
   it('a CronJob stays failed while its next Job has not finished', async () => {
