@@ -270,7 +270,7 @@ class NodeKubelet implements Kubelet {
   }
 
   async makeRoom(): Promise<boolean> {
-    return await this.#logs.makeRoom() || this.#reclaimer.makeRoom(true, this.#options.dataDirectory)
+    return await this.#logs.shrink() || this.#reclaimer.makeRoom(true, this.#options.dataDirectory)
   }
 
   get images(): Images {

@@ -160,7 +160,7 @@ export interface Kubelet extends Startable {
   nodeCredentials(): Promise<readonly Secret[]>
   /** Its volumes as of one instant, for those who copy them. */
   readonly instants: VolumeInstants
-  /** Removes the archived logs, or else the oldest folder that is kept of a deleted volume; answers whether there was any. */
+  /** Shrinks the log archive, or else removes the oldest folder of a deleted volume. False if nothing was freed. */
   makeRoom(): Promise<boolean>
   /** Loads a docker or OCI archive into this peer's runtime. Throws imageLoadFailed. */
   loadImage(archive: string | Readable): Promise<void>

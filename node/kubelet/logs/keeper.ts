@@ -45,11 +45,12 @@ type PresentLimits = RetentionLimits & { readonly restriction?: string }
 /** Beyond this, the workload with the most files loses its oldest. */
 const maxArchivedFiles = 5_000
 /** What the archive shrinks to before images and deleted volumes are removed. A disk may stay that full for years. */
-const nearlyFullBytes = 32 * 1024 * 1024
+const nearlyFullMib = 32
 /** A guest asks over the network for a record. After this time the work goes on without it. */
 const recordWaitMs = 2_000
 
 const nothing: RetentionLimits = { ageMs: 0, bytes: 0, files: 0 }
+const reduced: RetentionLimits = { ageMs: Infinity, bytes: nearlyFullMib * 1024 ** 2, files: Infinity }
 
 const podUidOf = (folder: string): string => folder.slice(folder.lastIndexOf('_') + 1)
 
@@ -89,6 +90,11 @@ export class LogKeeper {
     await removeLog(logPath)
   }
 
+  /** Does the same in the background. No later instance may write to this path. `removePod` takes what is left. */
+  removeInstanceLater(logPath: string): void {
+    void this.#attempt(logPath, () => this.removeInstance(logPath))
+  }
+
   /** Archives and removes all logs of a Pod. */
   async removePod(uid: string): Promise<void> {
     const folder = (await this.folders()).find((each) => podUidOf(each) === uid)
@@ -102,6 +108,11 @@ export class LogKeeper {
   /** Empties the archive. Returns whether that freed anything. Never rejects. */
   async makeRoom(): Promise<boolean> {
     return (await this.#attempt(this.archive.directory, () => this.archive.prune(nothing))) === true
+  }
+
+  /** Reduces the archive as on a nearly full disk. Returns whether that freed anything. Never rejects. */
+  async shrink(): Promise<boolean> {
+    return (await this.#attempt(this.archive.directory, () => this.archive.prune(reduced))) === true
   }
 
   /** Applies the limits, writes missing records, and archives what a crash has left. The Pods must be known. */
@@ -128,7 +139,9 @@ export class LogKeeper {
     const usual = { ageMs: logRetentionHours * 3_600_000, bytes: logRetentionMib * 1024 ** 2, files: maxArchivedFiles }
     const { diskBytes, diskAvailableBytes } = await this.#deps.readUse(dataDirectory)
     const isNearlyFull = diskBytes - diskAvailableBytes >= diskBytes * imageRemovalFromShare
-    return isNearlyFull ? { ...usual, bytes: Math.min(usual.bytes, nearlyFullBytes) } : usual
+    if (!isNearlyFull || usual.bytes <= reduced.bytes) return usual
+    const restriction = `it keeps only ${nearlyFullMib} MiB of logs of removed containers while its disk is nearly full`
+    return { ...usual, bytes: reduced.bytes, restriction }
   }
 
   async #findRecord(folder: string): Promise<PodRecord | undefined> {

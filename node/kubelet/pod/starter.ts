@@ -61,7 +61,7 @@ export interface MachineContext {
 export interface StarterDeps extends HandlerDeps {
   readonly images: Images
   readonly volumes: Volumes
-  readonly logs: Pick<LogKeeper, 'record' | 'removeInstance' | 'removePod'>
+  readonly logs: Pick<LogKeeper, 'record' | 'removeInstance' | 'removeInstanceLater' | 'removePod'>
   readonly devices: Pick<Devices, 'fit'>
   readonly podCgroups: Pick<PodCgroups, 'bound'>
   readonly userRanges: Pick<UserRanges, 'of'>
@@ -279,18 +279,28 @@ export class Starter {
     const same = view.containers.filter((each) => each.name === action.target.container.name)
     const ended = same.filter((each) => each.state === 'exited')
     const stuck = same.filter((each) => each.state === 'created' || each.state === 'unknown')
-    for (const each of [...stuck, ...ended.slice(keptDeadContainers)]) await this.removeContainer(each)
+    // If this start fails, the next reuses the log path of a stuck container, so that log must be gone by then.
+    for (const each of stuck) await this.removeContainer(each)
+    for (const each of ended.slice(keptDeadContainers)) {
+      await this.#removeFromRuntime(each)
+      // The archive may be busy with the logs of many other Pods.
+      if (each.logPath !== '') this.#deps.logs.removeInstanceLater(each.logPath)
+    }
   }
 
   /** Removes a container, and moves its logs to the archive. */
   async removeContainer(container: RuntimeContainerStatus): Promise<void> {
+    await this.#removeFromRuntime(container)
+    if (container.logPath !== '') await this.#deps.logs.removeInstance(container.logPath)
+  }
+
+  async #removeFromRuntime(container: RuntimeContainerStatus): Promise<void> {
     try {
       if (container.state === 'unknown') await this.#deps.runtime.stopContainer(container.id, 0)
       await this.#deps.runtime.removeContainer(container.id)
     } catch (error) {
       if (!isRuntimeNotFound(error)) throw error
     }
-    if (container.logPath !== '') await this.#deps.logs.removeInstance(container.logPath)
   }
 
   /** Moves the Pod's logs to the archive. */

@@ -1,6 +1,6 @@
 // Logs on their way to the archive and back to a reader, with real files.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import { mkdirSync, readdirSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
@@ -10,6 +10,7 @@ import { readHistory } from '../../../../node/kubelet/logs/history.ts'
 import { entryTexts, type KubeletEntry } from '../../../../node/objects/logs/history.ts'
 import { oneOffLabel } from '../../../../node/objects/pods/projects.ts'
 import { FakeApi } from '../../../support/api/fake-api.ts'
+import { eventually } from '../../../support/eventually.ts'
 import { lineAt, LogBench, timeAt } from '../../../support/kubelet/log-bench.ts'
 import { makeSandbox } from '../../../support/kubelet/pod-fixtures.ts'
 
@@ -125,11 +126,32 @@ describe('kubelet / logs / keeper', function () {
     await bench.runPod('a', lineAt(1, 'a'))
     bench.disk.diskAvailableBytes = 15
     equal((await bench.keeper.limits()).bytes, 32 * 1024 ** 2)
+    match((await read()).join(), /only 32 MiB .* nearly full,a$/)
+    equal((await bench.restart({ logRetentionMib: 32 }).limits()).restriction, undefined)
     bench.disk.isShort = true
     deepEqual([await bench.keeper.makeRoom(), await bench.keeper.makeRoom()], [true, false])
     await bench.runPod('b', lineAt(1, 'b'))
     deepEqual(archived(), [])
     match((await read()).join(), /disk is full/)
+  })
+
+  it('keeps 32 MiB however often a volume copy asks for room', async () => {
+    await bench.runPod('a', lineAt(1, 'a'))
+    // Retention goes by the size in a file's name.
+    for (const id of [1, 2])
+      writeFileSync(join(bench.keeper.archive.directory, `v1_${id}_0_0_${20 * 1024 ** 2}_a_b_${id}_main.gz`), '')
+    deepEqual([await bench.restart().shrink(), await bench.keeper.shrink()], [true, false])
+    deepEqual([archived().length, await read()], [2, ['a']])
+  })
+
+  it('archives in the background, and only once if the Pod is deleted meanwhile', async () => {
+    const pod = bench.addPod('web')
+    const path = bench.write(pod, lineAt(1, 'first'))
+    bench.keeper.removeInstanceLater(path)
+    await eventually('the removal of the log', () => !existsSync(path))
+    bench.keeper.removeInstanceLater(bench.write(pod, lineAt(2, 'second'), 'main/1.log'))
+    await bench.keeper.removePod('web')
+    deepEqual(await read(), ['first', 'second'])
   })
 
   it('when switched off, deletes the archive and still shows existing Pods', async () => {

@@ -24,12 +24,14 @@ describe('kubelet / pod / starter', () => {
   let runtime: FakeRuntime
   let starter: Starter
   let events: string[]
+  let archived: string[]
   let held: Waiting | undefined
   let unprotected: string | undefined
   let isUnified: boolean
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-starter-'))
     events = []
+    archived = []
     held = undefined
     unprotected = undefined
     isUnified = false
@@ -43,7 +45,12 @@ describe('kubelet / pod / starter', () => {
       ...deps,
       images: new Images(deps, { ctrPath: 'false', endpoint: '', archivesDirectory: join(folder, 'archives'), dataDirectory: folder }),
       volumes: new Volumes({ ...deps, metrics: noMetrics, tokens: new TokenKeeper(deps), node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') }),
-      logs: { record: () => Promise.resolve(undefined), removeInstance: () => Promise.resolve(), removePod: () => Promise.resolve() },
+      logs: {
+        record: () => Promise.resolve(undefined),
+        removeInstance: (path) => Promise.resolve(void archived.push(`now ${path}`)),
+        removeInstanceLater: (path) => void archived.push(`later ${path}`),
+        removePod: () => Promise.resolve(),
+      },
       podCgroups: { bound: () => Promise.resolve() },
       userRanges: new UserRanges(join(folder, 'pods')),
       devices: { fit: () => Promise.resolve(undefined) },
@@ -101,6 +108,12 @@ describe('kubelet / pod / starter', () => {
     deepEqual([events, runtime.containers.size], [[`Warning FailedNetworkPolicy ${message}`], 0])
     unprotected = undefined
     equal(await start(named('main')), undefined)
+  })
+  it('waits for the log archive only if the path of the log may be used again', async () => {
+    for (const [id, state] of [['stuck', 'created'], ['last', 'exited'], ['old', 'exited']] as const)
+      runtime.containers.set(id, ended(1, 1000, { id, state, logPath: id }))
+    equal(await start(named('main')), undefined)
+    deepEqual(archived, ['now stuck', 'later old'])
   })
   it('removes what is in the way, and keeps the last end', async () => {
     for (const attempt of [0, 1]) runtime.containers.set(`old${attempt}`, ended(1, 1000 - attempt, { id: `old${attempt}`, attempt }))
