@@ -1,7 +1,7 @@
 // `pods/log?history=true`: asks all nodes for the logs of present and deleted Pods, merged by time. A node that
 // fails becomes a warning. Nobody can check where a deleted Pod ran, so each line is marked with the node that sent it.
 import { stripVTControlCharacters } from 'node:util'
-import { withTimeout } from '../../base/clock.ts'
+import { type Clock, withTimeout } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { Slots } from '../../base/slots.ts'
 import { isNotFound } from '../../client/errors.ts'
@@ -17,7 +17,7 @@ import {
   type HistoryWarning,
   parseObject,
 } from '../../objects/logs/history.ts'
-import { mergedByTime, parseLogTime } from '../../objects/logs/lines.ts'
+import { logTime, mergedByTime, parseLogTime } from '../../objects/logs/lines.ts'
 import { historyParameters, parseHistoryQuery } from '../../objects/logs/query.ts'
 import { refusal } from '../access/authorizing.ts'
 import type { Answer, Call } from '../call.ts'
@@ -34,6 +34,17 @@ const maxConnecting = 64
 /** A longer warning of a node is cut. */
 const maxWarningLength = 300
 
+/** What one node's response may take in total. Beyond it, the rest is dropped with a warning. */
+export interface Budget {
+  readonly waitMs: number
+  readonly mib: number
+  readonly warnings: number
+}
+
+/** The merge waits for every node, so a guest that never finishes would hold back the lines of all others. */
+export const guestBudget: Budget = { waitMs: 30_000, mib: 64, warnings: 10 }
+const unlimited: Budget = { waitMs: Infinity, mib: Infinity, warnings: Infinity }
+
 const unsupportedParameters = ['follow', 'previous', 'sinceSeconds', 'limitBytes']
 const namePattern = /^[a-z\d][a-z\d.-]{0,252}$/
 
@@ -42,6 +53,9 @@ type TimedEntry = HistoryEntry & { readonly time: string }
 
 interface Asking extends SubresourceDeps {
   readonly path: string
+  /** The period, in the form of `LogLine.time`. */
+  readonly since: string
+  readonly until: string
   readonly connecting: Slots
   readonly signal: AbortSignal
 }
@@ -66,25 +80,38 @@ function checkedEntry(json: string, node: string, isGuest: boolean): TimedEntry 
   return isGuest ? { ...line, text: printable(line.text), guest: true } : line
 }
 
-/** The body of a node's response. Time in which the client does not read is not held against the node. */
-async function* responseOf(asking: Asking, node: string): AsyncGenerator<Uint8Array> {
+/** The chunks of a body; throws beyond the budget. Time in which the client does not read is not counted. */
+export async function* withinBudget(
+  clock: Clock,
+  body: AsyncIterable<Uint8Array>,
+  budget: Budget,
+): AsyncGenerator<Uint8Array> {
+  const chunks = body[Symbol.asyncIterator]()
+  let leftMs = budget.waitMs
+  let leftBytes = budget.mib * 1024 ** 2
+  while (leftMs > 0) {
+    const startMs = clock.bootMs()
+    const next = await withTimeout(clock, Math.min(linesWaitMs, leftMs), chunks.next(), undefined)
+    if (next === undefined) break
+    if (next.done === true) return
+    leftMs -= clock.bootMs() - startMs
+    leftBytes -= next.value.length
+    if (leftBytes < 0) throw new RangeError(`it sent more than ${budget.mib} MiB; ask for a shorter period`)
+    yield next.value
+  }
+  throw new RangeError(`it took more than ${Math.min(linesWaitMs, budget.waitMs) / 1000} s; ask for a shorter period`)
+}
+
+async function* responseOf(asking: Asking, node: string, budget: Budget): AsyncGenerator<Uint8Array> {
+  const { clock } = asking.rest
   const endpoint = asking.kubelets.endpoint(node)
   if (endpoint === undefined) throw new RangeError('its address is not known')
-  async function within<T>(timeoutMs: number, work: Promise<T>): Promise<T> {
-    const result = await withTimeout<T | undefined>(asking.rest.clock, timeoutMs, work, undefined)
-    if (result === undefined) throw new RangeError(`it did not answer for ${timeoutMs / 1000} s`)
-    return result
-  }
   const done = new AbortController()
   const connect = () => fetchStream({ endpoint, path: asking.path }, AbortSignal.any([asking.signal, done.signal]))
   try {
-    const response = await asking.connecting.run(() => within(responseWaitMs, connect()))
-    const chunks: AsyncIterator<Uint8Array> = response[Symbol.asyncIterator]()
-    for (;;) {
-      const next = await within(linesWaitMs, chunks.next())
-      if (next.done === true) return
-      yield next.value
-    }
+    const response = await asking.connecting.run(() => withTimeout(clock, responseWaitMs, connect(), undefined))
+    if (response === undefined) throw new RangeError(`it did not answer for ${responseWaitMs / 1000} s`)
+    yield* withinBudget(clock, response, budget)
   } finally {
     done.abort()
   }
@@ -92,8 +119,16 @@ async function* responseOf(asking: Asking, node: string): AsyncGenerator<Uint8Ar
 
 async function* entriesOf(asking: Asking, node: string): AsyncGenerator<TimedEntry> {
   const isGuest = asking.rest.isGuest(node) && asking.rest.isFollower?.(node) !== true
+  const budget = isGuest ? guestBudget : unlimited
+  let warnings = 0
   try {
-    for await (const json of entryTexts(responseOf(asking, node))) yield checkedEntry(json, node, isGuest)
+    for await (const json of entryTexts(responseOf(asking, node, budget))) {
+      const entry = checkedEntry(json, node, isGuest)
+      if ('warning' in entry) warnings++
+      else if (entry.time < asking.since || entry.time >= asking.until) continue
+      if (warnings > budget.warnings) throw new RangeError('it sent too many warnings')
+      yield entry
+    }
   } catch (error) {
     if (isNotFound(error)) yield warningOf(node, 'Unsupported', 'it keeps no log history until it is upgraded')
     else yield warningOf(node, 'Unreachable', messageOf(error).replace(/^Internal error occurred: /, ''))
@@ -128,7 +163,8 @@ export function readLogHistory(deps: SubresourceDeps, call: Call, target: Subres
   for (const uid of readableUids(deps, call, target)) query.append('namespaceUid', uid)
 
   const path = `/shoal/log-history?${query.toString()}`
-  const asking = { ...deps, path, connecting: new Slots(maxConnecting), signal: call.signal() }
+  const period = { since: logTime(parsed.value.sinceMs), until: parsed.value.until }
+  const asking = { ...deps, ...period, path, connecting: new Slots(maxConnecting), signal: call.signal() }
   const nodes = Array.from(allObjects(deps.rest, '', 'nodes'), (node) => stringIn(node, 'metadata', 'name'))
   const entries = mergedByTime(nodes.map((node) => entriesOf(asking, node)))
   return { kind: 'stream', code: 200, contentType: historyContentType, chunks: encodeEntries(entries) }

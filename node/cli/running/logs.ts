@@ -5,15 +5,9 @@ import { styleText } from 'node:util'
 import { delay } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ApiError, isNotFound } from '../../client/errors.ts'
-import { serviceNotRunning } from '../../deploy/operating/errors.ts'
-import {
-  containerOf,
-  containerStatusOf,
-  readPods,
-  readServices,
-  replicasIn,
-  selectServices,
-} from '../../deploy/operating/services.ts'
+import { objectName } from '../../deploy/convert/names.ts'
+import { noSuchService, serviceNotRunning } from '../../deploy/operating/errors.ts'
+import { containerOf, containerStatusOf, readPods, readServices, replicasIn } from '../../deploy/operating/services.ts'
 import { serviceOf } from '../../deploy/rollout/kinds.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { HistoryLine } from '../../objects/logs/history.ts'
@@ -235,6 +229,22 @@ async function follow(reading: Reading, initial: readonly Pod[]): Promise<never>
 
 const hasLog = (pod: Pod): boolean => runOf(pod) !== undefined && !isAttachedOneOff(pod)
 
+/** The labels of the named services, or of all. One that is not deployed is an error unless `warn` is given. */
+async function wantedServices(
+  project: ProjectConnection,
+  names: readonly string[],
+  warn: Reading['warn'] | undefined,
+): Promise<readonly string[]> {
+  const deployed = (await readServices(project)).map(serviceOf)
+  for (const service of names) {
+    if (deployed.includes(objectName(service))) continue
+    const error = noSuchService.make({ project: project.project, service, deployed })
+    if (warn === undefined) throw error
+    warn(error.message)
+  }
+  return names.length === 0 ? deployed : [...new Set(names.map(objectName))]
+}
+
 /** Answers the exit status. */
 export function runLogs(
   context: CliContext,
@@ -247,20 +257,21 @@ export function runLogs(
   if (index !== undefined && names.length !== 1)
     throw badArgument.make({ argument: '--index', expected: 'exactly one service' })
   return withProject(context, flags, lists, async (project) => {
-    const services = selectServices(project, await readServices(project), names)
+    const warn = (message: string): void => context.err(plainLine(`warning: ${message}`))
+    const findsRemoved = range.since !== undefined && index === undefined
+    const services = await wantedServices(project, names, findsRemoved ? warn : undefined)
     const findPods = async (): Promise<readonly Pod[]> => {
-      const all = await readPods(project, names.length === 0 ? undefined : services)
+      const all = (await readPods(project)).filter((pod) => names.length === 0 || services.includes(serviceOf(pod)))
       return (index === undefined ? all : replicasIn(all).slice(index - 1, index)).filter(hasLog)
     }
     const pods = await findPods()
-    const service = services.map(serviceOf).join(', ')
+    const service = services.join(', ')
     if (pods.length === 0 && index !== undefined)
       throw serviceNotRunning.make({ service, reason: `has no replica ${index} with a log` })
     if (pods.length === 0 && range.since === undefined)
       context.err(
         `No container of ${service || project.project} has a log; see \`shoal ps --all\`, or add --since 12h for Pods that are gone.`,
       )
-    const warn = (message: string): void => context.err(plainLine(`warning: ${message}`))
     const reading: Reading = { project, range, findPods, warn, print: printer(flags, pods), printedUntil: new Map() }
     const follows = flags['follow'] === true && range.until === undefined
     if (range.since === undefined) return follows ? follow(reading, pods) : printOnce(reading, pods)

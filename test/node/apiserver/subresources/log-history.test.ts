@@ -1,19 +1,25 @@
 // Log history through the API server, from the archives of two nodes: who may read what, what becomes of a node that
 // fails or lies, and what the command makes of it.
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import { createServer, type Server } from 'node:https'
+import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { mock } from 'node:test'
 import type { KubeletEndpoint } from '../../../../node/apiserver/kubelets/kubelet-connection.ts'
+import { guestBudget, withinBudget } from '../../../../node/apiserver/subresources/log-history.ts'
 import { readHistory as readForCommand } from '../../../../node/cli/running/log-history.ts'
 import { type Client, createClient } from '../../../../node/client/client.ts'
 import { namespaces, nodes } from '../../../../node/client/resource-types.ts'
 import { readHistory } from '../../../../node/kubelet/logs/history.ts'
 import { type HistoryEntry, type HistoryLine, withFormerUid } from '../../../../node/objects/logs/history.ts'
+import { managerLabel, projectLabel, serviceLabel } from '../../../../node/objects/pods/projects.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
+import { TestCommand } from '../../../support/cli/command.ts'
 import { lineAt, LogBench, timeAt } from '../../../support/kubelet/log-bench.ts'
 import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('apiserver / subresources / log history', function () {
   this.timeout(60_000)
@@ -159,6 +165,61 @@ describe('apiserver / subresources / log history', function () {
     const { lines, uncovered, warnings } = await command()
     deepEqual([lines.length, uncovered.map(({ metadata }) => metadata.name)], [2, ['db']])
     match(warnings, /^note: .* n2 .* until it is upgraded$/)
+  })
+
+  it('lets `shoal logs --since` name a service that has been removed', async () => {
+    const labels = { [managerLabel]: 'shoal', [projectLabel]: 'blog' }
+    await client.resource(namespaces).create({ metadata: { name: 'blog', labels } })
+    for (const name of ['old-worker', 'other'])
+      await first.runPod(name, lineAt(1, 'bye'), { namespace: 'blog', labels: { ...labels, [serviceLabel]: name } })
+    const shoal = new TestCommand()
+    const logs = (...flags: string[]) =>
+      shoal.run('logs', 'Old_worker', '-p', 'blog', '--kubeconfig', join(api.directory, 'config'), ...flags)
+    const printed: string[] = []
+    const write = mock.method(process.stdout, 'write', (text: string) => printed.push(text) > 0)
+    try {
+      const { status, err } = await logs('--no-color', '--since', '2020-01-01T00:00:00Z')
+      deepEqual(err, ['warning: blog has no deployed service Old_worker; it has: none'])
+      deepEqual([status, printed], [0, ['old-worker | bye\n']])
+      match((await logs()).err.join(), /SHOAL_NO_SUCH_SERVICE/)
+    } finally {
+      write.mock.restore()
+      await shoal.end()
+    }
+  })
+
+  it('drops lines outside the period', async () => {
+    const lines = [1, 2, 4].map((second) => JSON.stringify({ time: timeAt(second), pod: 'db', text: `at ${second}` }))
+    fault = (response) => response.end(lines.join('\n'))
+    equal(await read({ query: `sinceTime=${timeAt(2)}&untilTime=${timeAt(4)}` }), 'at 2,three')
+  })
+
+  it('gives up a guest that sends too many warnings or lines, and shows the others', async () => {
+    const warnings = '{"warning":"again"}\n'.repeat(11)
+    fault = (response) => response.end(warnings)
+    match(await read(), /^([^,]+ again,){11}one,three$/)
+    api.guests.add('n2')
+    fault = (response) => response.write(warnings)
+    match(await read(), /^([^,]+ again,){10}[^,]+ too many warnings,one,three$/)
+    const line = JSON.stringify({ time: timeAt(0), pod: 'db', text: 'early' }).padEnd(1024 ** 2)
+    fault = (response) => Readable.from(Array.from({ length: 65 }, () => `${line}\n`)).pipe(response, { end: false })
+    match(await read(), /^(early,){63}[^,]+ more than 64 MiB[^,]+,one,three$/)
+  })
+
+  it('adds up the time that a guest takes, but not that of a slow reader', async () => {
+    const clock = new ManualClock()
+    const body = new Readable({ read: () => undefined })
+    const chunks = withinBudget(clock, body, guestBudget)
+    for (const waitMs of [14_000, 15_000]) {
+      const next = chunks.next()
+      clock.advance(waitMs)
+      body.push(' ')
+      equal((await next).done, false)
+      clock.advance(3_600_000)
+    }
+    const last = chunks.next()
+    clock.advance(1_000)
+    await rejects(last, /more than 30 s/)
   })
 
   it('marks the lines of a guest, whatever it claims', async () => {
