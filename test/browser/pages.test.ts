@@ -232,6 +232,24 @@ describe('browser / pages', () => {
     })
   }
 
+  it('a CronJob has the log history of its runs, one page at a time', async () => {
+    const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'main', image: 'example/web:1' }] } }
+    await cluster.create('/apis/batch/v1/namespaces/default/cronjobs', {
+      metadata: { name: 'report' },
+      spec: { schedule: '0 3 * * *', jobTemplate: { spec: { template } } },
+    })
+    const page = await at('/cronjobs/default/report')
+    const later = page.getByRole('button', { name: 'Later lines' })
+    await page.getByRole('link', { name: 'Log history' }).click()
+    await later.waitFor()
+    const lines = (await page.getByRole('log').innerText()).split('\n')
+    deepEqual([lines.length, lines[0], lines.at(-1)], [10_000, 'report-1-a  row 0', 'report-1-a  row 1999'])
+    await later.click()
+    await page.getByRole('log').getByText('row 2000').waitFor()
+    match(await page.getByRole('log').innerText(), /^(report-1-a {2}row 2000\n?){5}$/)
+    equal(await later.count(), 0)
+  })
+
   it('a log has its colours, and is searched without them', async () => {
     const page = await at('/pods/default/search-7d4b9-9/log')
     await page.getByLabel('Find lines').fill('INFO listening')

@@ -27,6 +27,16 @@ function recentTraffic(): readonly SiteHistory[] {
   return [{ namespace: 'default', host: 'www.example.org', minutes }]
 }
 
+const historyStartMs = Date.now() - 3_600_000
+
+/** What every node has kept. Of the CronJob `report`, the five nodes together have a little more than one page. */
+function logHistory(query: URLSearchParams, said: string): string {
+  const line = (pod: string, text: string, offsetMs = 0): string =>
+    `${JSON.stringify({ time: new Date(historyStartMs + offsetMs), pod, uid: pod, text })}\n`
+  if (query.get('cronJob') !== 'report') return line('gone-1', `last words ${said}`)
+  return Array.from({ length: 2_001 }, (_, index) => line('report-1-a', `row ${index}`, index)).join('')
+}
+
 const names = ['amber', 'basil', 'coral', 'delta', 'ember']
 
 export const script = '<img src=x onerror="window.hurt=1"><script>window.hurt=1</script>'
@@ -104,7 +114,7 @@ export class BrowserCluster {
         return
       }
       if ((request.url ?? '').startsWith('/shoal/log-history')) {
-        response.end(JSON.stringify({ time: '2026-01-01T00:00:00Z', pod: 'gone-1', uid: 'gone', text: `last words ${said}` }))
+        response.end(logHistory(new URL(request.url ?? '', 'https://kubelet').searchParams, said))
         return
       }
       if (!(request.url ?? '').startsWith('/containerLogs/')) {
