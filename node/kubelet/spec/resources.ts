@@ -2,6 +2,7 @@
 // follows from them (Kubernetes documentation, Pod Quality of Service Classes). Pure.
 import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
 import type { Container, Pod, PodSpec, ResourceRequirements, Volume } from '../../objects/generated/core-v1.ts'
+import { isOfProject } from '../../objects/pods/projects.ts'
 import { qualityOfService } from '../../objects/pods/quality.ts'
 import { amountsOf, specLimits } from '../../objects/pods/requests.ts'
 import { quantity, quantityMillis, quantityUnits } from '../../objects/quantity.ts'
@@ -64,7 +65,9 @@ function podLimit(pod: Pod, name: string): number | undefined {
   const hasLimit = ({ resources }: Pick<Container, 'resources'>): boolean =>
     (amountsOf(resources?.limits).get(name) ?? 0) > 0
   // Under Docker, neither the sandbox nor what an earlier run left in memory counts against a container's limit.
-  const isSummed = !hasDockerDefaults(pod) && [...spec.initContainers ?? [], ...spec.containers].every(hasLimit)
+  // A project that an earlier release deployed lacks the annotation.
+  const isLikeDocker = hasDockerDefaults(pod) || isOfProject(pod)
+  const isSummed = !isLikeDocker && [...spec.initContainers ?? [], ...spec.containers].every(hasLimit)
   return hasLimit(spec) || isSummed ? specLimits(spec).get(name) : undefined
 }
 

@@ -2,6 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { containerResources, memoryFolderBytes, oomScore, podBounds, qosClass } from '../../../../node/kubelet/spec/resources.ts'
 import { dockerDefaultsAnnotation } from '../../../../node/objects/docker/annotations.ts'
+import { managerLabel, projectLabel } from '../../../../node/objects/pods/projects.ts'
 import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 describe('kubelet / spec / resources', () => {
@@ -42,6 +43,10 @@ describe('kubelet / spec / resources', () => {
     })
     it("are not summed with Docker's defaults", () => {
       const metadata = { annotations: { [dockerDefaultsAnnotation]: 'true' } }
+      deepEqual(podBounds({ ...makePod({ containers }), metadata }), unbounded)
+    })
+    it('are not summed in a project that an earlier release deployed', () => {
+      const metadata = { labels: { [managerLabel]: 'shoal', [projectLabel]: 'shop' } }
       deepEqual(podBounds({ ...makePod({ containers }), metadata }), unbounded)
     })
   })
