@@ -182,8 +182,8 @@ export class Front {
       if (isDashboard(path)) return await this.#dashboard.serve(withBodyInTime(exchange, this.#deps.clock), path)
       const { real, user } = await this.#users(exchange, served)
       refuseProxied(exchange.headers, info)
-      if (!isLongRunning(info)) exchange = this.#deps.flows.classified(exchange, user, info)
       if (isLongRunning(info)) release = this.#deps.openStreams.guard(real, (why) => this.#refuse(exchange, unauthorized(why), path))
+      else exchange = this.#deps.flows.classified(exchange, user, info)
       return await (trail === undefined ? this.#serveInTime(exchange, served, user) : trail.during(() => this.#serveInTime(exchange, served, user)))
     } catch (error) {
       return this.#refuse(exchange, error, path, trail)
