@@ -166,10 +166,12 @@ const sitePrograms: Job = {
 }
 const condaPrograms: Job = {
   name: 'conda-programs',
-  command: 'test/conda-programs.sh && test/conda-programs.sh ntfy',
+  command: 'test/conda-programs.sh',
   cores: clusterCores,
   obstacle: hasProgram('micromamba') ? undefined : 'needs micromamba',
 }
+/** A job of its own, because no job of CI needs it. */
+const ntfy: Job = { ...condaPrograms, name: 'conda-ntfy', command: 'test/conda-programs.sh ntfy' }
 
 const afterDownloads = (job: Job): Job => ({
   ...job,
@@ -189,7 +191,9 @@ const kubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers'])
   .map(needsRoot)
 
 /** A cluster that is left alone: lost disks, pressure, reboots, wrong clocks, proxies. */
-const unattended = clusterJobs('test/e2e/unattended', []).map(afterDownloads).map(needsRoot)
+const unattended = clusterJobs('test/e2e/unattended', [])
+  .map((job) => (job.name === 'e2e-conda-receivers' ? { ...job, after: [ntfy.name] } : afterDownloads(job)))
+  .map(needsRoot)
 
 /** `shoal add` against sshd and sudo, which need a real root. */
 const addSample = needsRoot({
@@ -335,6 +339,7 @@ export const allJobs: readonly Job[] = [
   machineImage,
   sitePrograms,
   condaPrograms,
+  ntfy,
   prometheusImage,
 ]
 
