@@ -102,10 +102,24 @@ export function scheduleIn(fields: { readonly [name: string]: string | undefined
  * ones.
  */
 export function dueMs({ to, everyMs }: Schedule, record: ScheduleRecord | undefined, nowMs: number): number {
-  if (record === undefined || record.to !== to) return 0
+  if (record === undefined || record.to !== to || !hasAttempt(record)) return 0
   const lastMs = record.failedMs ?? record.begunMs ?? record.savedMs ?? 0
   if (isAhead(lastMs, nowMs)) return 0
   return lastMs + (record.failedMs === undefined ? everyMs : Math.min(retryMs, everyMs))
+}
+
+/** Whether a backup has been made or has failed since the schedule was set. */
+export const hasAttempt = (record: ScheduleRecord | undefined): boolean =>
+  (record?.savedMs ?? record?.failedMs) !== undefined
+
+/**
+ * The record after the schedule is set, which makes a backup and a trial due. The same location keeps the results of
+ * its trials: the new backup shares its data with the old ones, so a sample that failed must be read again.
+ */
+export function afterScheduling(to: string, before: ScheduleRecord | undefined): ScheduleRecord | undefined {
+  if (before?.to !== to || before.trial === undefined) return undefined
+  // With the interval, a command that asks an older daemon would take this for the result of the first backup.
+  return { to, every: '', trial: { ...before.trial, isRequested: true } }
 }
 
 /** The record after an attempt that has failed: it still names the last backup that this place got. */

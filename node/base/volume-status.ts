@@ -8,8 +8,19 @@ export interface TrialRestore {
   readonly passedAt?: string | undefined
   /** That one read only a part of the data. */
   readonly isSample?: boolean | undefined
-  /** Of the last trial, if it failed. `tries` counts the failures in a row. */
-  readonly failure?: { readonly at: string; readonly reason: string; readonly tries: number } | undefined
+  /** Of the last trial, if it failed. */
+  readonly failure?: TrialFailure | undefined
+  /** The next trial is due at once. */
+  readonly isRequested?: boolean | undefined
+}
+
+interface TrialFailure {
+  readonly at: string
+  readonly reason: string
+  /** How many trials have failed in a row. */
+  readonly tries: number
+  /** Data is known to be missing or changed. */
+  readonly isDamage?: boolean | undefined
 }
 
 /** The copies of a volume that is to have some. */

@@ -1,14 +1,14 @@
 // What the control socket answers about backups.
 import { Readable } from 'node:stream'
 import { clientScheme, openPlace } from '../backup/places/place.ts'
-import { checkEveryLevel, scheduleIn, scheduleSecret } from '../backup/schedule.ts'
+import { afterScheduling, checkEveryLevel, scheduleIn, scheduleSecret } from '../backup/schedule.ts'
 import { fillingVolumes } from '../backup/state/filling.ts'
 import type { ListSnapshots } from '../backup/state/finding-data.ts'
 import { restoreCommitMs } from '../backup/state/limits.ts'
 import { type PlaceFields, saveSecret } from '../backup/state/place-secrets.ts'
 import { restoreBackup, type RestoringParts } from '../backup/state/restoring.ts'
 import { checkVolumesLevel } from '../backup/state/saving.ts'
-import { scheduleRecordKey } from '../backup/state/scheduled.ts'
+import { readScheduleRecord, scheduleRecordWrite } from '../backup/state/scheduled.ts'
 import { saveSingle } from '../backup/state/single.ts'
 import { type Sealed, takeBackup, type TakingParts } from '../backup/state/taking.ts'
 import { type ControlCaller, fieldOf, passphraseHeader, placeHeader } from '../base/control.ts'
@@ -57,15 +57,12 @@ export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnap
     },
     'PUT /backup/schedule': async ({ body }) => {
       const fields = fieldsIn(await body())
-      const { every, withVolumes } = scheduleIn(fields)
+      const { to, every, withVolumes } = scheduleIn(fields)
       checkEveryLevel(every, agreedLevel(parts.store))
       if (withVolumes) checkVolumesLevel(parts.store)
       await saveSecret(parts.client, scheduleSecret.name, fields)
-      // The first one is due at once, also where there was such a schedule already.
-      await parts.peer.agreed.commit(
-        { conditions: [], writes: [{ kind: 'delete', key: scheduleRecordKey }] },
-        restoreCommitMs,
-      )
+      const record = afterScheduling(to, readScheduleRecord(parts.store))
+      await parts.peer.agreed.commit({ conditions: [], writes: [scheduleRecordWrite(record)] }, restoreCommitMs)
     },
     'DELETE /backup/schedule': () =>
       parts.client

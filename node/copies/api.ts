@@ -113,6 +113,7 @@ export {
 export { unlessEmpty } from './model/stored.ts'
 export {
   afterTrial,
+  confirmedFailure,
   isTrialDue,
   type Sample,
   sampleCount,

@@ -56,7 +56,7 @@ export const maxReaders = 3
 export const slowReadMs = minuteMs
 /** A repository's first trial restore waits so long, since a new volume is still empty. */
 export const firstTrialAfterMs = 10 * minuteMs
-/** A trial restore that is still getting data after this time ends there, and counts as a sample. */
+/** A trial restore ends after this time. What it has extracted by then counts as a sample. */
 export const trialExtractMs = 2 * minuteMs
 /** A sound repository that one in another format has replaced stays until the new one has as long a history. */
 export const keptSupersededMs = 28 * dayMs

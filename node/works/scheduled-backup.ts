@@ -6,14 +6,21 @@ import { imageLacksOf } from '../backup/file/images.ts'
 import { scheduledTimeoutMs } from '../backup/model/report.ts'
 import { openPlace } from '../backup/places/place.ts'
 import { thinOut } from '../backup/places/thinning.ts'
-import { afterFailure, dueMs, type Schedule, type ScheduleRecord, scheduleSecret } from '../backup/schedule.ts'
+import {
+  afterFailure,
+  dueMs,
+  hasAttempt,
+  type Schedule,
+  type ScheduleRecord,
+  scheduleSecret,
+} from '../backup/schedule.ts'
 import { longPatienceMs, shortPatienceMs } from '../backup/state/limits.ts'
 import { type Saved, saveObjects, saveWithVolumes } from '../backup/state/saving.ts'
 import {
   readSchedule,
   readScheduleRecord,
   scheduleFields,
-  scheduleRecordKey,
+  scheduleRecordWrite,
   scheduleSecretKey,
   storedReportLease,
 } from '../backup/state/scheduled.ts'
@@ -30,7 +37,7 @@ import { bucketHolder } from '../copies/api.ts'
 import type { OpenImages } from '../images/model/contents.ts'
 import { revealing } from '../peer/keys/secrets-at-rest.ts'
 import type { Peer } from '../peer/peer.ts'
-import { putJson, unchanged } from '../peer/records.ts'
+import { unchanged } from '../peer/records.ts'
 import type { StateReader } from '../store/types.ts'
 import { backupLookMs, backupRecordCommitMs, backupTidyMs, lacksNamed } from './limits.ts'
 
@@ -123,9 +130,7 @@ class ScheduledBackup implements Controller {
     // What was made for one schedule must not pass for the first backup of the next.
     const conditions = [unchanged(store, scheduleSecretKey)]
     const note = async (next: ScheduleRecord | undefined): Promise<void> => {
-      const write =
-        next === undefined ? { kind: 'delete' as const, key: scheduleRecordKey } : putJson(scheduleRecordKey, next)
-      await peer.agreed.commit({ conditions, writes: [write] }, backupRecordCommitMs)
+      await peer.agreed.commit({ conditions, writes: [scheduleRecordWrite(next)] }, backupRecordCommitMs)
     }
     const check = (): void => {
       signal.throwIfAborted()
@@ -140,7 +145,7 @@ class ScheduledBackup implements Controller {
       const begunMs = clock.wallMs()
       if (begunMs < dueMs(schedule, record, begunMs)) return
       const place = await openPlace(schedule.to, access)
-      const saved = await this.#save(schedule, place, record === undefined, check)
+      const saved = await this.#save(schedule, place, !hasAttempt(record), check)
       const finished = await this.#finish(schedule, place, saved)
       const isReadable = place.warning === undefined
       // A trial may have ended meanwhile.
@@ -153,7 +158,7 @@ class ScheduledBackup implements Controller {
       if (record?.reason === reason && record.to === of.to && of.to === '') return
       logger.warn('the backup on schedule failed', { to: of.to, error })
       this.#warn('BackupFailed', reason)
-      await note(afterFailure(of, record, clock.wallMs(), reason))
+      await note(afterFailure(of, readScheduleRecord(store), clock.wallMs(), reason))
     }
   }
 

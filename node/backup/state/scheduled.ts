@@ -1,14 +1,15 @@
 // What the cluster knows of its backups on a schedule: the Secret that people set, and a record of how the last one
 // ended, for `shoal status`.
+import type { Write } from '../../../protocol/message/transaction.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { BackupStatus } from '../../base/control.ts'
-import { type Schedule, type ScheduleRecord, scheduleIn, scheduleSecret } from '../schedule.ts'
+import { hasAttempt, type Schedule, type ScheduleRecord, scheduleIn, scheduleSecret } from '../schedule.ts'
 import { trialIn } from '../../copies/api.ts'
 import { objectIn } from '../../objects/access.ts'
 import { decodeObject } from '../../objects/encoding.ts'
 import type { Lease } from '../../objects/generated/coordination-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { parseObject } from '../../peer/records.ts'
+import { parseObject, putJson } from '../../peer/records.ts'
 import type { StateReader } from '../../store/types.ts'
 
 /** Where the record lies. */
@@ -47,6 +48,10 @@ export function readSchedule(
   return access === undefined ? undefined : { schedule: scheduleIn(access), access }
 }
 
+/** The write that stores this record, or deletes the stored one. */
+export const scheduleRecordWrite = (record: ScheduleRecord | undefined): Write =>
+  record === undefined ? { kind: 'delete', key: scheduleRecordKey } : putJson(scheduleRecordKey, record)
+
 /** How the last one ended. */
 export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRecord | undefined {
   const record = parseObject(store.get(scheduleRecordKey)?.value)
@@ -80,7 +85,7 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
  */
 export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | undefined {
   const record = readScheduleRecord(store)
-  if (record === undefined) return undefined
+  if (record === undefined || !hasAttempt(record)) return undefined
   const {
     to,
     every,

@@ -1,7 +1,7 @@
 // Restores a backup on trial: decrypts its objects, volumes and images from the backup location, and discards them.
 // It takes the keys of volumes and images from the backup, as a new cluster would, and writes nothing.
 import { addAbortSignal } from 'node:stream'
-import { messageOf } from '../../base/errors.ts'
+import { messageOf, ShoalError } from '../../base/errors.ts'
 import {
   keyField,
   keyOfRepository,
@@ -105,6 +105,9 @@ async function imagePieces({ head, images }: Backup, { place, sample, signal }: 
   }))
 }
 
+const isDamage = (error: unknown): boolean =>
+  (error instanceof ShoalError && error.code === 'SHOAL_COPY_DAMAGED') || backupDamaged.is(error)
+
 /** Runs the trial up to the first piece that fails, which the reason names. */
 export async function restoreOnTrial(order: TrialOrder): Promise<TrialOutcome> {
   let title = order.name
@@ -118,6 +121,6 @@ export async function restoreOnTrial(order: TrialOrder): Promise<TrialOutcome> {
     }
     return { isSample }
   } catch (error) {
-    return { reason: `${title}: ${messageOf(error)}` }
+    return { reason: `${title}: ${messageOf(error)}`, isDamage: isDamage(error) }
   }
 }

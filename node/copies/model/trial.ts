@@ -22,7 +22,7 @@ const maxParts = 256
 const reasonChars = 500
 
 /** How a trial ended. */
-export type TrialOutcome = { readonly isSample: boolean } | { readonly reason: string }
+export type TrialOutcome = { readonly isSample: boolean } | { readonly reason: string; readonly isDamage?: boolean }
 
 /** Reads a stored record; undefined before the first trial. */
 export function trialIn(value: Json | undefined): TrialRestore | undefined {
@@ -31,16 +31,19 @@ export function trialIn(value: Json | undefined): TrialRestore | undefined {
   if (passedAt === undefined && failedAt === undefined) return undefined
   const reason = stringIn(value, 'failure', 'reason')
   const tries = numberIn(value, 'failure', 'tries') ?? 1
+  const isDamage = isTrue(value, 'failure', 'isDamage')
   return {
     passes: numberIn(value, 'passes') ?? 0,
     passedAt,
     isSample: isTrue(value, 'isSample'),
-    failure: failedAt === undefined ? undefined : { at: failedAt, reason, tries },
+    failure: failedAt === undefined ? undefined : { at: failedAt, reason, tries, isDamage },
+    isRequested: isTrue(value, 'isRequested') || undefined,
   }
 }
 
 /** Whether the next trial is due. One that is dated in the future may be of any age. */
 export function isTrialDue(trial: TrialRestore | undefined, nowMs: number): boolean {
+  if (trial?.isRequested === true) return true
   const failure = trial?.failure
   const lastMs = timeMs(failure?.at ?? trial?.passedAt)
   if (lastMs === undefined || isAhead(lastMs, nowMs)) return true
@@ -53,7 +56,14 @@ export function afterTrial(before: TrialRestore | undefined, outcome: TrialOutco
   const passes = before?.passes ?? 0
   if ('isSample' in outcome) return { passes: passes + 1, passedAt: at, isSample: outcome.isSample }
   const tries = (before?.failure?.tries ?? 0) + 1
-  return { ...before, passes, failure: { at, reason: outcome.reason.slice(0, reasonChars), tries } }
+  const failure = { at, reason: outcome.reason.slice(0, reasonChars), tries, isDamage: outcome.isDamage }
+  return { ...before, passes, failure, isRequested: undefined }
+}
+
+/** The failure to report: damage, or a repeated one. A single other failure may be a reboot or a lost connection. */
+export function confirmedFailure(trial: TrialRestore | undefined): TrialRestore['failure'] {
+  const failure = trial?.failure
+  return failure !== undefined && (failure.isDamage === true || failure.tries > 1) ? failure : undefined
 }
 
 /** Which part of large data a trial reads. */

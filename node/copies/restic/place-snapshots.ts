@@ -63,7 +63,7 @@ export function trySnapshot(
       const before = await listing()
       const totalBytes = before.flat().reduce((sum, { size }) => sum + size, 0)
       try {
-        if (await restic.restoreOnTrial(id, sample.maxBytes)) return true
+        if ((await restic.restoreOnTrial(id, sample.maxBytes)) === 'all') return true
         const count = sampleCount(totalBytes, sample)
         await restic.checkSample(sample.turn, count)
         return count === 1

@@ -51,6 +51,9 @@ const uncached = ['--no-cache']
 /** How restic says that what it has read is not what was written. */
 const damageWords = /ciphertext verification failed|invalid (data|hash)|not found in (repository|index)/
 
+/** How much of a snapshot a trial restore has verified within its limits. */
+export type Extracted = 'all' | 'part' | 'nothing'
+
 /** Each function rejects with holderFailed, holderFull, copyDamaged or resticFailed. */
 export class Restic {
   readonly #access: ResticAccess
@@ -124,17 +127,20 @@ export class Restic {
 
   /**
    * Extracts the files of a snapshot, which verifies their checksums, and discards them. It stops after `maxBytes` or
-   * `trialExtractMs`. Resolves with whether it has extracted all of them.
+   * at the deadline.
    */
-  async restoreOnTrial(id: string, maxBytes: number): Promise<boolean> {
+  async restoreOnTrial(
+    id: string,
+    maxBytes: number,
+    deadline = AbortSignal.timeout(trialExtractMs),
+  ): Promise<Extracted> {
     const enough = new AbortController()
-    const late = AbortSignal.timeout(trialExtractMs)
     let bytes = 0
     function onOutput(chunk: Buffer): void {
       bytes += chunk.length
-      if (bytes > maxBytes || late.aborted) enough.abort()
+      if (bytes > maxBytes) enough.abort()
     }
-    const signal = AbortSignal.any([this.#access.signal, enough.signal])
+    const signal = AbortSignal.any([this.#access.signal, enough.signal, deadline])
     try {
       await new Restic({ ...this.#access, signal, onOutput }).run([
         'dump',
@@ -145,13 +151,14 @@ export class Restic {
         '/',
       ])
       // Some versions end the archive at a damaged directory, and report success.
-      await this.read(id, uncached)
-      return true
+      await new Restic({ ...this.#access, signal }).read(id, uncached)
+      return 'all'
     } catch (error) {
       this.#access.signal.throwIfAborted()
+      if (deadline.aborted) return bytes === 0 ? 'nothing' : 'part'
       const reason = messageOf(error)
       // An attribute that tar cannot express ends the archive, but would not stop a real restore.
-      if (enough.signal.aborted || reason.includes('archive/tar: ')) return false
+      if (enough.signal.aborted || reason.includes('archive/tar: ')) return 'part'
       throw resticFailed.is(error) && damageWords.test(reason) ? copyDamaged.make({ reason }, error) : error
     }
   }

@@ -2,8 +2,8 @@
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { timeMs } from '../../objects/times.ts'
-import { copyDamaged } from '../errors.ts'
-import { firstTrialAfterMs } from '../limits.ts'
+import { copyDamaged, holderFailed } from '../errors.ts'
+import { firstTrialAfterMs, trialExtractMs } from '../limits.ts'
 import { holderWords, placeSecretOf } from '../model/names.ts'
 import type { Repository } from '../model/record.ts'
 import { afterTrial, isTrialDue, trialBytes, type TrialOutcome } from '../model/trial.ts'
@@ -35,8 +35,10 @@ export async function tryOneCopy(
   const record = (outcome: TrialOutcome): void =>
     draft.change(destination, { trial: afterTrial(draft.repository(destination).trial, outcome, clock.wallMs()) })
   try {
-    const isWhole = await destination.restic.restoreOnTrial(draft.newest(destination)?.id ?? '', trialBytes)
-    record({ isSample: !isWhole })
+    const extracted = await destination.restic.restoreOnTrial(draft.newest(destination)?.id ?? '', trialBytes)
+    if (extracted === 'nothing')
+      throw holderFailed.make({ reason: `no file arrived within ${trialExtractMs / 1000} seconds` })
+    record({ isSample: extracted === 'part' })
   } catch (error) {
     signal.throwIfAborted()
     const reason = messageOf(error)

@@ -1,6 +1,6 @@
 // Explains scheduled backups that failed, are overdue, or could not be restored on trial. Pure.
 import { type BackupReport, isOverdue, reportLabel, reportLease, reportOf } from '../../backup/model/report.ts'
-import { ageWords } from '../../copies/api.ts'
+import { ageWords, confirmedFailure } from '../../copies/api.ts'
 import { about, type Answer, broken, type Cause } from '../answer.ts'
 import { type Kind, kinds } from '../kinds.ts'
 import type { World } from '../world.ts'
@@ -39,10 +39,11 @@ function savingCause(report: BackupReport, nowMs: number): Cause | undefined {
 }
 
 function trialCause({ trial }: BackupReport): Cause | undefined {
-  if (trial?.failure === undefined) return undefined
+  const failure = confirmedFailure(trial)
+  if (failure === undefined) return undefined
   const cause = withReason(
     'The trial restore of a backup failed',
-    trial.failure.reason,
+    failure.reason,
     'Check the backup location; Shoal repeats the trial. Backups share the data of volumes and images, so if that is ' +
       `damaged, run ${scheduleCommand} with a new folder or prefix.`,
   )

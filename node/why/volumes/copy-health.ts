@@ -2,7 +2,15 @@
 import type { CopyStatus } from '../../base/volume-status.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
-import { assignmentOf, copiesOf, type Copy, holderWords, recordOf, repositoriesOf } from '../../copies/api.ts'
+import {
+  assignmentOf,
+  confirmedFailure,
+  copiesOf,
+  type Copy,
+  holderWords,
+  recordOf,
+  repositoriesOf,
+} from '../../copies/api.ts'
 
 /** A copy is overdue when it is older than two intervals and this, which leaves time for a round and a reboot. */
 const overdueGraceMs = 600_000
@@ -44,10 +52,11 @@ function* faultsOf(
   for (const { holder, damage, readFailure, trial, retiredAt } of repositoriesOf(volume)) {
     if (retiredAt !== undefined) continue
     const copy = `the copy that ${holderWords(holder)} holds`
+    const failure = confirmedFailure(trial)
     if (damage !== undefined)
       yield { kind: 'damaged', holder, phrase: `${copy} is damaged, and is made anew: ${damage}` }
-    else if (trial?.failure !== undefined && holders.includes(holder))
-      yield { kind: 'trial', holder, phrase: `${copy} failed its trial restore: ${trial.failure.reason}` }
+    else if (failure !== undefined && holders.includes(holder))
+      yield { kind: 'trial', holder, phrase: `${copy} failed its trial restore: ${failure.reason}` }
     if (readFailure !== undefined) yield { kind: 'unread', holder, phrase: `${copy} does not count: ${readFailure}` }
   }
 }

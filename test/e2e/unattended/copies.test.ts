@@ -44,6 +44,8 @@ describe('e2e / unattended / copies', function () {
     equal(copy.bytes, 'dumped\n'.length)
     deepEqual(copyHealthOf(await notes.volume(), Date.now())?.problems, [])
     equal(repositoriesOf(await notes.volume())[0]?.lastRead?.by, copy.holder)
+    // It runs during the next tests, and the last one checks its result.
+    await notes.requestTrialRestore()
   })
 
   it('keeps the copies of a full peer on the others, and a guest has neither their text nor their key', async () => {
@@ -85,5 +87,16 @@ describe('e2e / unattended / copies', function () {
     equal((await ledger.shell('cat /data/book; stat -c "%u %a" /data')).printed.trim(), `${word}\n70 700`)
     await ledger.copiesAt(['peer-1', 'peer-2'], word.length)
     deepEqual(cluster.crashes(), [])
+  })
+
+  it('shows in status that the guest has restored its copy on trial', async () => {
+    const trial = await eventually(
+      'the trial restore',
+      async () => repositoriesOf(await notes.volume())[0]?.trial,
+      60_000,
+    )
+    equal(trial.failure, undefined)
+    const row = /^default\/notes .* passed \S+ ago *$/m
+    await eventually('the trial in status', async () => row.test((await cluster.shoal('status')).stdout), 30_000)
   })
 })

@@ -1,7 +1,7 @@
 // A holder of repositories in memory, and a restic that only creates and removes files in it. They are for quick tests
 // of what Shoal decides around restic; round.test.ts runs the real one.
 import type { FileKind, FileName, ListedFile, RepositoryFiles } from '../../../node/copies/repository/files.ts'
-import { Restic } from '../../../node/copies/restic/restic.ts'
+import { type Extracted, Restic } from '../../../node/copies/restic/restic.ts'
 
 /** Repositories whose files have names and sizes, and no content. */
 export class MemoryHolder implements RepositoryFiles {
@@ -59,7 +59,7 @@ export class MemoryRestic extends Restic {
   /** The size that a backup reports. */
   bytes = 1000
   /** What a trial restore does. */
-  onTrial = (): boolean => true
+  onTrial = (): Extracted => 'all'
 
   constructor(files: MemoryHolder, repository: string, onCall: (command: string) => void) {
     super({ files, repository, password: '', cacheDirectory: '', signal: AbortSignal.abort() })
@@ -94,7 +94,7 @@ export class MemoryRestic extends Restic {
     this.#onCall(isFull ? 'prune in place' : 'prune')
   }
 
-  override async restoreOnTrial(): Promise<boolean> {
+  override async restoreOnTrial(): Promise<Extracted> {
     return this.onTrial()
   }
 

@@ -9,7 +9,7 @@ const hoursLater = (hours: number): number => Date.parse(savedAt) + hours * 3_60
 const failedTrial = {
   passes: 1,
   passedAt: savedAt,
-  failure: { at: savedAt, reason: 'the volume shop/db: restic says: bad pack', tries: 1 },
+  failure: { at: savedAt, reason: 'the volume shop/db: restic says: bad pack', tries: 2 },
 }
 
 function leaseWith(fields: object) {
@@ -41,6 +41,12 @@ describe('why / backups', () => {
       said({ failure: 'https://me:secret@nas is down' }) + said({ lacking: 'hook: secret', trial: failedTrial })
     match(text, /https:\/\/nas is down.*lacks volumes.*\nThe trial restore of a backup failed: the volume shop\/db \|/)
     doesNotMatch(text, /secret|bad pack/)
+  })
+
+  it('reports the first failed trial only if it found damage', () => {
+    const first = { ...failedTrial.failure, tries: 1 }
+    deepEqual(said({ trial: { failure: first } }), '')
+    match(said({ trial: { failure: { ...first, isDamage: true } } }), /^The trial restore of a backup failed/)
   })
 
   it('has metrics', () => {

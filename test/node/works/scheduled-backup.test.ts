@@ -1,13 +1,17 @@
 // Backups on a schedule, into a bucket: made when they are due, few are kept, and people hear of one that failed.
 import { deepEqual, equal, match } from 'node:assert/strict'
+import { buffer } from 'node:stream/consumers'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { Controller, ControllerDeps } from '../../../node/controllers/controller.ts'
-import { backupStatus } from '../../../node/backup/state/scheduled.ts'
+import { openPlace } from '../../../node/backup/places/place.ts'
+import { afterScheduling } from '../../../node/backup/schedule.ts'
+import { backupStatus, readScheduleRecord, scheduleRecordWrite } from '../../../node/backup/state/scheduled.ts'
 import { scheduledBackup, type ScheduledParts } from '../../../node/works/scheduled-backup.ts'
 import { concealing } from '../../../node/peer/keys/secrets-at-rest.ts'
 import { backupTrialLine } from '../../../node/cli/volume-words.ts'
 import { BucketServer } from '../../support/buckets/bucket-server.ts'
 import { BucketProxy, refusal } from '../../support/buckets/proxy.ts'
+import { bytesOf } from '../../support/buckets/suite.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 import { SingleAgreed } from '../../support/api/single-agreed.ts'
 
@@ -59,6 +63,10 @@ describe('works / scheduled backup', () => {
       set,
       look: () => controller.reconcile('backup', new AbortController().signal),
       keys,
+      reschedule: (to: string) => {
+        const record = afterScheduling(to, readScheduleRecord(single.store))
+        return single.commit({ conditions: [], writes: [scheduleRecordWrite(record)] }, 1_000)
+      },
       trial: async () => {
         await controller.reconcile('trial', new AbortController().signal)
         return backupTrialLine(backupStatus(single.store) ?? { to: '', every: '' })
@@ -167,6 +175,36 @@ describe('works / scheduled backup', () => {
     match(await trial(), /FAILED/)
     clock.advance(hour / 6)
     match(await trial(), /^trial restore: last passed at \S+$/)
+  })
+
+  it('repeats a trial at once when the schedule is set again, and keeps its sample and failure', async () => {
+    const { clock, set, look, trial, status, reschedule } = make()
+    const to = 's3://backups/repeated'
+    async function repeat(): Promise<void> {
+      clock.advance(1_000)
+      await reschedule(to)
+      equal(status(), undefined)
+      await look()
+    }
+    await set({ to, every: '1h', ...server.environment })
+    await look()
+    await trial()
+
+    await repeat()
+    const place = await openPlace(to, server.environment)
+    const name = status()?.name ?? ''
+    const whole = await buffer(await place.open(name))
+    await place.save(name, bytesOf(whole.subarray(0, -1)))
+    await trial()
+    await trial()
+
+    await repeat()
+    const { passes, failure } = status()?.trial ?? {}
+    deepEqual([passes, failure?.tries, failure?.isDamage], [1, 1, true])
+    await trial()
+    await trial()
+    deepEqual([status()?.trial?.passes, status()?.trial?.failure], [2, undefined])
+    equal(afterScheduling('/elsewhere', { to, every: '1h', trial: status()?.trial }), undefined)
   })
 
   it('fails the trial of a backup whose Secrets no key opens', async () => {

@@ -2,6 +2,11 @@
 import { join } from 'node:path'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../node/objects/generated/core-v1.ts'
 import { type Copy, ownCopiesOf } from '../../../node/copies/model/copies.ts'
+import { timestamp } from '../../../node/base/clock.ts'
+import { firstTrialAfterMs } from '../../../node/copies/limits.ts'
+import { recordAnnotation, recordOf } from '../../../node/copies/model/record.ts'
+import { requesting } from '../../../node/copies/model/requests.ts'
+import { storedText } from '../../../node/copies/model/stored.ts'
 import type { TestCluster } from '../clusters/cluster.ts'
 import { eventually } from '../eventually.ts'
 
@@ -80,6 +85,20 @@ export class CopiedClaim {
       },
       120_000,
     )
+  }
+
+  /** Backdates its repositories so that their first trial restore is due, and requests a round. None may be running. */
+  async requestTrialRestore(): Promise<void> {
+    const volume = await this.volume()
+    const record = recordOf(volume)
+    const checkedAt = timestamp(Date.now() - 2 * firstTrialAfterMs)
+    const repositories = record.repositories.map((repository) => ({ ...repository, checkedAt }))
+    const annotations = {
+      [recordAnnotation]: storedText({ ...record, repositories }),
+      ...requesting({ by: 'test', id: '1' }),
+    }
+    const patch = JSON.stringify({ metadata: { annotations } })
+    await this.#cluster.kubectl.ok(['patch', 'pv', volume.metadata.name ?? '', '--type=merge', '-p', patch])
   }
 
   /** Has it come back from a copy on this peer. */

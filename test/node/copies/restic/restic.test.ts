@@ -8,6 +8,7 @@ import { copyDamaged, holderFailed, resticFailed } from '../../../../node/copies
 import { FolderFiles } from '../../../../node/copies/repository/folder-files.ts'
 import { Restic } from '../../../../node/copies/restic/restic.ts'
 import { testKey } from '../../../support/copies/fixtures.ts'
+import { eventually } from '../../../support/eventually.ts'
 
 const id = 'a'.repeat(12)
 const requestConfig = `
@@ -59,6 +60,20 @@ describe('copies / restic / restic', () => {
     files.size = () => Promise.reject(new Error('disk gone'))
     await rejects(running(`exec '${process.execPath}' -e '${requestConfig}'`).check(), holderFailed.is)
   })
+
+  for (const [command, extracted] of [
+    ['dump', 'nothing'],
+    ['stats', 'part'],
+  ])
+    it(`ends a trial restore at its deadline while ${command} prints nothing`, async () => {
+      const deadline = new AbortController()
+      const started = join(home, 'started')
+      const restic = running(`case "$*" in *'restic ${command}'*) touch '${started}'; exec sleep 60 ;; esac; echo data`)
+      const trial = restic.restoreOnTrial(id, 1000, deadline.signal)
+      await eventually(`restic ${command}`, async () => existsSync(started), 10_000)
+      deadline.abort()
+      equal(await trial, extracted)
+    })
 
   it('takes no folder name that leads out of the target', async () => {
     equal(await running(`echo '[{"paths":["/a/v"]}]'`).folderName(id), 'v')

@@ -16,6 +16,7 @@ import {
 import type { ReadOutcome } from '../../../../node/copies/reading/plan.ts'
 import { copyHealthOf } from '../../../../node/why/volumes/copy-health.ts'
 import { Repositories } from '../../../../node/copies/repositories.ts'
+import type { Extracted } from '../../../../node/copies/restic/restic.ts'
 import { Round } from '../../../../node/copies/rounds/round.ts'
 import type { Learnt, RoundDeps } from '../../../../node/copies/rounds/types.ts'
 import type { CopyAssignment } from '../../../../node/copies/model/assignment.ts'
@@ -44,8 +45,8 @@ describe('copies / rounds / guards', () => {
     readonly bytes?: number
     /** What a trial read comes to. */
     readonly read?: ReadOutcome | (() => Promise<ReadOutcome>)
-    /** Whether a trial restore reads everything. With this it appears in `calls`. */
-    readonly trial?: boolean
+    /** How much a trial restore reads. With this it appears in `calls`. */
+    readonly trial?: Extracted
     /** By the names in `calls`: a failure, or what else happens at that moment. */
     readonly on?: { readonly [call: string]: Error | (() => void) }
   }
@@ -78,7 +79,7 @@ describe('copies / rounds / guards', () => {
       restic.bytes = bytes
       restic.onTrial = () => {
         if (trial !== undefined) called(`${holder} trial`)
-        return trial ?? true
+        return trial ?? 'all'
       }
       return { holder, repository, files, restic }
     }
@@ -190,14 +191,14 @@ describe('copies / rounds / guards', () => {
   describe('trial restores', () => {
     const health = (): ReturnType<typeof copyHealthOf> => copyHealthOf(bench.volume, bench.api.clock.wallMs())
     async function tried(laterMs: number, circumstances: Circumstances = {}): Promise<string> {
-      await round({ trial: true, laterMs, ...circumstances })
+      await round({ trial: 'all', laterMs, ...circumstances })
       return calls.filter((call) => call.endsWith(' trial')).join()
     }
 
     it('tries one holder in a round, soon after its first copy and then weekly', async () => {
       const seen: string[] = []
       for (const laterMs of [0, 10 * minuteMs, minuteMs, 6 * dayMs, dayMs])
-        seen.push(await tried(laterMs, { holders: ['b', 'c'], trial: false }))
+        seen.push(await tried(laterMs, { holders: ['b', 'c'], trial: 'part' }))
       deepEqual(seen, ['', 'b trial', 'c trial', '', 'b trial'])
       deepEqual(health()?.trial, { ageMs: 0, isSample: true })
     })
@@ -208,9 +209,18 @@ describe('copies / rounds / guards', () => {
       equal(await tried(dayMs, { on: { 'b backup': unreachable } }), '')
     })
 
+    it('does not report a single failure, and passes no trial that got no data', async () => {
+      await round()
+      equal(await tried(10 * minuteMs, { on: { 'b trial': unreachable } }), 'b trial')
+      deepEqual(health()?.problems, [])
+      await tried(10 * minuteMs, { trial: 'nothing' })
+      match(health()?.problems.join() ?? '', /no file arrived within 120 seconds/)
+      equal(health()?.trial, undefined)
+    })
+
     it('reports a failure until a trial passes, and backs off', async () => {
       await round()
-      await rounds(2, { laterMs: 10 * minuteMs, trial: true, on: { 'b trial': unreachable } })
+      await rounds(2, { laterMs: 10 * minuteMs, trial: 'all', on: { 'b trial': unreachable } })
       equal(await tried(10 * minuteMs), '')
       deepEqual(health()?.problems, ['the copy that b holds failed its trial restore: no answer'])
       await tried(10 * minuteMs)
