@@ -65,7 +65,7 @@ describe('works / scheduled backup', () => {
       keys,
       reschedule: (to: string) => {
         const record = afterScheduling(to, readScheduleRecord(single.store))
-        return single.commit({ conditions: [], writes: [scheduleRecordWrite(record)] }, 1_000)
+        return single.commit({ conditions: [], writes: [scheduleRecordWrite(record)] })
       },
       trial: async () => {
         await controller.reconcile('trial', new AbortController().signal)
