@@ -15,6 +15,8 @@ export const hold = { firstMs: 3 * minuteMs, maxMs: 30 * minuteMs } as const
 export const flappingMs = 60 * minuteMs
 /** A resolved problem waits this long at most for others that have ended, so that they share a message. */
 export const gatheringMs = 3 * minuteMs
+/** A new Service of a project may lack its workload for this long. */
+export const firstDeploymentMs = 15 * minuteMs
 /** A daemon that has not run for this long records that as a problem. */
 export const downtimeMs = 2 * minuteMs
 

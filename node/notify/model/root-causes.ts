@@ -2,12 +2,14 @@
 // problem, and so is a dead machine with all that waits for it. Pure.
 import type { Job } from '../../objects/generated/batch-v1.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
-import { type Answer, broken, type Cause, isWell, type Subject, subjectOf } from '../../why/answer.ts'
+import { projectLabel } from '../../objects/pods/projects.ts'
+import { type Answer, broken, type Cause, hasLasted, isWell, type Subject, subjectOf } from '../../why/answer.ts'
 import { type Kind, kinds } from '../../why/kinds.ts'
 import { allChecks } from '../../why/namespace.ts'
 import type { Check } from '../../why/troubles.ts'
 import { whyJob } from '../../why/workload.ts'
 import { ifThere, type World } from '../../why/world.ts'
+import { firstDeploymentMs } from './limits.ts'
 import { type Named, problemOf, type Sighting, titleOf } from './problem.ts'
 import { withoutOutput } from './redaction.ts'
 
@@ -42,6 +44,14 @@ function ownerOf(named: Named, world: World): Named {
 const isStopped = ({ subject, cause: { behind = [] } }: Link): boolean =>
   subject.kind === kinds.services && behind.length > 0 && behind.every(isWell)
 
+/** A first deployment makes its Services at once, but each workload only when its dependencies are ready. */
+function awaitsWorkload({ subject, cause }: Link, world: World): boolean {
+  if (subject.kind !== kinds.services || !cause.what.startsWith('No Pod has the labels')) return false
+  const { metadata, spec } = ifThere(world.get(kinds.services, subject.namespace, subject.name)) ?? {}
+  const isOfProject = spec?.selector?.[projectLabel] !== undefined
+  return isOfProject && !hasLasted(metadata?.creationTimestamp, firstDeploymentMs, world.nowMs)
+}
+
 function chainsOf({ subject, causes }: Answer, above: readonly Link[]): readonly Chain[] {
   return causes.flatMap((cause) => {
     const link = { subject, cause }
@@ -67,6 +77,7 @@ function levelOf({ subject, cause }: Link): Sighting['level'] {
 const isSite = ({ kind }: Subject): boolean => kind === kinds.ingresses || kind.kind.endsWith('Route')
 
 function sightingsOfChain({ above, root }: Chain, world: World): readonly Sighting[] {
+  if (awaitsWorkload(root, world)) return []
   const owner = ownerOf(namedOf(root.subject), world)
   const level = levelOf(root)
   const remedies = [root, ...above].map(({ cause }) => cause.remedy).filter((remedy) => remedy !== '')

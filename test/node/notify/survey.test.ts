@@ -139,6 +139,13 @@ describe('notify / survey', function () {
     deepEqual(await keys(), ['Pod/default/looping/'])
   })
 
+  it('gives a first deployment time to make the workload of a Service', async () => {
+    await add(kinds.services, 'web', { selector: { 'app.kubernetes.io/part-of': 'shop' }, ports: [{ port: 80 }] })
+    deepEqual(await keys(), [])
+    clock.advance(20 * 60_000)
+    deepEqual(await keys(), ['Service/default/web/'])
+  })
+
   it('a CronJob stays failed while its next Job has not finished', async () => {
     const spec = { template: { spec: { containers, restartPolicy: 'Never' } } }
     const owned = await add(kinds.cronJobs, 'nightly', { schedule: '@daily', jobTemplate: { spec } })
