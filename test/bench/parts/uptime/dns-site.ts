@@ -106,7 +106,9 @@ export class DnsSite {
     await sleep(5_000)
     const outcome = outcomeOf(await visitors.stop(), fault === 'reboots' ? [] : [{ fromMs, toMs: causedMs }])
     if (fault !== 'gets a new address') await local.startMachine(name)
-    return { ...outcome, startMs: fromMs, removalSeconds: (removedMs - fromMs) / 1_000, wasWriter }
+    // Causing a fault takes a while, and that time counts too.
+    const recoverySeconds = outcome.recoverySeconds.map((seconds) => seconds + (causedMs - fromMs) / 1_000)
+    return { ...outcome, recoverySeconds, startMs: fromMs, removalSeconds: (removedMs - fromMs) / 1_000, wasWriter }
   }
 
   /** Returns when the fault took effect. */

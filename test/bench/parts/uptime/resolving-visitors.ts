@@ -44,11 +44,11 @@ export class ResolvingVisitors {
 
   async #resolve(server: NameServer): Promise<void> {
     while (!this.#isStopped) {
-      const askedMs = performance.now()
       const records = await server.records(this.#host)
-      for (const { value, ttlSeconds } of records) this.#expiriesMs.set(value, askedMs + ttlSeconds * 1_000)
+      const nowMs = performance.now()
+      for (const { value, ttlSeconds } of records) this.#expiriesMs.set(value, nowMs + ttlSeconds * 1_000)
       if (records.length === 0)
-        this.#visits.push(Promise.resolve({ kind: 'read', fromMs: askedMs, toMs: askedMs, failure: 'no address' }))
+        this.#visits.push(Promise.resolve({ kind: 'read', fromMs: nowMs, toMs: nowMs, failure: 'no address' }))
       await sleep(resolveEveryMs)
     }
   }
