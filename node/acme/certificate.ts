@@ -12,7 +12,7 @@ import type { WantedCertificate } from './model/wanted.ts'
 import type { Secret } from '../objects/generated/core-v1.ts'
 import { Authority } from './authority.ts'
 import { factsOf } from './certificate-facts.ts'
-import { dnsPermission } from './dns-challenge.ts'
+import { awaitsRecords, mayUseDns } from './dns-challenge.ts'
 import { dnsRecordWaitMs, firstProbeMs, firstProbePauseMs, sleepMostMs } from './limits.ts'
 import { checkName, type NameCheck, type ProxyPorts } from './name-check.ts'
 import { Ordering } from './ordering.ts'
@@ -74,16 +74,18 @@ async function usesDns(
   check: NameCheck,
   record: CertificateRecord,
 ): Promise<boolean> {
-  const permission = () => dnsPermission(host, record.namespace, store.publicDns())
   const isKnown = record.problems.some((problem) => problem.host === host)
   const untilMs = clock.bootMs() + (isKnown ? 0 : dnsRecordWaitMs)
-  while (permission() === 'undecided' && clock.bootMs() < untilMs) {
+  while (awaitsRecords(host, store.publicDns()) && clock.bootMs() < untilMs) {
     await delay(clock, firstProbePauseMs)
     check.signal.throwIfAborted()
   }
-  if (permission() !== 'granted') return false
-  const isFailing = store.publicDns().status?.problem !== undefined || (record.failures[host] ?? 0) % 2 === 1
-  return !isFailing || host.startsWith('*') || (await checkName(host, check)) !== undefined
+  if (!mayUseDns(host, record.namespace, store.publicDns())) return false
+  const { status } = store.publicDns()
+  // Any other host may rely on a wildcard, which a challenge record below it would switch off (RFC 4592, 2.2.2).
+  const isManaged = status?.hosts.some((entry) => entry.host === host && entry.state === 'managed') === true
+  const isFailing = status?.problem !== undefined || (record.failures[host] ?? 0) % 2 === 1
+  return (isManaged && !isFailing) || host.startsWith('*') || (await checkName(host, check)) !== undefined
 }
 
 async function take(

@@ -16,16 +16,18 @@ export interface PublicDns {
  * Whether a namespace may prove a host by DNS: only if the host is assigned to it, or if Shoal manages the records for
  * it. Otherwise a tenant could get a certificate for any name in the zone.
  */
-export function dnsPermission(host: string, namespace: string, dns: PublicDns): 'granted' | 'denied' | 'undecided' {
-  const { settings, status } = dns
-  if (isAssigned(host, namespace, settings)) return 'granted'
-  if (domainOf(host, settings.domains) === undefined || !isAllowed(host, namespace, settings)) return 'denied'
+export function mayUseDns(host: string, namespace: string, { settings, status }: PublicDns): boolean {
+  if (isAssigned(host, namespace, settings)) return true
+  if (domainOf(host, settings.domains) === undefined || !isAllowed(host, namespace, settings)) return false
   const entry = status?.hosts.find((one) => one.host === host)
-  if (entry === undefined || entry.state === 'pending')
-    return (status?.problem ?? entry?.problem) === undefined ? 'undecided' : 'denied'
-  return entry.state === 'managed' && entry.namespace === namespace && entry.problem?.level !== 'broken'
-    ? 'granted'
-    : 'denied'
+  return entry?.state === 'managed' && entry.namespace === namespace && entry.problem?.level !== 'broken'
+}
+
+/** Whether the address records of a host may be about to be created. */
+export function awaitsRecords(host: string, { settings, status }: PublicDns): boolean {
+  if (host.startsWith('*') || domainOf(host, settings.domains) === undefined) return false
+  const { state = 'pending', problem } = status?.hosts.find((one) => one.host === host) ?? {}
+  return state === 'pending' && (status?.problem ?? problem) === undefined
 }
 
 function resolverAt(servers: readonly string[]): Resolver {

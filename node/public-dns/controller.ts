@@ -112,14 +112,15 @@ export class DnsController implements Controller {
     return this.#publish(readDnsSettings(secret), secret.metadata.resourceVersion ?? '', signal)
   }
 
-  async #publish(settings: DnsSettings, revision: string, signal: AbortSignal): Promise<WorkResult> {
+  async #publish(settings: DnsSettings, version: string, signal: AbortSignal): Promise<WorkResult> {
     const { client, clock, featureLevel } = this.#deps
     const draft = new StatusDraft(client, this.#configMaps, this.#cluster)
     const before = draft.status
+    const { revision } = settings
     const mistake = settingsMistake(settings)
     if (mistake !== undefined || (featureLevel?.() ?? servingLevel) < servingLevel) {
       const problem = mistake === undefined ? upgradeNeeded : invalidSettings(mistake)
-      draft.set({ revision, isVerified: false, problem })
+      draft.set({ revision, problem })
       await draft.save()
       return mistake === undefined ? { againAfterMs: providerPauseMs } : settled
     }
@@ -128,7 +129,7 @@ export class DnsController implements Controller {
     const challenges = this.#wantedChallenges()
     const world = { nodes: this.#nodes.cache.list(), needsLexicon: settings.provider !== rfc2136, nowMs }
     // Settings that turn out not to work must not make the cluster forget its records.
-    const domains = before.isVerified && before.revision === revision ? settings.domains : before.domains
+    const domains = before.verifiedRevision === revision ? settings.domains : before.domains
     const added = challenges.filter((one) => !before.challenges.some((other) => isSameText(one, other)))
     const noted = [...before.challenges, ...added.map((one) => ({ ...one, isPublished: false }))]
     draft.set({
@@ -138,7 +139,7 @@ export class DnsController implements Controller {
       challenges: noted.filter(({ name }) => domainOf(name, domains) !== undefined),
     })
     const open = (name: string): Zone => this.#open(name, settings, clock, signal)
-    const waitMs = await this.#publisher.publish({ settings, revision, draft, challenges, openZone: open })
+    const waitMs = await this.#publisher.publish({ settings, version, draft, challenges, openZone: open })
     this.#tell(served, before, draft.status)
     await this.#annotate(replaceableNodes(draft.status), String(settings.ttlSeconds))
     return { againAfterMs: Math.min(waitMs, nextDeadlineMs(draft.status, nowMs)) }

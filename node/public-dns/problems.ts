@@ -98,6 +98,15 @@ export const noAddress = ({ host, scope }: HostEntry): DnsProblem =>
     '`shoal dns status` lists the addresses of the nodes.',
   )
 
+/** The last public node has left the cluster, or has lost its annotation. */
+export const noPublicNode = (host: string): DnsProblem =>
+  broken(
+    'DnsNoPublicNode',
+    `${host} keeps its last public address, but no node has one any more`,
+    `Add a public node, or annotate one with ${publicAddressAnnotation}. ` +
+      `To publish LAN addresses, run \`shoal dns adopt ${forShell(host)}\`.`,
+  )
+
 /** Lexicon cannot change the TTL of a record safely. */
 export const longTtl = (host: string, ttlSeconds: number): DnsProblem =>
   note('DnsLongTtl', `${host} has a TTL of ${ttlSeconds} s, which delays a failover`, 'Lower it at your provider.')

@@ -12,7 +12,7 @@ import {
   resyncMs,
 } from './limits.ts'
 import { type DnsSettings, zoneOf } from './model/settings.ts'
-import { type Challenge, type DnsProblem, type DnsStatus, servingAddresses } from './model/status.ts'
+import { type DnsProblem, type DnsStatus, servingAddresses } from './model/status.ts'
 import { providerProblem } from './problems.ts'
 import { isExpired } from './record-plan.ts'
 import type { Zone } from './types.ts'
@@ -21,17 +21,18 @@ import { syncZone, verifyZone, type ZoneJob } from './zone-sync.ts'
 /** What is to be published. */
 export interface Publication extends Pick<ZoneJob, 'settings' | 'draft' | 'challenges'> {
   /** The resource version of the settings. */
-  readonly revision: string
+  readonly version: string
   readonly openZone: (name: string) => Zone
 }
 
 /** Changes whenever the records should. */
-function goalOf({ hosts, nodes }: DnsStatus, challenges: readonly Challenge[], nowMs: number): string {
+function goalOf({ draft, version, challenges }: Publication, nowMs: number): string {
+  const { hosts, nodes } = draft.status
   const ofHosts = hosts.map((entry) => {
     const addresses = entry.scope === 'none' ? [] : servingAddresses(nodes, entry.scope)
     return [entry.host, entry.namespace, entry.scope, entry.adopt, isExpired(entry, nowMs), addresses]
   })
-  return JSON.stringify([ofHosts, challenges])
+  return JSON.stringify([version, ofHosts, challenges])
 }
 
 const zonesOf = (settings: DnsSettings): ReadonlySet<string> =>
@@ -56,7 +57,8 @@ export class Publisher {
 
   /** Verifies new settings or updates the zones, if that is due, and saves the draft. Returns when to call again. */
   async publish(publication: Publication): Promise<number> {
-    const { draft, revision, challenges } = publication
+    const { draft } = publication
+    const { revision } = publication.settings
     const nowMs = this.#clock.wallMs()
     const waitMs = draft.status.revision === revision ? this.#waitMs(publication) : 0
     if (waitMs > 0) {
@@ -65,27 +67,27 @@ export class Publisher {
     }
     const { writes } = draft.status
     const isFirst = this.#goal === ''
-    const isVerified = draft.status.isVerified && draft.status.revision === revision
+    const isVerified = draft.status.verifiedRevision === revision
     // If this attempt throws, the next one is due.
     this.#goal = ''
     const hasSucceeded = await this.#inEachZone(publication, isVerified).finally(() => {
       this.#earliestMs = this.#clock.bootMs() + providerPauseMs
     })
-    draft.set({ revision, isVerified: isVerified || hasSucceeded })
+    draft.set(hasSucceeded ? { revision, verifiedRevision: revision } : { revision })
     await draft.save()
     if (hasSucceeded) this.#backOff.reset()
     if (hasSucceeded && !isVerified) return 0
     const isCalm = !isFirst && draft.status.writes === writes && !needsAttention(draft.status)
     const intervalMs = isCalm ? resyncMs : recheckMs
     this.#dueMs = this.#clock.bootMs() + (hasSucceeded ? intervalMs : this.#backOff.nextMs())
-    this.#goal = goalOf(draft.status, challenges, nowMs)
+    this.#goal = goalOf(publication, nowMs)
     return 0
   }
 
-  #waitMs({ draft, challenges }: Publication): number {
+  #waitMs(publication: Publication): number {
     const [nowMs, bootMs] = [this.#clock.wallMs(), this.#clock.bootMs()]
-    const isUnchanged = goalOf(draft.status, challenges, nowMs) === this.#goal
-    const pauseMs = (draft.status.pausedUntilMs ?? 0) - nowMs
+    const isUnchanged = goalOf(publication, nowMs) === this.#goal
+    const pauseMs = (publication.draft.status.pausedUntilMs ?? 0) - nowMs
     // A longer pause was stored by a clock that was ahead.
     const soundPauseMs = pauseMs > maxRetryAfterMs ? 0 : pauseMs
     return Math.max(soundPauseMs, this.#earliestMs - bootMs, isUnchanged ? this.#dueMs - bootMs : 0)

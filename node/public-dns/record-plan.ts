@@ -1,9 +1,17 @@
 // Decides what to change in a zone for one host. A TXT record beside the host names the cluster that owns it, and the
 // host's entry lists the addresses that this cluster has added. An address is deleted only if both agree. Pure.
+import { isPublic } from '../../protocol/paths/endpoints.ts'
 import { unusedHostMs } from './limits.ts'
 import { type DnsSettings, isAllowed, isAssigned, rfc2136 } from './model/settings.ts'
-import { type DnsProblem, type DnsStatus, domainOf, type HostEntry, servingAddresses } from './model/status.ts'
-import { foreignRecord, longTtl, manualRecord, noAddress, notAssigned, otherCluster } from './problems.ts'
+import {
+  type DnsProblem,
+  type DnsStatus,
+  domainOf,
+  type HostEntry,
+  type Scope,
+  servingAddresses,
+} from './model/status.ts'
+import { foreignRecord, longTtl, manualRecord, noAddress, noPublicNode, notAssigned, otherCluster } from './problems.ts'
 import type { Change, DnsRecord } from './types.ts'
 
 /** What the plan observes. */
@@ -42,15 +50,17 @@ const add = (record: DnsRecord): Change => ({ action: 'add', record })
 const remove = (record: DnsRecord): Change => ({ action: 'delete', record })
 const valuesOf = (records: readonly DnsRecord[]): readonly string[] => records.map(({ value }) => value).toSorted()
 
-/** The wildcards that could answer for the host, closest first. */
-function wildcardsOver(host: string, zone: string): readonly string[] {
+/** The names above the host in its zone, closest first. */
+function parentsOf(host: string, zone: string): readonly string[] {
   const parents = host.split('.').map((_, index, labels) => labels.slice(index + 1).join('.'))
-  return parents.filter((parent) => domainOf(parent, [zone]) !== undefined).map((parent) => `*.${parent}`)
+  return parents.filter((parent) => domainOf(parent, [zone]) !== undefined)
 }
 
 /** The names whose records the plan of a host needs. */
 export function namesToRead(host: string, zone: string): readonly string[] {
-  return [zone, ...[host, ...wildcardsOver(host, zone)].flatMap((name) => [name, markerName(name)])]
+  const parents = parentsOf(host, zone)
+  const wildcards = parents.map((parent) => `*.${parent}`)
+  return [zone, ...parents, ...[host, ...wildcards].flatMap((name) => [name, markerName(name)])]
 }
 
 const isNodeAddress = (value: string, { nodes }: ZoneWorld): boolean =>
@@ -88,10 +98,15 @@ function consentNeeded({ host, namespace, adopt }: HostEntry, world: ZoneWorld):
   if (adopt === true || isAssigned(host, namespace, world.settings)) return undefined
   const isForMail = world.records.some(({ type, name, value }) => type === 'MX' && (name === host || value === host))
   if (isForMail) return 'the name is used for mail'
-  for (const wildcard of wildcardsOver(host, world.zone)) {
+  const parents = parentsOf(host, world.zone)
+  for (const parent of parents) {
+    const wildcard = `*.${parent}`
     const { own, foreign } = find(wildcard, world)
     if (!foreign.every((record) => leadsHere(record, world))) return `${wildcard} points the name to another server`
-    if (own.length + foreign.length > 0) break
+    const hasWildcard = own.length + foreign.length > 0
+    // A wildcard does not answer for a name that has anything below it (RFC 4592, 2.2.2).
+    if (hasWildcard && parent !== parents[0]) return `it would stop ${wildcard} from matching ${parents[0]}`
+    if (hasWildcard || world.records.some(({ name }) => name === parent)) break
   }
   return undefined
 }
@@ -130,6 +145,16 @@ function publish(entry: HostEntry, addresses: readonly string[], found: Found, w
 export const isExpired = ({ unusedSinceMs }: HostEntry, nowMs: number): boolean =>
   unusedSinceMs !== undefined && nowMs >= unusedSinceMs + unusedHostMs
 
+const isIPv4 = (address: string): boolean => !address.includes(':')
+const isLan = (address: string): boolean => isIPv4(address) && !isPublic(address)
+
+/** The serving addresses. Many visitors have only IPv4, so the last A records stay until a node replaces them. */
+function addressesFor(scope: Scope, own: readonly DnsRecord[], { nodes }: ZoneWorld): readonly string[] {
+  const serving = servingAddresses(nodes, scope)
+  const lacksIPv4 = serving.length > 0 && !serving.some(isIPv4) && nodes.some((node) => node[scope].some(isIPv4))
+  return lacksIPv4 ? [...serving, ...valuesOf(own).filter(isIPv4)] : serving
+}
+
 /** The changes that bring a host's records in line with the nodes. */
 export function planRecords(entry: HostEntry, world: ZoneWorld): RecordPlan {
   const { host, scope } = entry
@@ -148,7 +173,10 @@ export function planRecords(entry: HostEntry, world: ZoneWorld): RecordPlan {
     const { after } = unmanaged(entry, notAssigned(entry, cause))
     return { changes: [], after: { ...after, addresses: valuesOf(own) } }
   }
-  const addresses = servingAddresses(world.nodes, scope)
+  const addresses = addressesFor(scope, own, world)
+  const fallsBackToLan = scope === 'public' && addresses.length > 0 && addresses.every(isLan)
+  if (fallsBackToLan && !valuesOf(own).every(isLan) && !isAdopting)
+    return { changes: [], after: { ...entry, problem: noPublicNode(host) } }
   if (addresses.length > 0)
     return publish(entry, addresses, isAdopting ? { ...found, own: [...own, ...foreign], foreign: [] } : found, world)
   if (own.length === 0) return unmanaged(entry, noAddress(entry))

@@ -19,7 +19,7 @@ export class StatusDraft {
     this.#informer = informer
     this.#stored = informer.cache.get(dnsKey)
     const found = readDnsStatus(this.#stored)
-    const blank = { revision: '', isVerified: false, domains: [], writes: 0, nodes: [], hosts: [], challenges: [] }
+    const blank = { revision: '', domains: [], writes: 0, nodes: [], hosts: [], challenges: [] }
     // A status that was copied from another cluster gives this one no records.
     this.#status = found?.cluster === cluster ? found : { version: 1, cluster, ...blank }
   }

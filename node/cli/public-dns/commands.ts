@@ -78,12 +78,11 @@ async function change(client: Client, before: Secret | undefined, settings: DnsS
   const mistake = settingsMistake(settings)
   if (mistake !== undefined) throw dnsNotChanged.make({ reason: mistake })
   const api = client.resource(secrets)
-  // The time makes unchanged settings a new version, which is tested too.
-  const data = { ...settingsData(settings), changed: btoa(new Date().toISOString()) }
+  const data = settingsData(settings)
   const metadata = { namespace: dnsNamespace, name: dnsName }
   const written = await (before === undefined ? api.create({ metadata, data }) : api.update({ ...before, data }))
-  const status = await statusWhen(client, ({ revision }) => revision === written.metadata.resourceVersion)
-  if (status?.isVerified === true) return
+  const status = await statusWhen(client, ({ revision }) => revision === settings.revision)
+  if (status?.verifiedRevision === settings.revision) return
   if (before === undefined) await api.delete(dnsName, dnsNamespace)
   else await api.update({ ...written, data: before.data })
   const silence = 'no node tested them. Check with `shoal status` that all nodes are up and run this version'

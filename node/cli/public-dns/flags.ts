@@ -63,6 +63,7 @@ export async function settingsFromFlags(
   const domains = [...new Set(names('domain') ?? before.domains)]
   const options = await fileOf(flags, 'options-file')
   return withToken({
+    revision: new Date().toISOString(),
     provider,
     token: (await fileOf(flags, 'token-file')) ?? (environment['SHOAL_DNS_TOKEN']?.trim() || ofProvider.token),
     options: options === undefined ? ofProvider.options : optionsIn(options),

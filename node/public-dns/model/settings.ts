@@ -14,6 +14,8 @@ export const maxTtlSeconds = 86_400
 
 /** Texts that are not set are empty. */
 export interface DnsSettings {
+  /** Set by each `shoal dns setup`. A new revision is tested before it is used. */
+  readonly revision: string
   readonly provider: string
   /** The API token, or the TSIG key. */
   readonly token: string
@@ -42,6 +44,7 @@ export function readDnsSettings(secret: Secret | undefined): DnsSettings {
   const text = (key: string): string => textIn(secret, key).trim()
   const list = (key: string): readonly string[] => text(key).match(/[^\s,]+/g) ?? []
   return {
+    revision: text('revision'),
     provider: text('provider'),
     token: text('token'),
     options: pairsIn(text('options')),
@@ -58,6 +61,7 @@ export function readDnsSettings(secret: Secret | undefined): DnsSettings {
 export const settingsData = (settings: DnsSettings): Secret['data'] =>
   dataOf({
     version: '1',
+    revision: settings.revision,
     provider: settings.provider,
     token: settings.token,
     options: pairsText(settings.options),

@@ -82,10 +82,10 @@ export interface ChallengeEntry extends Challenge {
 export interface DnsStatus {
   readonly version: 1
   readonly cluster: string
-  /** The resource version of the settings that were last tried. */
+  /** The revision of the settings that were last tried. */
   readonly revision: string
-  /** A test record could be written with them. */
-  readonly isVerified: boolean
+  /** The last revision with which test records could be written. */
+  readonly verifiedRevision?: string | undefined
   readonly domains: readonly string[]
   /** Raised before each write to the provider: that takes a quorum. */
   readonly writes: number

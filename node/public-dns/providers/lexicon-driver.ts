@@ -8,7 +8,9 @@ import argparse, contextlib, functools, json, os, sys, tempfile
 def connect(request, stack):
     from lexicon.client import Client
     from lexicon.config import ConfigResolver
-    import tldextract
+    import requests, tldextract
+    # Lexicon sets no timeout, and a stalled request would hold up a failover.
+    requests.Session.request = functools.partialmethod(requests.Session.request, timeout=10)
     # The list of public suffixes would be downloaded at every start.
     local = [url for url in tldextract.tldextract.PUBLIC_SUFFIX_LIST_URLS if url.startswith("file:")]
     tldextract.TLDExtract = functools.partial(tldextract.TLDExtract, suffix_list_urls=local)

@@ -12,7 +12,7 @@ import type { Change, DnsRecord, Zone } from '../types.ts'
 import { lexiconDriver } from './lexicon-driver.ts'
 import { canonicalAddress, canonicalName } from './spelling.ts'
 
-/** Lexicon has no timeouts, so it is killed after this long. The next attempt continues where it stopped. */
+/** Lexicon is killed after this long. The next attempt continues where it stopped. */
 const timeoutMs = 60_000
 /** The provider's words are cut to this length. */
 const maxDetailLength = 300

@@ -3,7 +3,7 @@
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
-import { gateways, ingresses, nodes } from '../../../node/client/resource-types.ts'
+import { gateways, ingresses, nodes, secrets } from '../../../node/client/resource-types.ts'
 import { unusedHostMs } from '../../../node/public-dns/limits.ts'
 import type { DnsStatus } from '../../../node/public-dns/model/status.ts'
 import { gatewayOf, ingressOf } from '../../node/acme/model/fixtures.ts'
@@ -99,8 +99,22 @@ describe('public DNS at real providers', () => {
 
     it('keeps its records and settings when a change fails', async () => {
       await shoal(false, 'dns', 'setup', '--domain', 'example.net')
-      await until('the old settings', () => status()?.isVerified)
+      await until('the old settings', () => status()?.revision === status()?.verifiedRevision)
       equal(entryOf(app)?.state, 'managed')
+    })
+
+    it('a zone that fails holds up no other, also after an assignment', async () => {
+      const setDomains = (domains: string) =>
+        rig.client.resource(secrets).patch('shoal-dns', 'kube-system', { data: { domains: btoa(domains) } })
+      await setDomains('example.net,example.org')
+      await shoal(true, 'dns', 'assign', app, 'default')
+      await setB('198.51.100.3')
+      await leadsTo(app, [first, '198.51.100.3'])
+      await until('the problem', () => status()?.problem?.what.includes('example.net'))
+      await shoal(true, 'dns', 'unassign', app)
+      await setDomains('example.org')
+      await setB(second)
+      await leadsTo(app, both)
     })
 
     it('writes nothing without a quorum, and the next peer drops the dead node', async () => {

@@ -1,6 +1,6 @@
 // The stored formats of public DNS, who may use DNS-01 by them, and how the responses of providers are read.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
-import { dnsPermission } from '../../../node/acme/dns-challenge.ts'
+import { mayUseDns } from '../../../node/acme/dns-challenge.ts'
 import { dataOf } from '../../../node/objects/secrets/data.ts'
 import {
   endpointIn,
@@ -17,6 +17,7 @@ import { sign, signatureFault, uint16 } from '../../../node/public-dns/providers
 /** Version 1 of both formats. Every later release must read them. */
 const storedSettings = dataOf({
   version: '1',
+  revision: '7',
   provider: 'cloudflare',
   token: 'secret',
   options: 'zone_id=a=b',
@@ -26,7 +27,7 @@ const storedSettings = dataOf({
   assignments: '*.example.org=shop',
   allow: 'free',
 })
-const storedStatus = `{"version":1,"cluster":"one","revision":"7","isVerified":true,"domains":["example.org"],"writes":3,
+const storedStatus = `{"version":1,"cluster":"one","revision":"7","verifiedRevision":"7","domains":["example.org"],"writes":3,
   "nodes":[{"name":"a","public":["198.51.100.1"],"private":[],"state":"serving","sinceMs":1,"outages":0}],
   "hosts":[{"host":"app.example.org","namespace":"shop","scope":"public","state":"managed","addresses":["198.51.100.1"]},
     {"host":"mail.example.org","namespace":"shop","scope":"public","state":"unmanaged","addresses":[]}],
@@ -53,7 +54,7 @@ describe('public DNS / formats', () => {
   it('only the namespace that has a name may prove it by DNS', () => {
     const hosts = ['app', '*', 'mail', '*.app', 'unserved'].map((label) => `${label}.example.org`)
     const granted = (namespace: string) =>
-      hosts.filter((host) => dnsPermission(host, namespace, { settings, status: statusIn(storedStatus) }) === 'granted')
+      hosts.filter((host) => mayUseDns(host, namespace, { settings, status: statusIn(storedStatus) }))
     deepEqual([granted('shop'), granted('blog')], [['app.example.org', '*.example.org'], []])
   })
 

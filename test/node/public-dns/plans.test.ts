@@ -167,6 +167,24 @@ describe('public DNS / records', () => {
     }
   })
 
+  it('does not take a parent name out of a wildcard', () => {
+    const [deep, wildcard] = [{ ...pending, host: `api.${host}` }, address(first, `*.${zone}`)]
+    equal(plan(deep, [wildcard]).after.problem?.reason, 'DnsNotAssigned')
+    equal(plan(deep, [wildcard, address(first)]).after.state, 'managed')
+  })
+
+  it('replaces a public address by one of the LAN only on request', () => {
+    const [records, box] = [[marker, address(first)], [nodeAt('box', [lan])]]
+    const { changes, after } = plan(managed, records, {}, box)
+    deepEqual([changes, after.problem?.reason], [[], 'DnsNoPublicNode'])
+    deepEqual(plan({ ...managed, adopt: true }, records, {}, box).after.addresses, [lan])
+  })
+
+  it('keeps the last A record beside an IPv6 address', () => {
+    const nodes = [nodeAt('a', [first], false), nodeAt('b', ['2001:db8::2'])]
+    deepEqual(plan(managed, [marker, address(first)], {}, nodes).after.addresses, ['2001:db8::2', first])
+  })
+
   it('a host that opts out keeps its addresses', () => {
     deepEqual(plan({ ...managed, scope: 'none' }, [marker, address(first)]).changes, [
       { action: 'delete', record: marker },

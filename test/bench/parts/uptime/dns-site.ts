@@ -136,8 +136,12 @@ export class DnsSite {
     const api = local.client().resource(pods)
     await until('a replica on each server', async () => {
       const { items } = await api.list({ namespace: 'shop' })
-      const places = items.filter(isServing).map(({ spec }) => spec?.nodeName)
-      return items.length === servers.length && servers.every((name) => places.includes(name))
+      if (items.length !== servers.length || !items.every(isServing)) return false
+      const placed = servers.map((name) => items.find(({ spec }) => spec?.nodeName === name))
+      const displaced = items.find((pod) => !placed.includes(pod))
+      // It would move back by itself, but later after each fault.
+      if (displaced !== undefined) await api.delete(displaced.metadata.name ?? '', 'shop')
+      return displaced === undefined
     })
   }
 }
