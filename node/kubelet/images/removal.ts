@@ -86,6 +86,8 @@ export class ImageRemoval {
       }
       this.#deps.logger.info('the disk is nearly full: an unused image was removed', { image: image.tags[0] ?? image.id, bytes: image.sizeBytes })
       freedBytes += image.sizeBytes
+      // If it is pulled again before the next look, it must count as new.
+      this.#usedMs.delete(image.id)
     }
     if (freedBytes >= toFreeBytes || this.#isTold) return
     this.#isTold = this.#deps.onShort(`Failed to garbage collect required amount of images. Attempted to free ${toFreeBytes} bytes, but only found ${freedBytes} bytes eligible to free.`)

@@ -80,6 +80,16 @@ describe('kubelet / images / removal', () => {
     deepEqual(removed(), ['old', 'young'])
     match(short.join(), /^Failed to garbage collect required amount of images\. Attempted to free 2000 bytes, but only found 0 bytes eligible to free\.$/)
   })
+  it('keeps an image that was pulled again right after its removal', async () => {
+    await removal.look()
+    clock.advance(200_000)
+    await removal.look()
+    deepEqual(removed(), ['old'])
+    runtime.addImage('a.b/old:1', ['a.b/old@sha256:old'])
+    availableBytes = 0
+    await removal.makeRoom()
+    deepEqual(removed(), ['old', 'young'])
+  })
   it('says it once, as soon as somebody can hear it, and again only after there was room', async () => {
     for (const name of ['old', 'young']) runtime.images.delete(`a.b/${name}:1`)
     const told: number[] = []
