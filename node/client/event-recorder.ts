@@ -41,7 +41,7 @@ export interface EventRecorderDeps {
 
 interface Series {
   readonly event: Event
-  readonly lastMs: number
+  readonly atMs: number
 }
 
 interface Queued {
@@ -106,12 +106,12 @@ class Recorder implements EventRecorder {
     const nowMs = this.#deps.clock.bootMs()
     const now = timestamp(this.#deps.clock.wallMs())
     const known = this.#series.get(key)
-    const event = known !== undefined && nowMs - known.lastMs < eventSeriesLifeMs
+    const event = known !== undefined && nowMs - known.atMs < eventSeriesLifeMs
       ? { ...known.event, count: (known.event.count ?? 1) + 1, lastTimestamp: now }
       : this.#first(object, type, reason, message, now)
     this.#series.delete(key)
-    this.#series.set(key, { event, lastMs: nowMs })
-    forgetOldest(this.#series, eventSeriesRemembered)
+    this.#series.set(key, { event, atMs: nowMs })
+    forgetOldest(this.#series, nowMs - eventSeriesLifeMs)
     return event
   }
 
@@ -142,7 +142,8 @@ class Recorder implements EventRecorder {
     const tokens = Math.min(eventBurst, known.tokens + (nowMs - known.atMs) / eventRefillMs)
     this.#allowances.delete(key)
     this.#allowances.set(key, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs })
-    forgetOldest(this.#allowances, eventSeriesRemembered)
+    // After this time an allowance is full again, as that of an unknown object is.
+    forgetOldest(this.#allowances, nowMs - eventBurst * eventRefillMs)
     return tokens >= 1
   }
 
@@ -195,8 +196,10 @@ class Recorder implements EventRecorder {
   }
 }
 
-function forgetOldest(map: Map<string, unknown>, most: number): void {
-  if (map.size <= most) return
-  const oldest = map.keys().next()
-  if (oldest.done !== true) map.delete(oldest.value)
+/** Removes the entries that are too many, or were last used before `sinceMs`. The map is in the order of use. */
+function forgetOldest(map: Map<string, { readonly atMs: number }>, sinceMs: number): void {
+  for (const [key, { atMs }] of map) {
+    if (map.size <= eventSeriesRemembered && atMs >= sinceMs) return
+    map.delete(key)
+  }
 }

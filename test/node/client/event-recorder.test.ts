@@ -5,10 +5,12 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { createEventRecorder, type EventRecorder } from '../../../node/client/event-recorder.ts'
-import { eventBatchMost, eventGatherLookMs, eventGatherMs } from '../../../node/client/limits.ts'
+import { eventBatchMost, eventGatherLookMs, eventGatherMs, eventSeriesLifeMs } from '../../../node/client/limits.ts'
 import type { Event } from '../../../node/objects/generated/core-v1.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { FakeApi, settle } from '../../support/api/fake-api.ts'
+import { isCollected } from '../../support/collected.ts'
+import { eventually } from '../../support/eventually.ts'
 
 const pod = { kind: 'Pod', apiVersion: 'v1', namespace: 'default', name: 'p', uid: 'u' }
 
@@ -32,6 +34,18 @@ describe('client / event recorder', () => {
     assert.deepEqual([event?.type, event?.reason, event?.message, event?.count], ['Warning', 'Failed', 'It failed.', 1])
     assert.deepEqual(event?.source, { component: 'tester', host: 'host' })
     assert.equal(event?.involvedObject.uid, 'u')
+  })
+
+  it('keeps a series in memory only as long as it can go on', async () => {
+    // The fake API would keep the request.
+    api.send = () => Promise.resolve({})
+    const old = new WeakRef({ ...pod, uid: 'old' })
+    recorder.event(old.deref() ?? {}, 'Normal', 'Started', 'It started.')
+    await settle()
+    assert.equal(await isCollected(old), false)
+    api.clock.advance(eventSeriesLifeMs + 1)
+    recorder.event(pod, 'Normal', 'Started', 'It started.')
+    await eventually('the collection of the series', () => isCollected(old))
   })
 
   it('names Events so that those of one moment are listed in the order in which they happened', async () => {
