@@ -6,8 +6,11 @@ import { isObject, metadataOf, parseStored } from './encoding.ts'
 import type { JsonObject } from './json.ts'
 import { sharedFieldSets, sharedFieldSetLength } from './limits.ts'
 
-/** By their text. */
-const known = new Map<string, JsonObject>()
+/** By their text. Weak, since many sets name the uid of an owner or the address of a Pod, and never come again. */
+const known = new Map<string, WeakRef<JsonObject>>()
+const collected = new FinalizationRegistry<string>((text) => {
+  if (known.get(text)?.deref() === undefined) known.delete(text)
+})
 /** The same sets, by themselves. */
 const sets = new WeakSet<JsonObject>()
 
@@ -29,7 +32,7 @@ export function parseWithKnownOwners(bytes: Uint8Array): JsonObject {
   for (let at = text.indexOf(setBegins); at !== -1; at = text.indexOf(setBegins, from)) {
     const begin = (setEnds.lastIndex = at + setBegins.length)
     const end = (setEnds.exec(text)?.index ?? begin) + 1
-    const set = end - begin > sharedFieldSetLength ? undefined : known.get(text.slice(begin, end))
+    const set = end - begin > sharedFieldSetLength ? undefined : known.get(text.slice(begin, end))?.deref()
     if (set === undefined) return parseStored(text)
     found.push(set)
     rest += `${text.slice(from, begin)}0`
@@ -59,14 +62,21 @@ export function withSharedOwners(object: JsonObject, seal: (fields: JsonObject) 
   return withFields(object, { metadata: withFields(metadata, { managedFields: entries }) })
 }
 
+function forgetAll(): void {
+  for (const reference of known.values()) collected.unregister(reference)
+  known.clear()
+}
+
 function shared(fields: JsonObject, seal: (fields: JsonObject) => JsonObject): JsonObject {
   const text = JSON.stringify(fields)
-  const found = known.get(text)
+  const found = known.get(text)?.deref()
   if (found !== undefined) return found
   const sealed = seal(fields)
   if (text.length > sharedFieldSetLength) return sealed
-  if (known.size >= sharedFieldSets) known.clear()
-  known.set(text, sealed)
+  if (known.size >= sharedFieldSets) forgetAll()
+  const reference = new WeakRef(sealed)
+  known.set(text, reference)
+  collected.register(sealed, text, reference)
   sets.add(sealed)
   return sealed
 }

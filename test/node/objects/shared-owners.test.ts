@@ -5,6 +5,8 @@ import { valueIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
 import { sharedFieldSets } from '../../../node/objects/limits.ts'
 import { parseWithKnownOwners, withSharedOwners } from '../../../node/objects/shared-owners.ts'
+import { isCollected } from '../../support/collected.ts'
+import { eventually } from '../../support/eventually.ts'
 
 const ownedBy = (manager: string, field: string): JsonObject => ({
   metadata: { name: manager, managedFields: [{ manager, fieldsV1: { 'f:data': { [`f:${field}`]: {} } } }] },
@@ -30,6 +32,12 @@ describe('objects / shared owners', () => {
     const before = fieldsOf(share(ownedBy('one', 'a')))
     for (let at = 0; at <= sharedFieldSets; at++) share(ownedBy('one', `many-${at}`))
     notEqual(fieldsOf(share(ownedBy('one', 'a'))), before)
+  })
+
+  it('forgets a set that no object has any more', async () => {
+    const set = new WeakRef(Object(fieldsOf(share(ownedBy('one', 'gone')))))
+    await eventually('the collection of the set', () => isCollected(set))
+    equal(fieldsOf(share(ownedBy('one', 'gone'))), fieldsOf(share(ownedBy('other', 'gone'))))
   })
 
   it('takes a known set as it is when it parses', () => {
