@@ -85,6 +85,7 @@ export function ingressController(deps: ControllerDeps): Controller {
     return together(
       cancel,
       ingresses.onChange(({ kind, object, previous }) => {
+        if (kind === 'deleted') told.delete(keyOf(object))
         // Their status changes no claim, and it is written into each of them.
         if (kind === 'updated' && wantsTheSame(previous, object)) sink.add(keyOf(object))
         else anew()
