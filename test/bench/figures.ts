@@ -50,14 +50,18 @@ export interface BenchOptions {
   readonly only?: string
   /** From which `bench uptime` draws its sequences of faults. */
   readonly seed?: number
+  /** How long `bench soak` runs. */
+  readonly minutes?: number
+  /** Whether `bench soak` writes heap snapshots. */
+  readonly snapshots?: boolean
 }
 
 /** Reads a benchmark's arguments; throws on an unknown one. */
 export function benchOptions(words: readonly string[]): BenchOptions {
   const text = { type: 'string' } as const
-  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: text, machines: text, only: text, seed: text } as const
-  const { json = false, quick = false, home, machines, seed, ...others } = parseArgs({ args: [...words], options }).values
-  return { json, quick, home, ...numberOption('machines', machines), ...numberOption('seed', seed), ...others }
+  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: text, machines: text, only: text, seed: text, minutes: text, snapshots: { type: 'boolean' } } as const
+  const { json = false, quick = false, home, machines, seed, minutes, ...others } = parseArgs({ args: [...words], options }).values
+  return { json, quick, home, ...numberOption('machines', machines), ...numberOption('seed', seed), ...numberOption('minutes', minutes), ...others }
 }
 
 function numberOption(name: string, text: string | undefined): { readonly [name: string]: number } {

@@ -7,7 +7,7 @@ import type { Verb } from '../verb.ts'
 const folder = join(import.meta.dirname, '../../../test/bench')
 
 /** What there is to measure; each is a file in test/bench. */
-const benches = ['api', 'backup', 'catchup', 'failover', 'heal', 'idle', 'kubernetes', 'mirrors', 'notify', 'pods', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'start', 'tunnel', 'uptime', 'volumes', 'writes'] as const
+const benches = ['api', 'backup', 'catchup', 'failover', 'heal', 'idle', 'kubernetes', 'mirrors', 'notify', 'pods', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes'] as const
 
 export const benchVerb: Verb = {
   usage: 'bench <name>',
@@ -18,12 +18,14 @@ export const benchVerb: Verb = {
     ['--only <stages>', 'only these stages of api, such as create1,watch1000,quota; parts of size, such as overload; or layouts of uptime and notify, such as one-home,lan'],
     ['--seed <n>', 'for uptime: the seed of its sequences of faults (default: 1)'],
     ['--machines <n>', 'for size: how many hollow machines its real cluster has (default: 100 for each core, at most 1000)'],
+    ['--minutes <n>', 'for soak: how long it runs (default: 60)'],
+    ['--snapshots', 'for soak: write heap snapshots after each third'],
     ['--home <folder>', 'measure the running cluster of this folder instead of a fresh one (api, heal, idle, pods, pressure, scale, start)'],
   ],
   examples: ['shoal bench start', 'shoal bench heal --json', 'shoal bench idle --quick --home /var/opt/shoal'],
   run: (context, [name = ''], flags) => {
     if (!benches.some((known) => known === name)) throw badArgument.make({ argument: name, expected: `one of ${benches.join(', ')}` })
-    const words = wordsOf(flags, ['json', 'quick', 'home', 'machines', 'only', 'seed'])
+    const words = wordsOf(flags, ['json', 'quick', 'home', 'machines', 'only', 'seed', 'minutes', 'snapshots'])
     return runScript(context, join(folder, 'parts/supervisor.ts'), [join(folder, `${name}.ts`), ...words])
   },
 }

@@ -18,11 +18,12 @@ export interface Fault {
 const daemonPid = ({ cluster }: Site, name: string): Promise<number> =>
   eventually(`the daemon of ${name}`, async () => (await cluster.local.pids()).get(name)?.pid, 60_000)
 
-const daemonServes = ({ cluster }: Site, name: string): Promise<void> =>
+/** Waits until a daemon serves as a member. */
+export const daemonServes = ({ cluster }: Site, name: string): Promise<void> =>
   until(`the daemon of ${name} to serve`, async () => (await cluster.local.daemonState(name)).state === 'member')
 
 /** Ends a daemon, and waits until its supervisor has started the next. */
-async function endDaemon(site: Site, name: string, signal: NodeJS.Signals): Promise<void> {
+export async function endDaemon(site: Site, name: string, signal: NodeJS.Signals): Promise<void> {
   const pid = await daemonPid(site, name)
   process.kill(pid, signal)
   await until(`another daemon on ${name}`, async () => (await daemonPid(site, name)) !== pid)
