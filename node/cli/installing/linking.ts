@@ -96,12 +96,21 @@ const scriptRunner = 'node/platform/linked/script.ts'
 
 /**
  * Node's own modules, asked for as CommonJS does. An `import` reads all that a module exports, and with node:http that
- * loads Node's whole `fetch`: a tenth of what a daemon loads.
+ * loads Node's whole `fetch`: a tenth of what a daemon loads. Imports go through one module for each of them, since
+ * esbuild makes a getter for every export wherever CommonJS is imported.
  */
 const builtins: Plugin = {
   name: 'builtins',
   setup: (build) => {
-    build.onResolve({ filter: /^[a-z]/ }, ({ path }) => (isBuiltin(path) ? { path, namespace: 'builtin' } : undefined))
+    build.onResolve({ filter: /^[a-z]/ }, ({ path, kind, namespace }) => {
+      if (!isBuiltin(path)) return undefined
+      const isImport = kind === 'import-statement' && namespace === 'file'
+      return { path: path.replace(/^(node:)?/, 'node:'), namespace: isImport ? 'builtin-exports' : 'builtin' }
+    })
+    build.onLoad({ filter: /./, namespace: 'builtin-exports' }, ({ path }) => {
+      const names = new Set(['default', ...Object.keys(process.getBuiltinModule(path) ?? {})])
+      return { contents: `export { ${[...names].join(', ')} } from '${path}'`, loader: 'js' }
+    })
     build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
       contents: `module.exports = process.getBuiltinModule('${path}')`,
       loader: 'js',
@@ -293,7 +302,7 @@ async function linkInto(project: string, fresh: string): Promise<boolean> {
     const startSecond = Math.floor(Date.now() / 1000)
     const results = await linkSources(project)
     const files = [...new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))]
-      .filter((path) => !/(^|\/)node_modules\/|^builtin:/.test(path))
+      .filter((path) => !/(^|\/)node_modules\/|^builtin(-exports)?:/.test(path))
       .concat(installedPackages)
     const inputs = Object.fromEntries(files.map((path) => [path, stateOf(project, path)]))
     if (Object.values(inputs).some((state) => Number(state.split(' ')[1]) >= startSecond)) {

@@ -130,6 +130,19 @@ describe('cli / installing / linking', () => {
     deepEqual(run(project, 'daemon'), ['older newer'])
   })
 
+  it('wraps a built-in module once for all its importers, and reads only the exports in use', async () => {
+    put('node/named.ts', "import { STATUS_CODES } from 'node:http'\nexport const named = STATUS_CODES[200]")
+    put('node/whole.ts', "import http from 'http'\nexport const whole = http.STATUS_CODES[201]")
+    put('node/all.ts', "import * as http from 'node:http'\nexport const all = [http][0].STATUS_CODES[202]")
+    const imports = ['named', 'whole', 'all'].map((name) => `import { ${name} } from './${name}.ts'\n`).join('')
+    put('node/start.ts', `${imports}console.log(named, whole, all, /undici/.test(process.moduleLoadList.join()))`)
+    equal(await linkProgram(project), true)
+    deepEqual(run(project), ['OK Created Accepted false'])
+    deepEqual(run(project, 'daemon'), ['OK Created Accepted false'])
+    const script = readFileSync(join(project, linkedFolder, linkedProgram(project)?.folder ?? '', 'daemon.js'), 'utf8')
+    equal(script.match(/__toESM\(\s*require_\w*http/g)?.length, 1)
+  })
+
   it('is made anew when a source has changed, and until then the sources run', async () => {
     await linkProgram(project)
     const before = linkedProgram(project)
