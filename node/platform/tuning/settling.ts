@@ -97,6 +97,9 @@ function collectIf(calm: Calm, collect: () => void, collected: (() => void) | un
  */
 export function collectGarbage(): void {
   allowCompaction()
+  // By default V8 never flushes a function that has baseline code, which takes only some dozen calls. The flag must
+  // stay on, because another thread may be in the middle of a collection that relies on it.
+  setFlagsFromString('--flush-baseline-code')
   setFlagsFromString('--expose-gc')
   const collect: unknown = runInNewContext('gc')
   const flavor = getHeapStatistics().used_heap_size < largeHeapBytes ? 'last-resort' : 'regular'
@@ -109,8 +112,8 @@ export function collectGarbage(): void {
 const usualCodeAge = 6
 
 /**
- * Collects the code of the start too, 5 MiB in the main thread: an idle daemon never collects often enough for V8 to
- * find it old. What has run often stays, and whatever else is called again is compiled again.
+ * Collects the code of the start too, 12 MiB in the main thread: an idle daemon never collects often enough for V8 to
+ * find it old. Optimized functions stay, and any other function is compiled again when it is next called.
  */
 export function collectStart(): void {
   setFlagsFromString('--bytecode-old-age=1')

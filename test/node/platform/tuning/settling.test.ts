@@ -43,4 +43,21 @@ describe('platform / tuning / settling', () => {
     )
     equal(said, 'true true 50500 true\n')
   })
+
+  it('drops baseline code too, and the functions still run', () => {
+    const script = `
+      import { getHeapCodeStatistics } from 'node:v8'
+      import { collectStart } from '${import.meta.resolve('../../../../node/platform/tuning/settling.ts')}'
+      const bytes = () => getHeapCodeStatistics().code_and_metadata_size
+      const empty = bytes()
+      const steps = Array.from({ length: 100 }, (_, at) => new Function('list', ('list.push(' + at + ');').repeat(100)))
+      const run = () => steps.reduce((list, step) => (step(list), list), []).length
+      for (let round = 0; round < 50; round++) run()
+      const grown = bytes() - empty
+      collectStart()
+      console.log(grown > 500_000, bytes() - empty < grown / 2, run())`
+    // The baseline compiler must have finished when the code is measured.
+    const flags = ['--no-concurrent-sparkplug', '--input-type=module', '--disable-warning=ExperimentalWarning']
+    equal(execFileSync(process.execPath, [...flags, '-e', script], { encoding: 'utf8' }), 'true true 10000\n')
+  })
 })
