@@ -1,7 +1,7 @@
 // When watches write to their clients: all that have something, one after the other, at the end of the turn. What a
 // watch has by then leaves as one packet, and a packet costs more than all else that is done for an event. So if
 // processors are short, a watch that has just written lets the next events gather, and the longer the more the last
-// round of packets has cost.
+// round of packets has cost. It does not if its events are so far apart that the wait would save no packet.
 import type { Clock } from '../../base/clock.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
 import { watchGatherLeastMs, watchGatherMs, watchRestFactor } from '../limits.ts'
@@ -10,8 +10,10 @@ import { watchGatherLeastMs, watchGatherMs, watchRestFactor } from '../limits.ts
 export interface Paced {
   /** Until when it lets events gather, if processors are short. */
   restsUntilMs: number
-  /** Writes what there is; answers whether that was something, and all. Never throws. */
-  write(): boolean
+  /** When the last round began in which it wrote all that it had. */
+  wroteMs: number
+  /** Writes what there is; returns the number of events, or 0 if more are waiting. Never throws. */
+  write(): number
 }
 
 /** The pace of all watches over HTTP. */
@@ -55,9 +57,18 @@ export class WatchPace {
 
   #write(watches: readonly Paced[]): void {
     const startMs = this.#clock.bootMs()
-    const written = watches.filter((watch) => watch.write())
+    const counts = watches.map((watch) => watch.write())
     const endMs = this.#clock.bootMs()
-    const restMs = Math.min(watchGatherMs, Math.max(watchGatherLeastMs, (endMs - startMs) * watchRestFactor))
-    for (const watch of written) watch.restsUntilMs = endMs + restMs
+    const roundMs = endMs - startMs
+    const restMs = Math.min(watchGatherMs, Math.max(watchGatherLeastMs, roundMs * watchRestFactor))
+    // Events that come faster than they are written count as frequent too: requests need time between the rounds.
+    const frequentMs = Math.max(watchGatherMs, roundMs)
+    watches.forEach((watch, at) => {
+      const events = counts[at] ?? 0
+      if (events === 0) return
+      const spacingMs = (startMs - watch.wroteMs) / events
+      if (spacingMs < frequentMs) watch.restsUntilMs = endMs + restMs
+      watch.wroteMs = startMs
+    })
   }
 }

@@ -26,6 +26,7 @@ export async function streamWatch(deps: WatchStreamDeps): Promise<void> {
 
 class WatchStream implements Paced {
   restsUntilMs = Number.NEGATIVE_INFINITY
+  wroteMs = Number.NEGATIVE_INFINITY
   readonly #deps: WatchStreamDeps
   readonly #ended: () => void
   readonly #failed: (error: unknown) => void
@@ -39,16 +40,16 @@ class WatchStream implements Paced {
 
   readonly wake = (): void => this.#deps.pace.wake(this)
 
-  write(): boolean {
+  write(): number {
     try {
       return this.#writePiece()
     } catch (error) {
       this.#failed(error)
-      return false
+      return 0
     }
   }
 
-  #writePiece(): boolean {
+  #writePiece(): number {
     const { frames, render, sink } = this.#deps
     const lines: Uint8Array[] = []
     for (let sizeBytes = 0; sizeBytes < answerPieceBytes;) {
@@ -60,15 +61,15 @@ class WatchStream implements Paced {
       sizeBytes += line.length
     }
     this.#goOnAfter(sink.send(lines))
-    return false
+    return 0
   }
 
-  #writeLast(lines: readonly Uint8Array[], isEnd: boolean): boolean {
+  #writeLast(lines: readonly Uint8Array[], isEnd: boolean): number {
     const room = lines.length === 0 ? undefined : this.#deps.sink.send(lines)
     if (isEnd) this.#ended()
     else if (room === undefined) this.#deps.frames.whenMore(this.wake)
     else this.#goOnAfter(room)
-    return lines.length > 0 && room === undefined
+    return room === undefined ? lines.length : 0
   }
 
   #goOnAfter(room: Promise<boolean> | undefined): void {

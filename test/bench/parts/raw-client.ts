@@ -2,7 +2,7 @@
 // kept TLS connections, requests that were made before, and of an answer no more is read than its status and its
 // length.
 import { once } from 'node:events'
-import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls'
+import { connect, type ConnectionOptions, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls'
 import type { Access } from '../kubeconfig-access.ts'
 
 const headEnd = '\r\n\r\n'
@@ -17,6 +17,16 @@ export interface Address {
   readonly port: number
 }
 
+const contexts = new WeakMap<Access, SecureContext>()
+
+/** One for all connections: to parse the keys costs more than a handshake, and leaves garbage for the measurement. */
+function contextOf(access: Access): SecureContext {
+  const context =
+    contexts.get(access) ?? createSecureContext({ ca: access.ca, cert: access.certificate, key: access.key })
+  contexts.set(access, context)
+  return context
+}
+
 /**
  * Opens a connection whose bytes go to `arrived`; they are gone when it returns. Whoever needs no access is not asked
  * who he is either.
@@ -26,8 +36,7 @@ async function open(
   access: Access | undefined,
   arrived: (bytes: Buffer) => void,
 ): Promise<TLSSocket> {
-  const known =
-    access === undefined ? { rejectUnauthorized: false } : { ca: access.ca, cert: access.certificate, key: access.key }
+  const known = access === undefined ? { rejectUnauthorized: false } : { secureContext: contextOf(access) }
   // The types of Node leave out that connect() of tls takes this as that of net does.
   const options: ConnectionOptions & { readonly onread: object } = {
     ...address,

@@ -80,15 +80,32 @@ describe('apiserver / watch pace', () => {
   ] as const) {
     it(`lets events gather for ${restMs} ms after a write of ${packetMs} ms if processors are short, and writes at once after a quiet moment`, async () => {
       const one = world({ isShort: true, packetMs })
+      await one.happen(0, 0)
       await one.happen(0, 1, 2)
       await one.happen(1, 3)
       await one.happen(restMs - 2, 4)
-      deepEqual(one.packets, [[1, 2]])
+      deepEqual(one.packets, [[0], [1, 2]])
       await one.happen(1)
       await one.happen(2 * watchGatherMs, 5)
-      deepEqual(one.packets, [[1, 2], [3, 4], [5]])
+      deepEqual(one.packets, [[0], [1, 2], [3, 4], [5]])
     })
   }
+
+  it('keeps no event waiting if events are too far apart to share a packet, however late the last one left', async () => {
+    const one = world({ isShort: true, packetMs: 70 })
+    for (const event of [1, 2, 3, 4]) await one.happen(30, event)
+    deepEqual(one.packets, [[1], [2], [3], [4]])
+  })
+
+  it('leaves time for requests if events come faster than they are written', async () => {
+    const one = world({ isShort: true, packetMs: 200 })
+    await one.happen(0, 1)
+    await one.happen(0, 2, 3)
+    await one.happen(0, 4, 5)
+    deepEqual(one.packets, [[1], [2, 3]])
+    await one.happen(watchGatherMs)
+    deepEqual(one.packets, [[1], [2, 3], [4, 5]])
+  })
 
   it('sends a backlog piece by piece, each as soon as the client has taken the last', async () => {
     let taken = Promise.withResolvers<boolean>()
