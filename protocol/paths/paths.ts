@@ -192,6 +192,8 @@ export class Paths {
   placed(place: Place, nowMs: number): void {
     const before = this.#place
     this.#nowMs = nowMs
+    // An advert costs a pass over all pairs, and the regular tick makes one anyway.
+    if (isSamePlace(before, place)) return
     this.#place = place
     if (before.networks.join() !== place.networks.join() || before.mtu !== place.mtu) this.#moved()
     this.#advertise()
@@ -449,6 +451,8 @@ export class Paths {
     }
   }
 }
+
+const isSamePlace = (one: Place, other: Place): boolean => JSON.stringify(one) === JSON.stringify(other)
 
 function include(pairs: Set<Pair>, pair: Pair, isIn: boolean): void {
   if (isIn) pairs.add(pair)

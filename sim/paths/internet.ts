@@ -36,15 +36,27 @@ export const port = 7447
 const lanDelayUs = 200
 
 export class Internet<Packet> {
-  readonly hosts: Host<Packet>[] = []
+  readonly #hosts: Host<Packet>[] = []
   readonly #world: World
   readonly #distance: Distance
   #addresses = 0
-  readonly #found = new Map<string, Host<Packet>>()
+  /** The hosts by the public address of their site. Built on first use after a change. */
+  #bySite: ReadonlyMap<string, readonly Host<Packet>[]> | undefined
 
   constructor(world: World, distance: Distance) {
     this.#world = world
     this.#distance = distance
+  }
+
+  /** Connects a host. */
+  add(host: Host<Packet>): void {
+    this.#hosts.push(host)
+    this.rewired()
+  }
+
+  /** To be called when a host has moved to another site, or a site has another public address. */
+  rewired(): void {
+    this.#bySite = undefined
   }
 
   newSite(kind: RouterKind | 'public'): Site {
@@ -64,7 +76,7 @@ export class Internet<Packet> {
     if (!sender.isOn) return
     if (site.router !== undefined && isIn(to.host, [network])) {
       const isFor = (host: Host<Packet>): boolean => host.address === to.host || to.host === broadcastOf(network)
-      const receivers = this.hosts.filter((host) => host.site === site && host !== sender && isFor(host))
+      const receivers = this.#hostsAt(site.publicAddress).filter((host) => host !== sender && isFor(host))
       for (const host of receivers)
         this.#world.after(lanDelayUs, () => host.isOn && host.arrive(packet, { host: address, port }))
       return
@@ -88,7 +100,8 @@ export class Internet<Packet> {
   listener(client: Host<Packet>, address: string): Host<Packet> | undefined {
     const isReached = (host: Host<Packet>): boolean =>
       host.site === client.site || (host.site.router === undefined && host.site.isLineUp && client.site.isLineUp)
-    return this.#find(address, (host) => host.address === address && host.isOn && client.isOn && isReached(host))
+    const candidates = [...this.#hostsAt(client.site.publicAddress), ...this.#hostsAt(address)]
+    return candidates.find((host) => host.address === address && host.isOn && client.isOn && isReached(host))
   }
 
   /** Runs `arrive` when something that is sent over TCP now has arrived. */
@@ -102,22 +115,16 @@ export class Internet<Packet> {
 
   /** Routers do not lead packets back into their own network. */
   #receiver(origin: Site, from: Endpoint, to: Endpoint, sizeBytes: number): Host<Packet> | undefined {
-    const site = this.#find(to.host, (host) => host.site.publicAddress === to.host)?.site
+    const hosts = this.#hostsAt(to.host)
+    const site = hosts[0]?.site
     if (site === undefined || site === origin || !site.isLineUp || sizeBytes > site.mtu) return undefined
     const inside = site.router === undefined ? to : site.router.inward(to.port, from, this.#nowMs)
     if (inside?.port !== port) return undefined
-    return this.#find(
-      `${to.host} ${inside.host}`,
-      (host) => host.site === site && host.isOn && host.address === inside.host,
-    )
+    return hosts.find((host) => host.isOn && host.address === inside.host)
   }
 
-  /** Tries the host that was found under this key before: there may be a thousand. */
-  #find(key: string, isIt: (host: Host<Packet>) => boolean): Host<Packet> | undefined {
-    const before = this.#found.get(key)
-    if (before !== undefined && isIt(before)) return before
-    const host = this.hosts.find(isIt)
-    if (host !== undefined) this.#found.set(key, host)
-    return host
+  #hostsAt(publicAddress: string): readonly Host<Packet>[] {
+    this.#bySite ??= Map.groupBy(this.#hosts, ({ site }) => site.publicAddress)
+    return this.#bySite.get(publicAddress) ?? []
   }
 }

@@ -45,7 +45,7 @@ export class Lab {
     const id = this.machines.length + 1
     const machine = new Machine(this.world, this.#internet, id, role !== 'guest', site, this.#addressIn(site, 2))
     this.machines.push(machine)
-    this.#internet.hosts.push(machine)
+    this.#internet.add(machine)
     const member = {
       id,
       key: `key ${id}`,
@@ -75,7 +75,7 @@ export class Lab {
   clone({ id, mayRelay }: Machine, where: RouterKind | 'public'): Machine {
     const site = this.#internet.newSite(where)
     const copy = new Machine(this.world, this.#internet, id, mayRelay, site, this.#addressIn(site, 2))
-    this.#internet.hosts.push(copy)
+    this.#internet.add(copy)
     copy.follow(this.#table)
     copy.startDaemon()
     return copy
@@ -87,12 +87,14 @@ export class Lab {
     if (site.router === undefined) site.publicAddress = this.#internet.newAddress()
     machine.address = this.#addressIn(site, 10 + this.world.random.integer(200))
     machine.site = site
+    this.#internet.rewired()
   }
 
   /** The machine's router comes back with another public address. */
   readdress({ site }: Machine): void {
     site.router?.forget()
     site.publicAddress = this.#internet.newAddress()
+    this.#internet.rewired()
   }
 
   run(forMs: number): void {

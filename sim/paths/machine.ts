@@ -279,7 +279,7 @@ export class Machine implements Host<Packet<Payload>> {
   }
 
   #tellSamples(paths: Paths, nowMs: number): void {
-    paths.sampled(this.#device.samples(paths.all().map(({ id }) => id)), nowMs)
+    paths.sampled(this.#device.samples(this.#told.paths.keys()), nowMs)
   }
 
   #dial(paths: Paths, dial: Dial): void {

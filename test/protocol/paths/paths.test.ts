@@ -83,6 +83,22 @@ describe('paths / what others say', () => {
   })
 })
 
+describe('paths / the own place', () => {
+  it('is advertised anew as soon as it changes, and only then', () => {
+    const paths = machine()
+    const answerAt = (nowMs: number) => {
+      paths.receive(peer, probe(peer, { sentMs: nowMs }), nowMs)
+      return paths.ready().send.find(({ message }) => message.kind === 'answer')?.message
+    }
+    const first = answerAt(1)
+    paths.placed({ ...place }, 2)
+    equal(answerAt(2)?.advertSerial, first?.advertSerial)
+    const declared = [{ host: 'home.example', port: 7447 }]
+    paths.placed({ ...place, declared }, 3)
+    deepEqual(answerAt(3)?.advert?.declared, declared)
+  })
+})
+
 describe('paths / attempts', () => {
   const at = (...hosts: readonly string[]) => hosts.map((host) => ({ host, port: 7447 }))
   const known = { place, inside: ['10.244.0.0/14'], recorded: [], advert: undefined, last: undefined }

@@ -4,12 +4,15 @@
 import { required } from '../../../../protocol/base/assert.ts'
 import { Fleet, pathCount } from '../../../../sim/paths/fleet.ts'
 import type { Machine } from '../../../../sim/paths/machine.ts'
-import { count, type Figure, ratio, shown, timer } from '../../figures.ts'
+import { count, type Figure, median, ratio, shown, timer } from '../../figures.ts'
 import { machineCounts, runPart } from './part.ts'
 
 const settleMs = 15_000
 const countMs = 5_000
-const processorSamples = 3
+const processorRounds = 5
+/** In each round, the small cluster runs so many times as long: a sample of milliseconds would be mostly noise. */
+const smallFactor = 10
+const sampleMs = 3_000
 const stepMs = 100
 /** So many pairs of machines begin to talk. */
 const newPairs = 20
@@ -18,7 +21,7 @@ interface Costs {
   readonly paths: number
   readonly messages: number
   readonly hubMessages: number
-  readonly processorMs: number
+  readonly processorRatio: number
   readonly gained: number
   readonly lost: number
   readonly directMs: number
@@ -49,27 +52,33 @@ function beginToTalk(fleet: Fleet): Pick<Costs, 'lost' | 'directMs'> {
   return { lost, directMs }
 }
 
-/**
- * For each machine and virtual second. The least of some samples: one is only milliseconds long, and a garbage
- * collection can double it.
- */
-function processorMsOf(fleet: Fleet, size: number): number {
-  const samples = Array.from({ length: processorSamples }, () => {
-    const began = process.cpuUsage()
-    fleet.lab.run(countMs)
-    const { user, system } = process.cpuUsage(began)
-    return (user + system) / 1_000
-  })
-  return Math.min(...samples) / size / (countMs / 1_000)
+function settledFleet(size: number): Fleet {
+  const fleet = new Fleet(1, size)
+  fleet.talk()
+  fleet.lab.run(settleMs)
+  return fleet
+}
+
+/** Processor time for each machine and unit of virtual time. */
+function processorShare({ lab }: Fleet, forMs: number): number {
+  const began = process.cpuUsage()
+  lab.run(forMs)
+  const { user, system } = process.cpuUsage(began)
+  return (user + system) / 1_000 / lab.machines.length / forMs
+}
+
+/** Relative to 10 machines. The two alternate, so that both meet the processor at the same speed. */
+function processorRatioOf(fleet: Fleet): number {
+  const small = settledFleet(10)
+  const round = (): number => processorShare(fleet, sampleMs) / processorShare(small, sampleMs * smallFactor)
+  return median(Array.from({ length: processorRounds }, round))
 }
 
 function measure(size: number): Costs {
-  const fleet = new Fleet(1, size)
+  const fleet = settledFleet(size)
   const { lab, others } = fleet
-  fleet.talk()
-  lab.run(settleMs)
   const rates = fleet.messageRates(countMs)
-  const processorMs = processorMsOf(fleet, size)
+  const processorRatio = processorRatioOf(fleet)
   const before = others.map(pathCount)
   lab.add('restricted', 'follower')
   lab.run(1_000)
@@ -77,21 +86,19 @@ function measure(size: number): Costs {
     paths: Math.max(...before),
     messages: Math.max(...others.map((machine) => rates.get(machine) ?? 0)),
     hubMessages: Math.max(...rates.values()),
-    processorMs,
+    processorRatio,
     gained: others.filter((machine, at) => pathCount(machine) > (before[at] ?? 0)).length,
     ...beginToTalk(fleet),
   }
 }
 
-function figuresOf(size: number, costs: Costs, ofTen: Costs): readonly Figure[] {
+function figuresOf(size: number, costs: Costs): readonly Figure[] {
   const name = (what: string): string => `tunnel, ${size} machines: ${what}`
   return [
     count(name('paths of a machine'), costs.paths, '', { atMost: 15 }),
     count(name('its probes and answers'), costs.messages, '/s', { atMost: 25 }),
     shown(name('those of the busiest hub'), costs.hubMessages, '/s'),
-    ratio(name('processor time for each machine, relative to 10'), costs.processorMs / ofTen.processorMs, {
-      atMost: 3,
-    }),
+    ratio(name('processor time for each machine, relative to 10'), costs.processorRatio, { atMost: 3 }),
     count(name('machines that get a path to a newcomer'), costs.gained, '', { atMost: 10 }),
     count(name('first packets that are lost between two that never talked'), costs.lost, '', { atMost: 0 }),
     timer(name('until all of those have punched through their NATs'), costs.directMs / 1_000, 's', 10),
@@ -102,7 +109,5 @@ await runPart((options) => {
   // Once before, so that no size pays for compiling. Small and large clusters run different code.
   measure(10)
   measure(100)
-  const measured = machineCounts(options).map((size) => ({ size, costs: measure(size) }))
-  const ofTen = required(measured[0], 'the smallest size').costs
-  return measured.flatMap(({ size, costs }) => figuresOf(size, costs, ofTen))
+  return machineCounts(options).flatMap((size) => figuresOf(size, measure(size)))
 })
