@@ -51,8 +51,16 @@ interface Running {
 const probeOf = (container: Container, kind: ProbeKind): Probe | undefined => container[`${kind}Probe`]
 /** The first pause of a container that is not ready yet; each further one is twice as long, up to the probe's period. */
 const firstEagerMs = 500
+/** Many servers listen within moments. Before those pauses begin, a container up to this age is asked again after half its age. */
+const quickRetries = { untilAgeMs: 1_000, leastMs: 50 }
 
 const healthy: Health = { started: true, ready: true, failure: undefined }
+
+/** Whether a failed readiness probe is to be expected: it would change no verdict, and is worth no event. */
+function isStillStarting({ tallies }: Running, ageMs: number): boolean {
+  const tally = tallies.get('readiness')
+  return tally?.passing === false && tally.lastOk === undefined && Math.abs(ageMs) < quickRetries.untilAgeMs
+}
 
 export class Prober {
   readonly #deps: ProberDeps
@@ -138,6 +146,11 @@ export class Prober {
     const result = await this.#deps.attempt(probe, running.container, id)
     if (running.stopped) return
     this.#count(running.container.name, kind, result.isUnknown === true ? 'unknown' : result.ok ? 'successful' : 'failed')
+    const ageMs = this.#deps.clock.wallMs() - running.startedMs
+    if (kind === 'readiness' && !result.ok && isStillStarting(running, ageMs)) {
+      this.#schedule(id, running, kind, Math.max(quickRetries.leastMs, ageMs / 2))
+      return
+    }
     if ((!result.ok || result.isWarning === true) && !this.#ending) this.#deps.onFailure(kind, running.container, result)
     if (result.isUnknown === true) {
       this.#schedule(id, running, kind, (probe.periodSeconds ?? 10) * 1000)

@@ -12,12 +12,14 @@ describe('kubelet / probes / prober', () => {
   let answer = true
   let isUnknown = false
   const attempts: string[] = []
+  const failures: string[] = []
   const probe = { exec: { command: ['x'] }, periodSeconds: 2 }
   beforeEach(() => {
     clock = new ManualClock()
     answer = true
     isUnknown = false
     attempts.length = 0
+    failures.length = 0
     prober = new Prober({
       clock,
       attempt: (_, container) => {
@@ -25,7 +27,7 @@ describe('kubelet / probes / prober', () => {
         return Promise.resolve(isUnknown ? { ok: false, isUnknown, message: '' } : { ok: answer, message: '' })
       },
       onChange: () => undefined,
-      onFailure: () => undefined,
+      onFailure: (kind) => failures.push(kind),
     })
   })
   const follow = (fields: Partial<Container>): void => prober.follow(new Map([['id', { container: named('a', fields), startedMs: clock.wallMs() }]]))
@@ -78,14 +80,31 @@ describe('kubelet / probes / prober', () => {
     answer = false
     follow({ readinessProbe: { ...probe, periodSeconds: 10 } })
     const atMs: number[] = []
-    for (let nowMs = 0; nowMs <= 36_000; nowMs += 500) {
+    for (let nowMs = 0; nowMs <= 37_000; nowMs += 50) {
       const before = attempts.length
-      await pass(nowMs === 0 ? 0 : 500)
+      await pass(nowMs === 0 ? 0 : 50)
       if (attempts.length > before) atMs.push(nowMs)
       if (nowMs === 14_000) answer = true
-      if (nowMs === 16_000) answer = false
+      if (nowMs === 17_000) answer = false
     }
-    deepEqual(atMs, [0, 500, 1_500, 3_500, 7_500, 15_500, 25_500, 35_500])
+    deepEqual(atMs, [0, 50, 100, 150, 250, 400, 600, 900, 1_350, 1_850, 2_850, 4_850, 8_850, 16_850, 26_850, 36_850])
+  })
+  it('reports no failure of readiness in a container\'s first second, but one of liveness', async () => {
+    answer = false
+    follow({ readinessProbe: probe, livenessProbe: probe })
+    await pass(0)
+    deepEqual(failures, ['liveness'])
+    await pass(1_000)
+    deepEqual(failures, ['liveness', 'readiness'])
+  })
+  it('counts a failure in the first second that follows a success', async () => {
+    follow({ readinessProbe: { ...probe, successThreshold: 2 } })
+    await pass(0)
+    answer = false
+    await pass(500)
+    answer = true
+    await pass(1_000)
+    deepEqual([attempts.length, health()], [3, [true, false, undefined]])
   })
   it('waits out the initial delay', async () => {
     follow({ readinessProbe: { ...probe, initialDelaySeconds: 5 } })
