@@ -87,6 +87,8 @@ export function describeError(error: unknown): { readonly lines: readonly string
 
 /** The verbs that this command line can mean. */
 async function verbsFor([first]: readonly string[]): Promise<readonly VerbGroup[]> {
+  // People wait for this one many times a day, and the other verbs take longer to load than it does.
+  if (first === 'deploy') return [{ title: 'Commands', verbs: [(await import('./verbs/deploy.ts')).deployVerb] }]
   return first === daemonVerb.usage ? [{ title: 'Commands', verbs: [daemonVerb] }] : (await import('./verbs/registry.ts')).verbGroups
 }
 

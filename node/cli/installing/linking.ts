@@ -159,7 +159,7 @@ const importedLate: readonly string[] = ['re2js', 'jsonpath-rfc9535']
 const lateParts = (found: Map<string, string>): Plugin => ({
   name: 'late parts',
   setup: (build) => {
-    build.onResolve({ filter: /^[^.]|\/verbs\/registry\.ts$/ }, ({ path, kind }) => {
+    build.onResolve({ filter: /^[^.]|\/verbs\/(registry|deploy)\.ts$/ }, ({ path, kind }) => {
       const isLate = kind === 'dynamic-import' || importedLate.includes(path)
       if (!isLate || isBuiltin(path) || isAbsolute(path)) return undefined
       if (!path.startsWith('.')) found.set(lateFile(path), path)
