@@ -9,7 +9,8 @@ import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { silentLogger } from '../../node/base/logger.ts'
-import { packImage, type SavedImage } from '../../node/deploy/images/packing.ts'
+import { required } from '../../protocol/base/assert.ts'
+import { fileOf, packImage, type SavedImage } from '../../node/deploy/images/packing.ts'
 import { imageLoadFailed } from '../../node/kubelet/errors.ts'
 import { Archives } from '../../node/kubelet/images/archives.ts'
 import { type ImageResult, Images } from '../../node/kubelet/images/images.ts'
@@ -87,9 +88,9 @@ describe('integration / uploaded images', function () {
     const image = describeImage(packed.documents, measureText)
     const reference = referenceOf('shop', 'web', image.index.digest)
     supplied = 0
-    await images.add(reference, image, ({ digest }, file) => {
+    await images.add(reference, image, async ({ digest }, file) => {
       supplied++
-      return Promise.resolve(copyFileSync(packed.layers.get(digest)?.file ?? '', file))
+      copyFileSync(await fileOf(required(packed.layers.get(digest), 'the layer')), file)
     })
     return reference
   }
@@ -108,7 +109,7 @@ describe('integration / uploaded images', function () {
     const result = await ensure(reference)
     deepEqual([result.ok && result.pulled, await images.partOf(old, undefined)], [false, undefined])
     ok(result.ok)
-    for (const { digest, file } of next.layers) deepEqual(await partOf(reference, digest), readFileSync(file))
+    for (const layer of next.layers) deepEqual(await partOf(reference, layer.digest), readFileSync(await fileOf(layer)))
   })
 
   it('keeps the layers of all processors, and unpacks its own', async () => {

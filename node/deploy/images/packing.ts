@@ -8,12 +8,16 @@ import { measureText } from '../../platform/digests.ts'
 
 /** A layer on this machine, not compressed. */
 export interface SavedLayer {
-  readonly file: string
+  /** Its path, or a function that makes the file: the cluster seldom asks for an unchanged layer. */
+  readonly file: string | (() => Promise<string>)
   readonly digest: string
   readonly size: number
   /** The same for layers that differ in time stamps only. */
   readonly fingerprint: string
 }
+
+/** The path of a layer's content. */
+export const fileOf = async ({ file }: SavedLayer): Promise<string> => (typeof file === 'string' ? file : file())
 
 /** An image for one processor, as a builder has it. */
 export interface SavedImage {

@@ -12,12 +12,17 @@ import type { Json } from '../../objects/json.ts'
 import { fileDigest } from '../../platform/digests.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { layerFingerprint } from './fingerprint.ts'
+import type { LayerCache } from './layer-cache.ts'
 import type { SavedImage, SavedLayer } from './packing.ts'
 
 const readJson = async (file: string): Promise<Json> => JSON.parse(await readFile(file, 'utf8'))
 
 /** Unpacks the archive into a folder beside it, and removes it. `failed` makes the error for one that is none. */
-export async function readSavedImage(archive: string, failed: (reason: string) => Error): Promise<SavedImage> {
+export async function readSavedImage(
+  archive: string,
+  failed: (reason: string) => Error,
+  cache: LayerCache = new Map(),
+): Promise<SavedImage> {
   const folder = `${archive}.content`
   await mkdir(folder)
   const { status, stderr } = await runCommand('tar', ['-C', folder, '-xf', archive])
@@ -26,12 +31,19 @@ export async function readSavedImage(archive: string, failed: (reason: string) =
   const [manifest] = objectsIn({ all: await readJson(join(folder, 'manifest.json')) }, 'all')
   const config = await readJson(join(folder, stringIn(manifest, 'Config')))
   const layers: SavedLayer[] = []
-  for (const path of stringsIn(manifest, 'Layers')) {
-    const file = await uncompressed(join(folder, path))
-    const [digest, { size }] = await Promise.all([fileDigest(file), stat(file)])
-    layers.push({ file, digest, size, fingerprint: layerFingerprint(file) ?? digest })
+  const digests = stringsIn(config, 'rootfs', 'diff_ids')
+  for (const [index, path] of stringsIn(manifest, 'Layers').entries()) {
+    const file = (): Promise<string> => uncompressed(join(folder, path))
+    const cached = cache.get(digests[index] ?? '')
+    layers.push(cached === undefined ? await measureLayer(await file()) : { ...cached, file })
   }
   return { config, layers }
+}
+
+/** Reads a layer that is not compressed. */
+export async function measureLayer(file: string): Promise<SavedLayer> {
+  const [digest, { size }] = await Promise.all([fileDigest(file), stat(file)])
+  return { file, digest, size, fingerprint: layerFingerprint(file) ?? digest }
 }
 
 /** With containerd's image store, Docker saves layers as a registry has them. */

@@ -10,11 +10,12 @@ import { hashOf } from '../../images/model/reference.ts'
 import { measureText } from '../../platform/digests.ts'
 import { type Builder, type Builders, findBuilders } from './builder.ts'
 import { runBuild } from './building.ts'
-import { buildFailed, noBuilder, uploadFailed, wrongProcessor } from './errors.ts'
+import { buildFailed, noBuilder, wrongProcessor } from './errors.ts'
+import { exportImage, type ExportOrder } from './exporting.ts'
+import { rememberLayers } from './layer-cache.ts'
 import { isLocalOnly } from './origin.ts'
 import { architectureOf, packImage, type SavedImage } from './packing.ts'
 import { architecturesFor } from './platforms.ts'
-import { readSavedImage } from './saved-image.ts'
 import type { ImageBuild, ImageSender, SenderDeps, SentImage } from './types.ts'
 import { clusterArchitectures, Upload } from './upload.ts'
 import { inWorkFolder } from './work-folder.ts'
@@ -60,12 +61,13 @@ class Sender implements ImageSender {
   }
 
   async sendLocal(name: string, image: string, neverPulls = false): Promise<SentImage | undefined> {
-    const builder = await this.#ownerOf(image, neverPulls)
-    if (builder === undefined) return undefined
+    const owner = await this.#ownerOf(image, neverPulls)
+    if (owner === undefined) return undefined
+    const { builder } = owner
     const cluster = await this.#clusterArchitectures(name)
     this.#deps.progress(`${name}: taking ${image} from ${builder.program}`)
     return inWorkFolder(builder.program, this.#deps.environment, async (folder) => {
-      const saved = await this.#save(builder, name, image, join(folder, 'image.tar'))
+      const saved = await exportImage({ ...this.#deps, ...owner, name, image, folder })
       const platform = `${stringIn(saved.config, 'os')}/${architectureOf(saved)}`
       if (architecturesFor(image, [platform], cluster).length < cluster.length)
         this.#deps.warn(`${image} is for ${platform}, so only such machines can run ${name}`)
@@ -73,11 +75,11 @@ class Sender implements ImageSender {
     })
   }
 
-  async #ownerOf(image: string, neverPulls: boolean): Promise<Builder | undefined> {
+  async #ownerOf(image: string, neverPulls: boolean): Promise<Pick<ExportOrder, 'builder' | 'inspected'> | undefined> {
     for (const builder of (await this.#findBuilders()).working) {
       const inspected = await builder.inspect(image)
       if (inspected === undefined) continue
-      if (neverPulls || (await isLocalOnly(builder, image, inspected, this.#deps))) return builder
+      if (neverPulls || (await isLocalOnly(builder, image, inspected, this.#deps))) return { builder, inspected }
     }
     return undefined
   }
@@ -102,7 +104,7 @@ class Sender implements ImageSender {
         { name, build: { ...build, noCache }, tag, architecture, additionalContexts, folder: own },
         this.#deps,
       )
-      return this.#save(builder, name, tag, join(own, 'image.tar'))
+      return exportImage({ ...this.#deps, builder, name, image: tag, folder: own })
     }
     const cached = await make(build.noCache === true)
     // For a stage that begins FROM scratch, the cache of Debian 12's podman and buildah answers with another
@@ -135,13 +137,6 @@ class Sender implements ImageSender {
     return Object.fromEntries(Object.entries(additionalContexts).map(([key, context]) => [key, resolved(context)]))
   }
 
-  async #save(builder: Builder, name: string, image: string, archive: string): Promise<SavedImage> {
-    const failed = (reason: string): Error => uploadFailed.make({ name, reason })
-    const { isGood, lastLines } = await builder.save(image, archive, this.#deps.signal)
-    if (!isGood) throw failed(`${builder.program} cannot save it: ${lastLines}`)
-    return readSavedImage(archive, failed)
-  }
-
   async #send(name: string, images: readonly SavedImage[]): Promise<SentImage> {
     const packed = packImage(images)
     // What the cluster would refuse is refused here, with the error's own remedy.
@@ -152,6 +147,7 @@ class Sender implements ImageSender {
       labelOf(name),
       packed,
     ).run()
+    await rememberLayers(this.#deps.environment, packed.layers.values())
     this.#deps.progress(
       `${name}: ${sentLayers === 0 ? 'no layer had to be sent; ' : ''}kept on ${holders.toSorted().join(' and ')}`,
     )

@@ -20,7 +20,7 @@ import {
 } from '../../images/model/upload.ts'
 import { mayNotUpload, takesNoImages, uploadFailed } from './errors.ts'
 import { uploadProgressMs, uploadRetries } from './limits.ts'
-import type { PackedImage } from './packing.ts'
+import { fileOf, type PackedImage } from './packing.ts'
 import type { SenderDeps } from './types.ts'
 
 /** An image that the cluster keeps, and what had to be sent of it. */
@@ -52,6 +52,7 @@ class Retries {
   /** Resolves when it is time to try again; throws what the user is told if that is of no use. */
   async after(error: unknown, name: string, signal: AbortSignal | undefined): Promise<void> {
     signal?.throwIfAborted()
+    if (uploadFailed.is(error)) throw error
     const isAnswer = error instanceof ApiError
     if (isAnswer && error.code === 404) throw takesNoImages.make({}, error)
     if (isAnswer && error.code === 403) throw mayNotUpload.make({ reason: error.message }, error)
@@ -147,8 +148,9 @@ export class Upload {
       `sending ${layers.length} of ${this.#image.layers.size} layers, ${megabytes(totalBytes)} MB before compression`,
     )
     let doneBytes = 0
-    for (const { file, digest, size, offset } of layers) {
-      for await (const piece of piecesOf(file, offset, size)) {
+    for (const layer of layers) {
+      const { digest, size, offset } = layer
+      for await (const piece of piecesOf(await fileOf(layer), offset, size)) {
         const query = { offset: String(piece.offset) }
         await sendImageRequest(this.#deps, {
           method: 'PUT',

@@ -1,12 +1,13 @@
 // Debian's buildah, podman and docker.io, each with images and a cache of its own. Root only, in a network namespace of
 // its own.
-import { deepEqual, rejects } from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { deepEqual, doesNotMatch, rejects } from 'node:assert/strict'
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { imageSender } from '../../../node/deploy/images/sender.ts'
 import { imageBuilderContract } from '../../contract/image-builder.ts'
 import { type DockerDaemon, startDockerDaemon } from '../../support/docker/daemon.ts'
+import { withDaemon } from '../../support/docker/engines.ts'
 import { buildahIn, writeWebProject } from '../../support/images/builds.ts'
 import { ImageCluster } from '../../support/images/image-peers.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
@@ -33,6 +34,47 @@ describe('e2e / sites / builders', () => {
       program: 'podman',
       environment: () => buildahIn(join(folder, 'podman')),
       hasNamedContexts: true,
+    })
+  })
+
+  describe('docker in the network of the command', () => {
+    const home = join(folder, 'near')
+    let daemon: DockerDaemon
+    before(async () => {
+      mkdirSync(home)
+      daemon = await startDockerDaemon(home, { bridge: 'none', iptables: false }, 'shared')
+    })
+    after(() => daemon?.stop())
+
+    it('saves an image only for a cluster that lacks its old layers, and gives it the same name either way', async () => {
+      await using cleanUp = new AsyncDisposableStack()
+      const newCluster = (): ImageCluster =>
+        cleanUp.adopt(new ImageCluster(new ManualClock(), ['ant']), (each) => each.stop())
+      const docker = (...args: readonly string[]): Promise<string> => withDaemon(daemon, ['docker', ...args])
+      const send = async (cluster: ImageCluster, cache = 'cache') => {
+        const environment = { ...daemon.environment, SHOAL_BUILDER: 'docker', XDG_CACHE_HOME: join(home, cache) }
+        const { transport } = cluster.peer('ant')
+        const sender = imageSender({ transport, environment, progress: () => undefined, warn: () => undefined }, 'shop')
+        const since = `--since=${new Date().toISOString()}`
+        const { reference, config, sentLayers } = await sender.build('web', { context })
+        const saves = await docker('events', since, `--until=${new Date().toISOString()}`, '--filter=event=save')
+        return { reference, config, sentLayers, isSaved: saves !== '' }
+      }
+      const context = writeWebProject(join(home, 'web'), 'one')
+      // Docker pushes five layers at a time.
+      const copies = [1, 2, 3, 4, 5, 6].map((number) => `COPY page /${number}`)
+      const settings = ['USER 7', 'ENV A=b', 'LABEL c=d', 'VOLUME /data', 'HEALTHCHECK --interval=2s CMD true']
+      appendFileSync(join(context, 'Dockerfile'), [...copies, ...settings].join('\n'))
+      const cluster = newCluster()
+      const first = await send(cluster)
+      deepEqual(await send(cluster), { ...first, sentLayers: 0, isSaved: false })
+
+      writeFileSync(join(context, 'page'), 'two')
+      const changed = await send(cluster)
+      deepEqual([changed.sentLayers, changed.isSaved], [7, false])
+      doesNotMatch(await docker('images', '--digests'), /127\.0\.0\.1|sha256/)
+      deepEqual(await send(cluster, 'empty'), { ...changed, sentLayers: 0, isSaved: true })
+      deepEqual(await send(newCluster()), { ...changed, sentLayers: 8, isSaved: true })
     })
   })
 

@@ -7,7 +7,8 @@ import { ApiError, unreachableServers } from '../../../node/client/errors.ts'
 import type { Transport } from '../../../node/client/types.ts'
 import { awaitedLayers, offerAnswerMs, uploadIdleMs } from '../../../node/images/limits.ts'
 import { uploadFailed } from '../../../node/deploy/images/errors.ts'
-import { type PackedImage, packImage } from '../../../node/deploy/images/packing.ts'
+import { required } from '../../../protocol/base/assert.ts'
+import { fileOf, type PackedImage, packImage } from '../../../node/deploy/images/packing.ts'
 import { clusterArchitectures, Upload, type Uploaded } from '../../../node/deploy/images/upload.ts'
 import { layerPieceBytes } from '../../../node/images/model/limits.ts'
 import { imagesPath } from '../../../node/images/model/upload.ts'
@@ -90,7 +91,7 @@ describe('images / uploads', () => {
 
   it('refuses a layer whose content is not that of its digest, and takes the right one afterwards', async () => {
     const image = cluster.image('true')
-    writeFileSync(image.layers.get(firstLayer(image))?.file ?? '', 'fake')
+    writeFileSync(await fileOf(required(image.layers.get(firstLayer(image)), 'the layer')), 'fake')
     await rejects(
       upload(image),
       (error) => uploadFailed.is(error) && /what was sent as the layer sha256:\w+ has the digest/.test(error.message),

@@ -21,12 +21,21 @@ export interface DockerDaemon {
 /** With a /run of its own it finds no containerd of this machine, and leaves no mounts behind. */
 const script = `set -e
 mount -t tmpfs tmpfs /run
-ip link set lo up
-ip address add ${dockerHostAddress}/32 dev lo
+if [ "$1" = own ]; then
+  ip link set lo up
+  ip address add ${dockerHostAddress}/32 dev lo
+fi
 exec dockerd --config-file "$0"`
 
-/** Starts a daemon that keeps everything in the folder. `settings` go into its daemon.json. */
-export async function startDockerDaemon(folder: string, settings: object = {}): Promise<DockerDaemon> {
+/**
+ * Starts a daemon that keeps everything in the folder. `settings` go into its daemon.json. Only a test that has
+ * a network namespace of its own may let the daemon share it.
+ */
+export async function startDockerDaemon(
+  folder: string,
+  settings: object = {},
+  network: 'own' | 'shared' = 'own',
+): Promise<DockerDaemon> {
   const host = `unix://${folder}/docker.sock`
   const environment = {
     PATH: '/usr/bin:/usr/sbin',
@@ -43,7 +52,8 @@ export async function startDockerDaemon(folder: string, settings: object = {}): 
   }
   const file = join(folder, 'daemon.json')
   writeFileSync(file, JSON.stringify({ ...places, ...settings }))
-  const daemon = spawn('unshare', ['--mount', '--net', 'sh', '-c', script, file], {
+  const namespaces = network === 'own' ? ['--mount', '--net'] : ['--mount']
+  const daemon = spawn('unshare', [...namespaces, 'sh', '-c', script, file, network], {
     env: environment,
     stdio: ['ignore', 'ignore', 'pipe'],
   })

@@ -13,6 +13,7 @@ export function buildahIn(folder: string): NodeJS.ProcessEnv {
     CONTAINERS_STORAGE_CONF: storage,
     BUILDAH_ISOLATION: 'chroot',
     TMPDIR: folder,
+    XDG_CACHE_HOME: folder,
   }
 }
 
