@@ -7,7 +7,7 @@ import type { Verb } from '../verb.ts'
 const folder = join(import.meta.dirname, '../../../test/bench')
 
 /** What there is to measure; each is a file in test/bench. */
-const benches = ['api', 'backup', 'catchup', 'failover', 'heal', 'idle', 'kubernetes', 'mirrors', 'notify', 'pods', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes'] as const
+const benches = ['api', 'backup', 'catchup', 'deploy', 'failover', 'heal', 'idle', 'kubernetes', 'mirrors', 'notify', 'pods', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes'] as const
 
 export const benchVerb: Verb = {
   usage: 'bench <name>',

@@ -18,7 +18,9 @@ const folder = mkdtempSync(join(tmpdir(), 'shoal-'))
 
 function belongsToRun(pid: number): boolean {
   try {
-    return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').includes(`TMPDIR=${folder}`)
+    const variables = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
+    // A Docker daemon gives its processes a subfolder.
+    return variables.some((variable) => `${variable}/`.startsWith(`TMPDIR=${folder}/`))
   } catch (error) {
     // It has ended, or belongs to another user.
     return expecting(['ENOENT', 'ESRCH', 'EACCES', 'EPERM'], false)(error)
