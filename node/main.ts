@@ -10,4 +10,5 @@ setFlagsFromString('--memory-protection-keys')
 // The launcher's room for young objects is for this thread, which has it now. It would overrule what each other thread asks for.
 setFlagsFromString('--max-semi-space-size=0')
 
-await import(linkedStart(join(import.meta.dirname, '..'), process.argv[2] === 'daemon') ?? './start.ts')
+const verb = process.argv[2]
+await import(linkedStart(join(import.meta.dirname, '..'), verb === 'daemon', verb === 'deploy') ?? './start.ts')

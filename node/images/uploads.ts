@@ -124,7 +124,7 @@ export class Uploads {
 
   async #work(job: Job, namespace: string, offered: string, image: DescribedImage): Promise<OfferAnswer> {
     const { images, peers, state } = this.#deps
-    const own = await images.holdings()
+    const [own, here] = await Promise.all([images.holdings(), images.blobs()])
     const copies = new Copies(peers, own)
     const elsewhere = await this.#heldElsewhere(copies)
     const held = [...own.images, ...elsewhere]
@@ -132,7 +132,7 @@ export class Uploads {
     job.step = `storing it on ${peers.self}`
     if (held.some(({ name }) => name === reference)) await images.take(reference)
     else {
-      const missing = await this.#missing(namespace, image, elsewhere)
+      const missing = await this.#missing(namespace, image, here, elsewhere)
       if (missing.length > 0) return { state: 'missing', layers: missing }
       await images.add(reference, image, this.#supply(namespace, elsewhere))
       await Promise.all(image.layers.map(({ digest }) => this.#layers.forget(namespace, digest)))
@@ -155,10 +155,10 @@ export class Uploads {
   async #missing(
     namespace: string,
     image: DescribedImage,
+    here: ReadonlySet<string>,
     elsewhere: readonly Held[],
   ): Promise<readonly MissingLayer[]> {
     const { images } = this.#deps
-    const here = await images.blobs()
     const lacking = image.layers.filter(({ digest }) => !here.has(digest))
     const nowhere = lacking.filter(({ digest }) => holderOf(digest, elsewhere) === undefined)
     const begun = await Promise.all(

@@ -44,12 +44,13 @@ export function linkedProgram(project: string): LinkedProgram | undefined {
 }
 
 /**
- * The address at which the linked program begins, if it is there and not out of date: a daemon is another file than the
- * rest of the command.
+ * The address at which the linked program begins, if it is there and not out of date: a daemon and `shoal deploy` are
+ * other files than the rest of the command.
  */
-export function linkedStart(project: string, isDaemon: boolean): string | undefined {
+export function linkedStart(project: string, isDaemon: boolean, isDeploy = false): string | undefined {
   const program = linkedProgram(project)
+  const command = isDeploy ? 'deploy.cjs' : 'start.js'
   return program === undefined
     ? undefined
-    : pathToFileURL(join(project, linkedFolder, program.folder, isDaemon ? 'daemon.cjs' : 'start.js')).href
+    : pathToFileURL(join(project, linkedFolder, program.folder, isDaemon ? 'daemon.cjs' : command)).href
 }

@@ -9,6 +9,7 @@ import { importsIn } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
 import { recorder } from '../../deploy/history/recording.ts'
 import { readRecord } from '../../deploy/history/store.ts'
+import { findBuilders } from '../../deploy/images/builder.ts'
 import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
 import { servicesUnwell } from '../../deploy/rollout/errors.ts'
@@ -17,6 +18,7 @@ import { checkHosts, readOtherWriters, writersIn } from '../../deploy/rollout/ot
 import { readOwn } from '../../deploy/rollout/ownership.ts'
 import { isStopped } from '../../deploy/rollout/stopping.ts'
 import type { ProjectSource } from '../../objects/pods/project-record.ts'
+import { keepCompiledCode } from '../../platform/linked/kept-code.ts'
 import { ensureAccount } from '../acme/account.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext, FlagLists, Flags } from '../verb.ts'
@@ -132,6 +134,7 @@ async function rollOutAndReport(
   for (const note of [...volumeNotes(namespace, deployed), ...lostAnnotations(removed), ...notesOf(entrances)])
     context.err(note)
   for (const address of addressesOf(entrances)) context.out(address)
+  keepCompiledCode()
   if (deployed.unwell.length > 0) throw servicesUnwell.make({ services: deployed.unwell })
   return 0
 }
@@ -154,6 +157,9 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const { namespace } = draft
   const isDiff = flags['diff'] === true
   say(isDiff ? `comparing ${namespace} with ${server}` : `deploying ${namespace} to ${server}`)
+  // The builders answer while the cluster is read. A failure is reported when one is needed.
+  const builders = findBuilders(context.environment)
+  void Promise.allSettled([builders])
   const live = await readOwn({ client, namespace }, draft)
   const started = live.filter((object) => !isStopped(object))
   const selected =
@@ -176,7 +182,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   if (flags['email'] !== undefined && !isDiff) await ensureAccount(context, client, flags)
   return untilInterrupted(connection, async (signal) => {
     const wanted = selectServices(whole, withFollowed(project, selected), live)
-    const built = await obtainImages({ ...run, converting, wanted, connection, signal })
+    const built = await obtainImages({ ...run, converting, wanted, connection, builders, signal })
     if (built === undefined) return 1
     const final = withHostFlags(convert(project, { ...converting, ...built }), converting)
     const conversion = selectServices(final, selected, live)

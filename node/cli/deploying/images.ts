@@ -3,6 +3,7 @@
 import type { Project } from '../../deploy/compose/types.ts'
 import { pullPolicyOf } from '../../deploy/convert/images.ts'
 import type { Conversion, ConvertOptions } from '../../deploy/convert/types.ts'
+import type { Builders } from '../../deploy/images/builder.ts'
 import { imageSender } from '../../deploy/images/sender.ts'
 import { Logins } from '../../deploy/registries/logins.ts'
 import { type NewVolume, pinImages, type Pinned } from '../../deploy/registries/pinning.ts'
@@ -26,6 +27,7 @@ export interface ImagesOrder {
   /** Names the images to build or send. */
   readonly wanted: Conversion
   readonly connection: Connection
+  readonly builders?: Promise<Builders>
   readonly signal: AbortSignal
 }
 
@@ -39,12 +41,13 @@ export function checkPullFlag(flags: Flags, args: readonly string[]): void {
     })
 }
 
-function send({ context, flags, project, wanted, connection, signal }: ImagesOrder): Promise<ConvertOptions> {
+function send({ context, flags, project, wanted, connection, builders, signal }: ImagesOrder): Promise<ConvertOptions> {
   const { environment, err } = context
   const { transport, say } = connection
   const builderOutput = flags['verbose'] === true ? err : undefined
   const warn = (line: string): void => err(`warning: ${line}`)
-  const sender = imageSender({ transport, environment, progress: say, builderOutput, warn, signal }, wanted.namespace)
+  const deps = { transport, environment, progress: say, builderOutput, warn, signal }
+  const sender = imageSender(deps, wanted.namespace, builders)
   const neverPulled = project.services
     .filter((service) => pullPolicyOf(service) === 'never')
     .flatMap(({ image }) => image ?? [])

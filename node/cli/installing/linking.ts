@@ -29,6 +29,8 @@ const scripts = {
   'log-writer': 'node/store/log/log-writer.ts',
   edge: 'node/network/edge/entry.ts',
 } as const
+/** `shoal deploy` is a script too: people wait for it many times a day, and as modules it is 200 files. */
+const deployScript = { deploy: 'node/start.ts' } as const
 /** Modules, by name. */
 const modules = {
   start: 'node/start.ts',
@@ -165,12 +167,28 @@ const lateParts = (found: Map<string, string>): Plugin => ({
       if (!path.startsWith('.')) found.set(lateFile(path), path)
       return { path: `./${lateFile(path)}.js`, external: true }
     })
+  },
+})
+
+/** What `shoal deploy` never loads. */
+const onlyDeploy: Plugin = {
+  name: 'only deploy',
+  setup: (build) => {
+    build.onResolve({ filter: /^\.\/(daemon|verbs\/registry)\.ts$/ }, ({ path, kind }) =>
+      kind === 'dynamic-import' ? { path, external: true } : undefined,
+    )
+  },
+}
+
+const keptCode: Plugin = {
+  name: 'kept code',
+  setup: (build) => {
     build.onLoad({ filter: /\/platform\/linked\/kept-code\.ts$/ }, () => ({
       contents: 'export const keepCompiledCode = keepLinkedCode',
       loader: 'js',
     }))
   },
-})
+}
 
 type Linked = BuildResult<{ metafile: true; write: false }>
 
@@ -200,17 +218,17 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
   }
   const late = new Map<string, string>()
   const own = [builtins, places(project)]
+  const asScript: typeof common = {
+    ...common,
+    format: 'cjs',
+    banner: { js: scriptForm.banner },
+    footer: { js: scriptForm.footer },
+    define: { [ownAddress]: 'linkedAddress' },
+    supported: { 'dynamic-import': false },
+  }
   return [
-    await build({
-      ...common,
-      entryPoints: scripts,
-      format: 'cjs',
-      banner: { js: scriptForm.banner },
-      footer: { js: scriptForm.footer },
-      define: { [ownAddress]: 'linkedAddress' },
-      supported: { 'dynamic-import': false },
-      plugins: [lateParts(late), ...own],
-    }),
+    await build({ ...asScript, entryPoints: scripts, plugins: [lateParts(late), keptCode, ...own] }),
+    await build({ ...asScript, entryPoints: deployScript, plugins: [onlyDeploy, keptCode, ...own] }),
     await build({
       ...common,
       entryPoints: { ...modules, ...Object.fromEntries(late) },
@@ -235,7 +253,7 @@ function write(project: string, fresh: string, results: readonly Linked[]): stri
   const texts = new Map(
     results.flatMap(({ outputFiles }) => outputFiles.map(({ path, text }) => [basename(path), text] as const)),
   )
-  for (const name of Object.keys(scripts))
+  for (const name of Object.keys({ ...scripts, ...deployScript }))
     texts.set(`${name}.cjs`, `require('./linked-script.cjs').runLinkedScript(require.resolve('./${name}.js'))`)
   const folder = createHash('sha256')
     .update([...texts.values()].join('\0'))

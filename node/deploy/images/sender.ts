@@ -20,8 +20,9 @@ import type { ImageBuild, ImageSender, SenderDeps, SentImage } from './types.ts'
 import { clusterArchitectures, Upload } from './upload.ts'
 import { inWorkFolder } from './work-folder.ts'
 
-/** Asks nobody anything before the first image. */
-export const imageSender = (deps: SenderDeps, namespace: string): ImageSender => new Sender(deps, namespace)
+/** Asks nobody anything before the first image. `builders`: if the caller is already looking for them. */
+export const imageSender = (deps: SenderDeps, namespace: string, builders?: Promise<Builders>): ImageSender =>
+  new Sender(deps, namespace, builders)
 
 /** The name of a service as a DNS label. */
 const labelOf = (name: string): string =>
@@ -40,7 +41,8 @@ class Sender implements ImageSender {
   #architectures: Promise<readonly string[]> | undefined
   #hasWarnedOfCopies = false
 
-  constructor(deps: SenderDeps, namespace: string) {
+  constructor(deps: SenderDeps, namespace: string, builders: Promise<Builders> | undefined) {
+    this.#builders = builders
     this.#deps = deps
     this.#namespace = namespace
   }
