@@ -1,0 +1,112 @@
+// The site of `bench ingress`: one Pod with a page and a download, behind an Ingress and behind Debian's nginx.
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { childrenOf } from '../../../../node/platform/process-table.ts'
+import { eventually } from '../../../support/eventually.ts'
+import type { MeasuredProxy, Programs } from './loads.ts'
+
+/** Where the WebSocket server listens on the machine. None of the built-in images has one. */
+export const socketPort = 9_000
+
+const podScript = [
+  'cd /usr/share/nginx/html',
+  'yes | head -c 2000 > page',
+  'head -c 5000000 /dev/urandom > download',
+  "sed -i 's/access_log .*/access_log off; sendfile on; tcp_nopush on;/; s/1024/4096/' /etc/nginx/nginx.conf",
+  "exec nginx -g 'daemon off; worker_rlimit_nofile 8192;'",
+].join('; ')
+
+/** The objects of the site, with the certificate in `folder`. */
+export function siteObjects(folder: string, machineAddress: string): string {
+  const encoded = (file: string): string => readFileSync(join(folder, file), 'base64')
+  return `
+apiVersion: v1
+kind: Pod
+metadata: { name: web, labels: { app: web } }
+spec:
+  terminationGracePeriodSeconds: 0
+  containers:
+    - name: web
+      image: nginx
+      imagePullPolicy: IfNotPresent
+      command: [sh, -c, ${JSON.stringify(podScript)}]
+      resources: { requests: { cpu: 500m } }
+---
+{ apiVersion: v1, kind: Service, metadata: { name: web }, spec: { selector: { app: web }, ports: [{ port: 80 }] } }
+---
+{ apiVersion: v1, kind: Service, metadata: { name: socket }, spec: { ports: [{ port: 80 }] } }
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: { name: socket, labels: { kubernetes.io/service-name: socket } }
+addressType: IPv4
+ports: [{ name: "", port: ${socketPort} }]
+endpoints: [{ addresses: [${machineAddress}], conditions: { ready: true } }]
+---
+apiVersion: v1
+kind: Secret
+metadata: { name: web }
+type: kubernetes.io/tls
+data: { tls.crt: ${encoded('tls.crt')}, tls.key: ${encoded('tls.key')} }
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: { name: web }
+spec:
+  tls: [{ hosts: [localhost], secretName: web }]
+  rules:
+    - host: localhost
+      http:
+        paths:
+          - { path: /, pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }
+          - { path: /socket, pathType: Prefix, backend: { service: { name: socket, port: { number: 80 } } } }
+`
+}
+
+/** It sends the headers that Shoal sends, keeps connections as long, and writes neither logs nor downloads to disk. */
+const nginxConfiguration = (port: number, backend: string): string => `
+daemon off; worker_processes auto; pid nginx-${port}.pid; error_log stderr crit;
+events { worker_connections 24000; }
+http {
+  access_log off; keepalive_requests 1000000000; proxy_max_temp_file_size 0; proxy_read_timeout 1h; send_timeout 5m;
+  upstream pod { server ${backend}; keepalive 64; }
+  map $http_upgrade $upgrading { "" ""; default upgrade; }
+  server {
+    listen 127.0.0.1:${port} ssl reuseport;
+    ssl_protocols TLSv1.2 TLSv1.3; ssl_certificate tls.crt; ssl_certificate_key tls.key;
+    proxy_http_version 1.1;
+    proxy_set_header Host $http_host; proxy_set_header Connection $upgrading; proxy_set_header Upgrade $http_upgrade;
+    proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header X-Real-IP $remote_addr;
+    proxy_set_header X-Forwarded-Proto $scheme; proxy_set_header X-Forwarded-Host $http_host;
+    proxy_set_header X-Forwarded-Port $server_port;
+    location / { proxy_pass http://pod; }
+    location /socket { proxy_pass http://127.0.0.1:${socketPort}; }
+  }
+}
+`
+
+/** Waits until the page is served at a port. */
+export async function whenServed(programs: Programs, port: number): Promise<void> {
+  const ask = (): Promise<string> => programs.run('curl', '-skf', '--noproxy', '*', `https://localhost:${port}/page`)
+  await eventually(
+    `the page at port ${port}`,
+    () =>
+      ask().then(
+        () => true,
+        () => false,
+      ),
+    120_000,
+  )
+}
+
+let nextNginxPort = 8_443
+
+/** Starts a new nginx with a worker for each core. `backend` is an address with a port. */
+export async function startNginx(programs: Programs, folder: string, backend: string): Promise<MeasuredProxy> {
+  const port = nextNginxPort++
+  const file = join(folder, `nginx-${port}.conf`)
+  writeFileSync(file, nginxConfiguration(port, backend))
+  const { pid = 0 } = programs.start('/usr/sbin/nginx', '-p', folder, '-c', file)
+  await whenServed(programs, port)
+  return { port, pids: () => [pid, ...childrenOf(pid)] }
+}
