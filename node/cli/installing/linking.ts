@@ -37,6 +37,7 @@ const modules = {
   probe: 'node/network/probe/entry.ts',
   trim: 'node/platform/tuning/trim-worker.ts',
   passwords: 'node/ingress/proxy/annotated/password-worker.ts',
+  proxy: 'node/ingress/proxy/threads/worker.ts',
 } as const
 
 /** Where processes and threads begin. */
@@ -49,6 +50,7 @@ const threads: readonly (readonly [source: string, file: string])[] = [
   [scripts.edge, 'edge.cjs'],
   [modules.trim, 'trim.js'],
   [modules.passwords, 'passwords.js'],
+  [modules.proxy, 'proxy.js'],
 ]
 
 /** Programs that are kept: a daemon loads parts of its own long after it has started. */

@@ -15,6 +15,7 @@ import { KeptConnections } from './doors/kept-connections.ts'
 import { createMultiplexed, createPlain, type RequestKeeper } from './doors/http-servers.ts'
 import { peek, readPreface } from './doors/peeking.ts'
 import { readProxyHeader } from './doors/proxy-protocol.ts'
+import { SimpleConnection, type SimpleConnectionDeps } from './doors/simple-connection.ts'
 import { type TlsKeeper, TlsServers } from './doors/tls-servers.ts'
 import { findStream, hostName, type StreamRoute, type TableNews } from './routing.ts'
 import type { IngressTimes } from './times.ts'
@@ -31,10 +32,19 @@ export interface DoorKeeper extends Pick<RequestKeeper, 'asked'>, Pick<TlsKeeper
   streamed(socket: Socket, route: StreamRoute, address: string): void
   /** A port that a Gateway wants cannot be had. */
   closed(port: number, reason: string): void
+  /** Is offered each new connection, and says whether it took it for another thread. */
+  readonly divert?: ((socket: Socket, door: DoorName) => boolean) | undefined
+  /** Doors with the same secret resume each other's TLS sessions. */
+  readonly ticketSecret?: Uint8Array | undefined
 }
+
+/** One of the usual ports, or the number of another. */
+export type DoorName = keyof IngressPorts | number
 
 /** What clients speak at a port. */
 type DoorKind = 'http' | 'tcp' | 'tls'
+
+const usualKinds = { http: 'http', https: 'tls' } as const
 
 /** A connection that has come in. */
 interface Arrival {
@@ -67,8 +77,9 @@ export class Doors {
   readonly #plain: HttpServer
   readonly #multiplexed: Http2Server
   readonly #tls: TlsServers
-  readonly #http = this.#createDoor(() => 'http')
-  readonly #https = this.#createDoor(() => 'tls')
+  readonly #simple: SimpleConnectionDeps
+  readonly #http = this.#createDoor('http')
+  readonly #https = this.#createDoor('https')
   readonly #extra = new Map<number, Server>()
   #usualPorts: IngressPorts = { http: 0, https: 0 }
   #extraKinds: ReadonlyMap<number, DoorKind> = new Map()
@@ -77,6 +88,7 @@ export class Doors {
   readonly #connections = new WeakMap<Socket, Connection>()
   #streams: ReadonlyMap<number | undefined, readonly StreamRoute[]> = new Map()
   #proxies: TrustedProxies | undefined
+  #opensPorts = true
 
   constructor(keeper: DoorKeeper, times: IngressTimes, listeners: Listeners) {
     this.#listeners = listeners
@@ -86,7 +98,41 @@ export class Doors {
     this.#plain = createPlain(requests, times)
     this.#multiplexed = createMultiplexed(requests, times)
     this.#kept = new KeptConnections(this.#plain, this.#multiplexed)
-    this.#tls = new TlsServers({ broken: (...told) => keeper.broken(...told), secured: (...told) => this.#secured(...told) }, times.headersMs)
+    this.#tls = new TlsServers({ broken: (...told) => keeper.broken(...told), secured: (...told) => this.#secured(...told) }, times.headersMs, keeper.ticketSecret)
+    this.#simple = { ...requests, times, fallback: this.#plain, shouldClose: () => this.#kept.shouldClose() }
+  }
+
+  /** How many are open in this thread. */
+  get connections(): number {
+    return this.#arrivals.size
+  }
+
+  /** False if another thread listens for it. */
+  get opensPorts(): boolean {
+    return this.#opensPorts
+  }
+
+  /** In place of `start`, if another thread listens on these ports and those of the tables. */
+  startWithoutListening(ports: IngressPorts): void {
+    this.#usualPorts = ports
+    this.#opensPorts = false
+  }
+
+  /** Serves a connection from which nothing was read yet. */
+  enter(socket: Socket, door: DoorName): void {
+    // The table has no number for the usual ports.
+    const port = typeof door === 'number' ? door : undefined
+    this.#identify(socket, (arrival) => {
+      const kind = typeof door === 'number' ? this.#extraKinds.get(door) : usualKinds[door]
+      if (kind === 'http') this.#enterPlain(arrival)
+      else if (kind === 'tls') this.#enterTls(arrival, port)
+      else this.#stream(socket, this.#streams.get(port)?.[0], arrival)
+    })
+  }
+
+  /** Has so many clients of HTTP/1.1 reconnect after their next response. */
+  shed(count: number): void {
+    this.#kept.shed(count)
   }
 
   /** Rejects when a port is taken. */
@@ -130,6 +176,7 @@ export class Doors {
     for (const { port, isEncrypted } of gateways?.listeners ?? []) kinds.set(port, isEncrypted ? 'tls' : 'http')
     for (const port of Object.values(this.ports())) kinds.delete(port)
     this.#extraKinds = kinds
+    if (!this.#opensPorts) return
     for (const [port, door] of this.#extra) {
       if (kinds.has(port)) continue
       this.#extra.delete(port)
@@ -140,7 +187,7 @@ export class Doors {
   }
 
   #open(port: number): void {
-    const door = this.#createDoor(() => this.#extraKinds.get(port), port)
+    const door = this.#createDoor(port)
     this.#extra.set(port, door)
     this.#listeners.listen(door, { port }).catch((error: unknown) => {
       if (this.#extra.get(port) === door) this.#extra.delete(port)
@@ -148,14 +195,10 @@ export class Doors {
     })
   }
 
-  /** `port` is undefined for the usual ones, as in the table. */
-  #createDoor(kindNow: () => DoorKind | undefined, port?: number): Server {
-    const door = createServer(doorOptions, (socket) => this.#identify(socket, (arrival) => {
-      const kind = kindNow()
-      if (kind === 'http') this.#enterPlain(socket)
-      else if (kind === 'tls') this.#enterTls(arrival, port)
-      else this.#stream(socket, this.#streams.get(port)?.[0], arrival)
-    }))
+  #createDoor(name: DoorName): Server {
+    const door = createServer(doorOptions, (socket) => {
+      if (this.#keeper.divert?.(socket, name) !== true) this.enter(socket, name)
+    })
     door.maxConnections = ingressConnections
     return door
   }
@@ -179,12 +222,11 @@ export class Doors {
     })
   }
 
-  #enterPlain(socket: Socket): void {
+  #enterPlain({ socket, connection }: Arrival): void {
     peek(socket, this.#times.headersMs, readPreface, (isHttp2) => {
       if (isHttp2) return void this.#multiplexed.emit('connection', socket)
       socket.allowHalfOpen = true
-      this.#plain.emit('connection', socket)
-      socket.resume()
+      new SimpleConnection(socket, connection, this.#simple).start()
     })
   }
 
@@ -208,8 +250,8 @@ export class Doors {
     if (arrival.stream !== undefined) return this.#stream(socket, arrival.stream, arrival)
     const serverName = typeof socket.servername === 'string' ? hostName(socket.servername) : undefined
     arrival.connection = { ...arrival.connection, isEncrypted: true, serverName, clientAuthorities }
-    const server = socket.alpnProtocol === 'h2' ? this.#multiplexed : this.#plain
-    server.emit('connection', socket)
+    if (socket.alpnProtocol === 'h2') this.#multiplexed.emit('connection', socket)
+    else new SimpleConnection(socket, arrival.connection, this.#simple).start()
   }
 
   #stream(socket: Socket, route: StreamRoute | undefined, { connection }: Arrival): void {

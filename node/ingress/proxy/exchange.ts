@@ -6,7 +6,7 @@ import { constants, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
 import { readTarget } from '../model/ingress/paths.ts'
-import { clientOn, type Connection, connectionAt } from './doors/clients.ts'
+import { clientOn, type Connection } from './doors/clients.ts'
 import { type ClientFacts, pairsOf, unpadded, valuesOf, without } from './forwarding.ts'
 
 /** Names and values in turn, as they came. */
@@ -48,20 +48,18 @@ export interface Exchange {
 /** What of an exchange goes to a backend. */
 export type Sent = Pick<Exchange, 'method' | 'target' | 'upgrade' | 'headers' | 'client' | 'body' | 'hasBody' | 'trailers'>
 
-/** Who asks in a request of HTTP/1.1. */
-export function clientOf(incoming: IncomingMessage, connection = connectionAt(incoming.socket), headers: Fields = incoming.rawHeaders): ClientFacts {
-  return clientOn(connection, valuesOf(headers, 'host')[0] ?? '', headers)
-}
-
 /** The head of a request of HTTP/1.1, as node:http reads it. */
-class Head1 {
+export type RequestHead = Pick<IncomingMessage, 'method' | 'url' | 'rawHeaders'>
+
+/** What all exchanges of HTTP/1.1 make of it. */
+export class Head1 {
   readonly method: string
   readonly target: string
   readonly path: string | undefined
   readonly headers: Fields
   readonly client: ClientFacts
 
-  constructor(incoming: IncomingMessage, connection: Connection) {
+  constructor(incoming: RequestHead, connection: Connection) {
     const { method = 'GET', url = '/', rawHeaders } = incoming
     const read = readTarget(url)
     this.method = method
@@ -69,7 +67,7 @@ class Head1 {
     this.path = read?.path
     // RFC 9112, section 3.2.2.
     this.headers = read?.authority === undefined ? rawHeaders : ['Host', read.authority, ...without(rawHeaders, (name) => name === 'host')]
-    this.client = clientOf(incoming, connection, this.headers)
+    this.client = clientOn(connection, valuesOf(this.headers, 'host')[0] ?? '', this.headers)
   }
 }
 

@@ -31,13 +31,22 @@ const ofProxies: ReadonlySet<string> = new Set([
 ])
 
 /** A name in lower case as CGI, PHP and WSGI read it: `X_Real_IP` and `X.Real.IP` are the same to them as `X-Real-IP`. */
-const asBackendsRead = (lower: string): string => lower.replaceAll(/[^a-z\d-]/g, '-')
+const asBackendsRead = (lower: string): string => (/[^a-z\d-]/.test(lower) ? lower.replaceAll(/[^a-z\d-]/g, '-') : lower)
 
 /** Whether a client's header would pass for one that only the proxy may write. */
 function posesAsProxy(lower: string): boolean {
   const read = asBackendsRead(lower)
   return ofProxies.has(read) || (read !== lower && (ofOneHop.has(read) || ofFraming.has(read)))
 }
+
+const token = /^[\w!#$%&'*+.^`|~-]+$/
+const fieldValue = /^[\t -~\x80-\xff]*$/
+
+/** Whether a text can be a method or the name of a header. */
+export const isToken = (text: string): boolean => token.test(text)
+
+/** Whether HTTP/1.1 can carry a text as the value of a header. */
+export const isFieldValue = (text: string): boolean => fieldValue.test(text)
 
 /** Names and values that come in turn, two by two. */
 export function pairsOf(raw: readonly string[]): readonly [name: string, value: string][] {
@@ -84,7 +93,8 @@ function kept(raw: readonly string[], isDropped: (lower: string) => boolean): st
   const hop = declared(raw)
   const left: string[] = []
   for (let at = 0; at + 1 < raw.length; at += 2) {
-    const [name = '', value = ''] = [raw[at], raw[at + 1]]
+    const name = raw[at] ?? ''
+    const value = raw[at + 1] ?? ''
     const lower = name.toLowerCase()
     if (!hop.has(lower) && !isDropped(lower) && !name.startsWith(':')) left.push(name, value)
   }

@@ -1,11 +1,13 @@
 // Runs the Ingress proxy by the daemon's orders: starts it with the first table, and reports what people must know.
 import { messageOf } from '../../base/errors.ts'
-import type { Logger } from '../../base/logger.ts'
+import { type Logger, silentLogger } from '../../base/logger.ts'
 import { Listeners } from '../../network/listeners.ts'
 import type { IngressPorts } from './doors.ts'
 import type { EndpointNews } from './endpoints.ts'
 import type { CertificateOrigin, ServedCertificate, TableNews } from './routing.ts'
-import { IngressServer } from './server.ts'
+import { IngressServer, type ServerParts } from './server.ts'
+import { ThreadPool } from './threads/pool.ts'
+import { Scaler } from './threads/scaler.ts'
 import { ingressTimes } from './times.ts'
 import { AccessLogWriter } from './traffic/access-log.ts'
 import { TrafficRecorder } from './traffic/recorder.ts'
@@ -45,35 +47,39 @@ export class IngressHost {
   readonly #accessLog: AccessLogWriter | undefined
   readonly #report: (report: IngressReport) => void
   readonly #listeners: Listeners
-  #server: IngressServer | undefined
+  readonly #edge: EdgeDeps | undefined
+  #pool: ThreadPool | undefined
+  #scaler: Scaler | undefined
   #certificates: readonly ServedCertificate[] = []
 
   constructor(report: (report: IngressReport) => void, listeners: Listeners, edge?: EdgeDeps) {
     this.#accessLog = edge && new AccessLogWriter(edge.dataDirectory, edge.logger)
     this.#report = report
+    this.#edge = edge
     this.#listeners = listeners
   }
 
   get isServing(): boolean {
-    return this.#server !== undefined
+    return this.#pool !== undefined
   }
 
   /** Carries out one order. The next one must wait for it. */
   async apply(order: IngressOrder): Promise<void> {
-    if (order.kind === 'endpoints') return this.#server?.useEndpoints(order.news)
+    if (order.kind === 'endpoints') return this.#pool?.useEndpoints(order.news)
     if (order.kind === 'unwanted') {
       this.#certificates = []
       return this.#stop()
     }
     this.#certificates = order.table.certificates ?? this.#certificates
-    if (this.#server === undefined) await this.#start({ ...order.table, certificates: this.#certificates }, order.ports)
-    else this.#server.use(order.table)
+    if (this.#pool === undefined) await this.#start({ ...order.table, certificates: this.#certificates }, order.ports)
+    else this.#pool.use(order.table)
     await this.#listeners.settled()
   }
 
   /** Accepts no more connections, and resolves when the open ones have ended. */
   async drain(): Promise<void> {
-    await this.#server?.drain()
+    this.#scaler?.stop()
+    await this.#pool?.drain()
     await this.#accessLog?.flush()
   }
 
@@ -81,10 +87,13 @@ export class IngressHost {
     const broken = ({ hosts, ingress, secret, isGateway = false }: CertificateOrigin, reason: string): void =>
       this.#report({ kind: 'broken', certificate: { hosts, ingress, secret, isGateway }, reason })
     const closed = (port: number, reason: string): void => this.#report({ kind: 'closed', port, reason })
-    this.#server = new IngressServer(broken, ingressTimes, closed, this.#listeners, this.traffic)
-    const failure = this.#server.start(ports).then(() => undefined, messageOf)
+    const createServer = (parts: ServerParts): IngressServer =>
+      new IngressServer(broken, ingressTimes, closed, this.#listeners, parts)
+    this.#pool = new ThreadPool(createServer, this.traffic, this.#edge?.logger ?? silentLogger)
+    this.#scaler = this.#edge && new Scaler(this.#pool, this.#edge.logger)
+    const failure = this.#pool.server.start(ports).then(() => undefined, messageOf)
     // In the same turn, so that no client arrives before the table.
-    this.#server.use(table)
+    this.#pool.use(table)
     const reason = await failure
     if (reason === undefined) return this.#report({ kind: 'listening' })
     await this.#stop()
@@ -93,8 +102,9 @@ export class IngressHost {
 
   async #stop(): Promise<void> {
     await this.#listeners.settled()
-    await this.#server?.stop()
-    this.#server = undefined
+    this.#scaler?.stop()
+    await this.#pool?.stop()
+    this.#pool = undefined
   }
 }
 

@@ -7,6 +7,7 @@ import { ingressBackendConnections, ingressKeptConnections, ingressKeptForBodies
 import type { Backend } from '../../network/proxy/model.ts'
 import { backendIn, dial, type Dialing, lineKey, whenEstablished } from './dialing.ts'
 import type { Fields } from './exchange.ts'
+import { isFieldValue, isToken } from './forwarding.ts'
 import { type ResponseHead, ResponseReader, type ResponseSink } from './responses.ts'
 import type { IngressTimes } from './times.ts'
 import type { Asker, BackendAnswer, BackendFailure, Cancel } from './types.ts'
@@ -27,20 +28,18 @@ export const repeatable: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS'
 
 /** Servers want to be told that these have no body. RFC 9110, section 8.6. */
 const withContent: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH'])
-const token = /^[\w!#$%&'*+.^`|~-]+$/
 const target = /^(?:\/[!-~\x80-\xff]*|\*)$/
-const fieldValue = /^[\t -~\x80-\xff]*$/
 
 /** The request as it is sent; undefined if version 1.1 has no way to write it. */
 function written({ method, path, headers }: Question, ownHost: string): string | undefined {
-  if (!token.test(method) || !target.test(path)) return undefined
+  if (!isToken(method) || !target.test(path)) return undefined
   let host = ownHost
   let hasLength = withContent.has(method)
   let lines = ''
   for (let at = 0; at + 1 < headers.length; at += 2) {
     const name = headers[at] ?? ''
     const value = headers[at + 1] ?? ''
-    if (!token.test(name) || !fieldValue.test(value)) return undefined
+    if (!isToken(name) || !isFieldValue(value)) return undefined
     // Most names differ in length already.
     const known = name.length === 4 || name.length === 14 || name.length === 17 ? name.toLowerCase() : ''
     if (known === 'transfer-encoding') return undefined
@@ -52,7 +51,12 @@ function written({ method, path, headers }: Question, ownHost: string): string |
 }
 
 /** All connections are read into this: each is done with its bytes before the next is read. */
-const readBuffer = Buffer.allocUnsafeSlow(65_536)
+const readBuffer = Buffer.allocUnsafeSlow(131_072)
+/** Large reads are cheaper, but each slow client holds one. So they become small once many answers wait for their clients. */
+const smallReadBuffer = readBuffer.subarray(0, 32_768)
+const manyHeldAnswers = 64
+let heldAnswers = 0
+const nextReadBuffer = (): Buffer => (heldAnswers < manyHeldAnswers ? readBuffer : smallReadBuffer)
 
 /** A connection with one request at a time. */
 interface Line {
@@ -100,7 +104,7 @@ class Pool {
       else line.errand.read(readBuffer.subarray(0, length))
       return true
     }
-    const socket = dial(this.#backend, this.#dialing, this.#times, 'http/1.1', { buffer: readBuffer, callback })
+    const socket = dial(this.#backend, this.#dialing, this.#times, 'http/1.1', { buffer: nextReadBuffer, callback })
     const line: Line = { socket, errand: undefined, kept: undefined }
     this.#count++
     // What is wrong with a connection is told by its closing.
@@ -202,11 +206,14 @@ class Errand implements ResponseSink {
 
   body(part: Buffer): void {
     const socket = this.#line?.socket
-    if (socket === undefined || this.#answer?.write(Buffer.from(part)) !== false || this.#isHeld) return
-    this.#isHeld = true
+    const answer = this.#answer
+    if (socket === undefined || answer === undefined) return
+    const needsCopy = !('encryptsAtOnce' in answer && answer.encryptsAtOnce === true)
+    if (answer.write(needsCopy ? Buffer.from(part) : part) || this.#isHeld) return
+    this.#hold(true)
     socket.pause()
-    this.#answer.once('drain', () => {
-      this.#isHeld = false
+    answer.once('drain', () => {
+      this.#hold(false)
       this.#line?.socket.resume().setTimeout(this.#question.bodyTimeout)
     })
   }
@@ -232,7 +239,13 @@ class Errand implements ResponseSink {
     if (socket !== undefined && (socket.timeout ?? 0) !== ms) socket.setTimeout(ms)
   }
 
+  #hold(isHeld: boolean): void {
+    heldAnswers += Number(isHeld) - Number(this.#isHeld)
+    this.#isHeld = isHeld
+  }
+
   #leave(): Line | undefined {
+    this.#hold(false)
     const line = this.#line
     this.#line = undefined
     if (line !== undefined) line.errand = undefined
@@ -240,9 +253,9 @@ class Errand implements ResponseSink {
   }
 
   #finish(): void {
+    if (this.#isHeld) this.#line?.socket.resume()
     const line = this.#leave()
     if (line === undefined) return
-    if (this.#isHeld) line.socket.resume()
     this.#pool.release(line, this.#reader.keptMs)
     this.#whole?.(this.#reader.trailers)
   }

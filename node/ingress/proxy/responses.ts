@@ -26,7 +26,8 @@ export interface ResponseSink {
 /** `chunkEnd` is the line end behind the data of a chunk; `rest` is a body that ends with its connection. */
 type State = 'head' | 'counted' | 'chunkSize' | 'chunk' | 'chunkEnd' | 'trailers' | 'rest' | 'whole' | 'malformed'
 
-const fieldLines = String.raw`(?:[\w!#$%&'*+.^|~\x60-]+:[\t -~\x80-\xff]*\r\n)*`
+/** The pattern of well-formed header lines. */
+export const fieldLines = String.raw`(?:[\w!#$%&'*+.^|~\x60-]+:[\t -~\x80-\xff]*\r\n)*`
 const wellFormedHead = new RegExp(String.raw`^HTTP/1\.[01] [1-9]\d\d(?: [\t -~\x80-\xff]*)?\r\n${fieldLines}$`)
 const wellFormedTrailers = new RegExp(String.raw`^\r\n${fieldLines}$`)
 const chunkSizeLine = /^([\da-f]{1,12})[\t ]*(?:;[\t -~\x80-\xff]*)?$/i
@@ -36,7 +37,7 @@ const blankLine = Buffer.from('\r\n\r\n')
 const [minorAt, statusAt, messageAt] = [7, 9, 13]
 
 /** The fields behind the first line of a text that is well formed. */
-function fieldsIn(text: string): string[] {
+export function fieldsIn(text: string): string[] {
   const fields: string[] = []
   for (let at = text.indexOf('\n') + 1; at < text.length;) {
     const colon = text.indexOf(':', at)

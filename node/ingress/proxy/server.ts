@@ -7,10 +7,10 @@ import { systemClock } from '../../platform/clock.ts'
 import { ingressPromptBackends } from '../../network/limits.ts'
 import { Listeners } from '../../network/listeners.ts'
 import { isAddressAllowed } from './annotated/access.ts'
-import { Gate } from './annotated/gate.ts'
+import { Gate, type GateDeps } from './annotated/gate.ts'
 import { httpsRedirect } from './annotated/rewriting.ts'
 import type { Ask } from './copying.ts'
-import { Doors, type IngressPorts } from './doors.ts'
+import { type DoorKeeper, Doors, type IngressPorts } from './doors.ts'
 import { backendKey, type EndpointNews, Endpoints } from './endpoints.ts'
 import type { Exchange, Fields } from './exchange.ts'
 import { namesTwoHosts, schemeOf } from './forwarding.ts'
@@ -37,13 +37,18 @@ function refusalOf({ method, path, client }: Exchange, raw: Fields): OwnAnswer |
   return undefined
 }
 
+/** What a server shares with those of other threads. It makes its own of what is missing. */
+export interface ServerParts extends Pick<GateDeps, 'limiter' | 'passwords'>, Pick<DoorKeeper, 'divert' | 'ticketSecret'> {
+  readonly traffic?: TrafficRecorder
+}
+
 export class IngressServer {
   readonly #traffic: TrafficRecorder
   readonly #times: IngressTimes
   readonly #upstreams: Upstreams
   readonly #relay: Relay
   readonly #gate: Gate
-  readonly #doors: Doors
+  readonly doors: Doors
   readonly #datagrams: Datagrams
   /** Closes what is open to backends that have gone. No request goes there meanwhile. */
   readonly #closing: Gathering
@@ -58,7 +63,7 @@ export class IngressServer {
     times = ingressTimes,
     closed: (port: number, reason: string) => void = () => undefined,
     listeners = new Listeners(),
-    traffic = new TrafficRecorder(),
+    { traffic = new TrafficRecorder(), limiter, passwords, divert, ticketSecret }: ServerParts = {},
   ) {
     this.#traffic = traffic
     this.#times = times
@@ -73,16 +78,16 @@ export class IngressServer {
       successorOf: (exchange, target) => this.#successorOf(exchange, target),
     })
     this.#gate = new Gate({
-      ask,
+      ask, limiter, passwords,
       current: (target) => this.#endpoints.current(target),
       ownPorts: () => this.#usualPorts,
       deliver: (exchange, delivery) => this.#relay.deliver(exchange, delivery),
     })
     this.#datagrams = new Datagrams({ current: (target) => this.#endpoints.current(target), closed, listeners })
-    this.#doors = new Doors({
+    this.doors = new Doors({
       asked: (exchange, raw) => this.#answer(exchange, raw),
       streamed: (socket, route, address) => this.#stream(socket, route, address),
-      broken, closed,
+      broken, closed, divert, ticketSecret,
     }, times, listeners)
   }
 
@@ -90,27 +95,33 @@ export class IngressServer {
   async start(ports: IngressPorts): Promise<void> {
     // Clients arrive at the first port while the second is opened.
     this.#usualPorts = new Set([ports.http, ports.https])
-    await this.#doors.start(ports)
-    const { http, https } = this.#doors.ports()
+    await this.doors.start(ports)
+    const { http, https } = this.doors.ports()
     this.#usualPorts = new Set([http, https])
+  }
+
+  /** In place of `start`, for a thread that is handed its connections. */
+  startWithoutListening(ports: IngressPorts): void {
+    this.#usualPorts = new Set([ports.http, ports.https])
+    this.doors.startWithoutListening(ports)
   }
 
   /** The ports that it listens on. */
   ports(): IngressPorts {
-    return this.#doors.ports()
+    return this.doors.ports()
   }
 
   /** Gives up its ports, and resolves when the open connections have ended. */
   async drain(): Promise<void> {
     this.#datagrams.use([])
-    await this.#doors.drain()
+    await this.doors.drain()
   }
 
   async stop(): Promise<void> {
     this.#closing.cancel()
     this.#upstreams.stop()
     this.#datagrams.use([])
-    await Promise.all([this.#doors.stop(), this.#gate.stop()])
+    await Promise.all([this.doors.stop(), this.#gate.stop()])
   }
 
   /** Puts a table into force for what is asked from now on. */
@@ -118,8 +129,8 @@ export class IngressServer {
     this.#acme = { challenges: table.challenges, secured: table.secured }
     this.#index = indexWays(table)
     if (table.routes.some(({ policy }) => policy?.realm !== undefined)) this.#gate.preparePasswords()
-    this.#doors.use(table)
-    this.#datagrams.use(table.gateways?.datagrams ?? [])
+    this.doors.use(table)
+    if (this.doors.opensPorts) this.#datagrams.use(table.gateways?.datagrams ?? [])
     this.#endpoints = new Endpoints(table)
     this.#letOthersGo()
   }

@@ -11,6 +11,8 @@ import type { Secret } from '../../../node/objects/generated/core-v1.ts'
 import type { Ingress, IngressClass } from '../../../node/objects/generated/networking-v1.ts'
 import type { AccessEntry } from '../../../node/ingress/model/traffic/types.ts'
 import { TrafficRecorder } from '../../../node/ingress/proxy/traffic/recorder.ts'
+import { ThreadPool } from '../../../node/ingress/proxy/threads/pool.ts'
+import { silentLogger } from '../../../node/base/logger.ts'
 
 type Texts = { readonly [name: string]: string }
 
@@ -121,7 +123,12 @@ export interface Answer {
 export class IngressSite {
   readonly accessLog: AccessEntry[] = []
   readonly traffic = new TrafficRecorder((entry) => this.accessLog.push(entry))
-  readonly proxy = new IngressServer(() => undefined, undefined, undefined, undefined, this.traffic)
+  readonly threads = new ThreadPool(
+    (parts) => new IngressServer(() => undefined, undefined, undefined, undefined, parts),
+    this.traffic,
+    silentLogger,
+  )
+  readonly proxy = this.threads.server
   /** By `namespace/name`: the ports of each Service's endpoints, and Secrets. */
   readonly services = new Map<string, readonly number[]>()
   readonly secrets = new Map<string, Secret>()
@@ -136,7 +143,7 @@ export class IngressSite {
   }
 
   async stop(): Promise<void> {
-    await this.proxy.stop()
+    await this.threads.stop()
     for (const server of this.#servers) server.close()
   }
 
@@ -166,7 +173,7 @@ export class IngressSite {
       metadata: { namespace: key.split('/')[0] ?? '', name: key.split('/')[1] ?? '' },
       spec: { ports: [{ port: 80 }] },
     })
-    this.proxy.use(
+    this.threads.use(
       routeTable({
         ingresses,
         classes: [classOf()],

@@ -7,7 +7,7 @@ import type { Exchange } from '../exchange.ts'
 import { type HeaderEdits, pairsOf, valuesOf } from '../forwarding.ts'
 import type { OwnAnswer, Target } from '../types.ts'
 import type { AuthAnswer, AuthServers } from './external-auth.ts'
-import { challengeOf, type Passwords } from './passwords.ts'
+import { challengeOf, type PasswordChecker } from './passwords.ts'
 import type { AddressLists, AuthServer, Policy, Realm } from './policy.ts'
 import { redirectTo } from './rewriting.ts'
 
@@ -21,7 +21,7 @@ export interface Admission {
 
 /** Who is asked. */
 export interface AccessDeps {
-  readonly passwords: Passwords
+  readonly passwords: PasswordChecker
   readonly servers: AuthServers
   /** A target with its endpoints of now. */
   current(target: Target): Target
@@ -39,7 +39,7 @@ export function isAddressAllowed({ allowed, denied }: AddressLists, address: str
   return allowed === undefined || isAmong(allowed, address)
 }
 
-async function byPassword(passwords: Passwords, realm: Realm, { headers, client }: Exchange): Promise<Verdict> {
+async function byPassword(passwords: PasswordChecker, realm: Realm, { headers, client }: Exchange): Promise<Verdict> {
   const verdict = await passwords.check(realm, valuesOf(headers, 'authorization')[0] ?? '', client.address)
   if (verdict === 'unchecked')
     return { status: 503, why: 'The password cannot be checked now.', headers: ['Retry-After', '1'] }

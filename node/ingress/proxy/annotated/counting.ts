@@ -1,6 +1,6 @@
-// Counts what each address asks of each Ingress at this peer, and says when it is too much. The time is passed in.
+// Counts what each address asks of each Ingress at this peer, and says when it is too much.
 // Sources: nginx documentation, `limit_req` (with `burst` and `nodelay`) and `limit_conn`.
-import type { Rate } from '../../model/ingress/settings.ts'
+import type { Rate, RateLimits } from '../../model/ingress/settings.ts'
 import { ingressCountedClients } from '../../../network/limits.ts'
 import { Recent } from './recent.ts'
 
@@ -40,5 +40,33 @@ export class UnderWay {
       if (left === 0) this.#counts.delete(client)
       else this.#counts.set(client, left)
     }
+  }
+}
+
+/** What one client may ask. */
+export type ClientLimits = Pick<RateLimits, 'rates' | 'concurrent'>
+
+/** A request holds its place until it is over. */
+interface Admitted {
+  onOver(listener: () => void): void
+}
+
+/** Decides whether a request is within its client's limits, now or later. */
+export interface Limiter {
+  admit(client: string, limits: ClientLimits, request: Admitted, decided: (isAdmitted: boolean) => void): void
+}
+
+/** The limiter that has the counts. Other threads ask it. */
+export class ClientCounts implements Limiter {
+  readonly #rates = new Rates()
+  readonly #underWay = new UnderWay()
+
+  admit(client: string, limits: ClientLimits, request: Admitted, decided: (isAdmitted: boolean) => void): void {
+    if (limits.concurrent !== undefined) {
+      const end = this.#underWay.begin(client, limits.concurrent)
+      if (end === undefined) return decided(false)
+      request.onOver(end)
+    }
+    decided(this.#rates.admit(client, limits.rates, performance.now()))
   }
 }

@@ -12,9 +12,9 @@ import { hostName, type Route } from '../routing.ts'
 import type { OwnAnswer, Target } from '../types.ts'
 import { type AccessDeps, type Admission, admissionEdits, judge } from './access.ts'
 import { chooseService, cookieHeader, stayOf } from './choosing.ts'
-import { Rates, UnderWay } from './counting.ts'
+import { ClientCounts, type Limiter } from './counting.ts'
 import { AuthServers } from './external-auth.ts'
-import { Passwords } from './passwords.ts'
+import { type PasswordChecker, Passwords } from './passwords.ts'
 import { groupsOf, pathPattern } from './patterns.ts'
 import type { Policy } from './policy.ts'
 import { corsOf, httpsRedirect, redirectOf, requestEdits, rewrittenTarget } from './rewriting.ts'
@@ -22,6 +22,9 @@ import { corsOf, httpsRedirect, redirectOf, requestEdits, rewrittenTarget } from
 /** What the gate needs of the proxy. */
 export interface GateDeps extends Pick<AccessDeps, 'current'> {
   readonly ask: Ask
+  /** Those of all threads. Without them, the gate has its own. */
+  readonly limiter?: Limiter | undefined
+  readonly passwords?: PasswordChecker | undefined
   /** Those of Ingress. */
   ownPorts(): ReadonlySet<number>
   /** Has a Service answer. */
@@ -59,16 +62,23 @@ function factsOf({ method, target, client }: Exchange, path: string, groups: rea
   }
 }
 
+function oversized({ exchange, policy: { bodyBytes } }: Visit): OwnAnswer | undefined {
+  if (bodyBytes !== undefined && Number(valuesOf(exchange.headers, 'content-length')[0]) > bodyBytes)
+    return tooLarge(bodyBytes)
+  return undefined
+}
+
 export class Gate {
   readonly #deps: GateDeps
   readonly #access: AccessDeps
-  readonly #rates = new Rates()
-  readonly #underWay = new UnderWay()
+  readonly #limiter: Limiter
 
   constructor(deps: GateDeps) {
+    const { limiter = new ClientCounts(), passwords = new Passwords() } = deps
     this.#deps = deps
+    this.#limiter = limiter
     this.#access = {
-      passwords: new Passwords(),
+      passwords,
       servers: new AuthServers(deps.ask, () => deps.ownPorts()),
       current: (target) => deps.current(target),
     }
@@ -95,28 +105,21 @@ export class Gate {
       (policy.toHttps === true ? httpsRedirect(facts) : undefined) ??
       (isPreflight ? preflight : undefined) ??
       redirectOf(policy, facts) ??
-      this.#beyondLimits(visit)
+      oversized(visit)
     if (own !== undefined) return refuse(exchange, own, visit.answerEdits)
+    const { limits, ingress } = policy
+    if (limits === undefined || isAmong(limits.exempt, facts.address)) return this.#admit(visit)
+    this.#limiter.admit(`${ingress} ${facts.address}`, limits, exchange, (isAdmitted) => {
+      if (isAdmitted) this.#admit(visit)
+      else refuse(exchange, tooMany, visit.answerEdits)
+    })
+  }
+
+  #admit(visit: Visit): void {
+    const { policy } = visit
     const isGuarded = (policy.allowed ?? policy.denied ?? policy.realm ?? policy.external) !== undefined
     if (isGuarded) void this.#guard(visit)
     else this.#deliver(visit, { headers: [], cookies: [] })
-  }
-
-  #beyondLimits({
-    exchange,
-    policy: { bodyBytes, limits, ingress },
-    facts: { address },
-  }: Visit): OwnAnswer | undefined {
-    if (bodyBytes !== undefined && Number(valuesOf(exchange.headers, 'content-length')[0]) > bodyBytes)
-      return tooLarge(bodyBytes)
-    if (limits === undefined || isAmong(limits.exempt, address)) return undefined
-    const client = `${ingress} ${address}`
-    if (limits.concurrent !== undefined) {
-      const end = this.#underWay.begin(client, limits.concurrent)
-      if (end === undefined) return tooMany
-      exchange.onOver(end)
-    }
-    return this.#rates.admit(client, limits.rates, performance.now()) ? undefined : tooMany
   }
 
   async #guard(visit: Visit): Promise<void> {

@@ -18,7 +18,7 @@ import { Recent } from './recent.ts'
 export type PasswordVerdict = 'right' | 'unchecked' | 'wrong'
 
 /** The password in a header and the hash that it must have; undefined if there is nothing to check. */
-function questionOf({ users }: Realm, authorization: string): PasswordQuestion | undefined {
+export function questionOf({ users }: Realm, authorization: string): PasswordQuestion | undefined {
   const credentials = Buffer.from(/^basic +(\S+)$/i.exec(authorization)?.[1] ?? '', 'base64')
   const colon = credentials.indexOf(':')
   const hash = colon < 0 ? undefined : users.get(credentials.toString('utf8', 0, colon))
@@ -32,6 +32,9 @@ export function challengeOf({ name }: Realm): string {
   const quoted = name.replace(/["\\]/g, '\\$&')
   return `Basic realm="${Buffer.from(quoted).toString('latin1')}"`
 }
+
+/** What the gate needs to check passwords. */
+export type PasswordChecker = Pick<Passwords, 'check' | 'prepare' | 'stop'>
 
 export class Passwords {
   /** What is remembered tells nothing of a password without this. */
@@ -48,6 +51,11 @@ export class Passwords {
   async check(realm: Realm, authorization: string, address: string): Promise<PasswordVerdict> {
     const question = questionOf(realm, authorization)
     if (question === undefined) return 'wrong'
+    return this.verify(question, address)
+  }
+
+  /** Judges a password against its hash. */
+  async verify(question: PasswordQuestion, address: string): Promise<PasswordVerdict> {
     const key = createHmac('sha256', this.#secret)
       .update(`${question.hash}\n`)
       .update(question.password)

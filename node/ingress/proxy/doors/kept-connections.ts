@@ -1,5 +1,5 @@
-// Moves clients that keep their connections over to the next proxy. To close an idle connection would race with the
-// client's next request, so the answer to that request says that it is the last one.
+// Moves clients that keep their connections over to the next proxy or to another thread. To close an idle connection
+// would race with the client's next request, so the answer to that request says that it is the last one.
 import type { Server } from 'node:http'
 import type { Http2Server, ServerHttp2Session } from 'node:http2'
 import type { IngressTimes } from '../times.ts'
@@ -14,21 +14,35 @@ export class KeptConnections {
   readonly #plain: Server
   readonly #multiplexed: Http2Server
   readonly #sessions = new Set<ServerHttp2Session>()
+  #toClose = 0
 
   constructor(plain: Server, multiplexed: Http2Server) {
     this.#plain = plain
     this.#multiplexed = multiplexed
+    plain.prependListener('request', (_, answer) => {
+      if (this.shouldClose()) answer.shouldKeepAlive = false
+    })
     multiplexed.on('session', (session) => {
       this.#sessions.add(session)
       session.once('close', () => this.#sessions.delete(session))
     })
   }
 
-  /** Begins. The timer closes connections that stay idle for longer than their clients were promised. */
+  /** Closes so many HTTP/1.1 connections, each after its next response. */
+  shed(count: number): void {
+    this.#toClose = count
+  }
+
+  /** Whether the response to a request that has just come is to close its connection. Ask once for each. */
+  shouldClose(): boolean {
+    if (this.#toClose === 0) return false
+    this.#toClose--
+    return true
+  }
+
+  /** Moves all clients. The timer closes connections that stay idle for longer than their clients were promised. */
   phaseOut({ idleMs, checkEveryMs }: IngressTimes): NodeJS.Timeout {
-    this.#plain.prependListener('request', (_, answer) => {
-      answer.shouldKeepAlive = false
-    })
+    this.shed(Number.POSITIVE_INFINITY)
     this.#multiplexed.on('session', closeAfterNextRequest)
     for (const session of this.#sessions) closeAfterNextRequest(session)
     return setInterval(() => {

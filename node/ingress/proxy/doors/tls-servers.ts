@@ -1,6 +1,6 @@
 // The servers that end TLS for the connections that the doors hand them, each with the certificate of the name that its
 // client asks for.
-import { X509Certificate } from 'node:crypto'
+import { createHmac, randomBytes, X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import {
   createSecureContext,
@@ -44,13 +44,15 @@ interface Prepared {
 export class TlsServers {
   readonly #keeper: TlsKeeper
   readonly #handshakeMs: number
+  readonly #ticketSecret: Uint8Array
   /** The server of each port, and what it shows to clients that name no host. */
   readonly #shared = new Map<number | undefined, { readonly server: Server; readonly unnamed: string | undefined }>()
   #certificates: readonly ServedCertificate[] = []
   #prepared = new Map<string, Prepared>()
   #checkingPorts: ReadonlySet<number | undefined> = new Set()
 
-  constructor(keeper: TlsKeeper, handshakeMs: number) {
+  constructor(keeper: TlsKeeper, handshakeMs: number, ticketSecret: Uint8Array = randomBytes(32)) {
+    this.#ticketSecret = ticketSecret
     this.#keeper = keeper
     this.#handshakeMs = handshakeMs
   }
@@ -76,7 +78,6 @@ export class TlsServers {
     this.#checkingPorts = new Set(
       this.#certificates.filter(({ clients }) => clients !== undefined).map(({ port }) => port),
     )
-    // Sessions that clients resume live as long as their server does.
     for (const [port, { unnamed }] of this.#shared)
       if (this.find('', port)?.certificate !== unnamed) this.#shared.delete(port)
   }
@@ -104,7 +105,11 @@ export class TlsServers {
         done(null, this.#preparedOf(this.find(hostName(name), port))?.context)
       shared = {
         unnamed: unnamed?.certificate,
-        server: this.#create({ ...pairOf(unnamed), ALPNProtocols: httpProtocols, SNICallback }, undefined),
+        server: this.#create(
+          { ...pairOf(unnamed), ALPNProtocols: httpProtocols, SNICallback },
+          undefined,
+          `port ${port} ${unnamed?.certificate}`,
+        ),
       }
       this.#shared.set(port, shared)
     }
@@ -129,6 +134,7 @@ export class TlsServers {
             : { ca: authorities ?? [], requestCert: true, rejectUnauthorized: !clients.isOptional }),
         },
         authorities,
+        `certificate ${isHttp} ${idOf(served)}`,
       )
     servers?.set(isHttp, server)
     server.emit('connection', socket)
@@ -138,12 +144,20 @@ export class TlsServers {
     return served === undefined ? undefined : this.#prepared.get(idOf(served))
   }
 
-  #create(options: TlsOptions, authorities: string | undefined): Server {
-    const server = createServer({ ...common, ...options, handshakeTimeout: this.#handshakeMs }, (socket) => {
-      // A resumed session counts as authorized even if it began without a certificate.
-      const isVerified = authorities !== undefined && socket.getPeerX509Certificate() !== undefined && socket.authorized
-      this.#keeper.secured(socket, isVerified ? authorities : undefined)
-    })
+  /** A client can resume its session at the server of the same `identity` in any thread, and at no other. */
+  #create(options: TlsOptions, authorities: string | undefined, identity: string): Server {
+    const ticketKeys = createHmac('sha384', this.#ticketSecret).update(identity).digest()
+    // By default the context is derived from the arguments, which differ between threads.
+    const sessions = { ticketKeys, sessionIdContext: 'shoal-ingress' }
+    const server = createServer(
+      { ...common, ...options, ...sessions, handshakeTimeout: this.#handshakeMs },
+      (socket) => {
+        // A resumed session counts as authorized even if it began without a certificate.
+        const isVerified =
+          authorities !== undefined && socket.getPeerX509Certificate() !== undefined && socket.authorized
+        this.#keeper.secured(socket, isVerified ? authorities : undefined)
+      },
+    )
     // Not even the end of the time for it ends a handshake, unless it is ended here.
     server.on('tlsClientError', (_, socket) => void socket.destroy())
     return server

@@ -1,6 +1,6 @@
 // Records the proxy's requests under the host that their route names. Nothing that a client sends becomes a key, so
 // its memory is bounded by the route table.
-import { countResponse, noCounts, siteKey } from '../../model/traffic/counts.ts'
+import { addCounts, countResponse, noCounts, siteKey } from '../../model/traffic/counts.ts'
 import type { AccessEntry, Counts, SiteCounts, SiteName } from '../../model/traffic/types.ts'
 import type { Exchange } from '../exchange.ts'
 import type { Candidate } from '../gateway-rules.ts'
@@ -35,6 +35,11 @@ export class TrafficRecorder {
     if (match === undefined) return new CountedExchange(exchange, this.#countUnmatched)
     const wrap = this.#wrappers.get(match) ?? this.#addWrapper(match)
     return wrap(exchange)
+  }
+
+  /** Adds what another thread has counted. */
+  add(sites: readonly SiteCounts[]): void {
+    for (const site of sites) addCounts(this.#countsOf(siteKey(site), site), site.counts)
   }
 
   /** Takes out what was counted since the last call. */

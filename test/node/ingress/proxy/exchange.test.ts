@@ -180,7 +180,7 @@ describe('ingress / proxy / exchange', function () {
       ),
     )
     site.use([ingressOf({}, { service: 'odd' })])
-    const { status, body } = await site.ask('/', { headers: { connection: 'keep-alive' } })
+    const { status, body } = await site.ask('/', { method: 'DELETE', headers: { connection: 'keep-alive' } })
     deepEqual([status, body], [502, 'The Service default/odd answered with headers that cannot be passed on.\n'])
   })
 

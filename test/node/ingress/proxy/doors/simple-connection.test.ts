@@ -1,0 +1,178 @@
+// The fast path for simple requests: it reads only what node:http reads alike, hands everything else over without losing
+// a byte, and frames its responses.
+import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer, type ServerResponse } from 'node:http'
+import { get } from 'node:https'
+import { connect, Socket } from 'node:net'
+import { PassThrough } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { finished } from 'node:stream/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { connect as connectTls } from 'node:tls'
+import fc from 'fast-check'
+import { createAuthority } from '../../../../../node/identity/ca.ts'
+import { BodyWriter } from '../../../../../node/ingress/proxy/doors/body-writer.ts'
+import { SimpleExchange } from '../../../../../node/ingress/proxy/doors/simple-exchange.ts'
+import { readSimpleRequest } from '../../../../../node/ingress/proxy/doors/simple-request.ts'
+import { eventually } from '../../../../support/eventually.ts'
+import { ingressOf, IngressSite, secretOf } from '../../../../support/ingress/ingress-site.ts'
+
+const requestText = (line: string, headers = ''): string => `${line} HTTP/1.1\r\nHost: web.test\r\n${headers}\r\n`
+const closing = 'Connection: close\r\n'
+
+/** The complete requests that node:http finds in the bytes. */
+function readByNode(bytes: Buffer): readonly object[] {
+  const responses: ServerResponse[] = []
+  const socket = new PassThrough().on('error', () => responses.splice(0))
+  createServer((_, response) => void responses.push(response)).emit('connection', socket)
+  socket.emit('data', bytes)
+  socket.destroy()
+  return responses
+    .filter(({ req }) => req.complete)
+    .map(({ req: { method, url, rawHeaders }, shouldKeepAlive }) => ({
+      method,
+      url,
+      rawHeaders,
+      isLast: !shouldKeepAlive,
+    }))
+}
+
+describe('ingress / proxy / doors / simple-connection', () => {
+  const download = randomBytes(12_000_000)
+  const held: ServerResponse[] = []
+  let site: IngressSite
+  const tlsAddress = () => ({
+    host: '127.0.0.1',
+    port: site.proxy.ports().https,
+    servername: 'web.test',
+    rejectUnauthorized: false,
+  })
+  const transports = {
+    HTTP: () => connect(site.proxy.ports().http, '127.0.0.1'),
+    HTTPS: () => connectTls(tlsAddress()),
+  }
+
+  before(async () => {
+    site = await IngressSite.start()
+    const { certificate, privateKey } = await createAuthority('web.test', Date.now())
+    site.secrets.set('default/pair', secretOf({ 'tls.crt': certificate, 'tls.key': privateKey }))
+    await site.add(
+      'held',
+      createServer((_, response) => void held.push(response)),
+    )
+    site.use([ingressOf({}, { tls: 'pair' }), ingressOf({}, { path: '/held', service: 'held' })])
+  })
+  after(() => site.stop())
+  const nextHeld = (): Promise<ServerResponse> => eventually('a request', () => held.shift(), 60_000)
+
+  it('reads only what node:http reads as the same single request', () => {
+    const lines = [
+      'Content-Length: 1',
+      'transfer-encoding: chunked',
+      'Connection: Close',
+      'Connection: a, close',
+      'Proxy-Connection: close',
+      'Expect: a',
+      'A:',
+      ' b',
+      '',
+    ]
+    const inserted = fc.oneof(
+      fc.nat(255).map((code) => String.fromCharCode(code)),
+      fc.constantFrom(' ', '\t', '\r', '\n', ':', ''),
+    )
+    let accepted = 0
+    const property = fc.property(
+      fc.subarray(lines, { maxLength: 1 }),
+      fc.nat(80),
+      fc.nat(1),
+      inserted,
+      (more, at, removed, added) => {
+        const valid = requestText('GET /a?b', ['Connection: keep-alive', 'X-A: b c', ...more, ''].join('\r\n'))
+        const bytes = Buffer.from(valid.slice(0, at) + added + valid.slice(at + removed), 'latin1')
+        const simple = readSimpleRequest(bytes)
+        if (simple === undefined) return
+        accepted++
+        deepEqual([simple], readByNode(bytes))
+      },
+    )
+    fc.assert(property, { seed: 1, numRuns: 5_000 })
+    ok(accepted > 300, String(accepted))
+  })
+
+  for (const [name, open] of Object.entries(transports)) {
+    it(`${name}: answers in order when an upload follows before the response`, async () => {
+      const socket = open()
+      const body = randomBytes(200_000).toString('hex')
+      socket.write(requestText('GET /held'))
+      const first = await nextHeld()
+      socket.write(
+        requestText('POST /second', `Content-Length: ${body.length}\r\n`) + body + requestText('GET /third', closing),
+      )
+      // Gives the proxy the turns to read ahead.
+      await site.ask()
+      first.end('first')
+      match((await text(socket)).replace(body, 'BODY'), /first[^]*second[^]*"BODY"[^]*third/)
+    })
+
+    it(`${name}: frames responses without a body, and with chunks and trailers`, async () => {
+      const socket = open()
+      socket.write(requestText('HEAD /held'))
+      const head = await nextHeld()
+      socket.write(requestText('GET /held', closing))
+      head.writeHead(200, { 'content-length': 5 }).end()
+      const chunked = await nextHeld()
+      chunked.sendDate = false
+      chunked.writeHead(200).addTrailers({ sum: '1' })
+      chunked.end('hello')
+      match(
+        await text(socket),
+        /length: 5\r\n[^]*timeout=60\r\n\r\nHTTP[^]*Date: [^]*chunked\r\n\r\n5\r\nhello\r\n0\r\nsum: 1\r\n\r\n$/,
+      )
+    })
+
+    it(`${name}: ends the backend's request when the client leaves`, async () => {
+      const socket = open().resume()
+      socket.write(requestText('GET /held'))
+      const response = await nextHeld()
+      socket.end()
+      await once(response, 'close')
+      equal(response.writableEnded, false)
+    })
+  }
+
+  it('mixes no bytes of concurrent downloads by slow clients, though they share a read buffer', async () => {
+    const answers: AsyncIterable<Buffer>[] = []
+    for (const headers of [{}, { 'content-length': download.length }, {}]) {
+      const request = get({ ...tlsAddress(), path: '/held', headers: { host: 'web.test' }, agent: false })
+      const response = await nextHeld()
+      response.writeHead(200, headers).end(download)
+      answers.push((await once(request, 'response'))[0])
+    }
+    async function readSlowly(answer: AsyncIterable<Buffer>): Promise<void> {
+      const chunks: Buffer[] = []
+      for await (const chunk of answer) if (chunks.push(chunk) % 20 === 0) await sleep(20)
+      ok(Buffer.concat(chunks).equals(download))
+    }
+    await Promise.all(answers.map(readSlowly))
+  })
+
+  it('writes nothing that would split or misframe a response', async () => {
+    const client = { address: '', isEncrypted: false, port: 80 }
+    const channel = { socket: new Socket(), client, connectionLines: () => '', streaming: () => {}, sent: () => {} }
+    const exchange = new SimpleExchange({ rawHeaders: [], isLast: false }, channel)
+    for (const headers of [
+      ['a', 'b\r\nc: d'],
+      ['a', '\u010a'],
+      ['a b', 'c'],
+      ['content-length', '3'],
+    ]) {
+      equal(exchange.answerWhole(200, 'OK', headers, 'body'), false)
+    }
+    equal(exchange.begin(200, 'OK\r\na: b', []), false)
+    await rejects(finished(new BodyWriter(channel.socket, 3).end('body')), /exceeds/)
+    await rejects(finished(new BodyWriter(channel.socket, 3).end()), /ends before/)
+  })
+})
