@@ -11,7 +11,8 @@ import { Kubectl } from '../support/kubectl.ts'
 import { BenchCluster, describeLoad } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, shown } from './figures.ts'
 import { writeCertificate } from './parts/https-rounds.ts'
-import { type Load, type MeasuredProxy, memoryMiB, Programs } from './parts/ingress/loads.ts'
+import { type Load, type MeasuredProxy, Programs } from './parts/ingress/loads.ts'
+import { machineMemory, memoryMiB } from './parts/ingress/memory.ts'
 import { siteObjects, socketPort, startNginx, whenServed } from './parts/ingress/site.ts'
 import { compared, inTurns, medians, pick } from './turns.ts'
 
@@ -34,6 +35,7 @@ interface Bench {
   readonly size: (typeof sizes)[keyof typeof sizes]
   readonly programs: Programs
   readonly shoal: MeasuredProxy
+  readonly memory: () => ReturnType<typeof machineMemory>
   readonly newNginx: () => Promise<MeasuredProxy>
 }
 
@@ -41,6 +43,7 @@ async function rateFigures({ size, programs, shoal, newNginx }: Bench): Promise<
   const nginx = await newNginx()
   const figures: Figure[] = []
   for (const { name, load, atLeast } of rates) {
+    process.stderr.write(`measuring ${name}\n`)
     const run = (proxy: MeasuredProxy) => () => programs.wrk(proxy, load, size.seconds)
     const all = await inTurns(1 + size.rounds, { ours: run(shoal), baseline: run(nginx) })
     // The first round warms up. Its failures count, since threads start in it.
@@ -60,25 +63,29 @@ async function rateFigures({ size, programs, shoal, newNginx }: Bench): Promise<
   return figures
 }
 
-async function ratesWithMemory(bench: Bench, daemonPid: number): Promise<readonly Figure[]> {
-  const name = 'memory of daemon and edge process (PSS)'
-  const memory = (): number => memoryMiB([daemonPid, ...bench.shoal.pids()])
-  const resting = (when: string): readonly Figure[] => [
-    count(`${name}: ${when}`, memory(), 'MiB', { atMost: idleMiB }),
-    shown(`${name}: ${when}: the edge process`, memoryMiB(bench.shoal.pids()), 'MiB'),
+function restingMemory({ memory }: Bench, when: string): readonly Figure[] {
+  const { total, ...parts } = memory()
+  return [
+    count(`memory (PSS) ${when}`, total, 'MiB', { atMost: idleMiB }),
+    ...Object.entries(parts).map(([part, mebibytes]) => shown(`memory (PSS) ${when}: ${part}`, mebibytes, 'MiB')),
   ]
-  await sleep(bench.size.settleMs)
-  const idle = resting('idle')
+}
+
+async function ratesWithMemory(bench: Bench): Promise<readonly Figure[]> {
+  const { settleMs, restMs } = bench.size
+  await sleep(settleMs)
+  const idle = restingMemory(bench, 'when idle')
   const figures = await rateFigures(bench)
-  const loaded = shown(`${name}: right after the load`, memory(), 'MiB')
-  await sleep(bench.size.restMs)
-  return [...figures, ...idle, loaded, ...resting(`${bench.size.restMs / 1_000} s later`)]
+  const loaded = shown('memory (PSS) right after the load', bench.memory().total, 'MiB')
+  await sleep(restMs)
+  return [...figures, ...idle, loaded, ...restingMemory(bench, `${restMs / 1_000} s after the load`)]
 }
 
 /** Both proxies begin as new processes, so that neither can reuse memory from an earlier load. */
 async function crowdFigures(bench: Bench, role: 'idle' | 'slow', clients: number): Promise<readonly Figure[]> {
   const { size, programs, shoal } = bench
   const name = `${clients} ${role === 'idle' ? 'idle WebSockets' : 'slow downloads'}`
+  process.stderr.write(`measuring ${name}\n`)
   const earlier = shoal.pids()
   for (const pid of earlier) process.kill(pid, 'SIGHUP')
   await eventually('a new edge process', () => earlier.every((pid) => hasEnded(pid)), 120_000)
@@ -134,9 +141,10 @@ async function measure(
     const shoal = { port: 443, pids: () => edgePids(machinePid) }
     await whenServed(programs, shoal.port)
     const pod = await kubectl.ok(['get', 'pod', 'web', '-o', 'jsonpath={.status.podIP}'])
-    const bench = { size, programs, shoal, newNginx: () => startNginx(programs, cluster.home, `${pod}:80`) }
+    const memory = () => machineMemory(machinePid, required(pids?.pid, 'the daemon'))
+    const bench = { size, programs, shoal, memory, newNginx: () => startNginx(programs, cluster.home, `${pod}:80`) }
     const figures: Figure[] = []
-    if (stages.includes('memory')) figures.push(...(await ratesWithMemory(bench, required(pids?.pid, 'the daemon'))))
+    if (stages.includes('memory')) figures.push(...(await ratesWithMemory(bench)))
     else if (stages.includes('rates')) figures.push(...(await rateFigures(bench)))
     if (stages.includes('crowds')) figures.push(...(await crowds(bench)))
     return figures

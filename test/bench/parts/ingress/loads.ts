@@ -36,12 +36,6 @@ const readEach = (pids: readonly number[], file: string): readonly string[] =>
 const ticksOf = (pids: readonly number[]): number =>
   sumOf(readEach(pids, 'stat').map((stat) => timeUsed(stat).ownTicks))
 
-/** The proportional set size of processes. `Pss_Anon` leaves out code, whose share depends on what else runs. */
-export function memoryMiB(pids: readonly number[], field: 'Pss' | 'Pss_Anon' = 'Pss'): number {
-  const line = new RegExp(`^${field}:\\s+(\\d+) kB`, 'm')
-  return sumOf(readEach(pids, 'smaps_rollup').map((rollup) => Number(line.exec(rollup)?.[1]))) / 1_024
-}
-
 /** Runs programs in the network of the proxies. */
 export class Programs {
   readonly #prefix: readonly string[]
