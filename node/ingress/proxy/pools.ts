@@ -11,6 +11,7 @@ import { isFieldValue, isToken } from './forwarding.ts'
 import { type ResponseHead, ResponseReader, type ResponseSink } from './responses.ts'
 import type { IngressTimes } from './times.ts'
 import type { Asker, BackendAnswer, BackendFailure, Cancel } from './types.ts'
+import { writeInBatch } from './write-batch.ts'
 
 /** A request without a body. */
 export interface Question {
@@ -177,7 +178,7 @@ class Errand implements ResponseSink {
       if (this.#line !== line) return
       this.#progress = 'sent'
       this.#allowSilence(this.#question.headersTimeout)
-      line.socket.write(this.#text, 'latin1')
+      writeInBatch(line.socket, this.#text)
     })
   }
 

@@ -4,6 +4,7 @@ import { Readable, type Writable } from 'node:stream'
 import { required } from '../../../../protocol/base/assert.ts'
 import { type Exchange, type Fields, Head1 } from '../exchange.ts'
 import { isFieldValue, isToken, valuesOf } from '../forwarding.ts'
+import { writeInBatch } from '../write-batch.ts'
 import { BodyWriter, type Framing } from './body-writer.ts'
 import type { Connection } from './clients.ts'
 import type { SimpleRequest } from './simple-request.ts'
@@ -89,7 +90,7 @@ export class SimpleExchange extends Head1 implements Exchange {
     )
     if (head === undefined) return false
     this.isBegun = true
-    socket.write(framing === 'none' ? head : head + body, 'latin1', sent)
+    writeInBatch(socket, framing === 'none' ? head : head + body, sent)
     return true
   }
 
