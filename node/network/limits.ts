@@ -65,9 +65,9 @@ export const ingressResetBurst = 256
 export const ingressResetsPerSecond = 64
 /** A backend that does not accept a connection in this time counts as refusing it. */
 export const ingressConnectTimeoutMs = 2_000
-/** Connections to one backend for requests without a body; a request beyond goes to another endpoint. */
+/** Connections of one proxy thread to one backend for requests without a body; a request beyond goes to another endpoint. */
 export const ingressBackendConnections = 16_384
-/** Connections to one backend that are kept while nothing is asked; more are closed. */
+/** Connections of one proxy thread to one backend that are kept while nothing is asked; more are closed. */
 export const ingressKeptConnections = 256
 /** They are kept so long: less than the 5 s of many servers, so that few requests meet the end of their connection. */
 export const ingressKeptMs = 4_000
@@ -96,7 +96,7 @@ export const ingressWaitingPasswordsOfOne = 16
 export const ingressPasswordBytes = 256
 /** Backends that are tried for one request. */
 export const ingressTries = 3
-/** Copies of requests (filter RequestMirror) that are under way at a time; beyond, requests are not copied. */
+/** Copies of requests (filter RequestMirror) that one proxy thread has under way at a time; beyond, requests are not copied. */
 export const ingressCopies = 1_000
 /** What a copy may be behind the request itself; one that is slower is given up. */
 export const ingressCopyBytes = 1_048_576

@@ -6,9 +6,21 @@ import type { Program } from '../../platform/detached/program.ts'
 import type { Inherit, Listener, Listeners } from '../listeners.ts'
 import { inheritMostMs } from './limits.ts'
 
+/**
+ * Node does not set close-on-exec for the connections that it has moved to worker threads. If the successor inherited
+ * them, their clients would never see them close. Descriptor 3 is the channel to the parent.
+ */
+const closingDescriptors = `
+for file in /proc/self/fd/*; do
+  descriptor=\${file##*/}
+  ((descriptor <= 3)) || exec {descriptor}>&-
+done
+exec "$0" "$@"`
+
 /** Starts the successor, and gives it the sockets that it asks for. This process goes on accepting at them too. */
 export function startSuccessor({ executable, args, environment }: Program, listeners: Listeners): ChildProcess {
-  const child = spawn(executable, args, { env: environment, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+  const words = ['-c', closingDescriptors, executable, ...args]
+  const child = spawn('bash', words, { env: environment, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
   child.on('message', (name: string) => void child.send(name, listeners.get(name)))
   return child
 }

@@ -1,4 +1,4 @@
-// Whether threads wait for a processor at this very moment, on the whole machine.
+// How busy the whole machine is: whether threads wait for a processor at this very moment, and its idle time.
 import { cpus } from 'node:os'
 import { kernelTable } from './table.ts'
 
@@ -12,3 +12,6 @@ export function isCrowded(loadavg: string, processors: number): boolean {
 
 /** False where the kernel does not say. */
 export const threadsWait = (): boolean => isCrowded(kernelTable('/proc/loadavg') ?? '', cpus().length)
+
+/** For how long all processors together have been idle (proc_uptime(5)). NaN where the kernel does not say. */
+export const idleCpuMs = (): number => Number(kernelTable('/proc/uptime')?.split(' ')[1]) * 1_000

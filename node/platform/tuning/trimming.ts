@@ -13,24 +13,29 @@ const smallProcessBytes = 180 * 1024 * 1024
 const warn = (logger: Logger, error: unknown): void =>
   logger.warn('free memory could not be given back to the system', { error })
 
+/** Each thread that loads the package leaves up to 50 KiB behind for good. */
+const maxTrimThreads = 20
+let trimThreads = 0
+
+const trimInThisThread = (logger: Logger): Promise<void> =>
+  import('./glibc.ts').then(({ trim }) => trim()).catch((error: unknown) => warn(logger, error))
+
 /**
- * Call once, when the start is over. It runs in a thread that ends at once: in one that stays, the package would take a
- * part of what it saves. From then on the process gets no pages of 2 MiB. Resolves when it is done; if it cannot be
+ * Call when the start is over. The first calls run in a thread that ends at once: in one that stays, the package takes
+ * a part of what it saves. From then on the process gets no pages of 2 MiB. Resolves when it is done; if it cannot be
  * done the log says why, and the process keeps that memory.
  */
 export function trimAllocator(logger: Logger): Promise<void> {
+  if (++trimThreads > maxTrimThreads) return trimInThisThread(logger)
   // No flags of the main program: some are refused for a file.
   const worker = new Worker(new URL('./trim-worker.ts', import.meta.url), { name: 'trim', execArgv: [] })
   worker.on('error', (error) => warn(logger, error))
   return new Promise((resolve) => worker.once('exit', () => resolve()))
 }
 
-/**
- * The same after the garbage of a burst was collected. It runs in this thread, since each new one would leave 50 KiB
- * behind for good.
- */
+/** The same after the garbage of a burst was collected, unless the process is small. */
 export async function trimAfterBurst(logger: Logger): Promise<void> {
   await setTimeout(sweepMs)
   if (process.memoryUsage.rss() < smallProcessBytes) return
-  await import('./glibc.ts').then(({ trim }) => trim()).catch((error: unknown) => warn(logger, error))
+  await trimInThisThread(logger)
 }

@@ -69,12 +69,15 @@ export function createPlain(keeper: RequestKeeper, times: IngressTimes): Server 
     optimizeEmptyRequests: true,
   })
   server.timeout = times.requestMs
+  const latestResponses = new WeakMap<Socket, ServerResponse>()
   server.on('timeout', (socket: Socket) => {
+    const isIdle = latestResponses.get(socket)?.writableFinished === true
     // A client that does not take what it asked for. One that waits for more of a silent answer is no such client.
-    if (socket.writableLength > 0) socket.destroy()
+    if (isIdle || socket.writableLength > 0) socket.destroy()
     else socket.setTimeout(times.requestMs)
   })
   server.on('request', (incoming, outgoing) => {
+    latestResponses.set(incoming.socket, outgoing)
     if (outgoing.socket === null && !mayWait(incoming.socket, outgoing)) return void incoming.socket.destroy()
     const exchange = new Exchange1(incoming, outgoing, keeper.connectionOf(incoming.socket))
     if (exchange.hasBody) hurry(incoming, times.requestMs)

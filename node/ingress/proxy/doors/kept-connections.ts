@@ -4,31 +4,28 @@ import type { Server } from 'node:http'
 import type { Http2Server, ServerHttp2Session } from 'node:http2'
 import type { IngressTimes } from '../times.ts'
 
-/** Sends GOAWAY after the next requests. Open streams go on (RFC 9113, section 6.8). */
-function closeAfterNextRequest(session: ServerHttp2Session): void {
-  session.once('stream', () => void setImmediate(() => session.close()))
-}
-
 /** See the head of this file. */
 export class KeptConnections {
   readonly #plain: Server
-  readonly #multiplexed: Http2Server
   readonly #sessions = new Set<ServerHttp2Session>()
   #toClose = 0
 
   constructor(plain: Server, multiplexed: Http2Server) {
     this.#plain = plain
-    this.#multiplexed = multiplexed
     plain.prependListener('request', (_, answer) => {
       if (this.shouldClose()) answer.shouldKeepAlive = false
     })
     multiplexed.on('session', (session) => {
       this.#sessions.add(session)
+      session.on('stream', () => {
+        // This sends GOAWAY, and open streams go on (RFC 9113, section 6.8).
+        if (this.#toClose === Number.POSITIVE_INFINITY) setImmediate(() => session.close())
+      })
       session.once('close', () => this.#sessions.delete(session))
     })
   }
 
-  /** Closes so many HTTP/1.1 connections, each after its next response. */
+  /** Closes so many HTTP/1.1 connections, each after its next response. Infinity includes those of HTTP/2. */
   shed(count: number): void {
     this.#toClose = count
   }
@@ -43,8 +40,6 @@ export class KeptConnections {
   /** Moves all clients. The timer closes connections that stay idle for longer than their clients were promised. */
   phaseOut({ idleMs, checkEveryMs }: IngressTimes): NodeJS.Timeout {
     this.shed(Number.POSITIVE_INFINITY)
-    this.#multiplexed.on('session', closeAfterNextRequest)
-    for (const session of this.#sessions) closeAfterNextRequest(session)
     return setInterval(() => {
       this.#plain.closeIdleConnections()
       for (const session of this.#sessions) session.close()

@@ -72,7 +72,10 @@ export class SimpleConnection implements ResponseChannel {
 
   /** A client that waits for a silent backend is not at fault. The timer starts again with the next write. */
   readonly #onTimeout = (): void => {
-    if (this.#exchange === undefined || this.socket.writableLength > 0) this.socket.destroy()
+    const { socket } = this
+    if (this.#exchange === undefined) socket.destroy()
+    else if (socket.timeout !== this.#deps.times.requestMs) this.streaming()
+    else if (socket.writableLength > 0) socket.destroy()
   }
 
   readonly #onEnd = (): void => void this.socket.end()

@@ -1,26 +1,38 @@
 // Measures the proxy's load, and carries out what plan.ts decides: adds and retires threads, and gives memory back.
-import { availableParallelism } from 'node:os'
+import { availableParallelism, totalmem } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from '../../../base/logger.ts'
+import { expecting } from '../../../platform/failures.ts'
+import { idleCpuMs } from '../../../platform/kernel/run-queue.ts'
 import { collectGarbage } from '../../../platform/tuning/settling.ts'
 import { trimAllocator } from '../../../platform/tuning/trimming.ts'
-import { type Footprint, keptLoads, shouldCollect, wantedThreads } from './plan.ts'
+import { type Footprint, keptLoads, type Load, maxThreadsFor, shouldCollect, wantedThreads } from './plan.ts'
 import type { ThreadPool } from './pool.ts'
 
 const checkEveryMs = 1_000
-/** The main thread accepts all connections, and could not keep more threads busy. */
-const maxThreads = Math.min(availableParallelism(), 8)
+const maxThreads = maxThreadsFor(availableParallelism(), Math.min(totalmem(), process.constrainedMemory() || Infinity))
 /** By then the workers have collected too, and V8 has freed the buffers. */
 const trimAfterMs = 2_000
+
+/** These figures are read from files, and a flood of connections may leave no descriptor for that. */
+function readOr(otherwise: number, read: () => number): number {
+  try {
+    return read()
+  } catch (error) {
+    return expecting(['EMFILE', 'ENFILE'], otherwise)(error)
+  }
+}
 
 /** Runs from its creation until `stop`. It is for a process that does little else. */
 export class Scaler {
   readonly #pool: ThreadPool
   readonly #logger: Logger
   readonly #timer = setInterval(() => this.#check(), checkEveryMs).unref()
-  #loads: readonly number[] = []
+  #loads: readonly Load[] = []
   #before = performance.eventLoopUtilization()
+  #cpuBefore = process.cpuUsage()
+  #idleMsBefore = Number.NaN
   /** Undefined during a collection. */
   #settled: Footprint | undefined
 
@@ -36,27 +48,33 @@ export class Scaler {
 
   #check(): void {
     const pool = this.#pool
-    this.#loads = [...this.#loads, this.#takeLoad()].slice(-keptLoads)
+    const load = { busy: this.#takeBusyThreads(), idleCores: this.#takeIdleCores() }
+    this.#loads = [...this.#loads, load].slice(-keptLoads)
     pool.resize(wantedThreads(this.#loads, pool.size, maxThreads))
     pool.check()
     if (this.#settled !== undefined && shouldCollect(this.#loads, this.#settled, this.#footprint()))
       void this.#collect()
   }
 
-  #takeLoad(): number {
+  /** Time spent waiting for a CPU or for swap does not count, because another thread would wait too. */
+  #takeBusyThreads(): number {
+    const { user, system } = process.cpuUsage(this.#cpuBefore)
+    this.#cpuBefore = process.cpuUsage()
     const { active, idle } = performance.eventLoopUtilization(this.#before)
     this.#before = performance.eventLoopUtilization()
-    return this.#pool.workers.reduce((sum, worker) => sum + worker.takeBusyMs(), active) / (active + idle)
+    const busyMs = this.#pool.workers.reduce((sum, worker) => sum + worker.takeBusyMs(), active)
+    return Math.min(busyMs, (user + system) / 1_000) / (active + idle)
+  }
+
+  #takeIdleCores(): number {
+    const before = this.#idleMsBefore
+    this.#idleMsBefore = readOr(Number.NaN, idleCpuMs)
+    return (this.#idleMsBefore - before) / checkEveryMs
   }
 
   #footprint(): Footprint {
     const { connections, workers } = this.#pool
-    // Resident memory is read from a file, and a flood of connections may leave no descriptor for that.
-    try {
-      return { residentBytes: process.memoryUsage.rss(), connections, threads: workers.length }
-    } catch {
-      return { residentBytes: 0, connections, threads: workers.length }
-    }
+    return { residentBytes: readOr(0, () => process.memoryUsage.rss()), connections, threads: workers.length }
   }
 
   async #collect(): Promise<void> {

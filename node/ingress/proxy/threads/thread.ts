@@ -69,7 +69,7 @@ export class ProxyThread {
   /** Moves a connection from which nothing was read yet. */
   take(socket: Socket, door: DoorName): void {
     // Node's types do not list sockets as transferable yet.
-    const port: { postMessage(order: WorkerOrder, transferred: readonly object[]): void } = this.#worker
+    const port: { postMessage(order: WorkerOrder, transferred?: readonly object[]): void } = this.#worker
     const handle: { readonly fd: number; close(): void } = Reflect.get(socket, '_handle')
     port.postMessage({ kind: 'connection', socket, door }, [socket])
     // Without a spare descriptor Node drops the message silently, and would leave the connection open for ever.

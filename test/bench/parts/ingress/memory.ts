@@ -1,4 +1,4 @@
-// Reads how much memory processes use.
+// Reads how much memory the processes of Shoal and of nginx use, from what the kernel reports in /proc.
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { childrenOf, commandLine, hasEnded } from '../../../../node/platform/process-table.ts'

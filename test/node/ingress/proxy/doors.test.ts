@@ -128,6 +128,14 @@ describe('ingress / proxy / doors', () => {
     multiplexed.destroy()
   })
 
+  it('closes a connection that stays idle after its answer, whatever the method', async () => {
+    await Promise.all(['GET', 'POST'].map(async (method) => {
+      const socket = connectPlain(restless.ports().http, '127.0.0.1')
+      socket.write(`${method} /empty HTTP/1.1\r\nHost: web.test\r\n\r\n`)
+      ok((await socket.toArray()).join('').startsWith('HTTP/1.1 204'))
+    }))
+  })
+
   it('a connection that has changed its protocol may be silent as well', async () => {
     const asked = request({ host: '127.0.0.1', port: restless.ports().http, headers: { host: 'web.test', connection: 'Upgrade', upgrade: 'echo' } }).end()
     const [, socket] = (await once(asked, 'upgrade')) as [IncomingMessage, Socket]

@@ -13,6 +13,8 @@ import { connect } from 'node:tls'
 import { WebSocket } from 'ws'
 import { createAuthority } from '../../../../../node/identity/ca.ts'
 import { requestsIn } from '../../../../../node/ingress/model/traffic/counts.ts'
+import { startSuccessor } from '../../../../../node/network/edge/handover.ts'
+import { Listeners } from '../../../../../node/network/listeners.ts'
 import { eventually } from '../../../../support/eventually.ts'
 import { basic, ingressOf, IngressSite, secretOf } from '../../../../support/ingress/ingress-site.ts'
 import { reservePort } from '../../../../support/network/ports.ts'
@@ -150,6 +152,36 @@ describe('ingress / proxy / threads / pool', function () {
     const server = createTcpServer((socket) => withoutDescriptors(() => worker()?.take(socket, 'http')))
     await once(connectTcp(await site.add('door', server), '127.0.0.1').resume(), 'close')
     await until('no connection to be counted', () => worker()?.connections === 0)
+  })
+
+  it("passes no client's connection on to the next edge process", async () => {
+    await until('no connection', () => site.threads.connections === 0)
+    const clients = [0, 1].map(() => connectTcp(site.proxy.ports().http, '127.0.0.1').resume())
+    await until('one in each thread', () => site.threads.connections === 2 && worker()?.connections === 1)
+    const args = ['-e', "process.on('message', () => {}).send('started')"]
+    const next = startSuccessor({ executable: process.execPath, args, environment: {}, build: '' }, new Listeners())
+    try {
+      await once(next, 'message')
+      worker()?.terminate()
+      await until('its client to notice', () => clients.some(({ closed }) => closed))
+      await until('its end', () => worker() === undefined)
+    } finally {
+      next.kill()
+      for (const client of clients) client.destroy()
+    }
+  })
+
+  it('moves a client of HTTP/2 away from a retired thread', async () => {
+    site.use([ingressOf({})])
+    const clients = [0, 1].map(() => connectHttp2(`http://127.0.0.1:${site.proxy.ports().http}`))
+    const askAll = () => Promise.all(clients.map((client) => text(client.request({ ':authority': 'web.test' }))))
+    await askAll()
+    site.threads.resize(1)
+    site.threads.check()
+    await until('it to know', () => worker()?.unansweredPings === 0)
+    for (const body of await askAll()) equal(JSON.parse(body).name, 'web')
+    await until('its last connection', () => worker()?.connections === 0)
+    for (const client of clients) client.destroy()
   })
 
   it('keeps a retired thread for its WebSocket', async () => {
