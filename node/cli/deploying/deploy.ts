@@ -9,7 +9,7 @@ import { importsIn } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
 import { recorder } from '../../deploy/history/recording.ts'
 import { readRecord } from '../../deploy/history/store.ts'
-import { findBuilders } from '../../deploy/images/builder.ts'
+import { findBuilders, namesRemoteDocker } from '../../deploy/images/builder.ts'
 import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
 import { servicesUnwell } from '../../deploy/rollout/errors.ts'
@@ -157,8 +157,8 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const { namespace } = draft
   const isDiff = flags['diff'] === true
   say(isDiff ? `comparing ${namespace} with ${server}` : `deploying ${namespace} to ${server}`)
-  // The builders answer while the cluster is read. A failure is reported when one is needed.
-  const builders = findBuilders(context.environment)
+  // The builders answer while the cluster is read, unless ssh may prompt. A failure is reported when one is needed.
+  const builders = namesRemoteDocker(context.environment) ? undefined : findBuilders(context.environment)
   void Promise.allSettled([builders])
   const live = await readOwn({ client, namespace }, draft)
   const started = live.filter((object) => !isStopped(object))

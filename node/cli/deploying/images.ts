@@ -27,7 +27,7 @@ export interface ImagesOrder {
   /** Names the images to build or send. */
   readonly wanted: Conversion
   readonly connection: Connection
-  readonly builders?: Promise<Builders>
+  readonly builders?: Promise<Builders> | undefined
   readonly signal: AbortSignal
 }
 

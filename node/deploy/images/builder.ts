@@ -31,9 +31,12 @@ export class Builder {
   /** The name of its program. */
   readonly program: string
   readonly kind: BuilderKind
+  /** Whether it is known to be Docker with a daemon on this machine. */
+  readonly hasLocalDaemon: boolean
   readonly #environment: Environment
 
-  constructor(program: string, kind: BuilderKind, environment: Environment) {
+  constructor(program: string, kind: BuilderKind, environment: Environment, hasLocalDaemon = false) {
+    this.hasLocalDaemon = hasLocalDaemon
     this.program = program
     this.kind = kind
     this.#environment = environment
@@ -135,14 +138,20 @@ export async function findBuilders(environment: Environment): Promise<Builders> 
   }
 }
 
+/** Whether DOCKER_HOST leads to a daemon over the network. */
+export const namesRemoteDocker = (environment: Environment): boolean =>
+  !/^(unix:|$)/.test(environment['DOCKER_HOST'] ?? '')
+
 function builderOf(program: BuilderKind, version: string, environment: Environment): Builder {
   // Podman may stand in for the command `docker`.
   if (program !== 'docker' || /^Client:\s+Podman/.test(version))
     return new Builder(program, program === 'docker' ? 'podman' : program, environment)
   const major = Number(/Version:\s+(\d+)/.exec(version)?.[1])
+  const hasDefaultContext = /^\s*Context:\s+default$/m.test(version)
   return new Builder(
     program,
     'docker',
     major < buildKitByDefault ? { DOCKER_BUILDKIT: '1', ...environment } : environment,
+    process.platform === 'linux' && hasDefaultContext && !namesRemoteDocker(environment),
   )
 }

@@ -4,11 +4,12 @@
 import { join } from 'node:path'
 import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Json } from '../../objects/json.ts'
+import { expecting } from '../../platform/failures.ts'
 import type { Builder } from './builder.ts'
 import { uploadFailed } from './errors.ts'
 import { type LayerCache, readLayerCache } from './layer-cache.ts'
 import { LayerReceiver } from './layer-receiver.ts'
-import { layerPush } from './limits.ts'
+import { builderAnswerMs, layerPush } from './limits.ts'
 import { fileOf, type SavedImage, type SavedLayer } from './packing.ts'
 import { readSavedImage } from './saved-image.ts'
 import type { SenderDeps } from './types.ts'
@@ -48,7 +49,7 @@ async function exportNewLayers(order: ExportOrder, cache: LayerCache): Promise<S
   const byId = { ...order, image: stringIn(details, 'Id') }
   const digests = stringsIn(details, 'RootFS', 'Layers')
   const wanted = new Set(digests).difference(cache)
-  const pushes = wanted.size > 0 && isWorthPushing(details, cache, order.environment)
+  const pushes = wanted.size > 0 && builder.hasLocalDaemon && isWorthPushing(details, cache)
   const received = pushes ? await pushLayers(byId, wanted) : undefined
 
   let whole: Promise<SavedImage> | undefined
@@ -67,14 +68,13 @@ async function exportNewLayers(order: ExportOrder, cache: LayerCache): Promise<S
   return { config: { ...platform, config: objectIn(details, 'Config') }, layers }
 }
 
-function isWorthPushing(details: Json, cache: LayerCache, environment: ExportOrder['environment']): boolean {
-  const isDaemonHere = process.platform === 'linux' && /^(unix:|$)/.test(environment['DOCKER_HOST'] ?? '')
+function isWorthPushing(details: Json, cache: LayerCache): boolean {
   // Docker deletes an image with its last tag, which would be the temporary one.
   const isTagged = stringsIn(details, 'RepoTags').length > 0
   const digests = stringsIn(details, 'RootFS', 'Layers')
   const knownBytes = digests.reduce((sum, digest) => sum + (cache.get(digest)?.size ?? 0), 0)
   const newBytes = (numberIn(details, 'Size') ?? Number.POSITIVE_INFINITY) - knownBytes
-  return isDaemonHere && isTagged && newBytes < Math.min(knownBytes * layerPush.newShare, layerPush.newBytes)
+  return isTagged && newBytes < Math.min(knownBytes * layerPush.newShare, layerPush.newBytes)
 }
 
 /** The layers that have arrived, by digest. None do if the daemon has another network, as rootless Docker has. */
@@ -90,16 +90,17 @@ async function pushLayers(
     if (wanted.isSubsetOf(received)) cancel()
   }
   await using receiver = new LayerReceiver({ folder, maxBytes: layerPush.receivedBytes, onLayer, onFailure: cancel })
-  const tag = await receiver.listen()
+  const tag = await receiver.listen().catch(expecting(['EACCES', 'EPERM', 'EADDRNOTAVAIL'], undefined))
+  if (tag === undefined) return received
   const timer = setTimeout(cancel, layerPush.timeoutMs)
   try {
-    await builder.run(['tag', image, tag], {})
+    await builder.run(['tag', image, tag], { signal: AbortSignal.timeout(builderAnswerMs) })
     await builder.run(['push', tag], { signal: AbortSignal.any([push.signal, signal ?? push.signal]) })
   } catch (error) {
     if (!push.signal.aborted) throw error
   } finally {
     clearTimeout(timer)
-    await builder.run(['rmi', '--no-prune', tag], {})
+    await builder.run(['rmi', '--no-prune', tag], { signal: AbortSignal.timeout(builderAnswerMs) })
   }
   return received
 }

@@ -1,9 +1,10 @@
 // Remembers the size and fingerprint of layers between deployments, so that an unchanged layer is not read again. Both
 // follow from the layer's digest, so an entry is never out of date. Without the file, a deployment only takes longer.
 import { randomUUID } from 'node:crypto'
-import { mkdir, readFile } from 'node:fs/promises'
+import { mkdir, readFile, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { expecting } from '../../platform/failures.ts'
+import { crc32 } from 'node:zlib'
+import { failureCode } from '../../platform/failures.ts'
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts'
 import { cachedLayers } from './limits.ts'
 import type { SavedLayer } from './packing.ts'
@@ -17,9 +18,24 @@ export type LayerSummary = Omit<SavedLayer, 'file'>
 /** By digest, the most recently used first. */
 export type LayerCache = ReadonlyMap<string, LayerSummary>
 
-const entryLine = /^(sha256:[\da-f]{64}) (\d{1,15}) ((?:sha256:)?[\da-f]{64})$/gm
+const entryLine = /^(sha256:[\da-f]{64}) (\d{1,15}) ((?:sha256:)?[\da-f]{64}) \d+\n/gm
 
-const unusable = ['ENOENT', 'ENOTDIR', 'EISDIR', 'EEXIST', 'EACCES', 'EPERM', 'EROFS', 'ENOSPC', 'EDQUOT']
+/** It ends with a checksum, because a wrong size would fail every upload of the layer. */
+function lineOf({ digest, size, fingerprint }: LayerSummary): string {
+  const fields = `${digest} ${size} ${fingerprint}`
+  return `${fields} ${crc32(fields)}\n`
+}
+
+/** A deployment does without the cache, whatever the file system has against it. */
+function withoutCache(error: unknown): string {
+  if (failureCode(error) === undefined) throw error
+  return ''
+}
+
+/** Under sudo, root would leave folders in the user's home to which the user cannot write. */
+async function isOwnHome({ HOME: home }: Environment): Promise<boolean> {
+  return !home || (await stat(home)).uid === process.getuid?.()
+}
 
 /** Another format, or another way to compute fingerprints, needs another version in the name. */
 function cacheFile({ XDG_CACHE_HOME: cache, HOME: home }: Environment): string | undefined {
@@ -30,10 +46,12 @@ function cacheFile({ XDG_CACHE_HOME: cache, HOME: home }: Environment): string |
 /** Leaves out damaged lines. */
 export async function readLayerCache(environment: Environment): Promise<LayerCache> {
   const file = cacheFile(environment)
-  const text = file === undefined ? '' : await readFile(file, 'utf8').catch(expecting(unusable, ''))
+  const text = file === undefined ? '' : await readFile(file, 'utf8').catch(withoutCache)
   const cache = new Map<string, LayerSummary>()
-  for (const [, digest = '', size, fingerprint = ''] of text.matchAll(entryLine))
-    cache.set(digest, { digest, size: Number(size), fingerprint })
+  for (const [line, digest = '', size, fingerprint = ''] of text.matchAll(entryLine)) {
+    const layer = { digest, size: Number(size), fingerprint }
+    if (line === lineOf(layer)) cache.set(digest, layer)
+  }
   return cache
 }
 
@@ -42,9 +60,13 @@ export async function rememberLayers(environment: Environment, layers: Iterable<
   const file = cacheFile(environment)
   if (file === undefined) return
   const all = [...layers, ...(await readLayerCache(environment)).values()]
-  const lines = new Set(all.map(({ digest, size, fingerprint }) => `${digest} ${size} ${fingerprint}\n`))
+  const lines = new Set(all.map(lineOf))
   const text = [...lines].slice(0, cachedLayers).join('')
-  await mkdir(dirname(file), { recursive: true })
-    .then(() => writeFileAtomic(file, text, { temporary: `${file}.${randomUUID()}` }))
-    .catch(expecting(unusable, undefined))
+  try {
+    if (!(await isOwnHome(environment))) return
+    await mkdir(dirname(file), { recursive: true })
+    await writeFileAtomic(file, text, { temporary: `${file}.${randomUUID()}` })
+  } catch (error) {
+    withoutCache(error)
+  }
 }

@@ -7,7 +7,7 @@ import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
-import { expecting, ifMissing } from '../failures.ts'
+import { expecting } from '../failures.ts'
 import { writeFileAtomicSync } from '../files/atomic-write.ts'
 
 /**
@@ -23,7 +23,8 @@ function keptCode(file: string): Buffer | undefined {
   try {
     bytes = readFileSync(file)
   } catch (error) {
-    return ifMissing(undefined)(error)
+    // Another user may have written it.
+    return expecting(['ENOENT', 'ENOTDIR', 'EACCES'], undefined)(error)
   }
   const code = bytes.subarray(checksumBytes)
   return code.length > 0 && crc32(code) === bytes.readUInt32LE(0) ? code : undefined

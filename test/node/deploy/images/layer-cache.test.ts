@@ -10,7 +10,7 @@ function layerOf(size: number): LayerSummary {
   return { digest: `sha256:${String(size).padStart(64, '0')}`, size, fingerprint: 'f'.repeat(64) }
 }
 
-const firstVersion = `sha256:${'0'.repeat(63)}7 7 ${'f'.repeat(64)}\n`
+const firstVersion = `sha256:${'0'.repeat(63)}7 7 ${'f'.repeat(64)} 1981581307\n`
 
 describe('deploy / images / layer cache', () => {
   let environment: { readonly HOME: string }
@@ -25,7 +25,7 @@ describe('deploy / images / layer cache', () => {
 
   it('reads and writes version 1, without lines that are damaged', async () => {
     mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, `\0\0\n${firstVersion}${firstVersion.slice(0, -2)}`)
+    writeFileSync(file, `\0\0\n${firstVersion}${firstVersion.replace(' 7 ', ' 8 ')}${firstVersion.slice(0, -2)}`)
     deepEqual(await cached(), [layerOf(7)])
     await rememberLayers(environment, [layerOf(7)])
     equal(readFileSync(file, 'utf8'), firstVersion)
