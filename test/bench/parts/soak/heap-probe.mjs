@@ -34,7 +34,9 @@ if (hostname() === settings.get('machine') && threadName !== 'trim') {
   mkdirSync(settings.get('folder'), { recursive: true })
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy())
-    socket.once('data', async (request) => socket.end(JSON.stringify(await measure(JSON.parse(request)))))
+    socket.once('data', (request) => {
+      void measure(JSON.parse(request)).then((memory) => socket.end(JSON.stringify(memory)))
+    })
   })
   server.listen(`${settings.get('folder')}/${process.pid}-${threadId}`).unref()
 }

@@ -8,6 +8,7 @@ import { events } from '../../../../node/client/resource-types.ts'
 import { lastSeenMs } from '../../../../node/controllers/event-expiry/controller.ts'
 import { eventLifeMs } from '../../../../node/controllers/limits.ts'
 import { keptLast, keptPeriods, pruneAtSnapshots } from '../../../../node/copies/limits.ts'
+import { expecting } from '../../../../node/platform/failures.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { run, type TestCluster } from '../../../support/clusters/cluster.ts'
 import { edgePids } from '../../../support/clusters/edge-processes.ts'
@@ -47,7 +48,9 @@ async function threadMemories(machinePid: number, snapshotPrefix?: string): Prom
   for (const name of readdirSync(folder)) {
     const socket = connect({ path: join(folder, name), signal: AbortSignal.timeout(2 * minuteMs) })
     socket.write(JSON.stringify({ snapshotPrefix }))
-    memories.push(JSON.parse(await text(socket)))
+    // Some threads end when they have no work.
+    const answer = await text(socket).catch(expecting(['ECONNREFUSED', 'ECONNRESET', 'ENOENT'], ''))
+    if (answer !== '') memories.push(JSON.parse(answer))
   }
   return memories
 }
