@@ -1,5 +1,4 @@
-// The calls of glibc that Node lacks. They hold for all threads of the process. Only trimming.ts and its thread load
-// this.
+// The calls of glibc that Node lacks. They hold for all threads of the process. It is loaded on first use.
 import koffi from 'koffi'
 
 /** See PR_SET_THP_DISABLE(2const). */

@@ -5,6 +5,7 @@ import { performance } from 'node:perf_hooks'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { allowCompaction } from './compaction.ts'
+import { expecting } from '../failures.ts'
 import { threadsWait } from '../kernel/run-queue.ts'
 import { keepCompiledCode } from '../linked/kept-code.ts'
 
@@ -42,7 +43,7 @@ export const isAtWork = (threadShare: number, processShare: number): boolean =>
  */
 const restLooks = 4
 /** A process that takes more may have clients, who would notice a pause. */
-const idleProcessShare = 0.05
+export const idleProcessShare = 0.05
 /** A daemon that always has a little to do gives its memory back after so many looks. */
 const patienceLooks = 60
 
@@ -76,6 +77,15 @@ export function collectAfterBurst(collected: () => void): void {
   collectIf(new Calm(restLooks), collectGarbage, collected)
 }
 
+/** Whether threads wait for a processor. Also true if the process has no file descriptor left to find that out. */
+export function isMachineBusy(): boolean {
+  try {
+    return threadsWait()
+  } catch (error) {
+    return expecting(['EMFILE', 'ENFILE'], true)(error)
+  }
+}
+
 function collectIf(calm: Calm, collect: () => void, collected: (() => void) | undefined): void {
   const before = performance.eventLoopUtilization()
   const usedBefore = process.cpuUsage()
@@ -84,7 +94,7 @@ function collectIf(calm: Calm, collect: () => void, collected: (() => void) | un
     const isCalm = calm.look(performance.eventLoopUtilization(before).utilization, (user + system) / 1000 / lookMs)
     // Peers of one machine come to rest together. If all collected at once, the leader would be silent for long enough
     // to be replaced.
-    if (!isCalm || threadsWait()) return collectIf(calm, collect, collected)
+    if (!isCalm || isMachineBusy()) return collectIf(calm, collect, collected)
     collect()
     collected?.()
   }, lookMs).unref()
@@ -97,13 +107,20 @@ function collectIf(calm: Calm, collect: () => void, collected: (() => void) | un
  */
 export function collectGarbage(): void {
   allowCompaction()
+  collectHeap(getHeapStatistics().used_heap_size < largeHeapBytes ? 'last-resort' : 'regular')
+}
+
+/** V8's `gc` function. It is kept, because getting it takes a new context. */
+let gc: unknown
+
+/** Runs a full collection of this thread's heap. */
+export function collectHeap(flavor: 'regular' | 'last-resort'): void {
   // By default V8 never flushes a function that has baseline code, which takes only some dozen calls. The flag must
   // stay on, because another thread may be in the middle of a collection that relies on it.
   setFlagsFromString('--flush-baseline-code')
   setFlagsFromString('--expose-gc')
-  const collect: unknown = runInNewContext('gc')
-  const flavor = getHeapStatistics().used_heap_size < largeHeapBytes ? 'last-resort' : 'regular'
-  if (typeof collect === 'function') collect({ type: 'major', execution: 'sync', flavor })
+  gc ??= runInNewContext('gc')
+  if (typeof gc === 'function') gc({ type: 'major', execution: 'sync', flavor })
 }
 
 /**

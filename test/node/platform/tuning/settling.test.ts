@@ -44,6 +44,17 @@ describe('platform / tuning / settling', () => {
     equal(said, 'true true 50500 true\n')
   })
 
+  it('postpones a collection when no file descriptor is left', () => {
+    const script = `
+      import { throws } from 'node:assert'
+      import { openSync, writeSync } from 'node:fs'
+      import { isMachineBusy } from '${import.meta.resolve('../../../../node/platform/tuning/settling.ts')}'
+      throws(() => { for (;;) openSync('/dev/null') }, { code: 'EMFILE' })
+      writeSync(1, String(isMachineBusy()))`
+    const node = [process.execPath, '--input-type=module', '--disable-warning=ExperimentalWarning', '-e', script]
+    equal(execFileSync('sh', ['-c', 'ulimit -n 128 && exec "$@"', 'sh', ...node], { encoding: 'utf8' }), 'true')
+  })
+
   it('drops baseline code too, and the functions still run', () => {
     const script = `
       import { getHeapCodeStatistics } from 'node:v8'
