@@ -24,6 +24,9 @@ export class Messenger {
   #socket: Socket | undefined
   #second = 0
   readonly #counts = new Map<MachineId, number>()
+  /** The address of each link that was sent to, and the reverse: computing one costs as much as decoding a message. */
+  readonly #addresses = new Map<MachineId, string>()
+  readonly #links = new Map<string, MachineId>()
 
   constructor(deps: MessengerDeps, range: string, self: MachineId) {
     this.#deps = deps
@@ -44,19 +47,26 @@ export class Messenger {
     // The kernel refuses to send over a link that has no endpoint; that is a lost probe like any other.
     socket.on('error', () => undefined)
     socket.on('message', (bytes, { address, port }) => {
-      const link = port === pathsPort ? idOfLink(this.#range, address) : undefined
+      const link = port === pathsPort ? (this.#links.get(address) ?? idOfLink(this.#range, address)) : undefined
       if (link !== undefined && this.#isWithinRate(link)) this.#read(link, bytes)
     })
     this.#socket = socket
   }
 
   send(link: MachineId, message: PathMessage): void {
-    this.#socket?.send(encodePathMessage(message), pathsPort, linkAddressOf(this.#range, link))
+    this.#socket?.send(encodePathMessage(message), pathsPort, this.#addresses.get(link) ?? this.#addLink(link))
   }
 
   close(): void {
     this.#socket?.close()
     this.#socket = undefined
+  }
+
+  #addLink(link: MachineId): string {
+    const address = linkAddressOf(this.#range, link)
+    this.#addresses.set(link, address)
+    this.#links.set(address, link)
+    return address
   }
 
   #isWithinRate(link: MachineId): boolean {

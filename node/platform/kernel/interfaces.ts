@@ -38,6 +38,9 @@ const ownRoute = /^(\S+\t(?:\w+\t0{8}|0{8}\t\w+))\t/gm
  */
 const ownIpv6 = /^([\da-f]{32} \S+ \S+) (?!20)\S+ \S+ +(\S+)$/gm
 
+/** The tables are read every second and seldom change. */
+let lastParsed = { ipv4: '', routes: '', ipv6: '', seen: '' }
+
 /**
  * All addresses of this machine as one text, to be compared with an earlier one; undefined when only the kernel could
  * say.
@@ -46,12 +49,11 @@ function addressesSeen(): string | undefined {
   const ipv4 = kernelTable('/proc/net/fib_trie')
   const routes = kernelTable('/proc/net/route')
   if (ipv4 === undefined || routes === undefined) return undefined
-  const found = [
-    ...ipv4.matchAll(ownIpv4),
-    ...routes.matchAll(ownRoute),
-    ...(kernelTable('/proc/net/if_inet6') ?? '').matchAll(ownIpv6),
-  ]
-  return found.map(([, ...parts]) => parts.join(' ')).join('\n')
+  const ipv6 = kernelTable('/proc/net/if_inet6') ?? ''
+  if (ipv4 === lastParsed.ipv4 && routes === lastParsed.routes && ipv6 === lastParsed.ipv6) return lastParsed.seen
+  const found = [...ipv4.matchAll(ownIpv4), ...routes.matchAll(ownRoute), ...ipv6.matchAll(ownIpv6)]
+  lastParsed = { ipv4, routes, ipv6, seen: found.map(([, ...parts]) => parts.join(' ')).join('\n') }
+  return lastParsed.seen
 }
 
 /** What `ip -json addr` prints, as far as it is needed. */

@@ -10,8 +10,15 @@ export function isCrowded(loadavg: string, processors: number): boolean {
   return Number.parseInt(loadavg.split(' ')[3] ?? '', 10) > processors
 }
 
+/** Counted once: that reads a file for each of them. */
+let processorCount: number | undefined
+
 /** False where the kernel does not say. */
-export const threadsWait = (): boolean => isCrowded(kernelTable('/proc/loadavg') ?? '', cpus().length)
+export function threadsWait(): boolean {
+  const loadavg = kernelTable('/proc/loadavg') ?? ''
+  processorCount ||= cpus().length
+  return isCrowded(loadavg, processorCount)
+}
 
 /** For how long all processors together have been idle (proc_uptime(5)). NaN where the kernel does not say. */
 export const idleCpuMs = (): number => Number(kernelTable('/proc/uptime')?.split(' ')[1]) * 1_000

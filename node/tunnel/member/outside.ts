@@ -1,12 +1,12 @@
 // Where a machine in the tunnel is, seen from outside: its networks, and the addresses under which other machines and
-// people reach it. All of it may change while the daemon runs, so nothing is kept but what a DNS name was last resolved
-// to.
+// people reach it. All of it may change while the daemon runs, so it is asked for again and again.
 import { distinct, hostOf, isIpv4, isPublic } from '../../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../../protocol/paths/types.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { NodeAddress } from '../../objects/generated/core-v1.ts'
 import { multiaddrOf } from '../../peer/addresses.ts'
+import { type Interfaces, interfacesNow } from '../../platform/kernel/interfaces.ts'
 import { resolveHost } from '../dials.ts'
 import { addressBeside, outerNetworks } from '../../network/address/own-address.ts'
 
@@ -16,6 +16,7 @@ export class Outside {
   readonly #port: number
   #resolved: string | undefined
   #address: string
+  #last: { readonly interfaces: Interfaces; readonly networks: readonly string[] } | undefined
 
   /** `named`: what --address says. `address`: one that the machine has at the start. */
   constructor(deps: { readonly clock: Clock; readonly logger: Logger }, named: string, address: string, port: number) {
@@ -36,11 +37,15 @@ export class Outside {
    * that.
    */
   networks(): readonly string[] {
-    const all = outerNetworks()
+    // This is the same object until an address or the default route changes.
+    const interfaces = interfacesNow()
+    if (this.#last?.interfaces === interfaces) return this.#last.networks
+    const all = outerNetworks(interfaces)
     const named = all.filter((network) => hostOf(network) === this.#named)
     const networks = named.length > 0 ? named : all
     // A machine that is in no network for a while keeps the address that it had.
     this.#address = hostOf(networks[0] ?? this.#address)
+    this.#last = { interfaces, networks }
     return networks
   }
 
