@@ -44,7 +44,7 @@ import { keepShells } from './platform/processes.ts'
 import { releaseWhileIdle } from './platform/tuning/idle-release.ts'
 import { settle } from './platform/tuning/settling.ts'
 import { deferTurbofan } from './platform/tuning/tiering.ts'
-import { trimAfterBurst, trimAllocator } from './platform/tuning/trimming.ts'
+import { trimAfterBurst } from './platform/tuning/trimming.ts'
 import { historyGoneMs } from './store/limits.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
@@ -318,7 +318,7 @@ class Daemon {
     }
     const deps: MemberDeps = { clock, metrics, logger, random: seededRandom(seed), store, journal: this.#journal, peer, location, run: (part) => this.#run(part), farewell }
     const [address = this.#address] = location.internal()
-    const trim = (): void => void trimAllocator(logger.child('daemon')).then(() => releaseWhileIdle(logger.child('daemon')))
+    const trim = (): void => void releaseWhileIdle(logger.child('daemon'))
     if (role === 'guest') {
       const [{ runGuest }] = await Promise.all([import('./daemon/guest.ts'), peer.time.known(timeKnownMs)])
       this.#lesser = await runGuest(deps, this.#options, address)

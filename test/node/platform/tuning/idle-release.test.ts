@@ -2,7 +2,7 @@
 import { equal } from 'node:assert/strict'
 import { type IdleCheck, IdleRelease } from '../../../../node/platform/tuning/idle-release.ts'
 
-const idle: IdleCheck = { processShare: 0.01, heapBytes: 40e6, isCrowded: false }
+const idle: IdleCheck = { processShare: 0.01, heapBytes: 40e6, growthBytes: 3e6, isCrowded: false }
 
 function steps(...checks: readonly IdleCheck[]): string {
   const release = new IdleRelease()
@@ -16,6 +16,10 @@ describe('platform / tuning / idle release', () => {
 
   it('does nothing under load, and counts again afterwards', () => {
     equal(steps(idle, idle, idle, { ...idle, processShare: 0.1 }, idle), 'trim trim trim nothing trim')
+  })
+
+  it('collects only once memory has grown', () => {
+    equal(steps(idle, idle, idle, { ...idle, growthBytes: 1e6 }, idle), 'trim trim trim trim collect')
   })
 
   it('leaves a large heap alone', () => {
