@@ -1,4 +1,5 @@
 // Adds the single points of failure to the report of `shoal doctor`. The analysis is loaded when it is first asked for.
+import { compareTexts } from '../../protocol/base/text-order.ts'
 import type { Clock } from '../base/clock.ts'
 import type { DoctorReport } from '../base/control.ts'
 import { messageOf } from '../base/errors.ts'
@@ -22,7 +23,7 @@ export async function withAvailability(report: DoctorReport, parts: Availability
   const members = peer
     .peers()
     .map(({ name, zone, peer: id }) => ({ name, zone, votes: peer.voters().includes(id), isAlive: !dead.has(name) }))
-    .sort((a, b) => a.name.localeCompare(b.name))
+    .sort((a, b) => compareTexts(a.name, b.name))
   try {
     const { readAvailability } = await import('../client/availability.ts')
     const paths = report.paths ?? (await location?.paths())

@@ -2,6 +2,7 @@
 // are passed over. An exact host goes before a wildcard, an exact path before the longest prefix, and the older object
 // before the younger. Pure.
 // Sources: Kubernetes documentation, "Ingress"; Gateway API reference, HTTPRouteRule.
+import { compareTexts } from '../../protocol/base/text-order.ts'
 import { commonHosts } from '../ingress/model/gateway/hostnames.ts'
 import type { HttpMatch, HttpRoute } from '../ingress/model/gateway/types.ts'
 import type { Ingress } from '../objects/generated/networking-v1.ts'
@@ -134,7 +135,7 @@ function ofRoute(
 
 function bestFirst(a: Candidate, b: Candidate): number {
   const difference = a.rank.map((own, at) => (b.rank[at] ?? 0) - own).find((one) => one !== 0)
-  return difference ?? a.created.localeCompare(b.created)
+  return difference ?? compareTexts(a.created, b.created)
 }
 
 /**

@@ -1,4 +1,5 @@
 // The sites of a cluster: each host of each Ingress and route, with its certificate and what stands in its way. Pure.
+import { compareTexts } from '../../protocol/base/text-order.ts'
 import type { Ingress } from '../objects/generated/networking-v1.ts'
 import { subjectOf } from './answer.ts'
 import type { Cause, Subject } from './answer.ts'
@@ -64,5 +65,5 @@ export function sitesIn(world: World): readonly Site[] {
   const ofRoutes = hostRouteKinds.flatMap((kind) =>
     world.surveyed(kind).flatMap((route) => sitesOfRoute(kind, route, world)),
   )
-  return [...ofIngresses, ...ofRoutes].sort((a, b) => a.host.localeCompare(b.host))
+  return [...ofIngresses, ...ofRoutes].sort((a, b) => compareTexts(a.host, b.host))
 }

@@ -1,5 +1,6 @@
 // Why a workload does not have the Pods that it wants: they cannot be made, or they do not run. Of Jobs and CronJobs,
 // why they fail. Pure.
+import { compareTexts } from '../../protocol/base/text-order.ts'
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../objects/generated/apps-v1.ts'
 import type { CronJob, Job } from '../objects/generated/batch-v1.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
@@ -144,7 +145,7 @@ export const whyDaemonSet = (set: DaemonSet, world: World): Answer =>
   whyLasting(kinds.daemonSets, set, set.status?.desiredNumberScheduled ?? 0, world)
 
 const newestFirst = (a: Item, b: Item): number =>
-  (b.metadata.creationTimestamp ?? '').localeCompare(a.metadata.creationTimestamp ?? '')
+  compareTexts(b.metadata.creationTimestamp ?? '', a.metadata.creationTimestamp ?? '')
 
 function jobCauses(job: Job, world: World): readonly Cause[] {
   if (holding(job, 'Complete') !== undefined) return []

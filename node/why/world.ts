@@ -2,6 +2,7 @@
 // it has, notes what it lacks, fetches that, and has the explanation made again. So which objects matter is decided
 // once, for the command and the dashboard. What the user may not read is `hidden`, and every explanation does without
 // it. Pure.
+import { compareTexts } from '../../protocol/base/text-order.ts'
 import type { Event, Pod, Secret } from '../objects/generated/core-v1.ts'
 import { kinds } from './kinds.ts'
 import type { Item, Kind } from './kinds.ts'
@@ -173,7 +174,7 @@ export class World {
     const lists = selectors.map(
       (fields) => this.#read(kinds.events, { namespace: this.#widest(namespace), fields }) ?? [],
     )
-    return lists.flatMap((events) => bySubject(events, uid)).sort((a, b) => timeOf(a).localeCompare(timeOf(b)))
+    return lists.flatMap((events) => bySubject(events, uid)).sort((a, b) => compareTexts(timeOf(a), timeOf(b)))
   }
 
   /** The warnings in all namespaces of the survey. */

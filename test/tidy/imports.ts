@@ -85,7 +85,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // Calls the kubelets of other machines, over the API server's connections.
   'node/kubelet/remote': ['node/apiserver', 'node/base', 'node/kubelet', 'node/objects', 'node/platform', 'node:*', 'protocol/base'],
   'node/notify': ['node/notify/model', 'node/base', 'node/client', 'node/control', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/state'],
-  'node/notify/model': ['node/acme/model', 'node/base', 'node/objects', 'node/why'],
+  'node/notify/model': ['node/acme/model', 'node/base', 'node/objects', 'node/why', 'protocol/base'],
   'node/public-dns': ['node/public-dns/model', 'node/acme/model', 'node/ingress/model', 'node/programs/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'protocol/paths', 'node:*'],
   'node/public-dns/model': ['node/base', 'node/objects'],
   'node/programs': ['node/programs/model', 'node/base', 'node/platform'],

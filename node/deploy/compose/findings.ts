@@ -1,4 +1,5 @@
 // Collects what cannot be honoured while a project is read and converted, so that its author learns all of it at once.
+import { compareTexts } from '../../../protocol/base/text-order.ts'
 import type { Finding, Origin } from './types.ts'
 
 /** Each once, by file and line. What an anchor brings into several services has one place, so it is said once. */
@@ -7,9 +8,6 @@ function sorted(findings: readonly Finding[]): readonly Finding[] {
   const firsts = [...same.values()].flatMap((group) => group.slice(0, 1))
   return firsts.sort((a, b) => compareTexts(a.file, b.file) || a.line - b.line)
 }
-
-/** An order of texts that is the same in every locale. */
-export const compareTexts = (a: string, b: string): number => (a < b ? -1 : Number(a > b))
 
 export class Findings {
   readonly #warnings: Finding[]

@@ -1,8 +1,8 @@
 // The variables of a container. What may be confidential goes into a Secret; the rest stands in the Pod, where people
 // can read it.
+import { compareTexts } from '../../../protocol/base/text-order.ts'
 import type { EnvVar } from '../../objects/generated/core-v1.ts'
 import { environmentName } from '../../objects/names.ts'
-import { compareTexts } from '../compose/findings.ts'
 import type { Service, Variable } from '../compose/types.ts'
 import { addSecret, keyOf } from './contents.ts'
 import type { Converting } from './converting.ts'

@@ -1,9 +1,9 @@
 // Finds the services of a deployed project and their Pods. It goes by the cluster alone, not by a compose file.
+import { compareTexts } from '../../../protocol/base/text-order.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { ContainerStatus, Pod } from '../../objects/generated/core-v1.ts'
 import { isPodActive, isPodReady } from '../../objects/pods/lifecycle.ts'
 import { oneOffLabel, projectLabel } from '../../objects/pods/projects.ts'
-import { compareTexts } from '../compose/findings.ts'
 import { objectName } from '../convert/names.ts'
 import type { WorkloadObject } from '../convert/types.ts'
 import { projectOf, serviceOf } from '../rollout/kinds.ts'

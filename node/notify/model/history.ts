@@ -1,5 +1,6 @@
 // The history of problems, with what each receiver was told. Every full peer has a copy, and copies are merged without
 // consensus, so the history also grows while there is no quorum. Pure.
+import { compareTexts } from '../../../protocol/base/text-order.ts'
 import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { historyMs, lastingMs, maxHistoryBytes, maxReceivers } from './limits.ts'
@@ -51,8 +52,7 @@ export const hasLasted = (incident: Incident, nowMs: number): boolean => present
 /** When it counts as resolved, unless it comes back before. */
 export const resolvedAtMs = ({ toMs = Infinity, holdMs }: Incident): number => toMs + holdMs
 
-const compareText = (a: string, b: string): number => Number(a > b) - Number(a < b)
-const byContent = (a: object, b: object): number => compareText(JSON.stringify(a), JSON.stringify(b))
+const byContent = (a: object, b: object): number => compareTexts(JSON.stringify(a), JSON.stringify(b))
 /** What the winner of a merge keeps, so that it also wins the next one. */
 const tieBreak = (one: Incident): object => [
   one.toMs === undefined,
@@ -63,7 +63,7 @@ const tieBreak = (one: Incident): object => [
 ]
 const byChange = (a: Incident, b: Incident): number => a.changedMs - b.changedMs || byContent(tieBreak(a), tieBreak(b))
 const byStart = (a: Incident, b: Incident): number =>
-  a.fromMs - b.fromMs || compareText(a.problem.key, b.problem.key) || byChange(a, b)
+  a.fromMs - b.fromMs || compareTexts(a.problem.key, b.problem.key) || byChange(a, b)
 
 /** The ids of both lists, in the order that every peer gives them. */
 export const union = (a: readonly string[], b: readonly string[]): readonly string[] =>

@@ -1,5 +1,6 @@
 // Reduces the answers of `shoal why` to their root causes: a hundred Pods, their workload and its Service are one
 // problem, and so is a dead machine with all that waits for it. Pure.
+import { compareTexts } from '../../../protocol/base/text-order.ts'
 import type { Job } from '../../objects/generated/batch-v1.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { projectLabel } from '../../objects/pods/projects.ts'
@@ -108,7 +109,7 @@ function lastFinishedJobs(world: World): readonly Answer[] {
   const jobs = world
     .surveyed(kinds.jobs)
     .filter((job) => controllerOf(job.metadata)?.kind === 'CronJob' && hasFinished(job))
-    .sort((a, b) => createdOf(a).localeCompare(createdOf(b)))
+    .sort((a, b) => compareTexts(createdOf(a), createdOf(b)))
   const newest = new Map(jobs.map((job) => [controllerOf(job.metadata)?.uid, job]))
   return world.surveyed(kinds.cronJobs).flatMap((cronJob) => {
     const { metadata, spec, status: { active = [], lastScheduleTime, lastSuccessfulTime } = {} } = cronJob

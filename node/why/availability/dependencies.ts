@@ -1,5 +1,6 @@
 // The hosts of Ingresses and routes, and the Services that each needs. Objects do not say who calls whom, so a Service
 // counts if it is a backend, belongs to the project of one that counts, or is named by the Pods of one. Pure.
+import { compareTexts } from '../../../protocol/base/text-order.ts'
 import type { Pod, Service } from '../../objects/generated/core-v1.ts'
 import { isPodActive } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
@@ -49,7 +50,7 @@ export function backendsByHost(world: World): ReadonlyMap<string, readonly Servi
     }))
   })
   const ofRoutes = routeKinds.flatMap((kind) => world.surveyed(kind).flatMap((one) => rulesOfRoute(kind, one, world)))
-  const rules = [...ofIngresses, ...ofRoutes].sort((a, b) => a.host.localeCompare(b.host))
+  const rules = [...ofIngresses, ...ofRoutes].sort((a, b) => compareTexts(a.host, b.host))
   const byHost = Map.groupBy(rules, ({ host }) => host || '*')
   return new Map([...byHost].map(([host, own]) => [host, own.flatMap(({ backends }) => backends)]))
 }

@@ -1,5 +1,6 @@
 // The size of each volume that Shoal made and how its copies stand, for `status`, `doctor`, metrics and the dashboard,
 // which so say the same. Pure.
+import { compareTexts } from '../../../protocol/base/text-order.ts'
 import type { CopyStatus, DeletedVolumeStatus, VolumesStatus, VolumeStatus } from '../../base/volume-status.ts'
 import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
@@ -65,7 +66,7 @@ function troubleRank({ copy }: VolumeStatus): number {
 }
 
 const worstFirst = (a: VolumeStatus, b: VolumeStatus): number =>
-  troubleRank(b) - troubleRank(a) || (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0) || a.claim.localeCompare(b.claim)
+  troubleRank(b) - troubleRank(a) || (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0) || compareTexts(a.claim, b.claim)
 
 function deletedOn(node: Node, nowMs: number): readonly DeletedVolumeStatus[] {
   return keptOn(node).map((one) => ({

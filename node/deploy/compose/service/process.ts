@@ -1,7 +1,7 @@
 // Reads what a service's container runs: its command, variables and labels, its healthcheck and its hooks.
+import { compareTexts } from '../../../../protocol/base/text-order.ts'
 import { healthcheckDefaults, type ImageFacts } from '../dockerfile.ts'
 import type { Field } from '../field.ts'
-import { compareTexts } from '../findings.ts'
 import type { Healthcheck, HealthcheckTimes, Service, Variable } from '../types.ts'
 import { splitWords } from '../values.ts'
 import type { Reading } from './reading.ts'

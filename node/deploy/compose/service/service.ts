@@ -1,7 +1,7 @@
 // Reads the services of a project: each by itself, and then what they say about each other (Compose Specification,
 // "Services").
+import { compareTexts } from '../../../../protocol/base/text-order.ts'
 import type { Field } from '../field.ts'
-import { compareTexts } from '../findings.ts'
 import type { Dependency, Mount, Service } from '../types.ts'
 import { readBuild, readDockerfile } from './build.ts'
 import { readDeploy } from './deploy.ts'
