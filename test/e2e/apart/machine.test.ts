@@ -184,9 +184,9 @@ wait $!
 
   it('peers leave: by their own wish, and removed when they are gone', async () => {
     const victim = 'peer-3'
-    await cluster.local.killMachine(victim)
     const remove = () => cluster.shoal('peer', 'remove', victim, '--data-dir', join(home, 'm1/lib/shoal'))
     match((await remove()).stderr, /peer-3 is alive, or was a few seconds ago[.] [^]*--force/)
+    await cluster.local.killMachine(victim)
     await eventually('it counts as dead, and is removed', async () => (await remove()).status === 0, 20_000)
     await eventually('two peers', async () => (await cluster.local.status('peer-1')).peers.filter((peer) => peer.state !== 'left').length === 2)
     equal((await cluster.kubectl.run(['get', 'node', victim])).status, 1)

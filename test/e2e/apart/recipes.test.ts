@@ -21,7 +21,7 @@ describe('e2e / recipes', () => {
 
   before(() => {
     copy = mkdtempSync(join(tmpdir(), 'shoal-recipes-'))
-    for (const part of ['node', 'protocol', 'sim', 'test', 'package.json', 'tsconfig.json', '.mocharc.json'])
+    for (const part of ['.ci', 'node', 'protocol', 'sim', 'test', 'package.json', 'tsconfig.json', '.mocharc.json'])
       cpSync(join(root, part), join(copy, part), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
   })
