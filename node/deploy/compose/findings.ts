@@ -9,6 +9,8 @@ function sorted(findings: readonly Finding[]): readonly Finding[] {
   return firsts.sort((a, b) => compareTexts(a.file, b.file) || a.line - b.line)
 }
 
+export { compareTexts }
+
 export class Findings {
   readonly #warnings: Finding[]
   readonly #refusals: Finding[]
