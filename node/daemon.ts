@@ -44,7 +44,7 @@ import { keepShells } from './platform/processes.ts'
 import { releaseWhileIdle } from './platform/tuning/idle-release.ts'
 import { settle } from './platform/tuning/settling.ts'
 import { deferTurbofan } from './platform/tuning/tiering.ts'
-import { trimAfterBurst } from './platform/tuning/trimming.ts'
+import { trimAfterBurst, trimRegularly } from './platform/tuning/trimming.ts'
 import { historyGoneMs } from './store/limits.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
@@ -344,7 +344,7 @@ class Daemon {
   #tune(): void {
     const { clock, logger } = this.#ground
     const afterBurst = { rememberedMs: historyGoneMs, collected: () => void trimAfterBurst(logger.child('daemon')) }
-    const tuning = [adaptHeapGrowth(clock, afterBurst), deferTurbofan(clock)]
+    const tuning = [adaptHeapGrowth(clock, afterBurst), deferTurbofan(clock), trimRegularly(clock, logger.child('daemon'))]
     for (const timer of tuning) this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(timer.cancel()) })
   }
 

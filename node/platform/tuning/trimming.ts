@@ -3,12 +3,14 @@
 // no call for that, so a package makes it.
 import { setTimeout } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
+import { type Clock, every, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 
 /** V8 frees the memory of buffers in another thread, some time after it has collected them. */
 const sweepMs = 1_000
 /** A smaller process has hardly more holes than the package takes in a thread that stays, which is up to 8 MiB. */
 const smallProcessBytes = 180 * 1024 * 1024
+const trimEveryMs = 5 * 60_000
 
 const warn = (logger: Logger, error: unknown): void =>
   logger.warn('free memory could not be given back to the system', { error })
@@ -39,3 +41,7 @@ export async function trimAfterBurst(logger: Logger): Promise<void> {
   if (process.memoryUsage.rss() < smallProcessBytes) return
   await trimInThisThread(logger)
 }
+
+/** The same at intervals: a daemon that never rests would otherwise keep the memory of its highest load. */
+export const trimRegularly = (clock: Clock, logger: Logger): Timer =>
+  every(clock, trimEveryMs, () => void trimAfterBurst(logger))
