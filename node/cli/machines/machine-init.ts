@@ -56,6 +56,8 @@ ahead() {
   (exec setsid bash -c '{ echo ${daemonNice} > /proc/self/autogroup; renice -n ${daemonNice} $$; } > /dev/null 2>&1; exec "$@"' bash "$@")
 }
 
+# containerd removes the task folders that a loss of power has left on disk only if it finds their namespace here.
+(umask 066 && mkdir -p /run/containerd/io.containerd.runtime.v2.task/k8s.io)
 NO_PROXY="\${NO_PROXY:-\${no_proxy:-}},${alwaysDirect.join(',')}" supervise containerd containerd -c ${quoted(machine.containerdConfig)} &
 (
   until [ -S /run/containerd/containerd.sock ] && ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done

@@ -35,6 +35,8 @@ ahead() {
   (exec setsid bash -c '{ echo -10 > /proc/self/autogroup; renice -n -10 $$; } > /dev/null 2>&1; exec "$@"' bash "$@")
 }
 
+# containerd removes the task folders that a loss of power has left on disk only if it finds their namespace here.
+(umask 066 && mkdir -p /run/containerd/io.containerd.runtime.v2.task/k8s.io)
 NO_PROXY="${NO_PROXY:-${no_proxy:-}},localhost,.svc,.cluster.local,127.0.0.0/8,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,169.254.0.0/16,198.18.0.0/15,::1/128,fc00::/7,fe80::/10" supervise containerd containerd -c '/h/m1/containerd.toml' &
 (
   until [ -S /run/containerd/containerd.sock ] && ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done
