@@ -95,7 +95,8 @@ export async function writeHeapSnapshots(cluster: TestCluster, prefix: string): 
 /** Commands that print a line for each thing on a machine. */
 const listings = {
   mounts: 'cat /proc/self/mountinfo',
-  processes: 'ls -d /proc/[0-9]*',
+  // The daemon's shells and the database's connections are pools, which grow to a fixed size.
+  processes: 'ps -e -o args= | grep -vE "^(sh$|postgres: )"',
   'nftables rules and elements': 'nft list ruleset | tr , "\\n"',
   routes: 'ip route show table all',
   links: 'ip -oneline link',
@@ -120,12 +121,14 @@ async function machineReadings(cluster: TestCluster, machine: string): Promise<r
 }
 
 /** Folders below /var, each of whose entries is measured by itself. */
-const splitFolders = ['lib', 'lib/shoal', 'lib/shoal/kubelet', 'log']
+const splitFolders = ['lib', 'lib/containerd', 'lib/shoal', 'lib/shoal/kubelet', 'log']
 /** A repository is pruned after a dozen copies, each of which adds 1 to 3 MiB. */
 const repositoryRule = { noise: 32 }
 
 /** Folders below /var whose files come and go in batches. In all others the files are counted too. */
 const folderRules: { readonly [folder: string]: Rule } = {
+  'lib/containerd/io.containerd.content.v1.content': { noise: 1 },
+  'lib/containerd/io.containerd.snapshotter.v1.overlayfs': { noise: 1 },
   'lib/shoal/journal': { limit: retention.journalMiB },
   'lib/shoal/kubelet/log-archive': { limit: retention.podLogsMiB },
   'lib/shoal/log': { limit: 160 },
@@ -181,6 +184,14 @@ async function storeReadings({ site: { cluster }, client }: Soak): Promise<reado
   ]
 }
 
+/** The server has every image. Which of them a box has depends on when the other box was away. */
+function limitedByServer(reading: Reading, all: readonly Reading[]): Reading {
+  const [machine, what = ''] = reading.name.split(': ')
+  if (machine === server || !['images', 'image blobs', 'runtime snapshots'].includes(what)) return reading
+  const ofServer = all.find(({ name }) => name === `${server}: ${what}`)
+  return { ...reading, limit: required(ofServer, `the ${what} of the server`).value }
+}
+
 /** All readings of one rest. */
 export async function takeReadings(soak: Soak): Promise<readonly Reading[]> {
   const { cluster } = soak.site
@@ -188,9 +199,10 @@ export async function takeReadings(soak: Soak): Promise<readonly Reading[]> {
   const ofMachines = cluster.names.map(async (machine) =>
     (await machineReadings(cluster, machine)).map((reading) => ({ ...reading, name: `${machine}: ${reading.name}` })),
   )
+  const ofCluster = (await Promise.all([...ofMachines, storeReadings(soak)])).flat()
   return [
     ...ofProcesses,
-    ...(await Promise.all([...ofMachines, storeReadings(soak)])).flat(),
+    ...ofCluster.map((reading) => limitedByServer(reading, ofCluster)),
     size('backup folder', (await diskUsage(soak.backupFolder)).bytes, repositoryRule),
     // A manual backup stays until the next scheduled one.
     things('backup files', globSync('*.backup', { cwd: soak.backupFolder }).length, { noise: 1 }),
