@@ -57,6 +57,7 @@ describe('cli / installing / linking', () => {
       'node/network/edge/entry.ts',
       'node/network/probe/entry.ts',
       'node/ingress/proxy/annotated/password-worker.ts',
+      'node/ingress/proxy/threads/worker.ts',
       'node/platform/tuning/trim-worker.ts',
     ])
       put(thread, 'console.log(1)')
