@@ -83,6 +83,7 @@ export function inProcessTransport({ handler, storage, clock, record, pace, audi
           yield* answeredEvents(answer)
           return
         }
+        if (answer.kind === 'text' && answer.code === 404) throw noSuchResource()
         if (answer.kind !== 'watch') throw badRequest('the request is not a watch')
         for await (const frame of answer.frames) {
           const gathering = pace?.beforeChange()

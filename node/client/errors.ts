@@ -32,6 +32,9 @@ const hasReason = (error: unknown, ...reasons: string[]): boolean => error insta
 
 /** The object is not there. */
 export const isNotFound = (error: unknown): boolean => hasReason(error, 'NotFound')
+/** The resource is not served in this version, which says nothing about the object: the answer does not name one. */
+export const isNotServed = (error: unknown): boolean =>
+  error instanceof ApiError && isNotFound(error) && error.status.details?.['name'] === undefined
 /** Somebody else changed the object first. */
 export const isConflict = (error: unknown): boolean => hasReason(error, 'Conflict')
 export const isAlreadyExists = (error: unknown): boolean => hasReason(error, 'AlreadyExists')

@@ -16,6 +16,8 @@ export class Informers {
   readonly deps: InformerDeps
   readonly options: Pick<InformerOptions, 'freeze' | 'fromLocalCopy'>
   readonly #informers = new Map<string, Running>()
+  /** Those that run until all are stopped. */
+  readonly #permanent = new Set<object>()
   #started = false
 
   constructor(deps: InformerDeps, options: Pick<InformerOptions, 'freeze' | 'fromLocalCopy'> = {}) {
@@ -25,6 +27,13 @@ export class Informers {
 
   /** The informer of a kind, or of those of it with certain fields; made at the first call, started when the others are. */
   of<T extends ApiObject>(type: ResourceType<T>, fieldSelector?: string): Informer<T> {
+    const informer = this.discardable(type, fieldSelector)
+    this.#permanent.add(informer)
+    return informer
+  }
+
+  /** As `of`, for the one caller that follows every kind and calls `discard` for those that are no longer served. */
+  discardable<T extends ApiObject>(type: ResourceType<T>, fieldSelector?: string): Informer<T> {
     const key = `${groupVersion(type)}/${type.resource}?${fieldSelector ?? ''}`
     const known = this.#informers.get(key)
     // One kind has one type: the map is keyed by what names the kind.
@@ -33,6 +42,15 @@ export class Informers {
     this.#informers.set(key, informer)
     if (this.#started) informer.start()
     return informer
+  }
+
+  /** Stops and forgets an informer, unless somebody has got it from `of`. */
+  async discard(informer: Running): Promise<void> {
+    if (this.#permanent.has(informer)) return
+    for (const [key, known] of this.#informers) {
+      if (known === informer) this.#informers.delete(key)
+    }
+    await informer.stop()
   }
 
   /** An informer of some objects that is not shared, for as long as its caller needs them: the caller starts and stops it. */

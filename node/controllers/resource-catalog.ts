@@ -6,7 +6,7 @@ import { ApiError } from '../client/errors.ts'
 import type { Transport } from '../client/types.ts'
 import { groupVersion, resourceType, type ResourceType } from '../client/resource-types.ts'
 
-/** Kinds that can be listed, watched and deleted, once each, in the preferred version. */
+/** Kinds that can be listed, watched and deleted, once each, in the most preferred version that has them. */
 export interface ResourceCatalog {
   /** What was found last; empty before the first refresh. */
   known(): readonly ResourceType[]
@@ -55,8 +55,8 @@ async function discover(transport: Transport, signal: AbortSignal | undefined): 
   const places = [
     ...core.versions.map((version) => ({ group: '', version, path: `/api/${version}` })),
     ...groups.groups.flatMap((group) => {
-      const version = group.preferredVersion?.version ?? group.versions[0]?.version
-      return version === undefined ? [] : [{ group: group.name, version, path: `/apis/${group.name}/${version}` }]
+      const preferredFirst = [group.preferredVersion, ...group.versions].flatMap((one) => one?.version ?? [])
+      return [...new Set(preferredFirst)].map((version) => ({ group: group.name, version, path: `/apis/${group.name}/${version}` }))
     }),
   ]
   const found: ResourceType[] = []
@@ -65,6 +65,7 @@ async function discover(transport: Transport, signal: AbortSignal | undefined): 
     for (const one of list.resources) {
       const isObject = !one.name.includes('/') && ['list', 'watch', 'delete'].every((verb) => one.verbs.includes(verb))
       if (!isObject || seenElsewhere.has(`${groupVersion(place)} ${one.name}`)) continue
+      if (found.some(({ group, resource }) => group === place.group && resource === one.name)) continue
       found.push(resourceType(place.group, place.version, one.name, one.kind, one.namespaced))
     }
   }

@@ -255,7 +255,9 @@ class Watcher implements WatchFrames {
     const { kinds, storage } = this.#deps
     const watch = storage.store.watch(definitionKey(group, resource), storage.store.revision())
     const next = (): void => {
-      watch.next().then(() => (kinds.byResource(group, version, resource) === undefined ? end() : next()), () => {
+      // The first time too: the definition may have changed since the request arrived.
+      if (kinds.byResource(group, version, resource) === undefined) return end()
+      watch.next().then(next, () => {
         // It was closed, or fell behind: then nobody can tell, and clients begin anew.
         end()
       })

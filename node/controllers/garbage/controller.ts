@@ -2,7 +2,7 @@
 // informers, indexed by owner, and never deletes on the word of a copy alone: an owner that seems gone is asked for first.
 // Keys are `group/version/resource kind-key`.
 import type { WorkResult } from '../../base/work-queue.ts'
-import { ifNotFound, isNotFound } from '../../client/errors.ts'
+import { ifNotFound, isNotFound, isNotServed } from '../../client/errors.ts'
 import type { Informer } from '../../client/informer.ts'
 import { keyOf, splitKey } from '../../client/object-cache.ts'
 import { apiServices, customResourceDefinitions, groupVersion, type ResourceType } from '../../client/resource-types.ts'
@@ -22,6 +22,7 @@ const catalogEveryMs = 30_000
 const notFollowed = new Set(['v1/events', 'coordination.k8s.io/v1/leases'])
 
 const nameOfType = (type: ResourceType): string => `${groupVersion(type)}/${type.resource}`
+const definitionOf = (type: ResourceType): string => `${type.resource}.${type.group}`
 const keyIn = (type: ResourceType, object: ApiObject): string => `${nameOfType(type)} ${keyOf(object)}`
 
 /** The garbage collector. */
@@ -33,6 +34,10 @@ class GarbageController implements Controller {
   readonly name = 'garbage'
   readonly #deps: ControllerDeps
   readonly #followed = new Map<string, { readonly informer: Informer<ApiObject>; readonly end: () => void }>()
+  /** Those of the followed types that discovery listed last. */
+  #served: ReadonlySet<string> = new Set()
+  /** Informers whose CustomResourceDefinition has been deleted since they were made. */
+  readonly #lostDefinition = new WeakSet<Informer<ApiObject>>()
   #sink: KeySink | undefined
   /** Changes of definitions, and how many there had been before the last regular look for kinds. */
   #definitionChanges = 0
@@ -48,8 +53,9 @@ class GarbageController implements Controller {
     this.#lookedAfter = undefined
     sink.add('catalog')
     // Objects of a kind that was just made may own others at once.
-    const endDefinitions = this.#deps.informers.of(customResourceDefinitions).onChange(() => {
+    const endDefinitions = this.#deps.informers.of(customResourceDefinitions).onChange(({ kind, object }) => {
       this.#definitionChanges++
+      if (kind === 'deleted') this.#definitionDeleted(object, sink)
       sink.add('new kinds')
     })
     return () => {
@@ -57,17 +63,19 @@ class GarbageController implements Controller {
       this.#sink = undefined
       for (const { end } of this.#followed.values()) end()
       this.#followed.clear()
+      this.#served = new Set()
     }
   }
 
   #follow(types: readonly ResourceType[]): void {
     const sink = this.#sink
     if (sink === undefined) return
-    let hasNew = false
+    const hasNew = types.some((type) => !this.#served.has(nameOfType(type)))
+    this.#served = new Set(types.map(nameOfType))
     for (const type of types) {
       const name = nameOfType(type)
       if (this.#followed.has(name) || notFollowed.has(name)) continue
-      const informer = this.#deps.informers.of(type)
+      const informer = this.#deps.informers.discardable(type)
       informer.addIndex(anyOwnerIndex, (object) => (object.metadata.ownerReferences ?? []).map((owner) => owner.uid))
       const end = informer.onChange(({ kind, object, previous }) => {
         if (kind === 'deleted') {
@@ -78,10 +86,35 @@ class GarbageController implements Controller {
         if (needsLook(object)) sink.add(keyIn(type, object))
       })
       this.#followed.set(name, { informer, end })
-      hasNew = true
     }
     // What had an owner of an unknown kind may now be decided.
     if (hasNew) this.#addAll(sink)
+  }
+
+  #definitionDeleted(definition: ApiObject, sink: KeySink): void {
+    for (const { informer } of this.#followed.values()) {
+      if (definitionOf(informer.type) === definition.metadata.name) this.#lostDefinition.add(informer)
+    }
+    this.#addAll(sink)
+  }
+
+  /** The informer of a type that is no longer served would ask for it every few seconds, for ever. */
+  async #discardUnserved(): Promise<void> {
+    for (const [name, { informer, end }] of this.#followed) {
+      if (this.#served.has(name) || informer.cache.list().length > 0 || this.#isOwnerType(informer)) continue
+      end()
+      this.#followed.delete(name)
+      await this.#deps.informers.discard(informer)
+    }
+  }
+
+  /** Whether any object has an owner that is looked up by this informer. */
+  #isOwnerType(candidate: Informer<ApiObject>): boolean {
+    return this.#followed
+      .values()
+      .flatMap(({ informer }) => informer.cache.list())
+      .flatMap(({ metadata }) => metadata.ownerReferences ?? [])
+      .some((owner) => owner.kind === candidate.type.kind && this.#informerOfKind(owner) === candidate)
   }
 
   #addAll(sink: KeySink): void {
@@ -115,15 +148,19 @@ class GarbageController implements Controller {
 
   #informerOfKind(owner: OwnerReference): Informer<ApiObject> | undefined {
     const group = owner.apiVersion.includes('/') ? owner.apiVersion.slice(0, owner.apiVersion.indexOf('/')) : ''
-    for (const { informer } of this.#followed.values()) {
-      if (informer.type.kind === owner.kind && informer.type.group === group) return informer
+    let former: Informer<ApiObject> | undefined
+    for (const [name, { informer }] of this.#followed) {
+      if (informer.type.kind !== owner.kind || informer.type.group !== group) continue
+      if (this.#served.has(name)) return informer
+      former = informer
     }
-    return undefined
+    return former
   }
 
   async reconcile(key: string): Promise<WorkResult> {
     if (key === 'catalog') {
       await this.#lookForKinds()
+      await this.#discardUnserved()
       return { againAfterMs: catalogEveryMs }
     }
     if (key === 'new kinds') {
@@ -174,9 +211,18 @@ class GarbageController implements Controller {
       const live = await this.#deps.client.resource(informer.type).get(name, namespace)
       return live.metadata.uid === reference.uid ? stateOfOwner(live) : 'absent'
     } catch (error) {
+      if (isNotServed(error)) return await this.#stateOfUnserved(informer)
       if (isNotFound(error)) return 'absent'
       throw error
     }
+  }
+
+  /** An owner goes with its definition. It outlives a version that is retired, and the removal of an APIService. */
+  async #stateOfUnserved(informer: Informer<ApiObject>): Promise<OwnerState> {
+    if (!this.#lostDefinition.has(informer)) return 'unknown'
+    const definitions = this.#deps.client.resource(customResourceDefinitions)
+    const recreated = await definitions.get(definitionOf(informer.type), undefined).catch(ifNotFound(undefined))
+    return recreated === undefined ? 'absent' : 'unknown'
   }
 
   async #disown(informer: Informer<ApiObject>, object: ApiObject, uids: readonly string[]): Promise<void> {

@@ -277,7 +277,7 @@ export class FakeApi implements Transport {
 
   #must(place: Place, key: string): Loose {
     const object = this.#objects.get(key)
-    if (object === undefined) throw refusal(404, 'NotFound', `${place.resource} "${place.name}" not found`)
+    if (object === undefined) throw refusal(404, 'NotFound', `${place.resource} "${place.name}" not found`, { name: place.name })
     return object
   }
 
@@ -354,7 +354,7 @@ const sortedJson = (value: unknown): string => JSON.stringify(value, (_, inner: 
   return Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1)))
 })
 
-function refusal(code: number, reason: string, message: string): ApiError {
-  const status: StatusBody = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code }
+function refusal(code: number, reason: string, message: string, details?: StatusBody['details']): ApiError {
+  const status: StatusBody = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code, ...details && { details } }
   return new ApiError(status)
 }
