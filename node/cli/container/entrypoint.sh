@@ -100,6 +100,7 @@ while :; do
   say "containerd ended with status $?; see /run/containerd.log"
   sleep 1
 done &
+while sleep 600; do /opt/shoal/node/daemon/rotate-logs.sh /run/containerd.log; done 9>&- &
 # Ends what must be unique when the daemon cannot.
 while :; do
   /opt/shoal/node/kubelet/unique/warden.sh 9>&-

@@ -18,6 +18,7 @@ const pressureTransitionSeconds = 10
 export function machineInit(config: YardConfig, machine: MachineLayout, daemonArguments: readonly string[]): string {
   const warden = join(dirname(config.main), 'kubelet/unique/warden.sh')
   const pause = join(dirname(config.main), 'daemon/restart-pause.sh')
+  const rotateLogs = join(dirname(config.main), 'daemon/rotate-logs.sh')
   const daemon = [config.node, ...nodeOptions, config.main, 'daemon', ...daemonArguments].map(quoted).join(' ')
   return `#!/bin/bash
 # First process of ${machine.name}. Written by shoal up; changes are overwritten.
@@ -68,6 +69,7 @@ NO_PROXY="\${NO_PROXY:-\${no_proxy:-}},${alwaysDirect.join(',')}" supervise cont
     ctr --address /run/containerd/containerd.sock -n k8s.io images import "$archive" > /dev/null 2>> /var/log/supervisor.log && : > "$mark"
   done
 ) &
+while sleep 600; do ${quoted(rotateLogs)} /var/log/*.log; done &
 supervise warden ${quoted(warden)} &
 supervise daemon ahead ${daemon} &
 while :; do wait; sleep 1; done

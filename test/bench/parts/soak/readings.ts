@@ -155,7 +155,7 @@ async function diskReadings(directory: string): Promise<readonly Reading[]> {
   ).sort()) {
     const path = join(directory, folder)
     // On an installed machine, the output of the daemon and the runtime goes to journald.
-    if (splitFolders.includes(folder) || folder.endsWith('.log')) continue
+    if (splitFolders.includes(folder) || /\.log(\.1)?$/.test(folder)) continue
     const { bytes, files } = await diskUsage(path)
     const rule = folderRules[folder]
     readings.push(size(`/var/${folder}`, bytes, rule ?? { noise: 1 }))

@@ -47,6 +47,7 @@ NO_PROXY="${NO_PROXY:-${no_proxy:-}},localhost,.svc,.cluster.local,127.0.0.0/8,1
     ctr --address /run/containerd/containerd.sock -n k8s.io images import "$archive" > /dev/null 2>> /var/log/supervisor.log && : > "$mark"
   done
 ) &
+while sleep 600; do '/s/daemon/rotate-logs.sh' /var/log/*.log; done &
 supervise warden '/s/kubelet/unique/warden.sh' &
 supervise daemon ahead '/n/node' '--no-memory-protection-keys' '/s/main.ts' 'daemon' '--name' 'peer-1' &
 while :; do wait; sleep 1; done
