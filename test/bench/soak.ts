@@ -19,6 +19,8 @@ const roundMinutes = 6
 /** Of a round. The remainder is for the last turns, the rest and the sample. */
 const workShare = 0.78
 const visits = { name: 'requests of visitors', minPerThird: 1_000 }
+/** Of each round, with the time by which to find their cause in the logs. */
+const shownFailures = 20
 const output = join(import.meta.dirname, '../../.cache/soak')
 
 const options = benchOptions(process.argv.slice(2))
@@ -55,8 +57,8 @@ async function work(soak: Soak, untilMs: number): Promise<Sample['tallies']> {
   const { requests, unexpected } = await soak.site.measure(async () => {
     await Promise.all(activities.map(async (one) => (tallies[one.name] = await repeat(soak, one, untilMs))))
   })
-  for (const [cause, failed] of Map.groupBy(unexpected, ({ kind, failure }) => `${kind}: ${failure}`)) {
-    say(`${failed.length} ${visits.name} failed, ${cause}`)
+  for (const { kind, fromMs, failure } of unexpected.slice(0, shownFailures)) {
+    say(`a visitor's ${kind} of ${new Date(performance.timeOrigin + fromMs).toISOString()} failed: ${failure}`)
   }
   return { ...tallies, [visits.name]: { done: requests - unexpected.length, failed: unexpected.length } }
 }

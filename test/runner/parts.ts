@@ -111,6 +111,7 @@ const heavy = [
   'e2e-all-nats', // eleven peers
   'e2e-installed',
   'e2e-packed', // copy and pack all of node_modules
+  'e2e-upgrade.long', // a daemon must restart within the lease of its unique Pod
   'e2e-upgrade',
   'e2e-bare-peers', // start peers from the sources, and write as fast as they can
   'e2e-uptime',
@@ -186,6 +187,7 @@ const sites = clusterJobs('test/e2e/sites', ['deploy', 'start'])
 
 /** Today's Kubernetes, held against its own programs and those of strangers. */
 const kubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers'])
+  .map(withCoresItNeeds)
   .map((job) => (job.name === 'e2e-upgrade.long' ? { ...job, obstacle: whyUnavailable(kubernetes132Commit) } : job))
   .map(afterDownloads)
   .map(needsRoot)
