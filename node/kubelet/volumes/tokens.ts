@@ -2,6 +2,8 @@
 // Without a majority the old token stays in place as long as it lives. It keeps them in memory only.
 import { isAhead } from '../../base/ahead.ts'
 import type { Clock } from '../../base/clock.ts'
+import { numberIn } from '../../objects/access.ts'
+import type { Json } from '../../objects/json.ts'
 import type { Pod, ServiceAccountTokenProjection } from '../../objects/generated/core-v1.ts'
 import type { Transport } from '../../client/types.ts'
 import { tokenLeastSeconds, tokenRenewShare } from '../limits.ts'
@@ -18,6 +20,14 @@ interface HeldToken {
 
 interface TokenAnswer {
   readonly status?: { readonly token?: string; readonly expirationTimestamp?: string }
+}
+
+/** When a JWT was signed, by its signer's clock; 0 if the token does not say. */
+function issuedAtMs(token: string): number {
+  const [, payload] = token.split('.')
+  if (payload === undefined) return 0
+  const claims: Json = JSON.parse(Buffer.from(payload, 'base64url').toString())
+  return (numberIn(claims, 'iat') ?? 0) * 1000
 }
 
 export class TokenKeeper {
@@ -83,6 +93,9 @@ export class TokenKeeper {
     const nowMs = this.#clock.wallMs()
     const expires = Date.parse(answer.status?.expirationTimestamp ?? '')
     const expiresMs = Number.isNaN(expires) ? nowMs + seconds * 1000 : expires
-    return { token: answer.status?.token ?? '', expiresMs, madeMs: nowMs, renewAtMs: nowMs + (expiresMs - nowMs) * tokenRenewShare }
+    const token = answer.status?.token ?? ''
+    // When the cluster's time is set back, the signer may learn of it later than this node.
+    const madeMs = Math.max(nowMs, issuedAtMs(token))
+    return { token, expiresMs, madeMs, renewAtMs: nowMs + (expiresMs - nowMs) * tokenRenewShare }
   }
 }

@@ -46,6 +46,21 @@ describe('kubelet / volumes / tokens', () => {
     clock.jump(-100 * 86_400_000)
     notEqual(await keeper.token(pod, projection), early)
   })
+  it('renews one whose signer was still ahead when this node had the right time again', async () => {
+    let signerMs = clock.wallMs() + 100 * 86_400_000
+    const send = () => {
+      const payload = Buffer.from(JSON.stringify({ iat: Math.floor(signerMs / 1000) })).toString('base64url')
+      const expirationTimestamp = new Date(signerMs + 1_000_000).toISOString()
+      return Promise.resolve({ status: { token: `header.${payload}.signature`, expirationTimestamp } })
+    }
+    const tokens = new TokenKeeper({ transport: { ...transport, send }, clock })
+    const early = await tokens.token(pod, projection)
+    signerMs = clock.wallMs()
+    const valid = await tokens.token(pod, projection)
+    notEqual(valid, early)
+    signerMs += 1000
+    equal(await tokens.token(pod, projection), valid)
+  })
   it('forgets the tokens of a Pod', async () => {
     await keeper.token(pod, projection)
     const count = asked.length
