@@ -174,6 +174,16 @@ const condaPrograms: Job = {
 /** A job of its own, because no job of CI needs it. */
 const ntfy: Job = { ...condaPrograms, name: 'conda-ntfy', command: 'test/conda-programs.sh ntfy' }
 
+/** Programs of other Debian releases. No job of CI needs them either. */
+const otherVersions: Job = {
+  name: 'other-versions',
+  command: ['bullseye restic', 'bookworm restic', 'trixie restic', 'trixie rust-coreutils', 'trixie libc6']
+    .map((releaseAndPackage) => `test/later-package.sh ${releaseAndPackage}`)
+    .join(' && '),
+  cores: clusterCores,
+  after: [sitePrograms.name],
+}
+
 const afterDownloads = (job: Job): Job => ({
   ...job,
   after: [sitePrograms.name, ...(job.name.startsWith('e2e-conda-') ? [condaPrograms.name] : [])],
@@ -195,6 +205,7 @@ const kubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers'])
 /** A cluster that is left alone: lost disks, pressure, reboots, wrong clocks, proxies. */
 const unattended = clusterJobs('test/e2e/unattended', [])
   .map((job) => (job.name === 'e2e-conda-receivers' ? { ...job, after: [ntfy.name] } : afterDownloads(job)))
+  .map((job) => (job.name === 'e2e-other-programs.long' ? { ...job, after: [otherVersions.name] } : job))
   .map(needsRoot)
 
 /** `shoal add` against sshd and sudo, which need a real root. */
@@ -342,6 +353,7 @@ export const allJobs: readonly Job[] = [
   sitePrograms,
   condaPrograms,
   ntfy,
+  otherVersions,
   prometheusImage,
 ]
 
