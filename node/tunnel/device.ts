@@ -7,7 +7,7 @@ import { commandFailed } from '../network/errors.ts'
 import { runCommand } from '../platform/processes.ts'
 import { unstartedStatus } from '../platform/standing-shells.ts'
 import { noWireGuard, tunnelPortTaken } from './errors.ts'
-import { commandTimeoutMs } from './limits.ts'
+import { commandTimeoutMs, hungDeviceMs } from './limits.ts'
 import { deviceName, type TunnelSettings } from './types.ts'
 
 /** What the device says of one peer. */
@@ -58,9 +58,9 @@ export function readDump(dump: string): DeviceState {
   return { publicKey: own[1] ?? '', port: Number(own[2]), peers }
 }
 
-/** How the device stands; undefined if there is none. Throws SHOAL_NO_WIREGUARD. */
-export async function askDevice(): Promise<DeviceState | undefined> {
-  const { status, stdout } = await run('wg', 'show', deviceName, 'dump')
+/** How the device stands; undefined if there is none, or wireguard-go hangs. Throws SHOAL_NO_WIREGUARD. */
+export async function askDevice(timeoutMs = hungDeviceMs): Promise<DeviceState | undefined> {
+  const { status, stdout } = await runCommand('wg', ['show', deviceName, 'dump'], { timeoutMs })
   if (status === unstartedStatus) throw noWireGuard.make({ reason: 'the program wg is missing' })
   return status === 0 ? readDump(stdout) : undefined
 }

@@ -109,7 +109,8 @@ export class Kernel {
 
   /** What the device says of its peers; undefined if it is gone, or was made anew by somebody else. */
   async sample(): Promise<readonly DevicePeer[] | undefined> {
-    const state = await askDevice()
+    // If this times out, `setUp` asks again with more patience before it replaces the device.
+    const state = await askDevice(commandTimeoutMs)
     if (state?.publicKey === this.#settings.publicKey && state.peers.length === this.#inForce?.allowed.size)
       return state.peers
     this.#inForce = undefined

@@ -5,6 +5,8 @@ export const pathsPort = 7448
 
 /** A program that sets the device is killed after this long, and everything is set anew. */
 export const commandTimeoutMs = 10_000
+/** A device that is silent for this long is replaced, which breaks all its links. Overload must not be enough. */
+export const hungDeviceMs = 60_000
 /** After a failure the device is set anew this much later. */
 export const retryMs = 1_000
 /**
