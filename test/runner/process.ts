@@ -11,6 +11,8 @@ const root = join(import.meta.dirname, '../..')
 
 /** A job that hangs is ended after this time, and fails. */
 const jobTimeoutMs = 60 * 60_000
+/** A job of the lowest priority may have to wait for most others of `test:all`. */
+const backgroundTimeoutMs = 12 * jobTimeoutMs
 
 /** Where Linux schedules by session (autogroup), the session's priority counts and not that of its processes. */
 const lowestPriority =
@@ -39,7 +41,7 @@ export async function runJob(job: Job, logFile: string, signal: AbortSignal): Pr
       expecting(['ESRCH'], undefined)(error)
     }
   }
-  const timer = setTimeout(end, jobTimeoutMs)
+  const timer = setTimeout(end, job.cores === 0 ? backgroundTimeoutMs : jobTimeoutMs)
   signal.addEventListener('abort', end)
   await once(child, 'exit')
   signal.removeEventListener('abort', end)

@@ -51,7 +51,8 @@ function launch(folder: string, home: string, args: readonly string[]): Promise<
 export function run(file: string, args: readonly string[], environment = process.env, input?: string, timeoutMs = commandTimeoutMs): Promise<CommandResult> {
   return new Promise((resolve) => {
     const child = execFile(file, [...args], { env: environment, timeout: timeoutMs, maxBuffer: 1 << 26 }, (error: ExecFileException | null, stdout, stderr) => {
-      resolve({ status: error === null ? 0 : typeof error.code === 'number' ? error.code : 1, stdout, stderr })
+      const timedOut = error?.killed === true ? `${file} did not end within ${timeoutMs} ms\n` : ''
+      resolve({ status: error === null ? 0 : typeof error.code === 'number' ? error.code : 1, stdout, stderr: stderr + timedOut })
     })
     child.stdin?.end(input)
   })
