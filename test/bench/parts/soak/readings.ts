@@ -31,7 +31,7 @@ const size = (name: string, bytes: number, rule: Rule): Reading => ({
 })
 
 /** In MiB. The peer thread lets the Raft log grow by 8 MiB before it cuts it. */
-const daemonNoise = { heap: 2, external: 2, otherExternal: 10, resident: 32 }
+const daemonNoise = { heap: 2, external: 2, otherExternal: 10, native: 8, resident: 32 }
 const edgeNoise = { heap: 0.5, external: 1, otherExternal: 1, resident: 8 }
 
 /** The answer of heap-probe.mjs. */
@@ -42,17 +42,17 @@ interface ThreadMemory {
   readonly externalBytes: number
 }
 
-async function threadMemories(machinePid: number, snapshotPrefix?: string): Promise<readonly ThreadMemory[]> {
+async function askProbes<Answer>(machinePid: number, request: object): Promise<readonly Answer[]> {
   const folder = `/proc/${machinePid}/root${probeFolder}`
-  const memories: ThreadMemory[] = []
+  const answers: Answer[] = []
   for (const name of readdirSync(folder)) {
     const socket = connect({ path: join(folder, name), signal: AbortSignal.timeout(2 * minuteMs) })
-    socket.write(JSON.stringify({ snapshotPrefix }))
+    socket.write(JSON.stringify(request))
     // Some threads end when they have no work.
     const answer = await text(socket).catch(expecting(['ECONNREFUSED', 'ECONNRESET', 'ENOENT'], ''))
-    if (answer !== '') memories.push(JSON.parse(answer))
+    if (answer !== '') answers.push(JSON.parse(answer))
   }
-  return memories
+  return answers
 }
 
 function residentBytes(pid: number, field: 'Rss' | 'Pss'): number {
@@ -67,10 +67,25 @@ export async function serverPids(cluster: TestCluster): Promise<{ machine: numbe
   return { machine, daemon: required(pid, 'its daemon'), edge: required(edgePids(machine)[0], 'its edge process') }
 }
 
+/** A third of the daemon's RSS is free memory, which would hide a leak in native code or pass for one. */
+async function allocatorReadings(
+  machinePid: number,
+  daemonPid: number,
+  memories: readonly ThreadMemory[],
+): Promise<readonly Reading[]> {
+  const [answer] = await askProbes<{ readonly allocatedBytes: number }>(machinePid, { trim: true })
+  const { allocatedBytes } = required(answer, 'the allocator of the daemon')
+  const externalBytes = sum(memories.filter((one) => one.program === 'daemon').map((one) => one.externalBytes))
+  return [
+    size('daemon: native memory', allocatedBytes - externalBytes, { noise: daemonNoise.native }),
+    size('daemon: RSS without free memory', residentBytes(daemonPid, 'Rss'), { noise: daemonNoise.resident }),
+  ]
+}
+
 async function processReadings(cluster: TestCluster): Promise<readonly Reading[]> {
   const { machine, ...programs } = await serverPids(cluster)
-  const memories = await threadMemories(machine)
-  return Object.entries(programs).flatMap(([program, pid]) => {
+  const memories = await askProbes<ThreadMemory>(machine, {})
+  const readings = Object.entries(programs).flatMap(([program, pid]) => {
     const threads = required(Map.groupBy(memories, (one) => one.program).get(program), `the heap of the ${program}`)
     const noise = program === 'daemon' ? daemonNoise : edgeNoise
     const externalBytes = (isMain: boolean): number =>
@@ -85,11 +100,12 @@ async function processReadings(cluster: TestCluster): Promise<readonly Reading[]
       things(`${program}: threads`, readdirSync(`/proc/${pid}/task`).length),
     ]
   })
+  return [...readings, ...(await allocatorReadings(machine, programs.daemon, memories))]
 }
 
 /** Has each thread of the server's daemon and edge process write a file whose path begins with `prefix`. */
 export async function writeHeapSnapshots(cluster: TestCluster, prefix: string): Promise<void> {
-  await threadMemories((await serverPids(cluster)).machine, prefix)
+  await askProbes((await serverPids(cluster)).machine, { snapshotPrefix: prefix })
 }
 
 /** Commands that print a line for each thing on a machine. */
