@@ -58,11 +58,11 @@ const keptPrograms = 10
 /** A source that changes while it is read makes us read again. */
 const attempts = 3
 
-/** Without this, what packages for CommonJS require of Node would be missing. */
-const banner = "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);"
-
-/** In two parts, since `placed` reads this file, too. */
+/** In two parts, since `placed` reads this file too, and a linked command may link again. */
 const ownAddress = ['import.meta', 'url'].join('.')
+
+/** Without this, what packages for CommonJS require of Node would be missing. */
+const banner = `const require = process.getBuiltinModule('node:module').createRequire(${ownAddress});`
 
 /** A script is a function, see LinkedScript, and as strict as the modules that it is made of. */
 const scriptForm = { banner: "(function (require, linkedAddress, keepLinkedCode) { 'use strict';", footer: '})' }
@@ -76,7 +76,7 @@ const plainPackage =
  * beside the linked files.
  */
 export function placed(text: string, path: string): string {
-  const place = `new URL('../../../${path}', import.meta.url)`
+  const place = `new URL('../../../${path}', ${ownAddress})`
   const late = text.replaceAll(/(?<!typeof )import\('[^'.][^']*'\)/g, (load) => `${load}.then(${plainPackage})`)
   return late.replaceAll(
     /(new Worker|programAt)\(new URL\('([^']+)', import\.meta\.url\)|import\.meta\.(url|dirname|filename)/g,
@@ -87,7 +87,7 @@ export function placed(text: string, path: string): string {
           'an entry for each thread',
         )
         const beside = `'./${file}'`
-        return `${starter}(new URL(${beside}, import.meta.url)`
+        return `${starter}(new URL(${beside}, ${ownAddress})`
       }
       if (what === 'url') return `${place}.href`
       return `process.getBuiltinModule('node:url').fileURLToPath(${what === 'filename' ? place : `new URL('.', ${place})`})`

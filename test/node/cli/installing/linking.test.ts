@@ -209,6 +209,12 @@ describe('cli / installing / linking', () => {
     deepEqual(readdirSync(join(copy, linkedFolder)).sort(), [folder, 'current.json'].sort())
   })
 
+  it('leaves its own templates as they are, so that a linked command can link again', () => {
+    const path = 'node/cli/installing/linking.ts'
+    const source = readFileSync(join(import.meta.dirname, '../../../..', path), 'utf8')
+    ok(!placed(source, path).includes(path))
+  })
+
   it('leads threads to linked files, and everybody else to the sources', () => {
     const text = placed(
       "new Worker(new URL('worker.ts', import.meta.url), {}); read(new URL('./a.proto', import.meta.url))",
