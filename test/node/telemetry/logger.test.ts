@@ -22,6 +22,13 @@ describe('telemetry / logger', () => {
     match(JSON.stringify(line?.['error']), /no space.*full/)
   })
 
+  it('neither throws nor holds up the end of the process when its disk is full', async () => {
+    const body = "createLogger('info').info('lost'); process.once('beforeExit', () => process.exit(3))"
+    const node = [process.execPath, '--input-type=module', '-e', `import { createLogger } from ${JSON.stringify(file)}; ${body}`]
+    const { status, stderr } = await runCommand('sh', ['-c', 'exec "$@" > /dev/full', 'sh', ...node], { timeoutMs: 20_000 })
+    equal(status, 3, stderr)
+  }).timeout(30_000)
+
   it('keeps quiet below its level', async () => {
     const body = "for (const level of ['debug', 'info', 'warn', 'error']) logger[level](level)"
     deepEqual((await linesOf('warn', body)).map((line) => line['msg']), ['warn', 'error'])
