@@ -30,7 +30,8 @@ export async function runJob(job: Job, logFile: string, signal: AbortSignal): Pr
     cwd: root,
     detached: true,
     stdio: ['ignore', log, log],
-    env: { ...process.env, NO_COLOR: '1' },
+    // A top-level bash whose input is a socket, as Node's pipes are, would read the user's .bashrc.
+    env: { ...process.env, NO_COLOR: '1', SHLVL: '2' },
   })
   closeSync(log)
 
