@@ -144,7 +144,7 @@ export class Wiring {
   async wire(number: number, init: number): Promise<void> {
     const port = portOf(number)
     const namespace = this.#portNamespace(number)
-    await this.#removeOldLink(number)
+    await this.removeOldLink(number)
     await ip(
       namespace,
       `link add ${port} type veth peer name eth0 address ${hardwareAddress(this.#config.subnet, number)} netns ${init}`,
@@ -154,10 +154,10 @@ export class Wiring {
   }
 
   /**
-   * The link of a machine that was just killed goes away with its namespace, a moment after its processes: it may be
-   * gone, or not.
+   * Removes the link of a machine that has ended, if it still exists. Linux removes it with the network namespace, but
+   * sockets with an unacknowledged FIN keep that for minutes, and the machine's address answers until then.
    */
-  async #removeOldLink(number: number): Promise<void> {
+  async removeOldLink(number: number): Promise<void> {
     const namespace = this.#portNamespace(number)
     await runCommand('nsenter', ['-t', String(namespace ?? process.pid), '-n', 'ip', 'link', 'del', portOf(number)])
   }
@@ -191,7 +191,7 @@ export class Wiring {
       `addr del ${this.addresses(number).own}/24 dev eth0`,
       ...this.#ipv6Commands('del', placeOf(this.#networks, number).host, 'eth0'),
     ]
-    if (init === undefined) await this.#removeOldLink(number)
+    if (init === undefined) await this.removeOldLink(number)
     await this.#adopt(networks)
     const entered = this.router(number)
     for (const router of new Set([left, entered])) await router?.writeRules(networks)

@@ -180,6 +180,10 @@ export class Yard {
     // A Pod may stand still for a copy of its volume, and whoever was to thaw it has just died.
     const isGone = (): Promise<boolean> => Promise.race([gone.then(() => true), delay(thawEveryMs, false)])
     while (!await isGone()) await thawCgroups(`/shoal-${this.#config.id}/m${machine.number}`)
+    await this.#changes.run(async () => {
+      const isRestarted = machine.child !== undefined
+      if (!isRestarted) await this.#wiring.removeOldLink(machine.number)
+    })
   }
 
   async #setLink(machine: Machine, up: boolean): Promise<void> {

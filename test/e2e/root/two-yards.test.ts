@@ -2,7 +2,7 @@
 // flat yard does with a move and with other settings. It turns forwarding off, and so wants a network namespace of its
 // own, as the runner gives it.
 import { deepEqual, equal, match, notEqual } from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { controlRequest } from '../../../node/cli/control-client.ts'
 import { claimSubnet, unlinkHost } from '../../../node/cli/machines/host-link.ts'
 import { freshHome, run, shoal, TestCluster } from '../../support/clusters/cluster.ts'
@@ -39,6 +39,21 @@ describe('e2e / two yards', function () {
       subnets.toSorted((a, b) => a - b),
       [2, 3, 4, 5],
     )
+  })
+
+  it('a killed machine does not answer, even while its network namespace still exists', async () => {
+    const ping = () => run('ping', ['-c1', '-W1', `10.213.${flat.local.config.subnet}.1`])
+    const pids = await flat.local.pids()
+    // This keeps the namespace, as do sockets that wait for another killed machine to acknowledge their FIN.
+    const namespace = openSync(`/proc/${pids.get('peer-1')?.machinePid}/ns/net`, 'r')
+    try {
+      equal((await ping()).status, 0)
+      await flat.local.killMachine('peer-1')
+      equal((await ping()).status, 1)
+    } finally {
+      closeSync(namespace)
+      await flat.local.startMachine('peer-1')
+    }
   })
 
   it('a machine of the flat yard moves, and its daemon is told the new address when it starts again', async () => {
