@@ -64,6 +64,13 @@ export const ofStories: readonly KnownDifference[] = [
   },
   {
     because: 'meant',
+    reason: 'A Pod whose volume is on one node only is marked, with the volume, to keep running without a quorum.',
+    inStories: true,
+    id: /^volume-first-consumer/,
+    where: /^(Pod|PersistentVolume) .*: metadata\.annotations\.shoal\.dev\/(tied|unfenced) /,
+  },
+  {
+    because: 'meant',
     reason: 'Shoal has the metrics API built in, and the real side has none.',
     inStories: true,
     id: /^autoscaler/,
