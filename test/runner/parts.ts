@@ -110,6 +110,8 @@ function clusterJobs(folder: string, longest: readonly string[]): readonly Job[]
 const heavy = [
   'e2e-all-nats', // eleven peers
   'e2e-installed',
+  'e2e-holders-upkeep.long',
+  'e2e-packaged-machines',
   'e2e-packed', // copy and pack all of node_modules
   'e2e-upgrade.long', // a daemon must restart within the lease of its unique Pod
   'e2e-upgrade',
@@ -204,6 +206,7 @@ const kubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers'])
 
 /** A cluster that is left alone: lost disks, pressure, reboots, wrong clocks, proxies. */
 const unattended = clusterJobs('test/e2e/unattended', [])
+  .map(withCoresItNeeds)
   .map((job) => (job.name === 'e2e-conda-receivers' ? { ...job, after: [ntfy.name] } : afterDownloads(job)))
   .map((job) => (job.name === 'e2e-other-programs.long' ? { ...job, after: [otherVersions.name] } : job))
   .map(needsRoot)
