@@ -1,7 +1,7 @@
 // What the record keeps of holders that were replaced and repositories that are damaged, and how it counts failures.
 import { deepEqual } from 'node:assert/strict'
 import { timestamp } from '../../../../node/base/clock.ts'
-import { tidied, withFailure } from '../../../../node/copies/rounds/records.ts'
+import { currentAt, tidied, withFailure } from '../../../../node/copies/rounds/records.ts'
 import type { CopyRecord, Repository } from '../../../../node/copies/model/record.ts'
 import {
   dayMs,
@@ -39,6 +39,11 @@ describe('copies / rounds / records', () => {
     deepEqual(left(recordWith(damaged('first'), makeRepository('b', [makeSnapshot(9)], { name: 'new' })), ['b'], 3), [
       'new',
     ])
+  })
+
+  it('sends no further copies to a damaged repository', () => {
+    const damaged = { ...old, damage: 'a file is missing' }
+    deepEqual([currentAt([old], 'b'), currentAt([damaged], 'b')], [old, undefined])
   })
 
   it('counts failures in a row, anew for a new request, and remembers since when a holder fails', () => {

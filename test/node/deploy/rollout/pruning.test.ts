@@ -1,6 +1,6 @@
 // What deploying, going back and undeploying remove, in which order, and what they never remove.
 import { deepEqual, doesNotThrow, equal, ok, rejects, throws } from 'node:assert/strict'
-import { serviceLabel } from '../../../../node/objects/pods/projects.ts'
+import { oneOffLabel, serviceLabel } from '../../../../node/objects/pods/projects.ts'
 import type { Clock } from '../../../../node/base/clock.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { ApiError } from '../../../../node/client/errors.ts'
@@ -271,6 +271,16 @@ describe('deploy / rollout / removing', () => {
       ])
     })
   }
+
+  it('deletes the Jobs of `shoal run` before the volumes that their Pods hold, and no Jobs of others', async () => {
+    const { session, log } = setUp([
+      claim(),
+      job('one-off', 'Complete', onClaim, { labels: { [oneOffLabel]: 'db' } }),
+      job('handmade', 'Complete', {}, { labels: {} }),
+    ])
+    await undeploy('shop', ['data'], { ...session, holder: 'test' })
+    deepEqual(log, ['one-off and its Pods', 'data'])
+  })
 
   it("takes over nothing that is somebody else's", async () => {
     const { session } = setUp([secret('own'), ...foreign])
