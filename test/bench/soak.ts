@@ -70,7 +70,7 @@ async function runRounds(soak: Soak): Promise<readonly Sample[]> {
     const third = Math.ceil(round / roundsPerThird)
     try {
       const tallies = await work(soak, performance.now() + workMs)
-      await rest(soak.client)
+      await rest(soak)
       const sample = { third, tallies, readings: await takeReadings(soak) }
       samples.push(sample)
       await appendFile(join(output, 'samples.jsonl'), `${JSON.stringify(sample)}\n`)

@@ -7,7 +7,7 @@ import { ifNotFound } from '../../../../node/client/errors.ts'
 import { configMaps, events } from '../../../../node/client/resource-types.ts'
 import { lastSeenMs } from '../../../../node/controllers/event-expiry/controller.ts'
 import { historyBytes } from '../../../../node/store/limits.ts'
-import { retention } from './setup.ts'
+import { retention, type Soak } from './setup.ts'
 
 const deletionsAtOnce = 32
 const fillerBytes = 512 * 1024
@@ -42,11 +42,23 @@ async function fillHistory(client: Client): Promise<void> {
   }
 }
 
+/**
+ * If a box loses its power while it imports an image, containerd keeps the blobs for a day, under a lease. This ends
+ * that day early. Leases that never expire stay, and so do all on the server, which is never interrupted.
+ */
+async function expireLeases({ cluster, boxes }: Soak['site']): Promise<void> {
+  const leases = 'ctr -n k8s.io leases'
+  const expiring = `${leases} list --quiet 'labels."containerd.io/gc.expire"'`
+  const command = `${expiring} | xargs --no-run-if-empty ${leases} delete --sync`
+  await Promise.all(boxes.map((box) => cluster.inside(box, 'bash', '-o', 'pipefail', '-c', command)))
+}
+
 /** Resolves when the cluster can be sampled. No activity may be running. */
-export async function rest(client: Client): Promise<void> {
+export async function rest({ client, site }: Soak): Promise<void> {
   const imagesRemoved = sleep(restMs)
   await deleteEvents(client)
   await fillHistory(client)
   // The state is written, and then the log is cut.
   await Promise.all([imagesRemoved, sleep(8_000)])
+  await expireLeases(site)
 }
