@@ -69,7 +69,7 @@ describe('guests / api passage', () => {
 
   async function text(socket: Socket): Promise<string> {
     let all = ''
-    for await (const chunk of socket) all += String(chunk)
+    for await (const chunk of socket.iterator({ destroyOnReturn: false })) all += String(chunk)
     return all
   }
 

@@ -99,7 +99,8 @@ describe('kubelet / remote / other kubelets', () => {
     const deps = { membership: view([member('n1', 'alive')]), self: 'self', below: () => 0, find: () => at, freeBytes: () => Promise.resolve(3_000_000) }
     let sent = 0
     listener = (_, response) => {
-      const more = (): void => {
+      const more = (error?: Error | null): void => {
+        if (error) return
         sent += 100_000
         if (sent > 50_000_000) response.end()
         else response.write(Buffer.alloc(100_000), more)
