@@ -1,6 +1,6 @@
 // Runs a thread of the linked program: one script, with the code that V8 has made of it in an earlier run. Node keeps
 // of a module only what V8 compiles before the module runs, so each start would compile anew whatever it calls, and
-// look for a hundred files. V8 itself refuses code that another version of it has made, or one with other flags.
+// look for a hundred files. V8 itself refuses code that was made with other flags.
 // Linking says what such a script looks like.
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -17,6 +17,9 @@ export type LinkedScript = (require: NodeJS.Require, address: string, keepCode: 
 
 const checksumBytes = 4
 
+/** Releases of Node patch V8 without changing its version, so V8 would accept the code of another one. */
+const checksumOf = (code: Buffer): number => crc32(code, crc32(process.version))
+
 /** The code beside a script, if it is whole: V8 would end the process over a damaged one. */
 function keptCode(file: string): Buffer | undefined {
   let bytes: Buffer
@@ -27,12 +30,12 @@ function keptCode(file: string): Buffer | undefined {
     return expecting(['ENOENT', 'ENOTDIR', 'EACCES'], undefined)(error)
   }
   const code = bytes.subarray(checksumBytes)
-  return code.length > 0 && crc32(code) === bytes.readUInt32LE(0) ? code : undefined
+  return code.length > 0 && checksumOf(code) === bytes.readUInt32LE(0) ? code : undefined
 }
 
 function keep(file: string, code: Buffer): void {
   const checksum = Buffer.alloc(checksumBytes)
-  checksum.writeUInt32LE(crc32(code))
+  checksum.writeUInt32LE(checksumOf(code))
   try {
     writeFileAtomicSync(file, Buffer.concat([checksum, code]), { temporary: `${file}.${process.pid}` })
   } catch (error) {

@@ -79,7 +79,7 @@ describe('cli / installing / linking', () => {
     }
   })
 
-  it('keeps what V8 has made of a daemon, and makes it anew when it is damaged or of another V8', async function () {
+  it('keeps what V8 has made of a daemon, and makes it anew when it is damaged or of another Node', async function () {
     this.timeout(60_000)
     const start =
       "import { keepCompiledCode } from './platform/linked/kept-code.ts'\nconst called = (): string => 'called'\nconsole.log(called())\nkeepCompiledCode()\n"
@@ -96,12 +96,17 @@ describe('cli / installing / linking', () => {
       const damaged = Buffer.from(made)
       damaged[at] = (damaged[at] ?? 0) ^ 1
       // At its head V8 says which one made it; the checksum is right.
-      if (at === 8) damaged.writeUInt32LE(crc32(damaged.subarray(4)))
+      if (at === 8) damaged.writeUInt32LE(crc32(damaged.subarray(4), crc32(process.version)))
       writeFileSync(code, damaged)
       deepEqual(run(project, 'daemon'), ['called'])
       equal(readFileSync(code).length, made.length)
       equal(readFileSync(code).equals(damaged), false)
     }
+
+    const before = statSync(code).ino
+    const otherNode = `data:text/javascript,Object.defineProperty(process, 'version', { value: 'v24.0.0' })`
+    execFileSync(process.execPath, ['--import', otherNode, join(project, 'node/main.ts'), 'daemon'])
+    ok(statSync(code).ino !== before, 'the code of another Node was used')
   })
 
   it('leaves out indentation, but not that inside a text', async () => {
