@@ -31,7 +31,7 @@ const size = (name: string, bytes: number, rule: Rule): Reading => ({
 })
 
 /** In MiB. The peer thread lets the Raft log grow by 8 MiB before it cuts it. */
-const daemonNoise = { heap: 2, external: 2, otherExternal: 10, native: 8, resident: 32 }
+const daemonNoise = { heap: 2, external: 2, otherExternal: 10, native: 4, resident: 32 }
 const edgeNoise = { heap: 0.5, external: 1, otherExternal: 1, resident: 8 }
 
 /** The answer of heap-probe.mjs. */
