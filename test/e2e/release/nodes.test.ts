@@ -2,7 +2,7 @@
 // before, and `shoal uninstall`. The cases of a suite build on each other.
 import { doesNotMatch, equal, match } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { debianArchitecture } from '../../../node/cli/installing/debian-package.ts'
@@ -39,6 +39,12 @@ const footprint = `nft --stateless list ruleset; ip -4 route; ip rule; ip -4 -br
   for name in containerd shoal wireguard MainThread; do pgrep -l -r D,R,S $name; done; pgrep -axf 'sleep 99999'
   find /opt /usr/local/bin /usr/local/lib /usr/bin /etc/systemd /usr/lib/systemd -maxdepth 3 -name '*shoal*' -prune`
 const data = "find /etc /run /var/lib -maxdepth 3 -name 'shoal*' ! -name '*.lock' ! -name '*.sock'"
+const runningNodeVersions = `find /proc/[0-9]*/exe -lname '/opt/shoal*/bin/node*' -exec {} --version ';' | sort -u`
+
+function pinnedNodeVersion(project: string): string {
+  const { optionalDependencies } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
+  return `v${optionalDependencies[`node-linux-${process.arch}`]}`
+}
 
 const kubectl = (machine: SshMachine, line: string): Promise<string> => machine.sh(`${kubectlPath()} ${line}`)
 const awaitDaemon = (machine: SshMachine): Promise<unknown> =>
@@ -69,7 +75,10 @@ describe('e2e / release / nodes', function () {
       await server.sh('iptables-nft -P FORWARD DROP; iptables-nft -A FORWARD -s 10.0.0.0/8 -j ACCEPT')
       untouched = await server.sh(footprint)
       execFileSync('git', ['archive', '--prefix=shoal/', '-o', join(work, 'old.tar'), releasedCommit], { cwd: root })
-      await server.sh(`set -e; cd ${work}; tar -xf old.tar; ln -s ${root}/node_modules shoal
+      execFileSync('tar', ['-xf', 'old.tar'], { cwd: work })
+      // Its launcher installs the Node and the packages of that version, which the upgrade has to replace too.
+      execFileSync(join(work, 'shoal/shoal'), ['--help'], { stdio: 'pipe' })
+      await server.sh(`set -e; cd ${work}
         tar -xf ${release}/shoal-*-linux-${architecture}.tar.gz shoal/images; shoal/shoal install`)
       await awaitDaemon(server)
       await server.sh('shoal init && shoal kubeconfig --merge')
@@ -84,10 +93,14 @@ describe('e2e / release / nodes', function () {
     it('upgrades to the archive by its own command, under a running Pod', async () => {
       const container = (): Promise<string> => server.sh('pgrep -xf "sleep 99999"')
       const first = await container()
+      equal(await server.sh(runningNodeVersions), pinnedNodeVersion(join(work, 'shoal')))
       const said = await server.sh(`shoal upgrade ${release}/shoal-*-linux-${architecture}.tar.gz`)
       match(said, new RegExp(`all machines run version ${ownVersion}`))
       match(await server.sh('shoal status'), new RegExp(`^cluster .* version ${ownVersion}\n`))
       equal(await container(), first)
+      const isReplaced = async (): Promise<boolean> =>
+        (await server.sh(runningNodeVersions)) === pinnedNodeVersion(root)
+      await eventually('the new Node in all processes', isReplaced, waitMs)
     })
 
     it('names the volumes that a purge deletes, and needs a confirmation', async () => {
