@@ -193,8 +193,11 @@ for (const { type, isPlain } of setups) {
       it('freeze no Pod that has written nothing', async () => {
         await bench.run('idle', 'v', ['sh', '-c', 'echo 1 > data; echo; exec sleep 1000'])
         await settled()
-        notEqual(await seen(({ frozenMs }) => frozenMs), 0)
+        // The first copy may or may not freeze: a slow pass is followed by another, which finds nothing left to do.
+        await seen(() => undefined)
         equal(await seen(({ frozenMs }) => frozenMs), 0)
+        await bench.run('writer', 'v', writer)
+        notEqual(await seen(({ frozenMs }) => frozenMs), 0)
       })
     } else {
       it('hold the subvolumes that a Pod has made', async () => {
