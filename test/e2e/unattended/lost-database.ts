@@ -74,21 +74,26 @@ insert into pgbench_history (tid, bid, aid, delta, mtime) values (:tid, 1, :aid,
 insert into confirmed values (:round, :client_id, :n);
 end;`
 
-/** Runs until the database is gone, and then prints a line for each transaction that was confirmed, with its time. */
+const lastLine = 'end of log'
+
+/**
+ * Runs until the database is gone, and then prints a line for each transaction that was confirmed, with its time. It
+ * does not exit, because containerd can drop the end of a burst of output at an exit.
+ */
 function load(round: number, node: string, host: string): string {
   const target = `host=${host} keepalives_idle=3 keepalives_interval=1 keepalives_count=10 tcp_user_timeout=15000`
   const script = `cd /dev/shm; printf %s "$SCRIPT" > script; pgbench -n -c ${clients} -R 200 -T 3600 -D n=0 -D round=${round} -f script -l '${target}' > said 2>&1; cat pgbench_log.*`
   const container = {
     name: 'pgbench',
     image,
-    command: ['sh', '-c', script],
+    command: ['sh', '-c', `${script}; echo ${lastLine}; exec sleep 3600`],
     env: [...environment, { name: 'SCRIPT', value: transaction }],
   }
   return JSON.stringify({
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name: `load-${round}` },
-    spec: { nodeName: node, restartPolicy: 'Never', containers: [container] },
+    spec: { nodeName: node, restartPolicy: 'Never', terminationGracePeriodSeconds: 1, containers: [container] },
   })
 }
 
@@ -210,15 +215,12 @@ export class LostDatabase {
 
   async #compare(round: number, instantMs: number): Promise<Omit<Loss, 'lost'>> {
     const cluster = this.#cluster
-    await eventually(
-      'the end of pgbench',
-      async () => (await cluster.get<Pod>('pod', `load-${round}`)).status?.phase === 'Succeeded',
-      patienceMs,
-    )
-    const lines = (await cluster.kubectl.ok(['logs', `load-${round}`]))
-      .trim()
-      .split('\n')
-      .map((line) => line.split(' ').map(Number))
+    const wholeLog = async (): Promise<readonly string[] | undefined> => {
+      const printed = (await cluster.kubectl.ok(['logs', `load-${round}`])).trim().split('\n')
+      return printed.pop() === lastLine ? printed : undefined
+    }
+    const log = await eventually('the end of pgbench', wholeLog, patienceMs)
+    const lines = log.map((line) => line.split(' ').map(Number))
     await cluster.kubectl.ok(['delete', 'pod', `load-${round}`, '--wait=false'])
     const older = lines.filter(([, , , , seconds = 0, micros = 0]) => seconds * 1000 + micros / 1000 < instantMs)
     ok(older.length > 0, 'some transactions are older than the copy')
