@@ -15,9 +15,10 @@ const portArguments = (option: string, port: number): readonly string[] => (port
 
 /** The arguments of conntrack for one purge. */
 export function purgeArguments(purge: Purge): readonly string[] {
-  if (purge.kind === 'target') {
+  if (purge.kind !== 'frontend') {
     const { protocol, address, port } = purge.target
-    return ['-D', ...familyArguments(address), '-p', protocol, '--dst-nat', address, ...portArguments('--reply-port-src', port)]
+    const state = purge.kind === 'unanswered' ? ['--state', 'SYN_SENT'] : []
+    return ['-D', ...familyArguments(address), '-p', protocol, ...state, '--dst-nat', address, ...portArguments('--reply-port-src', port)]
   }
   const { frontend, backend } = purge
   return [

@@ -15,6 +15,8 @@ export interface Target extends Backend {
 /** Forget what leads to `target`; where `frontend` is given, only what came in there. Without a target: all that came in there. */
 export type Purge =
   | { readonly kind: 'target'; readonly target: Target }
+  /** Only the TCP connections whose SYN the target has not answered. */
+  | { readonly kind: 'unanswered'; readonly target: Target }
   | { readonly kind: 'frontend'; readonly frontend: Frontend; readonly backend: Backend | undefined }
 
 /** What connections can lead to, at one moment. */
@@ -56,7 +58,30 @@ export function purges(before: Reachable, after: Reachable): readonly Purge[] {
     new Map(rules.filter(({ frontend }) => frontend.protocol === 'udp').map((rule) => [`${rule.frontend.address} ${rule.frontend.port} ${rule.frontend.inside === true}`, rule]))
   const [old, next] = [datagrams(goneRules), datagrams(newRules)]
   for (const key of new Set([...old.keys(), ...next.keys()])) found.push(...frontendPurges(old.get(key), next.get(key)))
+  for (const target of idledTargets(goneRules, after)) found.push({ kind: 'unanswered', target })
   return found
+}
+
+/**
+ * The TCP endpoints that still exist, but to which no rule leads any more, as when their node is suspected. The kernel
+ * tracks an unanswered SYN for two minutes, and sends its retries the same way, as well as any new connection from the
+ * same client port. Terminating endpoints are left out: they answer, and a rollout must not disturb their handshakes.
+ */
+function idledTargets(goneRules: readonly Rule[], after: Reachable): readonly Target[] {
+  const idled = new Map<string, Target>()
+  const tcpRules = goneRules.filter(({ frontend }) => frontend.protocol === 'tcp')
+  visitTargets([], tcpRules, (protocol, address, port) => {
+    idled.set(keyOf(protocol, address, port), { protocol, address, port })
+  })
+  if (idled.size === 0) return []
+  visitTargets([], after.rules, (protocol, address, port) => {
+    idled.delete(keyOf(protocol, address, port))
+  })
+  if (idled.size === 0) return []
+  const endpoints = [...after.slices].flatMap(endpointsIn)
+  const staying = endpoints.filter(({ conditions }) => conditions?.terminating !== true)
+  const stayingAddresses = new Set(staying.flatMap(({ addresses }) => addresses))
+  return [...idled.values()].filter(({ address }) => stayingAddresses.has(address))
 }
 
 function goneTargets(before: Reachable, after: Reachable, goneRules: readonly Rule[]): readonly Target[] {

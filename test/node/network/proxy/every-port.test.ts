@@ -48,6 +48,8 @@ describe('network / proxy / every port', () => {
   it('lets TCP to a Pod that ends go on until the Pod is gone', () => {
     deepEqual(forgotten(state({ 1: true, 2: true }), state({ 1: false, 2: true })), [
       '-D -p udp --orig-dst 10.96.0.5 --reply-src 10.244.0.1',
+      '-D -p tcp --state SYN_SENT --dst-nat 10.244.0.1 --reply-port-src 9',
+      '-D -p tcp --state SYN_SENT --dst-nat 10.244.0.1',
     ])
     deepEqual(
       forgotten(state({ 1: false, 2: true }), state({ 2: true })).filter((line) => line.includes('tcp')),

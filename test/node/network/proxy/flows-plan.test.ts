@@ -23,6 +23,17 @@ describe('network / proxy / flows plan', () => {
     deepEqual(purges(ending, gone), [{ kind: 'target', target: { protocol: 'tcp', address: '10.244.1.2', port: 8080 } }])
   })
 
+  it('unanswered TCP connections are forgotten when no rule leads to an endpoint that stays', () => {
+    const endpoints = [{ addresses: ['10.244.1.2'] }, { addresses: ['10.244.2.2'] }]
+    const slices = [{ ...slice('TCP'), endpoints }]
+    const both = reachable([rule('tcp', '10.244.1.2', '10.244.2.2')], slices)
+    const one = rule('tcp', '10.244.2.2')
+    const target = { protocol: 'tcp', address: '10.244.1.2', port: 8080 }
+    deepEqual(purges(both, reachable([one], slices)), [{ kind: 'unanswered', target }])
+    deepEqual(purges(both, reachable([one, rule('tcp', '10.244.1.2')], slices)), [])
+    deepEqual(purges(reachable([one], slices), both), [])
+  })
+
   it('UDP leaves a backend as soon as no rule leads to it, and only what came through that Service', () => {
     const both = rule('udp', '10.244.1.2', '10.244.2.2')
     const slices = [slice('UDP', '10.244.1.2', '10.244.2.2')]
