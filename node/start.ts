@@ -2,9 +2,11 @@
 // one to the other; everything else starts from there. main.ts runs it.
 import { fileURLToPath } from 'node:url'
 import { processEnvironment } from './config/read.ts'
+import { keepThreadPoolAwake } from './platform/thread-pool.ts'
 import { keepTickShape } from './platform/tuning/ticks.ts'
 
 keepTickShape()
+keepThreadPoolAwake()
 const environment = processEnvironment()
 
 // Whoever reads our output may stop reading: `shoal status | head` is no failure.
