@@ -58,7 +58,7 @@ export class Archives {
   readonly #deps: ArchivesDeps
   readonly #options: ArchivesOptions
   readonly #refused: Counter<'cause'>
-  #importFlags: Promise<readonly string[]> | undefined
+  #knownFlags: Promise<readonly string[]> | undefined
   #arriving = 0
   #leaving = 0
 
@@ -284,7 +284,7 @@ export class Archives {
     const tagged = (await this.#taggedAs(name)) ?? name
     const folder = await this.#makeFolder()
     const file = join(folder, 'image.tar')
-    const result = await this.#ctr('export', file, tagged)
+    const result = await this.#ctr('export', ...(await this.#flags()), file, tagged)
     if (result.status !== 0) {
       await rm(folder, { recursive: true, force: true })
       throw imageExportFailed.make({ image: name, reason: this.#reason(result) })
@@ -299,12 +299,15 @@ export class Archives {
     return mkdtemp(join(this.#options.archivesDirectory, 'image-'))
   }
 
-  /** By default newer ctr programs import in a way that Kubernetes' side of containerd 1.7 never hears of. */
+  /**
+   * Flags for import and export, which keep newer ctr programs from using the transfer service. Kubernetes' side of
+   * containerd 1.7 never hears of its imports, and its exports can be truncated although ctr succeeds.
+   */
   #flags(): Promise<readonly string[]> {
-    this.#importFlags ??= this.#ctr('import', '--help').then(({ stdout }) =>
+    this.#knownFlags ??= this.#ctr('import', '--help').then(({ stdout }) =>
       /--local\b/.test(stdout) ? ['--local'] : [],
     )
-    return this.#importFlags
+    return this.#knownFlags
   }
 
   /** Without a limit: how long an import takes depends on the image and the disk. */

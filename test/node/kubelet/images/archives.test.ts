@@ -29,7 +29,7 @@ shift 4
 echo "$@" >> ${folder}/calls
 case $2 in
 import) for last; do :; done; cp "$last" ${folder}/imported; [ ${importStatus} = 0 ] || echo 'no manifest' >&2; exit ${importStatus};;
-export) echo "archive of $4" > "$3";;
+export) [ "$3" != --local ] || shift; echo "archive of $4" > "$3";;
 list) printf 'REF TYPE DIGEST\\ndocker.io/library/app:1 application/x sha256:11\\nweb:2 application/x sha256:12\\n';;
 esac
 `,
@@ -90,6 +90,13 @@ esac
     for (const help of ['--local  run import locally', '--all-platforms'])
       await rejects(make(help, 1).load(archive), imageLoadFailed.is)
     equal(readFileSync(join(folder, 'calls'), 'utf8'), `images import --local ${archive}\nimages import ${archive}\n`)
+  })
+  it('exports without the transfer service, which can truncate the archive, where ctr has the choice', async () => {
+    for (const help of ['--local  run import locally', '--all-platforms'])
+      equal(await text(await make(help).export('app:1')), 'archive of app:1\n')
+    const calls = readFileSync(join(folder, 'calls'), 'utf8')
+    deepEqual(calls.match(/export[^/]*/g), ['export --local ', 'export '])
+    await eventually('no archive', () => left().length === 0)
   })
   it('what was loaded is found by its digest too', async () => {
     const archives = make('')
