@@ -301,7 +301,7 @@ export class Archives {
 
   /**
    * Flags for import and export, which keep newer ctr programs from using the transfer service. Kubernetes' side of
-   * containerd 1.7 never hears of its imports, and its exports can be truncated although ctr succeeds.
+   * containerd 1.7 never hears of such an import. With containerd 2, such an export can be truncated without an error.
    */
   #flags(): Promise<readonly string[]> {
     this.#knownFlags ??= this.#ctr('import', '--help').then(({ stdout }) =>
