@@ -35,9 +35,14 @@ describe('e2e / unattended / clocks, for long', function () {
 
   const events = async (): Promise<readonly Event[]> =>
     JSON.parse(await cluster.kubectl.ok(['get', 'events', '-A', '-o', 'json'])).items
-  /** An Event that happens again keeps its creation time. */
-  const wasSeenNow = (event: Event): boolean =>
-    isNow(event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime ?? '')
+  /**
+   * One true time is enough. An Event that happens again keeps its old creation time. A machine whose clock is set
+   * back last writes its old time into Events that are created at the true one, and these live for their hour.
+   */
+  function wasSeenNow(event: Event): boolean {
+    const reported = event.series?.lastObservedTime ?? event.lastTimestamp ?? event.eventTime
+    return isNow(reported ?? '') || isNow(event.metadata.creationTimestamp ?? '')
+  }
 
   async function isWhole(): Promise<void> {
     await eventually('objects with the right time', async () => (await stampDaysOff(cluster)) === 0, patienceMs)

@@ -12,6 +12,13 @@ describe('controllers / event expiry', () => {
     assert.equal(lastSeenMs({ metadata: {}, involvedObject, eventTime: '2026-01-01T00:00:00.5Z' }), Date.parse('2026-01-01T00:00:00.5Z'))
   })
 
+  it('ignores times that are days ahead', () => {
+    const [now, ahead] = ['2026-01-01T00:00:00Z', '2026-04-11T00:00:00Z']
+    const createdAt = (creationTimestamp: string) => ({ metadata: { creationTimestamp }, involvedObject: {}, lastTimestamp: ahead })
+    assert.equal(lastSeenMs(createdAt(now), Date.parse(now)), Date.parse(now))
+    assert.equal(lastSeenMs(createdAt(ahead), Date.parse(now)), 0)
+  })
+
   it('deletes old Events and keeps young ones', async () => {
     const plane = new ControlPlane()
     const event = (name: string, lastTimestamp: string): void => {
