@@ -20,6 +20,9 @@ import { Kubectl, kubectlPath } from '../kubectl.ts'
 
 const root = join(import.meta.dirname, '../../..')
 
+/** Runs a command in its own session with the priority that a machine gives its daemon. Only root gets it. */
+const withDaemonPriority = ['setsid', 'sh', '-c', '{ echo -10 > /proc/self/autogroup; renice -n -10 $$; } > /dev/null 2>&1; exec "$@"', 'sh']
+
 /** Made images, by what makes them. */
 const imageCache = join(root, '.cache/e2e-images', createHash('sha256').update(readFileSync(join(root, 'node/cli/machines/images.ts'))).digest('hex').slice(0, 12))
 
@@ -342,7 +345,9 @@ export class TestCluster {
       const user = rootless ? ['-U', '--preserve-credentials'] : []
       const wrong = [...variables, `${options} --import=${join(import.meta.dirname, 'wrong-clock.mjs')}`, `CLOCK_OFF_MS=${offMs}`]
       const log = openSync(join(this.local.machine(name).log, 'daemon.log'), 'a')
-      const child = spawn('nsenter', ['-t', String(machinePid), ...user, '-m', '-p', '-n', '-u', '-i', 'env', '-i', ...wrong, ...command], { stdio: ['ignore', log, log] })
+      // Without the priority of the daemon that it replaces, it would hardly get a processor beside the other daemons.
+      const daemon = [...withDaemonPriority, 'env', '-i', ...wrong, ...command]
+      const child = spawn('nsenter', ['-t', String(machinePid), ...user, '-m', '-p', '-n', '-u', '-i', ...daemon], { stdio: ['ignore', log, log] })
       try {
         await work()
       } finally {
