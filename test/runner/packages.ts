@@ -21,6 +21,7 @@ const sshServer = ['openssh-client', 'openssh-server', 'sudo']
 const bind = ['bind9', 'bind9-dnsutils']
 const bsdTools = ['libarchive-tools', 'original-awk']
 const fileSystems = ['btrfs-progs', 'xfsprogs']
+const powerCuts = ['e2fsprogs', 'xfsprogs']
 const emulator = ['dpkg-dev', 'e2fsprogs', 'mmdebstrap', 'openssh-client', 'qemu-system-x86']
 
 /** A key is a job's name, or a folder: then it stands for all jobs whose command names a file in it. */
@@ -49,6 +50,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-conda-receivers': ['python3-aiosmtpd'],
   'e2e-conda-strangers': ['tmux'],
   'e2e-copies-faults.long': [...fileSystems, 'python3'],
+  'e2e-disks': powerCuts,
   'e2e-dns': bind,
   'e2e-dns-providers': [...bind, 'lexicon', 'pdns-backend-sqlite3', 'pdns-server'],
   'e2e-instant-disks.long': fileSystems,
