@@ -31,6 +31,7 @@ import { atClusterTime } from '../kubelet/runtime/runtime-times.ts'
 import type { ServeCommand } from '../kubelet/server/access.ts'
 import type { Kubelet, ServerCertificates } from '../kubelet/types.ts'
 import { Network } from '../network/network.ts'
+import { repairCniFiles } from '../network/overlay/cni-repair.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { followerLabel, guestLabel } from '../objects/guest-nodes.ts'
 import { dnsAddressOf } from '../objects/services/fixed-addresses.ts'
@@ -135,6 +136,8 @@ export async function runMachine(
   const localInformers = new LocalInformers(informers, localReporter.reports, name)
   // Only a full peer has waited for a quorum by now.
   if (role === 'peer' && !peer.agreed.quorum()) await run(loneStart(localInformers, peer.lease))
+  const ipamDirectory = join(options.dataDirectory, 'ipam')
+  await repairCniFiles(networkLogger, ipamDirectory)
   const network = await run(
     new Network(
       {
@@ -157,7 +160,7 @@ export async function runMachine(
         nodeName: name,
         address,
         cniDirectory: options.cniDirectory,
-        ipamDirectory: join(options.dataDirectory, 'ipam'),
+        ipamDirectory,
         clusterCidr,
         dnsAddress,
         domain: clusterDomain,
