@@ -1,8 +1,10 @@
 // Where people keep what the command saves: a file, a folder in which it gets a name of its own, or a bucket; and how
 // it is found again there.
+import { fstatSync, fsyncSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { bucketAccess, variablesOf } from '../backup/places/access.ts'
 import { FolderPlace } from '../backup/places/folder.ts'
 import { isBucket, openPlace } from '../backup/places/place.ts'
@@ -44,6 +46,12 @@ export async function saveAt(
   const file = (await isFolder(path)) ? join(path, name) : path
   await new FolderPlace(dirname(file)).save(basename(file), bytes)
   return file
+}
+
+/** Writes the bytes to standard output, and syncs them if that is a file. */
+export async function saveToStdout(bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  await pipeline(bytes, process.stdout, { end: false })
+  if (fstatSync(process.stdout.fd).isFile()) fsyncSync(process.stdout.fd)
 }
 
 /** A file that was found. */

@@ -34,6 +34,8 @@ export interface OpenRepository extends RepositoryAddress {
 
 export class Repositories {
   readonly #deps: RepositoriesDeps
+  /** By volume: the removal of the caches that an earlier daemon left. */
+  readonly #cleared = new Map<string, Promise<void>>()
 
   constructor(deps: RepositoriesDeps) {
     this.#deps = deps
@@ -53,6 +55,7 @@ export class Repositories {
     if (password === undefined)
       throw notCopied.make({ reason: `the key of the copies is missing: the Secret ${copiesNamespace}/${name}` })
     const files = await holders.filesOf(holder, signal)
+    await this.#clearOnce(volume)
     const restic = new Restic({
       files,
       repository,
@@ -64,6 +67,18 @@ export class Repositories {
     return { holder, repository, files, restic }
   }
 
+  /** Restic does not sync its cache, and older versions keep failing on a file that a power cut has torn. */
+  #clearOnce(volume: string): Promise<void> {
+    const clearing =
+      this.#cleared.get(volume) ??
+      rm(join(this.#deps.cacheDirectory, volume), { recursive: true, force: true }).catch((error: unknown) => {
+        this.#cleared.delete(volume)
+        throw error
+      })
+    this.#cleared.set(volume, clearing)
+    return clearing
+  }
+
   /** The volumes that have a cache. */
   cached(): Promise<readonly string[]> {
     return namesIn(this.#deps.cacheDirectory)
@@ -72,6 +87,7 @@ export class Repositories {
   /** Removes the caches of a volume, but for those of these repositories. */
   async keepCaches(volume: string, repositories: readonly string[]): Promise<void> {
     const folder = join(this.#deps.cacheDirectory, volume)
+    if (repositories.length === 0) this.#cleared.delete(volume)
     const unused = (await namesIn(folder))
       .filter((name) => !repositories.includes(name))
       .map((name) => join(folder, name))

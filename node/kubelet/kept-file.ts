@@ -4,6 +4,7 @@ import { mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { ifMissing } from '../platform/failures.ts'
 import { writeFileAtomic } from '../platform/files/atomic-write.ts'
+import { syncFolder } from '../platform/files/sync.ts'
 
 /** The value that was kept last; undefined if there is none. The caller knows what it has put there. */
 export async function readKept<T>(path: string): Promise<T | undefined> {
@@ -13,6 +14,8 @@ export async function readKept<T>(path: string): Promise<T | undefined> {
 
 /** Resolves when the value is on the disk. Calls for one path must not overlap. */
 export async function keep(path: string, value: unknown): Promise<void> {
-  await mkdir(dirname(path), { recursive: true })
+  const made = await mkdir(dirname(path), { recursive: true })
   await writeFileAtomic(path, JSON.stringify(value), { mode: 0o600, flush: true })
+  await syncFolder(dirname(path))
+  if (made !== undefined) await syncFolder(dirname(made))
 }

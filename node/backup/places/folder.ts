@@ -9,6 +9,7 @@ import type { Readable } from 'node:stream'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { expecting, failureCode, ifMissing } from '../../platform/failures.ts'
 import { replaceFile } from '../../platform/files/atomic-write.ts'
+import { syncFolder } from '../../platform/files/sync.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { placeFailed, placeRefused } from '../errors.ts'
 import { unfinishedMs } from '../limits.ts'
@@ -91,7 +92,12 @@ export class FolderPlace implements Place {
   }
 
   remove(name: string): Promise<void> {
-    return this.#doing(`remove ${name}`, () => rm(join(this.address, name), { force: true }))
+    return this.#doing(`remove ${name}`, async () => {
+      const path = join(this.address, name)
+      await rm(path, { force: true })
+      // Data is removed after the backup or index that names it. A power cut must not bring back only the latter.
+      await syncFolder(dirname(path)).catch(ifMissing(undefined))
+    })
   }
 
   removeBelow(folder: string): Promise<void> {
@@ -142,19 +148,6 @@ async function saveFile(path: string, content: AsyncIterable<Uint8Array>): Promi
  */
 async function forgetCached(path: string): Promise<void> {
   if (process.platform === 'linux') await runCommand('dd', [`if=${path}`, 'iflag=nocache', 'count=0'])
-}
-
-/**
- * A new name outlives a loss of power only after this. Some shares cannot do it, and a folder may be one that can only
- * be written.
- */
-async function syncFolder(folder: string): Promise<void> {
-  const handle = await open(folder).catch(expecting(['EACCES'], undefined))
-  try {
-    await handle?.sync().catch(expecting(['EINVAL', 'ENOTSUP'], undefined))
-  } finally {
-    await handle?.close()
-  }
 }
 
 const words: { readonly [code: string]: string } = {

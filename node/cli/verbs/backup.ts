@@ -2,7 +2,6 @@
 // daemon makes the bytes and seals them; here they are put where people want them, whole or not at all. What is due on
 // a schedule the peers do themselves.
 import { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
 import { backupName } from '../../backup/places/names.ts'
@@ -10,7 +9,7 @@ import { isBucket } from '../../backup/places/place.ts'
 import { compatibleEvery, keepIn } from '../../backup/schedule.ts'
 import type { ClusterStatus } from '../../base/control.ts'
 import { messageOf, ShoalError } from '../../base/errors.ts'
-import { placeFields, saveAt } from '../backup-places.ts'
+import { placeFields, saveAt, saveToStdout } from '../backup-places.ts'
 import { badArgument, notReady, requestRefused } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
 import { poll } from '../polling.ts'
@@ -203,7 +202,7 @@ export const backupVerb: Verb = {
       }),
     )
     let where = 'the pipe'
-    if (target === '-') await pipeline(passing.bytes(), process.stdout, { end: false })
+    if (target === '-') await saveToStdout(passing.bytes())
     else where = await saveAt(context, target, backupName(passing.head.cluster, Date.now()), passing.bytes())
     for (const line of describeSaved(passing.head, passing.sizeBytes, where))
       (target === '-' ? context.err : context.out)(line)

@@ -1,11 +1,10 @@
 // The verbs that save what is in the volume of a claim, and bring it back, at the same places as `shoal backup`. The
 // bytes come from the one peer that has the volume, and are an ordinary archive (tar, gzip).
 import type { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
 import { notAVolumeArchive } from '../../backup/errors.ts'
 import type { Kept } from '../../backup/places/types.ts'
 import { isArchiveName, newestArchive, volumeFileName, volumePrefix } from '../../backup/places/volume-names.ts'
-import { saveAt, sourceAt } from '../backup-places.ts'
+import { saveAt, saveToStdout, sourceAt } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
 import { askDaemon, findTarget, targetFlags } from '../target.ts'
@@ -42,7 +41,7 @@ export const volumeBackupVerb: Verb = {
       takesStream: true,
       timeoutMs: silenceMs,
     })
-    if (target === '-') await pipeline(content, process.stdout, { end: false })
+    if (target === '-') await saveToStdout(content)
     else context.out(`${claim} is in ${await saveAt(context, target, volumeFileName(claim, Date.now()), content)}`)
     return 0
   },

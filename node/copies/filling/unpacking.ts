@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import type { Copy } from '../model/copies.ts'
 import { ifMissing } from '../../platform/failures.ts'
+import { syncFileSystem } from '../../platform/files/sync.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { notCopied } from '../errors.ts'
 import type { Restic } from '../restic/restic.ts'
@@ -111,7 +112,4 @@ async function measuring(clock: Clock, { workshop, copy, report }: Unpacking, re
 }
 
 /** A power cut must not take back what the volume is said to hold. */
-async function sync(folder: string): Promise<void> {
-  const { status, stderr } = await runCommand('sync', ['--file-system', '--', folder])
-  if (status !== 0) throw notCopied.make({ reason: `it cannot be written to disk: ${stderr.trim()}` })
-}
+const sync = (folder: string): Promise<void> => syncFileSystem(folder, (reason) => notCopied.make({ reason }))

@@ -9,6 +9,7 @@ import { isRepositoryName } from '../model/names.ts'
 import { failureCode, ifMissing } from '../../platform/failures.ts'
 import { holderFull } from '../errors.ts'
 import { reserveMostBytes, reserveShare } from '../limits.ts'
+import { syncFolder } from '../../platform/files/sync.ts'
 import { type ByteRange, type FileKind, type FileName, type ListedFile, pathOf, type RepositoryFiles } from './files.ts'
 import { isDigest } from './rest-paths.ts'
 
@@ -124,8 +125,3 @@ export class FolderFiles implements RepositoryFiles {
 }
 
 const namesIn = (folder: string): Promise<readonly string[]> => readdir(folder).catch(ifMissing([]))
-
-async function syncFolder(folder: string): Promise<void> {
-  await using handle = await open(folder)
-  await handle.sync()
-}

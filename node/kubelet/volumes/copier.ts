@@ -1,7 +1,7 @@
 // Fills new volumes of this peer that begin as copies of others: snapshots, and what is restored from them. The copy
 // gets its place as a whole, and then the volume says that it is complete; so a daemon that is killed at any step is
 // followed by one that begins again or goes on.
-import { rename, stat } from 'node:fs/promises'
+import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
@@ -13,6 +13,7 @@ import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt, copyOf, isToBeCopied } from '../../objects/volumes/snapshots.ts'
 import { ifMissing } from '../../platform/failures.ts'
+import { renameDurably } from '../../platform/files/sync.ts'
 import { newPrefix } from './contents.ts'
 import { removeVolumeFolder } from './instant/subvolumes.ts'
 import type { VolumeInstants } from './instant/types.ts'
@@ -45,7 +46,7 @@ export async function fillVolume(
     const next = join(volumesDirectory, newPrefix + name)
     await removeVolumeFolder(next)
     await required(instants, 'what takes instants').copyTo(annotations?.[copyOf] ?? '', next)
-    await rename(next, folder)
+    await renameDurably(next, folder)
   }
   try {
     await client

@@ -2,7 +2,7 @@
 // disk is mounted for each Pod that uses it. A record lies in the Pod's folder before anything is asked of open-iscsi:
 // by these records alone it is known who still uses a target, and whether the session is the kubelet's to end or the
 // machine's own.
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ISCSIPersistentVolumeSource, ISCSIVolumeSource, Secret } from '../../objects/generated/core-v1.ts'
 import { claimOf } from '../../objects/volumes/claims.ts'
@@ -10,6 +10,7 @@ import { ifMissing } from '../../platform/failures.ts'
 import { volumeFailed } from '../errors.ts'
 import { readObject } from '../objects-reader.ts'
 import { identityOf, specOf } from '../view.ts'
+import { writeFileAtomic } from '../../platform/files/atomic-write.ts'
 import { ensureFileSystem, isFileSystemName } from './disk-format.ts'
 import { GroupOwnership } from './group-ownership.ts'
 import {
@@ -143,7 +144,10 @@ class Iscsi implements VolumeKind {
       !(await hasSession(disk.iqn, this.#sessions)) ||
       (await this.#allRecords()).some((each) => each.iqn === disk.iqn && each.isOurs)
     await mkdir(this.#recordsFolder(podUid), { recursive: true, mode: 0o750 })
-    await writeFile(join(this.#recordsFolder(podUid), volume), JSON.stringify({ ...disk, isOurs }))
+    await writeFileAtomic(join(this.#recordsFolder(podUid), volume), JSON.stringify({ ...disk, isOurs }), {
+      flush: true,
+      temporary: join(this.#deps.podDirectory(podUid), `iscsi-${volume}.new`),
+    })
   }
 
   #recordsFolder(podUid: string): string {

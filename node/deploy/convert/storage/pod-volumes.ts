@@ -6,7 +6,9 @@ import type { ProjectFile, Service } from '../../compose/types.ts'
 import { filesVolume } from '../contents.ts'
 import type { Converting } from '../converting.ts'
 import { carrierImage } from '../images.ts'
+import { podSpecOf } from '../live.ts'
 import { hashOf, objectName, unlessEmpty } from '../names.ts'
+import { serviceLabel } from '../types.ts'
 import type { Storage } from './mounts.ts'
 import type { Mounting } from './types.ts'
 
@@ -17,7 +19,7 @@ export const fillerName = 'fill-volumes'
 export const wholeFolder = '..data'
 
 /** Takes triples: `image` or `files`, a folder, and the volume. The mark makes it begin again after it was cut off. */
-const fillScript = `set -e
+const fillScript = (finish: string): string => `set -e
 command -v cp >/dev/null || exit 0
 while [ $# -gt 0 ]; do
   kind=$1 from=$2 to=$3 mark=$3/.being-filled
@@ -29,8 +31,28 @@ while [ $# -gt 0 ]; do
   : >"$mark"
   cp -a "$from/." "$to/"
   [ "$kind" = image ] || chmod -R a+rwX "$to"
-  rm -f "$mark"
+  ${finish}
 done`
+
+/** The script of Shoal 0.2.0. */
+const unsyncedFill = fillScript('rm -f "$mark"')
+
+/** The files are on disk before the mark is removed, and so is its removal before the service writes. */
+const syncedFill = fillScript(`flush() { ! command -v sync >/dev/null || sync "$@" || sync; }
+  for entry in "$from"/* "$from"/.[!.]*; do
+    if [ -e "$entry" ]; then flush -f "$to"; break; fi
+  done
+  rm -f "$mark"
+  flush "$to"`)
+
+/** A deployed service keeps its script while its volumes stay the same: another one would restart it for nothing. */
+function fillScriptOf({ name }: Service, triples: readonly string[], { options: { live = [] } }: Converting): string {
+  const isFilled = live
+    .filter(({ metadata }) => metadata.labels?.[serviceLabel] === objectName(name))
+    .flatMap((object) => podSpecOf(object)?.initContainers ?? [])
+    .some(({ command = [], args = [] }) => command.includes(unsyncedFill) && args.join() === triples.join())
+  return isFilled ? unsyncedFill : syncedFill
+}
 
 /** Takes the empty files that are to make places for further mounts. */
 const copyScript = `set -e
@@ -116,7 +138,7 @@ function fillerOf(
   // Only root can give the files their owners.
   const filler = {
     name: fillerName,
-    command: ['/bin/sh', '-c', fillScript, fillerName],
+    command: ['/bin/sh', '-c', fillScriptOf(service, triples, converting), fillerName],
     args: triples,
     volumeMounts,
     securityContext: { runAsUser: 0 },

@@ -65,7 +65,7 @@ async function readData(folder: string): Promise<VolumeData | undefined> {
 
 async function writeWhole(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o750 })
-  await writeFileAtomic(path, text)
+  await writeFileAtomic(path, text, { flush: true })
 }
 
 export class CsiPlaces {

@@ -11,6 +11,7 @@ import { unlessAborted } from '../../../base/unless-aborted.ts'
 import { type EventRecorder, referenceTo } from '../../../client/event-recorder.ts'
 import { persistentVolumes } from '../../../client/resource-types.ts'
 import { ifMissing } from '../../../platform/failures.ts'
+import { syncFileSystem } from '../../../platform/files/sync.ts'
 import { runCommand } from '../../../platform/processes.ts'
 import { pathFailed } from '../../errors.ts'
 import { InOrder } from '../../in-order.ts'
@@ -45,10 +46,7 @@ interface Places extends OwnVolume {
 
 const isThere = (path: string): Promise<boolean> => lstat(path).then(() => true, ifMissing(false))
 
-async function flush(folder: string): Promise<void> {
-  const { status, stderr } = await runCommand('sync', ['--file-system', '--', folder])
-  if (status !== 0) throw pathFailed.make({ path: folder, reason: `its disk cannot be written: ${stderr.trim()}` })
-}
+const flush = (path: string): Promise<void> => syncFileSystem(path, (reason) => pathFailed.make({ path, reason }))
 
 /** Copies file by file, with owners, times and all attributes. Rejects with pathFailed. */
 async function copyAsItIs(folder: string, target: string): Promise<void> {

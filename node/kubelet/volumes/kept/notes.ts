@@ -1,13 +1,14 @@
 // The notes on disk that say which folders belong to deleted volumes. A kept folder stays where it is, so a volume that
 // comes back under its name simply has it. Of a Pod that takes a folder back and a removal only one wins: both begin by
 // moving the same note away.
-import { readdir, rename, rm, stat } from 'node:fs/promises'
+import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringIn } from '../../../objects/access.ts'
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
 import type { Json } from '../../../objects/json.ts'
 import { type DeletedVolume, deletedVolumeIn, undeletedAnnotation } from '../../../objects/volumes/deleted.ts'
 import { ifMissing } from '../../../platform/failures.ts'
+import { renameDurably } from '../../../platform/files/sync.ts'
 import { keep, readKept } from '../../kept-file.ts'
 import { removeUnmounted } from '../mount-table.ts'
 
@@ -76,7 +77,7 @@ export async function readNotes(volumesDirectory: string): Promise<Notes> {
 
 /** From now on the folder cannot come back. False if a Pod has taken it back before. */
 export function beginRemoval(volumesDirectory: string, volume: string): Promise<boolean> {
-  const moved = rename(
+  const moved = renameDurably(
     notePath(volumesDirectory, volume, keptEnding),
     notePath(volumesDirectory, volume, removingEnding),
   )
