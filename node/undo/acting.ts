@@ -15,9 +15,11 @@ import { asking, placeholderFor, restoringFrom } from '../copies/api.ts'
 import { setAside } from '../objects/volumes/set-aside.ts'
 import { fieldOf } from '../base/control.ts'
 import { type CopiedData, type KeptData, typed } from './claim-data.ts'
-import { kindServedMs, kindServedPollMs } from './limits.ts'
+import { writerStays } from './errors.ts'
+import { kindServedMs, kindServedPollMs, stoppedMs, stoppedPollMs } from './limits.ts'
 import { shownComeback, shownFields, shownStep } from './showing.ts'
 import type { Comeback, UndoPlan } from './undo-plan.ts'
+import { removedFirst } from './writers.ts'
 
 export interface ActingDeps {
   readonly transport: Transport
@@ -205,15 +207,30 @@ class Acting {
     return note === undefined ? {} : { note }
   }
 
-  async remove(object: JsonObject): Promise<string | undefined> {
+  /** It may have gone with its owner already. */
+  remove(object: JsonObject): Promise<string | undefined> {
+    return this.#told(() => this.#delete(object, 'Background').catch(ifNotFound(undefined)))
+  }
+
+  /** Returns when the workload and its Pods are gone. Any failure ends the undo. */
+  async removeAndWait(object: JsonObject): Promise<void> {
+    const { transport, clock, pathOf } = this.#deps
+    await this.#delete(object, 'Foreground').catch(ifNotFound(undefined))
+    const untilMs = clock.bootMs() + stoppedMs
+    const path = `${pathOf(object)}/${nameOf(object)}`
+    while (await transport.send({ method: 'GET', path }).then(() => true, ifNotFound(false))) {
+      if (clock.bootMs() >= untilMs) throw writerStays.make({ object: `${stringIn(object, 'kind')}/${nameOf(object)}` })
+      await delay(clock, stoppedPollMs)
+    }
+  }
+
+  #delete(object: JsonObject, propagationPolicy: 'Background' | 'Foreground'): Promise<unknown> {
     const preconditions = { uid: stringIn(object, 'metadata', 'uid') }
-    return this.#told(() =>
-      this.#deps.transport.send({
-        method: 'DELETE',
-        path: `${this.#deps.pathOf(object)}/${nameOf(object)}`,
-        body: { kind: 'DeleteOptions', apiVersion: 'v1', propagationPolicy: 'Background', preconditions },
-      }),
-    )
+    return this.#deps.transport.send({
+      method: 'DELETE',
+      path: `${this.#deps.pathOf(object)}/${nameOf(object)}`,
+      body: { kind: 'DeleteOptions', apiVersion: 'v1', propagationPolicy, preconditions },
+    })
   }
 
   async #told(send: () => Promise<unknown>): Promise<string | undefined> {
@@ -233,6 +250,11 @@ class Acting {
 export async function act(plan: UndoPlan, deps: ActingDeps, done: UndoStep[]): Promise<void> {
   const acting = new Acting(deps)
   const tell = (error: string | undefined): { readonly error?: string } => (error === undefined ? {} : { error })
+  const first = removedFirst(plan)
+  for (const object of first) {
+    await acting.removeAndWait(object)
+    done.push(shownStep('delete', object))
+  }
   for (const one of plan.returns) done.push(await acting.create(one))
   for (const one of plan.returns) {
     const error = await acting.giveOwners(one)
@@ -240,5 +262,6 @@ export async function act(plan: UndoPlan, deps: ActingDeps, done: UndoStep[]): P
   }
   for (const { object, fields } of plan.revisions)
     done.push(shownStep('change', object, { fields: shownFields(object, fields), ...(await acting.change(object)) }))
-  for (const object of plan.removals) done.push(shownStep('delete', object, tell(await acting.remove(object))))
+  for (const object of plan.removals.filter((one) => !first.includes(one)))
+    done.push(shownStep('delete', object, tell(await acting.remove(object))))
 }

@@ -26,6 +26,7 @@ import { selectShown, selectUndone, type Selection, type Wish } from './selectin
 import { programOf, shownChange, shownComeback, shownFields, shownLeft, shownStep } from './showing.ts'
 import { statesOf, together, type StatesByKey, type StoredStates } from './states.ts'
 import { changedFields, planUndo, type ObjectStates, type UndoPlan } from './undo-plan.ts'
+import { withoutSecondServers } from './writers.ts'
 
 export interface DeskDeps {
   readonly name: string
@@ -45,6 +46,7 @@ export interface DeskDeps {
 const definitions = '/registry/apiextensions.k8s.io/customresourcedefinitions/'
 const volumes = '/registry/core/persistentvolumes/'
 const claims = '/registry/core/persistentvolumeclaims/'
+const workloadsAndPods = ['apps/deployments', 'apps/daemonsets', 'apps/statefulsets', 'core/pods']
 
 /** The past as far as one question needs it. */
 interface Look {
@@ -118,7 +120,8 @@ export class ChangeDesk {
     const selection = selectUndone(changes.all, wish, kinds, this.#deps.clock.wallMs())
     const { states, lost } = await this.#statesNow(selection, changes.all, kinds)
     const isThere = this.#ownersOf(states, kinds)
-    const plan = planUndo(states, { isThere, ...this.#volumeWorld(look) }, isForced)
+    const whole = planUndo(states, { isThere, ...this.#volumeWorld(look) }, isForced)
+    const plan = withoutSecondServers(whole, () => this.#workloadsAndPods(kinds))
     const isStale = plan.going.length === 0 && attempt < plansMost && (await this.#hasDeletedSince(look.end))
     return isStale ? this.#plan(wish, isForced, attempt + 1) : { plan, selection, kinds, lost, isThere }
   }
@@ -180,6 +183,11 @@ export class ChangeDesk {
   #now(key: string, kinds: KindTable): JsonObject | undefined {
     const row = this.#deps.store.get(key)
     return row === undefined ? undefined : kinds.read(row)
+  }
+
+  #workloadsAndPods(kinds: KindTable): readonly JsonObject[] {
+    const rows = workloadsAndPods.flatMap((resource) => this.#deps.store.range(`/registry/${resource}/`).items)
+    return rows.map((row) => kinds.read(row))
   }
 
   #past(row: StoredValue | undefined, kinds: KindTable): JsonObject | undefined {

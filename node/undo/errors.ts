@@ -47,3 +47,9 @@ export const noJournal = defineError<{ readonly name: string }>({
   message: ({ name }) => `${name} keeps no journal of changes`,
   remedy: 'Start its daemon with a --journal-size above 0, or ask another peer.',
 })
+
+export const writerStays = defineError<{ readonly object: string }>({
+  code: 'SHOAL_UNDO_WRITER_STAYS',
+  message: ({ object }) => `${object} is still terminating, and its files must not get a second writer`,
+  remedy: '`shoal why` says what holds it. Run the undo again when it is gone.',
+})

@@ -19,3 +19,6 @@ export const kindServedMs = 15_000
 export const kindServedPollMs = 250
 /** How often a plan is made while the cluster goes on deleting; the last one counts. */
 export const plansMost = 4
+/** A workload whose files another one gets must be gone after so long, or the undo ends before it starts that one. */
+export const stoppedMs = 10 * 60_000
+export const stoppedPollMs = 250

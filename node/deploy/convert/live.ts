@@ -5,6 +5,8 @@ import { stoppedKey } from '../../objects/pods/projects.ts'
 import { objectName } from './names.ts'
 import { type ProjectObject, serviceLabel } from './types.ts'
 
+export { pinnedMachine } from '../../objects/volumes/writers.ts'
+
 /** A mount of a service's own container. */
 export interface LiveMount {
   /** The value of `serviceLabel`. */
@@ -44,16 +46,9 @@ export function mountsOf(object: ProjectObject): readonly LiveMount[] {
   })
 }
 
-/** The one machine on which these Pods may run, if they name one. */
-export function pinnedMachine({ affinity }: PodSpec): string | undefined {
-  const [term] = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
-  const pin = term?.matchExpressions?.find(({ key, operator }) => key === 'kubernetes.io/hostname' && operator === 'In')
-  return pin?.values?.length === 1 ? pin.values[0] : undefined
-}
-
 /** The folder behind a mount: a path of the machine, or `SERVER:PATH` for NFS. Undefined for other volumes. */
 export function folderOf({ hostPath, nfs }: Omit<Volume, 'name'>, subPath = ''): string | undefined {
-  if (nfs !== undefined) return `${nfs.server}:${posix.resolve('/', nfs.path, subPath)}`
+  if (nfs !== undefined) return `${nfs.server.toLowerCase()}:${posix.resolve('/', nfs.path, subPath)}`
   return hostPath === undefined ? undefined : posix.resolve('/', hostPath.path, subPath)
 }
 

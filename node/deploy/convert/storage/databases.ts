@@ -1,22 +1,27 @@
 // Recognises the databases that people run most. Their files need more care than others: two servers on the same ones
 // destroy them, and Docker keeps them in a volume even if the compose file names none.
+import { databaseImage, isDatabaseFolder, serverArgument } from '../../../objects/volumes/writers.ts'
 import { isWithin } from '../../compose/disk.ts'
 import { plainMount } from '../../compose/service/storage.ts'
 import type { Mount, Service } from '../../compose/types.ts'
+import type { LiveMount } from '../live.ts'
 
-/** Matches the references of their images. */
-export const databaseImage =
-  /(^|\/)(postgres|postgresql|postgis|pgvector|timescaledb|mysql|mariadb|mongo|mongodb)([:@]|$)/
+export { databaseImage, isDatabaseFolder }
 
-/** Whether a path in a container is where such a database has its files. */
-export const isDatabaseFolder = (target: string): boolean =>
-  /^\/(var\/lib\/(postgresql|mysql)|data\/db)(\/|$)/.test(target)
+/** Whether a database keeps its files in this mount. */
+export function holdsDatabase({ target, pod }: LiveMount): boolean {
+  const { image = '', env = [] } = pod.containers[0] ?? {}
+  const dataFolder = env.find(({ name }) => name === 'PGDATA')?.value
+  if (isDatabaseFolder(target) || (dataFolder !== undefined && isWithin(dataFolder, target))) return true
+  const isKnown = databaseImage.test(image) || /(^|\/)(redis|valkey)([:@]|$)/.test(image)
+  return isKnown && /^\/(data|bitnami)(\/|$)/.test(target)
+}
 
 /** Whether the service runs the server of such an image, and not one of its clients. */
 export function isDatabaseServer({ image = '', baseImage = '', entrypoint, command = [] }: Service): boolean {
   const [program = '-'] = command
   const hasItsImage = databaseImage.test(image) || databaseImage.test(baseImage)
-  return hasItsImage && entrypoint === undefined && /^(-|(postgres|mysqld|mariadbd|mongod)$)/.test(program)
+  return hasItsImage && entrypoint === undefined && serverArgument.test(program)
 }
 
 /** The VOLUME of a Docker Official Image. That of PostgreSQL moved with release 18. */
