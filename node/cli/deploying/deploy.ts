@@ -16,7 +16,9 @@ import { servicesUnwell } from '../../deploy/rollout/errors.ts'
 import { hostsOf, isWorkload, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { checkHosts, readOtherWriters, writersIn } from '../../deploy/rollout/other-projects.ts'
 import { readOwn } from '../../deploy/rollout/ownership.ts'
+import { checkWriters } from '../../deploy/rollout/single-writer.ts'
 import { isStopped } from '../../deploy/rollout/stopping.ts'
+import { readUnfinished } from '../../deploy/rollout/unfinished.ts'
 import type { ProjectSource } from '../../objects/pods/project-record.ts'
 import { keepCompiledCode } from '../../platform/linked/kept-code.ts'
 import { ensureAccount } from '../acme/account.ts'
@@ -26,6 +28,7 @@ import { addressesOf, notesOf } from './addresses.ts'
 import { comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
 import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
+import { dataConcerns } from './data-concerns.ts'
 import { readEntrances } from './entrances.ts'
 import { checkHostsStay, hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
 import { checkPullFlag, obtainImages } from './images.ts'
@@ -175,6 +178,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   if (selected !== undefined && flags['host'] !== undefined) checkHostsStay(whole, selected, live)
   await checkHosts(connection, unbuilt)
   checkAnnotations(unbuilt, live)
+  checkWriters(whole, unbuilt, live)
   const { source: last } = await readRecord({ client, namespace })
   const concerns = concernsOf({ ...run, draft, conversion: unbuilt, live, last, source: run.remarks.source })
   if (!(await mayGoOn(context, flags, concerns, 'deploy', namespace))) return 1
@@ -188,6 +192,9 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
     const conversion = selectServices(final, selected, live)
     warn(context, conversion, unbuilt)
     await warnOfOlderNodes(context, connection, final)
+    // Only now are the volumes known that images declare.
+    const aboutData = dataConcerns(conversion, live, await readUnfinished({ client, namespace }))
+    if (!(await mayGoOn(context, flags, aboutData, 'deploy', namespace))) return 1
     if (isDiff) return printDiff(run, connection, conversion)
     const remarks = recordedRemarks(run, conversion, live, last)
     return rollOutAndReport({ ...run, remarks }, connection, conversion, live, signal)

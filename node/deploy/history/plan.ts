@@ -2,7 +2,7 @@
 // Pure.
 import { changesDatabase } from '../../objects/returning/database-jobs.ts'
 import { isWithin } from '../compose/disk.ts'
-import { folderOf, type LiveMount, mountsOf } from '../convert/live.ts'
+import { folderOf, type LiveMount, mountsOf, pinnedMachine } from '../convert/live.ts'
 import { isDatabaseFolder } from '../convert/storage/databases.ts'
 import { machinePath } from '../convert/storage/machine-paths.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
@@ -71,17 +71,29 @@ function storageOf({ volume, subPath }: LiveMount): string | undefined {
   return folder !== undefined && machinePath(folder).isLasting ? folder : undefined
 }
 
+/** The same path on another node is another folder. Without `node.hostname`, the scheduler may pick any node. */
+function nodeChange(before: LiveMount, { service, pod }: LiveMount): readonly string[] {
+  const [from, to] = [pinnedMachine(before.pod), pinnedMachine(pod)]
+  if (before.volume.hostPath === undefined || from === undefined || from === to) return []
+  return [`${service} would have ${storageOf(before)} of ${to ?? 'any node'}, in place of that of ${from}`]
+}
+
 /** One line for each path at which a service keeps data now, and the revision would find other data or none. */
-export function storageChanges({ workloads, inactive }: Conversion, live: readonly ProjectObject[]): readonly string[] {
+export function storageChanges(
+  { workloads, inactive }: Conversion,
+  live: readonly ProjectObject[],
+  matters: (mount: LiveMount) => boolean = () => true,
+): readonly string[] {
   const deployed = new Set(live.filter(isWorkload).map(serviceOf))
   const wanted = workloads.flatMap(({ object }) => mountsOf(object))
   const returning = wanted.filter(({ service, readOnly }) => !deployed.has(service) && !readOnly)
   return live.flatMap(mountsOf).flatMap((mount) => {
     const now = storageOf(mount)
-    if (now === undefined || mount.readOnly || inactive.includes(mount.service)) return []
+    if (now === undefined || mount.readOnly || !matters(mount) || inactive.includes(mount.service)) return []
     const stays = workloads.some(({ name }) => name === mount.service)
     const mounts = stays ? wanted.filter(({ service }) => service === mount.service) : returning
-    if (mounts.some((each) => storageOf(each) === now)) return []
+    const same = mounts.find((each) => storageOf(each) === now)
+    if (same !== undefined) return nodeChange(mount, same)
     const line = ({ service, target }: LiveMount, then = 'no volume'): string =>
       `${service} would have ${then} at ${target}, in place of ${now}`
     if (stays) return [line(mount, mounts.filter(({ target }) => target === mount.target).map(storageOf)[0])]

@@ -8,6 +8,7 @@ import { keyOf, projectOf, serviceOf } from '../rollout/kinds.ts'
 import { checkHosts } from '../rollout/other-projects.ts'
 import { readObjects } from '../rollout/reading.ts'
 import type { Session } from '../rollout/session.ts'
+import { checkOtherDatabases } from '../rollout/single-writer.ts'
 import { deployedProject } from '../rollout/undeploy.ts'
 import { readUnfinished } from '../rollout/unfinished.ts'
 import { noSuchRevision, revisionIncomplete, revisionUsesOtherData } from './errors.ts'
@@ -75,6 +76,7 @@ export async function rollBack(
     if (changes.length > 0 && !acceptsOtherData) throw revisionUsesOtherData.make({ revision: number, changes })
     checkAnnotations(conversion, live)
     await checkHosts(session, conversion)
+    await checkOtherDatabases(session, conversion, live)
     options.onPlanned?.(conversion)
 
     session.say(`rolling ${namespace} back to revision ${number}`)

@@ -18,8 +18,9 @@ import { prune } from './pruning.ts'
 import { readRunning } from './reading.ts'
 import { type Failure, rollOut, type RolloutResult, type Step } from './rollout.ts'
 import { type Session, type SessionDeps, sessionOf } from './session.ts'
+import { awaitFormerWriters } from './single-writer.ts'
 import { isStopped, replicasOf, startPatch } from './stopping.ts'
-import { markFinished, noteUnfinished, readUnfinished } from './unfinished.ts'
+import { lacksSuccessor, markFinished, noteUnfinished, readUnfinished } from './unfinished.ts'
 import { apply, patch, rehearseAll, remove } from './writing.ts'
 
 /** Keeps the project's history. It is called under the lock. */
@@ -98,7 +99,8 @@ async function prepare(session: Session, conversion: Conversion): Promise<Prepar
   const unfinished = (await readUnfinished(session)) ?? []
   // What an unfinished deployment wrote may have run well for weeks. Then that is what ran, and not what was before it.
   const touched = running.workloads.filter((object) => unfinished.some(({ key }) => key === keyOf(object)))
-  const hasWorkedOut = leftovers.length === 0 && touched.every((object) => isWell(healthOf(object, running)))
+  const isWhole = leftovers.length === 0 && !lacksSuccessor(unfinished, live)
+  const hasWorkedOut = isWhole && touched.every((object) => isWell(healthOf(object, running)))
   if (!hasWorkedOut) session.say('the last deployment was not finished; this one takes its place')
   const writes = [...plan.writes, ...imports.map(({ job }) => job)]
   const earlier = earlierOf({ ...plan, writes }, live, hasWorkedOut ? [] : unfinished)
@@ -150,6 +152,7 @@ async function goForward(
   const foundations = plan.writes.filter((object) => object.kind !== 'Ingress' && !isWorkload(object))
   for (const object of plan.obstacles.filter(isWorkload)) session.say(`${keyOf(object)} makes way`)
   await remove(session, plan.obstacles)
+  await awaitFormerWriters(session, plan.writes)
   for (const planned of imports) {
     const fatal = await importFolder(session, planned)
     if (fatal !== undefined) return { fatal, tolerated: [] }

@@ -89,6 +89,16 @@ export const hostMoves = defineError<{
     'Deploy the new service under another host first, and give its Ingress these annotations. Or remove them from the old one.',
 })
 
+export const filesTaken = defineError<{ readonly service: string; readonly other: string; readonly namespace: string }>(
+  {
+    code: 'SHOAL_FILES_TAKEN',
+    message: ({ service, other, namespace }) =>
+      `${service} would run on the same files as ${other} of ${namespace}, and two servers can destroy them`,
+    remedy:
+      'After renaming a service, remove the old one from the file and deploy the whole project. Otherwise give each its own folder or volume. Nothing was changed.',
+  },
+)
+
 export const folderStillUsed = defineError<{ readonly folder: string; readonly services: readonly string[] }>({
   code: 'SHOAL_FOLDER_STILL_USED',
   message: ({ folder, services }) =>

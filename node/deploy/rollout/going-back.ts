@@ -8,6 +8,7 @@ import { prune } from './pruning.ts'
 import { readObjects } from './reading.ts'
 import { type Failure, rollOut, type Step } from './rollout.ts'
 import type { Session } from './session.ts'
+import { awaitFormerWriters } from './single-writer.ts'
 import { markFinished } from './unfinished.ts'
 import { putBack, remove } from './writing.ts'
 
@@ -30,6 +31,7 @@ export async function goBack(
     isTolerated: true,
   })
   await remove(session, obstacles)
+  await awaitFormerWriters(session, writes)
   for (const object of writes.filter((each) => !isWorkload(each))) await putBack(session, object)
   const { tolerated } = await rollOut(session, writes.filter(isWorkload).map(stepOf), timeoutMs)
   await prune(session, leaving)

@@ -48,14 +48,18 @@ export function contentOf(object: unknown): unknown {
   return { ...object, metadata: { labels, annotations }, status: undefined }
 }
 
-const podOf = (object: WorkloadObject): Pod => ({ metadata: {}, spec: podSpecOf(object) })
+/** A Pod as the object's controller would create it, without a name. */
+export const podOf = (object: ProjectObject): Pod => ({
+  metadata: { ...templateOf(object)?.metadata, namespace: object.metadata.namespace },
+  spec: podSpecOf(object),
+})
 /** A copy that the functions for untyped objects can read. */
 export const asJson = (value: unknown): JsonObject => JSON.parse(JSON.stringify(value ?? {}))
 const claimsOf = (object: WorkloadObject): ReadonlySet<string> => podReferences(asJson(podOf(object))).claims
 const hasEnded = (object: ProjectObject): boolean => object.kind === 'Job' && endOf(object) !== undefined
 
 /** Whether two workloads must not run side by side, as a database must not that was only renamed. */
-function clash(one: WorkloadObject, other: WorkloadObject): boolean {
+export function clash(one: WorkloadObject, other: WorkloadObject): boolean {
   const sharesVolume = !claimsOf(one).isDisjointFrom(claimsOf(other))
   return sharesVolume || portsConflict(hostPorts(podOf(one)), hostPorts(podOf(other)))
 }

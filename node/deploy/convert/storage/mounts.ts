@@ -111,6 +111,12 @@ function holdOnMachine(service: Service, mountings: readonly Mounting[], convert
   return [machineClaim]
 }
 
+/** A database may also lie in a folder of the system, such as a disk under /run/media. */
+function outlastsPod({ backing, target }: Mounting): boolean {
+  if (backing.kind !== 'other') return backing.kind === 'claim'
+  return backing.isLasting || (backing.source.hostPath !== undefined && isDatabaseFolder(target))
+}
+
 function storageOf(service: Service, data: readonly string[], converting: Converting): Storage {
   const { findings } = converting
   const all = [
@@ -125,10 +131,7 @@ function storageOf(service: Service, data: readonly string[], converting: Conver
   }
   checkHostFolders(service, all, converting)
   const mounted = all.flatMap(({ backing }) => (backing.kind === 'claim' ? [backing.claim] : []))
-  const written = all.filter(
-    ({ backing, readOnly }) =>
-      !readOnly && (backing.kind === 'claim' || (backing.kind === 'other' && backing.isLasting)),
-  )
+  const written = all.filter((mounting) => !mounting.readOnly && outlastsPod(mounting))
   if (
     isDatabaseServer(service) &&
     written.length === 0 &&

@@ -1,0 +1,48 @@
+// Notices that a deployment would start a service without its data: a volume was renamed, or a mount has another
+// source. For a database even a script must confirm that. Pure.
+import { mountsOf } from '../../deploy/convert/live.ts'
+import { importsIn, onImportedVolumes } from '../../deploy/convert/storage/imports.ts'
+import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'
+import { storageChanges } from '../../deploy/history/plan.ts'
+import { isVolume, isWorkload, keyOf } from '../../deploy/rollout/kinds.ts'
+import { type Earlier, unusedVolumes } from '../../deploy/rollout/plan.ts'
+import { holdsDatabase } from '../../deploy/convert/storage/databases.ts'
+import type { Concern } from './concerns.ts'
+
+const advice =
+  'No data is copied or deleted. To keep using it, restore the mount: `name:` gives a renamed volume its old name, and `x-shoal.volume` copies a host folder into a volume.'
+
+/** After `shoal undeploy`, only the claims show where the data was. */
+function newDatabaseVolumes({ objects, inactive }: Conversion, live: readonly ProjectObject[]): readonly string[] {
+  const unused = unusedVolumes({ wanted: objects, live, inactive })
+  if (unused.length === 0 || live.some(isWorkload)) return []
+  const filled = [
+    ...live.filter(isVolume).map(({ metadata }) => metadata.name),
+    ...importsIn(objects).map(({ claim }) => claim),
+  ]
+  return objects
+    .flatMap(mountsOf)
+    .filter(holdsDatabase)
+    .flatMap(({ service, volume }) => {
+      const claim = volume.persistentVolumeClaim?.claimName
+      if (claim === undefined || filled.includes(claim)) return []
+      return [`${service} would have the new volume ${claim}, while these are unused: ${unused.join(', ')}`]
+    })
+}
+
+/** `unfinished` has the services that an interrupted deployment has already removed. */
+export function dataConcerns(
+  conversion: Conversion,
+  live: readonly ProjectObject[],
+  unfinished: readonly Earlier[] = [],
+): readonly Concern[] {
+  const present = new Set(live.map(keyOf))
+  const removed = unfinished.flatMap(({ key, object }) => (present.has(key) ? [] : (object ?? [])))
+  const imports = importsIn([...conversion.objects, ...live])
+  const before = [...live, ...removed].map((object) => onImportedVolumes(object, imports))
+  const ofDatabases = [...storageChanges(conversion, before, holdsDatabase), ...newDatabaseVolumes(conversion, before)]
+  const changes = new Set([...ofDatabases, ...storageChanges(conversion, before)])
+  if (changes.size === 0) return []
+  const lines = [...changes].map((change) => `warning: ${change}`)
+  return [{ lines: [...lines, advice], asks: ofDatabases.length > 0 ? 'everybody' : 'people' }]
+}
