@@ -4,6 +4,7 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { hostPorts, portsConflict } from '../../objects/pods/host-ports.ts'
 import { podReferences } from '../../objects/pods/references.ts'
+import { mayWriteSameFiles, writeSameFiles } from '../../objects/volumes/writers.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
 import { podSpecOf, templateOf } from '../convert/live.ts'
 import type { ProjectObject, WorkloadObject } from '../convert/types.ts'
@@ -61,20 +62,38 @@ const hasEnded = (object: ProjectObject): boolean => object.kind === 'Job' && en
 /** Whether two workloads must not run side by side, as a database must not that was only renamed. */
 export function clash(one: WorkloadObject, other: WorkloadObject): boolean {
   const sharesVolume = !claimsOf(one).isDisjointFrom(claimsOf(other))
-  return sharesVolume || portsConflict(hostPorts(podOf(one)), hostPorts(podOf(other)))
+  if (sharesVolume || mayWriteSameFiles(podOf(one), podOf(other))) return true
+  return portsConflict(hostPorts(podOf(one)), hostPorts(podOf(other)))
+}
+
+/** The workloads that stay in the project, and give up files that another service begins to write. */
+function handingOver(
+  coming: readonly ProjectObject[],
+  live: ReadonlyMap<string, ProjectObject>,
+): readonly ProjectObject[] {
+  const share = (one: ProjectObject, other: ProjectObject | undefined): boolean =>
+    other !== undefined && writeSameFiles(podOf(one), podOf(other))
+  return coming.flatMap((next) => {
+    const present = live.get(keyOf(next))
+    if (present === undefined) return []
+    const takesOver = (other: ProjectObject): boolean =>
+      share(present, other) && !share(next, other) && !share(present, live.get(keyOf(other)))
+    return coming.some(takesOver) ? [present] : []
+  })
 }
 
 function planOf(
   writes: readonly ProjectObject[],
   unwanted: readonly ProjectObject[],
   spent: readonly ProjectObject[],
+  live: ReadonlyMap<string, ProjectObject>,
 ): Plan {
   const coming = writes.filter(isWorkload)
   const isInTheWay = (object: ProjectObject): boolean =>
     isWorkload(object) && !hasEnded(object) && coming.some((other) => clash(object, other))
   const removable = unwanted.filter((object) => !isVolume(object))
   return {
-    obstacles: [...spent, ...removable.filter(isInTheWay)],
+    obstacles: [...spent, ...removable.filter(isInTheWay), ...handingOver(coming, live)],
     writes,
     leaving: removable.filter((object) => !isInTheWay(object)),
   }
@@ -100,7 +119,7 @@ export function planDeployment(view: DeploymentView): Plan {
     (object) => !wanted.has(keyOf(object)) && !view.inactive.includes(serviceOf(object)),
   )
   const spent = view.live.filter((object) => wanted.has(keyOf(object)) && isSpent(object))
-  return planOf(view.wanted.filter(differs), unwanted, spent)
+  return planOf(view.wanted.filter(differs), unwanted, spent, live)
 }
 
 /** The names of the project's claims that no service has any more. */
@@ -148,6 +167,7 @@ export function planGoingBack(earlier: readonly Earlier[], live: readonly Projec
     wanted.filter((object) => differs(object) || endingKeys.has(keyOf(object))),
     [...superseded, ...added],
     ending,
+    present,
   )
 }
 
