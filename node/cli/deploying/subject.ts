@@ -1,9 +1,10 @@
 // What the arguments of `shoal deploy` name: a project, some of its services, or an image; and where that comes from.
-import { relative, resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
 import { ifOutOfReach } from '../../client/errors.ts'
 import { deployments } from '../../client/resource-types.ts'
 import { invalidProject } from '../../deploy/compose/errors.ts'
-import { imageProject, outlineProject } from '../../deploy/compose/project.ts'
+import { composeNames, imageProject, outlineProject } from '../../deploy/compose/project.ts'
 import type { Project } from '../../deploy/compose/types.ts'
 import { namespaceOf, objectName } from '../../deploy/convert/names.ts'
 import { onThisMachine, readCheckout } from '../../deploy/history/checkout.ts'
@@ -59,6 +60,20 @@ function isServiceHere(word: string, { environment, err }: CliContext, flags: Fl
   return false
 }
 
+/**
+ * Refuses the name of an image that is also a path here: anybody may own `apps/shop` on Docker Hub. One word is an
+ * official or local image, and a folder such as `nginx` often just has its files; that counts only with a compose file.
+ */
+function checkIsNoPath(argument: string): void {
+  const paths = argument.includes('/') ? [argument] : composeNames.map((name) => join(argument, name))
+  if (!paths.some((path) => existsSync(path))) return
+  const name = argument.replace(/\/+$/, '')
+  throw badArgument.make({
+    argument,
+    expected: `./${name} for the path that exists here, or ${name}:latest for an image`,
+  })
+}
+
 /** Reads the project that the arguments name. */
 export function requestedSubject(
   context: CliContext,
@@ -69,8 +84,10 @@ export function requestedSubject(
   const { environment } = context
   const [first = '.', ...rest] = args
   const mayBeImage = !isPath(first) && rest.length === 0 && (flags['file'] === undefined || /[/:@]/.test(first))
-  if (mayBeImage && !isServiceHere(first, context, flags, lists))
+  if (mayBeImage && !isServiceHere(first, context, flags, lists)) {
+    checkIsNoPath(first)
     return { project: requestedProject(environment, first, flags, lists), folder: '/' }
+  }
   const [folder, services] = isPath(first) ? [first, rest] : ['.', args]
   const project = requestedProject(environment, folder, flags, lists)
   checkServices(project, services)

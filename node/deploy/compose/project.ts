@@ -15,7 +15,8 @@ import type { Located, Scope, Tree } from './tree.ts'
 import type { Project, ReadOptions } from './types.ts'
 import { reportUnread } from './unread.ts'
 
-const composeNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml']
+/** The names of a folder's compose file, in the order in which they are tried. */
+export const composeNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml']
 const overrideNames = [
   'compose.override.yml',
   'compose.override.yaml',

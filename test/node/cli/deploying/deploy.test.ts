@@ -1,6 +1,6 @@
 // The commands `deploy` and `undeploy` as people type them, against the real API server and controllers.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { runCli } from '../../../../node/cli/program.ts'
@@ -59,6 +59,18 @@ describe('cli / deploying / deploy', function () {
     )
     deepEqual([status, out], [0, 'http://app.example.test'], err)
     match(err, /deploying (shop\d+) to https:\/\/127.0.0.1:\d+\n[^]*\1: ready\n.*\1 is deployed\n[^]*--email/)
+  })
+
+  it('does not take a path that exists for an image', () => {
+    for (const file of ['apps/shop/Dockerfile', 'blog/compose.yaml', 'nginx/nginx.conf']) bench.write(file, '')
+    const deploy = (argument: string) =>
+      spawnSync(launcher, ['deploy', argument, '--dry-run'], { cwd: bench.folder, encoding: 'utf8' })
+    for (const path of ['apps/shop', 'blog']) {
+      const { status, stderr } = deploy(path)
+      equal(status, 2)
+      ok(stderr.includes(`expected ./${path} for the path`), stderr)
+    }
+    for (const image of ['apps/shop:latest', 'nginx']) match(deploy(image).stdout, new RegExp(`image: .?${image}`))
   })
 
   it('keeps a host until it is told otherwise, and takes none from another project', async () => {
