@@ -193,6 +193,33 @@ describe('integration / registries', () => {
       equal(await readStoredLogin(bench, registry.host), undefined)
     })
 
+    it('stores the login for a public image only when told to, and keeps using it', async () => {
+      const port = await reservePort()
+      await registry.serve(port, { auth: {} })
+      const host = `127.0.0.1:${port}`
+      bench.write('config.json', JSON.stringify({ auths: { [host]: { auth: registryAuth } } }))
+      const services = { web: { image: `${host}/app` } }
+      await deploy(services)
+      equal(await readStoredLogin(bench, host), undefined)
+      await deploy(services, consent)
+      deepEqual(await readStoredLogin(bench, host), registryLogin)
+      deepEqual((await podOf('web'))?.imagePullSecrets, [{ name: loginSecretName(host) }])
+      await push('2')
+      await deploy(services, { pull: true })
+      deepEqual((await podOf('web'))?.imagePullSecrets, [{ name: loginSecretName(host) }])
+    })
+
+    it('renews a login although the digest is gone, but not with one that is refused', async () => {
+      await deploy({ web: { image } }, consent)
+      await push('2')
+      await registry.delete('app', first)
+      await storeLogin(bench, registry.host, { username: 'ann', password: 'expired' })
+      equal((await deploy({ web: { image } }, consent)).hasChanged, false)
+      bench.write('config.json', JSON.stringify({ auths: { [registry.host]: { auth: btoa('ann:wrong') } } }))
+      match((await deploy({ web: { image } }, consent)).said, /cannot verify your login.*access denied/)
+      deepEqual(await readStoredLogin(bench, registry.host), registryLogin)
+    })
+
     it('names the commands that store a login', async () => {
       bench.write('config.json', '{}')
       match((await deploy({ web: { image } })).said, /access denied.*docker login 127.*--with-registry-auth/)

@@ -85,7 +85,7 @@ function pin(order: ImagesOrder, options: ConvertOptions): Promise<Pinned> {
     ensureNamespace: () => ensureNamespace(session, wanted),
   })
   const renewsLogins = flags['with-registry-auth'] === true
-  const resolver = { ...session, transport: connection.client.transport, logins, renewsLogins, signal }
+  const resolver = { ...session, transport: connection.client.transport, logins, renewsLogins, warn, signal }
   return pinImages(
     { session, warn, resolve: (query) => resolveImage(resolver, query) },
     { project, options, renewsLogins, pullsAll: flags['pull'] === true, isPreview: flags['diff'] === true },

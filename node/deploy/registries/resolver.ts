@@ -7,11 +7,12 @@ import type { ImageConfig } from '../../images/model/config.ts'
 import { type Lookup, type LookupAnswer, lookupName } from '../../images/model/lookup.ts'
 import { registryOf } from '../../images/model/names.ts'
 import { imagesPath } from '../../images/model/upload.ts'
+import { isEqual } from '../../objects/access.ts'
 import { sendImageRequest } from '../images/upload.ts'
 import { registryFailed } from './errors.ts'
 import type { Login } from './local-logins.ts'
 import type { Logins } from './logins.ts'
-import { readFromRegistry, type RegistryImage } from './registry.ts'
+import { readFromRegistry, type RegistryImage, type RegistryQuery } from './registry.ts'
 
 /** What a container runs. */
 export interface ResolvedImage {
@@ -42,6 +43,7 @@ export interface ResolverDeps {
   /** Whether the logins of this machine are to replace the stored ones. */
   readonly renewsLogins: boolean
   readonly say: (line: string) => void
+  readonly warn: (line: string) => void
   readonly signal: AbortSignal
 }
 
@@ -51,7 +53,7 @@ type Found = RegistryImage & Pick<ResolvedImage, 'pullSecret'>
 /** The failure of every lookup in a cluster that has none. */
 export const noLookups = 'this cluster runs an older Shoal or another Kubernetes; see `shoal upgrade`'
 
-const needsLogin = /unauthorized|authorization failed|denied|\b40[13]\b/i
+const needsLogin = /unauthorized|authorization failed|denied|too ?many ?requests|\b40[13]\b/i
 
 /** The name with a digest. The tag stays, for people to read. */
 export const withDigest = (name: string, digest: string): string => (name.includes('@') ? name : `${name}@${digest}`)
@@ -70,17 +72,32 @@ async function askCluster(deps: ResolverDeps, lookup: Lookup): Promise<LookupAns
   }
 }
 
+function tryRegistry(query: RegistryQuery): Promise<RegistryImage | Failure> {
+  return readFromRegistry(query).catch((error: unknown) => {
+    if (!registryFailed.is(error)) throw error
+    return { failure: error.message, isRefusal: error.details.isRefusal }
+  })
+}
+
+/** Stores this machine's login even if the image is public, because registries limit anonymous pulls by address. */
+async function renewLogin({ logins, signal, warn }: ResolverDeps, image: string, peer: LookupAnswer): Promise<void> {
+  const registry = registryOf(image)
+  const [login, stored] = await Promise.all([logins.local(registry), logins.stored(registry)])
+  if (login === undefined || isEqual(login, stored)) return
+  const result = await tryRegistry({ image, architecture: peer.architecture, login, signal })
+  // A login that could not be checked does not replace one that may work.
+  if ('failure' in result && (result.isRefusal || stored !== undefined))
+    warn(`cannot verify your login with ${image}: ${result.failure}`)
+  else await logins.offer(registry)
+}
+
 async function fromRegistry(
   { logins, renewsLogins, signal }: ResolverDeps,
   image: string,
   architecture: string,
   mayChange: boolean,
 ): Promise<Found | Failure> {
-  const read = (login?: Login): Promise<RegistryImage | Failure> =>
-    readFromRegistry({ image, architecture, login, signal }).catch((error: unknown) => {
-      if (!registryFailed.is(error)) throw error
-      return { failure: error.message, isRefusal: error.details.isRefusal }
-    })
+  const read = (login?: Login): Promise<RegistryImage | Failure> => tryRegistry({ image, architecture, login, signal })
   const registry = registryOf(image)
   let result = await read()
   if (!('failure' in result) || !result.isRefusal) return result
@@ -136,16 +153,22 @@ export async function resolveImage(deps: ResolverDeps, query: ImageQuery): Promi
       return { reference, config: peer.config, pullSecret: await logins.secretName(registry) }
   }
   if ('failure' in peer && renewsLogins && mayChange) await logins.offer(registry)
+  if ('state' in peer && renewsLogins && mayChange && policy !== 'never') await renewLogin(deps, name, peer)
   const found = 'failure' in peer ? peer : await fetchImage(deps, query, peer)
+  const storedSecret = await logins.secretName(registry)
+  // A service that keeps its image is restarted for a login only if the user asks for that.
+  const keptSecret = (renewsLogins ? storedSecret : undefined) ?? pinned?.pullSecret
   if ('failure' in found) {
     const lacksLogin = found.isRefusal && (!renewsLogins || (await logins.local(registry)) === undefined)
-    const advice = `; if it is private, run \`docker login ${registry}\` and \`shoal deploy --with-registry-auth\``
+    const advice = `; if it is private or pulls are limited, run \`docker login ${registry}\` and \`shoal deploy --with-registry-auth\``
     // An image that was never read stays with its tag, which the nodes go on resolving as before.
     const known =
-      pinned?.config !== undefined ? pinned : { reference: name, pullSecret: await logins.secretName(registry) }
+      pinned?.config !== undefined
+        ? { ...pinned, pullSecret: keptSecret }
+        : { reference: name, pullSecret: storedSecret }
     return { ...known, failure: found.failure + (lacksLogin ? advice : '') }
   }
   const reference = withDigest(name, found.digest)
   const isSame = reference === pinned?.reference
-  return { reference, config: found.config, pullSecret: found.pullSecret ?? (isSame ? pinned.pullSecret : undefined) }
+  return { reference, config: found.config, pullSecret: found.pullSecret ?? (isSame ? keptSecret : storedSecret) }
 }

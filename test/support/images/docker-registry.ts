@@ -51,7 +51,7 @@ export class DockerRegistry {
     const file = join(this.#folder, `config-${this.#servers.length}.yml`)
     const config = {
       version: '0.1',
-      storage: { filesystem: { rootdirectory: join(this.#folder, 'storage') } },
+      storage: { filesystem: { rootdirectory: join(this.#folder, 'storage') }, delete: { enabled: true } },
       http: { addr: `127.0.0.1:${port}` },
       auth: auth ?? { htpasswd: { realm: 'test', path: join(this.#folder, 'users') } },
     }
@@ -86,6 +86,11 @@ export class DockerRegistry {
       manifests.push({ ...manifest, platform })
     }
     return (await this.#putManifest(repository, mediaTypes.index, { manifests }, tag)).digest
+  }
+
+  /** Deletes an index, as some registries do when its tag moves. */
+  async delete(repository: string, digest: string): Promise<void> {
+    await this.#send('DELETE', `/v2/${repository}/manifests/${digest}`, Buffer.alloc(0))
   }
 
   async stop(): Promise<void> {
