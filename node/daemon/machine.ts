@@ -226,7 +226,7 @@ export async function runMachine(
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
       admitPod: (uid, addresses) => network.admitPod(uid, addresses),
       preferAddress: (wanted) => network.preferAddress(wanted),
-      imageFromPeers: (image, archive, from) =>
+      imageFromPeers: (image, archive, from, pulled) =>
         imageFromPeers(
           {
             membership: fullPeers(peer, from),
@@ -237,6 +237,7 @@ export async function runMachine(
           },
           image,
           archive,
+          pulled,
         ),
       imageSources: imagePeers,
       machineRefusal: (certificate, kind, image = '') =>

@@ -35,6 +35,8 @@ import { nodeTrust } from '../guests/node-trust.ts'
 import type { NamedImages } from '../images/keeper.ts'
 import { namedImages } from '../images/named.ts'
 import { type UploadsOnDemand, uploadsOnDemand } from '../images/on-demand.ts'
+import { Prepuller } from '../images/prepuller.ts'
+import { projectCredentials } from '../images/project-credentials.ts'
 import { drain, endRest, forgetNode } from '../control/leaving.ts'
 import { farewellMs } from './limits.ts'
 import { archivesDirectory, kubeletCertificates, type Machine, type MemberDeps, runMachine } from './machine.ts'
@@ -123,10 +125,12 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     // A node's own rights do not reach so far.
     volumes: api.transport({ name: 'system:shoal:local-path', groups: [mastersGroup] }),
   })
-  uploads.open({
+  const imageDeps = {
     images: kubelet.images, peers: imagePeers, state: store, nodes: () => access.nodes(), clock, logger: logger.child('daemon'),
     directory: archivesDirectory(options), client, nodeCredentials: () => kubelet.nodeCredentials(),
-  })
+  }
+  uploads.open(imageDeps)
+  await run(new Prepuller({ ...imageDeps, credentials: (namespace, image) => projectCredentials(imageDeps, namespace, image) }))
   const manage: RemovalDeps = {
     store, clock, commit: peer.commit.bind(peer), voters: () => peer.voters(), own: () => ({ peer: peer.peerId, addresses: location.describe().endpoints ?? peer.addresses() }),
   }

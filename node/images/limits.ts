@@ -28,3 +28,11 @@ export const uploadIdleMs = 3_600_000
 export const lookupsAtOnce = 32
 /** A backup of objects waits this long for the list of loaded images. After that it names only uploaded ones. */
 export const ownHoldingsMs = 5_000
+/** So many full peers of each architecture pull a pinned image in advance. Other nodes can get it from them. */
+export const prepulledCopies = 3
+/** How often a full peer looks for newly pinned images. */
+export const prepullLookMs = 10_000
+/** The wait after a failed pull. It grows long, because each attempt may count towards a registry's limit. */
+export const prepullBackOff = { firstMs: 20_000, maxMs: 3_600_000 }
+/** The size that is assumed while no Node reports the image. A peer with too little room for it waits. */
+export const unknownImageBytes = 2_000_000_000

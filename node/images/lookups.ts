@@ -6,31 +6,25 @@ import type { Answer, Call } from '../apiserver/call.ts'
 import { badRequest, failure, tooManyRequests } from '../apiserver/status.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
-import type { Client } from '../client/client.ts'
-import { ifNotFound } from '../client/errors.ts'
-import { secrets, serviceAccounts } from '../client/resource-types.ts'
-import { credentialsFor } from '../kubelet/images/credentials.ts'
 import type { Images } from '../kubelet/images/images.ts'
 import { imageNameError, isLoaded } from '../kubelet/images/names.ts'
 import type { PullCredentials } from '../kubelet/images/pull-rights.ts'
 import { ownArchitecture } from '../kubelet/images/uploaded.ts'
 import { isTrue, stringIn } from '../objects/access.ts'
-import type { Secret } from '../objects/generated/core-v1.ts'
 import { lookupsAtOnce, offerAnswerMs } from './limits.ts'
 import { imageConfigOf } from './model/config.ts'
-import { loginSecretName, type LookupAnswer, type LookupResult } from './model/lookup.ts'
+import type { LookupAnswer, LookupResult } from './model/lookup.ts'
 import { completeImageName, registryOf } from './model/names.ts'
 import { isUploaded } from './model/reference.ts'
 import type { Holders } from './peers.ts'
 import { holds } from './plan.ts'
+import { type CredentialSources, projectCredentials } from './project-credentials.ts'
 import { answerWithin, parseRequest } from './requests.ts'
 
 /** What lookups use of the daemon. */
-export interface LookupsDeps {
+export interface LookupsDeps extends CredentialSources {
   readonly images: Pick<Images, 'archives' | 'presentFor' | 'pullNow' | 'take'>
   readonly peers: Holders
-  readonly client: Client
-  readonly nodeCredentials: () => Promise<readonly Secret[]>
   readonly clock: Clock
 }
 
@@ -83,25 +77,13 @@ export class Lookups {
 
   async #lookUp(namespace: string, image: string, pull: boolean): Promise<LookupResult> {
     const { images } = this.#deps
-    const credentials = await this.#credentials(namespace, image)
+    const credentials = await projectCredentials(this.#deps, namespace, image)
     if (pull && !isUploaded(image)) {
       const reason = await images.pullNow(randomUUID(), image, credentials)
       if (reason !== undefined) return { state: 'absent', reason }
     }
     const found = (await this.#here(image, credentials)) ?? (await this.#elsewhere(image))
     return found ?? { state: 'absent', reason: 'the cluster does not have it' }
-  }
-
-  /** Those that a Pod of the project would get: its stored login or else those of its account, and the machine's. */
-  async #credentials(namespace: string, image: string): Promise<readonly PullCredentials[]> {
-    const { client, nodeCredentials } = this.#deps
-    const read = (name: string): Promise<Secret | undefined> =>
-      client.resource(secrets).get(name, namespace).catch(ifNotFound(undefined))
-    const login = await read(loginSecretName(registryOf(image)))
-    const account = await client.resource(serviceAccounts).get('default', namespace).catch(ifNotFound(undefined))
-    const names = (account?.imagePullSecrets ?? []).flatMap(({ name }) => name || [])
-    const own = login === undefined ? await Promise.all(names.map(read)) : [login]
-    return credentialsFor(image, [...own.filter((secret) => secret !== undefined), ...(await nodeCredentials())])
   }
 
   async #here(image: string, credentials: readonly PullCredentials[]): Promise<LookupResult | undefined> {

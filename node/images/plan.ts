@@ -1,6 +1,10 @@
-// Decisions about images that no registry has: who keeps one, and whether an offered one is there already. Pure.
+// Decisions about images: who keeps one, and whether an offered one is there already. Pure.
 import { hash } from 'node:crypto'
 import type { HeldImage, Holdings } from '../kubelet/images/types.ts'
+import type { Node } from '../objects/generated/core-v1.ts'
+import { allowsNode } from '../objects/pods/node-match.ts'
+import { prepulledCopies, unknownImageBytes } from './limits.ts'
+import type { PinnedImage } from './model/pinned.ts'
 import { isUploaded, repositoryOf } from './model/reference.ts'
 
 /**
@@ -37,4 +41,21 @@ export function sameContent(
     (image) => image.fingerprint === fingerprint && repositoryOf(image.name) === repositoryOf(offered),
   )
   return inWorkloads.find((name) => alike.some((image) => image.name === name))
+}
+
+const hasDiskPressure = ({ status }: Node): boolean =>
+  status?.conditions?.some((condition) => condition.type === 'DiskPressure' && condition.status === 'True') === true
+
+/** Which of these nodes pull an image in advance. A pull brings the layers for one architecture only. */
+export function prepullingNodes({ name, pod }: PinnedImage, nodes: readonly Node[]): readonly string[] {
+  const suitable = nodes.filter((node) => allowsNode(pod, node) && !hasDiskPressure(node))
+  return [...Map.groupBy(suitable, ({ status }) => status?.nodeInfo?.architecture).values()]
+    .map((alike) => alike.map(({ metadata }) => metadata.name ?? ''))
+    .flatMap((names) => keeperOrder(repositoryOf(name), names).slice(0, prepulledCopies))
+}
+
+/** An estimate of a pulled image's layers. Nodes report the compressed size, which is about half of that. */
+export function unpackedBytes(name: string, nodes: readonly Node[]): number {
+  const reported = nodes.flatMap(({ status }) => status?.images ?? []).find(({ names }) => names?.includes(name))
+  return 2 * (reported?.sizeBytes ?? unknownImageBytes)
 }

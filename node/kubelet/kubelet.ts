@@ -139,7 +139,7 @@ class NodeKubelet implements Kubelet {
     this.#recorder = createEventRecorder({ ...deps, client: this.#client, isInBurst: () => this.#starts.isCrowded }, 'kubelet', options.nodeName)
     this.#images = new Images({ ...deps, onAdded: () => this.#imageAdded(), isDiskShort: () => this.#imageRemoval.isShort }, { ...options, endpoint: options.criEndpoint })
     this.#imageRemoval = new ImageRemoval({
-      ...deps, onShort: (message) => this.#tellNode('FreeDiskSpaceFailed', message),
+      ...deps, onShort: (message) => this.#tellNode('FreeDiskSpaceFailed', message), isPinned: (name) => this.#images.pinned.has(name),
       // Some snapshotters keep their images elsewhere than the runtime says.
       disk: async (folder = options.dataDirectory) => (await readUse(folder).catch(ifMissing(undefined))) ?? readUse(options.dataDirectory),
     })
@@ -211,7 +211,7 @@ class NodeKubelet implements Kubelet {
     this.#stats = new StatsCollector({ clock, logger, signals: () => this.#pressure.readings, runtime: { listContainers, listContainerStats: () => runtime.listContainerStats(), containerPid: (id) => runtime.containerPid(id) } }, options)
     this.#server = new KubeletServer({
       ...deps, logs: this.#logs, access: new ReviewedAccess({ ...deps, client: this.#client }, options.nodeName),
-      pods: () => this.#pods.cache.list(), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), loadImage: (archive) => this.loadImage(archive), archiveOf: (image) => this.#images.archiveOf(image), images: this.#images, volumes: this.#volumes.contents,
+      pods: () => this.#pods.cache.list(), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), loadImage: (archive) => this.loadImage(archive), archiveOf: (image, pulled) => this.#images.archiveOf(image, pulled), images: this.#images, volumes: this.#volumes.contents,
       volumeStats: () => this.#rooms.ofAll(this.#volumes.ready()), stats: () => this.#stats.latest(), pastUse: () => this.#stats.past(),
       pressures: () => readMachinePressures(this.#readerDeps()), containerMetrics: async () => containerMetricsText(await readContainers(this.#readerDeps())), probeMetrics: () => probeMetricsText([...this.#workers.values()]),
       healthMetrics: () => expositionText([{ name: 'kubernetes_healthcheck', type: 'gauge', help: 'Whether a check of health passes (1) or fails (0).', samples: [{ labels: { name: 'pleg', type: 'healthz' }, value: this.#relist.healthy ? 1 : 0 }] }]),

@@ -9,7 +9,7 @@ import type { Random } from '../../protocol/base/random.ts'
 import type { Readable } from 'node:stream'
 import type { Secret } from '../objects/generated/core-v1.ts'
 import type { Images } from './images/images.ts'
-import type { ImageSources } from './images/types.ts'
+import type { ImageSources, PulledImageRequest } from './images/types.ts'
 import type { LocalReporter } from './pod/local-reporter.ts'
 import type { StoppablePod } from './pod/shutdown.ts'
 import type { NodeStatus } from '../objects/generated/core-v1.ts'
@@ -50,7 +50,7 @@ export interface KubeletDeps {
   /** The next sandbox should get this address, if it is free. */
   readonly preferAddress?: (address: string) => void
   /** Writes an archive of an image that was loaded on another peer into `file`; false when no peer that was asked has it. */
-  readonly imageFromPeers?: (image: string, file: string, from?: string) => Promise<boolean>
+  readonly imageFromPeers?: (image: string, file: string, from?: string, pulled?: PulledImageRequest) => Promise<boolean>
   /** Where uploaded images come from. */
   readonly imageSources?: ImageSources
   /** Why another machine may not have what it asks of this kubelet's server now; undefined if it may. Without it none may have anything. */

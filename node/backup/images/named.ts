@@ -1,5 +1,6 @@
 // Collects the images that the objects of a backup name. Pure.
 import { imagesIn, usesImages } from '../../images/model/mentions.ts'
+import { pinnedImagesIn, workloadPrefixes } from '../../images/model/pinned.ts'
 import { isUploaded } from '../../images/model/reference.ts'
 import type { BackupImage } from '../file/images.ts'
 
@@ -10,10 +11,14 @@ const finishedPod = /"phase":"(Succeeded|Failed)"/
 /** The images of some objects. */
 export class NamedImages {
   readonly #isNeeded = new Map<string, boolean>()
+  /** The namespaces of projects that name a registry's image by digest. */
+  readonly pinningProjects = new Set<string>()
 
   /** Adds an object, by its key in the state and its JSON. */
   add(key: string, text: string): void {
     if (!usesImages(key)) return
+    const pinned = workloadPrefixes.some((prefix) => key.startsWith(prefix)) ? pinnedImagesIn(text) : []
+    for (const { pod } of pinned) this.pinningProjects.add(pod.metadata.namespace ?? '')
     for (const name of imagesIn(text)) {
       if (this.#isNeeded.get(name) !== true)
         this.#isNeeded.set(name, !revisionKeys.test(key) && !finishedPod.test(text))

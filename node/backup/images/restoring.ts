@@ -45,6 +45,10 @@ async function restoreImage(images: ClusterImages, saved: BackupImage, wish: Ima
   return undefined
 }
 
+const pinningNote = (project: string): string =>
+  `${project} pulls registry images by digest; if \`shoal why -n ${project}\` says that one is gone, ` +
+  '`shoal deploy SERVICE --pull` takes what its tag names now'
+
 /** An image that the cluster has under the same name stays as it is. */
 export async function restoreImages(
   images: ClusterImages,
@@ -54,7 +58,7 @@ export async function restoreImages(
   const listed = new Map(wish.backup.images?.list.map((image) => [image.name, image]))
   const wanted = named.own(new Set(listed.keys()))
   const held = wanted.length === 0 ? new Set() : await images.held()
-  const notes: string[] = []
+  const notes = [...named.pinningProjects].map(pinningNote)
   const failed: string[] = []
   for (const image of wanted.filter(({ name }) => !held.has(name))) {
     const title = `the image ${imageTitle(image.name)}`

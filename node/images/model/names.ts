@@ -24,3 +24,7 @@ export const repositoryOf = (name: string): string => withoutTag(name.replace(/@
 
 /** The host of an image's registry, with its port if it has one. */
 export const registryOf = (name: string): string => completeImageName(name).split('/')[0] ?? ''
+
+/** A complete name that has a digest, as runtimes keep it: without its tag. Undefined if it has no digest. */
+export const digestName = (name: string): string | undefined =>
+  name.includes('@') ? repositoryOf(name) + name.slice(name.indexOf('@')) : undefined

@@ -4,12 +4,13 @@
 // An image that was loaded by hand is used as it is even where the policy says Always: no registry knows a newer one. And
 // when the registry cannot be reached, an image that is present serves: a machine that is cut off still starts its Pods.
 // An uploaded image is in no registry, and comes from other peers alone. An image that a Pod has no right to (pull-rights.ts) is not
-// there for that Pod.
+// there for that Pod. A digest that its registry does not give comes from a peer that has pulled it, under the same rights.
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { DescribedImage } from '../../images/model/documents.ts'
+import { digestName } from '../../images/model/names.ts'
 import { isUploaded, uploadHost } from '../../images/model/reference.ts'
 import { imageLoadFailed, imageStoreFailed, peerImageRefused, runtimeError } from '../errors.ts'
 import { askOthersAgainMs, imageBackOffFirstMs, restartBackOffMostMs, shortDiskUnusedMs } from '../limits.ts'
@@ -19,9 +20,9 @@ import type { WantedImage } from '../spec/image-volumes.ts'
 import { Archives } from './archives.ts'
 import type { ArchivesOptions } from './archives.ts'
 import { completeImageName, imageNameError, isIrreplaceable, isLoaded, pullPolicy } from './names.ts'
-import { type PullCredentials, PullRights } from './pull-rights.ts'
+import { proofsOf, type PullCredentials, PullRights } from './pull-rights.ts'
 import { unlessSilent, unlessStalled } from './stalled.ts'
-import type { Holdings, ImageSources, ImageStore, LayerSupply } from './types.ts'
+import type { Holdings, ImageSources, ImageStore, LayerSupply, PulledImageRequest } from './types.ts'
 import { ownArchitecture, UploadedImages } from './uploaded.ts'
 
 /** An image to start from, or why there is none. */
@@ -38,7 +39,7 @@ export interface ImagesDeps {
   readonly clock: Clock
   readonly logger: Logger
   /** Writes an archive of an image that another peer has by hand into `file`; false when no peer has it, or not the one that is named. */
-  readonly imageFromPeers?: (image: string, file: string, from?: string) => Promise<boolean>
+  readonly imageFromPeers?: (image: string, file: string, from?: string, pulled?: PulledImageRequest) => Promise<boolean>
   readonly imageSources?: ImageSources | undefined
   /** An image has come that Pods may wait for. */
   readonly onAdded?: () => void
@@ -69,7 +70,12 @@ const refusals = /unauthorized|authorization failed|denied|not found|manifest un
 const backingOff = (name: string, { message, retryAtMs }: Failure): ImageResult =>
   ({ ok: false, reason: 'ImagePullBackOff', message: `Back-off pulling image "${name}": ErrImagePull: ${message}`, retryAtMs })
 
+/** Nobody gets an image by the right of another. */
+const offerKey = (complete: string, credentials: readonly PullCredentials[] | undefined): string => JSON.stringify([complete, credentials])
+
 export class Images implements ImageStore {
+  /** The digests that deployed projects name, as far as this machine knows them. */
+  pinned: ReadonlySet<string> = new Set()
   readonly #deps: ImagesDeps
   readonly #archives: Archives
   readonly #uploaded: UploadedImages
@@ -107,10 +113,12 @@ export class Images implements ImageStore {
     if (found !== undefined || this.#deps.imageFromPeers === undefined) return pull
     const answer = await unlessSilent(this.#deps, pull)
     if (answer?.ok === true) return answer
-    const offered = await this.#fromOthers(complete, answer?.message ?? 'nothing has arrived from the registry yet')
+    // A tag may stand for something else on another peer, and Always leaves the decision to the registry.
+    const forPulled = policy !== 'Always' && digestName(complete) !== undefined ? credentials : undefined
+    const offered = await this.#fromOthers(complete, answer?.message ?? 'nothing has arrived from the registry yet', forPulled)
     if (offered !== undefined) return offered
     const result = await pull
-    const refusal = this.#askedOthers.get(complete)?.refusal
+    const refusal = this.#askedOthers.get(offerKey(complete, forPulled))?.refusal
     return result.ok || refusal === undefined ? result : { ...result, message: `${result.message}; ${refusal}` }
   }
 
@@ -213,40 +221,62 @@ export class Images implements ImageStore {
     return this.#failed(key, `it was built for ${built.join(' and ')}, and this machine has ${ownArchitecture}; \`shoal deploy\` builds it for all machines`)
   }
 
-  /** What makes an archive of an image that was loaded here by hand, for another peer; undefined when there is none of that name. Throws kubeletRefused. */
-  async archiveOf(name: string): Promise<(() => Promise<Readable>) | undefined> {
+  /** What makes an archive of an image that was loaded here by hand, or `pulled`, for another peer; undefined when there is none of that name. Throws kubeletRefused. */
+  async archiveOf(name: string, pulled?: PulledImageRequest): Promise<(() => Promise<Readable>) | undefined> {
     const image = await this.#archives.status(name)
-    if (image === undefined || !isIrreplaceable(image)) return undefined
+    if (image === undefined || !await this.#maySend(name, image, pulled)) return undefined
     this.#archives.checkExport()
-    return () => this.#archives.export(name)
+    return () => this.#archives.export(digestName(name) ?? name)
   }
 
-  /** The image as another peer has it by hand; undefined if none has it, or was asked just now. */
-  async #fromOthers(complete: string, why: string): Promise<ImageResult | undefined> {
+  async #maySend(name: string, image: RuntimeImage, pulled: PulledImageRequest | undefined): Promise<boolean> {
+    if (isIrreplaceable(image) && (pulled?.proofs.length ?? 0) === 0) return true
+    // The runtime also finds an image by its id, which names no repository and so has no rights.
+    const isByDigest = image.digests.includes(digestName(name) ?? '')
+    return isByDigest && pulled?.architecture === ownArchitecture && this.#rights.allowsCopy(name, image, pulled.proofs)
+  }
+
+  /** The image as another peer has it by hand, or with `credentials` also from a registry; undefined if none has it, or was asked just now. */
+  async #fromOthers(complete: string, why: string, credentials?: readonly PullCredentials[]): Promise<ImageResult | undefined> {
     const { imageFromPeers, clock } = this.#deps
     const nowMs = clock.bootMs()
     for (const [name, { atMs }] of this.#askedOthers) if (nowMs >= atMs + askOthersAgainMs) this.#askedOthers.delete(name)
-    if (imageFromPeers === undefined || this.#askedOthers.has(complete)) return undefined
+    const key = offerKey(complete, credentials)
+    if (imageFromPeers === undefined || this.#askedOthers.has(key)) return undefined
     // Whoever wants it meanwhile waits for the same archive.
-    const offer = this.#offers.get(complete) ?? this.#offer(complete).finally(() => this.#offers.delete(complete))
-    this.#offers.set(complete, offer)
+    const offer = this.#offers.get(key) ?? this.#offer(complete, credentials).finally(() => this.#offers.delete(key))
+    this.#offers.set(key, offer)
     const image = await offer
     return image === undefined ? undefined : { ok: true, image, ref: image.id, pulled: false, fromPeer: why }
   }
 
   /** False when no peer that was asked has it. */
-  #loadFromPeers(complete: string, from?: string): Promise<boolean> {
+  #loadFromPeers(complete: string, from?: string, pulled?: PulledImageRequest): Promise<boolean> {
     return this.#archives.within(async (file) => {
-      if (await this.#deps.imageFromPeers?.(complete, file, from) !== true) return false
+      if (await this.#deps.imageFromPeers?.(complete, file, from, pulled) !== true) return false
       await this.#archives.loadOne(file, complete)
       return true
     })
   }
 
-  async #offer(complete: string): Promise<RuntimeImage | undefined> {
+  /** Asks as anybody, and then with each Secret, to learn who may use the image here. False when no peer gives it. */
+  async #loadPulled(complete: string, credentials: readonly PullCredentials[]): Promise<boolean> {
+    for (const by of [undefined, ...credentials.filter(({ secretUid }) => secretUid !== undefined)]) {
+      if (by !== undefined) await this.#rights.guard(complete)
+      const proofs = by === undefined ? [] : proofsOf(by)
+      if (!await this.#loadFromPeers(complete, undefined, { architecture: ownArchitecture, proofs })) continue
+      await this.#archives.whenKnown(complete)
+      const image = await this.#archives.status(complete)
+      if (image !== undefined) await this.#rights.pulled(complete, image, by)
+      return true
+    }
+    return false
+  }
+
+  async #offer(complete: string, credentials: readonly PullCredentials[] | undefined): Promise<RuntimeImage | undefined> {
     let refusal: string | undefined
     try {
-      if (await this.#loadFromPeers(complete)) {
+      if (await (credentials === undefined ? this.#loadFromPeers(complete) : this.#loadPulled(complete, credentials))) {
         this.#failures.clear()
         return await this.#archives.status(complete)
       }
@@ -255,7 +285,7 @@ export class Images implements ImageStore {
       this.#deps.logger.warn('an image of another peer could not be loaded', { image: complete, error })
       refusal = error.message
     }
-    this.#askedOthers.set(complete, { atMs: this.#deps.clock.bootMs(), refusal })
+    this.#askedOthers.set(offerKey(complete, credentials), { atMs: this.#deps.clock.bootMs(), refusal })
     return undefined
   }
 
@@ -305,6 +335,7 @@ export class Images implements ImageStore {
   }
 
   async #tryPull(complete: string, credentials: readonly PullCredentials[]): Promise<Pulled> {
+    let missing: Error | undefined
     for (const by of credentials) {
       const { username, password, secretUid } = by
       if (secretUid !== undefined) await this.#rights.guard(complete)
@@ -313,8 +344,14 @@ export class Images implements ImageStore {
       } catch (error) {
         // The next credential may fit; a registry that is away will fail the last try as well.
         if (!runtimeError.is(error) || !refusals.test(error.details.reason)) throw error
+        if (/not found|manifest unknown/i.test(error.details.reason)) missing = error
       }
     }
-    return { ref: await unlessStalled(this.#deps, (signal) => this.#deps.runtime.pullImage(complete, undefined, signal)) }
+    try {
+      return { ref: await unlessStalled(this.#deps, (signal) => this.#deps.runtime.pullImage(complete, undefined, signal)) }
+    } catch (error) {
+      // A private registry refuses this last try whether it has the image or not.
+      throw missing ?? error
+    }
   }
 }

@@ -1,6 +1,6 @@
 // What the kubelet reads from the names of images: whether they are valid, who uses them, and their pull policy. Pure.
 import { objectsIn, stringIn } from '../../objects/access.ts'
-import { completeImageName } from '../../images/model/names.ts'
+import { completeImageName, digestName } from '../../images/model/names.ts'
 import { isUploaded } from '../../images/model/reference.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
@@ -16,7 +16,7 @@ export function namesImage(pod: JsonOf<Pod>, image: string): boolean {
 }
 
 /** Whether the Node's status has this image, whose name is complete. It lists the largest ones only. */
-export const listsImage = (node: Node, image: string): boolean => node.status?.images?.some(({ names }) => names?.includes(image)) === true
+export const listsImage = (node: Node, image: string): boolean => node.status?.images?.some(({ names }) => names?.includes(digestName(image) ?? image)) === true
 
 const host = /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*|\[[a-fA-F0-9:]+\])(?::\d+)?$/
 const repository = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*(?:\/[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*)*$/

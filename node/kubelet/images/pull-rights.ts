@@ -25,7 +25,8 @@ interface Rights {
   readonly open: readonly string[]
 }
 
-function proofsOf({ username, password, secretUid }: PullCredentials): readonly string[] {
+/** What identifies the credentials of a Secret without giving them away. */
+export function proofsOf({ username, password, secretUid }: PullCredentials): readonly string[] {
   return secretUid === undefined
     ? []
     : [
@@ -61,6 +62,16 @@ export class PullRights {
     const rights = all.get(repositoryOf(name))
     if (rights === undefined || isLoaded(image) || rights.open.includes(image.id)) return true
     return credentials.flatMap(proofsOf).some((proof) => rights.proofs.includes(proof))
+  }
+
+  /**
+   * Whether another machine may have the image. It will take its proofs as accepted by the registry, so they must have
+   * been, even if the image needs none.
+   */
+  async allowsCopy(name: string, image: RuntimeImage, proofs: readonly string[]): Promise<boolean> {
+    if (proofs.length === 0) return this.allows(name, image, [])
+    const rights = (await this.#turns.run(() => this.#read())).get(repositoryOf(name))
+    return proofs.some((proof) => rights?.proofs.includes(proof))
   }
 
   /**

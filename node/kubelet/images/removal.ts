@@ -15,6 +15,8 @@ export interface ImageRemovalDeps {
   readonly logger: Logger
   /** The disk that holds the folder; without one, the daemon's own. */
   readonly disk: (folder: string | undefined) => Promise<Pick<MachineUse, 'diskBytes' | 'diskAvailableBytes'>>
+  /** Whether a deployed project names this digest. Its registry may have deleted it, so it goes only to avoid evictions, and last. */
+  readonly isPinned?: (name: string) => boolean
   /** Tells people that there is too little to remove; false when it could not yet. */
   readonly onShort: (message: string) => boolean
 }
@@ -40,7 +42,7 @@ export class ImageRemoval {
   }
 
   /** Looks, unless it has lately. Rejects with runtimeError. */
-  async look(): Promise<void> {
+  async look(isUrgent = false): Promise<void> {
     const { clock, runtime } = this.#deps
     const nowMs = clock.bootMs()
     if (nowMs < this.#lookedMs + imageCheckMs) return
@@ -54,13 +56,16 @@ export class ImageRemoval {
     if (toFreeBytes <= 0) return
     const unusedMs = (image: RuntimeImage): number => nowMs - (this.#usedMs.get(image.id) ?? nowMs)
     const removable = images.filter((image) => !isIrreplaceable(image) && !isSandboxImage(image) && !isUsed(image) && unusedMs(image) >= imageLeastAgeMs)
-    await this.#remove(removable.sort((a, b) => unusedMs(b) - unusedMs(a)), toFreeBytes)
+    removable.sort((a, b) => unusedMs(b) - unusedMs(a))
+    const pinned = removable.filter(({ digests }) => digests.some((name) => this.#deps.isPinned?.(name)))
+    const others = removable.filter((image) => !pinned.includes(image))
+    await this.#remove(isUrgent ? [...others, ...pinned] : others, toFreeBytes)
   }
 
   /** Looks at once, because Pods are about to be evicted. Answers false: a second look would find no more. Rejects with runtimeError. */
   async makeRoom(): Promise<false> {
     this.#lookedMs = Number.NEGATIVE_INFINITY
-    await this.look()
+    await this.look(true)
     return false
   }
 

@@ -37,3 +37,11 @@ export interface ImageStore {
   /** Removes uploaded images that have not been among the named ones for so long. */
   collect(named: ReadonlySet<string>, unusedMs: number): Promise<void>
 }
+
+/** Asks a peer also for an image that it has pulled from a registry. */
+export interface PulledImageRequest {
+  /** That of the asking machine. */
+  readonly architecture: string
+  /** Of the Pod's Secret (pull-rights.ts); none for an image that all may use. */
+  readonly proofs: readonly string[]
+}

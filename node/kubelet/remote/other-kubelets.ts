@@ -12,6 +12,7 @@ import { type Clock, delay } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { MembershipView, MemberView } from '../../base/views.ts'
 import { peerImageRefused } from '../errors.ts'
+import type { PulledImageRequest } from '../images/types.ts'
 import { receivedDiskShare } from '../limits.ts'
 import { freeBytes, upTo } from '../../platform/disk-room.ts'
 import { otherPeerFailed } from './errors.ts'
@@ -79,9 +80,16 @@ export type AskingDeps = Pick<WithdrawalDeps, 'membership' | 'find' | 'self'> & 
   readonly freeBytes?: (folder: string) => Promise<number>
 }
 
-/** Writes an archive of an image that was loaded by hand on another live peer into `file`; false when none that was asked has it. Throws SHOAL_PEER_IMAGE_REFUSED if it is too large. */
-export const imageFromPeers = (deps: AskingDeps, image: string, file: string): Promise<boolean> =>
-  fromPeers(deps, `/shoal/image?name=${encodeURIComponent(image)}`, file, (peer, reason) => peerImageRefused.make({ image, reason: `${peer} sends ${reason}` }))
+function imagePath(image: string, pulled: PulledImageRequest | undefined): string {
+  const query = new URLSearchParams({ name: image })
+  if (pulled !== undefined) query.set('architecture', pulled.architecture)
+  for (const proof of pulled?.proofs ?? []) query.append('proof', proof)
+  return `/shoal/image?${query.toString()}`
+}
+
+/** Writes an archive of an image that was loaded by hand, or `pulled`, on another live peer into `file`; false when none that was asked has it. Throws SHOAL_PEER_IMAGE_REFUSED if it is too large. */
+export const imageFromPeers = (deps: AskingDeps, image: string, file: string, pulled?: PulledImageRequest): Promise<boolean> =>
+  fromPeers(deps, imagePath(image, pulled), file, (peer, reason) => peerImageRefused.make({ image, reason: `${peer} sends ${reason}` }))
 
 /** The same of a package of Shoal, by its hash. */
 export const packageFromPeers = (deps: AskingDeps, hash: string, file: string): Promise<boolean> =>

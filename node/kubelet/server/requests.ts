@@ -1,4 +1,5 @@
 // What callers ask of the kubelet's server: paths and queries as Kubernetes' API servers send them. Pure.
+import type { PulledImageRequest } from '../images/types.ts'
 import type { LogOptions } from '../logs/reader.ts'
 import type { ExecStreams } from '../runtime/types.ts'
 
@@ -14,7 +15,7 @@ export type KubeletRequest =
   | { readonly kind: 'portForward'; readonly namespace: string; readonly pod: string; readonly ports: readonly number[] }
   | { readonly kind: 'endpointOut'; readonly address: string }
   | { readonly kind: 'loadImage' }
-  | { readonly kind: 'sendImage'; readonly image: string }
+  | { readonly kind: 'sendImage'; readonly image: string; readonly pulled?: PulledImageRequest }
   | { readonly kind: 'sendImagePart'; readonly image: string; readonly layer: string | undefined }
   | { readonly kind: 'heldImages' }
   | { readonly kind: 'ingressTraffic'; readonly query: URLSearchParams }
@@ -57,6 +58,12 @@ function logOptions(query: URLSearchParams, nowMs: number): LogOptions {
   }
 }
 
+function imageRequest(query: URLSearchParams): KubeletRequest {
+  const request = { kind: 'sendImage', image: query.get('name') ?? '' } as const
+  const architecture = query.get('architecture')
+  return architecture === null ? request : { ...request, pulled: { architecture, proofs: query.getAll('proof') } }
+}
+
 /** The parts of a path; none if one is not what a client may encode. */
 function partsOf(pathname: string): readonly string[] {
   try {
@@ -81,7 +88,7 @@ export function parseRequest(url: string, nowMs: number): KubeletRequest | undef
   if (pathname === '/shoal/traffic') return { kind: 'ingressTraffic', query }
   if (pathname === '/shoal/log-history') return { kind: 'logHistory', query }
   if (pathname === '/shoal/images') return { kind: 'loadImage' }
-  if (pathname === '/shoal/image') return { kind: 'sendImage', image: query.get('name') ?? '' }
+  if (pathname === '/shoal/image') return imageRequest(query)
   if (pathname === '/shoal/image-part') return { kind: 'sendImagePart', image: query.get('name') ?? '', layer: query.get('layer') ?? undefined }
   if (pathname === '/shoal/held-images') return { kind: 'heldImages' }
   if (pathname === '/shoal/image-copy') return { kind: 'keepImage', image: query.get('name') ?? '', from: query.get('from') ?? undefined }

@@ -53,8 +53,8 @@ export interface ServerDeps {
   readonly logs?: LogKeeper
   readonly metrics: Pick<Metrics, 'text'>
   readonly loadImage: (archive: Readable) => Promise<void>
-  /** What makes an archive of an image that was loaded here; undefined when there is none. */
-  readonly archiveOf: (image: string) => Promise<(() => Promise<Readable>) | undefined>
+  /** What makes an archive of an image that is here; undefined when there is none. */
+  readonly archiveOf: Images['archiveOf']
   readonly images: Pick<Images, 'partOf' | 'holdings' | 'take'>
   /** Where a package of Shoal lies that other peers may have; undefined when it is not here. */
   readonly packageFile?: (hash: string) => string | undefined
@@ -218,7 +218,7 @@ export class KubeletServer {
         json({ loaded: true })
         return
       case 'sendImage': {
-        const archive = await this.#deps.archiveOf(asked.image)
+        const archive = await this.#deps.archiveOf(asked.image, asked.pulled)
         if (archive === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: `${asked.image} was not loaded here` })
         // Said at once: who asks waits for this little, and for the archive as long as it takes.
         response.writeHead(200, { 'content-type': 'application/x-tar' }).flushHeaders()

@@ -288,6 +288,15 @@ function crashOf(looked: Looked, ended: Ended | undefined): Cause {
   }
 }
 
+/** What to do about a failed pull, by the runtime's message. */
+function pullRemedy(image: string, said = ''): string {
+  if (/too ?many ?requests/i.test(said))
+    return 'The registry limits pulls, anonymous ones most. Run `docker login` and `shoal deploy --with-registry-auth`, or give the Pod imagePullSecrets. With a login already, wait: the node tries again.'
+  if (image.includes('@') && /: not found|manifest unknown/i.test(said))
+    return 'The registry does not have this digest; some delete it when its tag is rebuilt. Start a node that has the image, or run `shoal deploy SERVICE --pull` for what the tag names now, which may be a newer version. If you wrote the digest yourself, change it.'
+  return 'Is its name right, with registry and tag? A private registry needs imagePullSecrets, or `docker login` and `shoal deploy --with-registry-auth`; `shoal image load` brings an image from a file.'
+}
+
 function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
   const {
     status: { name, image, lastState },
@@ -302,8 +311,7 @@ function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
     const ofVolume = /^image "(.*?)" of (volume ".*?")/.exec(message ?? '')
     const wanted =
       ofVolume === null ? `The image ${image} of container ${name}` : `The image ${ofVolume[1]} of ${ofVolume[2]}`
-    const remedy =
-      'Is its name right, with registry and tag? A private registry needs imagePullSecrets, or `docker login` and `shoal deploy --with-registry-auth`; `shoal image load` brings an image from a file.'
+    const remedy = pullRemedy(ofVolume?.[1] ?? image, said)
     return { level: 'broken', what: sentence(`${wanted} cannot be had`, said), remedy }
   }
   if (reason === 'CreateContainerConfigError' || reason === 'CreateContainerError' || reason === 'RunContainerError')

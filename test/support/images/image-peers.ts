@@ -135,7 +135,8 @@ export class ImagePeer {
   }
 }
 
-const noInfo = {
+/** The required fields of a Node's `nodeInfo`, apart from its architecture. */
+export const noInfo = {
   bootID: '',
   containerRuntimeVersion: '',
   kernelVersion: '',

@@ -35,6 +35,15 @@ describe('backup / images / guards', () => {
     }
   })
 
+  it('notes the projects whose current workloads name a digest', () => {
+    const labels = { 'app.kubernetes.io/managed-by': 'shoal', 'app.kubernetes.io/part-of': 'app' }
+    const spec = { template: { spec: { containers: [{ image: `redis@${blob.digest}` }] } } }
+    const named = new NamedImages()
+    for (const [namespace, kind] of Object.entries({ shop: 'deployments', blog: 'replicasets' }))
+      named.add(`/registry/apps/${kind}/${namespace}/db`, JSON.stringify({ metadata: { namespace, labels }, spec }))
+    deepEqual([...named.pinningProjects], ['shop'])
+  })
+
   it('removes only the files that no remaining backup lists', async () => {
     const { place } = site
     const folder = imagesFolder('c')

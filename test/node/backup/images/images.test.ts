@@ -81,6 +81,15 @@ describe('backup / images', () => {
       .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
       .map(({ name }) => join(place.address, name))
 
+  it("says what to do if a registry has deleted a project's digest", async () => {
+    const labels = { 'app.kubernetes.io/managed-by': 'shoal', 'app.kubernetes.io/part-of': 'shop' }
+    const spec = { template: { spec: { containers: [{ image: `redis:7@${measureText('redis').digest}` }] } } }
+    const workload = JSON.stringify({ metadata: { namespace: 'shop', labels }, spec })
+    const wanted = new NamedImages()
+    wanted.add('/registry/apps/deployments/shop/queue', workload)
+    match((await restore(new TextImages(), wanted, undefined)).notes.join(), /^shop pulls .* by digest.*--pull/)
+  })
+
   it('writes each layer once and encrypted, and prunes what no kept or unfinished backup needs', async () => {
     const source = new TextImages('first', 'second', 'third')
     const first = await save(source, named('first'), 1)

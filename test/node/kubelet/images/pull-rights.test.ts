@@ -4,8 +4,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../../node/base/logger.ts'
+import { runtimeError } from '../../../../node/kubelet/errors.ts'
 import { Images } from '../../../../node/kubelet/images/images.ts'
 import { type PullCredentials, PullRights } from '../../../../node/kubelet/images/pull-rights.ts'
+import { ownArchitecture } from '../../../../node/kubelet/images/uploaded.ts'
 import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
@@ -21,16 +23,19 @@ describe('kubelet / images / pull rights', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
+  const newImages = (): Images =>
+    new Images(
+      { runtime, clock: new ManualClock(), logger: silentLogger },
+      { ctrPath: 'false', endpoint: '', archivesDirectory: folder, dataDirectory: folder },
+    )
+
   /** Each time by a new daemon. */
   async function ensure(
     credentials: readonly PullCredentials[],
     imagePullPolicy = 'IfNotPresent',
     name = image,
   ): Promise<string> {
-    const images = new Images(
-      { runtime, clock: new ManualClock(), logger: silentLogger },
-      { ctrPath: 'false', endpoint: '', archivesDirectory: folder, dataDirectory: folder },
-    )
+    const images = newImages()
     const result = await images.ensure('uid', { image: name, imagePullPolicy }, credentials, () => undefined)
     if (!result.ok) return result.reason
     return result.pulled ? 'pulled' : 'present'
@@ -45,6 +50,34 @@ describe('kubelet / images / pull rights', () => {
       ['ErrImagePull', 'ErrImagePull', 'ErrImageNeverPull'],
     )
     equal(readFileSync(join(folder, 'pull-rights.json'), 'utf8').includes(own.password), false)
+  })
+
+  it('gives a digest to a machine of its architecture, with a proof exactly if the registry has accepted that', async () => {
+    const [guarded, open] = ['registry.test/team/app@sha256:1', 'registry.test/public@sha256:2']
+    await ensure([own])
+    for (const name of [guarded, open]) runtime.addImage(name, [name])
+    const images = newImages()
+    const gives = async (name: string, proofs: readonly string[], architecture: string = ownArchitecture) =>
+      (await images.archiveOf(name, { architecture, proofs })) !== undefined
+    deepEqual([await gives(guarded, ['secret-1', 'renewed']), await gives(open, [])], [true, true])
+    deepEqual(
+      [await gives(guarded, []), await gives(guarded, ['other']), await gives(open, ['other'])],
+      [false, false, false],
+    )
+    deepEqual([await gives(open, [], 's390x'), await gives(image, ['secret-1'])], [false, false])
+  })
+
+  it('reports what the registry told a login that it accepted, and not that a pull without it is refused', async () => {
+    runtime.pullImage = (_name, login) =>
+      Promise.reject(
+        runtimeError.make({
+          call: 'PullImage',
+          notFound: false,
+          reason: login === undefined ? '401 Unauthorized' : 'app: not found',
+        }),
+      )
+    const result = await newImages().ensure('uid', { image }, [own], () => undefined)
+    equal(result.ok || result.message, 'app: not found')
   })
 
   it('serves it without the registry to the same credentials, and to the same Secret with a new password', async () => {

@@ -21,7 +21,7 @@ describe('kubelet / images / removal', () => {
     short = []
     isHeard = true
     removal = new ImageRemoval({
-      runtime, clock, logger: silentLogger,
+      runtime, clock, logger: silentLogger, isPinned: (name) => name.endsWith(':pinned'),
       disk: (folder) => Promise.resolve({ diskBytes: 10_000, diskAvailableBytes: folder === '/roomy' ? 10_000 : availableBytes }),
       onShort: (message) => {
         if (isHeard) short.push(message)
@@ -50,6 +50,18 @@ describe('kubelet / images / removal', () => {
     clock.advance(3_600_000)
     await removal.look()
     deepEqual([removed(), removal.isShort], [['old', 'young'], true])
+  })
+  it('removes the image of a deployed project only to avoid evictions, and last', async () => {
+    runtime.addImage('a.b/old:1', ['a.b/old@sha256:old', 'a.b/old@sha256:pinned'])
+    availableBytes = 0
+    await removal.look()
+    clock.advance(3_600_000)
+    runtime.addImage('a.b/new:1', ['a.b/new@sha256:new'])
+    await removal.look()
+    deepEqual(removed(), ['young'])
+    clock.advance(3_600_000)
+    await removal.makeRoom()
+    deepEqual(removed(), ['young', 'new', 'old'])
   })
   it('looks at the disk on which images lie', async () => {
     availableBytes = 1_600

@@ -43,6 +43,13 @@ describe('objects / pods / why', () => {
     )
   })
 
+  it('a pull limit, and a digest that the registry has deleted', () => {
+    const failed = (message: string): string =>
+      first(inContainer({ waiting: { reason: 'ErrImagePull', message } }, { image: 'web:1@sha256:429' }))
+    match(failed('429 Too Many Requests'), /limits pulls.*--with-registry-auth/)
+    match(failed('web@sha256:429: not found'), /does not have this digest.*--pull/)
+  })
+
   it('a program that does not stay up: how it ended', () => {
     const looping = (ended: object, events: readonly EventSeen[] = []): string =>
       first(
