@@ -27,6 +27,7 @@ import { createKubelet } from '../kubelet/kubelet.ts'
 import { LocalReporter } from '../kubelet/pod/local-reporter.ts'
 import { callRecorder } from '../kubelet/runtime/call-metrics.ts'
 import { criRuntime } from '../kubelet/runtime/cri.ts'
+import { withDurableImages } from '../kubelet/runtime/durable-images.ts'
 import { atClusterTime } from '../kubelet/runtime/runtime-times.ts'
 import type { ServeCommand } from '../kubelet/server/access.ts'
 import type { Kubelet, ServerCertificates } from '../kubelet/types.ts'
@@ -181,7 +182,8 @@ export async function runMachine(
     endpoint: (node) => access.endpoint(node),
     client: role === 'guest' ? undefined : api.events,
   })
-  const runtime = atClusterTime(criRuntime(options.criEndpoint, callRecorder(metrics)), peer.time.clock)
+  const cri = criRuntime(options.criEndpoint, callRecorder(metrics))
+  const runtime = atClusterTime(withDurableImages(cri, logger.child('kubelet')), peer.time.clock)
   // After the kubelet, and with all that nobody waits for any more, as the pull of an image: it would keep the process.
   await run({ start: () => Promise.resolve(), stop: () => Promise.resolve(runtime.close()) })
   const imagePeers = new ImagePeers({ membership: fullPeers(peer), find: (node) => access.endpoint(node), self: name })

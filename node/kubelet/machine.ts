@@ -27,9 +27,6 @@ export interface MachineUse {
   readonly diskAvailableBytes: number
 }
 
-/** Behind the process's name, which may have spaces (proc_pid_stat(5), field 22). */
-const startTimeField = 19
-
 /** The kernel answers at once, and few lines. Read by other threads, each of these would wake this one four times. */
 function readText(path: string): string {
   try {
@@ -75,13 +72,4 @@ export async function readUse(folder: string): Promise<MachineUse> {
     diskBytes: disk.blocks * disk.bsize,
     diskAvailableBytes: disk.bavail * disk.bsize,
   }
-}
-
-/**
- * Stands for one life of the machine, at the end of which nothing is mounted any more. Machines that share a kernel, as containers do, end
- * and start without it: so the start of the first process counts as well.
- */
-export function machineLife(): string {
-  const fields = readText('/proc/1/stat').split(') ').at(-1)?.split(' ') ?? []
-  return `${readText('/proc/sys/kernel/random/boot_id')} ${fields[startTimeField] ?? ''}`
 }

@@ -51,3 +51,15 @@ export function killProcess(pid: number): void {
 
 /** How long the main thread of a process has waited for a CPU in all its life; 0 if the kernel does not count that. */
 export const processorWaitMs = (pid: number): number => Number(read(`/proc/${pid}/schedstat`).split(' ')[1] ?? 0) / 1e6
+
+/** Behind the process's name, which may have spaces (proc_pid_stat(5), field 22). */
+const startTimeField = 19
+
+/**
+ * Stands for one life of the machine, at the end of which nothing is mounted any more. Machines that share a kernel, as containers do, end
+ * and start without it: so the start of the first process counts as well.
+ */
+export function machineLife(): string {
+  const fields = read('/proc/1/stat').split(') ').at(-1)?.split(' ') ?? []
+  return `${read('/proc/sys/kernel/random/boot_id').trim()} ${fields[startTimeField] ?? ''}`
+}

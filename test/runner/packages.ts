@@ -59,6 +59,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-mapped-port': ['miniupnpd-nftables'],
   'e2e-packed': ['git'],
   'e2e-digests': ['docker-registry'],
+  'e2e-runtime-repair': [...powerCuts, ...builder, 'docker-registry'],
   'e2e-registry': ['docker-registry'],
   'e2e-running': [...sshServer, 'git', 'openssl'],
   'e2e-start': sshServer,

@@ -9,6 +9,7 @@ export const zones: readonly string[] = [
   'node/backup/state', 'node/undo', 'node/upgrade', 'node/works', 'node/tunnel', 'node/acme', 'node/copies', 'node/deploy', 'node/daemon', 'node/start.ts', 'node/main.ts', 'sim', 'test',
   'node/control', 'node/guests', 'node/shutdown', 'node/tunnel/member', 'node/kubelet/remote', 'node/images', 'node/cel', 'node/why',
   'node/ingress/proxy', 'node/ingress/controllers', 'node/ingress/definitions',
+  'node/containerd',
   'node/programs', 'node/programs/model',
   'node/public-dns', 'node/public-dns/model',
   'node/notify', 'node/notify/model',
@@ -46,7 +47,8 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   // The registry lists the controllers of Ingress too.
   'node/controllers': ['node/copies/api.ts', 'node/ingress/controllers', 'node/base', 'node/objects', 'node/client', 'protocol/base'],
   'node/scheduler': ['node/cel', 'node/copies/api.ts', 'node/base', 'node/objects', 'node/client', 'protocol/base'],
-  'node/kubelet': ['node/copies/api.ts', 'node/images/model', 'node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
+  'node/containerd': ['node/base', 'node/platform', 'node:*'],
+  'node/kubelet': ['node/containerd', 'node/copies/api.ts', 'node/images/model', 'node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
   // The edge process hosts the Ingress proxy.
   'node/network': ['node/ingress/model', 'node/ingress/proxy', 'node/base', 'node/objects', 'node/client', 'node/platform', 'protocol/base', 'node:*'],
   // It lies below the peer, and knows nothing of it. Of the network it uses the runners of `ip` and `nft`, and is a back end of the overlay.
@@ -65,7 +67,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/deploy': ['node/ingress/model', 'node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
   'node/works': ['node/backup/model', 'node/public-dns/model', 'node/public-dns', 'node/images/model', 'node/acme/model', 'node/copies/api.ts', 'node/ingress/definitions', 'node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
-  'node/cli': ['node/public-dns/model', 'node/notify/model', 'node/programs/model', 'node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
+  'node/cli': ['node/containerd', 'node/public-dns/model', 'node/notify/model', 'node/programs/model', 'node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],
   // Only what apiserver/dashboard/files.ts serves to browsers.
   'node/dashboard': ['node/ingress/model', 'node/why', 'node/base', 'node/objects'],
   'node/acme/model': ['node/public-dns/model', 'node/base', 'node/ingress/model', 'node/objects', 'protocol/base'],

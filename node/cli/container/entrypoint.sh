@@ -94,8 +94,9 @@ fi
 direct=
 [ -z "${HTTPS_PROXY:-}${https_proxy:-}${HTTP_PROXY:-}${http_proxy:-}" ] || direct=$("$shoal" runtime-config --direct) || exit 1
 while :; do
-  # containerd removes the task folders that a loss of power has left on disk only if it finds their namespace here.
-  (umask 066 && mkdir -p /run/containerd/io.containerd.runtime.v2.task/k8s.io)
+  "$shoal" runtime-repair /var/lib/containerd 9>&-
+  # With this status, containerd would lose its images.
+  [ $? != 75 ] || { sleep 5; continue; }
   NO_PROXY=$direct containerd -c /run/containerd.toml >> /run/containerd.log 2>&1 9>&-
   say "containerd ended with status $?; see /run/containerd.log"
   sleep 1

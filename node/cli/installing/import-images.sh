@@ -10,5 +10,6 @@ for archive in "$(dirname "$(readlink -f "$0")")"/../../../images/*.tar; do
   mark=$marks/$(basename "$archive").$(stat -c %s-%Y "$archive")
   [ -e "$mark" ] && continue
   runtime import "$archive" > /dev/null
+  sync -f "$marks"
   : > "$mark"
 done

@@ -4,7 +4,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { access, constants, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expecting } from '../../platform/failures.ts'
-import { containerdConfig } from '../machines/containerd-config.ts'
+import { containerdConfig, installedFolders } from '../machines/containerd-config.ts'
 import { buildImage, pauseRecipe } from '../machines/images.ts'
 import { copyTree } from './tree.ts'
 import { linkForEarlierVersions } from './units.ts'
@@ -42,13 +42,7 @@ export const runtimeConfig = (cniPlugins: string): string =>
   containerdConfig({
     cniPlugins,
     wholeMachine: true,
-    folders: {
-      root: '/var/lib/shoal-containerd',
-      state: '/run/shoal-containerd',
-      socket: '/run/shoal-containerd/containerd.sock',
-      runcState: '/run/shoal-containerd/runc',
-      cniConfigurations: '/var/lib/shoal/cni',
-    },
+    folders: installedFolders,
   })
 
 /**

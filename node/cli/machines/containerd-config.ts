@@ -1,6 +1,7 @@
 // The configuration of a machine's own containerd. Pure text. Several containerds on one kernel must not share sockets,
 // state or cgroups, so everything is named; where the daemon may not lower oom scores, it says so.
 import { dirname, join } from 'node:path'
+import type { ContainerdFolders } from '../../containerd/folders.ts'
 import { pauseRecipe } from './images.ts'
 
 export interface ContainerdOptions {
@@ -13,22 +14,21 @@ export interface ContainerdOptions {
   readonly folders?: ContainerdFolders
 }
 
-/** Where a containerd keeps and finds its things. */
-export interface ContainerdFolders {
-  readonly root: string
-  readonly state: string
-  /** The socket of its interfaces. */
-  readonly socket: string
-  readonly runcState: string
-  /** Network configurations. */
-  readonly cniConfigurations: string
-}
-
-const machineFolders: ContainerdFolders = {
+/** Of a machine of `shoal up`, and of a node in a container. */
+export const machineFolders: ContainerdFolders = {
   root: '/var/lib/containerd',
   state: '/run/containerd',
   socket: '/run/containerd/containerd.sock',
   runcState: '/run/runc',
+  cniConfigurations: '/var/lib/shoal/cni',
+}
+
+/** Of an installed node, where the system may have a containerd too. */
+export const installedFolders: ContainerdFolders = {
+  root: '/var/lib/shoal-containerd',
+  state: '/run/shoal-containerd',
+  socket: '/run/shoal-containerd/containerd.sock',
+  runcState: '/run/shoal-containerd/runc',
   cniConfigurations: '/var/lib/shoal/cni',
 }
 

@@ -2,6 +2,7 @@
 // It makes the mounts, waits until the yard has wired its network, and then keeps containerd, the warden and the daemon running.
 // Pure text; the yard writes and runs it.
 import { dirname, join } from 'node:path'
+import { doNotStartStatus } from '../../containerd/errors.ts'
 import { alwaysDirect } from '../../platform/outside/proxy-settings.ts'
 import { quoted } from '../../platform/standing-shells.ts'
 import type { MachineLayout, YardConfig } from './layout.ts'
@@ -19,7 +20,8 @@ export function machineInit(config: YardConfig, machine: MachineLayout, daemonAr
   const warden = join(dirname(config.main), 'kubelet/unique/warden.sh')
   const pause = join(dirname(config.main), 'daemon/restart-pause.sh')
   const rotateLogs = join(dirname(config.main), 'daemon/rotate-logs.sh')
-  const daemon = [config.node, ...nodeOptions, config.main, 'daemon', ...daemonArguments].map(quoted).join(' ')
+  const shoal = (...words: readonly string[]): string => [config.node, ...nodeOptions, config.main, ...words].map(quoted).join(' ')
+  const daemon = shoal('daemon', ...daemonArguments)
   return `#!/bin/bash
 # First process of ${machine.name}. Written by shoal up; changes are overwritten.
 export PATH=${quoted(config.path)}
@@ -57,17 +59,23 @@ ahead() {
   (exec setsid bash -c '{ echo ${daemonNice} > /proc/self/autogroup; renice -n ${daemonNice} $$; } > /dev/null 2>&1; exec "$@"' bash "$@")
 }
 
-# containerd removes the task folders that a loss of power has left on disk only if it finds their namespace here.
-(umask 066 && mkdir -p /run/containerd/io.containerd.runtime.v2.task/k8s.io)
-NO_PROXY="\${NO_PROXY:-\${no_proxy:-}},${alwaysDirect.join(',')}" supervise containerd containerd -c ${quoted(machine.containerdConfig)} &
+runtime() {
+  ${shoal('runtime-repair', '/var/lib/containerd')}
+  [ $? != ${doNotStartStatus} ] && containerd -c ${quoted(machine.containerdConfig)}
+}
+NO_PROXY="\${NO_PROXY:-\${no_proxy:-}},${alwaysDirect.join(',')}" supervise containerd runtime &
 (
   until [ -S /run/containerd/containerd.sock ] && ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done
+  marks=()
   for archive in /var/lib/images/*.tar; do
     [ -e "$archive" ] || continue
     mark="/var/lib/images/$(basename "$archive").$(stat -c %s-%Y "$archive").imported"
+    # A rebuild of containerd's database may have lost the sandbox image.
+    case $archive in *pause.tar) ctr --address /run/containerd/containerd.sock -n k8s.io images list -q | grep -q /pause: || rm -f "$mark" ;; esac
     [ -e "$mark" ] && continue
-    ctr --address /run/containerd/containerd.sock -n k8s.io images import "$archive" > /dev/null 2>> /var/log/supervisor.log && : > "$mark"
+    ctr --address /run/containerd/containerd.sock -n k8s.io images import "$archive" > /dev/null 2>> /var/log/supervisor.log && marks+=("$mark")
   done
+  [ \${#marks[@]} = 0 ] || { sync -f /var/lib/containerd && touch "\${marks[@]}"; }
 ) &
 while sleep 600; do ${quoted(rotateLogs)} /var/log/*.log; done &
 supervise warden ${quoted(warden)} &

@@ -3,8 +3,10 @@
 import { directIn } from '../../platform/outside/proxy-settings.ts'
 import { dirname, join } from 'node:path'
 import type { DaemonState } from '../../base/control.ts'
+import { machineLife } from '../../platform/process-table.ts'
+import { badArgument } from '../errors.ts'
 import { linkProgram } from '../installing/linking.ts'
-import { containerdConfig, runcWithoutGroups } from '../machines/containerd-config.ts'
+import { containerdConfig, installedFolders, machineFolders, runcWithoutGroups } from '../machines/containerd-config.ts'
 import { buildImage, pauseRecipe } from '../machines/images.ts'
 import { askSocket, socketFlags } from '../target.ts'
 import type { Verb } from '../verb.ts'
@@ -31,6 +33,21 @@ export const runtimeConfigVerb: Verb = {
     if (flags['direct'] === true) context.out(directIn(context.environment).join(','))
     else context.out(containerdConfig({ cniPlugins: '/usr/lib/cni', runc: flags['rootless'] === true ? runcWithoutGroups(context.main) : undefined }))
     return Promise.resolve(0)
+  },
+}
+
+export const runtimeRepairVerb: Verb = {
+  usage: 'runtime-repair <root>',
+  summary: "check and repair the files of the node's own containerd before it starts",
+  flags: [],
+  examples: [],
+  hidden: true,
+  run: async (context, [root = '']) => {
+    const folders = [installedFolders, machineFolders].find((known) => known.root === root)
+    if (folders === undefined) throw badArgument.make({ argument: root, expected: "the root folder of Shoal's own containerd" })
+    const { repairContainerd } = await import('../../containerd/repair.ts')
+    await repairContainerd(folders, machineLife(), (line) => context.err(`shoal: ${line}`))
+    return 0
   },
 }
 

@@ -14,7 +14,7 @@ import { demoVerb } from './demo.ts'
 import { downVerb, machineVerb, upVerb, whereVerb } from './machine.ts'
 import { imageLoadVerb } from './image.ts'
 import { bundleVerb, installVerb, useProxyVerb } from './install.ts'
-import { linkVerb, pauseImageVerb, runtimeConfigVerb, stateVerb } from './inner.ts'
+import { linkVerb, pauseImageVerb, runtimeConfigVerb, runtimeRepairVerb, stateVerb } from './inner.ts'
 import { kubeconfigVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, statusVerb } from './cluster.ts'
 import { keysRotateVerb } from './keys.ts'
 import { logsVerb } from './logs.ts'
@@ -115,6 +115,7 @@ export const verbGroups: readonly VerbGroup[] = [
       whereVerb,
       stateVerb,
       runtimeConfigVerb,
+      runtimeRepairVerb,
       pauseImageVerb,
       linkVerb,
     ],

@@ -32,7 +32,7 @@ import { completeImageName, withoutTag } from './names.ts'
 import { keepOneImage } from './one-image.ts'
 
 export interface ArchivesDeps {
-  readonly runtime: Pick<Runtime, 'imageStatus' | 'listImages'>
+  readonly runtime: Pick<Runtime, 'imageStatus' | 'listImages' | 'syncImages'>
   readonly clock: Clock
   readonly metrics?: Metrics
   /** Room on the disk of a folder; what the disk says unless a test knows better. */
@@ -108,6 +108,13 @@ export class Archives {
     // The runtime hears of it a moment later, and would pull what it has. The same images once more change nothing:
     // hence the bound.
     await this.#until(isSeen, loadedUnseenMs)
+    await this.#sync(archive)
+  }
+
+  async #sync(archive: string): Promise<void> {
+    await this.#deps.runtime.syncImages?.().catch((error: unknown) => {
+      throw imageLoadFailed.make({ archive, reason: messageOf(error) }, error)
+    })
   }
 
   /** Resolves when Kubernetes' side of the runtime has heard of an image that was imported, or should have. */
@@ -133,6 +140,7 @@ export class Archives {
         throw imageLoadFailed.make({ archive: folder, reason: messageOf(error) }, error)
       },
     )
+    await this.#sync(folder)
   }
 
   /** The names of all images, also of those for other processors. Throws imageStoreFailed. */

@@ -301,6 +301,8 @@ export interface Runtime {
   pullImage(image: string, credentials?: ImageCredentials, signal?: AbortSignal): Promise<string>
   /** How much has arrived of images on their way; undefined while there are none, and where the runtime does not tell. */
   arrivedBytes(): Promise<number | undefined>
+  /** Resolves when all images are on disk. Not part of CRI: `withDurableImages` adds it. */
+  syncImages?(): Promise<void>
   removeImage(image: string): Promise<void>
   /** Where images lie and how much they take. */
   imageFilesystem(): Promise<{ readonly mountpoint: string; readonly usedBytes: number } | undefined>

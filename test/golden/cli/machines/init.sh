@@ -35,17 +35,23 @@ ahead() {
   (exec setsid bash -c '{ echo -10 > /proc/self/autogroup; renice -n -10 $$; } > /dev/null 2>&1; exec "$@"' bash "$@")
 }
 
-# containerd removes the task folders that a loss of power has left on disk only if it finds their namespace here.
-(umask 066 && mkdir -p /run/containerd/io.containerd.runtime.v2.task/k8s.io)
-NO_PROXY="${NO_PROXY:-${no_proxy:-}},localhost,.svc,.cluster.local,127.0.0.0/8,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,169.254.0.0/16,198.18.0.0/15,::1/128,fc00::/7,fe80::/10" supervise containerd containerd -c '/h/m1/containerd.toml' &
+runtime() {
+  '/n/node' '--no-memory-protection-keys' '/s/main.ts' 'runtime-repair' '/var/lib/containerd'
+  [ $? != 75 ] && containerd -c '/h/m1/containerd.toml'
+}
+NO_PROXY="${NO_PROXY:-${no_proxy:-}},localhost,.svc,.cluster.local,127.0.0.0/8,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,169.254.0.0/16,198.18.0.0/15,::1/128,fc00::/7,fe80::/10" supervise containerd runtime &
 (
   until [ -S /run/containerd/containerd.sock ] && ctr --address /run/containerd/containerd.sock version > /dev/null 2>&1; do sleep 0.05; done
+  marks=()
   for archive in /var/lib/images/*.tar; do
     [ -e "$archive" ] || continue
     mark="/var/lib/images/$(basename "$archive").$(stat -c %s-%Y "$archive").imported"
+    # A rebuild of containerd's database may have lost the sandbox image.
+    case $archive in *pause.tar) ctr --address /run/containerd/containerd.sock -n k8s.io images list -q | grep -q /pause: || rm -f "$mark" ;; esac
     [ -e "$mark" ] && continue
-    ctr --address /run/containerd/containerd.sock -n k8s.io images import "$archive" > /dev/null 2>> /var/log/supervisor.log && : > "$mark"
+    ctr --address /run/containerd/containerd.sock -n k8s.io images import "$archive" > /dev/null 2>> /var/log/supervisor.log && marks+=("$mark")
   done
+  [ ${#marks[@]} = 0 ] || { sync -f /var/lib/containerd && touch "${marks[@]}"; }
 ) &
 while sleep 600; do '/s/daemon/rotate-logs.sh' /var/log/*.log; done &
 supervise warden '/s/kubelet/unique/warden.sh' &
