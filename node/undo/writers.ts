@@ -7,7 +7,7 @@ import { typed } from './claim-data.ts'
 import type { UndoPlan } from './undo-plan.ts'
 
 const serverKinds = ['apps/Deployment', 'apps/DaemonSet', 'apps/StatefulSet']
-const specPaths: ReadonlyMap<string, readonly string[]> = new Map([
+const specPaths = new Map<string, readonly string[]>([
   ...[...serverKinds, 'batch/Job'].map((kind) => [kind, ['spec', 'template', 'spec']] as const),
   ['batch/CronJob', ['spec', 'jobTemplate', 'spec', 'template', 'spec']],
   ['/Pod', ['spec']],
