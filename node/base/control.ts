@@ -423,3 +423,27 @@ export interface ControlCaller {
 
 /** Whoever may open the socket. */
 export const socketCaller: ControlCaller = { name: 'shoal-admin', isOwner: true }
+
+/** The body of `POST /leave/drain`. `check` changes nothing, `proceed` is repeated, and `cancel` reopens the node. */
+export interface DrainRequest {
+  readonly step: 'check' | 'proceed' | 'cancel'
+  /** As the last step has reported it. */
+  readonly serving?: readonly string[]
+}
+
+/** Something that a drain waits for. The command gives up if the same wait lasts longer than its limit. */
+export interface DrainWait {
+  readonly what: string
+  readonly limitMs: number
+}
+
+/** The answer to it. The drain is complete when `proceed` reports no claims, obstacles or waits. */
+export interface DrainReport {
+  /** The workloads that have had a Ready Pod on the node, as `namespace/uid`. Absent if there is nothing to drain. */
+  readonly serving?: readonly string[]
+  /** Volumes that cannot leave the node. */
+  readonly claims?: readonly string[]
+  /** Other reasons why the node cannot leave. */
+  readonly obstacles?: readonly string[]
+  readonly waits?: readonly DrainWait[]
+}

@@ -29,7 +29,7 @@ import { alreadyMember, peerHoldsVolumes, peerLives, removesItself } from './err
 import { otherPeerFailed } from '../kubelet/remote/errors.ts'
 import { withPrograms } from './program-findings.ts'
 import { stateOf } from './fresh-routes.ts'
-import { forgetNode } from './leaving.ts'
+import { forgetNode, takeDrainStep, withDataSafe } from './leaving.ts'
 import { dashboardTokenSeconds } from './limits.ts'
 import { imageSendTimeoutMs } from '../kubelet/remote/limits.ts'
 import type { Location } from '../tunnel/member/location.ts'
@@ -106,6 +106,12 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
       return { token, expires, address: `https://${parts.host()}:${parts.apiPort}` }
     },
     'DELETE /peers/*': ({ argument, query }) => remove(parts, argument, { isForced: query.get('force') === 'true', keepsKeys: query.get('keep-keys') === 'true' }),
+    'POST /leave/drain': async ({ body }) => {
+      if (peer.removed()) return {}
+      const request = await body()
+      if (fieldOf(request, 'step') !== 'cancel' && isLastPeer(readPeers(store), name)) throw lastPeer.make({ name })
+      return withDataSafe(name, request, await takeDrainStep(parts.client, clock, name, request), parts.handOverImages)
+    },
     'POST /leave': async ({ body }) => {
       // It has nothing to hand over any more.
       if (peer.removed()) return parts.leave()

@@ -1,12 +1,15 @@
 // What a peer does before it goes for good: no new Pods, its Pods ended so that others replace them, its Node gone. What
-// cannot end in time is left to the others, who replace it when the Node is gone.
+// cannot end in time is left to the others, who replace it when the Node is gone. Unless it is forced, `shoal leave` has
+// moved the Pods by then (drain/steps.ts).
 import type { Client } from '../client/client.ts'
 import { ifNotFound } from '../client/errors.ts'
 import { nodes, pods } from '../client/resource-types.ts'
 import { type Clock, delay } from '../base/clock.ts'
+import { type DrainReport, fieldOf } from '../base/control.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { untoleratedTaint } from '../objects/pods/tolerations.ts'
 import type { Kubelet } from '../kubelet/types.ts'
+import { peerHoldsVolumes } from './errors.ts'
 import { dismissTimeoutMs, drainPollMs, drainTimeoutMs } from './limits.ts'
 
 /** Keeps away what a cordon does not: the Pods of DaemonSets come to cordoned nodes. */
@@ -16,6 +19,22 @@ const leavingTaint = { key: 'shoal.dev/leaving', effect: 'NoExecute' }
 const comesBack = (pod: Pod): boolean => untoleratedTaint(pod, [leavingTaint], ['NoExecute']) === undefined
 
 const podsOf = async (client: Client, node: string): Promise<readonly Pod[]> => (await client.resource(pods).list({ fieldSelector: `spec.nodeName=${node}` })).items
+
+/** One step of the drain that moves the node's Pods. Its code is loaded with the first. */
+export async function takeDrainStep(client: Client, clock: Clock, node: string, request: unknown): Promise<DrainReport> {
+  const { drainStep } = await import('./drain/steps.ts')
+  return drainStep(client, clock, node, request)
+}
+
+/** Completes a step on the node that leaves. Throws SHOAL_PEER_HOLDS_VOLUMES and SHOAL_PEER_HOLDS_IMAGES. */
+export async function withDataSafe(
+  node: string, request: unknown, report: DrainReport, handOverImages: (() => Promise<void>) | undefined,
+): Promise<DrainReport> {
+  const { claims = [], obstacles = [] } = report
+  if (claims.length > 0) throw peerHoldsVolumes.make({ peer: node, claims })
+  if (fieldOf(request, 'step') === 'check' && obstacles.length === 0) await handOverImages?.()
+  return report
+}
 
 /** Cordons the node and has its Pods ended. */
 export async function closeNode(client: Client, node: string): Promise<void> {

@@ -23,7 +23,8 @@ import { Passing } from '../guests/commands.ts'
 import { withOwnPrograms } from '../control/program-findings.ts'
 import { followerRoutes, namedInState, withFindingsOfState } from '../guests/follower-routes.ts'
 import { attachedHosts, fullPeerHosts, fullPeers, holdersToAsk } from '../guests/full-peers.ts'
-import { leaveAsGuest, moveOffGuest } from '../guests/guest-leaving.ts'
+import { withDataSafe } from '../control/leaving.ts'
+import { drainGuest, leaveAsGuest, moveOffGuest } from '../guests/guest-leaving.ts'
 import { askStatus } from '../guests/guest-status.ts'
 import type { NamedImages } from '../images/keeper.ts'
 import { imagesIn } from '../images/named.ts'
@@ -107,6 +108,12 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     'POST /init': known,
     'POST /join': known,
     'POST /volumes/move-off': async ({ body }) => moveOffGuest(peer, fieldOf(await body(), 'begins') === true),
+    'POST /leave/drain': async ({ body }) => {
+      if (peer.removed()) return {}
+      const request = await body()
+      const handOver = keepsImages(file) ? () => imageKeeper.handOver() : undefined
+      return withDataSafe(name, request, await drainGuest(peer, request), handOver)
+    },
     'POST /leave': async ({ body }) => {
       const isForced = fieldOf(await body(), 'force') === true
       if (keepsImages(file) && !isForced && !peer.removed()) await imageKeeper.handOver()

@@ -22,6 +22,7 @@ const ownPaths: readonly string[] = [
   '/init',
   '/join',
   '/leave',
+  '/leave/drain',
   '/rejoin',
   '/shutdown',
   '/kubeconfig',

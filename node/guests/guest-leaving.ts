@@ -2,6 +2,7 @@
 // itself alone. Every question may be asked again, and of another peer: each finds what is done already.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import { type Clock, delay } from '../base/clock.ts'
+import { type DrainReport, fieldOf } from '../base/control.ts'
 import type { Client } from '../client/client.ts'
 import type { Kubelet } from '../kubelet/types.ts'
 import type { MovesReport } from '../copies/api.ts'
@@ -11,7 +12,7 @@ import type { Peer } from '../peer/peer.ts'
 import { parseObject, readPeers, strings } from '../peer/records.ts'
 import { claimsAt } from '../control/volumes/volume-routes.ts'
 import { noFullPeer, peerHoldsVolumes } from '../control/errors.ts'
-import { closeNode, endRest, forgetNode, hasLeavingPods, isClosed } from '../control/leaving.ts'
+import { closeNode, endRest, forgetNode, hasLeavingPods, isClosed, takeDrainStep } from '../control/leaving.ts'
 import { drainPollMs, drainTimeoutMs } from '../control/limits.ts'
 import { forgottenWithinMs } from './limits.ts'
 import { moveOff } from '../control/volumes/moving-off.ts'
@@ -32,6 +33,7 @@ interface Answer {
 
 const topic = 'guest-leaves'
 const movesTopic = 'guest-moves-volumes'
+const drainTopic = 'guest-drains'
 const done: Answer = { claims: [], busy: false }
 
 /** What a full peer does for guests that leave: the answer to a question, undefined when it is about something else. */
@@ -57,8 +59,14 @@ export function guestFarewells(
   }
   return async (from, frame) => {
     const question = parseObject(frame)
-    if (question?.['what'] !== topic && question?.['what'] !== movesTopic) return undefined
+    if (question === undefined || ![topic, movesTopic, drainTopic].some((one) => one === question['what']))
+      return undefined
     const asker = readPeers(manage.store).find(({ peer }) => peer === from)
+    if (question['what'] === drainTopic) {
+      const report =
+        asker?.role === 'guest' ? await takeDrainStep(client, manage.clock, asker.name, question['request']) : {}
+      return Buffer.from(JSON.stringify(report))
+    }
     if (question['what'] === movesTopic) {
       const moves =
         asker?.role === 'guest'
@@ -95,6 +103,17 @@ export async function moveOffGuest(peer: LeavingGuest['peer'], begins: boolean):
   if (reply !== undefined && !('frame' in reply) && !begins) throw noFullPeer.make({ why: reply.why })
   const answer = reply !== undefined && 'frame' in reply ? parseObject(reply.frame) : undefined
   return { moving: strings(answer?.['moving']), failed: strings(answer?.['failed']) }
+}
+
+/** Has a full peer take one step of the guest's drain. Throws SHOAL_NO_FULL_PEER. */
+export async function drainGuest(peer: LeavingGuest['peer'], request: unknown): Promise<DrainReport> {
+  const reply = await peer.askFullPeer(Buffer.from(JSON.stringify({ what: drainTopic, request })))
+  if (!('frame' in reply)) throw noFullPeer.make({ why: reply.why })
+  const report = parseObject(reply.frame)
+  // An older full peer cannot read the question, and ends the Pods when the guest leaves.
+  if (report === undefined && fieldOf(request, 'step') !== 'check')
+    throw noFullPeer.make({ why: 'the one that answers now is of an older version' })
+  return report ?? {}
 }
 
 /** Has the guest drained and forgotten. Throws SHOAL_PEER_HOLDS_VOLUMES, SHOAL_NO_FULL_PEER. */

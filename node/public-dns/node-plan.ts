@@ -1,9 +1,10 @@
-// Decides which nodes are published, and with which addresses. A node leaves DNS as soon as it is not Ready, and
-// returns after a delay that grows if it flaps. Pure.
+// Decides which nodes are published, and with which addresses. A node leaves DNS as soon as it is not Ready or
+// `shoal leave` drains it, and returns after a delay that grows if it flaps. Pure.
 import { isPublic } from '../../protocol/paths/endpoints.ts'
 import { backOffMs } from '../base/back-off.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import { holdsState, withoutGuests } from '../objects/guest-nodes.ts'
+import { isLeavingNode } from '../objects/leaving.ts'
 import { isNodeReady } from '../objects/pods/shutdown.ts'
 import { versionsOf } from '../programs/model/versions.ts'
 import { maxNodes, outageMemoryMs, returnDelay } from './limits.ts'
@@ -68,7 +69,7 @@ function entryOf(node: Node, before: NodeEntry | undefined, world: NodeWorld): N
   const entry: NodeEntry = {
     name,
     ...reportedAddresses(node),
-    ...healthOf(isNodeReady(node), before, world.nowMs),
+    ...healthOf(isNodeReady(node) && !isLeavingNode(node), before, world.nowMs),
     problem: lacksLexicon ? lexiconMissing(name) : undefined,
   }
   if (isExcluded(node)) return { ...entry, public: [], private: [] }

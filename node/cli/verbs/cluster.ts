@@ -16,7 +16,7 @@ import { table } from '../table.ts'
 import type { CliContext, Flags, Verb } from '../verb.ts'
 import { backupTrialLine, complaintLines, volumeLines } from '../volume-words.ts'
 import { renewOwn, sayMadeAnew } from './keys.ts'
-import { moveVolumesOff } from './replacing/following.ts'
+import { leaveCluster } from './replacing/leaving.ts'
 import { checkKeepsAccess, renewedKubeconfig } from './team/admin-kubeconfig.ts'
 
 /** Those of seven machines. */
@@ -145,19 +145,15 @@ export const kubeconfigVerb: Verb = {
   },
 }
 
-/** The peer may have to copy large images to others first. */
-const leaveTimeoutMs = 3_600_000
-
 export const leaveVerb: Verb = {
   usage: 'leave',
   summary: 'this peer moves its volumes and Pods to others, hands over and is removed from the cluster',
   changes: true,
-  flags: [['--force', 'without moving its volumes, and though it has images or copies that are nowhere else'], ...socketFlags],
+  flags: [['--force', 'at once: without moving its volumes or waiting for new Pods, and though it has images or copies that are nowhere else'], ...socketFlags],
   examples: ['shoal leave'],
   run: async (context, _args, flags) => {
     requireOwnMachine(context, flags, 'leave', 'It takes that machine out; `shoal peer remove NAME` removes one that is gone for good')
-    if (flags['force'] !== true) await moveVolumesOff(context, flags)
-    await askDaemon(context, flags, { method: 'POST', path: '/leave', body: { force: flags['force'] === true }, timeoutMs: leaveTimeoutMs })
+    await leaveCluster(context, flags)
     context.out('this peer has left the cluster')
     return 0
   },

@@ -25,7 +25,7 @@ export interface MovingParts {
 }
 
 /** The claims whose volumes Shoal has made on the peer, but for those that go with their Pod. */
-async function movableAt(client: Client, peer: string): Promise<readonly PersistentVolumeClaim[]> {
+export async function movableAt(client: Client, peer: string): Promise<readonly PersistentVolumeClaim[]> {
   const [claims, volumes] = await Promise.all([client.resource(claimType).list(), client.resource(volumeType).list()])
   const here = volumes.items.filter((volume) => isOwnVolume(volume) && homeOf(volume) === peer)
   const lasting = claims.items.filter(({ metadata }) => controllerOf(metadata)?.kind !== 'Pod')

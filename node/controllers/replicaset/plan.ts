@@ -4,6 +4,7 @@
 import { isEqual } from '../../objects/access.ts'
 import type { ReplicaSet, ReplicaSetCondition, ReplicaSetStatus } from '../../objects/generated/apps-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
+import { awaitsSuccessor } from '../../objects/leaving.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
 import { isPodActive, isPodAvailable, isPodReady, isPodTerminal, readySinceMs } from '../../objects/pods/lifecycle.ts'
 import { nameSuffix } from '../../objects/pods/fnv.ts'
@@ -34,7 +35,8 @@ export function planReplicas(view: ReplicaSetView, isTaken: (name: string) => bo
   if (needless.length > 0) return { kind: 'delete', pods: needless.slice(0, podBurst) }
   const active = pods.filter(countsAsReplica)
   const replicas = replicaSet.spec?.replicas ?? 1
-  const surge = replicas > 0 && active.some(isReturning) ? 1 : 0
+  const returning = active.some(isReturning) ? 1 : 0
+  const surge = Math.min(replicas, Math.max(returning, active.filter(awaitsSuccessor).length))
   const missing = replicas + surge - active.length
   if (missing > 0) return { kind: 'create', names: namesFor(view, Math.min(missing, podBurst), isTaken) }
   if (missing < 0) return { kind: 'delete', pods: podsToDelete(active, Math.min(-missing, podBurst), view.relatedPerNode, view.nowMs) }

@@ -1,4 +1,5 @@
 // How the cluster recognises the objects of a project of `shoal deploy`, and the annotations that keep it together.
+import type { Deployment } from '../generated/apps-v1.ts'
 import type { Pod, Service } from '../generated/core-v1.ts'
 import type { ObjectMeta } from '../generated/meta-v1.ts'
 
@@ -38,6 +39,13 @@ export function isAttachedOneOff({ metadata, spec }: Pod): boolean {
 /** Whether the Service is the backend of a project's Ingress. Unlike the Ingress, it is written before any Pod. */
 export function servesHost(service: Service): boolean {
   return isOfProject(service) && (service.spec?.ports ?? []).some(({ targetPort }) => targetPort === webPortName)
+}
+
+/** Whether one more Pod of the Deployment may run, on another Node. */
+export function allowsSurge({ metadata, spec }: Deployment): boolean {
+  if (metadata.annotations?.[surgeElsewhereAnnotation] === 'true') return true
+  const maxSurge = spec?.strategy?.rollingUpdate?.maxSurge
+  return spec?.strategy?.type !== 'Recreate' && maxSurge !== 0 && maxSurge !== '0%'
 }
 
 /** Whether the Pod is being replaced by one on a better Node. */

@@ -4,7 +4,7 @@ import type { Random } from '../../../protocol/base/random.ts'
 import type { Deployment, ReplicaSet } from '../../objects/generated/apps-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodAvailable } from '../../objects/pods/lifecycle.ts'
-import { displacedAnnotation, returningAnnotation, surgeElsewhereAnnotation } from '../../objects/pods/projects.ts'
+import { allowsSurge, displacedAnnotation, returningAnnotation } from '../../objects/pods/projects.ts'
 import { isRetained } from '../../objects/pods/retention.ts'
 import { claimsOf } from '../../objects/volumes/claims.ts'
 import { decide } from '../cycle.ts'
@@ -86,12 +86,6 @@ export function findMove(
     if (nodeName !== undefined && targetAmong(vacated) !== undefined) return { pod, nodeName }
   }
   return undefined
-}
-
-function allowsSurge({ metadata, spec }: Deployment): boolean {
-  if (metadata.annotations?.[surgeElsewhereAnnotation] === 'true') return true
-  const maxSurge = spec?.strategy?.rollingUpdate?.maxSurge
-  return spec?.strategy?.type !== 'Recreate' && maxSurge !== 0 && maxSurge !== '0%'
 }
 
 /** Why the workload cannot run one more Pod now; undefined if it can. */

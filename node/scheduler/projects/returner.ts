@@ -9,6 +9,7 @@ import { WorkQueue, type WorkResult } from '../../base/work-queue.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
+import { evictPod } from '../../client/eviction.ts'
 import { type Informer, together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { deployments, nodes, pods as podType, replicaSets } from '../../client/resource-types.ts'
@@ -128,7 +129,7 @@ export class Returner {
       await this.#mark(old, null)
       this.#deps.events.event(referenceTo(podType, old), 'Warning', 'ReturnCancelled', `The Pod stays: ${step.reason}`)
     } else {
-      await this.#evict(old)
+      await evictPod(this.#deps.client, old)
     }
     // Replicas that one fault has displaced count as one return, and follow each other without a wait.
     const rest = { ...view, pods: view.pods.filter((pod) => !isReturning(pod)) }
@@ -151,13 +152,5 @@ export class Returner {
     const { name = '', namespace, uid } = pod.metadata
     const metadata = { uid, annotations: { [returningAnnotation]: since } }
     this.#pods.assume(await this.#deps.client.resource(podType).patch(name, namespace, { metadata }))
-  }
-
-  /** Rejects while a disruption budget forbids it. */
-  async #evict(pod: Pod): Promise<void> {
-    const { name = '', namespace, uid } = pod.metadata
-    const deleteOptions = { preconditions: { uid } }
-    const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace }, deleteOptions }
-    await this.#deps.client.resource(podType).post(name, namespace, 'eviction', eviction)
   }
 }

@@ -164,6 +164,9 @@ describe('e2e / sites / images', () => {
   })
 
   it('has a peer that leaves hand its copies over first', async () => {
+    // A node does not leave while a Deployment is pinned to it.
+    await deploy(first.reference, 'peer-5', 0)
+    await eventually('the end of its Pod', async () => (await cluster.readyPods('app=web')).length === 0, waitMs)
     const all = [...fullPeers, 'peer-5']
     const [leaving = '', ...others] = await holders(second.reference, all)
     for (const other of others) await ctr(other, 'images', 'remove', second.reference)

@@ -24,3 +24,10 @@ export const volumesStay = defineError<{ reasons: readonly string[] }>({
   remedy:
     'Remove the cause, and run the command again. Volumes that a peer takes with it are out of reach of all Pods.',
 })
+
+export const nodeStays = defineError<{ reasons: readonly string[] }>({
+  code: 'SHOAL_NODE_STAYS',
+  message: ({ reasons }) => `the node stays in the cluster:\n${reasons.join('\n')}`,
+  remedy:
+    'Remove the cause, and run the command again. With --force the node leaves at once, without its volumes being moved or its Pods replaced first.',
+})

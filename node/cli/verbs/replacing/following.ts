@@ -34,7 +34,7 @@ export async function reportOf(context: CliContext, flags: Flags, claim: string)
 }
 
 /** Says the lines that were not among the last ones. */
-function news(context: CliContext): (lines: readonly string[]) => void {
+export function news(context: CliContext): (lines: readonly string[]) => void {
   const progress = lineProgress(context.out, () => performance.now())
   let last: readonly string[] = []
   return (lines) => {
@@ -107,10 +107,7 @@ export async function moveVolumesOff(context: CliContext, flags: Flags): Promise
   const say = news(context)
   const ask = (begins: boolean): Promise<MovesReport> =>
     askDaemon<MovesReport>(context, flags, { method: 'POST', path: '/volumes/move-off', body: { begins } })
-  const first = await ask(true).catch((error: unknown) => {
-    if (isOfOlderDaemon(error)) return undefined
-    throw error
-  })
+  const first = await ask(true).catch(ifUnknownRoute('/volumes/move-off'))
   if (first === undefined || first.moving.length === 0) return
   say(first.moving)
   const reasons =
@@ -122,6 +119,10 @@ export async function moveVolumesOff(context: CliContext, flags: Flags): Promise
   if (reasons.length > 0) throw volumesStay.make({ reasons })
 }
 
-/** It moves nothing, and refuses to leave with volumes. */
-const isOfOlderDaemon = (error: unknown): boolean =>
-  requestRefused.is(error) && error.message.includes('does not know POST /volumes/move-off')
+/** A handler for `catch` that answers undefined if the daemon lacks the route: it is older, or a witness. */
+export function ifUnknownRoute(path: string): (error: unknown) => undefined {
+  return (error) => {
+    if (requestRefused.is(error) && error.message.includes(`does not know POST ${path}`)) return undefined
+    throw error
+  }
+}

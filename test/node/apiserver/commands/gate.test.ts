@@ -71,6 +71,7 @@ describe('apiserver / commands / gate', function () {
         'POST /join',
         'POST /keys',
         'POST /leave',
+        'POST /leave/drain',
         'POST /new',
         'POST /rejoin',
         'POST /shutdown',
