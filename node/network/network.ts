@@ -14,10 +14,10 @@ import type { EventRecorder } from '../client/event-recorder.ts'
 import type { Informers } from '../client/informers.ts'
 import { nodes, pods, services } from '../client/resource-types.ts'
 import { slicesByService } from '../client/slices-by-service.ts'
-import { listeningPorts } from '../platform/kernel/listening-ports.ts'
+import { listeningPorts, socketsAt } from '../platform/kernel/listening-ports.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
 import type { NodeTraffic } from '../ingress/proxy/traffic/node-traffic.ts'
-import { edgeDirectory } from './edge/files.ts'
+import { currentPid, edgeDirectory } from './edge/files.ts'
 import { edgeProgram, EdgeSupervisor, type SupervisorDeps } from './edge/supervisor.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
@@ -37,6 +37,7 @@ import { HealthPorts } from './proxy/health-ports.ts'
 import { PeerPorts } from './proxy/peer-ports.ts'
 import { PolicyEnforcer } from './policy/enforcer.ts'
 import { NftDriver } from './proxy/nft-driver.ts'
+import { PortFile } from './proxy/port-file.ts'
 import { Proxy } from './proxy/proxy.ts'
 import { stopEach } from './stopping.ts'
 
@@ -166,7 +167,13 @@ export class Network implements Startable {
     const driver = new NftDriver(families, this.#deps.logger)
     this.#driver = driver
     const flows = new FlowsDriver(families.map(({ clusterCidr }) => clusterCidr), this.#deps.logger)
-    const peerPorts = this.#options.entrances ? new PeerPorts({ ...this.#deps, listeningPorts }, this.#options.nodeName) : undefined
+    const peerPorts = new PeerPorts({
+      ...this.#deps,
+      listeningPorts,
+      socketsAt: (ports) => socketsAt(ports, currentPid(edgeDirectory)),
+      file: new PortFile(resolve(dirname(this.#options.ipamDirectory), 'port-users.json'), this.#deps.logger),
+      isGuest: !this.#options.entrances,
+    }, this.#options.nodeName)
     // Before the proxy starts, which waits for all first lists: a partial zone must not replace the last daemon's.
     const zone = new FollowedZone(this.#deps, this.#options.nodeName)
     this.#zone = zone

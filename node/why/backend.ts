@@ -6,6 +6,7 @@ import type { Cause } from './answer.ts'
 import { kinds } from './kinds.ts'
 import type { Item } from './kinds.ts'
 import { recentEventMs } from './limits.ts'
+import { takenPortCauses } from './network/ports.ts'
 import { whyService } from './service.ts'
 import { listed } from './words.ts'
 import type { World } from './world.ts'
@@ -64,7 +65,8 @@ export function peerReports(owner: Item, world: World): readonly Cause[] {
     .eventsOf(owner)
     .filter(({ reason }) => reason === 'PeerNotServing' || reason === 'CertificateBroken')
   const recent = reports.filter(({ lastTimestamp }) => !hasLasted(lastTimestamp, recentEventMs, world.nowMs))
-  return [...new Set(recent.map(({ message }) => message))].map((message) =>
+  const notes = [...new Set(recent.map(({ message }) => message))].map((message) =>
     note(`A peer has lately reported: ${message}`),
   )
+  return [...takenPortCauses(owner, world), ...notes]
 }

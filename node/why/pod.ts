@@ -1,7 +1,8 @@
 // Why Pods do not run: what each says of itself (pods/why.ts), and behind that its claims, the room on Nodes, and its
 // own Node. Pods that fail in the same way are explained once. Pure.
 import type { ContainerStatus, Pod } from '../objects/generated/core-v1.ts'
-import { isPodReady, isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'
+import { hostPorts } from '../objects/pods/host-ports.ts'
+import { isPodActive, isPodReady, isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'
 import { oneOffLabel } from '../objects/pods/projects.ts'
 import { whyPod as ownCauses } from '../objects/pods/why.ts'
 import { claimsOf } from '../objects/volumes/claims.ts'
@@ -18,6 +19,7 @@ import {
   mostPodsExplained,
   recentRestartMs,
 } from './limits.ts'
+import { takenPortCauses } from './network/ports.ts'
 import { whyNode } from './node.ts'
 import { placementCauses } from './placement.ts'
 import { inabilityCauses, resizeNotes } from './pod-wishes.ts'
@@ -123,10 +125,13 @@ function causesOf(pod: Pod, world: World): readonly Cause[] {
     : causes
 }
 
+const hostPortCauses = (pod: Pod, world: World): readonly Cause[] =>
+  isPodActive(pod) && hostPorts(pod).length > 0 ? takenPortCauses(pod, world) : []
+
 /** One Pod. */
 export const whyPod = (pod: Pod, world: World): Answer => ({
   subject: subjectOf(kinds.pods, pod),
-  causes: causesOf(pod, world),
+  causes: [...hostPortCauses(pod, world), ...causesOf(pod, world)],
   well: isPodTerminal(pod) ? 'It has done its work.' : 'It is Ready.',
 })
 
@@ -168,7 +173,7 @@ function symptomOf(pod: Pod): string {
 export function whyPods(pods: readonly Pod[], world: World): readonly Answer[] {
   // Those that are down now have most to tell.
   const suspects = pods
-    .filter((pod) => isSuspect(pod, world.nowMs))
+    .filter((pod) => isSuspect(pod, world.nowMs) || hostPortCauses(pod, world).length > 0)
     .sort((a, b) => Number(isPodReady(a)) - Number(isPodReady(b)))
   const groups = [...Map.groupBy(suspects, symptomOf).values()]
   const answers = groups.slice(0, mostPodsExplained).flatMap(([first, ...others]): readonly Answer[] => {

@@ -12,8 +12,9 @@ import type { Answer, Cause } from './answer.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
 import type { Item, Kind } from './kinds.ts'
-import { longestSettlingMs, recentEventMs } from './limits.ts'
+import { longestSettlingMs } from './limits.ts'
 import { missOf } from './near-labels.ts'
+import { takenPortCauses } from './network/ports.ts'
 import { whyPods } from './pod.ts'
 import { policyCauses } from './policy.ts'
 import { counted, firstLines, labelsText, listed } from './words.ts'
@@ -50,14 +51,7 @@ function readyEndpoints(slices: readonly EndpointSlice[], port: ServicePort | un
 
 function addressCauses(service: Service, world: World): readonly Cause[] {
   const { metadata, spec, status } = service
-  if (isOnPeers(service)) {
-    const taken = world
-      .eventsOf(service)
-      .filter(
-        ({ reason, lastTimestamp }) => reason === 'PortTaken' && !hasLasted(lastTimestamp, recentEventMs, world.nowMs),
-      )
-    return [...new Set(taken.map(({ message = '' }) => message))].map((message) => broken(message))
-  }
+  if (isOnPeers(service)) return takenPortCauses(service, world)
   if (spec?.type !== 'LoadBalancer' || (status?.loadBalancer?.ingress ?? []).length > 0) return []
   const what = 'It has no outside address'
   const said = world.warningOf(service)?.message

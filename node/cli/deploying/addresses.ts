@@ -9,6 +9,8 @@ export interface Site {
   /** Whether this deployment has added it. */
   readonly isNew: boolean
   readonly certificate: Certificate
+  /** What nodes have said on which another has port 80 or 443. */
+  readonly refusals?: readonly string[]
   /** What is wrong with its DNS records. Undefined if they are not Shoal's concern. */
   readonly dns?: readonly Cause[] | 'pending' | undefined
 }
@@ -74,7 +76,8 @@ export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonl
   const refusals = ports.flatMap(({ service, refusal }) =>
     refusal === undefined ? [] : [`warning: ${service}: ${refusal}`],
   )
-  return [...refusals, ...sites.flatMap(dnsNotes), ...sites.flatMap(certificateNotes), ...dns, ...https]
+  const unserved = sites.flatMap((site) => (site.refusals ?? []).map((text) => `warning: ${site.host}: ${text}`))
+  return [...refusals, ...unserved, ...sites.flatMap(dnsNotes), ...sites.flatMap(certificateNotes), ...dns, ...https]
 }
 
 const urlOf = ({ host, certificate: { state } }: Site): string =>

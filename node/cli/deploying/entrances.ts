@@ -7,13 +7,15 @@ import { hostsOf } from '../../deploy/rollout/kinds.ts'
 import { pause } from '../../deploy/rollout/session.ts'
 import { accountName, acmeLabel, acmeNamespace } from '../../acme/model/account.ts'
 import { whyLeftAlone } from '../../acme/model/wanted.ts'
-import type { Event, Node } from '../../objects/generated/core-v1.ts'
+import type { Node } from '../../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import { outerAddress, readyAddresses } from '../../objects/node-address.ts'
-import { isPodReady } from '../../objects/pods/lifecycle.ts'
+import { isPodActive, isPodReady } from '../../objects/pods/lifecycle.ts'
+import { portRefusals } from '../../objects/services/taken-ports.ts'
 import { domainOf, scopeAnnotation } from '../../public-dns/model/status.ts'
 import { ingressCertificate } from '../../why/ingress.ts'
 import { type Item, kinds } from '../../why/kinds.ts'
+import { takenPortCauses } from '../../why/network/ports.ts'
 import { dnsStatusIn, recordCauses, recordCausesByEvents } from '../../why/network/public-dns.ts'
 import { ifThere, type World } from '../../why/world.ts'
 import { eventsOf } from '../pod-words.ts'
@@ -23,9 +25,6 @@ import type { Connection } from './connection.ts'
 
 /** An order that takes longer goes on without the command. */
 const certificateWaitMs = 60_000
-
-/** A peer says every five minutes which ports it cannot open. */
-const refusalHoldsMs = 360_000
 
 type Sites = Pick<Entrances, 'sites' | 'hasAccount'>
 
@@ -56,6 +55,7 @@ function sitesIn(world: World, { namespace, hosts }: Conversion, before: readonl
       {
         host,
         dns: dnsOf(host, ingress, world),
+        refusals: takenPortCauses(ingress, world).map(({ what }) => what),
         isNew: !known.includes(host),
         certificate: isAboutToBeOrdered ? { state: 'ordering', causes: [] } : found,
       },
@@ -87,11 +87,8 @@ async function refusalOf(
   { namespace = '', uid = '' }: ObjectMeta,
   { port, protocol }: PublishedPort,
 ): Promise<string | undefined> {
-  const holds = ({ reason, message = '', lastTimestamp }: Event): boolean =>
-    reason === 'PortTaken' &&
-    message.startsWith(`Port ${port}/${protocol} `) &&
-    clock.wallMs() - Date.parse(lastTimestamp ?? '') < refusalHoldsMs
-  const message = (await eventsOf(client, namespace, uid)).findLast(holds)?.message
+  const refusals = portRefusals(await eventsOf(client, namespace, uid), clock.wallMs())
+  const message = refusals.findLast((text) => text.startsWith(`Port ${port}/${protocol} `))
   // A service that was renamed had the port until the end of this deployment.
   const holder = new RegExp(`the Service ${namespace}/(\\S+) has it`).exec(message ?? '')?.[1]
   return holder === undefined
@@ -112,8 +109,10 @@ async function locate(
   if (published.through === undefined) {
     const name = workloads.find(({ service }) => service === published.service)?.name
     const { items } = await client.resource(pods).list({ namespace, labelSelector: `${serviceLabel}=${name}` })
-    const machine = machines.find(({ metadata }) => metadata.name === items.find(isPodReady)?.spec?.nodeName)
-    return { ...published, address: published.address ?? outerAddress(machine) }
+    const pod = items.filter(isPodActive).find(isPodReady)
+    const refusal = pod && (await refusalOf(connection, pod.metadata, published))
+    const machine = machines.find(({ metadata }) => metadata.name === pod?.spec?.nodeName)
+    return { ...published, address: published.address ?? outerAddress(machine), refusal }
   }
   const { metadata, spec, status } = await client.resource(services).get(published.through, namespace)
   const opened = spec?.ports?.find(

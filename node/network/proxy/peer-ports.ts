@@ -1,16 +1,39 @@
-// Which ports of this machine lead to the Services that ask to be served on the peers. The proxy's rules would take the
-// traffic of any program, so a Service gets a port only while nothing else has it: not a program of the machine such as
-// sshd, not Ingress, not a node port or a host port, and not an older Service. So it can do no more than a Gateway,
-// which any namespace may have listen on a free port.
+// Which ports of this machine lead to Pods with a host port, and to the Services that ask to be served on the peers.
+// The proxy's rules would take the traffic of any socket, so a port stays with its first user: a program of the machine
+// such as sshd, Ingress, a Gateway, a Service or a Pod. Those who come later get an event.
 import type { Clock } from '../../base/clock.ts'
-import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
+import { isolated } from '../../base/exceptions.ts'
+import type { EventRecorder } from '../../client/event-recorder.ts'
+import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { ingressClasses, ingresses, nodes, services } from '../../client/resource-types.ts'
-import type { Service } from '../../objects/generated/core-v1.ts'
-import { isOwnIngress } from '../../objects/services/ingress-class.ts'
+import { gatewayClasses, gateways, ingressClasses, ingresses, nodes } from '../../client/resource-types.ts'
+import { plainAddress } from '../../objects/address-ranges.ts'
+import type { ContainerPort, ObjectReference, Pod, Service } from '../../objects/generated/core-v1.ts'
 import { isOnPeers } from '../../objects/services/on-peers.ts'
-import { type HostPortRule, peerPortKey, protocolOf } from './model.ts'
+import { portOpened, portTaken } from '../../objects/services/taken-ports.ts'
+import type { socketsAt } from '../../platform/kernel/listening-ports.ts'
+import { peerPortKey, protocolOf } from './model.ts'
+import {
+  claimsOfEntrances,
+  claimsOfPod,
+  claimsOfService,
+  hostPortUser,
+  type PortClaim,
+  socketUser,
+  webPorts,
+} from './port-claims.ts'
+import type { PortFile } from './port-file.ts'
+import {
+  gatewayUser,
+  idOf,
+  nextOrder,
+  type PortUser,
+  program,
+  refusalsIn,
+  type SeenUser,
+  userText,
+} from './port-order.ts'
 
 /** A port that a Service does not get, and who has it. */
 export interface TakenPort {
@@ -27,14 +50,21 @@ export interface PeerPortsPlan {
 
 const ageOf = (service: Service): string => `${service.metadata.creationTimestamp ?? ''} ${keyOf(service)}`
 
-/** Gives each port that is not among `others` to the oldest Service that asks for it. Pure. */
-export function planPeerPorts(asking: readonly Service[], others: ReadonlyMap<string, string>): PeerPortsPlan {
+const oldestFirst = (asking: Iterable<Service>): readonly Service[] =>
+  [...asking].toSorted((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))
+
+/** Gives each port that is not among `others` to the oldest Service that asks for it and is not refused. Pure. */
+export function planPeerPorts(
+  asking: readonly Service[],
+  others: ReadonlyMap<string, string>,
+  refused?: Refusals,
+): PeerPortsPlan {
   const owners = new Map<string, string>()
   const taken: TakenPort[] = []
-  for (const service of asking.toSorted((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))) {
-    for (const { port: number, protocol } of service.spec?.ports ?? []) {
-      const port = peerPortKey(number, protocolOf(protocol))
-      const by = owners.has(port) ? `the Service ${owners.get(port)}` : others.get(port)
+  for (const service of oldestFirst(asking)) {
+    for (const claim of claimsOfService(service)) {
+      const { port } = claim
+      const by = owners.has(port) ? `the Service ${owners.get(port)}` : (others.get(port) ?? refused?.get(idOf(claim)))
       if (by === undefined) owners.set(port, keyOf(service))
       else taken.push({ service, port, by })
     }
@@ -42,48 +72,77 @@ export function planPeerPorts(asking: readonly Service[], others: ReadonlyMap<st
   return { owners, taken }
 }
 
+/** Who has the port, by the id of each user that does not get it. */
+type Refusals = ReadonlyMap<string, string>
+
 /** Events expire, so what still holds is told again after so long. */
 const tellAgainMs = 300_000
 
-/** A port stays a program's for so long after it was last seen there: sshd must not lose its port by a restart. */
-const keptForProgramMs = 60_000
+interface Told {
+  readonly text: string
+  readonly atMs: number
+}
+
+const podClaims = (pods: readonly Pod[]): readonly PortClaim[] =>
+  pods.flatMap((object) => isolated({ loop: 'service proxy', object }, () => claimsOfPod(object), []))
 
 export interface PeerPortsDeps {
   readonly clock: Clock
   readonly informers: Informers
   readonly events: EventRecorder
   readonly listeningPorts: () => Promise<ReadonlySet<string>>
+  /** Details of these ports; `isOfProcess` means the edge process. Without it, a program has them on all addresses. */
+  readonly socketsAt?: (ports: ReadonlySet<string>) => ReturnType<typeof socketsAt>
+  readonly file?: PortFile
+  /** A guest opens only host ports. */
+  readonly isGuest?: boolean
 }
 
 export class PeerPorts {
   readonly #deps: PeerPortsDeps
   readonly #self: string
+  readonly #entrances
   readonly #asking = new Map<string, Service>()
   /** Ports of Services of the type NodePort, by the Service's key. */
   readonly #nodePorts = new Map<string, readonly string[]>()
-  /** When a program was last seen to listen on each port. */
-  readonly #listenedMs = new Map<string, number>()
-  #mustLook = true
-  /** When each taken port was told. */
-  #toldMs: ReadonlyMap<string, number> = new Map()
+  /** Undefined until it has been read. */
+  #order: readonly SeenUser[] | undefined
+  /** The ids of the users that were there at the last decision. */
+  #present: ReadonlySet<string> = new Set()
+  #refused: Refusals = new Map()
+  /** The sockets at the ports that were looked at. */
+  #sockets: { readonly ports: ReadonlySet<string>; readonly users: readonly PortUser[] } | undefined
+  /** What each refused object was told, and when, by its uid. */
+  #told = new Map<string | undefined, Told>()
 
   /** `self`: name of this node. */
   constructor(deps: PeerPortsDeps, self: string) {
+    const { informers } = deps
     this.#deps = deps
     this.#self = self
     // Asked for now, so that the proxy's first rules wait for their first lists.
-    deps.informers.of(ingresses)
-    deps.informers.of(ingressClasses)
+    this.#entrances =
+      deps.isGuest === true
+        ? []
+        : [informers.of(ingresses), informers.of(ingressClasses), informers.of(gateways), informers.of(gatewayClasses)]
   }
 
-  /** Whether any Service asks. While none does, nothing is looked at. */
+  /** Whether any Service or Pod asks, or has lately. While none does, nothing is looked at. */
   get isAsked(): boolean {
-    return this.#asking.size > 0
+    return this.#asking.size > 0 || (this.#order ?? []).length > 0
+  }
+
+  /** Tells of changes to Ingresses and Gateways that may matter, until the answer is called. */
+  follow(changed: () => void): () => void {
+    const tell = (): void => {
+      if (this.isAsked) changed()
+    }
+    return together(...this.#entrances.map((informer) => informer.onChange(tell)))
   }
 
   /** Hears of a Service that changed; undefined if it is gone. */
   note(key: string, service: Service | undefined): void {
-    if (service !== undefined && isOnPeers(service)) this.#asking.set(key, service)
+    if (service !== undefined && isOnPeers(service) && this.#deps.isGuest !== true) this.#asking.set(key, service)
     else this.#asking.delete(key)
     const nodePorts = (service?.spec?.ports ?? []).flatMap(({ nodePort = 0, protocol }) =>
       nodePort === 0 ? [] : peerPortKey(nodePort, protocolOf(protocol)),
@@ -94,69 +153,101 @@ export class PeerPorts {
 
   /** Programs come and go without a word, so the next `owners` looks at them again. */
   forgetListeners(): void {
-    this.#mustLook = true
+    this.#sockets = undefined
   }
 
-  /** The key of the Service for each port that is to be opened now. Tells those that get none. */
-  async owners(hostPorts: readonly HostPortRule[]): Promise<ReadonlyMap<string, string>> {
-    if (this.#mustLook) await this.#lookAtListeners()
-    const others = new Map([
-      ...[...this.#listenedMs.keys(), ...this.#kubeletPorts()].map(
-        (port) => [port, 'a program of the machine'] as const,
-      ),
-      ...hostPorts.map(
-        ({ hostPort, protocol }) => [peerPortKey(hostPort, protocol), 'the host port of a Pod'] as const,
-      ),
-      ...[...this.#nodePorts].flatMap(([key, ports]) =>
-        ports.map((port) => [port, `a node port of the Service ${key}`] as const),
-      ),
-      // A daemon that starts has its rules before its Ingress listens.
-      ...(this.#servesIngress()
-        ? ([
-            ['80/tcp', 'Ingress'],
-            ['443/tcp', 'Ingress'],
-          ] as const)
-        : []),
-    ])
-    const { owners, taken } = planPeerPorts([...this.#asking.values()], others)
-    this.#tell(taken)
-    return owners
+  /** Whether the last `owners` has given the Pod this host port. */
+  isGiven(pod: Pod, port: ContainerPort): boolean {
+    const id = idOf(hostPortUser(pod, port))
+    return !this.#refused.has(id) && this.#present.has(id)
   }
 
-  async #lookAtListeners(): Promise<void> {
-    const listening = await this.#deps.listeningPorts()
+  /** The key of the Service for each port that is to be opened now. `pods` are this node's. Tells who is refused. */
+  async owners(pods: readonly Pod[]): Promise<ReadonlyMap<string, string>> {
+    const asking = oldestFirst(this.#asking.values())
+    const wanted = [...podClaims(pods), ...asking.flatMap(claimsOfService)]
+    const before = this.#order ?? (await this.#firstOrder(pods))
+    const ports = new Set([...before, ...wanted].map(({ port }) => port))
+    const claims = ports.size === 0 ? [] : [...(await this.#socketClaims(ports)), ...wanted]
     const nowMs = this.#deps.clock.bootMs()
-    for (const port of listening) this.#listenedMs.set(port, nowMs)
-    for (const [port, seenMs] of this.#listenedMs) if (nowMs - seenMs >= keptForProgramMs) this.#listenedMs.delete(port)
-    this.#mustLook = false
-  }
-
-  /** A daemon that starts has its rules before its kubelet listens. */
-  #kubeletPorts(): readonly string[] {
-    const port = this.#deps.informers.of(nodes).cache.get(this.#self)?.status?.daemonEndpoints?.kubeletEndpoint?.Port
-    return port === undefined ? [] : [peerPortKey(port, 'tcp')]
-  }
-
-  #servesIngress(): boolean {
-    const { informers } = this.#deps
-    const classes = informers.of(ingressClasses).cache.list()
-    return informers
-      .of(ingresses)
-      .cache.list()
-      .some((ingress) => isOwnIngress(ingress, classes))
-  }
-
-  #tell(taken: readonly TakenPort[]): void {
-    const nowMs = this.#deps.clock.bootMs()
-    const toldMs = new Map<string, number>()
-    for (const { service, port, by } of taken) {
-      const id = `${service.metadata.uid} ${port} ${by}`
-      const lastMs = this.#toldMs.get(id) ?? Number.NEGATIVE_INFINITY
-      const isDue = nowMs - lastMs >= tellAgainMs
-      const message = `Port ${port} is not opened on ${this.#self}: ${by} has it. Publish another port.`
-      if (isDue) this.#deps.events.event(referenceTo(services, service), 'Warning', 'PortTaken', message)
-      toldMs.set(id, isDue ? nowMs : lastMs)
+    const order = nextOrder(before, claims, nowMs)
+    await this.#deps.file?.write(order)
+    this.#order = order
+    this.#present = new Set(claims.map(idOf))
+    const refused = new Map([...refusalsIn(order, this.#present, nowMs)].map(([id, first]) => [id, userText(first)]))
+    // The API server has assigned these for the whole cluster.
+    const nodePorts = ports.size === 0 ? new Map<string, string>() : this.#nodePortOwners()
+    for (const claim of wanted) {
+      const by = nodePorts.get(claim.port)
+      if (by !== undefined) refused.set(idOf(claim), by)
     }
-    this.#toldMs = toldMs
+    this.#refused = refused
+    this.#tell(claims)
+    return planPeerPorts(asking, nodePorts, refused).owners
+  }
+
+  /** Versions that kept no order gave every running Pod its host ports, and an upgrade must not change that. */
+  async #firstOrder(pods: readonly Pod[]): Promise<readonly SeenUser[]> {
+    const running = pods.filter(({ status }) => status?.podIP !== undefined)
+    const users = (await this.#deps.file?.read()) ?? podClaims(running)
+    return nextOrder([], users, this.#deps.clock.bootMs())
+  }
+
+  #nodePortOwners(): ReadonlyMap<string, string> {
+    return new Map(
+      [...this.#nodePorts].flatMap(([key, ports]) => ports.map((port) => [port, `a node port of the Service ${key}`])),
+    )
+  }
+
+  async #socketClaims(ports: ReadonlySet<string>): Promise<readonly PortClaim[]> {
+    const { informers, isGuest } = this.#deps
+    const known = this.#sockets?.ports.isSupersetOf(ports) === true ? this.#sockets : undefined
+    this.#sockets = known ?? { ports, users: await this.#listeners(ports) }
+    const entrances =
+      isGuest === true ? [] : isolated({ loop: 'service proxy' }, () => claimsOfEntrances(informers), [])
+    // A daemon that starts has its rules before its kubelet listens.
+    const kubelet = informers.of(nodes).cache.get(this.#self)?.status?.daemonEndpoints?.kubeletEndpoint?.Port
+    const own = kubelet === undefined ? [] : [socketUser(peerPortKey(kubelet, 'tcp'), program)]
+    return [...entrances, ...own, ...this.#sockets.users]
+  }
+
+  async #listeners(wanted: ReadonlySet<string>): Promise<readonly PortUser[]> {
+    const ports = wanted.intersection(await this.#deps.listeningPorts())
+    const sockets = ports.size === 0 ? [] : await this.#deps.socketsAt?.(ports)
+    if (sockets === undefined) return [...ports].map((port) => socketUser(port, program))
+    return sockets.flatMap(({ port, address, isOfProcess }) => {
+      const isOfProxy = isOfProcess && (address === '' || address === '0.0.0.0')
+      if (!isOfProxy) return { ...socketUser(port, program), address: plainAddress(address) ?? '' }
+      // The edge process keeps the ports of Ingress open when the last Ingress has gone.
+      return webPorts.includes(port) ? [] : socketUser(port, gatewayUser)
+    })
+  }
+
+  #refusalText(claim: PortClaim): readonly string[] {
+    const by = this.#refused.get(idOf(claim))
+    const remedy = claim.kind === 'socket' ? 'Stop publishing it there.' : 'Publish another port.'
+    return by === undefined ? [] : [`Port ${claim.port} is not opened on ${this.#self}: ${by} has it. ${remedy}`]
+  }
+
+  #tell(claims: readonly PortClaim[]): void {
+    const before = this.#told
+    this.#told = new Map()
+    for (const [uid, own] of Map.groupBy(claims, ({ object }) => object?.uid)) {
+      const object = own[0]?.object
+      const messages = new Set(own.flatMap((claim) => this.#refusalText(claim)))
+      if (object !== undefined) this.#tellObject(object, [...messages], before.get(uid))
+    }
+  }
+
+  #tellObject(object: ObjectReference, messages: readonly string[], last: Told | undefined): void {
+    const { events, clock } = this.#deps
+    if (messages.length === 0) {
+      if (last !== undefined) events.event(object, 'Normal', portOpened, `Its ports are open on ${this.#self}.`)
+      return
+    }
+    const now = { text: messages.join(' '), atMs: clock.bootMs() }
+    const isKnown = last?.text === now.text && now.atMs - last.atMs < tellAgainMs
+    if (!isKnown) for (const message of messages) events.event(object, 'Warning', portTaken, message)
+    this.#told.set(object.uid, isKnown ? last : now)
   }
 }

@@ -15,7 +15,8 @@ import { plainAddress } from '../../objects/address-ranges.ts'
 import { serviceKeys } from '../../objects/services/endpoints.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { fencedPods } from '../../objects/pods/fence.ts'
-import type { Node, Pod, Service } from '../../objects/generated/core-v1.ts'
+import { hostPorts } from '../../objects/pods/host-ports.ts'
+import type { ContainerPort, Node, Pod, Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
 import { interfacesNow } from '../../platform/kernel/interfaces.ts'
@@ -35,7 +36,7 @@ export interface ProxyDeps {
   readonly membership: MembershipView
   readonly driver: NftDriver
   readonly flows: FlowsDriver
-  /** A guest has none. */
+  /** Without it, every host port is opened. */
   readonly peerPorts?: PeerPorts | undefined
   readonly clock: Clock
   readonly logger: Logger
@@ -131,10 +132,11 @@ export class Proxy {
         dirty()
       }),
       this.#pods.onChange((change) => {
-        if (hostPortsOf(change.object).length + (change.previous === undefined ? 0 : hostPortsOf(change.previous).length) > 0) portsChanged()
+        if (hostPorts(change.object).length + (change.previous === undefined ? 0 : hostPorts(change.previous).length) > 0) portsChanged()
       }),
       this.#surroundings.follow(dirty),
     )
+    if (peerPorts !== undefined) this.#endings.push(peerPorts.follow(portsChanged))
     await this.#deps.informers.whenSynced()
     this.#synced = true
     this.#changed()
@@ -213,9 +215,9 @@ export class Proxy {
 
   async #peerPorts(): Promise<ReadonlyMap<string, string> | undefined> {
     const { peerPorts } = this.#deps
-    if (peerPorts?.isAsked !== true) return undefined
+    if (peerPorts === undefined) return undefined
     try {
-      this.#portOwners ??= peerPorts.owners(this.#hostPorts())
+      this.#portOwners ??= peerPorts.owners(this.#pods.cache.list())
       return await this.#portOwners
     } catch (error) {
       this.#portOwners = undefined
@@ -230,8 +232,9 @@ export class Proxy {
   }
 
   #hostPorts(): readonly HostPortRule[] {
+    const given = (pod: Pod): readonly HostPortRule[] => hostPortsOf(pod, isHere, (port) => this.#deps.peerPorts?.isGiven(pod, port) ?? true)
     return this.#pods.cache.list()
-      .flatMap((object) => isolated({ loop: 'service proxy', object }, () => hostPortsOf(object), []))
+      .flatMap((object) => isolated({ loop: 'service proxy', object }, () => given(object), []))
   }
 
   #update(serving: ServingInput, peerPorts: ReadonlyMap<string, string> | undefined): readonly OwnerChange[] {
@@ -258,11 +261,11 @@ function hostAddress(hostIP: string, podIP: string, isOwn: (address: string) => 
 }
 
 /** Host ports of a running Pod with an address of its own. */
-export function hostPortsOf(pod: Pod, isOwn = isHere): readonly HostPortRule[] {
+export function hostPortsOf(pod: Pod, isOwn = isHere, isGiven: (port: ContainerPort) => boolean = () => true): readonly HostPortRule[] {
   const { podIP = '', podIPs = [{ ip: podIP }] } = pod.status ?? {}
   if (podIP === '' || pod.spec?.hostNetwork === true || pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') return []
   return (pod.spec?.containers ?? []).flatMap((container) =>
-    (container.ports ?? []).flatMap(({ hostPort = 0, hostIP = '', protocol, containerPort }) =>
+    (container.ports ?? []).filter(isGiven).flatMap(({ hostPort = 0, hostIP = '', protocol, containerPort }) =>
       (hostPort === 0 ? [] : podIPs).flatMap(({ ip }) => plainAddress(ip) ?? []).flatMap((target) => {
         const address = hostAddress(hostIP, target, isOwn)
         return address === undefined ? [] : [{ address, protocol: protocolOf(protocol), hostPort, backend: { address: target, port: containerPort } }]
