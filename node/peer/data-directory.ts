@@ -2,7 +2,7 @@
 // new cluster. Files are written whole or not at all, private ones for their owner only.
 // The lock against a second daemon belongs to the log, which is opened first.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { isTrusted, peerRole, type PeerRole, type Standing, standingOf, type StoredRole } from '../../protocol/base/roles.ts'
 import { readTunnelPlace, type TunnelPlace } from '../../protocol/base/tunnel-place.ts'
 import type { ClusterNetwork } from '../base/cluster-network.ts'
@@ -10,12 +10,16 @@ import type { KeyedCertificate } from '../identity/ca.ts'
 import { readPeerKey, writePeerKey, type PeerKey } from '../identity/peer-key.ts'
 import { readNetwork } from '../objects/cluster-ranges.ts'
 import { writeFilesAtomicSync } from '../platform/files/atomic-write.ts'
+import { realFileCalls, syncDirectory } from '../store/log/file-calls.ts'
 import { segmentNumbers } from '../store/log/segment-file.ts'
 import { Reserve } from '../store/reserve.ts'
 import { clusterFileDamaged, dataDirectoryEmpty, dataDirectoryTaken } from './errors.ts'
 import { readLineage, type LeftIncarnation, type Lineage } from './lineage.ts'
 import { isObject, type Json, parseObject, strings, tunnelFields } from './records.ts'
 import type { KnownPeer } from './types.ts'
+
+/** Renamed into place first, so while it exists, all new certificates and keys are complete on disk. */
+const replacingMark = 'certificates/replacing'
 
 /** `cluster.json`: which cluster this is and whom to ask first. */
 export interface ClusterFile {
@@ -280,9 +284,19 @@ export class DataDirectory {
 
   /** All or none, however full the disk is: a certificate beside the key of another would keep the peer from starting. */
   writeCertificates({ authority, node, serving }: Pick<PeerIdentity, 'authority' | 'node' | 'serving'>): void {
-    this.#write(['certificates/authority.crt', authority, 0o644],
+    this.#write([replacingMark, '', 0o600], ['certificates/authority.crt', authority, 0o644],
       ['certificates/node.key', node.privateKey, 0o600], ['certificates/node.crt', node.certificate, 0o644],
       ['certificates/serving.key', serving.privateKey, 0o600], ['certificates/serving.crt', serving.certificate, 0o644])
+    rmSync(join(this.path, replacingMark), { force: true })
+  }
+
+  /** Does the renames of `writeCertificates` that a crash or a power cut has prevented. */
+  #finishCertificates(): void {
+    const mark = join(this.path, replacingMark)
+    if (!existsSync(mark)) return
+    const parts = readdirSync(dirname(mark)).filter((name) => name.endsWith('.part')).map((name) => join(dirname(mark), name))
+    for (const part of parts) renameSync(part, part.slice(0, -'.part'.length))
+    rmSync(mark)
   }
 
   writeClusterFile(file: ClusterFile): void {
@@ -294,6 +308,7 @@ export class DataDirectory {
     if (!existsSync(join(this.path, 'cluster.json'))) throw dataDirectoryEmpty.make({ directory: this.path })
     const key = readPeerKey(join(this.path, 'peer.key'))
     if (key === undefined) throw clusterFileDamaged.make({ path: join(this.path, 'peer.key') })
+    this.#finishCertificates()
     const pair = (which: string): KeyedCertificate => ({
       certificate: this.#text(`certificates/${which}.crt`), privateKey: this.#text(`certificates/${which}.key`),
     })
@@ -355,6 +370,7 @@ export class DataDirectory {
       const path = join(this.path, name)
       return { path, data, mode, flush: true, temporary: `${path}.part` }
     }))
+    for (const folder of new Set(files.map(([name]) => dirname(join(this.path, name))))) syncDirectory(realFileCalls, folder)
   }
 }
 

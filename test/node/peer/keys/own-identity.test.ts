@@ -1,6 +1,6 @@
 // Files that cannot be written leave the last ones as they were, all of them, and are written later.
 import { strict as assert } from 'node:assert'
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../../node/base/logger.ts'
@@ -13,6 +13,20 @@ describe('peer / own identity', () => {
   let root: string
   before(() => { root = mkdtempSync(join(tmpdir(), 'shoal-own-files-')) })
   after(() => rmSync(root, { recursive: true }))
+
+  it('after a power cut between any two renames, all certificates and keys are old or all are new', async () => {
+    const directory = new DataDirectory(join(root, 'bee'))
+    const { authority, node, serving } = await initCluster(directory, { name: 'bee', addresses: [], hosts: [], zone: '' }, systemClock())
+    const pair = { certificate: 'new', privateKey: 'new' }
+    const files = ['replacing', 'authority.crt', 'node.key', 'node.crt', 'serving.key', 'serving.crt'].map((name) => join(directory.path, 'certificates', name))
+    for (let renamed = 0; renamed <= files.length; renamed++) {
+      directory.writeCertificates({ authority, node, serving })
+      for (const file of files) writeFileSync(`${file}.part`, 'new')
+      for (const file of files.slice(0, renamed)) renameSync(`${file}.part`, file)
+      const found = directory.read()
+      assert.deepEqual([found.authority, found.node, found.serving], renamed === 0 ? [authority, node, serving] : ['new', pair, pair])
+    }
+  })
 
   it('a certificate that cannot be written leaves the pairs as they were, until it can', async () => {
     const directory = new DataDirectory(join(root, 'ant'))
