@@ -5,7 +5,7 @@ import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../base/errors.ts'
 import { runCommand } from '../platform/processes.ts'
-import { bucketAt, readBolt } from './bolt.ts'
+import { type Bucket, bucketAt, readBolt } from './bolt.ts'
 import { type Checkpoint, readCheckpoint, writeCheckpoint } from './checkpoint.ts'
 import { entriesOf, hasLiveContainers } from './containers.ts'
 import { contentOf } from './content.ts'
@@ -19,10 +19,10 @@ import { digestsIn, imagesIn, isLayer, snapshotsIn } from './records.ts'
 type Report = (line: string) => void
 
 /** Why a database cannot be used, if it cannot. containerd itself would take an emptied file for a new one. */
-function damageOf(file: string, mustHaveData: boolean): string | undefined {
+function damageOf(file: string, isComplete: (database: Bucket) => boolean): string | undefined {
   try {
-    const isEmpty = readBolt(file, ({ buckets }) => buckets.size === 0, { verify: true })
-    return isEmpty && mustHaveData ? databaseDamaged.make({ file, reason: 'it is empty' }).message : undefined
+    if (readBolt(file, isComplete, { verify: true })) return undefined
+    return databaseDamaged.make({ file, reason: 'records are missing' }).message
   } catch (error) {
     if (databaseDamaged.is(error)) return error.message
     throw error
@@ -37,9 +37,13 @@ async function resetIfDamaged(
   const { root } = folders
   const file = pathIn(root, 'database')
   const hasBlobs = (await entriesOf(blobsIn(pathIn(root, 'content')))).length > 0
-  const hasLayers = (): boolean => readBolt(file, (database) => snapshotsIn(database, isLayer).length > 0)
-  const mainDamage = damageOf(file, hasBlobs)
-  const damage = mainDamage ?? damageOf(pathIn(root, 'snapshotDatabase'), hasLayers())
+  // The snapshotter records a layer before the main database does, and forgets it later.
+  const hasAllLayers = (snapshotter: Bucket): boolean => {
+    const { buckets } = bucketAt(snapshotter, 'v1', 'snapshots')
+    return readBolt(file, (database) => snapshotsIn(database, isLayer)).every(({ key }) => buckets.has(key))
+  }
+  const mainDamage = damageOf(file, ({ buckets }) => buckets.size > 0 || !hasBlobs)
+  const damage = mainDamage ?? damageOf(pathIn(root, 'snapshotDatabase'), hasAllLayers)
   if (damage === undefined) return
   report(`${damage}; rebuilding it`)
   const images = mainDamage === undefined ? readBolt(file, imagesIn) : checkpoint?.images

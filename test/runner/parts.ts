@@ -62,7 +62,8 @@ const containerd: Job = {
 const containerd2: Job = {
   name: 'containerd-2',
   command: `newer=$(test/later-package.sh forky containerd) && PATH=$newer/usr/bin:$PATH ${asRoot} mocha ${kubeletTest} \
-    test/node/kubelet/runtime/cri.test.ts test/node/kubelet/images/pulling.test.ts test/integration/uploaded-images.test.ts`,
+    test/node/kubelet/runtime/cri.test.ts test/node/kubelet/images/pulling.test.ts test/integration/uploaded-images.test.ts \
+    test/node/containerd/repair.test.ts`,
   cores: clusterCores,
   after: [images.name],
 }

@@ -155,7 +155,7 @@ describe('the repair of a node after a power cut', function () {
     }
     equal((await eventually('a new server', restarted, 90_000)).length, 1)
     await isBack()
-    match(runtimeLog(), /meta\.db is damaged: it is empty; rebuilding it/)
+    match(runtimeLog(), /meta\.db is damaged: records are missing; rebuilding it/)
     deepEqual(files('shoal/ipam/shoal/10.*'), addresses)
     equal((await processes('-namespace')).length, shims.length)
   })

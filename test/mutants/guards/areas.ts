@@ -34,6 +34,7 @@ export const areas: readonly Area[] = [
       'test/node/copies/{filling/*,holding/rights,model/answers,model/copies,model/last-copies}.test.ts',
     ],
   },
+  { name: 'containerd', sources: ['node/containerd/plan.ts'], tests: ['test/node/containerd/plan.test.ts'] },
   {
     name: 'moves',
     sources: [
