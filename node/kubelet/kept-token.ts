@@ -12,10 +12,10 @@ export function keptTokenFile(podDirectory: string, volume: string, path: string
   return join(podDirectory, 'volumes', 'shoal.dev~tokens', `token-v1-${id}`)
 }
 
-/** Undefined if there is none, or a power cut has left the file empty. */
+/** Undefined if there is none, or a power cut has left the file empty or filled with zeros. */
 export async function readKeptToken(file: string): Promise<string | undefined> {
   const token = await readFile(file, 'utf8').catch(ifMissing(''))
-  return token === '' ? undefined : token
+  return token === '' || token.includes('\0') ? undefined : token
 }
 
 /** No Pod's start waits for an fsync of it, or fails for a full disk: the volume's next refresh tries again. */

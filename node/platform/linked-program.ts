@@ -32,13 +32,13 @@ export function stateOf(project: string, path: string): string {
 
 /** The linked program of a project; undefined when there is none, or when a source or a package has changed since. */
 export function linkedProgram(project: string): LinkedProgram | undefined {
-  let text: string
+  let program: LinkedProgram
   try {
-    text = readFileSync(join(project, linkedFolder, 'current.json'), 'utf8')
+    program = JSON.parse(readFileSync(join(project, linkedFolder, 'current.json'), 'utf8'))
   } catch (error) {
-    return ifMissing(undefined)(error)
+    // A power cut may have left the file empty.
+    return error instanceof SyntaxError ? undefined : ifMissing(undefined)(error)
   }
-  const program = JSON.parse(text) as LinkedProgram
   for (const path in program.inputs) if (program.inputs[path] !== stateOf(project, path)) return undefined
   return program
 }

@@ -3,12 +3,14 @@
 // its end.
 import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream, existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, open, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type Build, buildIn, installedPlace } from '../platform/build.ts'
 import { ifMissing } from '../platform/failures.ts'
+import { writeFileAtomic } from '../platform/files/atomic-write.ts'
+import { renameDurably, syncFolder } from '../platform/files/sync.ts'
 import { commandLine } from '../platform/process-table.ts'
 import { runCommand, startApart } from '../platform/processes.ts'
 import { parseObject } from '../peer/records.ts'
@@ -79,7 +81,7 @@ export class Station {
     return this.#receive(async (file) => {
       const found = await write(stream, file)
       this.#offered.add(found.hash)
-      await rename(file, join(this.#folder, found.hash))
+      await this.#store(file, found.hash)
       return found
     })
   }
@@ -96,9 +98,16 @@ export class Station {
       const hash = createHash('sha256')
       await pipeline(createReadStream(file), hash)
       if (hash.digest('hex') !== wanted.hash) return false
-      await rename(file, join(this.#folder, wanted.hash))
+      await this.#store(file, wanted.hash)
       return true
     })
+  }
+
+  /** A package that has its name is not fetched again, so it must be on disk first. */
+  async #store(file: string, hash: string): Promise<void> {
+    const handle = await open(file)
+    await handle.sync().finally(() => handle.close())
+    await renameDurably(file, join(this.#folder, hash))
   }
 
   async #receive<T>(use: (file: string) => Promise<T>): Promise<T> {
@@ -139,11 +148,13 @@ export class Station {
     await mkdir(this.#folder, { recursive: true, mode: 0o700 })
     await rm(join(this.#folder, 'result'), { force: true })
     const note = (more: object): Promise<void> =>
-      writeFile(
+      writeFileAtomic(
         join(this.#folder, 'attempt'),
         JSON.stringify({ id: wish.id, aim: wish.aim, build: wish.build.id, ...more }),
+        { flush: true },
       )
     await note({})
+    await syncFolder(this.#folder)
     await note({ pid: startApart(script, [wish.aim, this.#folder, wish.package.hash]) })
   }
 
@@ -154,7 +165,9 @@ export class Station {
     if (begun === undefined) return undefined
     const runs = typeof begun['pid'] === 'number' && commandLine(begun['pid']).includes(script)
     // Asked in this order: a script that has ended has written its result.
-    const result = await readFile(join(this.#folder, 'result'), 'utf8').catch(ifMissing(undefined))
+    const written = await readFile(join(this.#folder, 'result'), 'utf8').catch(ifMissing(''))
+    // The script does not sync it. Without its status it counts as not written.
+    const result = /^\d/.test(written) ? written : undefined
     if (result === undefined && runs) return attemptRecord({ ...begun, outcome: 'begun' })
     const [status, ...words] = result?.trim().split('\n') ?? []
     const errors = words.filter((line) => line.startsWith(errorMark))

@@ -8,3 +8,10 @@ export const noPackagesForProcessor = defineError<{ processor: string; reason: s
   remedy:
     "Run the command from a release or a clone, with npm's registry in reach, or on Linux with that type of processor.",
 })
+
+/** The bundled program could not be synced. */
+export const linkFailed = defineError<{ readonly folder: string; readonly reason: string }>({
+  code: 'SHOAL_LINK_FAILED',
+  message: ({ folder, reason }) => `could not save the bundled program in ${folder}: ${reason}`,
+  remedy: 'Check that the disk has free space, and look for I/O errors with `dmesg`.',
+})

@@ -3,11 +3,13 @@
 // takes the old one's place in one step, and Pods run on while the daemon starts anew. A version in which it does not come back makes
 // room for the old one again.
 // A system's own containerd is left as it is: another Kubernetes may run there, whose Pods are not ours to end.
-import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { DaemonState } from '../../base/control.ts'
 import { daemonOptions } from '../../config/options.ts'
+import { replaceFileSync, writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
+import { syncFileSystem } from '../../platform/files/sync.ts'
 import { badProxy } from '../../platform/outside/errors.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { controlRequest } from '../control-client.ts'
@@ -58,28 +60,31 @@ export async function install(options: InstallOptions, progress: Progress): Prom
   if (isNew) await placeTree(options, target)
   progress.step(isNew ? `Shoal is in ${target}` : `Shoal runs from ${target} already`)
   mkdirSync(under('/usr/local/bin'), { recursive: true })
-  rmSync(under('/usr/local/bin/shoal'), { force: true })
-  symlinkSync(join(place, 'shoal'), under('/usr/local/bin/shoal'))
+  const command = under('/usr/local/bin/shoal')
+  rmSync(`${command}.new`, { force: true })
+  replaceFileSync(command, `${command}.new`, (link) => symlinkSync(join(place, 'shoal'), link))
   mkdirSync(under('/etc/shoal'), { recursive: true })
   const runtime = under('/etc/shoal/containerd.toml')
   const oldRuntime = existsSync(runtime) ? readFileSync(runtime) : ''
-  writeFileSync(runtime, `# Written by \`shoal install\`, which overwrites changes.\n${runtimeConfig(options.cniPlugins)}`)
+  write(runtime, `# Written by \`shoal install\`, which overwrites changes.\n${runtimeConfig(options.cniPlugins)}`)
   mkdirSync(under('/etc/default'), { recursive: true })
-  if (!existsSync(under('/etc/default/shoal'))) writeFileSync(under('/etc/default/shoal'), defaults)
+  if (!existsSync(under('/etc/default/shoal'))) write(under('/etc/default/shoal'), defaults)
   mkdirSync(dirname(under(`/etc/${logindFile}`)), { recursive: true })
-  writeFileSync(under(`/etc/${logindFile}`), logindConfig)
+  write(under(`/etc/${logindFile}`), logindConfig)
   placeUnits(under)
   progress.step('the command, the configuration and the units are written')
   const runs = options.root === '/' && existsSync('/run/systemd/system')
   if (runs) {
     await start(progress, existsSync(old(target)), restart, async () => {
-      replaceCopy(target, old(target), failed(target))
-      writeFileSync(runtime, oldRuntime)
+      await replaceCopy(target, old(target), failed(target))
+      write(runtime, oldRuntime)
       placeUnits(under)
       await restart()
+      await sync(target, runtime)
       removeCopy(failed(target))
     })
   } else enable(under)
+  await sync(target, runtime, dirname(command))
   removeCopy(old(target))
   return runs
 }
@@ -131,11 +136,18 @@ const old = (target: string): string => `${target}.old`
 /** Where one that has not lies until the old one is started again. */
 const failed = (target: string): string => `${target}.failed`
 
+/** A power cut must not leave an empty file: systemd takes an empty unit for a masked one. */
+const write = (file: string, content: string | Uint8Array): void => writeFileAtomicSync(file, content, { flush: true })
+
+async function sync(...paths: readonly string[]): Promise<void> {
+  for (const path of paths) await syncFileSystem(path, (reason) => installFailed.make({ step: `sync ${path}`, reason }))
+}
+
 function placeUnits(under: (path: string) => string): void {
   mkdirSync(under('/etc/systemd/system'), { recursive: true })
   // A version that is brought back may lack one, which then finds nothing to start.
   const source = (unit: string): string => unitFile(under(place), unit)
-  for (const unit of units.filter((each) => existsSync(source(each)))) copyFileSync(source(unit), under(`/etc/systemd/system/${unit}`))
+  for (const unit of units.filter((each) => existsSync(source(each)))) write(under(`/etc/systemd/system/${unit}`), readFileSync(source(unit)))
 }
 
 async function restart(): Promise<void> {
@@ -163,12 +175,13 @@ async function placeTree({ project, node }: InstallOptions, target: string): Pro
   for (const folder of [fresh, old(target)]) rmSync(folder, { recursive: true, force: true })
   try {
     await fillProgram(project, node, fresh)
+    await sync(fresh)
   } catch (error) {
     rmSync(fresh, { recursive: true, force: true })
     throw error
   }
   chmodSync(fresh, 0o755)
-  replaceCopy(target, fresh, old(target))
+  await replaceCopy(target, fresh, old(target))
 }
 
 /** What `systemctl enable` does, for a machine that does not run yet: its first start starts the units. */

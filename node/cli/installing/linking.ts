@@ -12,6 +12,7 @@ import type { BuildOptions, BuildResult, Plugin } from 'esbuild'
 import { required } from '../../../protocol/base/assert.ts'
 import { expecting, failureCode } from '../../platform/failures.ts'
 import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
+import { syncFileSystem } from '../../platform/files/sync.ts'
 import {
   installedPackages,
   linkedFolder,
@@ -20,6 +21,7 @@ import {
   stateOf,
 } from '../../platform/linked-program.ts'
 import { sourceNames } from '../../platform/source-positions.ts'
+import { linkFailed } from './errors.ts'
 import { positionTable } from './position-table.ts'
 
 /** Scripts, by name: the threads of every daemon, and its edge process. */
@@ -250,7 +252,7 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
 }
 
 /** Fills the folder `fresh` and gives it its name, which is answered. */
-function write(project: string, fresh: string, results: readonly Linked[]): string {
+async function write(project: string, fresh: string, results: readonly Linked[]): Promise<string> {
   const top = join(project, linkedFolder)
   const texts = new Map(
     results.flatMap(({ outputFiles }) => outputFiles.map(({ path, text }) => [basename(path), text] as const)),
@@ -277,6 +279,8 @@ function write(project: string, fresh: string, results: readonly Linked[]): stri
   }
   writeFileSync(join(fresh, sourceNames), JSON.stringify(sources))
   writeFileSync(join(fresh, 'package.json'), '{"type":"module"}')
+  // After a power cut, a daemon would start from empty files. Daemons run only on Linux.
+  if (process.platform === 'linux') await syncFileSystem(fresh, (reason) => linkFailed.make({ folder: top, reason }))
   try {
     renameSync(fresh, join(top, folder))
   } catch (error) {
@@ -329,7 +333,7 @@ async function linkInto(project: string, fresh: string): Promise<boolean> {
       await sleep(1_000)
       continue
     }
-    const program: LinkedProgram = { folder: write(project, fresh, results), inputs }
+    const program: LinkedProgram = { folder: await write(project, fresh, results), inputs }
     writeFileAtomicSync(join(top, 'current.json'), JSON.stringify(program), {
       temporary: join(top, `current.${process.pid}`),
     })

@@ -57,7 +57,7 @@ function writeSettings(file: string, text: string, mode: number): void {
   const temporary = `${file}.new`
   // One that was left behind would keep its mode.
   rmSync(temporary, { force: true })
-  writeFileAtomicSync(file, text, { mode, temporary })
+  writeFileAtomicSync(file, text, { mode, temporary, flush: true })
 }
 
 /**

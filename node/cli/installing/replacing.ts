@@ -3,14 +3,16 @@
 // taken again at any moment.
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { expecting } from '../../platform/failures.ts'
+import { exchangePaths } from '../../platform/files/exchange.ts'
 
 /** Removes a copy that was moved away, if there is one. A write that began before the move may still land in it. */
 export const removeCopy = (folder: string): void => rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
 
 /** Moves the folder `by` to `place`. What was there lies at `aside` then, and what lay there is gone. */
-export function replaceCopy(place: string, by: string, aside: string): void {
+export async function replaceCopy(place: string, by: string, aside: string): Promise<void> {
   const stray = `${place}.stray`
   removeCopy(aside)
+  if (existsSync(place) && (await exchangePaths(by, place))) return renameSync(by, aside)
   if (existsSync(place)) renameSync(place, aside)
   while (!isMoved(by, place)) {
     removeCopy(stray)

@@ -124,7 +124,7 @@ export class Wiring {
     this.#networks = networks
     const file = yardLayout(this.#config.home).networks
     // Others read it at any moment.
-    writeFileAtomicSync(file, `${JSON.stringify(networks, null, 2)}\n`)
+    writeFileAtomicSync(file, `${JSON.stringify(networks, null, 2)}\n`, { flush: true })
   }
 
   /** Gives places to further machines, until there are `count`. */

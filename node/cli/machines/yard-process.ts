@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { required } from '../../../protocol/base/assert.ts'
 import { asMappedRoot } from '../../platform/kernel/user-namespace.ts'
 import { removeCgroup, thawCgroups } from '../../platform/cgroups.ts'
@@ -58,7 +59,7 @@ export function yardPid(home: string): number | undefined {
 }
 
 /** Notes what `up` decided. */
-export const keepYardConfig = (config: YardConfig): void => writeFileSync(yardLayout(config.home).config, `${JSON.stringify(config, null, 2)}\n`)
+export const keepYardConfig = (config: YardConfig): void => writeFileAtomicSync(yardLayout(config.home).config, `${JSON.stringify(config, null, 2)}\n`, { flush: true })
 
 /** Whether the host's port leads to the API already. */
 export const relayRuns = (home: string): boolean => lives(readPid(yardLayout(home).relayPidFile), `relay\0${home}\0`)

@@ -111,6 +111,7 @@ describe('upgrade / station', () => {
       reason: 'it stopped in the middle',
     })
     deepEqual(await attempt({ aim: 'forward', build: 'runs' }), { id: 'w', aim: 'forward', outcome: 'well' })
+    deepEqual(await attempt({ aim: 'forward', build: 'runs' }, ''), { id: 'w', aim: 'forward', outcome: 'well' })
     deepEqual(await attempt({ aim: 'back' }), { id: 'w', aim: 'back', outcome: 'well' })
   })
 })

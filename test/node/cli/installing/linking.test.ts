@@ -79,6 +79,13 @@ describe('cli / installing / linking', () => {
     }
   })
 
+  it('runs the sources, and links again, if a power cut has emptied the description', async () => {
+    put(join(linkedFolder, 'current.json'), '')
+    match(run(project)[1] ?? '', /fail\.ts:6:\d+\)$/)
+    equal(await linkProgram(project), true)
+    ok(linkedProgram(project) !== undefined)
+  })
+
   it('keeps what V8 has made of a daemon, and makes it anew when it is damaged or of another Node', async function () {
     this.timeout(60_000)
     const start =
