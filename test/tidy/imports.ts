@@ -63,8 +63,8 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/acme': ['node/public-dns/model', 'node/acme/model', 'node/ingress/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
   // Its controller makes keys and asks holders, so it is not among the pure ones. The kubelet gives it volumes as of one instant.
   'node/copies': ['node/programs/model', 'node/copies/model', 'node/backup', 'node/kubelet', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
-  // Runs in the command, never in a daemon.
-  'node/deploy': ['node/ingress/model', 'node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
+  // Runs in the command, never in a daemon. The scheduler's rules tell it whether a stopped Pod's successor would fit.
+  'node/deploy': ['node/scheduler', 'node/ingress/model', 'node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
   'node/works': ['node/backup/model', 'node/public-dns/model', 'node/public-dns', 'node/images/model', 'node/acme/model', 'node/copies/api.ts', 'node/ingress/definitions', 'node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
   'node/cli': ['node/containerd', 'node/public-dns/model', 'node/notify/model', 'node/programs/model', 'node/acme/model', 'node/copies/api.ts', 'node/images/model', 'node/ingress/model', 'node/why', 'node/backup', 'node/deploy', 'node/base', 'node/objects', 'node/client', 'node/config', 'node/platform', 'protocol/base', 'node:*'],

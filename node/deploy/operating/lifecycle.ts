@@ -11,9 +11,11 @@ import { readRecord, readRevision } from '../history/store.ts'
 import { objectStays } from '../rollout/errors.ts'
 import { serviceOf } from '../rollout/kinds.ts'
 import { removalMs } from '../rollout/limits.ts'
+import { checkSuccessors } from '../rollout/preflight.ts'
 import { type Failure, rollOut } from '../rollout/rollout.ts'
 import { pause, type Session } from '../rollout/session.ts'
 import { isStopped, replicasOf, startPatch, stopPatch } from '../rollout/stopping.ts'
+import { stopsFirst, successorsOf } from '../rollout/successors.ts'
 import { patch } from '../rollout/writing.ts'
 import { operationRefused } from './errors.ts'
 import { findService, isOneOff, type ProjectPlace, readPods, readServices, selectServices } from './services.ts'
@@ -224,6 +226,23 @@ function withDependents(all: readonly Workload[], chosen: readonly WorkloadObjec
   return [...restarted.values()]
 }
 
+/** Throws SHOAL_SUCCESSOR_BLOCKED. A Pod that gets more time to stop is deleted first, whatever its update order. */
+async function checkRestart(
+  session: Session,
+  objects: readonly WorkloadObject[],
+  options: LifecycleOptions,
+): Promise<void> {
+  const { items } = await session.client.resource(pods).list({ namespace: session.namespace })
+  const successors = objects
+    .filter((object) => object.kind !== 'CronJob')
+    .flatMap((object) =>
+      successorsOf(object, [object], items).filter(
+        ({ replaces }) => stopsFirst(object) || replaces.some((pod) => getsMoreTime(pod, options.graceSeconds)),
+      ),
+    )
+  await checkSuccessors(session, successors, items, options)
+}
+
 /** Replaces the Pods of the named services or of all, as a deployment would. Answers those that do not get ready. */
 export async function restartServices(
   session: ProjectSession,
@@ -235,6 +254,7 @@ export async function restartServices(
   const chosen = options.withDependents === false ? named : withDependents(await inOrder(session, all), named)
   const workloads = await inOrder(session, chosen)
   if (options.isDryRun === true) return preview(session, workloads, 'restarted')
+  await checkRestart(session, chosen, options)
   const { graceSeconds } = options
   const annotations = { 'kubectl.kubernetes.io/restartedAt': microTimestamp(session.clock.wallMs()) }
   const restart = async (object: WorkloadObject): Promise<void> => {

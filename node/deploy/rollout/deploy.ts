@@ -14,12 +14,14 @@ import { isVolume, isWorkload, keyOf } from './kinds.ts'
 import { withLock } from './lock.ts'
 import { ensureNamespace, readOwn } from './ownership.ts'
 import { type Earlier, earlierOf, type Plan, planDeployment, unusedVolumes } from './plan.ts'
+import { checkSuccessors } from './preflight.ts'
 import { prune } from './pruning.ts'
 import { readRunning } from './reading.ts'
 import { type Failure, rollOut, type RolloutResult, type Step } from './rollout.ts'
 import { type Session, type SessionDeps, sessionOf } from './session.ts'
 import { awaitFormerWriters } from './single-writer.ts'
 import { isStopped, replicasOf, startPatch } from './stopping.ts'
+import { plannedSuccessors, successorsOf } from './successors.ts'
 import { lacksSuccessor, markFinished, noteUnfinished, readUnfinished } from './unfinished.ts'
 import { apply, patch, rehearseAll, remove } from './writing.ts'
 
@@ -66,6 +68,7 @@ export interface Deployed {
 interface Prepared {
   readonly live: readonly ProjectObject[]
   readonly running: Running
+  readonly rehearsed: ReadonlyMap<string, unknown>
   readonly plan: Plan
   readonly imports: readonly PlannedImport[]
   readonly earlier: readonly Earlier[]
@@ -104,7 +107,21 @@ async function prepare(session: Session, conversion: Conversion): Promise<Prepar
   if (!hasWorkedOut) session.say('the last deployment was not finished; this one takes its place')
   const writes = [...plan.writes, ...imports.map(({ job }) => job)]
   const earlier = earlierOf({ ...plan, writes }, live, hasWorkedOut ? [] : unfinished)
-  return { live, running, plan, imports, earlier, hasWorkedOut }
+  return { live, running, rehearsed, plan, imports, earlier, hasWorkedOut }
+}
+
+/** Throws SHOAL_SUCCESSOR_BLOCKED if the plan would stop a service for a Pod that cannot start. */
+async function preflight(
+  session: Session,
+  { builds, images }: Conversion,
+  { plan, imports, rehearsed, running }: Prepared,
+  timeoutMs: number | undefined,
+): Promise<void> {
+  const { pods } = running
+  // A rollback names neither.
+  const options = { timeoutMs, hasSentImages: builds.length + images.length > 0 }
+  await checkSuccessors(session, plannedSuccessors(plan, rehearsed, running), pods, options)
+  for (const { job, users } of imports) await checkSuccessors(session, successorsOf(job, users, pods), pods, options)
 }
 
 /** As `docker compose up` does, a deployment starts a service that was stopped. */
@@ -196,6 +213,7 @@ export async function deployUnderLock(
 ): Promise<Deployed> {
   const session = interruptible(steady, deps.signal)
   const prepared = await prepare(session, conversion)
+  await preflight(session, conversion, prepared, options.timeoutMs)
   const { live, plan, earlier } = prepared
   const hasChanged =
     plan.writes.length > 0 || plan.leaving.some(({ kind }) => kind !== 'ConfigMap' && kind !== 'Secret')

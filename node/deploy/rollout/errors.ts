@@ -112,3 +112,10 @@ export const hostTaken = defineError<{ readonly text: string }>({
   remedy:
     'Choose another host, or first take this one from the other project: `shoal undeploy`, or deploy that with --no-host. Nothing was changed.',
 })
+
+export const successorBlocked = defineError<{ readonly service: string; readonly reason: string }>({
+  code: 'SHOAL_SUCCESSOR_BLOCKED',
+  message: ({ service, reason }) => `nothing was stopped, because the new Pod of ${service} could not start: ${reason}`,
+  remedy:
+    'Remove the cause and try again: free disk space or memory, uncordon the node, raise the quota, or correct the image. To go on without this check, run `shoal stop SERVICE` first.',
+})
