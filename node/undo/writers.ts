@@ -54,7 +54,9 @@ export function withoutSecondServers(plan: UndoPlan, readLive: () => readonly Js
   const conflicts = databases.flatMap((object) => {
     const rival = rivalsOf(object).find((other) => !isTerminating(other))
     if (rival === undefined) return []
-    return [{ object, why: `${titleOf(rival)} runs a database on the same files; remove it first, --force does not` }]
+    return [
+      { object, why: `${titleOf(rival)} runs a database on the same files; even with --force, remove that first` },
+    ]
   })
   const isRefused = ({ object }: { readonly object: JsonObject }): boolean =>
     conflicts.some((conflict) => conflict.object === object)

@@ -48,7 +48,7 @@ export const deployVerb: Verb = {
     timeoutFlag,
     ['--no-rollback', 'leave a deployment that fails as it is'],
     ['--verbose', 'show what the builder writes'],
-    ['--yes', 'do not ask if the origin, the flags or all services differ from last time'],
+    ['--yes', 'do not ask if the origin, the flags, the storage or all services differ from last time'],
     ...clusterFlags,
   ],
   examples: [

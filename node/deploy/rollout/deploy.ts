@@ -192,7 +192,7 @@ async function recover(
 ): Promise<string> {
   if (earlier.length === 0) return 'nothing was changed'
   if (!options.goesBack) return 'it stays as it is, as you asked'
-  const hasRunBefore = live.some(
+  const hasRunBefore = [...live, ...earlier.flatMap(({ object }) => object ?? [])].some(
     (object) => isWorkload(object) && !earlier.some((one) => one.key === keyOf(object) && one.object === undefined),
   )
   if (hasRunBefore) session.say('going back to what ran before')

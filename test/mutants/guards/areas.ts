@@ -82,11 +82,11 @@ export const areas: readonly Area[] = [
   {
     name: 'undo',
     sources: [
-      'node/undo/{acting,claim-data,selecting,undo-plan}.ts',
+      'node/undo/{acting,claim-data,selecting,undo-plan,writers}.ts',
       'node/kubelet/volumes/kept/{kept-folders,notes,plan}.ts',
     ],
     tests: [
-      'test/node/undo/{acting,claim-plan,selecting,undo-plan,wishes}.test.ts',
+      'test/node/undo/{acting,claim-plan,selecting,undo-plan,wishes,writers}.test.ts',
       'test/node/kubelet/volumes/kept/kept-folders.test.ts',
     ],
   },
@@ -94,7 +94,7 @@ export const areas: readonly Area[] = [
     name: 'projects',
     sources: [
       'node/deploy/rollout/{pruning,undeploy}.ts',
-      'node/deploy/rollout/plan.ts hasEnded clash planOf planDeployment earlierOf planGoingBack',
+      'node/deploy/rollout/plan.ts hasEnded clash handingOver planOf planDeployment earlierOf planGoingBack',
       'node/deploy/rollout/annotations.ts addedAnnotations checkAnnotations',
       'node/deploy/rollout/importing.ts unfilledClaims mountsClaim mountsFolder planImports',
       'node/deploy/rollout/kinds.ts isVolume projectOf',

@@ -121,6 +121,16 @@ describe('deploy / rollout / what a plan removes', () => {
     equal(said(plan([workload('a', {}, {}, 80)], [workload('b', {}, {}, 80)])), 'a | b | ')
   })
 
+  it('a workload before another gets its folder, unless they share it anyway', () => {
+    const folder = { hostPath: { path: '/srv/db' } }
+    const [old, next, changed] = [workload('db', folder), workload('pg', folder), { annotations: { changed: 'yes' } }]
+    equal(said(plan([old], [next])), 'db | pg | ')
+    equal(said(plan([old], [workload('db'), next])), 'db | db,pg | ')
+    equal(said(plan([old], [workload('db'), web])), ' | db,web | ')
+    equal(said(plan([old], [workload('db', folder, changed), next])), ' | db,pg | ')
+    equal(said(plan([old, next], [workload('db'), workload('pg', folder, changed)])), ' | db,pg | ')
+  })
+
   it('what a write cannot bring back, and no Job that has done its work', () => {
     const wanted = [secret('going', ending), job('failed', 'Failed'), job('done', 'Complete'), ...runs.slice(0, 1)]
     equal(
