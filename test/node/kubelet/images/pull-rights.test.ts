@@ -68,7 +68,7 @@ describe('kubelet / images / pull rights', () => {
   })
 
   it('reports what the registry told a login that it accepted, and not that a pull without it is refused', async () => {
-    runtime.pullImage = (_name, login) =>
+    runtime.pullImage = (_name: string, login?: PullCredentials) =>
       Promise.reject(
         runtimeError.make({
           call: 'PullImage',
