@@ -151,7 +151,7 @@ describe('the repair of a node after a power cut', function () {
     process.kill(runtime, 'SIGKILL')
     const restarted = async () => {
       const servers = await processes('httpd')
-      return servers.some((pid) => pid !== server) && servers
+      return servers.some((pid) => pid !== server) ? servers : undefined
     }
     equal((await eventually('a new server', restarted, 90_000)).length, 1)
     await isBack()
