@@ -12,6 +12,8 @@ export interface DialogueOptions {
   readonly args: readonly string[]
   /** Matches the end of an answer, no more than `markMaxChars`; what comes before it is the answer. */
   readonly mark: RegExp
+  /** In place of this process's environment. */
+  readonly env?: NodeJS.ProcessEnv
 }
 
 /** What came of a question. */
@@ -55,7 +57,7 @@ export class Dialogue {
     this.#options = options
     try {
       // One pipe for both outputs: what was said before the mark stands before it. A group of its own: what it runs ends with it.
-      this.#child = spawn('sh', ['-c', 'exec "$0" "$@" 2>&1', options.file, ...options.args], { stdio: 'pipe', detached: true, env: inCLocale() })
+      this.#child = spawn('sh', ['-c', 'exec "$0" "$@" 2>&1', options.file, ...options.args], { stdio: 'pipe', detached: true, env: options.env ?? inCLocale() })
     } catch (error) {
       this.#end({ kind: 'unstarted', text: messageOf(error) })
       return

@@ -1,6 +1,6 @@
 // Finds the versions of this machine's programs. A program is started only when its file has changed, so the survey is
 // cheap to repeat, and follows what apt installs under a running daemon.
-import { findProgram } from '../platform/files/find-program.ts'
+import { findProgram, findPythonMetadata } from '../platform/files/find-program.ts'
 import { runCommand } from '../platform/processes.ts'
 import { type Package, packages } from './model/catalog.ts'
 import { unnumbered, versionIn, type Versions } from './model/versions.ts'
@@ -11,10 +11,12 @@ const timeoutMs = 20_000
 /** By package: its version, and the file that had it. */
 const known = new Map<string, { readonly identity: string; readonly version: string }>()
 
-async function versionOf({ name, programs, versionArgs = ['--version'] }: Package): Promise<string | undefined> {
+async function versionOf(one: Package): Promise<string | undefined> {
+  const { name, programs, pythonDistribution, versionArgs = ['--version'] } = one
   const found = programs.map((program) => findProgram(program.split('|')))
   const [first] = found
   if (first === undefined || found.includes(undefined)) return undefined
+  if (pythonDistribution !== undefined) return versionIn(findPythonMetadata(first, pythonDistribution) ?? '', 0)
   if (versionArgs === 'none') return unnumbered.installed
   const before = known.get(name)
   if (before?.identity === first.identity) return before.version

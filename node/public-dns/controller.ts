@@ -15,6 +15,7 @@ import { wantsTheSame } from '../objects/services/ingress-class.ts'
 import { AddressLookups, declarationOf } from './declared-addresses.ts'
 import { planHosts, type ServedHost, servedHosts } from './host-plan.ts'
 import { addressLookupMs, gatherMs, providerPauseMs, unusedHostMs } from './limits.ts'
+import { minimumLexicon } from './model/lexicon.ts'
 import { type DnsSettings, readDnsSettings, rfc2136, settingsMistake } from './model/settings.ts'
 import { type Challenge, dnsKey, dnsNamespace, type DnsStatus, domainOf, publishedAnnotation } from './model/status.ts'
 import { planNodes, replaceableNodes, returnsAtMs } from './node-plan.ts'
@@ -127,7 +128,12 @@ export class DnsController implements Controller {
     const nowMs = clock.wallMs()
     const served = this.#servedHosts()
     const challenges = this.#wantedChallenges()
-    const world = { nodes: this.#nodes.cache.list(), needsLexicon: settings.provider !== rfc2136, nowMs }
+    const world = {
+      nodes: this.#nodes.cache.list(),
+      needsLexicon: settings.provider !== rfc2136,
+      minimumLexicon: minimumLexicon.get(settings.provider),
+      nowMs,
+    }
     // Settings that turn out not to work must not make the cluster forget its records.
     const domains = before.verifiedRevision === revision ? settings.domains : before.domains
     const added = challenges.filter((one) => !before.challenges.some((other) => isSameText(one, other)))

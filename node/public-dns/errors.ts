@@ -3,7 +3,15 @@ import { defineError } from '../base/errors.ts'
 
 /** A failure, in the same terms for all providers. */
 export interface ProviderFault {
-  readonly reason: 'CredentialsRefused' | 'RateLimited' | 'ProviderUnreachable' | 'ProviderFailed' | 'LexiconMissing'
+  readonly reason:
+    | 'CredentialsRefused'
+    | 'RateLimited'
+    | 'ProviderUnreachable'
+    | 'ProviderFailed'
+    | 'LexiconMissing'
+    | 'LexiconTooOld'
+    | 'ChangeNotApplied'
+    | 'RecordsChanged'
   /** Without credentials. */
   readonly detail: string
   readonly retryAfterMs?: number | undefined

@@ -23,6 +23,10 @@ export const recheckMs = minuteMs
 export const providerBackOff: BackOffLimits = { firstMs: 2_000, maxMs: 5 * minuteMs }
 /** A longer Retry-After is cut to this. */
 export const maxRetryAfterMs = 60 * minuteMs
+/** A listing may lag behind a write. It is repeated after these pauses before it counts against the write. */
+export const readBackPausesMs: readonly number[] = [250, 1_000, 3_000]
+/** An alarm's list of changed records is cut to this length, so that the status fits into its ConfigMap. */
+export const maxAlarmLength = 64_000
 
 /** How long a node must be Ready before it is published again. It doubles with each recent outage. */
 export const returnDelay: BackOffLimits = { firstMs: 30_000, maxMs: 15 * minuteMs }

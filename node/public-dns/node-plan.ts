@@ -6,10 +6,10 @@ import type { Node } from '../objects/generated/core-v1.ts'
 import { holdsState, withoutGuests } from '../objects/guest-nodes.ts'
 import { isLeavingNode } from '../objects/leaving.ts'
 import { isNodeReady } from '../objects/pods/shutdown.ts'
-import { versionsOf } from '../programs/model/versions.ts'
+import { isOlder, versionsOf } from '../programs/model/versions.ts'
 import { maxNodes, outageMemoryMs, returnDelay } from './limits.ts'
 import { type DnsStatus, type NodeEntry, publicAddressAnnotation, type Scope } from './model/status.ts'
-import { lexiconMissing, unknownAddress } from './problems.ts'
+import { lexiconMissing, lexiconTooOld, unknownAddress } from './problems.ts'
 
 /** What a Node's annotation stands for. Both fields are absent while it is being looked up. */
 export interface DeclaredAddresses {
@@ -23,6 +23,8 @@ export interface NodeWorld {
   /** Undefined for a Node without the annotation. */
   readonly declared: (node: Node) => DeclaredAddresses | undefined
   readonly needsLexicon: boolean
+  /** The oldest version that works with the provider. */
+  readonly minimumLexicon?: string | undefined
   readonly nowMs: number
 }
 
@@ -62,15 +64,21 @@ function healthOf(isReady: boolean, before: Health | undefined, nowMs: number): 
   return next.state === 'returning' && nowMs >= returnsAtMs(next) ? { ...next, state: 'serving' } : next
 }
 
-function entryOf(node: Node, before: NodeEntry | undefined, world: NodeWorld): NodeEntry {
+function lexiconProblem(node: Node, { needsLexicon, minimumLexicon = '0' }: NodeWorld): NodeEntry['problem'] {
   const { name = '', labels } = node.metadata
   const versions = versionsOf(node)
-  const lacksLexicon = world.needsLexicon && holdsState(labels) && versions !== undefined && !('lexicon' in versions)
+  if (!needsLexicon || !holdsState(labels) || versions === undefined) return undefined
+  if (!('lexicon' in versions)) return lexiconMissing(name)
+  return isOlder(versions['lexicon'], minimumLexicon) ? lexiconTooOld(name, minimumLexicon) : undefined
+}
+
+function entryOf(node: Node, before: NodeEntry | undefined, world: NodeWorld): NodeEntry {
+  const { name = '' } = node.metadata
   const entry: NodeEntry = {
     name,
     ...reportedAddresses(node),
     ...healthOf(isNodeReady(node) && !isLeavingNode(node), before, world.nowMs),
-    problem: lacksLexicon ? lexiconMissing(name) : undefined,
+    problem: lexiconProblem(node, world),
   }
   if (isExcluded(node)) return { ...entry, public: [], private: [] }
   const declared = world.declared(node)

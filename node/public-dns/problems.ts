@@ -1,7 +1,8 @@
 // What people are told about public DNS: each problem with its remedy. Pure.
 import { someOf } from '../base/many.ts'
 import type { ProviderFault } from './errors.ts'
-import { maxHosts } from './limits.ts'
+import { maxAlarmLength, maxHosts } from './limits.ts'
+import { pipxInstall } from './model/lexicon.ts'
 import { type DnsProblem, type HostEntry, publicAddressAnnotation, scopeAnnotation } from './model/status.ts'
 
 const at =
@@ -12,8 +13,7 @@ const note = at('note')
 
 const forShell = (host: string): string => (host.startsWith('*') ? `'${host}'` : host)
 const optOut = `To manage the name yourself, annotate its Ingress or route with ${scopeAnnotation}=false.`
-const installLexicon =
-  'On every node, run `apt install lexicon`, or `pipx install --global dns-lexicon` if there is no such package.'
+const installLexicon = `On every node, run \`apt install pipx && ${pipxInstall}\` as root.`
 
 const providerTexts: Readonly<Record<ProviderFault['reason'], readonly [cause: string, remedy: string]>> = {
   CredentialsRefused: [
@@ -27,13 +27,35 @@ const providerTexts: Readonly<Record<ProviderFault['reason'], readonly [cause: s
   ProviderUnreachable: ['the provider is unreachable', 'Check that every node can connect to it.'],
   ProviderFailed: ['the provider reports an error', 'Check the provider, zone and TTL given to `shoal dns setup`.'],
   LexiconMissing: ['Lexicon is not installed', installLexicon],
+  LexiconTooOld: ['Lexicon is too old for this provider', installLexicon],
+  ChangeNotApplied: [
+    'the provider did not apply a change as requested',
+    'Correct the record at your provider, or try a newer Lexicon if you use it.',
+  ],
+  RecordsChanged: [
+    'Shoal has stopped all updates, because other records were changed or deleted during one of its writes',
+    'Compare these records with your zone, restore any that you did not change, and run `shoal dns resume`.',
+  ],
 }
 
 /** `name` is a zone, or a name in it. */
 export function providerProblem(name: string, { reason, detail }: ProviderFault): DnsProblem {
   const [cause, remedy] = providerTexts[reason]
-  return { ...broken(reason, `The DNS records of ${name} cannot be updated: ${cause}`, remedy), detail }
+  return {
+    ...broken(reason, `The DNS records of ${name} cannot be updated: ${cause}`, remedy),
+    detail: detail.slice(0, maxAlarmLength),
+  }
 }
+
+/** A test of `shoal dns setup` for something that not every cluster needs. */
+export const failedTrial = (feature: string, { detail }: ProviderFault): DnsProblem => ({
+  ...note(
+    'DnsTrialFailed',
+    `The provider failed the test of ${feature}`,
+    'If you need such records, check the permissions of the token and run `shoal dns setup`, or manage them yourself.',
+  ),
+  detail,
+})
 
 /** Somebody has written the Secret without the command. */
 export const invalidSettings = (mistake: string): DnsProblem =>
@@ -49,6 +71,10 @@ export const upgradeNeeded = broken(
 /** Any peer may have to write the records. */
 export const lexiconMissing = (node: string): DnsProblem =>
   broken('LexiconMissing', `${node} cannot update DNS records: Lexicon is not installed`, installLexicon)
+
+/** The same for a version that calls a retired API. */
+export const lexiconTooOld = (node: string, minimum: string): DnsProblem =>
+  broken('LexiconTooOld', `${node} cannot update DNS records: the provider needs Lexicon ${minimum}`, installLexicon)
 
 /** The annotation is not quoted, since a URL may contain a token. */
 export const unknownAddress = (node: string, cause: string): DnsProblem =>

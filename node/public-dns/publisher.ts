@@ -1,5 +1,5 @@
 // Decides when the provider is called: at once if the records should change, now and then to find changes by others,
-// with a back-off after failures, and never while the provider has asked for a pause.
+// with a back-off after failures, and never while the provider has asked for a pause or an alarm is raised.
 import { BackOff } from '../base/back-off.ts'
 import type { Clock } from '../base/clock.ts'
 import { faultIn } from './errors.ts'
@@ -49,6 +49,8 @@ export class Publisher {
   #dueMs = 0
   #earliestMs = 0
   #hostChangesMs: readonly number[] = []
+  /** Until it is stored: a conflict or the loss of the quorum must not end it. */
+  #alarm: DnsProblem | undefined
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -59,6 +61,7 @@ export class Publisher {
   async publish(publication: Publication): Promise<number> {
     const { draft } = publication
     const { revision } = publication.settings
+    if ((this.#alarm ?? draft.status.alarm) !== undefined) return this.#keepAlarm(publication)
     const nowMs = this.#clock.wallMs()
     const waitMs = draft.status.revision === revision ? this.#waitMs(publication) : 0
     if (waitMs > 0) {
@@ -73,6 +76,7 @@ export class Publisher {
     const hasSucceeded = await this.#inEachZone(publication, isVerified).finally(() => {
       this.#earliestMs = this.#clock.bootMs() + providerPauseMs
     })
+    if (this.#alarm !== undefined) return this.#keepAlarm(publication)
     draft.set(hasSucceeded ? { revision, verifiedRevision: revision } : { revision })
     await draft.save()
     if (hasSucceeded) this.#backOff.reset()
@@ -84,6 +88,14 @@ export class Publisher {
     return 0
   }
 
+  async #keepAlarm({ draft, settings }: Publication): Promise<number> {
+    const alarm = this.#alarm ?? draft.status.alarm
+    draft.set({ revision: settings.revision, alarm, problem: alarm })
+    await draft.save()
+    this.#alarm = undefined
+    return resyncMs
+  }
+
   #waitMs(publication: Publication): number {
     const [nowMs, bootMs] = [this.#clock.wallMs(), this.#clock.bootMs()]
     const isUnchanged = goalOf(publication, nowMs) === this.#goal
@@ -93,21 +105,26 @@ export class Publisher {
     return Math.max(soundPauseMs, this.#earliestMs - bootMs, isUnchanged ? this.#dueMs - bootMs : 0)
   }
 
-  /** A zone that fails does not hold up the others, unless the rate limit is reached. Returns whether all went well. */
+  /** A zone that fails holds up the others only by a rate limit or an alarm. Returns whether all went well. */
   async #inEachZone(publication: Publication, isVerified: boolean): Promise<boolean> {
     const { draft, settings, openZone } = publication
     const problems: DnsProblem[] = []
     const report = (problem: DnsProblem): void => void problems.push(problem)
     const common = { ...publication, report, admitHost: () => this.#admitHost(), nowMs: this.#clock.wallMs() }
+    const warnings: DnsProblem[] = []
     let isComplete = true
     let pausedUntilMs: number | undefined
     for (const name of zonesOf(settings)) {
       const job = { ...common, name, zone: openZone(name) }
       try {
-        if (!isVerified) await verifyZone(job)
+        if (!isVerified) warnings.push(...(await verifyZone(job)))
         else if (!(await syncZone(job))) isComplete = false
       } catch (error) {
         const fault = faultIn(error)
+        if (fault.reason === 'RecordsChanged') {
+          this.#alarm = providerProblem(name, fault)
+          return false
+        }
         report(providerProblem(name, fault))
         if (fault.reason !== 'RateLimited') continue
         pausedUntilMs = this.#clock.wallMs() + Math.min(fault.retryAfterMs ?? recheckMs, maxRetryAfterMs)
@@ -115,6 +132,7 @@ export class Publisher {
       }
     }
     draft.set({ problem: problems[0], pausedUntilMs })
+    if (!isVerified && problems.length === 0) draft.set({ warnings })
     return isComplete && problems.length === 0
   }
 

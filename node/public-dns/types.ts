@@ -13,6 +13,11 @@ export interface DnsRecord {
   readonly content?: string | undefined
 }
 
+/** A record of any type, including those that Shoal never uses. */
+export interface ZoneRecord extends Omit<DnsRecord, 'type'> {
+  readonly type: string
+}
+
 /** One step of an update. */
 export interface Change {
   readonly action: 'add' | 'delete'
@@ -23,6 +28,9 @@ export interface Change {
 export interface Zone {
   /** At least the records with exactly these names. Wildcards are not expanded. */
   read(names: readonly string[]): Promise<readonly DnsRecord[]>
-  /** Applies the changes of each update in order, up to its first failure. Returns the fault of each update. */
+  /**
+   * Applies the changes of each update in order, up to its first failure, and reads them back. Returns the fault of
+   * each update. If another record has changed, it rejects at once with the reason `RecordsChanged`.
+   */
   apply(updates: readonly (readonly Change[])[]): Promise<readonly (ProviderFault | undefined)[]>
 }

@@ -1,9 +1,9 @@
 // Carries out the plans for one zone. Every record is noted in the status before it is written, so a peer that takes
 // over knows all that the previous one may have left.
-import { providerFailed } from './errors.ts'
+import { type ProviderFault, providerFailed } from './errors.ts'
 import { type DnsSettings, zoneOf } from './model/settings.ts'
 import { type Challenge, type DnsProblem, type HostEntry } from './model/status.ts'
-import { providerProblem } from './problems.ts'
+import { failedTrial, providerProblem } from './problems.ts'
 import { namesToRead, planRecords } from './record-plan.ts'
 import type { StatusDraft } from './store.ts'
 import type { Change, DnsRecord, Zone } from './types.ts'
@@ -34,31 +34,46 @@ interface Update {
 /** Whether two records or challenges have the same name and value. */
 export const isSameText = (a: Challenge, b: Challenge): boolean => a.name === b.name && a.value === b.value
 
-/** Writes, reads and deletes test records in each domain of the zone. Rejects with `providerFailed`. */
-export async function verifyZone({ name, zone, settings, draft }: ZoneJob): Promise<void> {
-  // Two of one name: a provider that keeps only one could not list several nodes.
-  const values = [1, 2].map((number) => `${draft.status.cluster}-${number}`)
-  const tests = settings.domains
-    .filter((domain) => zoneOf(domain, settings) === name)
-    .flatMap((domain) => values.map((value): DnsRecord => ({ name: `_shoal-check.${domain}`, type: 'TXT', value })))
-  const isAmong = (records: readonly DnsRecord[], one: DnsRecord) => records.some((other) => isSameText(one, other))
+/** Reserved for documentation (RFC 5737). */
+const addressesAt = (name: string): readonly DnsRecord[] =>
+  ['192.0.2.1', '192.0.2.2'].map((value) => ({ name, type: 'A', value }))
 
-  async function apply(action: Change['action'], records: readonly DnsRecord[]) {
-    await draft.announceWrite()
-    const faults = await zone.apply(records.map((record) => [{ action, record }]))
-    return faults.find((fault) => fault !== undefined)
+/** Each change is an update of its own, so the deletions also clean up after a failure or an interrupted trial. */
+async function trial({ zone, draft }: ZoneJob, records: readonly DnsRecord[]): Promise<ProviderFault | undefined> {
+  const additions = records.map((record): Change[] => [{ action: 'add', record }])
+  // The last one goes first, which reveals a provider that always deletes the first of a set.
+  const deletions = records.toReversed().map((record): Change[] => [{ action: 'delete', record }])
+  await draft.announceWrite()
+  const faults = await zone.apply([...additions, ...deletions])
+  return faults.find((fault) => fault !== undefined)
+}
+
+/**
+ * Tries new settings with test records. No visitor asks for their names, except for the bare domain, which gets an
+ * extra TXT value.
+ *
+ * Rejects with `providerFailed` unless each domain takes two TXT records of one name. Other failures become warnings:
+ * a key may be limited on purpose, such as to the records of DNS-01.
+ */
+export async function verifyZone(job: ZoneJob): Promise<readonly DnsProblem[]> {
+  const { name: zone, settings, draft } = job
+  const textsAt = (name: string, numbers: readonly number[]): readonly DnsRecord[] =>
+    numbers.map((number) => ({ name, type: 'TXT', value: `${draft.status.cluster}-${number}` }))
+  const warnings: DnsProblem[] = []
+  const warn = (feature: string, fault: ProviderFault | undefined): void => {
+    if (fault !== undefined) warnings.push(failedTrial(feature, fault))
   }
-
-  // Adding fails at some providers if an interrupted test has left its record, so the listing decides.
-  const addFault = await apply('add', tests)
-  const listed = await zone.read([...new Set(tests.map((test) => test.name))]).catch((error: unknown) => {
-    throw addFault === undefined ? error : providerFailed.make(addFault, error)
-  })
-  const written = listed.filter((record) => isAmong(tests, record))
-  const deleteFault = written.length === 0 ? undefined : await apply('delete', written)
-  if (!tests.every((test) => isAmong(written, test)))
-    throw providerFailed.make(addFault ?? { reason: 'ProviderFailed', detail: 'a test record did not appear' })
-  if (deleteFault !== undefined) throw providerFailed.make(deleteFault)
+  for (const domain of settings.domains.filter((one) => zoneOf(one, settings) === zone)) {
+    // This proves that a write keeps the other values of a name, before one is made beside the owner's SPF record.
+    const fault = await trial(job, textsAt(`_shoal-check.${domain}`, [1, 2]))
+    if (fault !== undefined) throw providerFailed.make(fault)
+    const wildcardFault = await trial(job, addressesAt(`*.shoal-check.${domain}`))
+    warn(`a wildcard in ${domain}`, wildcardFault)
+    if (wildcardFault !== undefined)
+      warn(`two addresses for a host in ${domain}`, await trial(job, addressesAt(`shoal-check.${domain}`)))
+    if (domain === zone) warn(`the bare domain ${zone}`, await trial(job, textsAt(zone, [1])))
+  }
+  return warnings
 }
 
 function hostUpdates(job: ZoneJob, hosts: readonly HostEntry[], records: readonly DnsRecord[]): readonly Update[] {

@@ -5,7 +5,14 @@ import { ifNotFound, isConflict } from '../../client/errors.ts'
 import { configMaps, secrets } from '../../client/resource-types.ts'
 import type { ConfigMap, Secret } from '../../objects/generated/core-v1.ts'
 import { dnsLabel, dnsSubdomain } from '../../objects/names.ts'
-import { type DnsSettings, readDnsSettings, settingsData, settingsMistake } from '../../public-dns/model/settings.ts'
+import { testedProviders } from '../../public-dns/model/lexicon.ts'
+import {
+  type DnsSettings,
+  readDnsSettings,
+  rfc2136,
+  settingsData,
+  settingsMistake,
+} from '../../public-dns/model/settings.ts'
 import {
   dnsName,
   dnsNamespace,
@@ -35,6 +42,8 @@ export interface Call {
 }
 
 const waiting = { everyMs: 200, timeoutMs: 90_000 }
+/** The tests of a domain take ten writes, and some providers need several seconds for each. */
+const trialMs = 60_000
 
 const secretIn = (client: Client): Promise<Secret | undefined> =>
   client.resource(secrets).get(dnsName, dnsNamespace).catch(ifNotFound(undefined))
@@ -47,14 +56,21 @@ async function requiredSecret(client: Client): Promise<Secret> {
   return secret
 }
 
-function statusWhen(client: Client, holds: (status: DnsStatus) => boolean): Promise<DnsStatus | undefined> {
-  return poll(async () => {
-    const status = readDnsStatus(await configMapIn(client))
-    return status !== undefined && holds(status) ? status : undefined
-  }, waiting)
+function statusWhen(
+  client: Client,
+  holds: (status: DnsStatus) => boolean,
+  extraMs = 0,
+): Promise<DnsStatus | undefined> {
+  return poll(
+    async () => {
+      const status = readDnsStatus(await configMapIn(client))
+      return status !== undefined && holds(status) ? status : undefined
+    },
+    { ...waiting, timeoutMs: waiting.timeoutMs + extraMs },
+  )
 }
 
-function statusText({ hosts, nodes, problem }: DnsStatus): string {
+function statusText({ hosts, nodes, problem, warnings = [] }: DnsStatus): string {
   const listed = (addresses: readonly string[]): string => addresses.join(', ') || '-'
   const stateOf = ({ state, unusedSinceMs }: HostEntry): string => (unusedSinceMs === undefined ? state : 'unused')
   const nodeRows = nodes.map((node) => [node.name, node.state, listed(node.public), listed(node.private)])
@@ -66,6 +82,7 @@ function statusText({ hosts, nodes, problem }: DnsStatus): string {
     ...(hosts.length === 0 ? [] : [table([['HOST', 'NAMESPACE', 'STATE', 'ADDRESSES'], ...hostRows]).join('\n')]),
     ...(isLanOnly ? [lanOnlyNote] : []),
     ...problems.map(dnsProblemText),
+    ...warnings.map((warning) => `warning: ${dnsProblemText(warning)}`),
   ].join('\n\n')
 }
 
@@ -75,18 +92,24 @@ const lanOnlyNote =
 
 /** Stores the settings and waits for the cluster to test them. If they fail, the previous ones are put back. */
 async function change(client: Client, before: Secret | undefined, settings: DnsSettings): Promise<void> {
-  const mistake = settingsMistake(settings)
-  if (mistake !== undefined) throw dnsNotChanged.make({ reason: mistake })
   const api = client.resource(secrets)
   const data = settingsData(settings)
   const metadata = { namespace: dnsNamespace, name: dnsName }
   const written = await (before === undefined ? api.create({ metadata, data }) : api.update({ ...before, data }))
-  const status = await statusWhen(client, ({ revision }) => revision === settings.revision)
+  const status = await statusWhen(
+    client,
+    ({ revision }) => revision === settings.revision,
+    settings.domains.length * trialMs,
+  )
   if (status?.verifiedRevision === settings.revision) return
   if (before === undefined) await api.delete(dnsName, dnsNamespace)
   else await api.update({ ...written, data: before.data })
   const silence = 'no node tested them. Check with `shoal status` that all nodes are up and run this version'
-  throw dnsNotChanged.make({ reason: status?.problem === undefined ? silence : dnsProblemText(status.problem) })
+  if (status?.problem === undefined) throw dnsNotChanged.make({ reason: silence })
+  // Without previous settings there is nothing to resume.
+  const isFirstAlarm = before === undefined && status.alarm !== undefined
+  const remedy = isFirstAlarm ? 'Restore these records, unless you changed them yourself.' : status.problem.remedy
+  throw dnsNotChanged.make({ reason: dnsProblemText({ ...status.problem, remedy }) })
 }
 
 /** `shoal dns setup`. */
@@ -94,6 +117,10 @@ export async function setup({ context, client, flags, lists }: Call): Promise<nu
   const secret = await secretIn(client)
   const before = readDnsSettings(secret)
   const settings = await settingsFromFlags(context, flags, lists, before)
+  const mistake = settingsMistake(settings)
+  if (mistake !== undefined) throw dnsNotChanged.make({ reason: mistake })
+  if (![rfc2136, ...testedProviders].includes(settings.provider))
+    context.err(`warning: Shoal has not been tested with ${settings.provider}. Keep an export of your zone.`)
   await change(client, secret, settings)
   for (const domain of before.domains.filter((one) => domainOf(one, settings.domains) === undefined))
     context.err(`warning: the records in ${domain} are no longer updated. To keep a domain, repeat its --domain.`)
@@ -103,7 +130,7 @@ export async function setup({ context, client, flags, lists }: Call): Promise<nu
     problem !== undefined || (domains.join() === settings.domains.join() && hosts.every(isDecided))
   const settled = await statusWhen(client, isSettled)
   if (settled !== undefined) context.out(`\n${statusText(settled)}`)
-  return 0
+  return settled?.alarm === undefined ? 0 : 1
 }
 
 /** `shoal dns status`. */
@@ -111,9 +138,9 @@ export async function status({ context, client, flags }: Call): Promise<number> 
   const { provider, domains, zones, ttlSeconds, allow, assignments } = readDnsSettings(await requiredSecret(client))
   const found = readDnsStatus(await configMapIn(client))
   if (flags['json'] === true) {
-    const { nodes = [], hosts = [], problem } = found ?? {}
+    const { nodes = [], hosts = [], problem, warnings } = found ?? {}
     const settings = { provider, domains, zones, ttlSeconds, allow, assignments: Object.fromEntries(assignments) }
-    context.out(JSON.stringify({ settings, problem, nodes, hosts }, null, 2))
+    context.out(JSON.stringify({ settings, problem, warnings, nodes, hosts }, null, 2))
     return 0
   }
   const facts = table([
@@ -159,21 +186,24 @@ async function writeAssignments(
   await client.resource(secrets).update({ ...secret, data: settingsData({ ...readDnsSettings(secret), assignments }) })
 }
 
-/** Marks the hosts in the status. Returns false if the controller has written in between. */
-async function markForAdoption(client: Client, chosen: readonly HostEntry[]): Promise<boolean> {
+/** Returns false if the controller has written in between. */
+async function editStatus(client: Client, edit: (found: DnsStatus) => DnsStatus): Promise<boolean> {
   const configMap = await configMapIn(client)
   const found = readDnsStatus(configMap)
   if (configMap === undefined || found === undefined) throw dnsNotSetUp.make({})
-  const isChosen = (entry: HostEntry) =>
-    chosen.some((one) => one.host === entry.host && one.namespace === entry.namespace)
-  const hosts = found.hosts.map((entry): HostEntry => (isChosen(entry) ? { ...entry, adopt: true } : entry))
   try {
-    await client.resource(configMaps).update({ ...configMap, data: statusData({ ...found, hosts }) })
+    await client.resource(configMaps).update({ ...configMap, data: statusData(edit(found)) })
     return true
   } catch (error) {
     if (isConflict(error)) return false
     throw error
   }
+}
+
+function markedForAdoption(found: DnsStatus, chosen: readonly HostEntry[]): DnsStatus {
+  const isChosen = (entry: HostEntry) =>
+    chosen.some((one) => one.host === entry.host && one.namespace === entry.namespace)
+  return { ...found, hosts: found.hosts.map((entry) => (isChosen(entry) ? { ...entry, adopt: true } : entry)) }
 }
 
 /** `shoal dns adopt`. */
@@ -192,7 +222,7 @@ export async function adopt({ context, client, args, flags }: Call): Promise<num
     return entry
   })
   if (!(await confirmed(flags, 'dns adopt', 'adopt'))) return 1
-  await pollUntil(() => markForAdoption(client, chosen), waiting)
+  await pollUntil(() => editStatus(client, (found) => markedForAdoption(found, chosen)), waiting)
   const entriesIn = (found: DnsStatus) => found.hosts.filter(({ host }) => names.includes(host))
   const done = await statusWhen(client, (found) => entriesIn(found).every((entry) => entry.adopt === undefined))
   if (done === undefined) {
@@ -204,6 +234,28 @@ export async function adopt({ context, client, args, flags }: Call): Promise<num
     if (problem !== undefined) context.err(dnsProblemText(problem))
   }
   return entriesIn(done).every(({ state }) => state === 'managed') ? 0 : 1
+}
+
+/** `shoal dns resume`. */
+export async function resume({ context, client, flags }: Call): Promise<number> {
+  await requiredSecret(client)
+  const alarm = readDnsStatus(await configMapIn(client))?.alarm
+  if (alarm === undefined) {
+    context.out('DNS updates are not stopped.')
+    return 0
+  }
+  context.out(`Shoal does not restore these records, and will forget them: ${alarm.detail}`)
+  if (!(await confirmed(flags, 'dns resume', 'resume'))) return 1
+  await pollUntil(() => editStatus(client, (found) => ({ ...found, alarm: undefined })), waiting)
+  // The problem stays until the controller has made its next attempt.
+  const tried = await statusWhen(client, (found) => found.alarm !== undefined || found.problem?.reason !== alarm.reason)
+  if (tried === undefined || tried.problem !== undefined) {
+    const silence = 'No node has updated the records yet. Check `shoal dns status`.'
+    context.err(tried?.problem === undefined ? silence : dnsProblemText(tried.problem))
+    return 1
+  }
+  context.out(`DNS updates have resumed.\n\n${statusText(tried)}`)
+  return 0
 }
 
 /** `shoal dns remove`. */

@@ -8,6 +8,8 @@ export interface Package {
   readonly programs: readonly string[]
   /** `--version` if absent. A program without a version is never started: upnpc would search the network. */
   readonly versionArgs?: readonly string[] | 'none'
+  /** The version is that of this Python distribution. The program would take a second to load. */
+  readonly pythonDistribution?: string
   readonly minimum?: string
   /** What does not work without it. */
   readonly neededFor: string
@@ -54,6 +56,7 @@ export const packages: readonly Package[] = [
   {
     name: 'lexicon',
     programs: ['lexicon'],
+    pythonDistribution: 'dns_lexicon',
     versionArgs: 'none',
     neededFor: 'DNS providers',
     isOptional: true,

@@ -91,6 +91,10 @@ export interface DnsStatus {
   readonly writes: number
   /** What keeps a whole zone from being updated. */
   readonly problem?: DnsProblem | undefined
+  /** Other records changed during a write. Nothing is written until `shoal dns resume` clears this. */
+  readonly alarm?: DnsProblem | undefined
+  /** What failed in the tests of the verified revision. */
+  readonly warnings?: readonly DnsProblem[] | undefined
   /** The provider has asked for no requests before this time. */
   readonly pausedUntilMs?: number | undefined
   readonly nodes: readonly NodeEntry[]

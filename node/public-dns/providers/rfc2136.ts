@@ -2,6 +2,7 @@
 // zone transfer.
 import { randomInt } from 'node:crypto'
 import { connect } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
 import dnsPacket, { type Answer } from 'dns-packet'
 import { assert, required } from '../../../protocol/base/assert.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -9,7 +10,8 @@ import { messageOf } from '../../base/errors.ts'
 import { type ProviderFault, providerFailed } from '../errors.ts'
 import { requestTimeoutMs } from '../limits.ts'
 import { type DnsSettings, endpointIn, tsigKeyIn } from '../model/settings.ts'
-import type { Change, DnsRecord, Zone } from '../types.ts'
+import type { Change, DnsRecord, Zone, ZoneRecord } from '../types.ts'
+import { CheckedWrites, isSameSet, type ZoneWriter } from './read-back.ts'
 import { canonicalAddress, canonicalName } from './spelling.ts'
 import { anyCode, headerBytes, sign, signatureFault, uint16, wireName } from './tsig.ts'
 
@@ -40,9 +42,12 @@ function recordOf(answer: Answer): DnsRecord | undefined {
 }
 
 /** A record of the update section (2.5.1, 2.5.4). */
-function encodeChange({ action, record: { name, type, value } }: Change, ttlSeconds: number): Buffer {
+function encodeChange({ action, record }: Change, listed: readonly ZoneRecord[], ttlSeconds: number): Buffer {
+  const { name, type, value } = record
   assert(type !== 'MX', 'MX records are only read')
-  const answer: Answer = { name, type, data: value, ttl: action === 'add' ? ttlSeconds : 0 }
+  // The TTL applies to the whole set, and the other TXT values may be the owner's.
+  const keptTtl = type === 'TXT' ? listed.find((one) => isSameSet(one, record))?.ttlSeconds : undefined
+  const answer: Answer = { name, type, data: value, ttl: action === 'add' ? (keptTtl ?? ttlSeconds) : 0 }
   const bytes = dnsPacket.encode({ answers: [answer] }).subarray(headerBytes)
   // dns-packet does not know the class NONE.
   if (action === 'delete') bytes.writeUInt16BE(classes.none, wireName(name).length + 2)
@@ -58,6 +63,40 @@ async function exchange(server: string, message: Buffer, signal: AbortSignal): P
     if (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) return received.subarray(2)
   }
   throw providerFailed.make({ reason: 'ProviderUnreachable', detail: `${server} closed the connection` })
+}
+
+function typesAt(name: string, zone: string): readonly DnsRecord['type'][] {
+  if (name === zone) return ['A', 'AAAA', 'MX', 'TXT']
+  return name.startsWith('_') ? ['TXT'] : ['A', 'AAAA', 'MX']
+}
+
+/** An update is atomic and affects only its own names, so only those are read back. */
+function zoneWith(
+  readName: (name: string) => Promise<readonly DnsRecord[]>,
+  write: ZoneWriter['write'],
+  signal: AbortSignal,
+): Zone {
+  async function read(names: readonly string[]): Promise<readonly DnsRecord[]> {
+    const records: DnsRecord[] = []
+    for (let at = 0; at < names.length; at += parallelReads) {
+      const found = await Promise.all(names.slice(at, at + parallelReads).map(readName))
+      records.push(...found.flat())
+    }
+    return records
+  }
+
+  const pause = (ms: number): Promise<void> => delay(ms, undefined, { signal })
+  return {
+    read,
+    apply: async (updates) => {
+      const faults: (ProviderFault | undefined)[] = []
+      for (const changes of updates) {
+        const list = () => read([...new Set(changes.map(({ record }) => record.name))])
+        faults.push(await new CheckedWrites({ list, write, pause }, updates.flat()).write(changes))
+      }
+      return faults
+    },
+  }
 }
 
 /** Opens a zone with settings that have no mistake. */
@@ -96,15 +135,16 @@ export function rfc2136Zone(zone: string, settings: DnsSettings, clock: Clock, s
   async function query(name: string, type: DnsRecord['type']): Promise<readonly DnsRecord[]> {
     const response = await send(dnsPacket.encode({ id: randomInt(1 << 16), questions: [{ name, type }] }))
     const rcode = rcodeOf(response)
+    // Only the response to an update tells a missing zone from missing rights.
+    if (rcode === 'REFUSED') await isInUse(name)
     if (rcode !== 'NOERROR' && rcode !== 'NXDOMAIN') throw providerFailed.make(faultOf(rcode))
     const { answers = [] } = dnsPacket.decode(response)
     return answers.flatMap((answer) => recordOf(answer) ?? []).filter((record) => record.name === name)
   }
 
   async function readName(name: string): Promise<readonly DnsRecord[]> {
-    const types: readonly DnsRecord['type'][] = name.startsWith('_') ? ['TXT'] : ['A', 'AAAA', 'MX']
     const records: DnsRecord[] = []
-    for (const type of types) {
+    for (const type of typesAt(name, zone)) {
       records.push(...(await query(name, type)))
       // An alias is the response to every type.
       if (records[0]?.type === 'CNAME') break
@@ -112,23 +152,11 @@ export function rfc2136Zone(zone: string, settings: DnsSettings, clock: Clock, s
     return records.length > 0 && (await isInUse(name)) ? records : []
   }
 
-  return {
-    read: async (names) => {
-      const records: DnsRecord[] = []
-      for (let at = 0; at < names.length; at += parallelReads) {
-        const found = await Promise.all(names.slice(at, at + parallelReads).map(readName))
-        records.push(...found.flat())
-      }
-      return records
-    },
-    apply: async (updates) => {
-      const faults: (ProviderFault | undefined)[] = []
-      for (const changes of updates) {
-        const encoded = changes.map((change) => encodeChange(change, settings.ttlSeconds))
-        const rcode = await update([], encoded)
-        faults.push(rcode === 'NOERROR' ? undefined : faultOf(rcode))
-      }
-      return faults
-    },
+  const write: ZoneWriter['write'] = async (changes, listed) => {
+    const encoded = changes.map((change) => encodeChange(change, listed, settings.ttlSeconds))
+    const rcode = await update([], encoded)
+    return rcode === 'NOERROR' ? undefined : faultOf(rcode)
   }
+
+  return zoneWith(readName, write, signal)
 }

@@ -88,9 +88,11 @@ describe('public DNS at real providers', () => {
       await serve('app', app)
       await serve('nas', 'nas.example.org', { 'shoal.dev/dns': 'private' })
       await serve('other', 'app.notexample.org', { 'shoal.dev/acme': 'false' })
+      await server.update('add example.org 3600 TXT owner')
       const said = await shoal(true, 'dns', 'setup', ...server.flags)
+      deepEqual(await server.records('example.org', 'TXT'), [{ value: '"owner"', ttlSeconds: 3600 }])
       match(said, /app.example.org +default +managed/)
-      doesNotMatch(said, /notexample/)
+      doesNotMatch(said, /notexample|warning/)
       await leadsTo(app, both)
       await leadsTo('nas.example.org', [lan])
       deepEqual(await server.records(app, 'AAAA'), [{ value: ipv6, ttlSeconds: 60 }])
@@ -267,7 +269,7 @@ describe('public DNS at real providers', () => {
     })
 
     it('publishes hosts and follows an address', async () => {
-      await shoal(true, 'dns', 'setup', ...flags)
+      doesNotMatch(await shoal(true, 'dns', 'setup', ...flags), /warning/)
       await leadsTo(app, both)
       deepEqual(await server.records(app, 'AAAA'), [{ value: ipv6, ttlSeconds: 60 }])
       await setB('198.51.100.3')

@@ -11,6 +11,7 @@ import {
   zoneOf,
 } from '../../../node/public-dns/model/settings.ts'
 import { readDnsStatus, servingAddresses } from '../../../node/public-dns/model/status.ts'
+import { callFor } from '../../../node/public-dns/providers/lexicon-calls.ts'
 import { faultOfFailure, recordOfListed } from '../../../node/public-dns/providers/lexicon.ts'
 import { sign, signatureFault, uint16 } from '../../../node/public-dns/providers/tsig.ts'
 
@@ -88,6 +89,18 @@ describe('public DNS / formats', () => {
   it("keeps credentials out of a provider's errors", () => {
     const text = 'bad key p&ss at https://me:word@api.test/p%26ss?signature=xyz, Basic bWU6d29yZG1lOndvcmRtZTp3b3Jk'
     doesNotMatch(faultOfFailure({ kind: 'HTTPError', text }, ['p&ss']).detail, /p&ss|p%26ss|word|xyz|bWU6/)
+  })
+
+  it('adds to the bare domain at Hetzner as @, with the TTL of its set', () => {
+    const record = { name: 'example.org', type: 'A', value: '192.0.2.1' } as const
+    const sibling = { ...record, value: '192.0.2.2' }
+    const calls = [[], [{ ...sibling, ttlSeconds: 3600 }], [sibling]].map((listed) =>
+      callFor({ action: 'add', record }, listed, 'example.org', { ...settings, provider: 'hetzner' }),
+    )
+    deepEqual(
+      calls,
+      [120, 3600, '0'].map((ttl) => ({ call: 'add', record: ['A', '@.example.org', '192.0.2.1'], ttl })),
+    )
   })
 
   it('reads the spellings of providers alike', () => {

@@ -22,7 +22,7 @@ const entriesOf = (
   before: readonly NodeEntry[] = [],
   nowMs = 0,
   declared?: DeclaredAddresses,
-) => planNodes(before, { nodes, nowMs, needsLexicon: true, declared: () => declared })
+) => planNodes(before, { nodes, nowMs, needsLexicon: true, minimumLexicon: '3.24', declared: () => declared })
 const pair = (isFirstReady: boolean, isSecondReady: boolean): readonly Node[] => [
   nodeAt('a', [first], isFirstReady),
   nodeAt('b', [second], isSecondReady),
@@ -84,6 +84,7 @@ describe('public DNS / nodes', () => {
     const reasonOf = (programs: string) =>
       entriesOf([annotated({ 'shoal.dev/programs': programs })])[0]?.problem?.reason
     deepEqual(['v1,tar=1.34', 'v1,lexicon=installed'].map(reasonOf), ['LexiconMissing', undefined])
+    deepEqual(['v1,lexicon=3.9.4', 'v1,lexicon=3.24.0'].map(reasonOf), ['LexiconTooOld', undefined])
   })
 
   it('a shutdown waits only for a node that is in a record and has a replacement', () => {

@@ -70,6 +70,14 @@ export const dnsVerbs: readonly Verb[] = [
     run: run('unassign'),
   },
   {
+    usage: 'dns resume',
+    summary: 'continue updates that stopped because other records changed',
+    changes: true,
+    flags: [yesFlag, ...clusterFlags],
+    examples: ['shoal dns resume'],
+    run: run('resume'),
+  },
+  {
     usage: 'dns remove',
     summary: 'forget the provider and its token; the records stay',
     changes: true,
