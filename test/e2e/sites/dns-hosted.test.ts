@@ -4,10 +4,12 @@ import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ingresses, nodes } from '../../../node/client/resource-types.ts'
+import { configMaps, ingresses, nodes } from '../../../node/client/resource-types.ts'
+import { clusterChecks, sightingsOf } from '../../../node/notify/model/root-causes.ts'
 import { isOlder, versionIn } from '../../../node/programs/model/versions.ts'
 import { surveyPrograms } from '../../../node/programs/survey.ts'
 import { minimumLexicon, pipxInstall, testedProviders } from '../../../node/public-dns/model/lexicon.ts'
+import { World } from '../../../node/why/world.ts'
 import { ingressOf } from '../../node/acme/model/fixtures.ts'
 import { Rig } from '../../node/acme/rig.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -62,6 +64,18 @@ describe('public DNS at hosted providers', () => {
     await dns(0, 'assign', '*.example.org', 'default')
     await dns(0, 'adopt', 'example.org', '--yes')
     await until('both hosts', () => isAt(first, second))
+  }
+
+  /** The remedies of the problems that a notification would carry. */
+  async function notified(): Promise<string> {
+    const stored = await rig.client.resource(configMaps).get('shoal-dns', 'kube-system')
+    const world = new World(
+      { read: ({ kind }) => (kind.kind === 'ConfigMap' ? [stored] : []), kindOf: () => undefined },
+      0,
+      [''],
+    )
+    const sightings = clusterChecks(world).flatMap((check) => check().flatMap((answer) => sightingsOf(answer, world)))
+    return sightings.flatMap(({ level, problem }) => (level === 'broken' ? problem.remedy : [])).join('\n')
   }
 
   before(async () => {
@@ -179,6 +193,7 @@ describe('public DNS at hosted providers', () => {
       match(said, /mail.example.org 1800 A 198.51.100.2/)
       match(said, /shoal dns resume/)
     }
+    match(await notified(), /shoal dns resume/)
     await term.stop()
     term = await DnsTerm.start(rig.api.transport(), clock, 'one')
     await setB(third, false)
