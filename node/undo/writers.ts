@@ -27,9 +27,7 @@ const writesOf = ({ returns, revisions }: UndoPlan): readonly JsonObject[] =>
 
 /** The removals that must be gone, with their Pods, before anything is written. */
 export function removedFirst(plan: UndoPlan): readonly JsonObject[] {
-  const coming = writesOf(plan)
-    .filter((object) => specPaths.has(kindOf(object)))
-    .map(podOf)
+  const coming = writesOf(plan).map(podOf)
   return plan.removals.filter((object) => {
     const pod = podOf(object)
     return coming.some((other) => mayWriteSameFiles(pod, other))
@@ -46,10 +44,10 @@ export function withoutSecondServers(plan: UndoPlan, readLive: () => readonly Js
   const removed = new Set(plan.removals.map(titleOf))
   const live = readLive().filter((one) => (isServer(one) || isTerminating(one)) && !removed.has(titleOf(one)))
   const rivalsOf = (object: JsonObject): readonly JsonObject[] => {
-    const present = live.find((one) => titleOf(one) === titleOf(object))
+    const present = live.filter((one) => titleOf(one) === titleOf(object))
     return live
       .filter((other) => serveSameDatabase(podOf(object), podOf(other)))
-      .filter((other) => present === undefined || !serveSameDatabase(podOf(present), podOf(other)))
+      .filter((other) => !present.some((one) => serveSameDatabase(podOf(one), podOf(other))))
   }
   const conflicts = databases.flatMap((object) => {
     const rival = rivalsOf(object).find((other) => !isTerminating(other))

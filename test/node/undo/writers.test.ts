@@ -110,8 +110,9 @@ describe('undo / writers', () => {
     )
   })
 
-  it('reads no workloads unless a database comes back', () => {
-    const plan = { ...empty, returns: [{ object: server('web', {}), uid: 'web' }] }
+  it('leaves a plan without a database server as it is', () => {
+    const job = { object: { ...db, apiVersion: 'batch/v1', kind: 'Job' }, uid: 'job' }
+    const plan = { ...empty, returns: [job, { object: server('web', {}), uid: 'web' }] }
     equal(
       withoutSecondServers(plan, () => [pg]),
       plan,

@@ -119,6 +119,8 @@ describe('deploy / rollout / what a plan removes', () => {
       'db,fill | renamed | seed',
     )
     equal(said(plan([workload('a', {}, {}, 80)], [workload('b', {}, {}, 80)])), 'a | b | ')
+    const reader = workload('reader', { persistentVolumeClaim: { claimName: 'data', readOnly: true } })
+    equal(said(plan([reader], [db])), 'reader | db | ')
   })
 
   it('a workload before another gets its folder, unless they share it anyway', () => {
