@@ -46,9 +46,9 @@ export interface BenchOptions {
   readonly home: string | undefined
   /** How many hollow machines the real cluster of `bench size` has. */
   readonly machines?: number
-  /** Which stages of `bench api`, parts of `bench size` or layouts of `bench uptime` run. */
+  /** Which stages of `bench api`, parts of `bench size`, activities of `bench power-cuts` or layouts of `bench uptime` run. */
   readonly only?: string
-  /** From which `bench uptime` draws its sequences of faults. */
+  /** From which `bench uptime` and `bench power-cuts` draw their faults. */
   readonly seed?: number
   /** How long `bench soak` runs. */
   readonly minutes?: number

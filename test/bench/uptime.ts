@@ -110,6 +110,10 @@ async function main(): Promise<number> {
     say('bench uptime needs root, since it makes homes with routers: run it with sudo')
     return 2
   }
+  if (missingPackages(['e2fsprogs', 'xfsprogs']).length > 0) {
+    say('bench uptime needs the packages e2fsprogs and xfsprogs for its power cuts')
+    return 2
+  }
   const chosen = chosenLayouts()
   const missing = chosen.includes(twoServers) ? missingPackages(['bind9', 'bind9-dnsutils']) : []
   if (missing.length > 0) say(`${twoServers.name} is left out: it needs the packages ${missing.join(' and ')}`)
@@ -119,7 +123,7 @@ async function main(): Promise<number> {
   await using cleanUp = new AsyncDisposableStack()
   const sites: Site[] = []
   for (const layout of chosen.filter((one) => one !== twoServers))
-    sites.push(cleanUp.adopt(await Site.open(layout), (site) => site.close()))
+    sites.push(cleanUp.adopt(await Site.openOnDisks(layout), (site) => site.close()))
   // Side by side, since a cluster waits most of the time.
   const figures = (await Promise.all(sites.map(measure))).flat()
   say(describeLoad())

@@ -60,9 +60,11 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-packed': ['git'],
   'e2e-digests': ['docker-registry'],
   'e2e-runtime-repair': [...powerCuts, ...builder, 'docker-registry'],
+  'e2e-power-cuts': powerCuts,
   'e2e-registry': ['docker-registry'],
   'e2e-running': [...sshServer, 'git', 'openssl'],
   'e2e-start': sshServer,
+  'e2e-uptime': powerCuts,
   'machines-arm64': ['kmod', 'qemu-system-arm'],
   'machines-start': [...sshServer, ...builder],
 }

@@ -7,7 +7,7 @@ import type { Verb } from '../verb.ts'
 const folder = join(import.meta.dirname, '../../../test/bench')
 
 /** What there is to measure; each is a file in test/bench. */
-const benches = ['api', 'backup', 'catchup', 'deploy', 'failover', 'heal', 'idle', 'ingress', 'kubernetes', 'mirrors', 'notify', 'pods', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes'] as const
+const benches = ['api', 'backup', 'catchup', 'deploy', 'failover', 'heal', 'idle', 'ingress', 'kubernetes', 'mirrors', 'notify', 'pods', 'power-cuts', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes'] as const
 
 export const benchVerb: Verb = {
   usage: 'bench <name>',
@@ -15,8 +15,8 @@ export const benchVerb: Verb = {
   flags: [
     ['--json', 'one JSON object with every figure and its bound'],
     ['--quick', 'fewer rounds: whether it works, not how well'],
-    ['--only <stages>', 'only these stages of api, such as create1,watch1000,quota; parts of size, such as overload, or of ingress (rates, memory, crowds); or layouts of uptime and notify, such as one-home,lan'],
-    ['--seed <n>', 'for uptime: the seed of its sequences of faults (default: 1)'],
+    ['--only <stages>', 'only these stages of api, such as create1,watch1000,quota; parts of size, such as overload, or of ingress (rates, memory, crowds); activities of power-cuts, such as boot,move; or layouts of uptime and notify, such as one-home,lan'],
+    ['--seed <n>', 'for uptime and power-cuts: the seed of their faults (default: 1)'],
     ['--machines <n>', 'for size: how many hollow machines its real cluster has (default: 100 for each core, at most 1000)'],
     ['--minutes <n>', 'for soak: how long it runs (default: 60)'],
     ['--snapshots', 'for soak: write heap snapshots after each third'],

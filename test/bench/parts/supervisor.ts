@@ -2,9 +2,9 @@
 // A benchmark cannot do that itself on a signal: it may be in the middle of `shoal up`, and its clusters and load
 // generators have sessions of their own. So each run gets its own TMPDIR, which its processes inherit and in which its
 // clusters lie. A cluster that was given by --home is neither, and keeps running.
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { chmodSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { constants, tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { endingSignals } from '../../../node/cli/child.ts'
@@ -46,6 +46,13 @@ function killProcesses(): void {
   }
 }
 
+/** The loop disks of machines. Their devices are released with the last mount. */
+function unmountDisks(): void {
+  for (const path of globSync(join(folder, 'shoal-e2e-*/m*/lib'))) {
+    if (statSync(path).dev !== statSync(folder).dev) execFileSync('umount', ['--lazy', path])
+  }
+}
+
 /** Clusters also leave links, routes and cgroups on the host. */
 async function stopClusters(flags: readonly string[]): Promise<void> {
   for (const name of globSync('shoal-e2e-*', { cwd: folder })) {
@@ -76,6 +83,7 @@ function runBenchmark(): Promise<number | NodeJS.Signals> {
 chmodSync(folder, 0o755)
 const ending = await runBenchmark()
 killProcesses()
+unmountDisks()
 
 // The error of a benchmark that has failed may point to its logs.
 const keepsFiles = typeof ending === 'number' && ending !== 0 && readdirSync(folder).length > 0

@@ -10,7 +10,7 @@ describe('e2e / sites / uptime', () => {
   let site: Site
 
   before(async () => {
-    site = await Site.open(oneHome)
+    site = await Site.openOnDisks(oneHome)
   })
   after(() => site?.close())
 

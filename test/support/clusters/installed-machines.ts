@@ -3,7 +3,7 @@
 // the machine's supervisor. Shoal came there by `shoal install` or as a Debian package. Needs root, as an installation
 // does.
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freshHome, TestCluster } from './cluster.ts'
 
@@ -62,6 +62,16 @@ export function installedMachines(
   ...args: readonly string[]
 ): Promise<TestCluster> {
   const home = freshHome()
+  const numbers = args.includes('--guests') || args.includes('--peers') ? [1, 2, 3, 4] : [1, 2, 3]
+  return TestCluster.upFrom(installOn(home, numbers, by), home, ...args)
+}
+
+/** Installs this checkout on machines that have not started yet. Returns the folder for {@link TestCluster.upFrom}. */
+export function installOn(
+  home: string,
+  numbers: readonly number[],
+  by: 'shoal install' | 'dpkg' = 'shoal install',
+): string {
   // The launcher looks for programs here first, and it goes with the home.
   const folder = join(home, 'debian')
   mkdirSync(join(folder, 'usr/bin'), { recursive: true })
@@ -73,12 +83,17 @@ export function installedMachines(
   execFileSync(join(root, 'shoal'), ['install', '--root', folder], { stdio: 'pipe' })
   const archive = join(home, 'shoal.deb')
   if (by === 'dpkg') execFileSync(join(root, 'shoal'), ['bundle', '--deb', archive], { stdio: 'pipe' })
-  for (const number of args.includes('--guests') || args.includes('--peers') ? [1, 2, 3, 4] : [1, 2, 3]) {
+  for (const number of numbers) {
     const lib = join(home, `m${number}/lib`)
     mkdirSync(join(lib, 'disk'), { recursive: true })
     if (by === 'dpkg')
       execFileSync('unshare', ['--mount', 'sh', '-c', installPackage, 'sh', lib, archive], { stdio: 'pipe' })
-    else execFileSync('cp', ['-al', join(folder, 'opt'), join(lib, 'disk')])
+    else
+      execFileSync('cp', [
+        statSync(lib).dev === statSync(folder).dev ? '-al' : '-a',
+        join(folder, 'opt'),
+        join(lib, 'disk'),
+      ])
   }
   // The daemons are to run from /opt/shoal, which is there for these machines only.
   writeFileSync(
@@ -86,5 +101,5 @@ export function installedMachines(
     `#!/bin/sh\nexec unshare --mount sh -c 'mount --bind ${folder}/opt /opt && exec /opt/shoal/shoal "$@"' sh "$@"\n`,
     { mode: 0o755 },
   )
-  return TestCluster.upFrom(folder, home, ...args)
+  return folder
 }

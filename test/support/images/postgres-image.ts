@@ -88,6 +88,7 @@ if [ ! -e /data/pg/PG_VERSION ]; then
   echo "$PGPASSWORD" > /tmp/password
   $as_postgres initdb --no-sync -D /data/pg -U postgres --pwfile /tmp/password --auth password
   echo 'host all all all password' >> /data/pg/pg_hba.conf
+  $as_postgres initdb --sync-only -D /data/pg
 fi
 exec $as_postgres postgres -D /data/pg -c listen_addresses='*' -c jit=off
 `

@@ -31,7 +31,7 @@ export async function endDaemon(site: Site, name: string, signal: NodeJS.Signals
 
 async function switchOff(site: Site, names: readonly string[], meanwhile: () => Promise<void>): Promise<void> {
   const { local } = site.cluster
-  await Promise.all(names.map((name) => local.killMachine(name)))
+  await site.switchOff(...names)
   await meanwhile()
   await Promise.all(names.map((name) => local.startMachine(name)))
 }
@@ -158,7 +158,10 @@ export const serverReboots: Fault = {
   run: (site) =>
     site.downtime(async () => {
       await shutDown(site.cluster, site.server)
-      await switchOff(site, [site.server], () => sleep(5_000))
+      // The disk keeps everything.
+      await site.cluster.local.killMachine(site.server)
+      await sleep(5_000)
+      await site.cluster.local.startMachine(site.server)
     }),
 }
 

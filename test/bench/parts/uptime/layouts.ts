@@ -9,6 +9,10 @@ export interface Layout {
   readonly homes: readonly string[]
 }
 
+/** How many machines `shoal up` makes for it. */
+export const machineCount = ({ up: [flag, value = ''] }: Layout): number =>
+  flag === '--peers' ? Number(value) : value.split(',').length
+
 /** Two machines behind one line, which together have the quorum. */
 export const oneHome: Layout = { name: 'one-home', up: ['--homes', 'public,restricted,same'], homes: ['peer-2'] }
 

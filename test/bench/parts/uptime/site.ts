@@ -2,7 +2,7 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { yardLayout } from '../../../../node/cli/machines/layout.ts'
+import { machineName, yardLayout } from '../../../../node/cli/machines/layout.ts'
 import { openTunnel } from '../../../../node/cli/machines/tunnel.ts'
 import type { Client } from '../../../../node/client/client.ts'
 import { nodes, persistentVolumes, pods } from '../../../../node/client/resource-types.ts'
@@ -11,9 +11,10 @@ import { newestCopy } from '../../../../node/copies/model/copies.ts'
 import { isUnfenced } from '../../../../node/objects/volumes/fencing.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { freshHome, run, TestCluster } from '../../../support/clusters/cluster.ts'
+import { Disks } from '../../../support/clusters/disks.ts'
 import { postgresAndNodeImage } from '../../../support/images/postgres-image.ts'
 import { isServing, secondsUntil } from '../../cluster.ts'
-import { lan, type Layout } from './layouts.ts'
+import { lan, type Layout, machineCount } from './layouts.ts'
 import { type Outcome, outcomeOf, servesAgainMs, type Span } from './outcome.ts'
 import { host, type ProjectOptions, writeProject } from './project.ts'
 import { copyOfSources } from './sources.ts'
@@ -22,6 +23,7 @@ import { Visitors } from './visitors.ts'
 const root = join(import.meta.dirname, '../../../..')
 const namespace = 'shop'
 const patienceSeconds = 300
+const diskMiB = 16_384
 
 /** Waits until the probe is true. Probes that throw, as while a peer is away, are repeated. */
 export async function until(what: string, probe: () => Promise<boolean>): Promise<void> {
@@ -51,13 +53,15 @@ export class Site {
   readonly folder: string
   /** The machine that is to serve the site: the public one, or on a LAN the one with the volume. */
   server = 'peer-1'
+  readonly #disks: Disks | undefined
   readonly #client: Client
   #options: ProjectOptions = { replicas: 1, comesBack: false }
   #certificate = ''
   #visitors: Visitors | undefined
   #downtimes: Span[] = []
 
-  private constructor(layout: Layout, cluster: TestCluster, folder: string) {
+  private constructor(layout: Layout, cluster: TestCluster, folder: string, disks?: Disks) {
+    this.#disks = disks
     this.layout = layout
     this.cluster = cluster
     this.folder = folder
@@ -68,6 +72,26 @@ export class Site {
   static async open(layout: Layout, commit?: string, machine?: string): Promise<Site> {
     const folder = await copyOfSources(commit)
     const site = new Site(layout, await TestCluster.upFrom(folder, freshHome(), ...layout.up), folder)
+    return Site.#setUp(site, commit, machine)
+  }
+
+  /** The same from this checkout, with disks that lose unsynced data in {@link Site.switchOff}. */
+  static async openOnDisks(layout: Layout): Promise<Site> {
+    const folder = await copyOfSources()
+    const home = freshHome()
+    const disks = new Disks(home)
+    let cluster
+    try {
+      for (let number = 1; number <= machineCount(layout); number++) await disks.add(machineName(number), diskMiB)
+      cluster = await TestCluster.upFrom(folder, home, ...layout.up)
+    } catch (error) {
+      await disks.purge()
+      throw error
+    }
+    return Site.#setUp(new Site(layout, cluster, folder, disks))
+  }
+
+  static async #setUp(site: Site, commit?: string, machine?: string): Promise<Site> {
     site.server = machine ?? site.server
     try {
       await site.shoal('image', 'load', await postgresAndNodeImage())
@@ -78,7 +102,7 @@ export class Site {
       for (const box of cordoned) await site.cluster.kubectl.ok(['uncordon', box])
       await site.cluster.favourPods()
       await site.#addCertificate()
-      if (layout === lan) await site.followVolume()
+      if (site.layout === lan) await site.followVolume()
       await site.settle()
       return site
     } catch (error) {
@@ -90,6 +114,12 @@ export class Site {
   /** All machines but the server. */
   get boxes(): readonly string[] {
     return this.cluster.others(this.server)
+  }
+
+  /** Cuts the power of machines. Without disks of their own, that only ends their processes. */
+  async switchOff(...names: readonly string[]): Promise<void> {
+    if (this.#disks === undefined) await Promise.all(names.map((name) => this.cluster.local.killMachine(name)))
+    else await this.#disks.cutPower(this.cluster, ...names)
   }
 
   /** Runs a command that must succeed, and returns what it has printed. */
@@ -203,6 +233,7 @@ export class Site {
     for (const name of this.cluster.names) {
       await writeFile(join(logs, `uptime-${this.layout.name}-${name}.log`), this.cluster.log(name))
     }
+    await this.#disks?.purge()
     await this.cluster.purge().finally(() => rm(this.folder, { recursive: true, force: true }))
   }
 
