@@ -2,6 +2,7 @@
 import { imagesIn, usesImages } from '../../images/model/mentions.ts'
 import { pinnedImagesIn, workloadPrefixes } from '../../images/model/pinned.ts'
 import { isUploaded } from '../../images/model/reference.ts'
+import type { JsonObject } from '../../objects/json.ts'
 import type { BackupImage } from '../file/images.ts'
 
 /** These keep earlier revisions; a ConfigMap has the history of a deployed project. */
@@ -17,12 +18,16 @@ export class NamedImages {
   /** Adds an object, by its key in the state and its JSON. */
   add(key: string, text: string): void {
     if (!usesImages(key)) return
-    const pinned = workloadPrefixes.some((prefix) => key.startsWith(prefix)) ? pinnedImagesIn(text) : []
-    for (const { pod } of pinned) this.pinningProjects.add(pod.metadata.namespace ?? '')
     for (const name of imagesIn(text)) {
       if (this.#isNeeded.get(name) !== true)
         this.#isNeeded.set(name, !revisionKeys.test(key) && !finishedPod.test(text))
     }
+  }
+
+  /** Notes the object's project if it is a workload that names a digest. */
+  addPinned(key: string, object: JsonObject): void {
+    if (!workloadPrefixes.some((prefix) => key.startsWith(prefix))) return
+    for (const { pod } of pinnedImagesIn(JSON.stringify(object))) this.pinningProjects.add(pod.metadata.namespace ?? '')
   }
 
   /** Those that no registry has: the uploaded ones, and these loaded ones. */

@@ -277,6 +277,7 @@ class Restorer {
       else if (staysAway(place, object) === undefined) {
         found.push(candidate)
         this.#data.images.add(entry.key, entry.text)
+        this.#data.images.addPinned(entry.key, object)
         if (place.resource !== podResource) this.#returning.add(entry.key)
       }
     }

@@ -127,7 +127,7 @@ describe('e2e / sites / registry', function () {
     await startCluster()
     const lacking = await shoal(['restore', join(laptop, 'objects.backup'), '--dry-run', ...sealed], 1)
     match(lacking, /not restored: the image shoal.internal\/shop\/web.*without --volumes/)
-    await shoal(['restore', backups, '--namespace', 'shop', '--yes', ...sealed])
+    match(await shoal(['restore', backups, '--namespace', 'shop', '--yes', ...sealed]), /by digest.*--pull/)
     for (const service of ['queue', 'loaded', 'web']) await kubectl('rollout', 'status', `deployment/${service}`)
     equal(await inside('web', 'cat /www/index.html'), 'built here')
     equal(await inside('loaded', 'cat /www/index.html'), 'loaded by hand')

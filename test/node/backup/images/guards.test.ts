@@ -40,7 +40,7 @@ describe('backup / images / guards', () => {
     const spec = { template: { spec: { containers: [{ image: `redis@${blob.digest}` }] } } }
     const named = new NamedImages()
     for (const [namespace, kind] of Object.entries({ shop: 'deployments', blog: 'replicasets' }))
-      named.add(`/registry/apps/${kind}/${namespace}/db`, JSON.stringify({ metadata: { namespace, labels }, spec }))
+      named.addPinned(`/registry/apps/${kind}/${namespace}/db`, { metadata: { namespace, labels }, spec })
     deepEqual([...named.pinningProjects], ['shop'])
   })
 

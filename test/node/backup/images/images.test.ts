@@ -84,9 +84,9 @@ describe('backup / images', () => {
   it("says what to do if a registry has deleted a project's digest", async () => {
     const labels = { 'app.kubernetes.io/managed-by': 'shoal', 'app.kubernetes.io/part-of': 'shop' }
     const spec = { template: { spec: { containers: [{ image: `redis:7@${measureText('redis').digest}` }] } } }
-    const workload = JSON.stringify({ metadata: { namespace: 'shop', labels }, spec })
+    const workload = { metadata: { namespace: 'shop', labels }, spec }
     const wanted = new NamedImages()
-    wanted.add('/registry/apps/deployments/shop/queue', workload)
+    wanted.addPinned('/registry/apps/deployments/shop/queue', workload)
     match((await restore(new TextImages(), wanted, undefined)).notes.join(), /^shop pulls .* by digest.*--pull/)
   })
 
