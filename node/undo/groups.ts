@@ -147,8 +147,13 @@ export class Changes {
     const change = cause ?? (entry.by === undefined ? this.#begin(entry, event) : this.#callOf(entry, entry.by, event))
     change.add(entry, event)
     if (goes) for (const word of own) this.#gone.set(word, change)
-    // What goes from now on with a namespace of this name goes for another reason.
-    else if (previous === undefined) for (const word of own) this.#gone.delete(word)
+    else if (previous === undefined) this.#revive(event.value)
+  }
+
+  /** The next deletion of a created object has another cause, even if a restore gave it its former uid. */
+  #revive(row: StoredValue): void {
+    const { own } = bondsOf(row.key, this.#read(row))
+    for (const word of [row.key, ...own]) this.#gone.delete(word)
   }
 
   #causeOf(follows: readonly string[]): Change | undefined {

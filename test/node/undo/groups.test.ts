@@ -53,6 +53,18 @@ describe('undo / groups', () => {
         `${by?.user.split(':').at(-1) ?? '-'}: ${objects.map(({ key, verb, follows }) => `${verb} ${key.split('/').at(-1)}${follows ? ' after' : ''}`).join(', ')}`,
     )
 
+  it('an object that a restore brought back with its uid goes with the next deletion, not with the first', () => {
+    for (const session of ['1', '2']) {
+      write(0, { ...robot, session }, 'core/namespaces/shop', { uid: 'n' })
+      write(0, { ...robot, session }, 'apps/deployments/shop/web', { uid: 'd' })
+      write(0, { ...ann, session }, 'core/namespaces/shop', { uid: 'n' }, true)
+      write(0, undefined, 'apps/deployments/shop/web', undefined)
+      write(0, undefined, 'core/namespaces/shop', undefined)
+    }
+    const once = ['robot: created shop, created web', 'ann: deleted shop, deleted web after']
+    deepEqual(said(), [...once, ...once])
+  })
+
   it('one call of kubectl is one change, however long it takes; programs are told apart by pauses', () => {
     write(0, ann, 'core/configmaps/d/a', {})
     write(1_000, robot, 'core/configmaps/d/x', {})
