@@ -2,6 +2,7 @@
 // go on without it.
 import { keyOf } from '../../../client/object-cache.ts'
 import {
+  assignmentOf,
   type ClaimReport,
   isToBeFilled,
   type MovesReport,
@@ -85,10 +86,14 @@ export async function replaceVolumes(context: CliContext, flags: Flags, wishes: 
   if (reasons.length > 0) throw volumeNotReplaced.make({ reasons })
 }
 
+/** Whether the volume is copied regularly. What a backup or an earlier move has left is not made again. */
+export const hasRegularCopies = ({ volume }: Pick<ClaimReport, 'volume'>): boolean =>
+  assignmentOf(volume)?.everyMs !== undefined && newestCopy(volume) !== undefined
+
 /** Waits until claims that had a copy before their move have one again. A move drops the copies on the new peer. */
 export async function awaitCopies(context: CliContext, flags: Flags, before: readonly ClaimReport[]): Promise<void> {
   const say = news(context)
-  for (const { claim } of before.filter(({ volume }) => newestCopy(volume) !== undefined)) {
+  for (const { claim } of before.filter(hasRegularCopies)) {
     const key = keyOf(claim)
     const hasCopy = await pollUntil(async () => {
       const { volume } = await reportOf(context, flags, key)
