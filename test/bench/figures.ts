@@ -50,6 +50,10 @@ export interface BenchOptions {
   readonly only?: string
   /** From which `bench uptime` and `bench power-cuts` draw their faults. */
   readonly seed?: number
+  /** How many steps `bench year` takes. */
+  readonly steps?: number
+  /** The steps that `bench year` takes instead of random ones. */
+  readonly replay?: string
   /** How long `bench soak` runs. */
   readonly minutes?: number
   /** Whether `bench soak` writes heap snapshots. */
@@ -59,9 +63,9 @@ export interface BenchOptions {
 /** Reads a benchmark's arguments; throws on an unknown one. */
 export function benchOptions(words: readonly string[]): BenchOptions {
   const text = { type: 'string' } as const
-  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: text, machines: text, only: text, seed: text, minutes: text, snapshots: { type: 'boolean' } } as const
-  const { json = false, quick = false, home, machines, seed, minutes, ...others } = parseArgs({ args: [...words], options }).values
-  return { json, quick, home, ...numberOption('machines', machines), ...numberOption('seed', seed), ...numberOption('minutes', minutes), ...others }
+  const options = { json: { type: 'boolean' }, quick: { type: 'boolean' }, home: text, machines: text, only: text, seed: text, steps: text, replay: text, minutes: text, snapshots: { type: 'boolean' } } as const
+  const { json = false, quick = false, home, machines, seed, steps, minutes, ...others } = parseArgs({ args: [...words], options }).values
+  return { json, quick, home, ...numberOption('machines', machines), ...numberOption('seed', seed), ...numberOption('steps', steps), ...numberOption('minutes', minutes), ...others }
 }
 
 function numberOption(name: string, text: string | undefined): { readonly [name: string]: number } {

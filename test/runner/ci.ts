@@ -24,6 +24,7 @@ export const inCi: readonly string[] = [
   'e2e-conda-compose',
 
   // Lost data cannot be repaired by a later release, and users notice these faults only when it is too late.
+  'e2e-year',
   'e2e-lost-database',
   'e2e-redeploy',
   'e2e-volumes',

@@ -65,6 +65,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-running': [...sshServer, 'git', 'openssl'],
   'e2e-start': sshServer,
   'e2e-uptime': powerCuts,
+  'e2e-year': ['xfsprogs'],
   'machines-arm64': ['kmod', 'qemu-system-arm'],
   'machines-start': [...sshServer, ...builder],
 }

@@ -7,7 +7,7 @@ import type { Verb } from '../verb.ts'
 const folder = join(import.meta.dirname, '../../../test/bench')
 
 /** What there is to measure; each is a file in test/bench. */
-const benches = ['api', 'backup', 'catchup', 'deploy', 'failover', 'heal', 'idle', 'ingress', 'kubernetes', 'mirrors', 'notify', 'pods', 'power-cuts', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes'] as const
+const benches = ['api', 'backup', 'catchup', 'deploy', 'failover', 'heal', 'idle', 'ingress', 'kubernetes', 'mirrors', 'notify', 'pods', 'power-cuts', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes', 'year'] as const
 
 export const benchVerb: Verb = {
   usage: 'bench <name>',
@@ -17,6 +17,8 @@ export const benchVerb: Verb = {
     ['--quick', 'fewer rounds: whether it works, not how well'],
     ['--only <stages>', 'only these stages of api, such as create1,watch1000,quota; parts of size, such as overload, or of ingress (rates, memory, crowds); activities of power-cuts, such as boot,move; or layouts of uptime and notify, such as one-home,lan'],
     ['--seed <n>', 'for uptime and power-cuts: the seed of their faults (default: 1)'],
+    ['--steps <n>', 'for year: how many steps; every 52 use a new cluster and the next --seed (default: 52)'],
+    ['--replay <steps>', 'for year: take these steps, as a failed run prints them'],
     ['--machines <n>', 'for size: how many hollow machines its real cluster has (default: 100 for each core, at most 1000)'],
     ['--minutes <n>', 'for soak: how long it runs (default: 60)'],
     ['--snapshots', 'for soak: write heap snapshots after each third'],
@@ -25,7 +27,7 @@ export const benchVerb: Verb = {
   examples: ['shoal bench start', 'shoal bench heal --json', 'shoal bench idle --quick --home /var/opt/shoal'],
   run: (context, [name = ''], flags) => {
     if (!benches.some((known) => known === name)) throw badArgument.make({ argument: name, expected: `one of ${benches.join(', ')}` })
-    const words = wordsOf(flags, ['json', 'quick', 'home', 'machines', 'only', 'seed', 'minutes', 'snapshots'])
+    const words = wordsOf(flags, ['json', 'quick', 'home', 'machines', 'only', 'seed', 'steps', 'replay', 'minutes', 'snapshots'])
     return runScript(context, join(folder, 'parts/supervisor.ts'), [join(folder, `${name}.ts`), ...words])
   },
 }
